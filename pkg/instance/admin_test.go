@@ -13,13 +13,13 @@ import (
 )
 
 // withOwnLogin runs a primary whose manager has the login that the administrator connection needs.
-func withOwnLogin(t *testing.T, scenario func(t *testing.T, b *bench)) {
+func withOwnLogin(t *testing.T, scenario func(t *testing.T, b *managerFixture)) {
 	t.Helper()
-	inBenchWith(t, func(b *bench) {
+	withPreparedManager(t, func(b *managerFixture) {
 		if err := b.m.Login.Put(volume.Login{Password: "Own-1234"}); err != nil {
 			t.Fatal(err)
 		}
-	}, func(t *testing.T, b *bench) {
+	}, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 		scenario(t, b)
 	})
@@ -28,8 +28,8 @@ func withOwnLogin(t *testing.T, scenario func(t *testing.T, b *bench)) {
 // Sessions that wait for one transaction can take all worker threads, for as long as it is open.
 func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 	t.Parallel()
-	withOwnLogin(t, func(t *testing.T, b *bench) {
-		b.sql.with(func(s *benchServer) {
+	withOwnLogin(t, func(t *testing.T, b *managerFixture) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.admins != 0 {
 				t.Error("the administrator connection is taken although the port answers")
 			}
@@ -42,7 +42,7 @@ func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 			t.Fatalf("killed: %v", k)
 		}
 
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if gap := longestGap(s.renewals, time.Now()); gap > 5*time.Second {
 				t.Errorf("longest gap between renewals of the write lease %s", gap)
 			}
@@ -54,23 +54,23 @@ func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 			s.admin = true // one of them takes it
 		})
 		b.run(8 * time.Second)
-		b.sql.with(func(s *benchServer) { s.admin = false })
+		b.sql.with(func(s *fixtureServer) { s.admin = false })
 		b.run(time.Minute)
 
 		if k := b.killed(); k != nil {
 			t.Fatalf("killed after a person had used the administrator connection: %v", k)
 		}
 
-		b.sql.with(func(s *benchServer) { s.busy = false })
+		b.sql.with(func(s *fixtureServer) { s.busy = false })
 		b.m.RecordLoginCheck(t.Context(), nil) // the login check gets through again
 		b.run(5 * time.Second)
 		used := 0
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			used = s.admins
 			s.renewals = nil
 		})
 		b.run(time.Minute)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.admins != used {
 				t.Error("the administrator connection is used although the port answers")
 			}
@@ -86,9 +86,9 @@ func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 func TestAdmin_APrimaryThatCannotBeKeptIsKilled(t *testing.T) {
 	t.Parallel()
 
-	for name, harm := range map[string]func(s *benchServer){
-		"it answers nowhere": func(s *benchServer) { s.frozen = true },
-		"its write lease cannot be renewed over the administrator connection": func(s *benchServer) {
+	for name, harm := range map[string]func(s *fixtureServer){
+		"it answers nowhere": func(s *fixtureServer) { s.frozen = true },
+		"its write lease cannot be renewed over the administrator connection": func(s *fixtureServer) {
 			s.busy = true
 			s.adminRenewal = &ag.Error{
 				Kind:    ag.ErrMsg,
@@ -97,14 +97,14 @@ func TestAdmin_APrimaryThatCannotBeKeptIsKilled(t *testing.T) {
 				Message: "not over this connection",
 			}
 		},
-		"the renewal is not answered there": func(s *benchServer) {
+		"the renewal is not answered there": func(s *fixtureServer) {
 			s.busy = true
 			s.adminRenewal = &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			withOwnLogin(t, func(t *testing.T, b *bench) {
+			withOwnLogin(t, func(t *testing.T, b *managerFixture) {
 				b.sql.with(harm)
 
 				began := time.Now()
@@ -120,16 +120,16 @@ func TestAdmin_APrimaryThatCannotBeKeptIsKilled(t *testing.T) {
 
 func TestAdmin_ASecondaryLeavesTheConnectionToPeople(t *testing.T) {
 	t.Parallel()
-	withOwnLogin(t, func(t *testing.T, b *bench) {
+	withOwnLogin(t, func(t *testing.T, b *managerFixture) {
 		b.api.change(func(a *ag.Authority) {
 			a.Epoch = 6
 			a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
 		})
-		b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
+		b.sql.with(func(s *fixtureServer) { s.role = ag.RoleSecondary })
 		b.run(10 * time.Second)
-		b.sql.with(func(s *benchServer) { s.busy = true })
+		b.sql.with(func(s *fixtureServer) { s.busy = true })
 		b.run(time.Minute)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.admins != 0 {
 				t.Error("the administrator connection is taken")
 			}
@@ -156,8 +156,8 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 		},
 		"another password": {Kind: ag.ErrLogin, Number: 18456, All: []int32{18456}, Message: "Login failed"},
 	} {
-		refuse := func(b *bench) { b.sql.with(func(s *benchServer) { s.refuses = refusal }) }
-		survives := func(t *testing.T, b *bench) {
+		refuse := func(b *managerFixture) { b.sql.with(func(s *fixtureServer) { s.refuses = refusal }) }
+		survives := func(t *testing.T, b *managerFixture) {
 			t.Helper()
 			b.run(5 * time.Minute)
 
@@ -165,7 +165,7 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 				t.Errorf("killed: %v", k)
 			}
 
-			b.sql.with(func(s *benchServer) {
+			b.sql.with(func(s *fixtureServer) {
 				if gap := longestGap(s.renewals, time.Now()); len(s.renewals) == 0 || gap > 5*time.Second {
 					t.Errorf("%d renewals of the write lease, longest gap %s", len(s.renewals), gap)
 				}
@@ -173,15 +173,15 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 		}
 		t.Run(name+" while the health check has lost its session", func(t *testing.T) {
 			t.Parallel()
-			withOwnLogin(t, func(t *testing.T, b *bench) {
+			withOwnLogin(t, func(t *testing.T, b *managerFixture) {
 				refuse(b)
-				b.sql.with(func(s *benchServer) { s.cut = true })
+				b.sql.with(func(s *fixtureServer) { s.cut = true })
 				survives(t, b)
 			})
 		})
 		t.Run(name+" since before the manager has started", func(t *testing.T) {
 			t.Parallel()
-			inBenchWith(t, func(b *bench) {
+			withPreparedManager(t, func(b *managerFixture) {
 				if err := b.m.Login.Put(volume.Login{Password: "Own-1234"}); err != nil {
 					t.Fatal(err)
 				}
@@ -195,7 +195,7 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 // Applications get in where a logon trigger refuses only this program: their Services keep the server.
 func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.m.RecordLoginCheck(t.Context(), nil)
 		b.run(time.Minute)
 

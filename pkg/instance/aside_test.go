@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// askAside asks the bench's manager as another replica's would, until the answer is final.
-func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
+// askAside asks the fixture's manager as another replica's would, until the answer is final.
+func askAside(t *testing.T, b *managerFixture, replica string) ag.TaskAnswer {
 	t.Helper()
 
 	for begin := time.Now(); time.Since(begin) < commitrule.StepAsideTimeout; b.run(commitrule.AsideRepeatInterval) {
@@ -53,8 +53,8 @@ func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			inBench(t, func(t *testing.T, b *bench) {
-				b.sql.with(func(s *benchServer) {
+			withManager(t, func(t *testing.T, b *managerFixture) {
+				b.sql.with(func(s *fixtureServer) {
 					s.sync = map[string]bool{}
 					for _, name := range tt.sync {
 						s.sync[name] = true
@@ -66,13 +66,13 @@ func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 					t.Fatalf("got %s (%v)", a.State, a.Error)
 				}
 
-				b.sql.with(func(s *benchServer) {
+				b.sql.with(func(s *fixtureServer) {
 					if s.k != tt.k || b.api.record().CommitRule.RequiredSecondaries > s.k {
 						t.Errorf("k is %d, recorded %d", s.k, b.api.record().CommitRule.RequiredSecondaries)
 					}
 				})
 				b.run(2 * commitrule.AsideRequestLifetime)
-				b.sql.with(func(s *benchServer) {
+				b.sql.with(func(s *fixtureServer) {
 					if s.k != 1 {
 						t.Errorf("k is %d after the replica has not stopped", s.k)
 					}
@@ -84,25 +84,26 @@ func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 
 func TestStepAside_IsRefusedWhereCommitsNeedTheReplica(t *testing.T) {
 	t.Parallel()
-	inBenchWith(t, func(b *bench) { b.m.Config.Commit.Required = true }, func(t *testing.T, b *bench) {
-		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": true} })
-		b.run(10 * time.Second)
+	withPreparedManager(t, func(b *managerFixture) { b.m.Config.Commit.Required = true },
+		func(t *testing.T, b *managerFixture) {
+			b.sql.with(func(s *fixtureServer) { s.sync = map[string]bool{"ag1-1": true} })
+			b.run(10 * time.Second)
 
-		if a := askAside(t, b, "ag1-1"); a.State != ag.TaskRefused ||
-			!strings.Contains(a.Error.Message, "1 secondaries") {
-			t.Errorf("got %s (%v)", a.State, a.Error)
-		}
-
-		b.sql.with(func(s *benchServer) {
-			if s.k != 1 {
-				t.Errorf("k is %d", s.k)
+			if a := askAside(t, b, "ag1-1"); a.State != ag.TaskRefused ||
+				!strings.Contains(a.Error.Message, "1 secondaries") {
+				t.Errorf("got %s (%v)", a.State, a.Error)
 			}
+
+			b.sql.with(func(s *fixtureServer) {
+				if s.k != 1 {
+					t.Errorf("k is %d", s.k)
+				}
+			})
 		})
-	})
 }
 
-// asSecondary makes the bench's replica a secondary of ag1-1.
-func asSecondary(b *bench) {
+// asSecondary makes the fixture's replica a secondary of ag1-1.
+func asSecondary(b *managerFixture) {
 	b.sql.role = ag.RoleSecondary
 	b.sql.primary = "AG1-1"
 	b.api.change(func(a *ag.Authority) {
@@ -113,7 +114,7 @@ func asSecondary(b *bench) {
 }
 
 // stop runs the plan of a stop until the server is to be stopped.
-func stop(t *testing.T, b *bench) {
+func stop(t *testing.T, b *managerFixture) {
 	t.Helper()
 
 	next := (&Loops{m: b.m}).Stop()
@@ -130,7 +131,7 @@ func stop(t *testing.T, b *bench) {
 
 func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 	t.Parallel()
-	inBenchWith(t, asSecondary, func(t *testing.T, b *bench) {
+	withPreparedManager(t, asSecondary, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 		stop(t, b)
 
@@ -141,7 +142,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 		}
 
 		b.run(time.Minute)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if !s.suspended || s.done[len(s.done)-1] != "suspended: true" {
 				t.Fatalf("its copy is not suspended before the stop: %q", s.done)
 			}
@@ -153,7 +154,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 
 		restart(b)
 		b.run(20 * time.Second)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.suspended {
 				t.Errorf("its copy is not resumed: %q", s.done)
 			}
@@ -166,7 +167,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 }
 
 // restart is another run of the server in the same manager.
-func restart(b *bench) {
+func restart(b *managerFixture) {
 	b.m.commitRule.ResetStepAside()
 	b.m.View.Reset(nil)
 	b.m.RecordLoginCheck(context.Background(), nil)
@@ -174,13 +175,13 @@ func restart(b *bench) {
 
 func TestStop_CopiesOfAStaleReplicaAreTheControllers(t *testing.T) {
 	t.Parallel()
-	inBenchWith(t, asSecondary, func(t *testing.T, b *bench) {
+	withPreparedManager(t, asSecondary, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 		stop(t, b)
 		b.api.change(func(a *ag.Authority) { a.StaleReplicas = []string{"ag1-0"} })
 		restart(b)
 		b.run(time.Minute)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if !s.suspended {
 				t.Errorf("its copy is resumed, which may undo what others lack: %q", s.done)
 			}
@@ -190,13 +191,13 @@ func TestStop_CopiesOfAStaleReplicaAreTheControllers(t *testing.T) {
 
 func TestStop_WithoutAnAnswerOfThePrimaryNothingIsSuspended(t *testing.T) {
 	t.Parallel()
-	inBenchWith(t, func(b *bench) {
+	withPreparedManager(t, func(b *managerFixture) {
 		asSecondary(b)
 		b.peers.task = task.Refused("a switchover or failover is in progress")
-	}, func(t *testing.T, b *bench) {
+	}, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 		stop(t, b)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.suspended {
 				t.Errorf("its copy is suspended, which may close the databases: %q", s.done)
 			}
@@ -207,8 +208,8 @@ func TestStop_WithoutAnAnswerOfThePrimaryNothingIsSuspended(t *testing.T) {
 // Behind a network fault a replica can stop and return before the primary has noticed that it was away.
 func TestStepAside_EndsWhenTheReplicaStaysSynchronized(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
-		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": true} })
+	withManager(t, func(t *testing.T, b *managerFixture) {
+		b.sql.with(func(s *fixtureServer) { s.sync = map[string]bool{"ag1-1": true} })
 		b.run(10 * time.Second)
 
 		if a := askAside(t, b, "ag1-1"); a.State != ag.TaskDone {
@@ -236,18 +237,18 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 	for _, tt := range []struct {
 		name string
 		// meanwhile happens while the replica is away.
-		meanwhile func(b *bench)
+		meanwhile func(b *managerFixture)
 		k         int32
 	}{
-		{name: "it has restarted", meanwhile: func(*bench) {}, k: 1},
+		{name: "it has restarted", meanwhile: func(*managerFixture) {}, k: 1},
 		{
 			name:      "it is about to stop again",
-			meanwhile: func(b *bench) { b.m.commitRule.HandleAsideRequest(ag.AsideTask{Replica: "ag1-1"}) },
+			meanwhile: func(b *managerFixture) { b.m.commitRule.HandleAsideRequest(ag.AsideTask{Replica: "ag1-1"}) },
 			k:         0,
 		},
 		{
 			name: "a database is joining",
-			meanwhile: func(b *bench) {
+			meanwhile: func(b *managerFixture) {
 				done, err := b.m.commitRule.WithoutSecondaries(b.t.Context())
 				if err != nil {
 					b.t.Fatal(err)
@@ -261,9 +262,9 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			inBench(t, func(t *testing.T, b *bench) {
+			withManager(t, func(t *testing.T, b *managerFixture) {
 				synchronized := func(is bool) {
-					b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": is} })
+					b.sql.with(func(s *fixtureServer) { s.sync = map[string]bool{"ag1-1": is} })
 				}
 				synchronized(true)
 				b.run(10 * time.Second)

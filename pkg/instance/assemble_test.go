@@ -13,7 +13,7 @@ func TestAssembleManager_GivesEachPartAllOfItsDeps(t *testing.T) {
 
 	const absentOnBench = "restorer.RemoveFile"
 
-	for field, part := range reflect.ValueOf(newBenchOf(t, t.TempDir()).m).Elem().Fields() {
+	for field, part := range reflect.ValueOf(newManagerFixtureOf(t, t.TempDir()).m).Elem().Fields() {
 		if part.Kind() != reflect.Pointer || part.IsNil() {
 			continue
 		}

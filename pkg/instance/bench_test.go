@@ -37,17 +37,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// bench is one manager without a process: its loops run in virtual time against a
+// managerFixture is one manager without a process: its loops run in virtual time against a
 // server, an API server and peers that follow the rules that matter here.
-type bench struct {
+type managerFixture struct {
 	// spool is empty unless the test takes backups.
 	spool spool.Ports
 	t     *testing.T
 	m     *manager
 	clock *instancetest.Clock
-	sql   *benchServer
-	api   *benchAPI
-	peers *benchPeers
+	sql   *fixtureServer
+	api   *fixtureAPI
+	peers *fixturePeers
 	file  *volume.StateFile
 	// connect stands for the network to the mirroring endpoints.
 	connect endpointprobe.ConnectFunc
@@ -55,19 +55,23 @@ type bench struct {
 	lists serverobjects.Lister
 }
 
-// inBench runs a scenario in virtual time: a group of replicas ag1-0 (this one) to
+// withManager runs a scenario in virtual time: a group of replicas ag1-0 (this one) to
 // ag1-2, all synchronous, k = 1, this run the holder and its server PRIMARY.
-func inBench(t *testing.T, scenario func(t *testing.T, b *bench)) {
+func withManager(t *testing.T, scenario func(t *testing.T, b *managerFixture)) {
 	t.Helper()
-	inBenchWith(t, func(*bench) {}, scenario)
+	withPreparedManager(t, func(*managerFixture) {}, scenario)
 }
 
-// inBenchWith changes the bench before the manager's loops run.
-func inBenchWith(t *testing.T, prepare func(b *bench), scenario func(t *testing.T, b *bench)) {
+// withPreparedManager changes the fixture before the manager's loops run.
+func withPreparedManager(
+	t *testing.T,
+	prepare func(b *managerFixture),
+	scenario func(t *testing.T, b *managerFixture),
+) {
 	t.Helper()
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t, dir)
+		b := newManagerFixture(t, dir)
 		prepare(b)
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
@@ -83,24 +87,24 @@ func inBenchWith(t *testing.T, prepare func(b *bench), scenario func(t *testing.
 	})
 }
 
-func newBench(t *testing.T, dir string) *bench {
+func newManagerFixture(t *testing.T, dir string) *managerFixture {
 	t.Helper()
-	b := newBenchOf(t, dir)
+	b := newManagerFixtureOf(t, dir)
 	b.t = t
 
 	return b
 }
 
-func newBenchOf(t testing.TB, dir string) *bench {
+func newManagerFixtureOf(t testing.TB, dir string) *managerFixture {
 	t.Helper()
 	server, files := instancetest.NewServer(t, dir)
 	cfg := server.Config
-	b := &bench{
+	b := &managerFixture{
 		clock: server.Clock.(*instancetest.Clock),
-		peers: &benchPeers{answer: map[string]bool{}},
+		peers: &fixturePeers{answer: map[string]bool{}},
 		file:  files.State,
 	}
-	b.sql = &benchServer{
+	b.sql = &fixtureServer{
 		role:       ag.RolePrimary,
 		leaseUntil: time.Now().Add(cfg.Timing.L.Duration),
 		lease:      true,
@@ -108,7 +112,7 @@ func newBenchOf(t testing.TB, dir string) *bench {
 		sync:       map[string]bool{"ag1-1": true, "ag1-2": true},
 		group:      cfg.Group,
 	}
-	b.api = newBenchAPI(cfg, ag.Authority{
+	b.api = newFixtureAPI(cfg, ag.Authority{
 		AGUID:       cfg.UID,
 		Holder:      server.Run,
 		Epoch:       5,
@@ -126,13 +130,13 @@ func newBenchOf(t testing.TB, dir string) *bench {
 		}
 
 		var refusal error
-		b.sql.with(func(s *benchServer) { refusal = s.refuses })
+		b.sql.with(func(s *fixtureServer) { refusal = s.refuses })
 
 		if refusal != nil {
 			return nil, refusal
 		}
 
-		return &benchConn{server: b.sql}, nil
+		return &fixtureConn{server: b.sql}, nil
 	}
 	server.DialDAC = func(ctx context.Context, user, _ string) (mssql.Conn, error) {
 		if err := b.sql.wait(ctx, true); err != nil {
@@ -144,7 +148,7 @@ func newBenchOf(t testing.TB, dir string) *bench {
 		}
 
 		taken := false
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			taken = s.admin
 			if !taken {
 				s.admin = true
@@ -161,7 +165,7 @@ func newBenchOf(t testing.TB, dir string) *bench {
 			}
 		}
 
-		return &benchConn{server: b.sql, admin: true}, nil
+		return &fixtureConn{server: b.sql, admin: true}, nil
 	}
 	b.assemble(server)
 
@@ -169,7 +173,7 @@ func newBenchOf(t testing.TB, dir string) *bench {
 }
 
 // assemble creates the manager. Call it again after a change of the run, the timing or the API server.
-func (b *bench) assemble(server *local.Server) {
+func (b *managerFixture) assemble(server *local.Server) {
 	connect := func(ctx context.Context, address string) error { return b.connect(ctx, address) }
 	b.m = assembleManager(server, b.file, initialLeaseState(server, b.file), externalDeps{
 		api:          b.api,
@@ -180,23 +184,23 @@ func (b *bench) assemble(server *local.Server) {
 }
 
 // run lets virtual time pass.
-func (b *bench) run(d time.Duration) {
+func (b *managerFixture) run(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
 
 // killed is the reason of a kill, or nil.
-func (b *bench) killed() *exit.Error {
+func (b *managerFixture) killed() *exit.Error {
 	select {
-	case e := <-b.m.kills:
+	case e := <-b.m.killRequests:
 		return e
 	default:
 		return nil
 	}
 }
 
-// benchServer is a SQL Server as far as this package asks it.
-type benchServer struct {
+// fixtureServer is a SQL Server as far as this package asks it.
+type fixtureServer struct {
 	mu         sync.Mutex
 	group      string
 	role       ag.Role
@@ -248,7 +252,7 @@ type lateAlter struct {
 }
 
 // settle applies the passing of time.
-func (s *benchServer) settle() {
+func (s *fixtureServer) settle() {
 	s.altered = slices.DeleteFunc(s.altered, func(a lateAlter) bool {
 		due := !time.Now().Before(a.at)
 		if due {
@@ -264,7 +268,7 @@ func (s *benchServer) settle() {
 	}
 }
 
-func (s *benchServer) with(f func(*benchServer)) {
+func (s *fixtureServer) with(f func(*fixtureServer)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.settle()
@@ -272,7 +276,7 @@ func (s *benchServer) with(f func(*benchServer)) {
 }
 
 // wait hangs while the server is frozen, or has no worker thread for the session.
-func (s *benchServer) wait(ctx context.Context, admin bool) error {
+func (s *fixtureServer) wait(ctx context.Context, admin bool) error {
 	for {
 		s.mu.Lock()
 		frozen := s.frozen || (s.busy && !admin)
@@ -288,20 +292,20 @@ func (s *benchServer) wait(ctx context.Context, admin bool) error {
 	}
 }
 
-type benchConn struct {
-	server *benchServer
+type fixtureConn struct {
+	server *fixtureServer
 	admin  bool
 }
 
-func (c *benchConn) Close() error {
+func (c *fixtureConn) Close() error {
 	if c.admin {
-		c.server.with(func(s *benchServer) { s.admin = false })
+		c.server.with(func(s *fixtureServer) { s.admin = false })
 	}
 
 	return nil
 }
 
-func (c *benchConn) Exec(ctx context.Context, batch string) error {
+func (c *fixtureConn) Exec(ctx context.Context, batch string) error {
 	_, err := c.Query(ctx, batch)
 	return err
 }
@@ -312,7 +316,7 @@ var (
 	kText     = regexp.MustCompile(`REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = (\d+)\)`)
 )
 
-func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
+func (c *fixtureConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	if err := c.server.wait(ctx, c.admin); err != nil {
 		return nil, err
 	}
@@ -479,7 +483,7 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 	return nil, fmt.Errorf("the bench does not know this batch: %s", batch)
 }
 
-func (s *benchServer) renew(seconds string) error {
+func (s *fixtureServer) renew(seconds string) error {
 	if !s.lease {
 		return &ag.Error{
 			Kind:    ag.ErrMsg,
@@ -511,7 +515,7 @@ func (s *benchServer) renew(seconds string) error {
 	return nil
 }
 
-func (s *benchServer) stateResults() []mssql.Result {
+func (s *fixtureServer) stateResults() []mssql.Result {
 	ticks := int64(math.MaxInt64)
 	if s.lease && !s.fresh {
 		ticks = max(0, int64(time.Until(s.leaseUntil)/cmp.Or(s.unit, time.Millisecond)))
@@ -570,8 +574,8 @@ func (s *benchServer) stateResults() []mssql.Result {
 	}
 }
 
-// benchAPI is an API server with one Lease.
-type benchAPI struct {
+// fixtureAPI is an API server with one Lease.
+type fixtureAPI struct {
 	cfg config.Config
 
 	mu      sync.Mutex
@@ -589,15 +593,15 @@ type benchAPI struct {
 
 var errDown = errors.New("connection refused")
 
-func newBenchAPI(cfg config.Config, a ag.Authority) *benchAPI {
-	api := &benchAPI{cfg: cfg, version: 100}
+func newFixtureAPI(cfg config.Config, a ag.Authority) *fixtureAPI {
+	api := &fixtureAPI{cfg: cfg, version: 100}
 	api.put(a)
 
 	return api
 }
 
 // put is the controller's swap.
-func (a *benchAPI) put(next ag.Authority) {
+func (a *fixtureAPI) put(next ag.Authority) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
@@ -618,13 +622,13 @@ func (a *benchAPI) put(next ag.Authority) {
 }
 
 // change edits the record as the controller would.
-func (a *benchAPI) change(f func(*ag.Authority)) {
+func (a *fixtureAPI) change(f func(*ag.Authority)) {
 	now := a.record()
 	f(&now)
 	a.put(now)
 }
 
-func (a *benchAPI) record() ag.Authority {
+func (a *fixtureAPI) record() ag.Authority {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	r, _ := kubestore.Decode(a.lease, a.cfg.UID)
@@ -632,14 +636,14 @@ func (a *benchAPI) record() ag.Authority {
 	return r
 }
 
-func (a *benchAPI) with(f func(*benchAPI)) {
+func (a *fixtureAPI) with(f func(*fixtureAPI)) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	f(a)
 }
 
 // answer waits as long as an answer takes.
-func (a *benchAPI) answer(ctx context.Context) error {
+func (a *fixtureAPI) answer(ctx context.Context) error {
 	a.mu.Lock()
 	down := a.down
 	delay := a.delay
@@ -656,7 +660,7 @@ func (a *benchAPI) answer(ctx context.Context) error {
 	return nil
 }
 
-func (a *benchAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
+func (a *fixtureAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	if err := a.answer(ctx); err != nil {
 		return nil, err
 	}
@@ -672,7 +676,7 @@ func (a *benchAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
 	return a.lease.DeepCopy(), nil
 }
 
-func (a *benchAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
+func (a *fixtureAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
 	a.mu.Lock()
 	if a.down {
 		a.mu.Unlock()
@@ -698,7 +702,7 @@ func (a *benchAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*c
 	return out.DeepCopy(), nil
 }
 
-func (a *benchAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
+func (a *fixtureAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
 	if a.before != nil {
 		a.before()
 	}
@@ -712,12 +716,12 @@ func (a *benchAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Auth
 	}
 
 	a.put(next)
-	a.with(func(a *benchAPI) { a.swaps = append(a.swaps, next.CommitRule) })
+	a.with(func(a *fixtureAPI) { a.swaps = append(a.swaps, next.CommitRule) })
 
 	return a.record(), nil
 }
 
-func (a *benchAPI) Annotations(ctx context.Context) (map[string]string, error) {
+func (a *fixtureAPI) Annotations(ctx context.Context) (map[string]string, error) {
 	if err := a.answer(ctx); err != nil {
 		return nil, err
 	}
@@ -728,8 +732,8 @@ func (a *benchAPI) Annotations(ctx context.Context) (map[string]string, error) {
 	return map[string]string{v1alpha1.AnnotationFenced: a.fenced}, nil
 }
 
-// benchPeers answer failsafe questions.
-type benchPeers struct {
+// fixturePeers answer failsafe questions.
+type fixturePeers struct {
 	mu     sync.Mutex
 	answer map[string]bool
 	asked  int
@@ -742,7 +746,7 @@ type benchPeers struct {
 	databasesErr error
 }
 
-func (p *benchPeers) Failsafe(
+func (p *fixturePeers) Failsafe(
 	_ context.Context,
 	peer managerapi.Peer,
 	_ managerapi.FailsafeRequest,
@@ -754,7 +758,7 @@ func (p *benchPeers) Failsafe(
 	return managerapi.FailsafeAnswer{Granted: p.answer[peer.Name], Reason: "as the test wants"}, nil
 }
 
-func (p *benchPeers) SendSeen(_ context.Context, _ managerapi.Peer, s managerapi.Seen) error {
+func (p *fixturePeers) SendSeen(_ context.Context, _ managerapi.Peer, s managerapi.Seen) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.told = append(p.told, s)
@@ -762,22 +766,22 @@ func (p *benchPeers) SendSeen(_ context.Context, _ managerapi.Peer, s managerapi
 	return nil
 }
 
-func (p *benchPeers) Databases(context.Context, managerapi.Peer) (ag.DatabaseRecord, error) {
+func (p *fixturePeers) Databases(context.Context, managerapi.Peer) (ag.DatabaseRecord, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	return p.databases, p.databasesErr
 }
 
-func (p *benchPeers) Database(context.Context, managerapi.Peer, managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
+func (p *fixturePeers) Database(context.Context, managerapi.Peer, managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
 	return ag.PeerDatabase{}, nil
 }
 
-func (p *benchPeers) BackupFacts(context.Context, managerapi.Peer) (managerapi.BackupFacts, error) {
+func (p *fixturePeers) BackupFacts(context.Context, managerapi.Peer) (managerapi.BackupFacts, error) {
 	return managerapi.BackupFacts{}, nil
 }
 
-func (p *benchPeers) Task(_ context.Context, peer managerapi.Peer, t ag.Task) (ag.TaskAnswer, error) {
+func (p *fixturePeers) Task(_ context.Context, peer managerapi.Peer, t ag.Task) (ag.TaskAnswer, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -789,7 +793,7 @@ func (p *benchPeers) Task(_ context.Context, peer managerapi.Peer, t ag.Task) (a
 	return p.task, nil
 }
 
-func (p *benchPeers) say(yes bool, names ...string) {
+func (p *fixturePeers) say(yes bool, names ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 

@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// assembleClosing creates the part that closes the server to clients for a cutover. If an earlier run has stored that
-// the server is closed, it starts closed.
-func (m *manager) assembleClosing() {
+// assembleCloser creates the part that keeps clients out of the server during a cutover. The request for that is an
+// annotation, of which the state file has a copy. A server that was closed before a restart therefore starts closed.
+func (m *manager) assembleCloser() {
 	m.closer = cutover.New(m.Server, cutover.Deps{BackUpLast: m.backups.BackUpLast, Save: m.saveServerObjects})
 
 	storedAnnotations := map[string]string{v1alpha1.AnnotationClosed: m.stateFile.Get().Closed}
@@ -30,12 +30,13 @@ func (m *manager) applyClosedAnnotation(annotations map[string]string) {
 	}
 }
 
-// saveServerObjects writes the logins and jobs to the backup store now.
+// saveServerObjects writes the logins and jobs to this server's backup store now. A cutover needs that, so that the
+// standby gets the newest ones.
 func (m *manager) saveServerObjects(ctx context.Context) error {
-	own, err := m.site.Own()
+	ownStore, err := m.site.Own()
 	if err != nil {
 		return err
 	}
 
-	return m.saver.Save(ctx, own)
+	return m.saver.Save(ctx, ownStore)
 }

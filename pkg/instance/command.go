@@ -48,6 +48,8 @@ const memoryLimit = 192 << 20
 // gcPercent is below Go's default of 100, because garbage takes memory away from SQL Server.
 const gcPercent = 55
 
+// newRunCommand returns `instance run`, the main process of the container. It limits the memory of the Go runtime,
+// unless the environment does, and then runs the instance manager.
 func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	options := config.DefaultOptions()
 	var volumes []string
@@ -70,7 +72,7 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 			}
 
 			if profiles.String() == "" {
-				runtime.MemProfileRate = 0
+				runtime.MemProfileRate = 0 // No profiles are served, so do not sample allocations.
 			}
 
 			if err := kubestore.SetShortAPIServerTimeouts(); err != nil {
@@ -120,6 +122,7 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	return cmd
 }
 
+// newInstallCommand returns `instance install`, with which an init container copies this program into the pod.
 func newInstallCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "install DEST",
@@ -132,6 +135,7 @@ func newInstallCommand() *cobra.Command {
 	}
 }
 
+// newProbeCommand returns `instance probe`, with which the operator learns the version of SQL Server in an image.
 func newProbeCommand() *cobra.Command {
 	program := config.DefaultOptions().Program
 	file := "/dev/termination-log"
@@ -148,6 +152,7 @@ func newProbeCommand() *cobra.Command {
 	return cmd
 }
 
+// newWaitCommand returns `instance wait`, which keeps a placeholder pod running until it is stopped.
 func newWaitCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "wait",
@@ -158,6 +163,7 @@ func newWaitCommand() *cobra.Command {
 	}
 }
 
+// newTransferCommand returns `instance transfer`, the instance manager's child process for uploads and downloads.
 func newTransferCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	return &cobra.Command{
 		Use: "transfer",
@@ -172,6 +178,7 @@ func newTransferCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	}
 }
 
+// newReceiveCommand returns `instance receive`, which the plugin runs in the container to upload backup files.
 func newReceiveCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	return &cobra.Command{
 		Use:    "receive",

@@ -26,7 +26,7 @@ import (
 func startContained(t *testing.T, s *storetest.Memory, policy *backup.Policy) *newServers {
 	t.Helper()
 
-	return startNewServers(t, s, 2, policy, func(b *bench) {
+	return startNewServers(t, s, 2, policy, func(b *managerFixture) {
 		o := &b.m.Options
 		b.m.Config.Contained, o.MachineKeyDir = true, t.TempDir()
 		write(t, filepath.Join(o.MachineKeyDir, "key"), "the machine key")

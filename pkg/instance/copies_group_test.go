@@ -221,7 +221,7 @@ func TestCopies_SayThatBackupsWaitForEncryption(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		g := &storeGroup{}
-		g.databaseGroup = startDatabaseGroup(t, 2, true, g.withStore(), func(b *bench) {
+		g.databaseGroup = startDatabaseGroup(t, 2, true, g.withStore(), func(b *managerFixture) {
 			if !b.m.Config.Backup.Encrypt { // the managers share it
 				b.m.Config.Backup.Encrypt = true
 			}
@@ -254,7 +254,9 @@ func TestCopies_NotWithOlderManagers(t *testing.T) {
 	t.Parallel()
 
 	policy := func() *backup.Policy { return &backup.Policy{Mode: backup.ModeManaged} }
-	if storeseed.New(newBench(t, t.TempDir()).m.Server, storeseed.Deps{Policy: policy}).Usable(t.Context(), "orders") {
+	if storeseed.New(
+		newManagerFixture(t, t.TempDir()).m.Server, storeseed.Deps{Policy: policy},
+	).Usable(t.Context(), "orders") {
 		t.Error("the store is used")
 	}
 }

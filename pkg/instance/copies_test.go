@@ -32,13 +32,13 @@ func (c slowCopies) Query(ctx context.Context, batch string) ([]mssql.Result, er
 
 func TestCopies_AServerWithManyDatabasesGetsTheTimeToTell(t *testing.T) {
 	t.Parallel()
-	inBenchWith(t, func(b *bench) {
+	withPreparedManager(t, func(b *managerFixture) {
 		usual := b.m.Dial
 		b.m.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			c, err := usual(ctx, user, password)
 			return slowCopies{Conn: c, batch: tsql.ManagerCopies(b.m.Config.Group)}, err
 		}
-	}, func(t *testing.T, b *bench) {
+	}, func(t *testing.T, b *managerFixture) {
 		b.run(3 * time.Minute)
 
 		if c := b.m.View.Snapshot().Copies; len(c.Copies) == 0 {

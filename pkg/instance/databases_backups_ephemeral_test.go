@@ -22,7 +22,7 @@ func TestBackups_AFileThatIsLostWithThePodIsNone(t *testing.T) {
 
 		scratch := filepath.Join(t.TempDir(), "tmp")
 
-		g := startDatabaseGroup(t, 2, true, func(b *bench) { b.m.Options.Ephemeral = []string{scratch} })
+		g := startDatabaseGroup(t, 2, true, func(b *managerFixture) { b.m.Options.Ephemeral = []string{scratch} })
 		m := g.managers[0]
 		for database, dir := range map[string]string{
 			"lost":  scratch,

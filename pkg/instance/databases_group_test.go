@@ -28,15 +28,15 @@ type databaseGroup struct {
 	t        *testing.T
 	cluster  *simserver.Cluster
 	managers []*manager
-	api      *benchAPI
+	api      *fixtureAPI
 	asked    int
-	// prepare changes each bench before its manager is assembled.
-	prepare []func(*bench)
+	// prepare changes each fixture before its manager is assembled.
+	prepare []func(*managerFixture)
 }
 
 // managerPeers asks the managers themselves, in the place of the network.
 type managerPeers struct {
-	*benchPeers
+	*fixturePeers
 	g *databaseGroup
 }
 
@@ -88,7 +88,7 @@ func startServers(t *testing.T, count int) *simserver.Cluster {
 
 // startDatabaseGroup starts a group; without leases it has CLUSTER_TYPE = NONE. Only prepare may change the options or
 // the configuration of a manager, because its loops read them without a lock.
-func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func(*bench)) *databaseGroup {
+func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func(*managerFixture)) *databaseGroup {
 	t.Helper()
 
 	if testing.Short() {
@@ -148,7 +148,7 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func
 // manage makes the manager of a server; the first one holds the Lease.
 func (g *databaseGroup) manage(i int) *manager {
 	g.t.Helper()
-	node, b := g.cluster.Nodes[i], newBench(g.t, g.t.TempDir())
+	node, b := g.cluster.Nodes[i], newManagerFixture(g.t, g.t.TempDir())
 	m := b.m
 	m.Identity.Pod = node.Name
 	m.Run.Replica = node.Name
@@ -159,7 +159,7 @@ func (g *databaseGroup) manage(i int) *manager {
 	m.Net = node.Network()
 	m.Dial = m.Loopback(int32(node.Port))                          //nolint:gosec // a port
 	m.DialContained = m.LoopbackTo(int32(node.Port), "ag1_master") //nolint:gosec // a port
-	m.Peers = managerPeers{benchPeers: b.peers, g: g}
+	m.Peers = managerPeers{fixturePeers: b.peers, g: g}
 	m.Starts.Store(1)
 	write(g.t, m.Options.SAPasswordFile, simserver.SAPassword)
 

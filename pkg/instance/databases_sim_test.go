@@ -364,7 +364,7 @@ func TestDatabases_ASuspectOneOfAnInstanceIsReportedAndCounted(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		got, count := m.buildStatus().NotOnline, (&bench{t: t, m: m}).gauge("mssql_databases_unusable")
+		got, count := m.buildStatus().NotOnline, (&managerFixture{t: t, m: m}).gauge("mssql_databases_unusable")
 		if len(got) != 1 || got[0] != (ag.NotOnline{Name: "shop", State: ag.DatabaseSuspect}) || count != 1 {
 			t.Errorf("reported %v, counted %v", got, count)
 		}

@@ -33,7 +33,7 @@ type databaseServer struct {
 	done     []string
 }
 
-// databaseConn answers about the database, and leaves all else to the bench.
+// databaseConn answers about the database, and leaves all else to the fixture.
 type databaseConn struct {
 	mssql.Conn
 	s *databaseServer
@@ -100,7 +100,7 @@ func (s *databaseServer) did() []string {
 }
 
 // inDatabases runs the rounds that keep the record.
-func inDatabases(t *testing.T, s *databaseServer, prepare func(*bench), scenario func(b *bench)) {
+func inDatabases(t *testing.T, s *databaseServer, prepare func(*managerFixture), scenario func(b *managerFixture)) {
 	t.Helper()
 	inDatabaseRounds(t, s, (*databases.Maintainer).RecordLoop, prepare, scenario)
 }
@@ -109,18 +109,18 @@ func inDatabaseRounds(
 	t *testing.T,
 	s *databaseServer,
 	rounds func(*databases.Maintainer, context.Context),
-	prepare func(*bench),
-	scenario func(b *bench),
+	prepare func(*managerFixture),
+	scenario func(b *managerFixture),
 ) {
 	t.Helper()
-	inBenchWith(t, func(b *bench) {
+	withPreparedManager(t, func(b *managerFixture) {
 		usual := b.m.Dial
 		b.m.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			c, err := usual(ctx, user, password)
 			return databaseConn{Conn: c, s: s}, err
 		}
 		prepare(b)
-	}, func(t *testing.T, b *bench) {
+	}, func(t *testing.T, b *managerFixture) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
 		wg.Go(func() { rounds(b.m.databases, ctx) })
@@ -131,7 +131,7 @@ func inDatabaseRounds(
 }
 
 // gauge reads a metric without labels; −1 when it is absent.
-func (b *bench) gauge(name string) float64 {
+func (b *managerFixture) gauge(name string) float64 {
 	b.t.Helper()
 
 	families, err := b.m.monitor.Registry.Gather()
@@ -151,7 +151,7 @@ func (b *bench) gauge(name string) float64 {
 func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 	t.Parallel()
 	s := &databaseServer{grouped: true, owner: []byte{1}}
-	inDatabases(t, s, func(b *bench) {
+	inDatabases(t, s, func(b *managerFixture) {
 		err := b.enterDatabase(ag.RecordedDatabase{
 			Name:             "orders",
 			Family:           "F1",
@@ -162,7 +162,7 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-	}, func(b *bench) {
+	}, func(b *managerFixture) {
 		b.run(time.Minute)
 
 		if want := []string{
@@ -206,7 +206,7 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 	t.Parallel()
 	s := &databaseServer{grouped: true, owner: []byte{1}}
-	inDatabases(t, s, func(b *bench) {
+	inDatabases(t, s, func(b *managerFixture) {
 		err := b.enterDatabase(ag.RecordedDatabase{
 			Name:             "orders",
 			Family:           "F1",
@@ -217,7 +217,7 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-	}, func(b *bench) {
+	}, func(b *managerFixture) {
 		b.run(time.Minute)
 		s.mu.Lock()
 		s.trusted = true // a person does that on the new primary
@@ -240,7 +240,7 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 func TestDatabases_TrustIsNotTurnedOnUnderAnotherOwner(t *testing.T) {
 	t.Parallel()
 	s := &databaseServer{grouped: true, owner: []byte{1}}
-	inDatabases(t, s, func(b *bench) {
+	inDatabases(t, s, func(b *managerFixture) {
 		was := ag.DatabaseSettings{Owner: "bb", Trustworthy: true, Chaining: true}
 		if err := b.enterDatabase(ag.RecordedDatabase{
 			Name:             "orders",
@@ -251,7 +251,7 @@ func TestDatabases_TrustIsNotTurnedOnUnderAnotherOwner(t *testing.T) {
 		}); err != nil {
 			t.Fatal(err)
 		}
-	}, func(b *bench) {
+	}, func(b *managerFixture) {
 		b.run(time.Minute + databases.OwnerLoginTimeout)
 
 		if did := s.did(); len(did) > 0 {
@@ -263,21 +263,22 @@ func TestDatabases_TrustIsNotTurnedOnUnderAnotherOwner(t *testing.T) {
 // What a standalone server needs no group for: its logs fill the volume all the same.
 func TestDatabases_LogsOfAStandaloneServerAreMeasured(t *testing.T) {
 	t.Parallel()
-	inDatabaseRounds(t, &databaseServer{}, (*databases.Maintainer).LogLoop, func(*bench) {}, func(b *bench) {
-		b.run(databases.LogsEvery + time.Second)
+	inDatabaseRounds(t, &databaseServer{}, (*databases.Maintainer).LogLoop, func(*managerFixture) {},
+		func(b *managerFixture) {
+			b.run(databases.LogsEvery + time.Second)
 
-		if got := b.m.buildStatus().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{
-			{Database: "orders", Percent: 100},
-		}) {
-			b.t.Errorf("logs that nobody backs up: %+v", got)
-		}
-	})
+			if got := b.m.buildStatus().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{
+				{Database: "orders", Percent: 100},
+			}) {
+				b.t.Errorf("logs that nobody backs up: %+v", got)
+			}
+		})
 }
 
 func TestDatabases_ASecondaryFollowsTheRecordAndDropsWhatWasDeleted(t *testing.T) {
 	t.Parallel()
 	s := &databaseServer{restored: true}
-	inDatabases(t, s, func(b *bench) {
+	inDatabases(t, s, func(b *managerFixture) {
 		asSecondary(b)
 		b.peers.databases = ag.DatabaseRecord{
 			AGUID:    b.m.Config.UID,
@@ -287,7 +288,7 @@ func TestDatabases_ASecondaryFollowsTheRecordAndDropsWhatWasDeleted(t *testing.T
 				{Name: "orders", Family: "F1", Joined: true, Deleted: true}, {Name: "crm", Family: "F2", Joined: true},
 			},
 		}
-	}, func(b *bench) {
+	}, func(b *managerFixture) {
 		b.run(time.Minute)
 
 		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); !f.Joined || !f.Complete {
@@ -309,7 +310,9 @@ func TestDatabases_ASecondaryFollowsTheRecordAndDropsWhatWasDeleted(t *testing.T
 func TestDatabases_TheRecordIsCompleteOnceAllHaveAnswered(t *testing.T) {
 	t.Parallel()
 	s := &databaseServer{}
-	inDatabases(t, s, func(b *bench) { b.peers.databasesErr = errors.New("no route to host") }, func(b *bench) {
+	inDatabases(t, s, func(b *managerFixture) {
+		b.peers.databasesErr = errors.New("no route to host")
+	}, func(b *managerFixture) {
 		b.run(time.Minute)
 
 		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.PlanDeclaredDatabase(
@@ -333,10 +336,10 @@ func TestDatabases_TheRecordIsCompleteOnceAllHaveAnswered(t *testing.T) {
 
 func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 
-		k := func() (k int32) { b.sql.with(func(s *benchServer) { k = s.k }); return k }
+		k := func() (k int32) { b.sql.with(func(s *fixtureServer) { k = s.k }); return k }
 		done, err := b.m.commitRule.WithoutSecondaries(t.Context())
 		if err != nil || k() != 0 {
 			t.Fatalf("k is %d, %v", k(), err)
@@ -370,7 +373,7 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 }
 
 // enterDatabase adds a database to the record, as an earlier primary would have.
-func (b *bench) enterDatabase(d ag.RecordedDatabase) error {
+func (b *managerFixture) enterDatabase(d ag.RecordedDatabase) error {
 	record := objectsync.RecordDatabase(b.m.databases.Record(), d)
 	return b.m.Objects.Update(func(o *volume.Objects) { o.Databases = record })
 }

@@ -26,7 +26,7 @@ func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	b := newBench(t, dir)
+	b := newManagerFixture(t, dir)
 	ctx := context.Background()
 	seal := managerapi.SealRequest{AGUID: b.m.Config.UID, Epoch: 9, Version: "100"}
 	remove(t, dir)
@@ -72,25 +72,25 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 	asker := ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
 	tests := []struct {
 		name   string
-		change func(b *bench, reading *local.State, r *managerapi.FailsafeRequest)
+		change func(b *managerFixture, reading *local.State, r *managerapi.FailsafeRequest)
 		want   bool
 		reason string
 	}{
 		{
 			name:   "a secondary of the asker",
-			change: func(*bench, *local.State, *managerapi.FailsafeRequest) {},
+			change: func(*managerFixture, *local.State, *managerapi.FailsafeRequest) {},
 			want:   true,
 			reason: "",
 		},
 		{
 			name:   "a secondary that lost its primary",
-			change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Primary = "" },
+			change: func(_ *managerFixture, l *local.State, _ *managerapi.FailsafeRequest) { l.Primary = "" },
 			want:   true,
 			reason: "",
 		},
 		{
 			name: "a secondary of another primary",
-			change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
+			change: func(_ *managerFixture, l *local.State, _ *managerapi.FailsafeRequest) {
 				l.Primary = "AG1-2"
 			},
 			want:   false,
@@ -98,7 +98,7 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 		},
 		{
 			name: "a resolving replica, whatever it says of a primary",
-			change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
+			change: func(_ *managerFixture, l *local.State, _ *managerapi.FailsafeRequest) {
 				l.Role = ag.RoleResolving
 				l.Primary = "AG1-0"
 			},
@@ -107,25 +107,25 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 		},
 		{
 			name:   "a PRIMARY itself",
-			change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Role = ag.RolePrimary },
+			change: func(_ *managerFixture, l *local.State, _ *managerapi.FailsafeRequest) { l.Role = ag.RolePrimary },
 			want:   false,
 			reason: "PRIMARY itself",
 		},
 		{
 			name:   "another resource",
-			change: func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.AGUID = "other" },
+			change: func(_ *managerFixture, _ *local.State, r *managerapi.FailsafeRequest) { r.AGUID = "other" },
 			want:   false,
 			reason: "another resource",
 		},
 		{
 			name:   "another group",
-			change: func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.GroupID = "other" },
+			change: func(_ *managerFixture, _ *local.State, r *managerapi.FailsafeRequest) { r.GroupID = "other" },
 			want:   false,
 			reason: "another group",
 		},
 		{
 			name: "an epoch below the seal",
-			change: func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
+			change: func(b *managerFixture, _ *local.State, _ *managerapi.FailsafeRequest) {
 				_, err := (handler{b.m}).Seal(context.Background(), managerapi.SealRequest{
 					AGUID:   b.m.Config.UID,
 					Epoch:   9,
@@ -140,7 +140,7 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 		},
 		{
 			name: "an epoch below what was heard",
-			change: func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
+			change: func(b *managerFixture, _ *local.State, _ *managerapi.FailsafeRequest) {
 				if err := (handler{b.m}).Seen(context.Background(), managerapi.Seen{
 					AGUID: b.m.Config.UID,
 					Epoch: 8,
@@ -155,7 +155,7 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			b := newBench(t, t.TempDir())
+			b := newManagerFixture(t, t.TempDir())
 			reading := local.State{
 				Role:    ag.RoleSecondary,
 				GroupID: "GROUP-1",

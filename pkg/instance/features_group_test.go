@@ -61,7 +61,7 @@ func startFeatureGroup(t *testing.T, store *storetest.Memory, site uint64, conta
 		contained:  contained,
 		configFile: filepath.Join(t.TempDir(), "instance.json"),
 	}
-	g.prepare = []func(*bench){g.prepareManager}
+	g.prepare = []func(*managerFixture){g.prepareManager}
 	g.cluster = startFeatureServers(t, 2, site)
 
 	for i := range g.cluster.Nodes {
@@ -74,7 +74,7 @@ func startFeatureGroup(t *testing.T, store *storetest.Memory, site uint64, conta
 	return g
 }
 
-func (g *featureGroup) prepareManager(b *bench) {
+func (g *featureGroup) prepareManager(b *managerFixture) {
 	server := b.m.Server
 	server.Options.ConfigFile = g.configFile
 	server.Config.Timing = config.NewTiming(v1alpha1.TimingSpec{}.Effective())

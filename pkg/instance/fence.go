@@ -55,7 +55,7 @@ func (m *manager) readFence(ctx context.Context) (*fenceRequest, error) {
 // respond, it returns the request that an earlier run has stored.
 func (m *manager) initialFence(ctx context.Context) *fenceRequest {
 	stored := m.stateFile.Get().Fenced
-	if m.api == nil {
+	if m.api == nil { // Without an API server, a replica cannot be fenced.
 		return nil
 	}
 
@@ -106,8 +106,9 @@ func (m *manager) fenceLoop(ctx context.Context) {
 		}
 
 		m.storeFence(fence)
-		drainChannel(m.fences)
-		m.fences <- fence
+		// Replace a result that the supervisor has not read yet, so that the send cannot block.
+		drainChannel(m.fenceUpdates)
+		m.fenceUpdates <- fence
 	}
 }
 
@@ -132,8 +133,8 @@ func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, fenc
 			if isStopSignal(sig) {
 				return
 			}
-		case newest := <-m.fences:
-			if newest == nil {
+		case currentFence := <-m.fenceUpdates:
+			if currentFence == nil {
 				m.Log.Info("Replica is no longer fenced: the container restarts")
 				return
 			}

@@ -15,7 +15,8 @@ import (
 // handler answers the operator and the other instance managers by delegating to the parts of the run.
 type handler struct{ m *manager }
 
-// Status implements managerapi.Handler.
+// Status returns this instance manager's status for the operator. It adds the count of changes, from which the
+// operator's next change poll starts.
 func (h handler) Status(context.Context) ag.ManagerStatus {
 	// Read the count of changes first, so that the status is at least as new as the count that it carries.
 	poll := h.m.changes.Now()
@@ -27,9 +28,10 @@ func (h handler) Status(context.Context) ag.ManagerStatus {
 	return status
 }
 
-// PollChanges implements managerapi.Handler.
-func (h handler) PollChanges(ctx context.Context, change int64) ag.ChangePoll {
-	return h.m.changes.PollChanges(ctx, change)
+// PollChanges answers the operator's change poll. It waits, for a limited time, until the count of changes differs from
+// knownCount.
+func (h handler) PollChanges(ctx context.Context, knownCount int64) ag.ChangePoll {
+	return h.m.changes.PollChanges(ctx, knownCount)
 }
 
 // buildStatus collects what the operator must know about this run from all of its parts. It does not query SQL Server.
@@ -114,9 +116,10 @@ func (m *manager) addStorageStatus(status *ag.ManagerStatus) {
 	status.RecoveredDatabases = m.recoverer.ToJoin()
 }
 
-// Seal implements managerapi.Handler.
-func (h handler) Seal(_ context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
-	answer, err := h.m.guard.Seal(r)
+// Seal handles the operator's request to stop confirming earlier primaries, which precedes a new grant of the Lease.
+// The answer has the status as it is after the request.
+func (h handler) Seal(_ context.Context, request managerapi.SealRequest) (managerapi.SealAnswer, error) {
+	answer, err := h.m.guard.Seal(request)
 	if err != nil {
 		return managerapi.SealAnswer{}, err
 	}
@@ -124,17 +127,20 @@ func (h handler) Seal(_ context.Context, r managerapi.SealRequest) (managerapi.S
 	return managerapi.SealAnswer{Sealed: answer.OK, Reason: answer.Why, Manager: h.m.buildStatus()}, nil
 }
 
-// Failsafe implements managerapi.Handler.
-func (h handler) Failsafe(_ context.Context, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
-	return h.m.guard.AnswerFailsafe(r)
+// Failsafe answers a primary that cannot reach the API server, and asks this replica to confirm that it may keep
+// writing.
+func (h handler) Failsafe(_ context.Context, request managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
+	return h.m.guard.AnswerFailsafe(request)
 }
 
-// Seen implements managerapi.Handler.
-func (h handler) Seen(_ context.Context, r managerapi.Seen) error {
-	return h.m.guard.RecordPeerEpoch(r)
+// Seen records the highest epoch that another instance manager has seen, so that this one no longer confirms an earlier
+// primary.
+func (h handler) Seen(_ context.Context, seen managerapi.Seen) error {
+	return h.m.guard.RecordPeerEpoch(seen)
 }
 
-// Databases implements managerapi.Handler.
+// Databases returns this replica's record of the group's databases to another replica. It adds the databases that the
+// secondaries are to restore from the backup store.
 func (h handler) Databases(context.Context) ag.DatabaseRecord {
 	record := h.m.databases.Record()
 	record.Wanted = h.m.seeder.Wanted()
@@ -142,8 +148,10 @@ func (h handler) Databases(context.Context) ag.DatabaseRecord {
 	return record
 }
 
-// Database implements managerapi.Handler. It describes this replica's copy of one database to another replica.
+// Database describes this replica's copy of one database to another replica, with this server's certificates and the
+// progress of a restore from the backup store.
 func (h handler) Database(ctx context.Context, request managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
+	// The database is about to join the group. Log backups must wait, or they would truncate log that it needs.
 	if request.Joins {
 		h.m.seeder.MarkJoining(request.Name)
 	}
@@ -157,19 +165,20 @@ func (h handler) Database(ctx context.Context, request managerapi.DatabaseReques
 	return database, err
 }
 
-// BackupFacts implements managerapi.Handler.
+// BackupFacts tells another instance manager which databases this server has, and which backups other software has
+// taken of them.
 func (h handler) BackupFacts(ctx context.Context) (managerapi.BackupFacts, error) {
 	return h.m.backups.Facts(ctx)
 }
 
-// StrayFiles implements managerapi.Handler.
+// StrayFiles returns the paths of database files that are on no persistent volume, and so are lost with the pod.
 func (h handler) StrayFiles(ctx context.Context) (managerapi.StrayFiles, error) {
 	paths, err := h.m.databases.ReadStrayFiles(ctx)
 
 	return managerapi.StrayFiles{Paths: paths}, err
 }
 
-// Objects implements managerapi.Handler.
-func (h handler) Objects(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
-	return h.m.copier.ListFor(ctx, replica, r)
+// Objects returns this server's logins and jobs to the named replica, which copies them.
+func (h handler) Objects(ctx context.Context, replica string, request managerapi.ObjectsRequest) ([]byte, error) {
+	return h.m.copier.ListFor(ctx, replica, request)
 }

@@ -29,54 +29,62 @@ const (
 	operatorSupport         // also in [Loops.OperatorSupportLoops]
 )
 
-// allLoops returns all background loops in the order of their start. The simulation's digests depend on that order.
-// grouped is true if the server is a replica of a group.
-func (m *manager) allLoops(grouped bool) []loop {
+// allLoops returns all background loops in the order of their start. The simulation's traces depend on that order.
+// inGroup is true if the server is a replica of a group.
+func (m *manager) allLoops(inGroup bool) []loop {
 	const (
-		always   = true
-		awaited  = true
-		detached = false
+		always     = true
+		awaited    = true
+		notAwaited = false
 	)
 
-	leased := m.HasLease()
-	spooled := m.takesBackups()
+	hasLease := m.HasLease()
+	hasBackups := m.takesBackups()
 
+	// Before it exits, the instance manager waits for the awaited loops. set says whether the simulation runs a loop
+	// too.
 	return []loop{
-		{name: "write lease", run: m.guard.WriteLeaseLoop, enabled: grouped, awaited: awaited, set: simulated},
-		{name: "Lease", run: m.guard.LeaseLoop, enabled: leased, awaited: awaited, set: simulated},
-		{name: "commit rule", run: m.commitRule.RuleLoop, enabled: leased, awaited: awaited, set: simulated},
-		{name: "health check", run: m.guard.HealthLoop, enabled: grouped, awaited: awaited, set: simulated},
+		{name: "write lease", run: m.guard.WriteLeaseLoop, enabled: inGroup, awaited: awaited, set: simulated},
+		{name: "Lease", run: m.guard.LeaseLoop, enabled: hasLease, awaited: awaited, set: simulated},
+		{name: "commit rule", run: m.commitRule.RuleLoop, enabled: hasLease, awaited: awaited, set: simulated},
+		{name: "health check", run: m.guard.HealthLoop, enabled: inGroup, awaited: awaited, set: simulated},
 		{name: "queued tasks", run: m.taskLoop, enabled: always, awaited: awaited, set: simulated},
-		{name: "resuming databases", run: m.commitRule.ResumeLoop, enabled: leased, awaited: awaited, set: simulated},
-		{name: "endpoint probes", run: m.prober.Loop, enabled: leased, awaited: awaited, set: simulated},
+		{name: "resuming databases", run: m.commitRule.ResumeLoop, enabled: hasLease, awaited: awaited, set: simulated},
+		{name: "endpoint probes", run: m.prober.Loop, enabled: hasLease, awaited: awaited, set: simulated},
 		{
 			name:    "waking idle databases",
 			run:     m.commitRule.CheckpointLoop,
-			enabled: !leased,
+			enabled: !hasLease,
 			awaited: awaited,
 			set:     simulated,
 		},
-		{name: "record of databases", run: m.databases.RecordLoop, enabled: grouped, awaited: awaited, set: simulated},
-		{name: "scheduled backups", run: m.backups.Loop, enabled: spooled, awaited: detached, set: simulated},
-		{name: "backup tasks", run: m.backups.TaskLoop, enabled: spooled, awaited: detached, set: simulated},
-		{name: "restores", run: m.restorer.Loop, enabled: spooled, awaited: detached, set: simulated},
-		{name: "server restore", run: m.recoverer.Loop, enabled: spooled, awaited: detached, set: simulated},
-		{name: "restore tests", run: m.restoreTester.Loop, enabled: spooled, awaited: detached, set: simulated},
-		{name: "replacing databases", run: m.replacer.Loop, enabled: spooled, awaited: detached, set: simulated},
-		{name: "seeding from the store", run: m.seeder.Loop, enabled: spooled, awaited: detached, set: simulated},
-		{name: "number of changes", run: m.changes.Loop, enabled: m.changes != nil, awaited: detached, set: simulated},
+		{name: "record of databases", run: m.databases.RecordLoop, enabled: inGroup, awaited: awaited, set: simulated},
+		{name: "scheduled backups", run: m.backups.Loop, enabled: hasBackups, awaited: notAwaited, set: simulated},
+		{name: "backup tasks", run: m.backups.TaskLoop, enabled: hasBackups, awaited: notAwaited, set: simulated},
+		{name: "restores", run: m.restorer.Loop, enabled: hasBackups, awaited: notAwaited, set: simulated},
+		{name: "server restore", run: m.recoverer.Loop, enabled: hasBackups, awaited: notAwaited, set: simulated},
+		{name: "restore tests", run: m.restoreTester.Loop, enabled: hasBackups, awaited: notAwaited, set: simulated},
+		{name: "replacing databases", run: m.replacer.Loop, enabled: hasBackups, awaited: notAwaited, set: simulated},
+		{name: "seeding from the store", run: m.seeder.Loop, enabled: hasBackups, awaited: notAwaited, set: simulated},
+		{
+			name:    "number of changes",
+			run:     m.changes.Loop,
+			enabled: m.changes != nil,
+			awaited: notAwaited,
+			set:     simulated,
+		},
 		{name: "login check and repair", run: m.LoginLoop, enabled: always, awaited: awaited, set: operatorSupport},
 		{
 			name:    "send and redo queues",
 			run:     m.monitor.QueueLoop,
-			enabled: grouped,
+			enabled: inGroup,
 			awaited: awaited,
 			set:     operatorSupport,
 		},
 		{
 			name:    "copying logins and jobs",
 			run:     m.copier.CopyLoop,
-			enabled: grouped,
+			enabled: inGroup,
 			awaited: awaited,
 			set:     operatorSupport,
 		},
@@ -93,41 +101,41 @@ func (m *manager) allLoops(grouped bool) []loop {
 			name:    "certificates and master keys",
 			run:     m.keys.Loop,
 			enabled: always,
-			awaited: detached,
+			awaited: notAwaited,
 			set:     operatorSupport,
 		},
-		{name: "server settings", run: m.settings.Loop, enabled: always, awaited: detached, set: operatorSupport},
-		{name: "volume usage", run: m.meter.Loop, enabled: always, awaited: detached, set: podOnly},
-		{name: "log held for secondaries", run: m.meter.HeldLogLoop, enabled: grouped, awaited: awaited, set: podOnly},
+		{name: "server settings", run: m.settings.Loop, enabled: always, awaited: notAwaited, set: operatorSupport},
+		{name: "volume usage", run: m.meter.Loop, enabled: always, awaited: notAwaited, set: podOnly},
+		{name: "log held for secondaries", run: m.meter.HeldLogLoop, enabled: inGroup, awaited: awaited, set: podOnly},
 		{
 			name:    "logins inside a contained group",
 			run:     m.copier.InsideLoop,
-			enabled: grouped,
+			enabled: inGroup,
 			awaited: awaited,
 			set:     podOnly,
 		},
 		{
 			name:    "log growth of a standalone server",
 			run:     m.databases.LogLoop,
-			enabled: !grouped,
+			enabled: !inGroup,
 			awaited: awaited,
 			set:     podOnly,
 		},
-		{name: "closing for a cutover", run: m.closer.Loop, enabled: always, awaited: detached, set: podOnly},
-		{name: "encryption", run: m.encryptor.Loop, enabled: always, awaited: detached, set: podOnly},
-		{name: "init scripts", run: m.scripts.Loop, enabled: always, awaited: detached, set: podOnly},
+		{name: "closing for a cutover", run: m.closer.Loop, enabled: always, awaited: notAwaited, set: podOnly},
+		{name: "encryption", run: m.encryptor.Loop, enabled: always, awaited: notAwaited, set: podOnly},
+		{name: "init scripts", run: m.scripts.Loop, enabled: always, awaited: notAwaited, set: podOnly},
 		{
 			name:    "tasks for Windows logins",
 			run:     m.copier.WindowsTaskLoop,
 			enabled: always,
-			awaited: detached,
+			awaited: notAwaited,
 			set:     podOnly,
 		},
 		{
 			name:    "moving tempdb and releasing volumes",
 			run:     m.mounts.Loop,
 			enabled: always,
-			awaited: detached,
+			awaited: notAwaited,
 			set:     podOnly,
 		},
 		{
@@ -136,15 +144,15 @@ func (m *manager) allLoops(grouped bool) []loop {
 				m.uploads.Loop(ctx, func() time.Time { return m.Clock.Now().Wall }, m.Log)
 			},
 			enabled: always,
-			awaited: detached,
+			awaited: notAwaited,
 			set:     podOnly,
 		},
-		{name: "statistics for metrics", run: m.stats.Loop, enabled: always, awaited: detached, set: podOnly},
+		{name: "statistics for metrics", run: m.stats.Loop, enabled: always, awaited: notAwaited, set: podOnly},
 		{
 			name:    "noticing a detached volume",
 			run:     m.detachedVolumeLoop,
-			enabled: !grouped,
-			awaited: detached,
+			enabled: !inGroup,
+			awaited: notAwaited,
 			set:     podOnly,
 		},
 		{name: "fencing by annotation", run: m.fenceLoop, enabled: m.api != nil, awaited: awaited, set: podOnly},

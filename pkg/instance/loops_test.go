@@ -12,7 +12,7 @@ func TestLoops_ThoseThatAreNotSimulatedAreDocumented(t *testing.T) {
 	const page = "docs/contributing/simulation.md"
 
 	want := "The simulation does not run these loops of `pkg/instance/loops.go`:\n\n"
-	for _, l := range newBench(t, t.TempDir()).m.allLoops(true) {
+	for _, l := range newManagerFixture(t, t.TempDir()).m.allLoops(true) {
 		if l.set != simulated {
 			want += "- " + l.name + "\n"
 		}

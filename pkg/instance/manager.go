@@ -91,12 +91,13 @@ type manager struct {
 	environ        []string
 	stdout, stderr *os.File
 
-	// kills carries the guard's request to kill the server (R6, R7) to the supervisor. Only the first request counts.
-	kills chan *exit.Error
+	// killRequests carries the guard's request to kill the server (R6, R7) to the supervisor. Only the
+	// first request counts.
+	killRequests chan *exit.Error
 	// volumeGone gets one error if the data volume is detached.
 	volumeGone chan *exit.Error
-	// fences carries the newest fence request, or nil if there is none.
-	fences chan *fenceRequest
+	// fenceUpdates carries the newest fence request, or nil if there is none.
+	fenceUpdates chan *fenceRequest
 
 	// resetsSA is true if the current sqlservr was told to reset the password of sa. hasResetSA is true if any sqlservr
 	// of this run was. Only the supervisor uses them.
@@ -130,21 +131,21 @@ func assembleManager(server *local.Server, file *volume.StateFile, initial lease
 	maxSize := func(kind v1alpha1.VolumeKind) int64 { return server.CurrentConfig().MaxSizes[kind] }
 
 	m := &manager{
-		Server:     server,
-		api:        deps.api,
-		stateFile:  file,
-		tasks:      task.NewQueue(),
-		site:       spool.NewSite(deps.spool, commands, maxSize),
-		mounts:     deps.mounts,
-		kills:      make(chan *exit.Error, 1),
-		volumeGone: make(chan *exit.Error, 1),
-		fences:     make(chan *fenceRequest, 1),
+		Server:       server,
+		api:          deps.api,
+		stateFile:    file,
+		tasks:        task.NewQueue(),
+		site:         spool.NewSite(deps.spool, commands, maxSize),
+		mounts:       deps.mounts,
+		killRequests: make(chan *exit.Error, 1),
+		volumeGone:   make(chan *exit.Error, 1),
+		fenceUpdates: make(chan *fenceRequest, 1),
 	}
 
 	// The order matters: a part can only be given the methods of the parts that exist already. Where two parts need
 	// each other, the earlier one gets a function literal or a type of cycles.go, which finds the later one when it is
 	// called. No constructor may call those.
-	m.guard = authority.NewGuard(server, deps.api, initial, file, m.kill)
+	m.guard = authority.NewGuard(server, deps.api, initial, file, m.requestKill)
 	m.commitRule = commitrule.NewReconciler(server, m.guard)
 	m.prober = endpointprobe.NewProber(server, m.guard.State, deps.connect)
 	m.keys = keys.New(server)
@@ -154,7 +155,7 @@ func assembleManager(server *local.Server, file *volume.StateFile, initial lease
 	m.copier = serverobjects.NewCopier(server, m.guard.State, deps.objectLister, m.recoverer)
 	m.scripts = initscripts.New(server, m.databases.Create)
 	m.settings = settings.New(server)
-	m.assembleClosing()
+	m.assembleCloser()
 	m.assembleMonitoring()
 
 	if deps.answersChangePolls {
@@ -164,7 +165,8 @@ func assembleManager(server *local.Server, file *volume.StateFile, initial lease
 	return m
 }
 
-// newMaintainer returns the part that joins databases to the group and keeps the record of them.
+// newMaintainer returns the part that joins databases to the group and keeps the record of them. The function literals
+// and the proxy call parts that are created later.
 func (m *manager) newMaintainer() *databases.Maintainer {
 	return databases.NewMaintainer(m.Server, databases.Deps{
 		LeaseState:         m.guard.State,
@@ -172,11 +174,13 @@ func (m *manager) newMaintainer() *databases.Maintainer {
 		WithoutSecondaries: m.commitRule.WithoutSecondaries,
 		Busy:               m.tasks.Databases,
 		Recovered:          func(task ag.DatabaseTask) bool { return m.recoverer.AllowsJoin(task) },
-		Admit:              func(ctx context.Context, name string) ([]string, error) { return m.copier.Admit(ctx, name) },
+		Admit: func(ctx context.Context, name string) ([]string, error) {
+			return m.copier.Admit(ctx, name)
+		},
 		AwaitCertificate: func(ctx context.Context, name string) error {
 			return m.keys.AwaitCertificate(ctx, name, m.databases.AskOtherReplicas)
 		},
-		Seeding: laterSeeder{m},
+		Seeding: seederProxy{m},
 	})
 }
 
@@ -197,8 +201,8 @@ func (m *manager) assembleBackups() {
 		Hooks: []backups.Hook{
 			{Reason: "ServerObjectsNotSaved", What: "save the logins, jobs and certificates", Run: m.saver.Save},
 		},
-		Encryption: laterEncryptor{m},
-		Seeding:    laterSeeder{m},
+		Encryption: encryptorProxy{m},
+		Seeding:    seederProxy{m},
 	})
 	m.encryptor = encryption.New(m.Server, encryption.Deps{
 		Certificates:    m.keys.Names,
@@ -208,7 +212,8 @@ func (m *manager) assembleBackups() {
 	})
 }
 
-// assembleRestores creates the restorer and the parts that build on it.
+// assembleRestores creates the restorer of single databases, and the parts that build on it: imports, the restore of a
+// whole server, restore tests, the replacement of a database, and seeding from the backup store.
 func (m *manager) assembleRestores(deps externalDeps) {
 	m.restorer = restore.New(m.Server, restore.Deps{
 		Site:       m.backups.WatchedSite(),
@@ -277,10 +282,10 @@ func (m *manager) newReplacer() *replace.Replacer {
 	})
 }
 
-// kill asks the supervisor to kill sqlservr at once.
-func (m *manager) kill(reason *exit.Error) {
+// requestKill asks the supervisor to kill sqlservr at once.
+func (m *manager) requestKill(reason *exit.Error) {
 	select {
-	case m.kills <- reason:
+	case m.killRequests <- reason:
 	default: // a kill request is already pending
 	}
 }

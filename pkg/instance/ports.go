@@ -69,8 +69,9 @@ type clockFunc func() lease.Instant
 
 func (f clockFunc) Now() lease.Instant { return f() }
 
-// NewLoops creates a run without a supervisor. It fails if ports.Remembered cannot be read, or if the state file cannot
-// be written.
+// NewLoops creates an instance manager for the simulation: the real loops on simulated ports, without a sqlservr
+// process. It fails if the files of earlier runs (ports.Remembered) cannot be read, or the state file cannot be
+// written.
 func NewLoops(ports Ports) (*Loops, error) {
 	files, err := volume.OpenInMemory(ports.Remembered, ports.Remember, ports.Config.UID)
 	if err != nil {
@@ -113,6 +114,7 @@ func NewLoops(ports Ports) (*Loops, error) {
 		spool:              ports.Spool,
 		answersChangePolls: ports.CountsChanges,
 	})
+	// Record a start of sqlservr without problems, as the supervisor would.
 	m.View.Reset(nil)
 	m.Starts.Add(1)
 
@@ -120,28 +122,31 @@ func NewLoops(ports Ports) (*Loops, error) {
 }
 
 // ServerAccepts records that the server accepts logins.
-func (l *Loops) ServerAccepts() { l.m.RecordLoginCheck(context.Background(), nil) }
+func (l *Loops) ServerAccepts() {
+	l.m.RecordLoginCheck(context.Background(), nil) // A nil error means that the check has succeeded.
+}
 
-// Stop begins a stop, as SIGTERM does. The caller must call the returned function repeatedly. Each call returns the
-// next step with its reason: wait for the switchover, or stop or kill the server.
+// Stop simulates the arrival of SIGTERM. The simulation calls the returned function repeatedly. Each call returns what
+// to do with the server now (wait, stop it or kill it), and why.
 func (l *Loops) Stop() func() (lease.StopStep, string) {
 	requestedAt := l.m.Clock.Now().Mono
-	var signaledAt time.Duration
+	var sigtermSentAt time.Duration
 
 	return func() (lease.StopStep, string) {
-		step, why := lease.PlanStop(l.m.stopInput(requestedAt, signaledAt, withHandover))
+		step, why := lease.PlanStop(l.m.buildStopInput(requestedAt, sigtermSentAt, withHandover))
 		switch step {
-		case lease.StopWait:
+		case lease.StopWait: // A primary waits for the switchover.
 			l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
-		case lease.StopAside:
+		case lease.StopAside: // A secondary steps aside in the background, and the caller waits.
 			l.m.commitRule.BeginStepAside(context.Background())
 			step = lease.StopWait
-		case lease.StopServer:
-			if signaledAt == 0 {
-				signaledAt = max(l.m.Clock.Now().Mono, requestedAt+1) // never 0, which means "not yet"
+		case lease.StopServer: // The first such step counts as the SIGTERM to sqlservr.
+			if sigtermSentAt == 0 {
+				sigtermSentAt = max(l.m.Clock.Now().Mono, requestedAt+1) // never 0, which means "not yet"
 				l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
 			}
-		case lease.StopKill, lease.StopExit:
+
+		case lease.StopKill, lease.StopExit: // The caller carries these out.
 		}
 
 		return step, why
@@ -151,23 +156,23 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 // SimulatedLoops returns the loops that the simulation runs. Start each in its own goroutine.
 func (l *Loops) SimulatedLoops() []func(context.Context) { return l.loopsInSet(simulated) }
 
-// OperatorSupportLoops returns the loops that a replica of a group needs besides [Loops.SimulatedLoops] to work with a
-// real operator. They create and copy logins, and fill the status. A caller that runs them must not call
+// OperatorSupportLoops returns the extra loops that a simulated replica needs to work with a real operator. They create
+// and copy logins, and fill the status. One of them checks logins itself, so the caller must not call
 // [Loops.ServerAccepts].
 func (l *Loops) OperatorSupportLoops() []func(context.Context) { return l.loopsInSet(operatorSupport) }
 
-// QueueLoop runs only the loop of [Loops.OperatorSupportLoops] that measures the send and redo queues.
+// QueueLoop measures the send and redo queues until ctx ends. It lets a test run that one loop alone.
 func (l *Loops) QueueLoop(ctx context.Context) { l.m.monitor.QueueLoop(ctx) }
 
-// KeyLoop runs only the loop of [Loops.OperatorSupportLoops] that reads certificates and master keys.
+// KeyLoop reads the certificates and master keys until ctx ends. It lets a test run that one loop alone.
 func (l *Loops) KeyLoop(ctx context.Context) { l.m.keys.Loop(ctx) }
 
 // loopsInSet returns the enabled loops of one set. A simulated standalone server also gets the loops of a group.
 func (l *Loops) loopsInSet(set loopSet) []func(context.Context) {
-	const grouped = true
+	const inGroup = true
 
 	var selected []func(context.Context)
-	for _, loop := range l.m.allLoops(grouped) {
+	for _, loop := range l.m.allLoops(inGroup) {
 		if loop.enabled && loop.set == set {
 			selected = append(selected, loop.run)
 		}
@@ -191,14 +196,14 @@ func (l *Loops) Handler() managerapi.Handler { return lockedHandler{handler{l.m}
 // lockedHandler is a handler whose status always claims the volume's lock, which a simulated run has no file for.
 type lockedHandler struct{ handler }
 
-// Status implements managerapi.Handler.
+// Status returns the status, and claims that the run holds the volume's lock. A simulated run has no lock file.
 func (h lockedHandler) Status(ctx context.Context) ag.ManagerStatus {
-	s := h.handler.Status(ctx)
-	s.HasVolumeLock = true
+	status := h.handler.Status(ctx)
+	status.HasVolumeLock = true
 
-	return s
+	return status
 }
 
 // Kills returns the channel of the guard's requests to kill the server (R6, R7). On a request, the caller must kill
 // sqlservr and end the run.
-func (l *Loops) Kills() <-chan *exit.Error { return l.m.kills }
+func (l *Loops) Kills() <-chan *exit.Error { return l.m.killRequests }

@@ -11,7 +11,7 @@ import (
 
 func TestMetrics_OfARunningPrimary(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(30 * time.Second)
 
 		families, err := b.m.monitor.Registry.Gather()
@@ -70,7 +70,7 @@ func TestMetrics_OfARunningPrimary(t *testing.T) {
 		}
 
 		// A server that does not answer any more: its last numbers are not shown for ever.
-		b.sql.with(func(s *benchServer) { s.frozen = true })
+		b.sql.with(func(s *fixtureServer) { s.frozen = true })
 		b.run(monitor.MaxCopiesAge + monitor.CopiesInterval)
 
 		families, err = b.m.monitor.Registry.Gather()

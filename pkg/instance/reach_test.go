@@ -20,7 +20,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 	t.Parallel()
 	var cut atomic.Bool
 	var tries atomic.Int32
-	inBenchWith(t, func(b *bench) {
+	withPreparedManager(t, func(b *managerFixture) {
 		b.sql.role = ag.RoleResolving
 		b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "nonce-1"} })
 		b.connect = func(ctx context.Context, address string) error {
@@ -38,7 +38,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 
 			return ctx.Err()
 		}
-	}, func(t *testing.T, b *bench) {
+	}, func(t *testing.T, b *managerFixture) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
 		wg.Go(func() { b.m.prober.Loop(ctx) })
@@ -62,7 +62,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 			{name: "cut again", change: func() { cut.Store(true) }, want: "ag1-1", tried: true},
 			{
 				name:   "it follows",
-				change: func() { b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary }) },
+				change: func() { b.sql.with(func(s *fixtureServer) { s.role = ag.RoleSecondary }) },
 				want:   "",
 				tried:  false,
 			},

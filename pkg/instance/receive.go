@@ -30,23 +30,24 @@ func Receive(ctx context.Context, options config.Options, streams genericiooptio
 	}
 
 	sqlservr.LowerOwnPriority()
-	syscall.Umask(0o002)
+	syscall.Umask(0o002)           // The Unix group may write the new files.
 	signal.Ignore(syscall.SIGPIPE) // after a broken connection, what has arrived must still be recorded
 
 	if pipe, ok := streams.In.(*os.File); ok {
-		// optional, it only saves context switches
+		// Enlarge the pipe, to save context switches. A failure does no harm.
 		_, _ = unix.FcntlInt(pipe.Fd(), unix.F_SETPIPE_SZ, upload.PieceBytes)
 	}
 
 	//nolint:forbidigo // the clock of this process
 	receiver := uploads.Receiver{Disk: spool.OnDataVolume(options), Volume: v1alpha1.VolumeData, Now: time.Now}
-	// The directory exists only if the pod mounts the volume.
+	// If the pod mounts a backup volume, the spool spans both volumes. New files go to the backup volume, unless the
+	// user has removed it from the spec.
 	if _, err := os.Stat(options.VolumeDir(v1alpha1.VolumeBackup)); err == nil {
-		split := spool.NewSplit(options)
+		twoVolumeSpool := spool.NewSplit(options)
 		isInSpec := slices.Contains(cfg.Volumes, v1alpha1.VolumeBackup)
-		split.SetLeaving(!isInSpec)
+		twoVolumeSpool.SetLeaving(!isInSpec)
 
-		receiver.Disk = split
+		receiver.Disk = twoVolumeSpool
 		if isInSpec {
 			receiver.Volume = v1alpha1.VolumeBackup
 		}

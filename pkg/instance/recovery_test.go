@@ -47,7 +47,7 @@ func startNewServers(
 	s *storetest.Memory,
 	replicas int,
 	policy *backup.Policy,
-	prepare ...func(*bench),
+	prepare ...func(*managerFixture),
 ) *newServers {
 	t.Helper()
 
@@ -56,7 +56,7 @@ func startNewServers(
 	}
 
 	n := &newServers{store: s, databaseGroup: &databaseGroup{t: t}}
-	n.prepare = []func(*bench){func(b *bench) {
+	n.prepare = []func(*managerFixture){func(b *managerFixture) {
 		b.m.Config.Backup = policy
 		if replicas == 1 {
 			b.m.Config.Group = ""
@@ -348,7 +348,7 @@ func volumeGrows(t *testing.T, lost lostServer) {
 	t.Helper()
 	var space atomic.Pointer[spool.Space]
 	space.Store(&spool.Space{Total: 1 << 30, Free: 1 << 20})
-	n := startNewServers(t, lost.store, 1, nil, func(b *bench) {
+	n := startNewServers(t, lost.store, 1, nil, func(b *managerFixture) {
 		b.m.Config.MaxSizes = map[v1alpha1.VolumeKind]int64{v1alpha1.VolumeData: 10 << 30}
 		b.spool.Measure = func() (spool.Volumes, error) {
 			return spool.Volumes{v1alpha1.VolumeData: *space.Load()}, nil
@@ -598,7 +598,7 @@ func TestRecovery_OfAGroupThatWasLostInMidWrite(t *testing.T) {
 			Recipient:          key.Recipient().String(),
 		}
 		old := &newServers{store: storetest.New()}
-		g := startDatabaseGroup(t, 2, true, func(b *bench) {
+		g := startDatabaseGroup(t, 2, true, func(b *managerFixture) {
 			b.m.Config.Backup, b.spool = policy, old.ports(b.m, policy)
 		})
 		saved := func() bool {

@@ -10,7 +10,7 @@ import (
 
 func TestReleased_ServerMetricsAreThere(t *testing.T) {
 	t.Parallel()
-	m := newBench(t, t.TempDir()).m
+	m := newManagerFixture(t, t.TempDir()).m
 	now := released.Metrics(m.monitor.Registry)
 	released.Check(t, "server metrics", func(_ *testing.T, r *released.Release) {
 		r.Keep("surface/metrics-instance.txt", now)

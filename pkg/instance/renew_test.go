@@ -36,14 +36,14 @@ func longestGap(times []time.Time, end time.Time) time.Duration {
 
 func TestRenewal_AHolderKeepsBothLeases(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(5 * time.Minute)
-		b.api.with(func(a *benchAPI) {
+		b.api.with(func(a *fixtureAPI) {
 			if gap := longestGap(a.renewals, time.Now()); len(a.renewals) < 100 || gap > 2500*time.Millisecond {
 				t.Errorf("%d renewals of the Lease, longest gap %s", len(a.renewals), gap)
 			}
 		})
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if gap := longestGap(s.renewals, time.Now()); len(s.renewals) < 100 || gap > 2500*time.Millisecond {
 				t.Errorf("%d renewals of the write lease, longest gap %s", len(s.renewals), gap)
 			}
@@ -81,49 +81,52 @@ func TestRenewal_SomebodyWhoDoesNotHoldItRenewsNothing(t *testing.T) {
 
 	tests := []struct {
 		name   string
-		change func(b *bench)
+		change func(b *managerFixture)
 	}{
 		{
 			name: "another replica holds it",
-			change: func(b *bench) {
+			change: func(b *managerFixture) {
 				b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"} })
 			},
 		},
 		{
 			name: "an earlier run of this pod holds it (R3)",
-			change: func(b *bench) {
+			change: func(b *managerFixture) {
 				b.api.change(func(a *ag.Authority) { a.Holder.Nonce = "earlier" })
 			},
 		},
 		{
 			name:   "nobody holds it",
-			change: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{} }) },
+			change: func(b *managerFixture) { b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{} }) },
 		},
-		{name: "there is no Lease", change: func(b *bench) { b.api.with(func(a *benchAPI) { a.lease = nil }) }},
+		{
+			name:   "there is no Lease",
+			change: func(b *managerFixture) { b.api.with(func(a *fixtureAPI) { a.lease = nil }) },
+		},
 		{
 			name:   "it belongs to another resource",
-			change: func(b *bench) { b.api.change(func(a *ag.Authority) { a.AGUID = "other" }) },
+			change: func(b *managerFixture) { b.api.change(func(a *ag.Authority) { a.AGUID = "other" }) },
 		},
 		{
 			name: "the server is not PRIMARY and no operation runs (R3)",
-			change: func(b *bench) {
-				b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
+			change: func(b *managerFixture) {
+				b.sql.with(func(s *fixtureServer) { s.role = ag.RoleSecondary })
 			},
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			inBenchWith(t, tt.change, func(t *testing.T, b *bench) {
+			withPreparedManager(t, tt.change, func(t *testing.T, b *managerFixture) {
 				b.peers.say(true, "ag1-1", "ag1-2") // even if the others would say yes
 				b.run(time.Minute)
-				b.sql.with(func(s *benchServer) {
+				b.sql.with(func(s *fixtureServer) {
 					if len(s.renewals) > 1 {
 						t.Errorf("the write lease was renewed %d times", len(s.renewals))
 					}
 				})
 				// Before its own server has said its role, a holder may renew once.
-				b.api.with(func(a *benchAPI) {
+				b.api.with(func(a *fixtureAPI) {
 					if len(a.renewals) > 1 {
 						t.Errorf("the Lease was renewed %d times", len(a.renewals))
 					}
@@ -146,18 +149,18 @@ func TestRenewal_ATargetOfAnOperationRenewsWhateverItsRole(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			inBench(t, func(t *testing.T, b *bench) {
-				b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
+			withManager(t, func(t *testing.T, b *managerFixture) {
+				b.sql.with(func(s *fixtureServer) { s.role = ag.RoleSecondary })
 				b.api.change(func(a *ag.Authority) {
 					a.Operation = &ag.Operation{ID: "1", Kind: ag.OperationFailover, Phase: tt.phase, Target: "ag1-0"}
 				})
 				b.run(20 * time.Second)
-				b.api.with(func(a *benchAPI) {
+				b.api.with(func(a *fixtureAPI) {
 					if len(a.renewals) < 8 {
 						t.Errorf("%d renewals", len(a.renewals))
 					}
 				})
-				b.sql.with(func(s *benchServer) {
+				b.sql.with(func(s *fixtureServer) {
 					if n := len(s.renewals); n < tt.least || n > tt.most {
 						t.Errorf("%d renewals of the write lease, want %d to %d", n, tt.least, tt.most)
 					}
@@ -169,7 +172,7 @@ func TestRenewal_ATargetOfAnOperationRenewsWhateverItsRole(t *testing.T) {
 
 func TestRenewal_EndsWhenTheGrantIsTakenAway(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(30 * time.Second)
 		b.api.change(func(a *ag.Authority) {
 			a.Epoch = 6
@@ -177,7 +180,7 @@ func TestRenewal_EndsWhenTheGrantIsTakenAway(t *testing.T) {
 		})
 		taken := time.Now()
 		b.run(time.Minute)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if last := s.renewals[len(s.renewals)-1]; last.Sub(taken) > 2500*time.Millisecond {
 				t.Errorf("the write lease was renewed %s after the grant was taken", last.Sub(taken))
 			}
@@ -201,14 +204,14 @@ func TestRenewal_EndsWhenTheGrantIsTakenAway(t *testing.T) {
 // lease is over, what the promotion's batch has set is not.
 func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		own := b.m.Run
 		b.run(10 * time.Second)
 		b.api.change(func(a *ag.Authority) {
 			a.Epoch = 6
 			a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
 		})
-		b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
+		b.sql.with(func(s *fixtureServer) { s.role = ag.RoleSecondary })
 		b.run(time.Minute)
 		b.api.change(func(a *ag.Authority) {
 			a.Epoch = 7
@@ -222,14 +225,14 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 		})
 		granted := time.Now()
 		// The server misses its answers while it is promoted.
-		b.sql.with(func(s *benchServer) { s.frozen = true })
+		b.sql.with(func(s *fixtureServer) { s.frozen = true })
 		b.run(5 * time.Second)
 
 		if k := b.killed(); k != nil {
 			t.Errorf("killed while it was promoted: %v", k)
 		}
 
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			s.frozen, s.role, s.leaseUntil = false, ag.RolePrimary, time.Now().Add(b.m.Timing().WriteLease)
 		})
 		b.run(20 * time.Second)
@@ -238,7 +241,7 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 			t.Errorf("killed: %v", k)
 		}
 
-		b.api.with(func(a *benchAPI) {
+		b.api.with(func(a *fixtureAPI) {
 			for _, r := range a.renewals {
 				if r.After(granted) {
 					if d := r.Sub(granted); d > b.m.Timing().RenewInterval+time.Second {
@@ -266,14 +269,14 @@ func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			inBench(t, func(t *testing.T, b *bench) {
+			withManager(t, func(t *testing.T, b *managerFixture) {
 				b.run(30 * time.Second)
-				b.sql.with(func(s *benchServer) { s.resolves = resolves })
-				b.api.with(func(a *benchAPI) { a.down = true })
+				b.sql.with(func(s *fixtureServer) { s.resolves = resolves })
+				b.api.with(func(a *fixtureAPI) { a.down = true })
 				lastProof := b.api.renewals[len(b.api.renewals)-1]
 				b.run(2 * time.Minute)
 				timing := b.m.Timing()
-				b.sql.with(func(s *benchServer) {
+				b.sql.with(func(s *fixtureServer) {
 					last := s.renewals[len(s.renewals)-1]
 					if age := last.Sub(lastProof); age > timing.ProofValidity {
 						t.Errorf("the write lease was renewed on a proof that was %s old", age)
@@ -327,17 +330,17 @@ func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			inBenchWith(t, func(b *bench) {
+			withPreparedManager(t, func(b *managerFixture) {
 				b.m.Config.Commit.K = tt.k
 				b.m.Config.Commit.Required = true
-			}, func(t *testing.T, b *bench) {
-				b.sql.with(func(s *benchServer) { s.k = tt.k })
+			}, func(t *testing.T, b *managerFixture) {
+				b.sql.with(func(s *fixtureServer) { s.k = tt.k })
 				b.api.change(func(a *ag.Authority) { a.CommitRule.RequiredSecondaries = tt.k })
 				b.run(10 * time.Second)
 				b.peers.say(true, tt.yes...)
-				b.api.with(func(a *benchAPI) { a.down = true })
+				b.api.with(func(a *fixtureAPI) { a.down = true })
 				b.run(5 * time.Minute)
-				b.sql.with(func(s *benchServer) {
+				b.sql.with(func(s *fixtureServer) {
 					if got := s.role == ag.RolePrimary; got != tt.serve {
 						t.Errorf("still PRIMARY: %t, want %t", got, tt.serve)
 					}
@@ -347,7 +350,7 @@ func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 					t.Errorf("killed: %v", k)
 				}
 
-				b.api.with(func(a *benchAPI) { a.down = false })
+				b.api.with(func(a *fixtureAPI) { a.down = false })
 				b.run(10 * time.Second)
 
 				if tt.serve && time.Since(b.api.renewals[len(b.api.renewals)-1]) > 3*time.Second {
@@ -363,30 +366,33 @@ func TestRenewal_ALostLeaseIsNotTheDatabases(t *testing.T) {
 
 	tests := []struct {
 		name string
-		harm func(b *bench)
+		harm func(b *managerFixture)
 	}{
-		{name: "deleted", harm: func(b *bench) { b.api.with(func(a *benchAPI) { a.lease = nil }) }},
-		{name: "restored from a backup", harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Epoch = 2 }) }},
+		{name: "deleted", harm: func(b *managerFixture) { b.api.with(func(a *fixtureAPI) { a.lease = nil }) }},
+		{
+			name: "restored from a backup",
+			harm: func(b *managerFixture) { b.api.change(func(a *ag.Authority) { a.Epoch = 2 }) },
+		},
 		{
 			name: "restored with an older rule",
-			harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.CommitRule.Number = 1 }) },
+			harm: func(b *managerFixture) { b.api.change(func(a *ag.Authority) { a.CommitRule.Number = 1 }) },
 		},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			inBench(t, func(t *testing.T, b *bench) {
+			withManager(t, func(t *testing.T, b *managerFixture) {
 				b.peers.say(true, "ag1-1", "ag1-2")
 				b.run(10 * time.Second)
 				tt.harm(b)
 				harmed := time.Now()
 				b.run(5 * time.Minute)
-				b.sql.with(func(s *benchServer) {
+				b.sql.with(func(s *fixtureServer) {
 					if s.role != ag.RolePrimary {
 						t.Errorf("role %s", s.role)
 					}
 				})
-				b.api.with(func(a *benchAPI) {
+				b.api.with(func(a *fixtureAPI) {
 					if a.lease == nil && a.reads == 0 {
 						t.Error("it stopped looking")
 					}
@@ -402,27 +408,27 @@ func TestRenewal_ALostLeaseIsNotTheDatabases(t *testing.T) {
 
 func TestRenewal_SurvivesAShortOutageAndSlowAnswers(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 
 		for range 10 { // ten outages of 5 s, no peer helps
-			b.api.with(func(a *benchAPI) { a.down = true })
+			b.api.with(func(a *fixtureAPI) { a.down = true })
 			b.run(5 * time.Second)
-			b.api.with(func(a *benchAPI) { a.down = false })
+			b.api.with(func(a *fixtureAPI) { a.down = false })
 			b.run(15 * time.Second)
 		}
 
-		b.api.with(func(a *benchAPI) { a.delay = 1400 * time.Millisecond })
+		b.api.with(func(a *fixtureAPI) { a.delay = 1400 * time.Millisecond })
 		b.run(time.Minute)
 		// Updates are carried out, but their answers come after the time-out, for a while.
 		for range 5 {
-			b.api.with(func(a *benchAPI) { a.delay = 1600 * time.Millisecond })
+			b.api.with(func(a *fixtureAPI) { a.delay = 1600 * time.Millisecond })
 			b.run(3 * time.Second)
-			b.api.with(func(a *benchAPI) { a.delay = 0 })
+			b.api.with(func(a *fixtureAPI) { a.delay = 0 })
 			b.run(10 * time.Second)
 		}
 
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.role != ag.RolePrimary || slices.Contains(s.done, "lease expired") {
 				t.Errorf("role %s, %v", s.role, s.done)
 			}
@@ -433,11 +439,11 @@ func TestRenewal_SurvivesAShortOutageAndSlowAnswers(t *testing.T) {
 // With dozens of databases the view of their copies may take a minute, whatever the load.
 func TestRenewal_GoesOnWhileTheStatesOfDatabasesTakeLong(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
-		b.sql.with(func(s *benchServer) { s.telling = time.Minute })
+		b.sql.with(func(s *fixtureServer) { s.telling = time.Minute })
 		b.run(5 * time.Minute)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if gap := longestGap(s.renewals, time.Now()); gap > 2500*time.Millisecond {
 				t.Errorf("longest gap between renewals of the write lease %s", gap)
 			}
@@ -448,9 +454,9 @@ func TestRenewal_GoesOnWhileTheStatesOfDatabasesTakeLong(t *testing.T) {
 		}
 
 		// The commit rule waits for the answer, and is kept all the same.
-		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{} })
+		b.sql.with(func(s *fixtureServer) { s.sync = map[string]bool{} })
 		b.run(5 * time.Minute)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.k != 0 || b.api.record().CommitRule.RequiredSecondaries != 0 {
 				t.Errorf("without secondaries k is %d, recorded %d", s.k, b.api.record().CommitRule.RequiredSecondaries)
 			}
@@ -463,7 +469,7 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t, dir)
+		b := newManagerFixture(t, dir)
 		q := b.m.Config.Timing.Q
 		b.m.Config.Timing.Q.Duration = time.Minute // the first time limit of the reader
 		s := b.m.NewSession()
@@ -484,7 +490,7 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 
 			return reading, known
 		}
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			s.k = 0
 			s.telling = 10 * time.Second
 		})
@@ -493,7 +499,7 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 			t.Error("an answer is known before it came")
 		}
 
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			s.k = 1
 			s.sync = map[string]bool{}
 			s.telling = 0
@@ -515,7 +521,7 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 	t.Parallel()
 	var slow atomic.Bool
 	var stalls atomic.Int32
-	inBenchWith(t, func(b *bench) {
+	withPreparedManager(t, func(b *managerFixture) {
 		files, err := volume.OpenInMemory(nil, func(string, []byte) error {
 			if slow.Load() {
 				stalls.Add(1)
@@ -530,7 +536,7 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 
 		b.file = files.State
 		b.assemble(b.m.Server)
-	}, func(t *testing.T, b *bench) {
+	}, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 		slow.Store(true)
 		b.api.change(func(a *ag.Authority) { a.CommitRule.Number++ })
@@ -542,12 +548,12 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 			t.Errorf("%d writes for two changes", n)
 		}
 
-		b.api.with(func(a *benchAPI) {
+		b.api.with(func(a *fixtureAPI) {
 			if gap := longestGap(a.renewals, time.Now()); gap > 2500*time.Millisecond {
 				t.Errorf("longest gap between renewals of the Lease %s", gap)
 			}
 		})
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if gap := longestGap(s.renewals, time.Now()); gap > 2500*time.Millisecond || len(s.offlines) > 0 {
 				t.Errorf("longest gap between renewals of the write lease %s, %d times OFFLINE", gap, len(s.offlines))
 			}
@@ -565,10 +571,10 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 
 func TestKill_APrimaryThatOFFLINEDoesNotEnd(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
-		b.sql.with(func(s *benchServer) { s.stuck = true })
-		b.api.with(func(a *benchAPI) { a.down = true })
+		b.sql.with(func(s *fixtureServer) { s.stuck = true })
+		b.api.with(func(a *fixtureAPI) { a.down = true })
 
 		lastProof := b.api.renewals[len(b.api.renewals)-1]
 		var killedAt time.Time
@@ -610,12 +616,12 @@ func TestKill_AFrozenPrimary(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			inBenchWith(t, func(b *bench) {
+			withPreparedManager(t, func(b *managerFixture) {
 				b.m.Config.Health.Failures = tt.failures
-				b.sql.with(func(s *benchServer) { s.lease = tt.lease })
-			}, func(t *testing.T, b *bench) {
+				b.sql.with(func(s *fixtureServer) { s.lease = tt.lease })
+			}, func(t *testing.T, b *managerFixture) {
 				b.run(20 * time.Second)
-				b.sql.with(func(s *benchServer) { s.frozen = true })
+				b.sql.with(func(s *fixtureServer) { s.frozen = true })
 
 				frozen := time.Now()
 				var k *exit.Error
@@ -639,13 +645,13 @@ func TestKill_AFrozenPrimary(t *testing.T) {
 // A holder that goes on renewing for a server that never says anything would be a dead end (I3).
 func TestKill_AHolderThatFrozeBeforeItsRoleWasSeen(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
-		b.sql.with(func(s *benchServer) { s.role = ag.RoleNone })
+	withManager(t, func(t *testing.T, b *managerFixture) {
+		b.sql.with(func(s *fixtureServer) { s.role = ag.RoleNone })
 		b.api.change(func(a *ag.Authority) {
 			a.Operation = &ag.Operation{ID: "1", Kind: ag.OperationBootstrap, Phase: ag.PhaseCreating, Target: "ag1-0"}
 		})
 		b.run(15 * time.Second)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			s.role = ag.RolePrimary
 			s.frozen = true
 		})
@@ -670,8 +676,8 @@ func TestKill_BadDiagnosticsOfAPrimaryOnly(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			inBench(t, func(t *testing.T, b *bench) {
-				b.sql.with(func(s *benchServer) {
+			withManager(t, func(t *testing.T, b *managerFixture) {
+				b.sql.with(func(s *fixtureServer) {
 					s.role = tt.role
 					s.bad = true
 				})
@@ -710,7 +716,7 @@ func TestKill_BadDiagnosticsNotWhileTheCheckIsDisabled(t *testing.T) {
 // killsOnlyWithout sets a key of the configuration while the manager runs, and takes it away again.
 func killsOnlyWithout(t *testing.T, key string) {
 	t.Helper()
-	write := func(t *testing.T, b *bench, set bool) {
+	write := func(t *testing.T, b *managerFixture, set bool) {
 		t.Helper()
 
 		text, err := b.m.Config.Encode()
@@ -726,12 +732,12 @@ func killsOnlyWithout(t *testing.T, key string) {
 			t.Fatal(err)
 		}
 	}
-	inBenchWith(t, func(b *bench) {
+	withPreparedManager(t, func(b *managerFixture) {
 		b.m.Options.ConfigFile = filepath.Join(b.m.Options.DataDir, config.Key)
 		write(t, b, false)
-	}, func(t *testing.T, b *bench) {
+	}, func(t *testing.T, b *managerFixture) {
 		write(t, b, true) // while the manager runs
-		b.sql.with(func(s *benchServer) { s.bad = true })
+		b.sql.with(func(s *fixtureServer) { s.bad = true })
 		b.run(2 * time.Minute)
 
 		if k := b.killed(); k != nil {
@@ -758,37 +764,39 @@ func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 		t.Run("a jump forward is survived when the remaining lease is in order, unit "+unit.String(),
 			func(t *testing.T) {
 				t.Parallel()
-				inBenchWith(t, func(b *bench) { b.sql.unit = unit }, func(t *testing.T, b *bench) {
-					b.run(10 * time.Second)
-					b.clock.JumpBy(30 * time.Second)
-					b.run(time.Minute)
+				withPreparedManager(t, func(b *managerFixture) { b.sql.unit = unit },
+					func(t *testing.T, b *managerFixture) {
+						b.run(10 * time.Second)
+						b.clock.JumpBy(30 * time.Second)
+						b.run(time.Minute)
 
-					if k := b.killed(); k != nil {
-						t.Errorf("killed: %v", k)
-					}
-
-					b.sql.with(func(s *benchServer) {
-						if s.role != ag.RolePrimary {
-							t.Errorf("role %s", s.role)
+						if k := b.killed(); k != nil {
+							t.Errorf("killed: %v", k)
 						}
+
+						b.sql.with(func(s *fixtureServer) {
+							if s.role != ag.RolePrimary {
+								t.Errorf("role %s", s.role)
+							}
+						})
 					})
-				})
 			})
 
 		for name, after := range map[string]time.Duration{"at once": 0, "later": 10 * time.Second} {
 			t.Run("a lease that grew by a jump back is ended by a kill (R6), "+name+", unit "+unit.String(),
 				func(t *testing.T) {
 					t.Parallel()
-					inBenchWith(t, func(b *bench) { b.sql.unit = unit }, func(t *testing.T, b *bench) {
-						b.run(after)
-						b.clock.JumpBy(-time.Hour)
-						b.sql.with(func(s *benchServer) { s.leaseUntil = s.leaseUntil.Add(time.Hour) })
-						b.run(5 * time.Second)
+					withPreparedManager(t, func(b *managerFixture) { b.sql.unit = unit },
+						func(t *testing.T, b *managerFixture) {
+							b.run(after)
+							b.clock.JumpBy(-time.Hour)
+							b.sql.with(func(s *fixtureServer) { s.leaseUntil = s.leaseUntil.Add(time.Hour) })
+							b.run(5 * time.Second)
 
-						if k := b.killed(); k == nil || k.Code != exit.LeaseKill {
-							t.Errorf("killed: %v", k)
-						}
-					})
+							if k := b.killed(); k == nil || k.Code != exit.LeaseKill {
+								t.Errorf("killed: %v", k)
+							}
+						})
 				})
 		}
 	}
@@ -796,10 +804,10 @@ func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 
 func TestRenewal_ALeaseThatBeginsWithItsFirstRenewalIsBegun(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
-		b.sql.with(func(s *benchServer) { s.fresh = true })
+	withManager(t, func(t *testing.T, b *managerFixture) {
+		b.sql.with(func(s *fixtureServer) { s.fresh = true })
 		b.run(10 * time.Second)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.fresh || len(s.renewals) < 3 {
 				t.Errorf("%d renewals in ten seconds", len(s.renewals))
 			}
@@ -813,8 +821,8 @@ func TestRenewal_ALeaseThatBeginsWithItsFirstRenewalIsBegun(t *testing.T) {
 
 func TestRenewal_AGroupWithoutAWriteLeaseIsSaidSo(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
-		b.sql.with(func(s *benchServer) { s.lease = false })
+	withManager(t, func(t *testing.T, b *managerFixture) {
+		b.sql.with(func(s *fixtureServer) { s.lease = false })
 		b.run(2 * time.Minute)
 
 		if !b.m.View.Snapshot().NoWriteLease {
@@ -825,7 +833,7 @@ func TestRenewal_AGroupWithoutAWriteLeaseIsSaidSo(t *testing.T) {
 			t.Errorf("killed: %v", k)
 		}
 
-		b.api.with(func(a *benchAPI) {
+		b.api.with(func(a *fixtureAPI) {
 			if len(a.renewals) < 50 {
 				t.Errorf("the Lease was renewed %d times", len(a.renewals))
 			}
@@ -835,13 +843,13 @@ func TestRenewal_AGroupWithoutAWriteLeaseIsSaidSo(t *testing.T) {
 
 func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 		order := func() (k int32, recorded int32) {
-			b.sql.with(func(s *benchServer) { k = s.k })
+			b.sql.with(func(s *fixtureServer) { k = s.k })
 			return k, b.api.record().CommitRule.RequiredSecondaries
 		}
-		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{} })
+		b.sql.with(func(s *fixtureServer) { s.sync = map[string]bool{} })
 
 		lost := time.Now()
 		for {
@@ -865,7 +873,7 @@ func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 			t.Errorf("lowered after %s", after)
 		}
 
-		b.sql.with(func(s *benchServer) { s.sync["ag1-1"] = true })
+		b.sql.with(func(s *fixtureServer) { s.sync["ag1-1"] = true })
 
 		back := time.Now()
 		for {
@@ -893,15 +901,15 @@ func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 
 func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			s.sync = map[string]bool{}
 			s.slow = 40 * time.Second
 		})
 
 		sent := func() (is bool) {
-			b.sql.with(func(s *benchServer) { is = len(s.altered) > 0 })
+			b.sql.with(func(s *fixtureServer) { is = len(s.altered) > 0 })
 			return is
 		}
 		for begin := time.Now(); !sent(); b.run(50 * time.Millisecond) {
@@ -911,14 +919,14 @@ func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 		}
 
 		b.run(20 * time.Second)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			s.sync["ag1-1"] = true
 			s.slow = 0
 		})
 
 		for end := time.Now().Add(time.Minute); time.Now().Before(end); b.run(50 * time.Millisecond) {
 			recorded := b.api.record().CommitRule.RequiredSecondaries
-			b.sql.with(func(s *benchServer) {
+			b.sql.with(func(s *fixtureServer) {
 				if s.settle(); s.k < recorded {
 					t.Fatalf("k is %d, recorded %d: %q", s.k, recorded, s.done)
 				}
@@ -933,9 +941,9 @@ func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 
 func TestKeeper_WakesADatabaseWithoutWrites(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if slices.Contains(s.done, "checkpoint") {
 				t.Error("CHECKPOINT although all copies are SYNCHRONIZED")
 			}
@@ -944,7 +952,7 @@ func TestKeeper_WakesADatabaseWithoutWrites(t *testing.T) {
 			s.idle = "ag1-1"
 		})
 		b.run(5 * time.Second)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if !s.sync["ag1-1"] {
 				t.Errorf("the copy is still SYNCHRONIZING: %q", s.done)
 			}
@@ -954,7 +962,7 @@ func TestKeeper_WakesADatabaseWithoutWrites(t *testing.T) {
 
 func TestKeeper_LeavesTheRuleAloneDuringAnOperation(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.api.change(func(a *ag.Authority) {
 			a.Operation = &ag.Operation{
 				ID:     "1",
@@ -965,9 +973,9 @@ func TestKeeper_LeavesTheRuleAloneDuringAnOperation(t *testing.T) {
 			}
 		})
 		b.run(10 * time.Second)
-		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{} })
+		b.sql.with(func(s *fixtureServer) { s.sync = map[string]bool{} })
 		b.run(2 * time.Minute)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.k != 1 || len(b.api.swaps) != 0 {
 				t.Errorf("k is %d, %d records", s.k, len(b.api.swaps))
 			}
@@ -977,13 +985,13 @@ func TestKeeper_LeavesTheRuleAloneDuringAnOperation(t *testing.T) {
 
 func TestKeeper_LowersNothingWithoutTheRecord(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.peers.say(true, "ag1-1", "ag1-2")
 		b.run(10 * time.Second)
-		b.api.with(func(a *benchAPI) { a.down = true })
-		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{} })
+		b.api.with(func(a *fixtureAPI) { a.down = true })
+		b.sql.with(func(s *fixtureServer) { s.sync = map[string]bool{} })
 		b.run(3 * time.Minute)
-		b.sql.with(func(s *benchServer) {
+		b.sql.with(func(s *fixtureServer) {
 			if s.k != 1 {
 				t.Errorf("k is %d: it was lowered although nothing could be recorded", s.k)
 			}
@@ -1004,15 +1012,15 @@ func TestKeeper_TakesAMinorityPrimaryOffline(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			inBench(t, func(t *testing.T, b *bench) {
+			withManager(t, func(t *testing.T, b *managerFixture) {
 				b.run(10 * time.Second)
-				b.sql.with(func(s *benchServer) {
+				b.sql.with(func(s *fixtureServer) {
 					s.pending = 61 * time.Second
 					s.lease = false
 				})
-				b.api.with(func(a *benchAPI) { a.down = !tt.proof })
+				b.api.with(func(a *fixtureAPI) { a.down = !tt.proof })
 				b.run(20 * time.Second)
-				b.sql.with(func(s *benchServer) {
+				b.sql.with(func(s *fixtureServer) {
 					if got := slices.Contains(s.done, "offline"); got != tt.offline {
 						t.Errorf("offline: %t", got)
 					}

@@ -72,12 +72,16 @@ func startStoreInstance(t *testing.T) *storeGroup {
 	}
 
 	g := &storeGroup{}
-	alone := func(b *bench) {
+	alone := func(b *managerFixture) {
 		b.m.Config.Group = ""
 		b.m.Config.Lease = ""
 		b.m.Config.External = false
 	}
-	g.databaseGroup = &databaseGroup{t: t, cluster: startServers(t, 1), prepare: []func(*bench){g.withStore(), alone}}
+	g.databaseGroup = &databaseGroup{
+		t:       t,
+		cluster: startServers(t, 1),
+		prepare: []func(*managerFixture){g.withStore(), alone},
+	}
 
 	m := g.manage(0)
 	var rounds sync.WaitGroup
@@ -90,7 +94,7 @@ func startStoreInstance(t *testing.T) *storeGroup {
 	return g
 }
 
-func (g *storeGroup) withStore() func(*bench) {
+func (g *storeGroup) withStore() func(*managerFixture) {
 	g.store = storetest.New()
 	remote := spool.InProcess(g.store)
 	policy := &backup.Policy{
@@ -102,7 +106,7 @@ func (g *storeGroup) withStore() func(*bench) {
 		RetentionDays:      30,
 	}
 
-	return func(b *bench) {
+	return func(b *managerFixture) {
 		b.m.Config.Backup = policy
 		b.spool = spool.Ports{
 			Disk:        spool.OnDataVolume(b.m.Options),

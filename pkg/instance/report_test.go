@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func askReport(t *testing.T, b *bench) managerapi.Report {
+func askReport(t *testing.T, b *managerFixture) managerapi.Report {
 	t.Helper()
 	w := httptest.NewRecorder()
 	b.m.monitor.ServeReport(w, httptest.NewRequestWithContext(t.Context(), "GET", managerapi.PathReport, nil))
@@ -31,7 +31,7 @@ func askReport(t *testing.T, b *bench) managerapi.Report {
 
 func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second) // no reading of the loop's own yet
 
 		r := askReport(t, b)
@@ -97,7 +97,7 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 
 func TestReport_SaysWhyItHasNoNumbers(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 		b.m.View.Update(func(v *local.View) {
 			v.Accepted = false
@@ -113,9 +113,9 @@ func TestReport_SaysWhyItHasNoNumbers(t *testing.T) {
 
 func TestBacklog_AFailedReadingDoesNotEndARecovery(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(20 * time.Second)
-		b.sql.with(func(s *benchServer) { s.backlogErr = &ag.Error{Kind: ag.ErrTimeout} })
+		b.sql.with(func(s *fixtureServer) { s.backlogErr = &ag.Error{Kind: ag.ErrTimeout} })
 		b.m.View.Update(func(v *local.View) {
 			v.Backlog = &ag.Backlog{Open: &ag.OpenTransactions{}, Work: []ag.Work{{Advancing: true}}}
 		})

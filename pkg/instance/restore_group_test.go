@@ -30,7 +30,7 @@ func restoreGroup(t *testing.T) *databaseGroup {
 		LogIntervalSeconds: 3600,
 		RetentionDays:      30,
 	}
-	g := startDatabaseGroup(t, 2, true, func(b *bench) {
+	g := startDatabaseGroup(t, 2, true, func(b *managerFixture) {
 		b.m.Config.Backup = policy
 		b.spool = spool.Ports{
 			Disk:        spool.OnDataVolume(b.m.Options),

@@ -31,8 +31,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// lockTimeout is how long a run waits for another run's lock on the volume. The lock of a killed container is released
-// after a moment; a running one keeps it.
 const (
 	// lockTimeout is how long a run waits for another run's lock on the volume. The lock of a killed container is
 	// released after a moment; a running container keeps it.
@@ -76,6 +74,7 @@ func Run(ctx context.Context, options config.Options, streams genericiooptions.I
 	)
 	defer signal.Stop(signals)
 
+	// Create the manager, and give it the files to which sqlservr writes its output.
 	m, err := newManager(ctx, options, cfg, identity, log.With("replica", identity.Pod))
 	if err != nil {
 		return err
@@ -150,6 +149,7 @@ func newManager(
 		return nil, err
 	}
 
+	// The client calls the instance managers of the other replicas.
 	client := &managerapi.Client{
 		Credentials: options.Credentials(),
 		Dial:        (&local.CachingDialer{}).Dial,
@@ -163,13 +163,14 @@ func newManager(
 		answersChangePolls: true,
 	}
 
+	// The reaper starts and collects the child processes: sqlservr, and the one that transfers backup files.
 	reaper := sqlservr.NewReaper()
 	reaper.Until = server.UntilNextRound
 	if err := reaper.RelaxTimers(); err != nil {
 		log.Debug("The instance manager takes more CPU than it must", "err", err.Error())
 	}
 
-	transfers := newTransfers(reaper)
+	transfers := newTransferProcess(reaper)
 	deps.spool, deps.mounts = newSpoolAndMounts(server, transfers)
 
 	// Only a server whose right to write depends on a Lease cannot do without the API server.
@@ -245,7 +246,7 @@ func newNonce() (string, error) {
 	return hex.EncodeToString(b), nil
 }
 
-// readBootID returns the node's boot ID, which the kubelet reports in status.nodeInfo.readBootID, or ""
+// readBootID returns the node's boot ID, which the kubelet reports in status.nodeInfo.bootID, or ""
 // if it cannot be read.
 func readBootID() string {
 	b, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
@@ -256,12 +257,13 @@ func readBootID() string {
 	return string(trimLineEnding(b))
 }
 
-func trimLineEnding(b []byte) []byte {
-	for len(b) > 0 && (b[len(b)-1] == '\n' || b[len(b)-1] == '\r') {
-		b = b[:len(b)-1]
+// trimLineEnding removes all trailing line feeds and carriage returns.
+func trimLineEnding(text []byte) []byte {
+	for len(text) > 0 && (text[len(text)-1] == '\n' || text[len(text)-1] == '\r') {
+		text = text[:len(text)-1]
 	}
 
-	return b
+	return text
 }
 
 // runUntilExit starts the listeners and the background loops, and supervises sqlservr until the instance manager must
@@ -333,16 +335,17 @@ func (m *manager) serveManagerAPI(ctx context.Context, listener net.Listener) {
 	}
 }
 
-// startLoops starts each enabled loop in its own goroutine. The loops that the exit must wait for join awaited.
-func (m *manager) startLoops(ctx context.Context, awaited *sync.WaitGroup) {
-	grouped := m.Config.Group != ""
-	for _, loop := range m.allLoops(grouped) {
+// startLoops starts each enabled background loop in its own goroutine. It adds the loops that must end before the
+// instance manager exits to awaitedLoops.
+func (m *manager) startLoops(ctx context.Context, awaitedLoops *sync.WaitGroup) {
+	inGroup := m.Config.Group != ""
+	for _, loop := range m.allLoops(inGroup) {
 		if !loop.enabled {
 			continue
 		}
 
 		if loop.awaited {
-			awaited.Go(func() { loop.run(ctx) })
+			awaitedLoops.Go(func() { loop.run(ctx) })
 		} else {
 			go loop.run(ctx)
 		}

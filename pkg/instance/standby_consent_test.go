@@ -19,7 +19,7 @@ import (
 )
 
 // startPairWithoutHR starts a source with the databases orders and hr, and a standby that gets only orders.
-func startPairWithoutHR(t *testing.T, excluded, listed []string) *pair {
+func startPairWithoutHR(t *testing.T, excluded, listed []string) *instanceWithStandby {
 	t.Helper()
 
 	key, err := age.GenerateX25519Identity()
@@ -37,7 +37,7 @@ func startPairWithoutHR(t *testing.T, excluded, listed []string) *pair {
 		Recipient:          key.Recipient().String(),
 		Excluded:           excluded,
 	}
-	p := &pair{T: t, source: startNewServers(t, storetest.New(), 1, policy)}
+	p := &instanceWithStandby{T: t, source: startNewServers(t, storetest.New(), 1, policy)}
 	p.create("orders")
 	p.create("hr")
 	p.save()

@@ -26,15 +26,15 @@ import (
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
-// pair is an instance that takes backups only when the test asks, and its standby.
-type pair struct {
+// instanceWithStandby is an instance that takes backups only when the test asks, and its standby.
+type instanceWithStandby struct {
 	*testing.T
 	source, standby *newServers
 	task            ag.RecoverTask
 	looks           int
 }
 
-func startPair(t *testing.T, databases ...string) *pair {
+func startPair(t *testing.T, databases ...string) *instanceWithStandby {
 	t.Helper()
 	key, _ := age.GenerateX25519Identity()
 	policy := &backup.Policy{
@@ -47,7 +47,7 @@ func startPair(t *testing.T, databases ...string) *pair {
 		Recipient:          key.Recipient().String(),
 	}
 
-	p := &pair{T: t, source: startNewServers(t, storetest.New(), 1, policy)}
+	p := &instanceWithStandby{T: t, source: startNewServers(t, storetest.New(), 1, policy)}
 	p.task = ag.RecoverTask{
 		Step:  ag.RecoverRestore,
 		From:  backup.Recovery{Archive: lostArchive, Follow: true},
@@ -67,12 +67,12 @@ func startPair(t *testing.T, databases ...string) *pair {
 	return p
 }
 
-func (p *pair) create(name string) {
+func (p *instanceWithStandby) create(name string) {
 	p.source.run(0, "CREATE DATABASE "+name, tsql.SetRecoveryFull(name), "CREATE TABLE "+name+".dbo.t (v int)")
 	p.full(name)
 }
 
-func (p *pair) full(name string) {
+func (p *instanceWithStandby) full(name string) {
 	p.source.works("a full backup", func() error {
 		_, err := p.source.managers[0].backups.BackUp(p.Context(), name, chain.Full, false)
 		return err
@@ -80,7 +80,7 @@ func (p *pair) full(name string) {
 }
 
 // write commits a row, and backs up the log.
-func (p *pair) write(name string) (set chain.Set) {
+func (p *instanceWithStandby) write(name string) (set chain.Set) {
 	p.source.run(0, "INSERT INTO "+name+".dbo.t VALUES (0)")
 	p.source.works("a log backup", func() (err error) {
 		set, err = p.source.managers[0].backups.BackUpLog(p.Context(), name, false)
@@ -90,14 +90,14 @@ func (p *pair) write(name string) (set chain.Set) {
 	return set
 }
 
-func (p *pair) save() {
+func (p *instanceWithStandby) save() {
 	if err := p.source.managers[0].saveServerObjects(p.Context()); err != nil {
 		p.Fatal(err)
 	}
 }
 
 // until sends the task until the report is as wanted.
-func (p *pair) until(what string, ok func(backup.RecoveryReport) bool) (r backup.RecoveryReport) {
+func (p *instanceWithStandby) until(what string, ok func(backup.RecoveryReport) bool) (r backup.RecoveryReport) {
 	p.Helper()
 	defer func() {
 		if p.Failed() {
@@ -113,7 +113,7 @@ func (p *pair) until(what string, ok func(backup.RecoveryReport) bool) (r backup
 }
 
 // look makes the standby read the store now, by a cutover that opens nothing.
-func (p *pair) look(what string, ok func(backup.RecoveryReport) bool) backup.RecoveryReport {
+func (p *instanceWithStandby) look(what string, ok func(backup.RecoveryReport) bool) backup.RecoveryReport {
 	p.Helper()
 	p.looks++
 	p.task.Cutover = &backup.Cutover{ID: strconv.Itoa(p.looks), Closure: "closure-1", Hold: true}
@@ -121,7 +121,7 @@ func (p *pair) look(what string, ok func(backup.RecoveryReport) bool) backup.Rec
 	return p.until(what, ok)
 }
 
-func (p *pair) open(c backup.Cutover) backup.RecoveryReport {
+func (p *instanceWithStandby) open(c backup.Cutover) backup.RecoveryReport {
 	p.Helper()
 	c.ID, p.task.Cutover = "open", &c
 

@@ -13,7 +13,7 @@ import (
 
 func TestStatus_TellsVersionLevelBootAndTiming(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(time.Second)
 
 		s := b.m.buildStatus()
@@ -34,7 +34,7 @@ func TestStatus_TellsVersionLevelBootAndTiming(t *testing.T) {
 func TestStatus_ReportsThatTheManagerHasNoLogin(t *testing.T) {
 	t.Parallel()
 
-	m := newBench(t, t.TempDir()).m
+	m := newManagerFixture(t, t.TempDir()).m
 	if o := m.buildStatus().Objects; o != nil {
 		t.Errorf("without a problem: %+v", o)
 	}

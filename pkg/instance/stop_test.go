@@ -27,19 +27,19 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 	tests := []struct {
 		name   string
 		role   ag.Role
-		change func(a *ag.Authority, b *bench)
+		change func(a *ag.Authority, b *managerFixture)
 		want   lease.StopStep
 	}{
 		{
 			name:   "a primary waits for an operation to begin",
 			role:   ag.RolePrimary,
-			change: func(*ag.Authority, *bench) {},
+			change: func(*ag.Authority, *managerFixture) {},
 			want:   lease.StopWait,
 		},
 		{
 			name: "its numbers are compared after OFFLINE (R20)",
 			role: ag.RoleResolving,
-			change: func(a *ag.Authority, _ *bench) {
+			change: func(a *ag.Authority, _ *managerFixture) {
 				a.Operation = op(ag.PhaseDemoting, "ag1-0", "ag1-1")
 			},
 			want: lease.StopWait,
@@ -47,7 +47,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 		{
 			name: "the target is being promoted",
 			role: ag.RoleResolving,
-			change: func(a *ag.Authority, _ *bench) {
+			change: func(a *ag.Authority, _ *managerFixture) {
 				a.Operation = op(ag.PhasePromoting, "ag1-0", "ag1-1")
 				a.Holder = other
 				a.Epoch = 6
@@ -57,7 +57,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 		{
 			name: "the move was given up and it is promoted again",
 			role: ag.RoleResolving,
-			change: func(a *ag.Authority, _ *bench) {
+			change: func(a *ag.Authority, _ *managerFixture) {
 				a.Operation = op(ag.PhasePromoting, "ag1-0", "ag1-0")
 			},
 			want: lease.StopWait,
@@ -65,7 +65,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 		{
 			name: "the target is PRIMARY",
 			role: ag.RoleResolving,
-			change: func(a *ag.Authority, _ *bench) {
+			change: func(a *ag.Authority, _ *managerFixture) {
 				a.Operation = op(ag.PhasePublishing, "ag1-0", "ag1-1")
 				a.Holder = other
 				a.Epoch = 6
@@ -75,7 +75,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 		{
 			name: "the move is over",
 			role: ag.RoleSecondary,
-			change: func(a *ag.Authority, _ *bench) {
+			change: func(a *ag.Authority, _ *managerFixture) {
 				a.Holder = other
 				a.Epoch = 6
 			},
@@ -84,7 +84,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 		{
 			name: "a secondary does not wait for others' operations",
 			role: ag.RoleSecondary,
-			change: func(a *ag.Authority, _ *bench) {
+			change: func(a *ag.Authority, _ *managerFixture) {
 				a.Operation = op(ag.PhasePromoting, "ag1-1", "ag1-2")
 				a.Holder = other
 				a.Epoch = 6
@@ -94,19 +94,19 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 		{
 			name:   "hand-over is switched off",
 			role:   ag.RolePrimary,
-			change: func(_ *ag.Authority, b *bench) { b.m.Config.PreStop.Enabled = false },
+			change: func(_ *ag.Authority, b *managerFixture) { b.m.Config.PreStop.Enabled = false },
 			want:   lease.StopServer,
 		},
 		{
 			name:   "the API server is away",
 			role:   ag.RolePrimary,
-			change: func(_ *ag.Authority, b *bench) { b.api.down = true },
+			change: func(_ *ag.Authority, b *managerFixture) { b.api.down = true },
 			want:   lease.StopServer,
 		},
 		{
 			name: "there is no other synchronous replica",
 			role: ag.RolePrimary,
-			change: func(_ *ag.Authority, b *bench) {
+			change: func(_ *ag.Authority, b *managerFixture) {
 				b.m.Config.Replicas = b.m.Config.Replicas[:1]
 			},
 			want: lease.StopServer,
@@ -115,13 +115,13 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			inBench(t, func(t *testing.T, b *bench) {
+			withManager(t, func(t *testing.T, b *managerFixture) {
 				b.run(5 * time.Second)
-				b.sql.with(func(s *benchServer) { s.role = tt.role })
+				b.sql.with(func(s *fixtureServer) { s.role = tt.role })
 				b.api.change(func(a *ag.Authority) { tt.change(a, b) })
 				b.run(10 * time.Second)
 
-				step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Second, 0, true))
+				step, why := lease.PlanStop(b.m.buildStopInput(b.clock.Now().Mono-time.Second, 0, true))
 				if step != tt.want {
 					t.Errorf("got %s (%s), want %s", step, why, tt.want)
 				}
@@ -130,7 +130,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 				b.m.commitRule.BeginStepAside(t.Context())
 				b.run(time.Second)
 
-				if step, why := lease.PlanStop(b.m.stopInput(
+				if step, why := lease.PlanStop(b.m.buildStopInput(
 					b.clock.Now().Mono-time.Minute, 0, true,
 				)); step != lease.StopServer {
 					t.Errorf("after a minute: %s (%s)", step, why)
@@ -146,7 +146,7 @@ func TestStop_ARoleThatIsNewerThanTheRecordWaitsForTheRecord(t *testing.T) {
 	t.Parallel()
 
 	for offset := time.Duration(0); offset < 2*time.Second; offset += 100 * time.Millisecond {
-		inBench(t, func(t *testing.T, b *bench) {
+		withManager(t, func(t *testing.T, b *managerFixture) {
 			b.run(10*time.Second + offset)
 			b.api.change(func(a *ag.Authority) {
 				a.Operation = &ag.Operation{
@@ -157,13 +157,13 @@ func TestStop_ARoleThatIsNewerThanTheRecordWaitsForTheRecord(t *testing.T) {
 					Target: "ag1-1",
 				}
 			})
-			b.sql.with(func(s *benchServer) { s.role = ag.RoleResolving })
+			b.sql.with(func(s *fixtureServer) { s.role = ag.RoleResolving })
 
 			began := b.clock.Now().Mono
 			for range 60 {
 				b.run(50 * time.Millisecond)
 
-				if step, why := lease.PlanStop(b.m.stopInput(began, 0, true)); step != lease.StopWait {
+				if step, why := lease.PlanStop(b.m.buildStopInput(began, 0, true)); step != lease.StopWait {
 					t.Fatalf("offset %s: %s (%s)", offset, step, why)
 				}
 			}
@@ -176,12 +176,12 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 	t.Parallel()
 
 	for name, tt := range map[string]struct {
-		prepare func(b *bench)
+		prepare func(b *managerFixture)
 		killed  bool
 	}{
-		"a primary": {prepare: func(*bench) {}, killed: true},
+		"a primary": {prepare: func(*managerFixture) {}, killed: true},
 		"a primary whose last operation was not over": {
-			prepare: func(b *bench) {
+			prepare: func(b *managerFixture) {
 				b.api.change(func(a *ag.Authority) {
 					a.Operation = &ag.Operation{
 						ID:     "1",
@@ -195,20 +195,23 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 			killed: true,
 		},
 		"a secondary": {
-			prepare: func(b *bench) {
+			prepare: func(b *managerFixture) {
 				b.api.change(func(a *ag.Authority) {
 					a.Epoch = 6
 					a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
 				})
-				b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
+				b.sql.with(func(s *fixtureServer) { s.role = ag.RoleSecondary })
 			},
 			killed: false,
 		},
-		"the only replica": {prepare: func(b *bench) { b.m.Config.Replicas = b.m.Config.Replicas[:1] }, killed: false},
+		"the only replica": {
+			prepare: func(b *managerFixture) { b.m.Config.Replicas = b.m.Config.Replicas[:1] },
+			killed:  false,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			inBenchWith(t, tt.prepare, func(t *testing.T, b *bench) {
+			withPreparedManager(t, tt.prepare, func(t *testing.T, b *managerFixture) {
 				b.run(30 * time.Second)
 				b.m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
 
@@ -241,7 +244,7 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 // A group that had one replica when its server started may have grown since.
 func TestStop_HandsOverToAReplicaThatWasAddedLater(t *testing.T) {
 	t.Parallel()
-	inBenchWith(t, func(b *bench) {
+	withPreparedManager(t, func(b *managerFixture) {
 		text, err := b.m.Config.Encode()
 		b.m.Options.ConfigFile = filepath.Join(b.m.Options.DataDir, config.Key)
 		if err = errors.Join(err, os.WriteFile(b.m.Options.ConfigFile, []byte(text), 0o600)); err != nil {
@@ -249,10 +252,12 @@ func TestStop_HandsOverToAReplicaThatWasAddedLater(t *testing.T) {
 		}
 
 		b.m.Config.Replicas = b.m.Config.Replicas[:1]
-	}, func(t *testing.T, b *bench) {
+	}, func(t *testing.T, b *managerFixture) {
 		b.run(5 * time.Second)
 
-		if step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Second, 0, true)); step != lease.StopWait {
+		if step, why := lease.PlanStop(b.m.buildStopInput(
+			b.clock.Now().Mono-time.Second, 0, true,
+		)); step != lease.StopWait {
 			t.Errorf("got %s (%s)", step, why)
 		}
 	})

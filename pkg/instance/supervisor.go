@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// superviseServer runs sqlservr, and restarts it on request, until the instance manager must exit. Its result decides
-// the container's exit code.
+// superviseServer runs sqlservr, and restarts it on request, until the instance manager must exit. A fenced replica
+// waits with its server stopped instead. The result decides the exit code of the container.
 func (m *manager) superviseServer(ctx context.Context, signals <-chan os.Signal) error {
 	fence := m.initialFence(ctx)
 	for fence == nil {
@@ -75,7 +75,7 @@ func (m *manager) runServerOnce(ctx context.Context, signals <-chan os.Signal) (
 			return nil, m.stopServer(ctx, process, signals, withHandover)
 		case <-ctx.Done():
 			return nil, m.stopServer(context.WithoutCancel(ctx), process, signals, withoutHandover)
-		case fence := <-m.fences:
+		case fence := <-m.fenceUpdates:
 			if fence == nil {
 				continue
 			}
@@ -93,7 +93,7 @@ func (m *manager) runServerOnce(ctx context.Context, signals <-chan os.Signal) (
 			}
 
 			return nil, errKeepSupervising
-		case reason := <-m.kills:
+		case reason := <-m.killRequests:
 			return nil, m.killServer(process, reason)
 		case reason := <-m.volumeGone:
 			return nil, m.killServer(process, reason)
@@ -167,7 +167,7 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	}
 
 	// Discard kill and restart requests that were meant for the previous process.
-	drainChannel(m.kills)
+	drainChannel(m.killRequests)
 	drainChannel(m.RestartRequests())
 	m.commitRule.ResetStepAside()
 	m.BeginStart(problems, tlsPaths.Cert)
@@ -231,7 +231,8 @@ func drainChannel[T any](ch <-chan T) {
 // stopTick is how often stopServer reevaluates its next step.
 const stopTick = 200 * time.Millisecond
 
-// These are the values for the parameter handover, which says whether a stopping primary first waits for a switchover.
+// These are the values for the parameter waitForSwitchover, which says whether a stopping primary first
+// waits for a switchover.
 const (
 	withHandover    = true
 	withoutHandover = false
@@ -240,26 +241,26 @@ const (
 // exitCodeOfSIGTERM is the exit code of a process that SIGTERM has ended.
 const exitCodeOfSIGTERM = 128 + int(syscall.SIGTERM)
 
-// stopServer stops sqlservr, and returns nil after a clean stop. If handover is true and lease.PlanStop
-// says so, it first waits for a switchover; a second stop signal ends that wait. It then sends SIGTERM,
-// and SIGKILL after the timeout.
+// stopServer stops sqlservr, and returns nil after a clean stop. It repeatedly asks lease.PlanStop for the next step:
+// wait for a switchover, step aside, send SIGTERM, or kill after the timeout. Only with waitForSwitchover does a
+// primary wait; a second stop signal ends that wait.
 func (m *manager) stopServer(
 	ctx context.Context,
 	process *sqlservr.Process,
 	signals <-chan os.Signal,
-	handover bool,
+	waitForSwitchover bool,
 ) error {
 	requestedAt := m.Clock.Now().Mono
-	var signaledAt time.Duration
-	lastLogged := ""
+	var sigtermSentAt time.Duration
+	lastLoggedWhy := ""
 	tick := time.NewTicker(stopTick)
 	defer tick.Stop()
 
 	for {
-		step, why := lease.PlanStop(m.stopInput(requestedAt, signaledAt, handover))
-		if why != lastLogged {
+		step, why := lease.PlanStop(m.buildStopInput(requestedAt, sigtermSentAt, waitForSwitchover))
+		if why != lastLoggedWhy {
 			m.Log.Info("Next step of the stop", "step", string(step), "why", why)
-			lastLogged = why
+			lastLoggedWhy = why
 		}
 
 		switch step {
@@ -268,8 +269,8 @@ func (m *manager) stopServer(
 		case lease.StopAside:
 			m.commitRule.BeginStepAside(ctx)
 		case lease.StopServer:
-			if signaledAt == 0 {
-				signaledAt = max(m.Clock.Now().Mono, requestedAt+1) // never 0, which means "not yet"
+			if sigtermSentAt == 0 {
+				sigtermSentAt = max(m.Clock.Now().Mono, requestedAt+1) // never 0, which means "not yet"
 
 				// The run's right to write ends with this phase.
 				m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
@@ -281,7 +282,7 @@ func (m *manager) stopServer(
 		case lease.StopKill:
 			return m.killServer(process, exit.Errorf(exit.StopKill, "sqlservr was killed: it did not stop within %s",
 				m.Config.StopTimeout.Duration))
-		case lease.StopExit:
+		case lease.StopExit: // The select below notices the exit.
 		}
 
 		select {
@@ -294,28 +295,28 @@ func (m *manager) stopServer(
 			}
 
 			return nil
-		case reason := <-m.kills:
+		case reason := <-m.killRequests:
 			return m.killServer(process, reason)
 		case sig := <-signals:
 			if isStopSignal(sig) {
-				handover = false
+				waitForSwitchover = false
 			}
 		case <-ctx.Done():
-			handover = false
+			waitForSwitchover = false
 			ctx = context.WithoutCancel(ctx) // so that this case fires only once
 		case <-tick.C:
 		}
 	}
 }
 
-// stopInput returns the facts from which lease.PlanStop chooses the next step of a stop. requestedAt is when the stop
-// was requested, and signaledAt is when sqlservr got SIGTERM, or 0.
-func (m *manager) stopInput(requestedAt, signaledAt time.Duration, handover bool) lease.StopInput {
+// buildStopInput collects the facts from which lease.PlanStop chooses the next step of a stop. requestedAt is when the
+// container was told to stop. sigtermSentAt is when sqlservr got SIGTERM, or 0 if it has not yet.
+func (m *manager) buildStopInput(requestedAt, sigtermSentAt time.Duration, waitForSwitchover bool) lease.StopInput {
 	now := m.Clock.Now().Mono
 	view := m.View.Snapshot()
 	input := lease.StopInput{
 		Server:      view.ForLease(),
-		Handover:    handover && m.HasLease() && m.Config.PreStop.Enabled,
+		Handover:    waitForSwitchover && m.HasLease() && m.Config.PreStop.Enabled,
 		HandoverMax: m.Config.PreStop.Timeout.Duration,
 		SinceSignal: now - requestedAt,
 		StopMax:     m.Config.StopTimeout.Duration,
@@ -323,18 +324,18 @@ func (m *manager) stopInput(requestedAt, signaledAt time.Duration, handover bool
 
 	input.Server.Running = true // the caller detects the exit through Process.Ended
 	input.Aside = m.commitRule.MustWaitForStepAside(view)
-	if signaledAt > 0 {
-		input.Stopping = max(now-signaledAt, 1) // never 0, which means "not yet"
+	if sigtermSentAt > 0 {
+		input.Stopping = max(now-sigtermSentAt, 1) // never 0, which means "not yet"
 	}
 
 	if m.HasLease() {
 		state := m.guard.State()
 
 		input.Holder = state.Record != nil && state.Record.Holder.IsSameRun(state.Self)
-		input.APIAway = now - view.APIOK
+		input.APIAway = now - view.APIOK // the time since the API server last responded
 		switch {
-		case state.Record == nil:
-		case m.isNeededBy(state.Record.Operation):
+		case state.Record == nil: // The Lease has not been read, so there is nothing to correct.
+		case m.isNeededByOperation(state.Record.Operation):
 			// The switchover still needs this server, so it is treated as the primary.
 			input.Holder = true
 			input.Server.Role = ag.RolePrimary
@@ -355,11 +356,11 @@ func (m *manager) stopInput(requestedAt, signaledAt time.Duration, handover bool
 	return input
 }
 
-// isNeededBy reports whether a switchover or failover in progress still needs this server, as its source or its target.
-// The source is needed even after it has gone offline: the operator compares its log positions with the target's (R20),
-// and until the target is the primary, the source is the complete copy that is promoted again if the target fails.
-func (m *manager) isNeededBy(operation *ag.Operation) bool {
-	if operation == nil || operation.Phase == ag.PhasePublishing {
+// isNeededByOperation reports whether a switchover or failover still needs this server as its old or its new primary.
+// The old primary is needed even after it has gone offline. The operator compares its log positions with the target's
+// (R20), and promotes it again if the target fails.
+func (m *manager) isNeededByOperation(operation *ag.Operation) bool {
+	if operation == nil || operation.Phase == ag.PhasePublishing { // In that phase, the promotion is complete.
 		return false
 	}
 
@@ -370,10 +371,10 @@ func (m *manager) isNeededBy(operation *ag.Operation) bool {
 // the container exits anyway.
 const killTimeout = 10 * time.Second
 
-// killServer kills sqlservr and waits up to killTimeout for it to exit. It returns why, which sets the container's exit
-// code.
-func (m *manager) killServer(process *sqlservr.Process, why *exit.Error) error {
-	m.Log.Error("Killing SQL Server", "why", why.Error())
+// killServer kills sqlservr and waits up to killTimeout for it to exit. It returns the given reason as the error,
+// because that carries the container's exit code.
+func (m *manager) killServer(process *sqlservr.Process, reason *exit.Error) error {
+	m.Log.Error("Killing SQL Server", "why", reason.Error())
 	m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
 	process.Kill()
 
@@ -381,7 +382,7 @@ func (m *manager) killServer(process *sqlservr.Process, why *exit.Error) error {
 		m.markStopped()
 	}
 
-	return why
+	return reason
 }
 
 // killRemainingProcesses kills what is left of sqlservr after its first process has exited, and waits up

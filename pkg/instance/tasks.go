@@ -130,14 +130,15 @@ var taskKinds = map[ag.TaskKind]taskKind{
 	}},
 }
 
-// Task implements managerapi.Handler.
+// Task handles a task from the operator or another instance manager, unless this run must refuse it. Some kinds have a
+// function that answers at once. The others run in a queue, and the sender repeats its request to get the progress.
 func (h handler) Task(ctx context.Context, request ag.Task) (ag.TaskAnswer, error) {
 	if why := h.m.whyNotRunTask(request); why != "" {
 		return task.Refused("%s", why), nil
 	}
 
-	if answer := taskKinds[request.Kind].answer; answer != nil {
-		return answer(ctx, h.m, request), nil
+	if answerAtOnce := taskKinds[request.Kind].answer; answerAtOnce != nil {
+		return answerAtOnce(ctx, h.m, request), nil
 	}
 
 	return h.m.tasks.StartOrPoll(request), nil
@@ -197,21 +198,23 @@ func (m *manager) installCertificate(ctx context.Context, request ag.Certificate
 	})
 }
 
-// runDatabaseTask carries out the task for one database, such as creating it or joining it to the group. It fails while
-// that database is being restored. Even with an error, the answer has what was learned about the database.
+// runDatabaseTask creates one database, joins it to the group or deletes it, as the request says. It fails while that
+// database is being restored. Even with an error, the answer has what was learned about the database.
 func (m *manager) runDatabaseTask(
 	ctx context.Context,
 	request ag.DatabaseTask,
 	progress func(string, int),
 ) (ag.TaskAnswer, error) {
-	isRestoredCopy, err := m.restorer.BeforeTask(ctx, request)
+	// The restorer refuses a database that it is restoring, and recognizes one that was restored only for inspection.
+	isInspectionCopy, err := m.restorer.BeforeTask(ctx, request)
 
-	// Object means that a SQLServerDatabase declares the database. The operator then needs the record of init scripts.
+	// If a SQLServerDatabase declares the database (Object), the operator needs to know which init scripts have run.
 	var initReport *ag.InitReport
 	if err == nil && request.Object {
 		initReport, err = m.scripts.Adopt(ctx, request.Name)
 	}
 
+	// Join does the work for every kind of request.
 	var answer ag.TaskAnswer
 	if err == nil {
 		answer, err = m.databases.Join(ctx, request, progress)
@@ -223,7 +226,7 @@ func (m *manager) runDatabaseTask(
 		answer.MasterKey, _ = keys.ReportMasterKey(ctx, m.Server, request.Name)
 	}
 
-	answer.Beside = isRestoredCopy
+	answer.Beside = isInspectionCopy
 	answer.Init = initReport
 
 	return answer, err
@@ -239,6 +242,7 @@ func (m *manager) createOrJoinGroup(ctx context.Context, request ag.MemberTask, 
 		m.copier.AwaitLogins(ctx, progress)
 	}
 
+	// With a sysadmin session, owner is the login that must control the group afterwards. Otherwise it is empty.
 	conn, owner, err := m.DialSysadminOrOperator(ctx)
 	if err != nil {
 		return err
@@ -261,6 +265,7 @@ func (m *manager) createOrJoinGroup(ctx context.Context, request ag.MemberTask, 
 
 	err = agops.MakeMember(ctx, conn, clock.RealClock{}, request, m.Timing().StatementTimeout, owner, reportStep)
 	if err == nil && request.Create {
+		// A new group has no databases yet, so its empty record of databases is complete.
 		err = m.databases.BeginRecord()
 	}
 

@@ -17,15 +17,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
 )
 
-// newcomer is a server without a group: JOIN is refused until linked.
-type newcomer struct {
+// joiningServer is a server without a group: JOIN is refused until linked.
+type joiningServer struct {
 	mu     sync.Mutex
 	linked time.Time
 	done   []string
 	closed bool
 }
 
-func (n *newcomer) Close() error {
+func (n *joiningServer) Close() error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.closed = true
@@ -33,7 +33,7 @@ func (n *newcomer) Close() error {
 	return nil
 }
 
-func (n *newcomer) isClosed() bool {
+func (n *joiningServer) isClosed() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
@@ -41,18 +41,18 @@ func (n *newcomer) isClosed() bool {
 }
 
 // linkedFrom is when JOIN begins to work.
-func (n *newcomer) linkedFrom(at time.Time) {
+func (n *joiningServer) linkedFrom(at time.Time) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.linked = at
 }
 
-func (n *newcomer) Exec(ctx context.Context, batch string) error {
+func (n *joiningServer) Exec(ctx context.Context, batch string) error {
 	_, err := n.Query(ctx, batch)
 	return err
 }
 
-func (n *newcomer) Query(_ context.Context, batch string) ([]mssql.Result, error) {
+func (n *joiningServer) Query(_ context.Context, batch string) ([]mssql.Result, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
@@ -90,9 +90,9 @@ func joinTask() ag.Task {
 	}
 }
 
-func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
+func inTasks(t *testing.T, server mssql.Conn, scenario func(b *managerFixture)) {
 	t.Helper()
-	inBenchWith(t, func(b *bench) {
+	withPreparedManager(t, func(b *managerFixture) {
 		usual := b.m.Dial
 		b.m.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			if user == local.SALogin {
@@ -101,7 +101,7 @@ func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
 
 			return usual(ctx, user, password)
 		}
-	}, func(t *testing.T, b *bench) {
+	}, func(t *testing.T, b *managerFixture) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
 		wg.Go(func() { b.m.taskLoop(ctx) })
@@ -117,7 +117,7 @@ func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
 	})
 }
 
-func (b *bench) ask(task ag.Task) ag.TaskAnswer {
+func (b *managerFixture) ask(task ag.Task) ag.TaskAnswer {
 	b.t.Helper()
 
 	task.AGUID = b.m.Config.UID
@@ -133,8 +133,8 @@ func (b *bench) ask(task ag.Task) ag.TaskAnswer {
 
 func TestTask_JoinsAsSoonAsThePrimaryIsLinked(t *testing.T) {
 	t.Parallel()
-	n := &newcomer{}
-	inTasks(t, n, func(b *bench) {
+	n := &joiningServer{}
+	inTasks(t, n, func(b *managerFixture) {
 		n.linkedFrom(time.Now().Add(2 * time.Minute))
 
 		for range 115 {
@@ -167,8 +167,8 @@ func TestTask_JoinsAsSoonAsThePrimaryIsLinked(t *testing.T) {
 
 func TestTask_EndsWhenNobodyAsksAnyMore(t *testing.T) {
 	t.Parallel()
-	n := &newcomer{}
-	inTasks(t, n, func(b *bench) {
+	n := &joiningServer{}
+	inTasks(t, n, func(b *managerFixture) {
 		n.linkedFrom(time.Now().Add(time.Hour))
 		b.ask(joinTask())
 		b.run(task.IdleTimeout - time.Second)
@@ -195,7 +195,7 @@ func TestTask_EndsWhenNobodyAsksAnyMore(t *testing.T) {
 
 func TestTask_IsRefusedWhereItDoesNotConcernThisRun(t *testing.T) {
 	t.Parallel()
-	inTasks(t, &newcomer{}, func(b *bench) {
+	inTasks(t, &joiningServer{}, func(b *managerFixture) {
 		for name, change := range map[string]func(*ag.Task){
 			"another kind":   func(x *ag.Task) { x.Kind = "paint" },
 			"an older epoch": func(x *ag.Task) { x.Epoch = 4 },
@@ -327,7 +327,7 @@ func databaseTask(name string) ag.Task {
 func TestTask_DatabasesJoinTwoAtATimeAndEachQuestionGetsItsAnswer(t *testing.T) {
 	t.Parallel()
 	p := &primary{grouped: map[string]bool{}, copied: map[string]bool{}}
-	inTasks(t, p, func(b *bench) {
+	inTasks(t, p, func(b *managerFixture) {
 		ended := map[string]ag.TaskAnswer{}
 		for second := range 120 {
 			for _, name := range []string{"orders", "crm", "late"} {
@@ -372,7 +372,7 @@ func TestTask_DatabasesJoinTwoAtATimeAndEachQuestionGetsItsAnswer(t *testing.T) 
 func TestTask_LargeDatabasesThatPeopleAddHoldUpNoOthers(t *testing.T) {
 	t.Parallel()
 	p := &primary{grouped: map[string]bool{}, copied: map[string]bool{"late": true}}
-	inTasks(t, p, func(b *bench) {
+	inTasks(t, p, func(b *managerFixture) {
 		large := func(name string) ag.TaskAnswer {
 			task := databaseTask(name)
 			task.Database.Agreed = true
@@ -402,7 +402,7 @@ func TestTask_LargeDatabasesThatPeopleAddHoldUpNoOthers(t *testing.T) {
 func TestTask_OneDatabaseHasOneTask(t *testing.T) {
 	t.Parallel()
 	p := &primary{grouped: map[string]bool{}, copied: map[string]bool{}}
-	inTasks(t, p, func(b *bench) {
+	inTasks(t, p, func(b *managerFixture) {
 		b.ask(databaseTask("orders"))
 
 		again := databaseTask("ORDERS")
@@ -418,7 +418,7 @@ func TestTask_OneDatabaseHasOneTask(t *testing.T) {
 
 func TestTask_ADatabaseIsMadeOnlyWhereTheLeaseIsHeld(t *testing.T) {
 	t.Parallel()
-	inTasks(t, &primary{grouped: map[string]bool{}, copied: map[string]bool{}}, func(b *bench) {
+	inTasks(t, &primary{grouped: map[string]bool{}, copied: map[string]bool{}}, func(b *managerFixture) {
 		task := databaseTask("orders")
 		task.Epoch = 6
 		if a := b.ask(task); a.State != ag.TaskRefused {
@@ -435,7 +435,7 @@ func TestTask_ADatabaseIsMadeOnlyWhereTheLeaseIsHeld(t *testing.T) {
 // Nobody grants anything with CLUSTER_TYPE = NONE: the server's role decides.
 func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 	t.Parallel()
-	b := newBench(t, t.TempDir())
+	b := newManagerFixture(t, t.TempDir())
 	create := joinTask()
 
 	database := databaseTask("orders")
@@ -459,8 +459,8 @@ func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 
 func TestTask_LoginsAndComparisonsReachTheCopier(t *testing.T) {
 	t.Parallel()
-	n := &newcomer{}
-	inTasks(t, n, func(b *bench) {
+	n := &joiningServer{}
+	inTasks(t, n, func(b *managerFixture) {
 		login := ag.Task{ID: "login", Kind: ag.TaskLogin, Epoch: 6, Login: &ag.LoginTask{Name: "web"}}
 		if a := b.ask(login); a.State != ag.TaskRefused {
 			b.t.Errorf("a server that does not hold this grant answered %+v", a)

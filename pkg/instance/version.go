@@ -28,13 +28,13 @@ func (m *manager) checkVersion() error {
 		return nil
 	}
 
-	return m.admitProgram(volume.Program{Version: version, Fingerprint: fingerprint})
+	return m.checkUpgradeAndRecordLater(volume.Program{Version: version, Fingerprint: fingerprint})
 }
 
-// admitProgram returns an error if program is an older major version than the one that has opened the volume. Otherwise
-// it arranges for program to be recorded once its server responds. A server that exits before that, for example on a
-// processor that it does not support, has upgraded nothing, so the old image must still be able to start.
-func (m *manager) admitProgram(program volume.Program) error {
+// checkUpgradeAndRecordLater refuses a SQL Server program of an older major version than the one that has opened the
+// volume. An accepted program is recorded only once its server responds. A server that exits before that has upgraded
+// nothing, so the old image must still be able to start.
+func (m *manager) checkUpgradeAndRecordLater(program volume.Program) error {
 	remedy := ""
 	if m.Config.Group != "" {
 		// The name of a pod is that of its resource, a dash and a number.
@@ -52,17 +52,20 @@ func (m *manager) admitProgram(program volume.Program) error {
 			m.LogOnce("version of SQL Server", err)
 		}
 	}
+	// The login check calls this function when the server has opened its system databases.
 	m.Responded.Store(&recordProgram)
 
 	return nil
 }
 
-// CheckVersion runs the version check that precedes each start, for a server of the given version.
+// CheckVersion returns an error if a server of this version would downgrade the volume. It gives the simulation the
+// check that precedes each real start.
 func (l *Loops) CheckVersion(version string) error {
-	return l.m.admitProgram(volume.Program{Version: version})
+	return l.m.checkUpgradeAndRecordLater(volume.Program{Version: version})
 }
 
-// Probe writes the version of the SQL Server program to a file, or config.NoServer if the program does not exist.
+// Probe writes the version of the SQL Server program to a file, from which the operator learns what an image contains.
+// It writes config.NoServer if the program does not exist.
 func Probe(program, file string) error {
 	version, err := sqlservr.NewReaper().Version(program, os.Environ())
 	if _, statErr := os.Stat(program); errors.Is(statErr, fs.ErrNotExist) {

@@ -145,25 +145,26 @@ type ServerObjects struct {
 	Jobs   string `json:"jobs,omitempty"`
 }
 
-// NewTiming converts the effective timing of the resource.
+// NewTiming converts the resource's intervals and timeouts to the form in which the configuration file stores them.
 func NewTiming(t v1alpha1.Timing) Timing {
 	d := func(d time.Duration) metav1.Duration { return metav1.Duration{Duration: d} }
 	return Timing{Renew: d(t.Renew), Call: d(t.Call), A: d(t.A), Q: d(t.Q), L: d(t.L), M: d(t.M)}
 }
 
-// effective is the inverse of [NewTiming].
-func (t Timing) effective() v1alpha1.Timing {
+// toAPITiming converts the intervals and timeouts of the configuration file to the type of the API, which can validate
+// them.
+func (t Timing) toAPITiming() v1alpha1.Timing {
 	return v1alpha1.Timing{
 		Renew: t.Renew.Duration,
 		Call:  t.Call.Duration,
-		A:     t.A.Duration,
-		Q:     t.Q.Duration,
-		L:     t.L.Duration,
-		M:     t.M.Duration,
+		A:     t.A.Duration, // validity of a proof of authority
+		Q:     t.Q.Duration, // statement timeout
+		L:     t.L.Duration, // write lease
+		M:     t.M.Duration, // clock margin
 	}
 }
 
-// AG converts t to an ag.Timing.
+// AG converts the intervals and timeouts of the configuration file to the type that the failover rules use.
 func (t Timing) AG() ag.Timing {
 	return ag.Timing{
 		RenewInterval:    t.Renew.Duration,
@@ -192,7 +193,10 @@ func ForGroup(group *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) C
 
 	cfg.EndpointPort = group.Spec.EndpointPort
 	for i, replica := range group.Replicas() {
-		cfg.Replicas = append(cfg.Replicas, Replica{Name: group.ReplicaName(i), Mode: modeOf(replica.AvailabilityMode)})
+		cfg.Replicas = append(cfg.Replicas, Replica{
+			Name: group.ReplicaName(i),
+			Mode: convertAvailabilityMode(replica.AvailabilityMode),
+		})
 	}
 
 	failover := group.Spec.AutomaticFailover
@@ -212,7 +216,7 @@ func ForGroup(group *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) C
 	}
 	cfg.Commit = Commit{
 		Required:   group.Spec.Durability == v1alpha1.DurabilityRequired,
-		K:          -1,
+		K:          -1, // The user has not set the number of required secondaries.
 		RelaxAfter: secondsToDuration(group.Spec.RelaxAfterSeconds),
 	}
 	if required := group.Spec.RequiredSynchronizedSecondariesToCommit; required != nil {
@@ -239,7 +243,7 @@ func ForInstance(instance *v1alpha1.SQLServerInstance, memoryLimitMB int64) Conf
 	cfg.Namespace = instance.Namespace
 	cfg.Name = instance.Name
 	cfg.UID = string(instance.UID)
-	cfg.Commit.K = -1
+	cfg.Commit.K = -1 // The number of required secondaries is not set.
 	cfg.RestoreTest = instance.IsRestoreTest()
 	cfg.Moves = instance.Spec.NodeLoss.Moves()
 	cfg.Encryption = EncryptionOf(server.Of(instance))
@@ -289,7 +293,9 @@ func secondsToDuration(n int32) metav1.Duration {
 	return metav1.Duration{Duration: time.Duration(n) * time.Second}
 }
 
-func modeOf(m v1alpha1.AvailabilityMode) ag.Mode {
+// convertAvailabilityMode converts an availability mode of the spec to the type of package ag. An empty mode means
+// synchronous.
+func convertAvailabilityMode(m v1alpha1.AvailabilityMode) ag.Mode {
 	switch m {
 	case v1alpha1.AsynchronousCommit:
 		return ag.ModeAsynchronous
@@ -442,7 +448,7 @@ func (c Config) Validate() error {
 		}
 	}
 
-	if err := c.Timing.effective().Validate(); err != nil {
+	if err := c.Timing.toAPITiming().Validate(); err != nil {
 		errs = append(errs, err)
 	}
 

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// EncryptionOf returns the policy for encryption, or nil. A server that is being restored has none yet, because its
-// certificates come with the restore.
+// EncryptionOf returns the encryption policy that the instance managers of a group or instance get, or nil if the spec
+// asks for none. It is also nil while the server is being restored, because its certificates come with the restore.
 func EncryptionOf(view server.View) *ag.EncryptionPolicy {
 	spec := view.ServerSpec()
 	status := cmp.Or(view.Status().Encryption, &v1alpha1.EncryptionStatus{})
@@ -25,7 +25,7 @@ func EncryptionOf(view server.View) *ag.EncryptionPolicy {
 		FromSecret:  spec.EncryptionSecret() != "",
 	}
 	if policy.FromSecret {
-		policy.Brought = status.SecretCertificate
+		policy.Brought = status.SecretCertificate // the thumbprint of the user's certificate
 	} else {
 		// The user may write the thumbprint in either case, and with or without 0x.
 		thumbprint := strings.TrimSpace(view.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate])

@@ -70,8 +70,8 @@ func (o Options) Mounted() []v1alpha1.VolumeKind {
 // Mounts reports whether the pod mounts a volume of this kind.
 func (o Options) Mounts(kind v1alpha1.VolumeKind) bool { return slices.Contains(o.Mounted(), kind) }
 
-// VolumeFor returns the volume that holds the files of a kind: their own if it is mounted, and otherwise
-// the data volume.
+// VolumeFor returns the volume on which files of a kind, such as logs or backups, are stored. That is the volume of
+// that kind if the pod mounts one, and otherwise the data volume.
 func (o Options) VolumeFor(kind v1alpha1.VolumeKind) v1alpha1.VolumeKind {
 	if o.Mounts(kind) {
 		return kind

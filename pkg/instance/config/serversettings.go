@@ -62,7 +62,8 @@ const (
 	implicitTransactions = 2
 )
 
-// whyOptionIsRefused returns why an option is not set, or "".
+// whyOptionIsRefused returns why the instance manager must not give an option of sp_configure this value, or "" if it
+// may. key is the name of the option in lower case, without its unit.
 func whyOptionIsRefused(key string, value int32) string {
 	switch {
 	case len(key) > longestOption:

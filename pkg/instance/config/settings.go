@@ -34,9 +34,10 @@ func UsableSettings(conf map[string]string) (usable map[string]string, leftOut [
 	return usable, leftOut
 }
 
-// checkUsable returns an error if the setting with a key in conf must be left out. accepted has the settings that are
-// already applied. Of keys that differ only in case, the one in lower case wins, and otherwise the first.
-func checkUsable(key string, conf, accepted map[string]string) error {
+// checkUsable returns an error if the setting conf[key] must be left out of mssql.conf: it is malformed, is a
+// duplicate, or would lock the operator out. acceptedSettings are those that have passed so far. If two keys differ
+// only in case, the one in lower case wins, or else the first.
+func checkUsable(key string, conf, acceptedSettings map[string]string) error {
 	if err := validateSetting(key, conf[key]); err != nil {
 		return err
 	}
@@ -46,16 +47,16 @@ func checkUsable(key string, conf, accepted map[string]string) error {
 		return fmt.Errorf("mssqlConf: %q is also set in lowercase", key)
 	}
 
-	if _, isAccepted := accepted[lowerKey]; isAccepted {
+	if _, isAccepted := acceptedSettings[lowerKey]; isAccepted {
 		return fmt.Errorf("mssqlConf: %q is set twice", lowerKey)
 	}
 
-	return checkAccess(lowerKey, conf[key])
+	return checkOperatorCanConnect(lowerKey, conf[key])
 }
 
-// checkAccess returns an error if a setting leaves the server no address, protocol or cipher suite that
+// checkOperatorCanConnect returns an error if a setting leaves the server no address, protocol or cipher suite that
 // the operator can use.
-func checkAccess(key, value string) error {
+func checkOperatorCanConnect(key, value string) error {
 	switch key {
 	case settingStrict:
 		if on := strings.ToLower(strings.TrimSpace(value)); on != "" && on != "0" && on != "false" {
@@ -76,7 +77,7 @@ func checkAccess(key, value string) error {
 
 		return fmt.Errorf("mssqlConf: %s %q allows neither 1.2 nor 1.3, so the operator could not log in", key, value)
 	case settingCiphers:
-		if !offersECDHE(value) {
+		if !enablesSupportedCipher(value) {
 			return fmt.Errorf("mssqlConf: %s has no cipher suite that the operator supports, so it could not log in; "+
 				"add ECDHE-RSA-AES256-GCM-SHA384", key)
 		}
@@ -94,9 +95,9 @@ func supportedCipherSuites() []string {
 	}
 }
 
-// offersECDHE reports whether an OpenSSL cipher list enables one of supportedCipherSuites. A keyword without a hyphen,
-// such as HIGH, is assumed to include them.
-func offersECDHE(list string) bool {
+// enablesSupportedCipher reports whether an OpenSSL cipher list enables one of supportedCipherSuites. A keyword without
+// a hyphen, such as HIGH, is assumed to include them.
+func enablesSupportedCipher(list string) bool {
 	keywordsForAllSupported := []string{"ECDHE", "EECDH", "kECDHE", "kEECDH", "aRSA", "ALL"}
 	offers := false
 

@@ -19,6 +19,7 @@ type Clock interface {
 // SystemClock is the machine's clock. Its monotonic time counts from the boot.
 type SystemClock struct{}
 
+// Now reads the time since the boot and the wall clock.
 func (SystemClock) Now() lease.Instant {
 	var mono, wall unix.Timespec
 	// Unlike Go's monotonic clock, CLOCK_BOOTTIME advances while the machine is suspended, so leases

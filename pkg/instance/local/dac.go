@@ -24,8 +24,8 @@ import (
 type dacFallback struct {
 	// serverForKillRules returns the server as the kill rules see it.
 	serverForKillRules func(Facts) lease.Server
-	// needed is true if the normal port has timed out or refuses the instance manager.
-	needed bool
+	// normalPortFails is true if the normal port has timed out or refuses the instance manager.
+	normalPortFails bool
 	// inUse is true while the session's connection is the DAC.
 	inUse bool
 	// firstUsedAt is when the session first fell back to the DAC, or 0.
@@ -52,9 +52,9 @@ func IsShutOut(err error) bool {
 	return sqlErr.Kind == ag.ErrLogin || sqlErr.Has(msgUserConnections) || sqlErr.Has(MsgLogonTrigger)
 }
 
-// adminCommand returns the sqlcmd command that opens the administrator connection in Microsoft's image and prompts for
+// sqlcmdForDAC returns the sqlcmd command that opens the administrator connection in Microsoft's image and prompts for
 // the password. It names the port, because sqlcmd has the option -A on Windows only (FG 10.6).
-func adminCommand() string {
+func sqlcmdForDAC() string {
 	return fmt.Sprintf("/opt/mssql-tools18/bin/sqlcmd -S 127.0.0.1,%d -C -U sa", config.DefaultOptions().AdminPort)
 }
 
@@ -65,7 +65,7 @@ func explainLogonTrigger(err error) error {
 	if errors.As(err, &sqlErr) && sqlErr.Has(MsgLogonTrigger) {
 		sqlErr.Message = strings.TrimRight(sqlErr.Message, ". ") + ". Disable the logon trigger, or let the logins " +
 			OperatorLogin + " and " + ManagerLogin +
-			" pass: a member of sysadmin can still log in with `" + adminCommand() + "` in the container"
+			" pass: a member of sysadmin can still log in with `" + sqlcmdForDAC() + "` in the container"
 	}
 
 	return err
@@ -75,8 +75,9 @@ func explainLogonTrigger(err error) error {
 // whether it can renew a write lease. The server then counts as unresponsive, and loses its role in time.
 const maxRenewalFailures = 2
 
-// recordNormalPortResult records the result of a login or query on the normal port. A timeout or a refused login makes
-// the session fall back to the DAC, and a success ends that.
+// recordNormalPortResult decides from the result of a login or query on the normal port whether the session needs the
+// dedicated administrator connection (DAC). A timeout or a refused login turns that fallback on, and a success turns it
+// off. It does nothing for a session that has no fallback (nil) or is using the DAC.
 func (d *dacFallback) recordNormalPortResult(err error) {
 	if d == nil || d.inUse {
 		return
@@ -91,11 +92,12 @@ func (d *dacFallback) recordNormalPortResult(err error) {
 
 	timedOut := errors.As(err, &sqlErr) && sqlErr.Kind == ag.ErrTimeout
 	if timedOut || IsShutOut(err) {
-		d.needed = true
+		d.normalPortFails = true
 	}
 }
 
-// resetIfLoginsWork ends the fallback if the login check has succeeded on the normal port since the fallback began.
+// resetIfLoginsWork ends the fallback to the dedicated administrator connection once the normal port works again. That
+// is so if the periodic login check has succeeded since the fallback was first used.
 func (d *dacFallback) resetIfLoginsWork(facts Facts) {
 	if d != nil && d.firstUsedAt > 0 && facts.AcceptedAt > d.firstUsedAt {
 		d.resetFallback()
@@ -107,10 +109,10 @@ func (d *dacFallback) resetFallback() {
 	*d = dacFallback{serverForKillRules: d.serverForKillRules}
 }
 
-// dialIfNeeded opens the DAC with the instance manager's own login. It returns nil if the DAC is not needed or not
-// available.
+// dialIfNeeded opens SQL Server's dedicated administrator connection (DAC), so that a primary can renew its write lease
+// while the normal port fails. It returns nil if the DAC is not needed or not available.
 func (d *dacFallback) dialIfNeeded(ctx context.Context, srv *Server) mssql.Conn {
-	if d == nil || !d.needed {
+	if d == nil || !d.normalPortFails {
 		return nil
 	}
 
@@ -151,15 +153,16 @@ func (d *dacFallback) dialIfNeeded(ctx context.Context, srv *Server) mssql.Conn 
 	return conn
 }
 
-// recordResponse publishes that the server has responded over the DAC, so that the health check does not count it as
-// hung. It does nothing while the session uses the normal port.
+// recordResponse publishes that the server has responded over the dedicated administrator connection, so that the
+// health check does not count it as hung. It does nothing while the session uses the normal port.
 func (d *dacFallback) recordResponse(srv *Server, at time.Duration) {
 	if d != nil && d.inUse {
 		srv.View.Update(func(v *View) { v.AdminAt = at })
 	}
 }
 
-// recordRenewal records the result of a renewal of the write lease, and reports whether the DAC must be abandoned.
+// recordRenewal counts the renewals of the write lease that fail in a row over the dedicated administrator connection.
+// It reports whether so many have failed that this connection must be abandoned.
 func (d *dacFallback) recordRenewal(err error) (abandon bool) {
 	if d == nil || !d.inUse {
 		return false

@@ -25,7 +25,7 @@ func TestAdmin_SqlcmdLogsInAsAdvised(t *testing.T) {
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{
 		Change: func(_ int, c *simserver.Config) { c.Admin = "127.0.0.1:0" },
 	}).Nodes[0]
-	line := adminCommand()
+	line := sqlcmdForDAC()
 	for inImage, here := range map[string]string{
 		"/opt/mssql-tools18/bin/sqlcmd ": program + " ",
 		" 127.0.0.1,1434 ":               " " + strings.Replace(node.Server().AdminAddr(), ":", ",", 1) + " ",
@@ -59,7 +59,7 @@ func TestAdmin_ARefusalByATriggerSaysTheWayIn(t *testing.T) {
 
 	want := "Logon failed for login 'kubectl_mssql' due to trigger execution. Disable the logon trigger, " +
 		"or let the logins kubectl_mssql and " +
-		"kubectl_mssql_manager pass: a member of sysadmin can still log in with `" + adminCommand() +
+		"kubectl_mssql_manager pass: a member of sysadmin can still log in with `" + sqlcmdForDAC() +
 		"` in the container"
 	var e *ag.Error
 	if !errors.As(err, &e) || e.Message != want {

@@ -81,8 +81,9 @@ func (srv *Server) NewDatabaseReader() *DatabaseReader {
 	return &DatabaseReader{session: srv.NewSession(), timeout: srv.Timing().StatementTimeout}
 }
 
-// startReading starts a background reading that adds the databases to state and records them in the view. It does
-// nothing if a reading is in progress.
+// startReading starts to query the group's databases in the background, unless such a query is running. The result goes
+// to the shared view and to r.pending, as a copy of state with the databases filled in. After a timeout, the next query
+// gets more time.
 func (r *DatabaseReader) startReading(ctx context.Context, state State) {
 	if r.pending != nil {
 		return
@@ -112,6 +113,7 @@ func (r *DatabaseReader) startReading(ctx context.Context, state State) {
 	}()
 }
 
+// readWithTimeout fills state.Databases from the server, within the reader's current timeout.
 func (r *DatabaseReader) readWithTimeout(ctx context.Context, state *State) error {
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
@@ -162,8 +164,8 @@ func (r *DatabaseReader) RefreshInBackground(ctx context.Context, state State) e
 	default:
 	}
 
-	// The loop of the commit rule reads the databases too, and a reading that it has just begun makes this one
-	// unnecessary. After a change of the role AskedAt is 0, and a reading from before the change does not count.
+	// Find out when any loop last asked for the databases, to avoid a second query right after it. AskedAt is 0
+	// after a change of the role; earlier queries then do not count.
 	srv := r.session.srv
 	lastAskedAt := state.AskedAt
 	if lastAskedAt > 0 {
@@ -177,9 +179,8 @@ func (r *DatabaseReader) RefreshInBackground(ctx context.Context, state State) e
 	return collected.err
 }
 
-// Await reads the databases into state.Databases, and reports whether it did. If the reading takes longer than the
-// statement timeout, Await returns false and a later call gets the result. It discards a reading that began under
-// another role or configuration.
+// Await queries the group's databases, stores them in state.Databases, and reports whether it did. It waits only for
+// the statement timeout. A slower query continues in the background, and a later call gets its result.
 func (r *DatabaseReader) Await(ctx context.Context, state *State) (bool, error) {
 	r.startReading(ctx, *state)
 
@@ -194,8 +195,9 @@ func (r *DatabaseReader) Await(ctx context.Context, state *State) (bool, error) 
 			return false, result.err
 		}
 
-		began := result.state
-		if began.Role != state.Role || began.Sequence != state.Sequence || began.K != state.K {
+		// Discard a result from before a change of the role, the configuration or the commit rule.
+		stateAtStart := result.state
+		if stateAtStart.Role != state.Role || stateAtStart.Sequence != state.Sequence || stateAtStart.K != state.K {
 			return false, nil
 		}
 
@@ -209,7 +211,7 @@ func (r *DatabaseReader) Await(ctx context.Context, state *State) (bool, error) 
 	}
 }
 
-// Busy reports whether a reading has begun whose result neither Look nor Await has collected yet.
+// Busy reports whether a reading has begun whose result has not been collected yet.
 func (r *DatabaseReader) Busy() bool { return r.pending != nil }
 
 // CloseIfIdle closes the session, unless a reading is in progress.
@@ -229,8 +231,9 @@ func (r *DatabaseReader) Close() {
 	r.session.Close()
 }
 
-// parseDatabases fills s.Databases from the query results. replicas has a row for each replica, and copies has one for
-// each database on each replica.
+// parseDatabases fills s.Databases from two query results: which replicas are disconnected or synchronized, and the
+// state of the local databases. replicas has a row for each replica, and copies has one for each database on each
+// replica.
 func (s *State) parseDatabases(replicas, copies mssql.Result) {
 	s.Databases = Databases{}
 
@@ -255,6 +258,7 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 			hasUnsynchronizedCopy[replica] = true
 		}
 
+		// A copy that has all the log stays SYNCHRONIZING until more is written. Its database is listed as idle.
 		waitsForNewLog := syncState == ag.SyncSynchronizing && row.Int("log_send_queue_size") == 0
 		if waitsForNewLog && s.isSynchronous(replica) && !slices.Contains(s.Idle, database) {
 			s.Idle = append(s.Idle, database)
@@ -265,6 +269,7 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 		}
 	}
 
+	// A synchronous replica is synchronized if all of its copies are.
 	for _, configured := range s.Configured {
 		replica := strings.ToLower(configured.Server)
 		if !connected[replica] {
@@ -283,7 +288,8 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 	}
 }
 
-// addLocalCopy counts one of the group's databases on this server, and adds it to the lists that match its states.
+// addLocalCopy counts one of the group's databases on this server. It lists the database as Following if data movement
+// works, as Sick if it is damaged, and as Starting if it is not open but may still open.
 func (s *State) addLocalCopy(database string, syncState ag.SyncState, state ag.DatabaseState) {
 	s.Count++
 	if syncState == ag.SyncSynchronized || syncState == ag.SyncSynchronizing {
@@ -295,10 +301,11 @@ func (s *State) addLocalCopy(database string, syncState ag.SyncState, state ag.D
 		s.Sick = append(s.Sick, database+": "+string(state))
 	case ag.DatabaseRecoveryPending, ag.DatabaseOffline:
 		s.Starting = append(s.Starting, database+": "+string(state))
-	case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering:
+	case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering: // These need no list.
 	}
 }
 
+// isSynchronous reports whether the group's configuration lists this server as a synchronous replica.
 func (s State) isSynchronous(server string) bool {
 	return slices.ContainsFunc(s.Configured, func(c ag.ConfiguredReplica) bool {
 		return strings.EqualFold(c.Server, server) && c.Mode == ag.ModeSynchronous

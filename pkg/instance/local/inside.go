@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// DialInside opens a sysadmin session that sees the logins and jobs of applications. A contained group has its own
-// master database for those, so the session is opened inside the group; only its primary may call DialInside. On any
-// other server, the session is an ordinary one.
+// DialInside opens a sysadmin session that sees the logins and jobs of applications. Usually that is an ordinary
+// session. A contained group keeps them in a master database of its own, so there the session is opened inside the
+// group. That works only on the primary.
 func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 	if !srv.Config.Contained {
 		return srv.DialSysadmin(ctx)
@@ -31,7 +31,8 @@ func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 		}
 	}
 
-	creatorConn, err := srv.dialInsideAsCreator(ctx)
+	// The shared login is missing. Log in as another member of sysadmin, and create it.
+	fallbackConn, err := srv.dialInsideAsOwnLoginOrSA(ctx)
 	if isUnknownInsideGroup(err) {
 		return nil, fmt.Errorf("the instance manager cannot log in inside the contained group as %s, "+
 			"and sa not with the password of its Secret. "+
@@ -39,18 +40,18 @@ func (srv *Server) DialInside(ctx context.Context) (mssql.Conn, error) {
 	}
 
 	if err != nil {
-		return creatorConn, err
+		return fallbackConn, err
 	}
 
 	// Without its password the shared login cannot be created, so the caller gets this session.
 	if passwordErr != nil {
-		return creatorConn, nil // The session works without the shared login.
+		return fallbackConn, nil // The session works without the shared login.
 	}
 
-	defer func() { _ = creatorConn.Close() }()
+	defer func() { _ = fallbackConn.Close() }()
 
 	createLogin := tsql.ManagerLogin(ag.InsideLogin, password).Text()
-	if err := (timeoutConn{creatorConn}).Exec(ctx, createLogin); err != nil {
+	if err := (timeoutConn{fallbackConn}).Exec(ctx, createLogin); err != nil {
 		return nil, fmt.Errorf("create the login %s: %w", ag.InsideLogin, err)
 	}
 
@@ -72,9 +73,9 @@ func InsideUnavailable(err error) bool {
 // isUnknownInsideGroup reports whether the contained group refused a login because of its name or password.
 func isUnknownInsideGroup(err error) bool { return isLoginRefused(err) && !InsideUnavailable(err) }
 
-// dialInsideAsCreator logs in inside the contained group as the instance manager's own login, or else as sa. SQL Server
-// has copied those members of sysadmin into the group from the server that created the group.
-func (srv *Server) dialInsideAsCreator(ctx context.Context) (mssql.Conn, error) {
+// dialInsideAsOwnLoginOrSA logs in inside the contained group as the instance manager's own login, or else as sa. SQL
+// Server has copied those members of sysadmin into the group from the server that created the group.
+func (srv *Server) dialInsideAsOwnLoginOrSA(ctx context.Context) (mssql.Conn, error) {
 	if ownPassword := srv.Login.Get().Password; ownPassword != "" {
 		conn, err := srv.dialInsideAs(ctx, ManagerLogin, ownPassword)
 		if !isUnknownInsideGroup(err) {
@@ -118,7 +119,8 @@ func (srv *Server) dialInsideAs(ctx context.Context, login, password string) (ms
 	return conn, nil
 }
 
-// NewInsideSession returns a session that logs in with [Server.DialInside] on first use.
+// NewInsideSession returns a sysadmin session that connects on first use, and sees the logins and jobs of applications.
+// In a contained group, it connects inside the group.
 func (srv *Server) NewInsideSession() *SysadminSession { return SessionOf(srv.DialInside) }
 
 // DialerForDatabase returns a function that opens a sysadmin session in which the logins of the database's users and
@@ -147,8 +149,8 @@ func (srv *Server) DialerForDatabase(database string) func(context.Context) (mss
 	}
 }
 
-// ApplicationPasswordWorks is like [Server.PasswordWorks] for the login of an application. In a contained group, such a
-// login exists inside the group.
+// ApplicationPasswordWorks reports whether a password is right for an application's login, by trying to log in. In a
+// contained group it logs in inside the group, where such logins exist.
 func (srv *Server) ApplicationPasswordWorks(ctx context.Context, login, password string) (bool, error) {
 	if srv.Config.Contained {
 		return passwordWorks(ctx, srv.DialContained, login, password)

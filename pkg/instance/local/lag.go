@@ -28,13 +28,13 @@ func summarizeLag(copies mssql.Result, connected map[string]bool) lease.LagReadi
 
 		switch {
 		case syncState == ag.SyncNotSynchronizing, row.Bool("is_suspended"):
-			// The copy receives no changes, and its lag is unknown: the server reports 0 for a suspended copy.
+			// The copy stands still, and its lag is unknown: the server reports 0 for a suspended copy.
 			lag.Stands = true
 		case syncState == ag.SyncSynchronized: // The copy has no lag.
 		case syncState != ag.SyncSynchronizing:
-			// In any other state, the copy needs more than newer transaction log.
+			// The replica lacks a usable copy: newer transaction log alone cannot bring this one up to date.
 			lag.Lacks = true
-		case row.Null("secondary_lag_seconds"):
+		case row.Null("secondary_lag_seconds"): // The lag is unknown here too.
 			lag.Stands = true
 		default:
 			lag.Behind = true

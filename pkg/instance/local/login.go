@@ -36,7 +36,7 @@ const (
 // LoginLoop tests a login and a query for the readiness probe, until ctx ends. It also sets the server up once after
 // each start, and keeps the passwords of kubectl_mssql and sa equal to their Secrets.
 func (srv *Server) LoginLoop(ctx context.Context) {
-	defer srv.kept.close()
+	defer srv.keptSession.close()
 
 	for round := 1; ; round++ {
 		token := fmt.Sprintf("%s-%d", srv.Run.Nonce, round)
@@ -48,8 +48,8 @@ func (srv *Server) LoginLoop(ctx context.Context) {
 	}
 }
 
-// runLoginRound runs one login check, and returns the pause before the next. token is a unique text that the test query
-// must return.
+// runLoginRound checks once that the server accepts a login and answers a query, and returns the pause before the next
+// check. It reuses the last check's session if it can. token is a unique text that the query must return.
 func (srv *Server) runLoginRound(ctx context.Context, token string) time.Duration {
 	if srv.checkOnKeptSession(ctx, token) {
 		srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
@@ -60,7 +60,7 @@ func (srv *Server) runLoginRound(ctx context.Context, token string) time.Duratio
 	srv.RecordLoginCheck(ctx, err)
 
 	if err != nil {
-		return StartupLoginInterval
+		return StartupLoginInterval // Retry as often as during a start.
 	}
 
 	return srv.UntilNextRound(LoginInterval)
@@ -75,6 +75,7 @@ func (srv *Server) RecordLoginCheck(ctx context.Context, err error) {
 	now := srv.Clock.Now().Mono
 	before := srv.View.Snapshot()
 
+	// Tell the supervisor, which then records the version of SQL Server that has opened the volume.
 	if notify := srv.Responded.Load(); notify != nil && hasOpenedSystemDatabases(err) {
 		(*notify)()
 	}
@@ -116,16 +117,17 @@ func hasOpenedSystemDatabases(loginErr error) bool {
 	return loginErr == nil || (errors.As(loginErr, &sqlErr) && sqlErr.Has(ag.MsgUpgradeScripts))
 }
 
-// checkLogin tests a new login as kubectl_mssql. Before that it sets up a server that has just started, and repairs the
-// other logins. If the server refuses kubectl_mssql, checkLogin repairs that login too.
+// checkLogin tests a new login as kubectl_mssql, the operator's login, and repairs that login if the server refuses it.
+// It first sets up a server that has just started, and maintains the instance manager's own login and the password of
+// sa. token is a unique text that the test query must return.
 func (srv *Server) checkLogin(ctx context.Context, token string) error {
-	if !srv.nameChecked.Load() {
+	if !srv.setupDone.Load() {
 		// The setup comes first because it checks the name: a server with the wrong name must not join a group.
 		if err := srv.setUpAfterStart(ctx); err != nil {
 			return err
 		}
 
-		srv.nameChecked.Store(true)
+		srv.setupDone.Store(true)
 		srv.checkCertificate()
 	} else if srv.isOwnLoginTestDue() {
 		srv.testOwnLogin(ctx)
@@ -138,7 +140,7 @@ func (srv *Server) checkLogin(ctx context.Context, token string) error {
 		return err
 	}
 
-	return srv.followOperatorSecret(ctx, token, err)
+	return srv.applyOperatorSecret(ctx, token, err)
 }
 
 // testOwnLogin tries the instance manager's own login, and recreates it if it is refused. If sa is refused too, it
@@ -152,7 +154,8 @@ func (srv *Server) testOwnLogin(ctx context.Context) {
 	}
 }
 
-// testOperatorLogin runs testOperatorPassword with the password in the Secret of kubectl_mssql.
+// testOperatorLogin logs in as kubectl_mssql with the password in its Secret, and checks that a query returns the
+// unique token.
 func (srv *Server) testOperatorLogin(ctx context.Context, token string) error {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
@@ -174,12 +177,12 @@ func (srv *Server) testOperatorPassword(ctx context.Context, token, password str
 	}
 
 	srv.operatorPassword.Store(&password)
-	srv.kept.close()
-	srv.kept = keptLogin{conn: conn, password: password}
+	srv.keptSession.close()
+	srv.keptSession = keptLogin{conn: conn, password: password}
 
 	err = checkEcho(ctx, conn, token)
 	if err != nil || !srv.View.Snapshot().LoginIsCostly() {
-		srv.kept.close()
+		srv.keptSession.close()
 	}
 
 	return err
@@ -217,9 +220,10 @@ func (srv *Server) setUpAfterStart(ctx context.Context) error {
 		srv.LogOnce("first-start", err)
 	}
 
-	// This comes before the operator's login exists, so that the restart cannot interrupt the setup of a new group.
+	// AtStart returns true if it has moved tempdb, which needs a restart. This comes before the operator's login
+	// exists, so that the restart cannot interrupt the setup of a new group.
 	if srv.AtStart != nil && srv.AtStart(ctx, sysadmin) {
-		srv.restarts.Signal()
+		srv.restartRequests.Signal()
 		return errors.New("the server restarts to move tempdb")
 	}
 
@@ -234,28 +238,29 @@ func (srv *Server) setUpAfterStart(ctx context.Context) error {
 
 	const mayRename = true
 
-	return srv.checkName(ctx, sysadmin, mayRename)
+	return srv.ensureServerName(ctx, sysadmin, mayRename)
 }
 
-// setUpWithoutSysadmin checks the server's name as kubectl_mssql, after the server has refused both the instance
-// manager's own login and sa with the error refusal.
-func (srv *Server) setUpWithoutSysadmin(ctx context.Context, refusal error) error {
+// setUpWithoutSysadmin is the reduced setup of a server that refuses both sysadmin logins: the instance manager's own,
+// and sa. It logs in as kubectl_mssql, reports the problem, and checks the server's name. sysadminErr is the error of
+// the refused login.
+func (srv *Server) setUpWithoutSysadmin(ctx context.Context, sysadminErr error) error {
 	dialCtx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
-	operator, err := srv.dialOperator(dialCtx)
+	operatorConn, err := srv.dialOperator(dialCtx)
 	if err != nil {
-		return srv.explainNoLogin(refusal, err)
+		return srv.explainNoLogin(sysadminErr, err)
 	}
 
-	defer func() { _ = operator.Close() }()
+	defer func() { _ = operatorConn.Close() }()
 
 	srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
-	srv.Log.Warn("Manager has no login of its own", "err", errOwnLogin, "refusal", refusal.Error())
+	srv.Log.Warn("Manager has no login of its own", "err", errOwnLogin, "refusal", sysadminErr.Error())
 
 	const mayRename = false
 
-	return srv.checkName(ctx, operator, mayRename)
+	return srv.ensureServerName(ctx, operatorConn, mayRename)
 }
 
 // explainNoLogin returns the error for a server on which neither sa nor kubectl_mssql can log in. That is normal during
@@ -350,14 +355,14 @@ func RandomPassword() (string, error) {
 	return oneOfEachClass + base64.RawURLEncoding.EncodeToString(random), nil
 }
 
-// checkName returns nil if the server is named after its pod. Otherwise it renames the server, provided that mayRename
-// is true and the server has no availability group.
-func (srv *Server) checkName(ctx context.Context, conn mssql.Conn, mayRename bool) error {
+// ensureServerName returns nil if the server is named after its pod. Otherwise it renames the server, provided that
+// mayRename is true and the server has no availability group.
+func (srv *Server) ensureServerName(ctx context.Context, conn mssql.Conn, mayRename bool) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 
 	// A standalone pod's name may be longer than SQL Server allows.
-	wanted := v1alpha1.HostName(srv.Identity.Pod)
+	wantedName := v1alpha1.HostName(srv.Identity.Pod)
 
 	results, err := conn.Query(ctx, tsql.ServerNames())
 	if err != nil {
@@ -370,46 +375,54 @@ func (srv *Server) checkName(ctx context.Context, conn mssql.Conn, mayRename boo
 
 	// The running server keeps its current name. The registered name takes effect at the next start.
 	row := results[0].Row(0)
-	current := row.Text("server_name")
-	registered := row.Text("registered_name")
+	currentName := row.Text("server_name")
+	registeredName := row.Text("registered_name")
 
 	switch {
-	case strings.EqualFold(current, wanted):
+	case strings.EqualFold(currentName, wantedName):
 		return nil
-	case current == "" && registered != "":
+	case currentName == "" && registeredName != "":
 		return errors.New("the server does not know its name yet")
 	case row.Int("group_count") > 0:
 		return fmt.Errorf("the server is called %q, not %q, and has an availability group under that name: "+
 			"this volume belongs to another replica; restore the pod's own volume, or rebuild this replica: %s",
-			current, wanted, advice.For(srv.Config.Namespace, srv.Config.Name).Reinit(srv.Identity.Pod))
+			currentName, wantedName, advice.For(srv.Config.Namespace, srv.Config.Name).Reinit(srv.Identity.Pod))
 	case !mayRename:
 		return fmt.Errorf("the server is called %q, not %q, and only a member of sysadmin can change that",
-			current, wanted)
+			currentName, wantedName)
 	}
 
-	return srv.renameAndRestart(ctx, conn, current, registered, wanted)
+	return srv.renameAndRestart(ctx, conn, currentName, registeredName, wantedName)
 }
 
-// renameAndRestart registers the wanted name, requests a restart of sqlservr, and returns errRestarting. It does so
-// only once in a run, so that a rename without effect cannot cause endless restarts.
-func (srv *Server) renameAndRestart(ctx context.Context, conn mssql.Conn, current, registered, wanted string) error {
+// renameAndRestart gives the server a new name, which takes effect when sqlservr restarts. It requests that restart,
+// and returns errRestarting. It renames only once in a run, so that a rename without effect cannot cause endless
+// restarts.
+//
+// currentName is the name of the running server, and registeredName is the one that it would have after a restart.
+func (srv *Server) renameAndRestart(
+	ctx context.Context,
+	conn mssql.Conn,
+	currentName, registeredName, wantedName string,
+) error {
 	if alreadyRenamed := srv.renamedInStart > 0; alreadyRenamed {
 		if srv.Starts.Load() > srv.renamedInStart {
-			return fmt.Errorf("the server is called %q although it was renamed to %q and restarted", current, wanted)
+			return fmt.Errorf("the server is called %q although it was renamed to %q and restarted",
+				currentName, wantedName)
 		}
 
 		return errRestarting
 	}
 
-	if !strings.EqualFold(registered, wanted) {
-		if err := conn.Exec(ctx, tsql.RenameServer(registered, wanted)); err != nil {
-			return fmt.Errorf("rename the server from %q to %q: %w", current, wanted, err)
+	if !strings.EqualFold(registeredName, wantedName) {
+		if err := conn.Exec(ctx, tsql.RenameServer(registeredName, wantedName)); err != nil {
+			return fmt.Errorf("rename the server from %q to %q: %w", currentName, wantedName, err)
 		}
 	}
 
-	srv.Log.Info("Server was renamed and restarts", "from", current, "to", wanted)
+	srv.Log.Info("Server was renamed and restarts", "from", currentName, "to", wantedName)
 	srv.renamedInStart = srv.Starts.Load()
-	srv.restarts.Signal()
+	srv.restartRequests.Signal()
 
 	return errRestarting
 }
@@ -417,8 +430,9 @@ func (srv *Server) renameAndRestart(ctx context.Context, conn mssql.Conn, curren
 // errRestarting means that the server was renamed and is not ready until it has restarted.
 var errRestarting = errors.New("the server restarts under its new name")
 
-// DialSysadminOrOperator logs in as sysadmin, and returns in owner the login that must own what the session creates. If
-// that fails, it logs in as the operator's login, and owner is empty.
+// DialSysadminOrOperator logs in as sysadmin if it can, and otherwise with the operator's login. What a sysadmin
+// session creates must be handed over to the operator's login, so owner is then that login's name. For the operator's
+// own session, owner is empty.
 func (srv *Server) DialSysadminOrOperator(ctx context.Context) (conn mssql.Conn, owner string, err error) {
 	conn, err = srv.DialSysadmin(ctx)
 	if err == nil {

@@ -20,13 +20,15 @@ const (
 	costlyOwnLoginInterval = 10 * time.Minute
 )
 
-// LoginIsCostly reports whether a login takes so much of the server's CPU that loops should keep their sessions.
-func (v Facts) LoginIsCostly() bool {
-	return v.Product != nil && ag.Major(v.Product.Version) >= firstCostlyMajorVersion
+// LoginIsCostly reports whether a login takes so much of the server's CPU that loops should keep their sessions. That
+// is so from SQL Server 2025 on, which hashes each password with 100,000 rounds.
+func (f Facts) LoginIsCostly() bool {
+	return f.Product != nil && ag.Major(f.Product.Version) >= firstCostlyMajorVersion
 }
 
-// CheckedAt is when the login check last succeeded, with a new login or on its kept session.
-func (v Facts) CheckedAt() time.Duration { return max(v.AcceptedAt, v.KeptAt) }
+// CheckedAt returns when the periodic login check last succeeded, either with a new login (AcceptedAt) or on a session
+// that it had kept open (KeptAt).
+func (f Facts) CheckedAt() time.Duration { return max(f.AcceptedAt, f.KeptAt) }
 
 // keptLogin is the session of the last successful login check. Only the login loop uses it.
 type keptLogin struct {
@@ -34,6 +36,7 @@ type keptLogin struct {
 	password string
 }
 
+// close closes the kept session, if there is one, and forgets its password.
 func (k *keptLogin) close() {
 	if k.conn != nil {
 		_ = k.conn.Close()
@@ -42,18 +45,19 @@ func (k *keptLogin) close() {
 	*k = keptLogin{}
 }
 
-// checkOnKeptSession runs the login check on the session that the last check has kept, which saves a costly login. It
-// returns false, and closes that session, if a new login must be tried.
+// checkOnKeptSession tests the server with a query on the session that the last login check has kept open. That saves a
+// login, which is costly on newer servers. It returns false if there is no such session or it cannot be trusted, so
+// that the caller logs in again. token is a unique text that the query must return.
 func (srv *Server) checkOnKeptSession(ctx context.Context, token string) bool {
-	if srv.kept.conn == nil {
+	if srv.keptSession.conn == nil {
 		return false
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
 
-	if srv.needsNewLogin() || checkEcho(ctx, srv.kept.conn, token) != nil {
-		srv.kept.close()
+	if srv.needsNewLogin() || checkEcho(ctx, srv.keptSession.conn, token) != nil {
+		srv.keptSession.close()
 		return false
 	}
 
@@ -63,8 +67,8 @@ func (srv *Server) checkOnKeptSession(ctx context.Context, token string) bool {
 	return true
 }
 
-// needsNewLogin reports whether the kept session no longer shows that a new login would succeed: another loop has
-// trouble with the server, the password has changed, or the last login is old.
+// needsNewLogin reports whether the login check must really log in, instead of reusing its open session. That is so if
+// another loop has trouble with the server, the password has changed, or the last login is old.
 func (srv *Server) needsNewLogin() bool {
 	facts := srv.View.Snapshot()
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
@@ -77,7 +81,7 @@ func (srv *Server) needsNewLogin() bool {
 		return true
 	}
 
-	if err != nil || password != srv.kept.password {
+	if err != nil || password != srv.keptSession.password {
 		return true
 	}
 

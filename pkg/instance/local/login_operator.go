@@ -12,9 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// dialOperator logs in as kubectl_mssql. After its Secret has changed, the server has the old password until the login
-// loop sets the new one. dialOperator therefore tries the password that worked last, and then the Secret's: in this
-// order one of them works, whenever the change happens.
+// dialOperator logs in as kubectl_mssql, the operator's login. After its Secret has changed, the server keeps the old
+// password for a moment. So dialOperator first tries the password that worked last, and then the one in the Secret.
 func (srv *Server) dialOperator(ctx context.Context) (mssql.Conn, error) {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
@@ -31,10 +30,10 @@ func (srv *Server) dialOperator(ctx context.Context) (mssql.Conn, error) {
 	return srv.Dial(ctx, OperatorLogin, password)
 }
 
-// followOperatorSecret sets the password of kubectl_mssql to that of its Secret, and tests it. refusal is the error
-// with which the server has just refused that password.
-func (srv *Server) followOperatorSecret(ctx context.Context, token string, refusal error) error {
-	err := srv.repairOperatorLogin(ctx, isLockedOut(refusal))
+// applyOperatorSecret repairs the login kubectl_mssql after the server has refused the password in its Secret, with the
+// error loginErr. It sets that password and tests it. token is a unique text that the test query must return.
+func (srv *Server) applyOperatorSecret(ctx context.Context, token string, loginErr error) error {
+	err := srv.repairOperatorLogin(ctx, isLockedOut(loginErr))
 	if err == nil {
 		srv.LogOnce("password of "+OperatorLogin, nil)
 		return srv.testOperatorLogin(ctx, token)
@@ -47,7 +46,7 @@ func (srv *Server) followOperatorSecret(ctx context.Context, token string, refus
 		return nil
 	}
 
-	return errors.Join(refusal, err)
+	return errors.Join(loginErr, err)
 }
 
 // These are the error numbers with which a password policy refuses a login or a new password.
@@ -70,16 +69,17 @@ func isRefusedForAgeOrHistory(err error) bool {
 	return errors.As(err, &sqlErr) && (sqlErr.Has(msgPasswordTooYoung) || sqlErr.Has(msgPasswordReused))
 }
 
-// setOperatorPassword sets the password of kubectl_mssql. A password policy must not keep the operator out, so the
-// policy is suspended for the statement if it has locked the login, or refuses the password because of its age or
-// history.
-func setOperatorPassword(ctx context.Context, sysadmin mssql.Conn, password string, locked bool) error {
+// setOperatorPassword sets the password of kubectl_mssql. A password policy must not keep the operator out. If the
+// policy has locked the login, or refuses the password for its age or history, the password is set with the policy
+// suspended.
+func setOperatorPassword(ctx context.Context, sysadmin mssql.Conn, password string, isLocked bool) error {
 	var err error
-	if !locked {
+	if !isLocked {
 		err = sysadmin.Exec(ctx, tsql.SetLoginPassword(OperatorLogin, password).Text())
 	}
 
-	if locked || isRefusedForAgeOrHistory(err) {
+	if isLocked || isRefusedForAgeOrHistory(err) {
+		// This statement suspends the policy.
 		err = sysadmin.Exec(ctx, tsql.ResetLoginPassword(OperatorLogin, password).Text())
 	}
 

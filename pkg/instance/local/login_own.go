@@ -73,9 +73,9 @@ var errOwnLogin = errors.New(advice.OwnLoginFailed + "the instance manager canno
 	", and sa not with the password of its Secret. " +
 	"Enable sa with that password for a minute; it can be disabled again afterwards")
 
-// EnsureOwnLogin returns a session of the instance manager's own login. If the server refuses that login,
-// EnsureOwnLogin creates it as sa. If that fails, as when the password cannot be stored, it returns the session of sa.
-// The caller must close the session.
+// EnsureOwnLogin returns a sysadmin session, which the caller must close. Normally it logs in with the instance
+// manager's own login. If the server refuses that login, it logs in as sa and creates it again. If the login cannot be
+// created, it returns the session of sa.
 func (srv *Server) EnsureOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	srv.ownLoginTriedAt = srv.Clock.Now().Mono
 
@@ -116,7 +116,7 @@ func (srv *Server) createOwnLogin(ctx context.Context, saConn mssql.Conn) error 
 
 	ownLogin := volume.Login{Password: password}
 
-	// sa has just logged in with the password of its Secret, so record that password as applied (see FollowSASecret).
+	// sa has just logged in with the password of its Secret. Store a hash of it, to notice when the Secret changes.
 	if saPassword, err := srv.saPassword(); err == nil {
 		ownLogin.SASecret = ownLogin.SecretMark(srv.Config.UID, saPassword)
 	}
@@ -135,26 +135,26 @@ func (srv *Server) createOwnLogin(ctx context.Context, saConn mssql.Conn) error 
 	return nil
 }
 
-// FollowSASecret sets the password of sa from its Secret if the Secret has changed since it was last applied, even
-// while the instance manager was not running. Otherwise it keeps a password that a user has set with T-SQL.
+// FollowSASecret gives sa the password in its Secret, if the Secret has changed since it was last applied. While the
+// Secret stays the same, sa keeps a password that a user has set with T-SQL.
 func (srv *Server) FollowSASecret(ctx context.Context) error {
 	if srv.getsSAPasswordFromPrimary() {
 		return nil
 	}
 
-	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
+	secretPassword, err := ReadPassword(srv.Options.SAPasswordFile)
 	if err != nil {
 		return err
 	}
 
-	// The volume has a short hash of the password that was applied last.
+	// SASecret is a short hash of the password that was applied last. Without an own login, there is no such hash.
 	ownLogin := srv.Login.Get()
-	wantedHash := ownLogin.SecretMark(srv.Config.UID, wanted)
-	if ownLogin.Password == "" || wantedHash == ownLogin.SASecret {
+	secretHash := ownLogin.SecretMark(srv.Config.UID, secretPassword)
+	if ownLogin.Password == "" || secretHash == ownLogin.SASecret {
 		return nil
 	}
 
-	if err := CheckPasswordPolicy(wanted); err != nil {
+	if err := CheckPasswordPolicy(secretPassword); err != nil {
 		return err
 	}
 
@@ -168,16 +168,16 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 
 	defer func() { _ = conn.Close() }()
 
-	if err := srv.setSAPassword(ctx, conn, wanted); err != nil {
+	if err := srv.setSAPassword(ctx, conn, secretPassword); err != nil {
 		return err
 	}
 
-	return srv.Login.RecordSAPassword(ownLogin, wantedHash)
+	return srv.Login.RecordSAPassword(ownLogin, secretHash)
 }
 
-// getsSAPasswordFromPrimary reports whether this server must leave the password of sa to the synchronization of logins
-// from the primary. That also holds for a server that has just started and does not know its role yet: if it applied
-// the Secret now, the primary's older password could replace it unnoticed.
+// getsSAPasswordFromPrimary reports whether the password of sa is copied to this server from the primary, so that it
+// must not be set from the Secret. That includes a server that does not know its role yet. If that server applied the
+// Secret, the primary's older password could replace it unnoticed.
 func (srv *Server) getsSAPasswordFromPrimary() bool {
 	facts := srv.View.Snapshot()
 	if facts.LocalKnown && facts.Local.Role == ag.RolePrimary {
@@ -219,25 +219,25 @@ func (srv *Server) setSAPassword(ctx context.Context, sysadmin mssql.Conn, passw
 	return nil
 }
 
-// RecordSASecretIfApplied records the Secret of sa as applied, if sa on this secondary has received the Secret's
-// password from the primary. Otherwise this server would apply the Secret once it is the primary, and overwrite a
-// password that a person has set since. localLogins are the logins of this server.
+// RecordSASecretIfApplied notes on the volume that sa already has the password of its Secret, after a secondary has
+// received it from the primary. Without that note, this server would apply the Secret again when it is promoted. That
+// would overwrite a password that a person has set since.
 func (srv *Server) RecordSASecretIfApplied(localLogins []ag.Login) {
-	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
+	secretPassword, err := ReadPassword(srv.Options.SAPasswordFile)
 	if err != nil {
 		return
 	}
 
-	// The volume has a short hash of the password that was applied last.
+	// SASecret is a short hash of the password that was applied last. Without an own login, there is no such hash.
 	ownLogin := srv.Login.Get()
-	wantedHash := ownLogin.SecretMark(srv.Config.UID, wanted)
-	if ownLogin.Password == "" || wantedHash == ownLogin.SASecret {
+	secretHash := ownLogin.SecretMark(srv.Config.UID, secretPassword)
+	if ownLogin.Password == "" || secretHash == ownLogin.SASecret {
 		return
 	}
 
 	i := slices.IndexFunc(localLogins, func(login ag.Login) bool { return login.SID == ag.SIDOfSA })
-	if i >= 0 && localLogins[i].Hash.Matches(wanted) {
-		srv.LogOnce("password of sa", srv.Login.RecordSAPassword(ownLogin, wantedHash))
+	if i >= 0 && localLogins[i].Hash.Matches(secretPassword) {
+		srv.LogOnce("password of sa", srv.Login.RecordSAPassword(ownLogin, secretHash))
 	}
 }
 

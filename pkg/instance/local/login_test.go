@@ -248,8 +248,8 @@ func TestServerName_ThatIsNotToldYetIsNotCorrected(t *testing.T) {
 	m := newLoginBench(t, s)
 	if err := m.checkLogin(context.Background(), "t"); err == nil ||
 		errors.Is(err, errRestarting) ||
-		len(m.restarts) != 0 {
-		t.Errorf("got %v and %d restarts", err, len(m.restarts))
+		len(m.restartRequests) != 0 {
+		t.Errorf("got %v and %d restarts", err, len(m.restartRequests))
 	}
 }
 
@@ -328,7 +328,7 @@ func TestServerName_IsCorrectedByOneRestart(t *testing.T) {
 		t.Errorf("renamed %d times", n)
 	}
 
-	if len(m.restarts) != 1 {
+	if len(m.restartRequests) != 1 {
 		t.Error("no restart was asked for")
 	}
 
@@ -342,10 +342,10 @@ func TestServerName_IsCorrectedByOneRestart(t *testing.T) {
 	// A server that keeps its old name is not restarted for ever.
 	s.name = "old-host"
 	m.Starts.Add(1)
-	m.nameChecked.Store(false)
+	m.setupDone.Store(false)
 
 	select {
-	case <-m.restarts:
+	case <-m.restartRequests:
 	default:
 	}
 
@@ -353,7 +353,7 @@ func TestServerName_IsCorrectedByOneRestart(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 
-	if len(m.restarts) != 0 {
+	if len(m.restartRequests) != 0 {
 		t.Error("it restarts again")
 	}
 }

@@ -31,9 +31,9 @@ func ReadPassword(path string) (string, error) {
 	return password, nil
 }
 
-// FirstSAPassword returns the password of sa for a start on an empty volume. If the Secret is missing, it
-// returns a random one, which is used to create the instance manager's own login. sa gets the Secret's
-// password once the Secret exists again.
+// FirstSAPassword returns the password that sa gets at a start on an empty volume, normally from its Secret. If the
+// Secret is missing, it makes up a random password and remembers it, so that the instance manager can still log in. sa
+// gets the Secret's password once the Secret exists again.
 func (srv *Server) FirstSAPassword() (string, error) {
 	srv.randomSAPassword.Store(nil)
 
@@ -56,6 +56,7 @@ func (srv *Server) FirstSAPassword() (string, error) {
 // saPassword returns the password with which the instance manager logs in as sa. If the Secret is missing, it returns a
 // login error, so that callers try the other logins.
 func (srv *Server) saPassword() (string, error) {
+	// A first start without the Secret has given sa a random password.
 	if random := srv.randomSAPassword.Load(); random != nil && volume.FirstStartPending(srv.Options) {
 		return *random, nil
 	}

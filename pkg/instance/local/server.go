@@ -59,11 +59,11 @@ type Server struct {
 	pauseOrigin   time.Duration
 	pausesAligned bool
 
-	reloader    config.Reloader
-	restarts    Wake
-	certificate certificateCheck
-	// nameChecked is true once setUpAfterStart has succeeded for the current sqlservr process.
-	nameChecked atomic.Bool
+	reloader        config.Reloader
+	restartRequests Wake
+	certificate     certificateCheck
+	// setupDone is true once setUpAfterStart has succeeded for the current sqlservr process.
+	setupDone atomic.Bool
 	// randomSAPassword is the password of sa for a first start without its Secret.
 	randomSAPassword atomic.Pointer[string]
 	// operatorPassword is the password of kubectl_mssql that the server accepted last.
@@ -73,7 +73,7 @@ type Server struct {
 
 	// Only the login loop uses the next three fields. renamedInStart is the value of Starts when it renamed the server,
 	// or 0.
-	kept            keptLogin
+	keptSession     keptLogin
 	ownLoginTriedAt time.Duration
 	renamedInStart  int64
 
@@ -94,13 +94,13 @@ func NewServer(
 	log *slog.Logger,
 ) *Server {
 	srv := &Server{
-		Options:  options,
-		Config:   cfg,
-		Identity: identity,
-		Log:      log,
-		Objects:  files.Objects,
-		Login:    files.Login,
-		restarts: NewWake(),
+		Options:         options,
+		Config:          cfg,
+		Identity:        identity,
+		Log:             log,
+		Objects:         files.Objects,
+		Login:           files.Login,
+		restartRequests: NewWake(),
 	}
 	srv.View.Phase = PhasePreparing
 	srv.View.HealthCheckOff = cfg.HealthCheckOff
@@ -109,18 +109,19 @@ func NewServer(
 	return srv
 }
 
-// BeginStart discards what the previous sqlservr process reported. problems lists what was found before this start, and
-// certificate is the path of the new process's certificate, or empty.
-func (srv *Server) BeginStart(problems []string, certificate string) {
+// BeginStart prepares the shared state for a new sqlservr process, and discards what the previous one reported.
+// problems were found while preparing this start, and go to the status. certificatePath is empty if the server
+// generates its own certificate.
+func (srv *Server) BeginStart(problems []string, certificatePath string) {
 	srv.Starts.Add(1)
-	srv.nameChecked.Store(false)
+	srv.setupDone.Store(false)
 	srv.View.Reset(problems)
-	srv.certificate.recordConfigured(certificate)
+	srv.certificate.recordConfigured(certificatePath)
 }
 
 // RestartRequests receives a value when sqlservr needs a clean restart, because the server was renamed or
 // tempdb was moved.
-func (srv *Server) RestartRequests() <-chan struct{} { return srv.restarts }
+func (srv *Server) RestartRequests() <-chan struct{} { return srv.restartRequests }
 
 // HasLease reports whether a Lease decides which replica may write.
 func (srv *Server) HasLease() bool { return srv.Config.Lease != "" }
@@ -142,8 +143,8 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// LogOnce logs the problem called key when the text of err has changed, and logs the problem's end when err is nil.
-// Loops can therefore call it in every round.
+// LogOnce logs an error only if it differs from the last one under the same key, so that loops can call it in every
+// round. A nil error after a failure logs that the problem is solved.
 func (srv *Server) LogOnce(key string, err error) {
 	text := ""
 	if err != nil {

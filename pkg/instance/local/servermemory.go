@@ -19,8 +19,8 @@ import (
 // maxMemoryFileName is the file with the value of max server memory that the instance manager set last.
 const maxMemoryFileName = "max-server-memory"
 
-// limitMemory sets max server memory to nine tenths of the process's limit, at each start, unless a person has set
-// another value. SQL Server allocates the rest outside its memory manager; without that reserve the kernel kills it
+// limitMemory sets the option max server memory to 90% of the memory limit of sqlservr, unless a person has set another
+// value. SQL Server also allocates memory that the option does not count. Without that reserve, the kernel kills it
 // after a seeding.
 func (srv *Server) limitMemory(ctx context.Context, conn mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
@@ -35,7 +35,7 @@ func (srv *Server) limitMemory(ctx context.Context, conn mssql.Conn) error {
 		return fmt.Errorf("read max server memory: the server returned %d result sets", len(results))
 	}
 
-	// If the file is unreadable, no value counts as set by the instance manager.
+	// A file remembers the value that was set here last, to tell it from a person's. If it is unreadable, that is 0.
 	file := filepath.Join(srv.Options.StateDir(), maxMemoryFileName)
 	text, _ := os.ReadFile(file)
 	lastSetMB, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)

@@ -62,7 +62,8 @@ func (s *Session) Close() {
 	}
 }
 
-// Read queries the local server's state, within the statement timeout.
+// Read queries the local server's role and its view of the group, within the statement timeout. The result also tells
+// the session whether to fall back to the dedicated administrator connection (DAC).
 func (s *Session) Read(ctx context.Context) (State, error) {
 	conn, err := s.Open(ctx)
 	if err != nil {
@@ -128,9 +129,9 @@ func (s *Session) RenewWriteLease(ctx context.Context, reading State, sentAt tim
 // NewSession returns a session that logs in on first use.
 func (srv *Server) NewSession() *Session { return &Session{srv: srv} }
 
-// NewLeaseSession returns the session that renews the write lease. If the normal port does not respond, it falls back
-// to the dedicated administrator connection, but only while the server that serverForKillRules returns may be the
-// primary.
+// NewLeaseSession returns the session that renews the write lease. If the normal port fails, this session falls back to
+// SQL Server's dedicated administrator connection. It does so only on a possible primary, for which it asks
+// serverForKillRules.
 func (srv *Server) NewLeaseSession(serverForKillRules func(Facts) lease.Server) *Session {
 	return &Session{srv: srv, dac: &dacFallback{serverForKillRules: serverForKillRules}}
 }

@@ -2,9 +2,9 @@
 
 package local
 
-// Stagger lets the simulation order goroutines that run in the same instant, which is otherwise left to Go's
-// scheduler and cannot be replayed. Each waits for a short time that depends on its id. Anywhere else it returns at
-// once. The caller must not hold a mutex.
+// Stagger does nothing in a real pod. In the simulation, it waits for a short time that depends on id. That gives
+// goroutines which wake in the same instant a fixed order, so that a run can be replayed. The caller must not hold a
+// mutex.
 func (srv *Server) Stagger(id int) {
 	if srv.Delay != nil {
 		srv.Delay(id)

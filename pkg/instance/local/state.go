@@ -25,11 +25,12 @@ const SALogin = "sa"
 // DialFunc opens a session with the server in this container.
 type DialFunc func(ctx context.Context, user, password string) (mssql.Conn, error)
 
-// Loopback returns a dialer for a port on 127.0.0.1. It does not verify the certificate, because no other process can
-// listen on that port while sqlservr does. It only records the certificate for checkCertificate.
+// Loopback returns a function that logs in to SQL Server on a port of 127.0.0.1, with the login's default database.
 func (srv *Server) Loopback(port int32) DialFunc { return srv.LoopbackTo(port, "") }
 
-// LoopbackTo is like [Server.Loopback], but its logins open the given database.
+// LoopbackTo returns a function that logs in to SQL Server on a port of 127.0.0.1, and opens the given database ("" for
+// the login's default). It does not verify the certificate, because no other process can listen on that port while
+// sqlservr does. It only records the certificate, so that a rejected one can be reported.
 func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 	dialer := &mssql.Dialer{Net: srv.Net, AppName: "kubectl-mssql instance"}
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))
@@ -40,7 +41,7 @@ func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 			Database: database,
 			Password: func(context.Context) (string, error) { return password, nil },
 			TLS: &tls.Config{
-				InsecureSkipVerify: true, //nolint:gosec // only sqlservr can listen on this port; see Loopback
+				InsecureSkipVerify: true, //nolint:gosec // only sqlservr can listen on this port
 				MinVersion:         tls.VersionTLS12,
 				VerifyConnection:   srv.certificate.recordPresented,
 			},
@@ -148,9 +149,11 @@ func (s *State) parseReplicas(replicas mssql.Result) {
 	}
 }
 
-// Expiry returns the time, on the server's clock, after which the server must reject a statement that is sent at sentAt
-// with this timeout. That keeps a delayed statement from taking effect (R5). The server's clock was at least serverTime
-// when the response arrived, so the expiry is never more than the timeout after sentAt.
+// Expiry returns the deadline of a statement on SQL Server's own clock. The server rejects the statement after that
+// time, so that a delayed one cannot take effect (R5).
+//
+// sentAt is on the local monotonic clock, and is converted with the server's time in this reading. That time is
+// slightly old, so the deadline can be early but never late.
 func (s State) Expiry(sentAt, timeout time.Duration) time.Time {
 	sinceReading := sentAt - s.Received
 	return s.serverTime.Add(sinceReading + timeout)

@@ -46,6 +46,7 @@ func (s *SysadminSession) Close() {
 // timeoutConn limits each batch. Otherwise a transaction that a person has left open would block the loop forever.
 type timeoutConn struct{ mssql.Conn }
 
+// Query runs a batch with a timeout, so that a lock which a person holds cannot block the caller forever.
 func (c timeoutConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, sysadminTimeout)
 	defer cancel()
@@ -53,6 +54,7 @@ func (c timeoutConn) Query(ctx context.Context, batch string) ([]mssql.Result, e
 	return c.Conn.Query(ctx, batch)
 }
 
+// Exec runs a batch with a timeout, so that a lock which a person holds cannot block the caller forever.
 func (c timeoutConn) Exec(ctx context.Context, batch string) error {
 	ctx, cancel := context.WithTimeout(ctx, sysadminTimeout)
 	defer cancel()
@@ -83,7 +85,8 @@ func (srv *Server) WithSysadmin(ctx context.Context, do func(mssql.Conn) error) 
 	return do(c)
 }
 
-// WithSysadminFor is [Server.WithSysadmin] with one timeout for the login and do together.
+// WithSysadminFor calls do with a new sysadmin session, and closes it afterwards. The timeout covers the login and the
+// call together.
 func (srv *Server) WithSysadminFor(
 	ctx context.Context,
 	timeout time.Duration,

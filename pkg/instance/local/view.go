@@ -126,11 +126,12 @@ type Facts struct {
 	CommitPending bool
 }
 
-// Update calls f with the lock held. f must replace slices instead of changing them, because snapshots share them.
-func (v *View) Update(f func(*View)) {
+// Update calls change with the lock held. change must replace slices instead of modifying them, because snapshots share
+// them.
+func (v *View) Update(change func(*View)) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	f(v)
+	change(v)
 }
 
 // Snapshot returns a copy of the facts that can be read without the lock. The caller must not modify its slices.
@@ -142,22 +143,23 @@ func (v *View) Snapshot() Facts {
 }
 
 // Serving reports whether sqlservr is alive and in a phase in which it may use its authority to write.
-func (v Facts) Serving() bool {
-	if !v.Alive {
+func (f Facts) Serving() bool {
+	if !f.Alive {
 		return false
 	}
 
-	return v.Phase == PhaseStarting || v.Phase == PhaseRunning || v.Phase == PhaseHandover
+	return f.Phase == PhaseStarting || f.Phase == PhaseRunning || f.Phase == PhaseHandover
 }
 
-// ForLease returns the server's state as input for the rules of package lease.
-func (v Facts) ForLease() lease.Server {
-	s := lease.Server{Running: v.Alive, LastRole: v.LastRole, NoWriteLease: v.NoWriteLease}
-	if v.LocalKnown {
-		s.Role = v.Local.Role
+// ForLease returns the server's state as input for the rules of package lease. The role stays unknown if the last
+// attempt to read it has failed.
+func (f Facts) ForLease() lease.Server {
+	server := lease.Server{Running: f.Alive, LastRole: f.LastRole, NoWriteLease: f.NoWriteLease}
+	if f.LocalKnown {
+		server.Role = f.Local.Role
 	}
 
-	return s
+	return server
 }
 
 // RecordReading records a reading of the local server's state, and notes when the server gained or lost
@@ -178,16 +180,17 @@ func (v *View) RecordReading(reading State) {
 		v.LocalProblem = ""
 		v.LastRole = reading.Role
 
-		// A reading can clear NoWriteLease, but never sets it. Only Msg 47116 proves that there is no write lease,
-		// because that of a new primary may begin with the first renewal.
+		// If the reading does not say that the write lease is off, forget that it was. The opposite does not hold: a
+		// new primary's write lease may begin only with its first renewal, so only Msg 47116 proves that there is none.
 		if !reading.LeaseOff {
 			v.NoWriteLease = false
 		}
 	})
 }
 
-// recordRoleChange compares the reading with LastRole, and updates the times at which the server gained and lost the
-// primary role. The caller must hold v.mu.
+// recordRoleChange notes when the server has gained the primary role (PrimaryAt) or lost it (LostAt), by comparing a
+// new reading with the previous role. PrimaryKnown and LostKnown say whether those times are valid. The caller must
+// hold v.mu.
 func (v *View) recordRoleChange(reading State) {
 	wasPrimary := v.LastRole == ag.RolePrimary
 
@@ -211,7 +214,8 @@ func (v *View) recordRoleChange(reading State) {
 	}
 }
 
-// recordDatabases records the databases of the reading, unless the role has changed since or the view has newer ones.
+// recordDatabases stores the state of the databases from a background reading, and wakes a loop that waits for
+// readings. It ignores an outdated reading: one from before a change of the role, or one older than the stored one.
 func (v *View) recordDatabases(reading State) {
 	defer v.Read.Signal()
 

@@ -9,14 +9,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// WithEnvFrom returns the container's environment with the variables of spec.envFrom under their own names. The pod
-// passes those variables with a prefix, so that they cannot affect the instance manager. They replace variables of the
-// image, but not those that the operator controls or the pod sets itself: ignored lists the names of such attempts.
-func WithEnvFrom(container []string) (environ, ignored []string) {
+// WithEnvFrom returns the environment for sqlservr, with the user's variables from spec.envFrom. The pod passes those
+// with a prefix, so that they cannot affect the instance manager; this function removes the prefix.
+//
+// They override variables of the image, but not those that the operator or the pod sets. ignored lists the names that
+// were dropped for that reason.
+func WithEnvFrom(containerEnviron []string) (environ, ignored []string) {
 	var setByPod, fromSpec []string
-	for _, entry := range container {
+	for _, entry := range containerEnviron {
 		if names, ok := strings.CutPrefix(entry, v1alpha1.EnvOwnVariables+"="); ok {
-			setByPod = strings.Split(names, "=")
+			setByPod = strings.Split(names, "=") // This variable lists the names that the pod sets, separated by "=".
 		} else if unprefixed, ok := strings.CutPrefix(entry, v1alpha1.EnvFromPrefix); ok {
 			fromSpec = append(fromSpec, unprefixed)
 		} else {

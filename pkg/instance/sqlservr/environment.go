@@ -51,9 +51,9 @@ func masterVariables() map[string]string {
 	}
 }
 
-// convertMasterVariables turns the environment variables for the files of master into settings of mssql.conf, so that
-// keepMasterLocation sees where the server will look for those files. lastConf is the mssql.conf of the last start. It
-// returns updated copies of cfg and lastConf.
+// convertMasterVariables turns environment variables such as MSSQL_MASTER_DATA_FILE into the equivalent settings of
+// mssql.conf. The caller can then compare where the files of master were at the last start (lastConf) with where the
+// server will look now (cfg). It returns updated copies of both.
 func convertMasterVariables(
 	environ []string,
 	cfg config.Config,

@@ -41,10 +41,11 @@ func databaseLocationSettings() []string {
 	}
 }
 
-// moveInterruptedFirstStart renames the data folder of a first start that was interrupted, and returns its new path.
-// sqlservr copies its system databases only if master is missing, and cannot start with an incomplete set. If the
-// volume may hold user data, the function moves nothing and returns "". confs are the settings of the last start and of
-// this one.
+// moveInterruptedFirstStart renames the data folder that an interrupted first start has left, and returns its new path.
+// sqlservr cannot start with half of its system databases, and creates them again only if master is missing.
+//
+// It moves nothing and returns "" if there was no such start, or if the volume may hold user data. confs are the
+// settings of mssql.conf for the last start and for this one.
 func moveInterruptedFirstStart(options config.Options, confs ...map[string]string) (string, error) {
 	if !volume.FirstStartPending(options) {
 		return "", nil
@@ -69,6 +70,7 @@ func moveInterruptedFirstStart(options config.Options, confs ...map[string]strin
 		return "", err
 	}
 
+	// Use the first free numbered name.
 	for number := 1; number <= maxInterruptedFolders; number++ {
 		target := filepath.Join(options.DataDir, fmt.Sprint(interruptedFolderPrefix, number))
 		if _, err := os.Lstat(target); err == nil {
@@ -101,9 +103,9 @@ func mayHaveDatabasesElsewhere(options config.Options, confs []map[string]string
 	return false
 }
 
-// mayHoldUserData reports whether dataFolder has anything besides firstStartFiles, or the rest of the volume has
-// database files. The files of tempdb count too, because they show that a server has run. dataFolder is empty for a
-// volume that has no such folder.
+// mayHoldUserData reports whether a volume has files that an interrupted first start cannot have left. In dataFolder,
+// that is anything but the system databases which a first start copies. Elsewhere, it is any database file. tempdb
+// counts too, because it shows that a server has run. dataFolder is empty for a volume without one.
 func mayHoldUserData(volumeRoot, dataFolder string) (bool, error) {
 	found := false
 	err := filepath.WalkDir(volumeRoot, func(path string, entry fs.DirEntry, err error) error {

@@ -20,6 +20,7 @@ type defaultFolder struct {
 	setting, variable string
 }
 
+// defaultFolders returns SQL Server's default folders that move to a volume of their own if the pod mounts one.
 func defaultFolders() []defaultFolder {
 	return []defaultFolder{
 		{kind: v1alpha1.VolumeLog, setting: "filelocation.defaultlogdir", variable: "MSSQL_LOG_DIR"},
@@ -27,9 +28,9 @@ func defaultFolders() []defaultFolder {
 	}
 }
 
-// pointFoldersAtVolumes points SQL Server's default folders for logs and backups at the mounted volumes. It returns the
-// configuration and the environment to start with, and a message for each setting and variable of the user that names
-// another folder.
+// pointFoldersAtVolumes makes SQL Server put new logs and backups on the log and backup volumes, if the pod mounts
+// them. It returns the adjusted configuration and environment. The third result has a message for each setting or
+// variable of the user that it has overridden.
 func pointFoldersAtVolumes(
 	options config.Options,
 	cfg config.Config,

@@ -22,11 +22,11 @@ const (
 	ioPriorityOfThread = 1
 )
 
-// HelperStarter returns a function that starts argv as a process that yields to SQL Server: it has a low priority for
-// processor and disk, and is the kernel's first choice when memory runs out.
+// HelperStarter returns a function that starts argv as a helper process with low priority, so that it does not slow SQL
+// Server down. The kernel also kills the helper first when memory runs out.
 //
-// Of that function's results, wait blocks until the process has exited and says how it did. kill ends only that
-// process, unlike [Process.Kill], and does nothing after its exit.
+// The start returns two functions. wait blocks until the helper has exited, and describes the exit. kill ends the
+// helper, and no other process.
 func (r *Reaper) HelperStarter(
 	argv, env []string,
 ) func(stdin, stdout *os.File) (wait func() string, kill func(), err error) {
@@ -64,8 +64,9 @@ func (p *Process) lowerPriority() {
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", p.PID), []byte("1000"), 0)
 }
 
-// LowerOwnPriority gives the calling process the low priorities of a process that [Reaper.HelperStarter] starts. It
-// addresses each thread, because a process that the kubelet has started need not lead its process group.
+// LowerOwnPriority gives the calling process a low priority for processor and disk, and makes it the kernel's first
+// choice when memory runs out. That protects SQL Server. It addresses each thread, because a process that the kubelet
+// has started need not lead its process group. Errors are ignored.
 func LowerOwnPriority() {
 	threads, _ := os.ReadDir("/proc/self/task")
 	for _, thread := range threads {

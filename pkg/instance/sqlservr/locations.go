@@ -54,8 +54,9 @@ func dropEphemeralLocations(
 	return cfg, environ, ignored
 }
 
-// mustDropLocation reports whether path is lost with the pod, and the server can start without it. A file of master or
-// a machine key that already exists is in use, so it keeps its setting.
+// mustDropLocation reports whether a setting that points SQL Server at path must be ignored, because files there are
+// lost with the pod. A setting that names an existing file, such as master.mdf, is kept: the server needs that file to
+// start.
 func mustDropLocation(mounts config.Mounts, location config.Location, path string) bool {
 	_, err := os.Stat(path)
 	isExistingFile := location.IsFile && err == nil

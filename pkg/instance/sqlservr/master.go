@@ -17,6 +17,7 @@ import (
 // masterFile is a file of the database master: its setting and its usual name.
 type masterFile struct{ setting, name string }
 
+// masterFiles returns the two files of the database master: first its data file, then its log file.
 func masterFiles() []masterFile {
 	return []masterFile{
 		{setting: "filelocation.masterdatafile", name: "master.mdf"},
@@ -24,7 +25,8 @@ func masterFiles() []masterFile {
 	}
 }
 
-// pathUnder returns the path that the file has under the settings conf.
+// pathUnder returns where SQL Server looks for this file of master: at the path that the settings of mssql.conf name,
+// or else in the default data folder.
 func (f masterFile) pathUnder(options config.Options, conf map[string]string) string {
 	if path := conf[f.setting]; path != "" {
 		return path

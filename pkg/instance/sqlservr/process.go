@@ -20,7 +20,7 @@ import (
 // Reaper starts sqlservr and reaps every child process that exits. As process 1, the instance manager inherits orphans,
 // so it waits for any child and tracks the ones that it started by PID.
 type Reaper struct {
-	// Until may shorten a pause of Collect, so that it wakes together with other loops.
+	// Until may shorten a pause of ReapLoop, so that it wakes together with other loops.
 	Until func(time.Duration) time.Duration
 	// childTimerSlack is the timer slack for children, in nanoseconds, or 0 if they inherit it.
 	childTimerSlack uintptr
@@ -31,7 +31,7 @@ type Reaper struct {
 	isProcessOne bool
 }
 
-// NewReaper returns a reaper. The caller must run Collect, or no Process is ever seen to exit.
+// NewReaper returns a reaper. The caller must run ReapLoop, or no Process is ever seen to exit.
 func NewReaper() *Reaper {
 	return &Reaper{
 		children:     map[int]*Process{},
@@ -216,7 +216,7 @@ func (p *Process) isGroupEmpty() bool {
 	return errors.Is(syscall.Kill(-p.PID, 0), syscall.ESRCH)
 }
 
-// reapInterval is how often Collect looks for exited children, in case a SIGCHLD was lost.
+// reapInterval is how often ReapLoop looks for exited children, in case a SIGCHLD was lost.
 const reapInterval = 2 * time.Second
 
 // ExitCode returns the code that a shell would show, which is 128 plus the signal's number if a signal ended the

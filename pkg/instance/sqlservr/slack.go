@@ -30,10 +30,11 @@ func (r *Reaper) RelaxTimers() error {
 	return nil
 }
 
-// startProcess starts a child with the original timer slack, because sqlservr must not wait longer than it asks for. A
-// child inherits the slack of the thread that starts it, so this thread has the original slack during the start.
+// startProcess starts a child process with the normal timer slack, which is the time by which the kernel may delay a
+// timer. The instance manager has raised its own slack to save CPU, but sqlservr needs exact timers. A child inherits
+// the slack of the thread that starts it, so this thread gets the normal one for a moment.
 func (r *Reaper) startProcess(argv []string, attr *os.ProcAttr) (*os.Process, error) {
-	if r.childTimerSlack != 0 {
+	if r.childTimerSlack != 0 { // It is 0 if the slack was never raised.
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
 

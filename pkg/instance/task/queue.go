@@ -65,12 +65,14 @@ func NewQueue() *Queue {
 	}
 }
 
-// StartOrPoll starts a task, or returns its progress if it is running. A final answer is returned only once, and the
-// next request starts the task again. A task that must wait is not queued: a later request starts it.
+// StartOrPoll starts a task, or returns its progress if it is running. The sender repeats its request until it gets a
+// final answer. That answer is returned only once; a further request starts the task again. A task that is blocked by
+// another is not stored, and a later request starts it.
 func (q *Queue) StartOrPoll(request ag.Task) ag.TaskAnswer {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
+	// Forget the final answers that were never fetched.
 	maps.DeleteFunc(q.finished, func(_ string, final finalAnswer) bool {
 		return q.clock.Since(final.finishedAt) > IdleTimeout
 	})
@@ -82,6 +84,7 @@ func (q *Queue) StartOrPoll(request ag.Task) ag.TaskAnswer {
 
 	for _, task := range q.running {
 		if task.request.ID == request.ID {
+			// The sender is still waiting, so postpone the cancellation of the task.
 			task.idleTimer.Reset(IdleTimeout)
 			return task.answer
 		}
@@ -123,10 +126,9 @@ func (q *Queue) startTask(request ag.Task) ag.TaskAnswer {
 	return task.answer
 }
 
-// findBlocker returns a running task that must finish before the requested one can start, or nil. The caller holds
-// q.mu.
+// findBlocker returns a running task that must finish before the requested one can start, or nil. Only tasks for
+// different databases run at the same time, and only a limited number. The caller holds q.mu.
 func (q *Queue) findBlocker(request ag.Task) *runningTask {
-	// Only tasks for different databases can run at the same time.
 	for _, task := range q.running {
 		areBothForDatabases := request.Database != nil && task.request.Database != nil
 		if !areBothForDatabases || strings.EqualFold(task.request.Database.Name, request.Database.Name) {
@@ -172,7 +174,8 @@ func (q *Queue) Databases() []string {
 	return names
 }
 
-// recordAnswer stores the answer for the next request. A final answer also ends the task.
+// recordAnswer stores a task's progress or final answer, for the sender's next request to fetch. A final answer also
+// removes the task from the running ones.
 func (q *Queue) recordAnswer(task *runningTask, answer ag.TaskAnswer) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -11,20 +11,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/cgroup"
 )
 
-// FitToContainer returns the wanted limit in megabytes, lowered to what this container allows. The container can
-// have less memory than the spec says: the pod may be older, or an autoscaler may have set its limit.
-// sqlservr does not see every limit itself.
-func FitToContainer(wanted int64, readFile func(string) ([]byte, error)) int64 {
-	limit, ok := cgroup.MemoryLimit(readFile)
-	if !ok {
-		return wanted
+// FitToContainer returns the memory limit for SQL Server in megabytes: wantedMB, or less if this container allows less.
+// A wantedMB of 0 means no limit. The container can have less memory than the spec says, for example because an
+// autoscaler has set its limit. sqlservr does not see every such limit itself.
+func FitToContainer(wantedMB int64, readFile func(string) ([]byte, error)) int64 {
+	containerBytes, isLimited := cgroup.MemoryLimit(readFile)
+	if !isLimited {
+		return wantedMB
 	}
 
-	if allowed := v1alpha1.ServerMemoryMB(limit); allowed > 0 && (wanted == 0 || allowed < wanted) {
-		return allowed
+	if allowedMB := v1alpha1.ServerMemoryMB(containerBytes); allowedMB > 0 && (wantedMB == 0 || allowedMB < wantedMB) {
+		return allowedMB
 	}
 
-	return wanted
+	return wantedMB
 }
 
 // limitSetting is the setting of mssql.conf with which a user overrides the derived limit.
@@ -54,7 +54,8 @@ func DropExcessive(cfg config.Config, readFile func(string) ([]byte, error)) (co
 	}
 }
 
-// OfProcess returns the effective memory.memorylimitmb of sqlservr in megabytes, or 0 if there is none.
+// OfProcess returns the memory limit with which sqlservr runs, in megabytes, or 0 if there is none. The user's setting
+// in mssqlConf wins if it fits the container. Otherwise the limit is the one that the operator has derived.
 func OfProcess(cfg config.Config, readFile func(string) ([]byte, error)) int64 {
 	cfg, _ = DropExcessive(cfg, readFile)
 	if text, isSet := cfg.MSSQLConf[limitSetting]; isSet {
@@ -68,16 +69,16 @@ func OfProcess(cfg config.Config, readFile func(string) ([]byte, error)) int64 {
 // noMaxMemory is the default of max server memory, which means unlimited.
 const noMaxMemory = 1<<31 - 1
 
-// MaxServerMemory returns the value for the option max server memory, in megabytes: 90% of the limit of the process.
-// current is the option's value now, and lastSet is the last value that the instance manager set. A value that a person
-// has set stays.
-func MaxServerMemory(current, lastSet, processLimit int64) int64 {
+// MaxServerMemory returns the value for the option max server memory: 90% of the memory limit of the process, or
+// unlimited if there is none. A value that a person has set stays. It is recognized by being neither the default nor
+// lastSetMB, the last value that the instance manager set.
+func MaxServerMemory(currentMB, lastSetMB, processLimitMB int64) int64 {
 	switch {
-	case current != noMaxMemory && current != lastSet:
-		return current
-	case processLimit <= 0:
+	case currentMB != noMaxMemory && currentMB != lastSetMB:
+		return currentMB
+	case processLimitMB <= 0:
 		return noMaxMemory
 	}
 
-	return processLimit * 9 / 10
+	return processLimitMB * 9 / 10
 }

@@ -98,6 +98,7 @@ func NewControlPlane(kubeconfig string, cfg config.Config) (ControlPlane, error)
 	return ControlPlaneWithClient(kubeClient, cfg), nil
 }
 
+// ReadLease reads the group's Lease from the API server. It returns nil and no error if the Lease does not exist.
 func (k *kubeAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	var leaseObject coordinationv1.Lease
 
@@ -113,29 +114,35 @@ func (k *kubeAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) 
 	return &leaseObject, nil
 }
 
-func (k *kubeAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
-	out := l.DeepCopy()
-	if err := k.client.Update(ctx, out); err != nil {
+// UpdateLease writes the Lease, and returns it as stored. It fails with a conflict if the Lease has changed since it
+// was read.
+func (k *kubeAPI) UpdateLease(ctx context.Context, leaseObject *coordinationv1.Lease) (*coordinationv1.Lease, error) {
+	stored := leaseObject.DeepCopy()
+	if err := k.client.Update(ctx, stored); err != nil {
 		return nil, fmt.Errorf("renew Lease %s: %w", k.cfg.Lease, err)
 	}
 
-	return out, nil
+	return stored, nil
 }
 
-func (k *kubeAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
-	// A renewal of the Lease since before was read does not make the swap fail.
+// Swap replaces the record in the Lease with newRecord, provided that it still equals oldRecord (a compare-and-swap).
+// It returns the record as stored.
+func (k *kubeAPI) Swap(ctx context.Context, oldRecord, newRecord ag.Authority) (ag.Authority, error) {
+	// A renewal of the Lease since oldRecord was read does not make the swap fail.
 	const renewalsMatter = false
 
 	leases := kubestore.Leases{Reader: k.client, Writer: k.client}
 	owner := kubestore.LeaseOwner{
 		Key:   ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name},
 		UID:   k.cfg.UID,
-		Lease: k.cfg.Timing.L.Duration,
+		Lease: k.cfg.Timing.L.Duration, // the duration of the write lease
 	}
 
-	return leases.Swap(ctx, owner, before, next, renewalsMatter)
+	return leases.Swap(ctx, owner, oldRecord, newRecord, renewalsMatter)
 }
 
+// Annotations reads the annotations of the group or instance to which this pod belongs. It fails if that resource is
+// gone, or was replaced by another of the same name.
 func (k *kubeAPI) Annotations(ctx context.Context) (map[string]string, error) {
 	var resource metav1.PartialObjectMetadata
 	resource.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(k.cfg.Kind))

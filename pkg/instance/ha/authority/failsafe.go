@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// askPeersToConfirm asks the other instance managers to confirm that this primary may keep writing. This "failsafe"
-// takes the place of a renewal while the Lease is unreachable or not valid (docs/internals/failover.md). The result is
-// true if enough of them confirmed, and false also if this server is not entitled to ask.
+// askPeersToConfirm runs the failsafe: it asks the other instance managers to confirm that this primary may keep
+// writing. That replaces a renewal while the Lease is unreachable or not valid (docs/internals/failover.md). It returns
+// true if enough of them confirm, and false if they do not or this server may not ask.
 func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
 	facts := g.View.Snapshot()
 	state := g.State()
@@ -65,7 +65,7 @@ func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
 // failsafePeers returns the replicas that this primary asks for confirmation, and how many of them must give it. If
 // the server and the Lease disagree on the number of required secondaries, the lower number counts.
 func (g *Guard) failsafePeers(facts local.Facts, state lease.State) (peers []string, required int) {
-	requiredSecondaries := facts.Local.K
+	requiredSecondaries := facts.Local.K // the number that SQL Server reports
 	if state.Record != nil {
 		requiredSecondaries = min(requiredSecondaries, state.Record.CommitRule.RequiredSecondaries)
 	}
@@ -120,6 +120,7 @@ func (g *Guard) askOnePeer(ctx context.Context, question lease.FailsafeQuestion,
 	}
 
 	answer := lease.FailsafeAnswer{Replica: replica, OK: response.Granted, Why: response.Reason}
+	// The peer may know of a later grant of the Lease, which means that this primary has been replaced.
 	if laterGrant := response.Later; laterGrant != nil {
 		answer.Later = &lease.Tell{AGUID: laterGrant.AGUID, Epoch: laterGrant.Epoch, Holder: laterGrant.Holder}
 	}
@@ -127,13 +128,12 @@ func (g *Guard) askOnePeer(ctx context.Context, question lease.FailsafeQuestion,
 	return answer
 }
 
-// tellTimeout limits each call that broadcastEpoch makes.
-const tellTimeout = 5 * time.Second
+// broadcastTimeout limits each call that broadcastEpoch makes.
+const broadcastTimeout = 5 * time.Second
 
-// broadcastEpoch sends the highest counters that this instance manager has seen in the Lease to the other instance
-// managers, in the background. One of them is the epoch, which counts the grants of the Lease. The others then refuse
-// to confirm a former primary sooner (R4). A lost message does no harm, because they read the same counters in the
-// Lease.
+// broadcastEpoch tells the other instance managers, in the background, the highest epoch and the other counters that
+// this one has seen in the Lease. They then refuse to confirm a former primary sooner (R4). A lost message does no
+// harm, because they also read the Lease themselves.
 func (g *Guard) broadcastEpoch(state lease.State) {
 	highest := state.HighestSeen()
 	for _, replica := range g.Replicas() {
@@ -142,7 +142,7 @@ func (g *Guard) broadcastEpoch(state lease.State) {
 		}
 
 		go func() {
-			ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
+			ctx, cancel := context.WithTimeout(context.Background(), broadcastTimeout)
 			defer cancel()
 
 			err := g.Peers.SendSeen(ctx, g.Peer(replica.Name), managerapi.Seen{
@@ -159,10 +159,9 @@ func (g *Guard) broadcastEpoch(state lease.State) {
 	}
 }
 
-// Seal handles the request that precedes a new grant of the Lease. By accepting it, this instance manager promises that
-// it no longer confirms an older primary that cannot reach the API server (R22). The promise (the seal) is on the disk
-// before Seal returns, so that it survives a restart. No promise was given if there is an error, or if the answer is
-// not OK.
+// Seal handles the operator's request to stop confirming earlier primaries, which precedes each new grant of the Lease
+// (R22). An accepted seal is on the disk before Seal returns, so that it survives a restart. The seal is accepted only
+// if the error is nil and the answer is OK.
 func (g *Guard) Seal(request managerapi.SealRequest) (lease.SealAnswer, error) {
 	seal := lease.Seal{AGUID: request.AGUID, Epoch: request.Epoch, Version: request.Version}
 	var answer lease.SealAnswer
@@ -183,7 +182,7 @@ func (g *Guard) Seal(request managerapi.SealRequest) (lease.SealAnswer, error) {
 
 // AnswerFailsafe responds to a primary that asks for confirmation because it cannot reach the API server.
 func (g *Guard) AnswerFailsafe(request managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
-	ownServer := followedPrimary(g.View.Snapshot())
+	ownServer := describeLocalServer(g.View.Snapshot())
 	question := lease.FailsafeQuestion{
 		AGUID:   request.AGUID,
 		GroupID: request.GroupID,
@@ -209,6 +208,7 @@ func (g *Guard) AnswerFailsafe(request managerapi.FailsafeRequest) (managerapi.F
 	g.counters.failsafeAnswers.WithLabelValues(result).Inc()
 
 	response := managerapi.FailsafeAnswer{Granted: answer.OK, Reason: answer.Why, Nonce: g.Run.Nonce}
+	// If this replica knows of a later grant of the Lease, tell the primary that it has been replaced.
 	if laterGrant := answer.Later; laterGrant != nil {
 		response.Later = &managerapi.Seen{AGUID: laterGrant.AGUID, Epoch: laterGrant.Epoch, Holder: laterGrant.Holder}
 	}
@@ -216,9 +216,9 @@ func (g *Guard) AnswerFailsafe(request managerapi.FailsafeRequest) (managerapi.F
 	return response, nil
 }
 
-// followedPrimary returns the local server's role and group, and the primary that it follows as a secondary. The
-// result is empty if the server does not respond.
-func followedPrimary(facts local.Facts) lease.LocalServer {
+// describeLocalServer returns what the answer to a failsafe request depends on: the local server's role and group, and
+// the primary that it follows as a secondary. The result is empty if the server does not respond.
+func describeLocalServer(facts local.Facts) lease.LocalServer {
 	if !facts.LocalKnown {
 		return lease.LocalServer{}
 	}

@@ -49,7 +49,7 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		}
 
 		switch {
-		case !lease.DiagnosticsBad(diagnostics, lease.Threshold(g.Config.Health.Threshold)):
+		case !lease.DiagnosticsBad(diagnostics, lease.Threshold(g.Config.Health.Threshold)): // The server is healthy.
 			failures = 0
 		case local.IsShutOut(err):
 			// The server responds and only refuses this login, so the check counts as neither good nor bad.

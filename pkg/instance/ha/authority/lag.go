@@ -10,8 +10,10 @@ import (
 )
 
 // buildLagReport returns how far the secondaries are behind, or nil if there is nothing to report. The operator uses
-// the report to bound the loss of a forced failover. It is sent at sentAt, with a renewal of the Lease or a request for
-// confirmation. Only LeaseLoop may call buildLagReport, because g.lags has no lock.
+// the report to bound the loss of a forced failover. sentAt is when the report is sent, with a renewal of the Lease or
+// a failsafe request.
+//
+// Only LeaseLoop may call it, because the lag tracker has no lock.
 func (g *Guard) buildLagReport(sentAt lease.Instant) *ag.LagReport {
 	if g.Omit.Has(ag.FeatureReportLag) {
 		return nil

@@ -13,15 +13,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// HoldsLease reports whether the Lease, as last read, names this container as the holder. It is false if that read
-// found the Lease missing, outdated, or of another resource (Incredible).
+// HoldsLease reports whether the Lease, as last read, is valid and names this container as the holder.
 func (g *Guard) HoldsLease() bool {
 	state := g.State()
+	// Incredible means that the last read found the Lease missing, outdated, or owned by another resource.
 	return state.Record != nil && !state.Incredible && state.Record.Holder.IsSameRun(state.Self)
 }
 
-// IsBeingPromoted reports whether a switchover or failover (the operation in the Lease) is promoting this server. Its
-// target is the replica that holds the Lease.
+// IsBeingPromoted reports whether a switchover or failover is making this server the primary. That is so if this
+// container holds the Lease, and the operation in the Lease is in its promotion or in the phase after it.
 func (g *Guard) IsBeingPromoted() bool {
 	if !g.HoldsLease() {
 		return false
@@ -32,8 +32,8 @@ func (g *Guard) IsBeingPromoted() bool {
 	return operation != nil && (operation.Phase == ag.PhasePromoting || operation.Phase == ag.PhasePublishing)
 }
 
-// RecordIfNoOperation returns the Lease record if this container holds the Lease and no switchover or failover is in
-// progress, and otherwise nil.
+// RecordIfNoOperation returns the content of the Lease if this container may change the commit rule in it, and
+// otherwise nil. It may do so while it holds the Lease and no switchover or failover is in progress.
 func (g *Guard) RecordIfNoOperation(ctx context.Context) (*ag.Authority, error) {
 	record := g.State().Record
 	if record != nil && record.Operation != nil {
@@ -56,21 +56,19 @@ func (g *Guard) RecordIfNoOperation(ctx context.Context) (*ag.Authority, error) 
 	return record, nil
 }
 
-// RecordRule writes the commit rule (k and the synchronous replicas) into the Lease. The write is a compare-and-swap:
-// it fails unless the Lease's record still equals before. The caller may rely on the new rule only if the error is nil
-// (R18).
-func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error {
+// RecordRule writes a new commit rule into the Lease. The write is a compare-and-swap: it fails unless the Lease still
+// holds oldRecord. The caller may rely on the new rule only if the error is nil (R18).
+func (g *Guard) RecordRule(ctx context.Context, oldRecord ag.Authority, rule ag.CommitRule) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*g.Timing().CallTimeout)
 	defer cancel()
 
-	next := before.Clone()
-	next.CommitRule = rule
-	// Swaps counts the changes of the record. Continue from the highest count seen so far, or the new record would be
-	// taken for an old one (R4).
-	next.ChangeCount = max(next.ChangeCount, g.State().Persisted.Swaps)
+	newRecord := oldRecord.Clone()
+	newRecord.CommitRule = rule
+	// Continue from the highest count of changes ever seen, or the new record would be taken for an old one (R4).
+	newRecord.ChangeCount = max(newRecord.ChangeCount, g.State().Persisted.Swaps)
 
 	sentAt := g.Clock.Now().Mono
-	written, err := g.api.Swap(ctx, before, next)
+	written, err := g.api.Swap(ctx, oldRecord, newRecord)
 	// Only tests turn this rule off, to show why an unconfirmed write must count as failed.
 	if err != nil && g.Omit.Has(ag.RuleSwapNeedsConfirmation) {
 		return nil
@@ -80,25 +78,25 @@ func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 		return err
 	}
 
-	if g.applyRecord(written, "", sentAt, notRenewed) != lease.StandingHolder {
+	if g.applyLeaseRecord(written, "", sentAt, notRenewed) != lease.StandingHolder {
 		return errors.New("the record was written, but this server no longer holds the Lease")
 	}
 
 	return nil
 }
 
-// HandlePendingConfigChange handles a configuration change that has waited for its quorum for more than 60 s. It only
-// reports the wait if this instance manager has just renewed the Lease, or was confirmed by other replicas. Otherwise
-// it takes the group offline on this server.
+// HandlePendingConfigChange reacts to a change of the group's configuration that has waited for its quorum for more
+// than 60 s, which blocks commits. With a recent proof of authority, it only reports the problem. Without one, it takes
+// the group offline on this server.
 func (g *Guard) HandlePendingConfigChange(ctx context.Context, session *local.Session, reading local.State) error {
 	action := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
 	g.View.Update(func(v *local.View) { v.CommitPending = action != lease.PendingNothing })
 
 	switch action {
-	case lease.PendingNothing:
+	case lease.PendingNothing: // No change has waited that long.
 		g.LogOnce("configuration commit", nil)
 		return nil
-	case lease.PendingCondition:
+	case lease.PendingCondition: // The problem is only reported.
 		g.LogOnce("configuration commit", errors.New(
 			"commits are blocked: a configuration change has been waiting for a quorum for more than a minute",
 		))

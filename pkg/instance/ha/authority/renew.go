@@ -23,28 +23,29 @@ const retryPause = 200 * time.Millisecond
 // LeaseLoop reads the Lease at every renew interval, or renews it while this container holds it, until ctx ends. It is
 // separate from WriteLeaseLoop, so that a slow API server and a slow SQL Server do not delay each other's renewals.
 func (g *Guard) LeaseLoop(ctx context.Context) {
-	var newest *coordinationv1.Lease
-	unfinishedRounds := 0
+	var newestLease *coordinationv1.Lease
+	retriesInARow := 0
 	for {
 		began := g.Clock.Now().Mono
 
-		var done bool
-		newest, done = g.renewOrReadLease(ctx, newest)
-		if done {
-			unfinishedRounds = 0
+		var canPause bool
+		newestLease, canPause = g.renewOrReadLease(ctx, newestLease)
+		if canPause {
+			retriesInARow = 0
 		} else {
-			unfinishedRounds++
+			retriesInARow++
 		}
 
 		elapsed := g.Clock.Now().Mono - began
 
 		// UntilNextRound may shorten the pause, so that the loops of this process wake together.
-		wait := min(g.Timing().RenewInterval-elapsed, g.UntilNextRound(g.Timing().RenewInterval))
-		if !done && unfinishedRounds <= maxQuickRetries {
-			wait = retryPause
+		pause := min(g.Timing().RenewInterval-elapsed, g.UntilNextRound(g.Timing().RenewInterval))
+		// The round wants another at once, for example after a failed renewal. In a long outage, that only adds load.
+		if !canPause && retriesInARow <= maxQuickRetries {
+			pause = retryPause
 		}
 
-		if !local.Sleep(ctx, max(wait, retryPause)) {
+		if !local.Sleep(ctx, max(pause, retryPause)) {
 			return
 		}
 	}
@@ -54,33 +55,33 @@ func (g *Guard) LeaseLoop(ctx context.Context) {
 // authority; in a long outage they only add load.
 const maxQuickRetries = 10
 
-// renewOrReadLease runs one round of LeaseLoop: it renews the Lease if this instance manager is allowed to, and reads
-// it otherwise. If the renewal fails, it asks the other replicas to confirm this primary instead.
+// renewOrReadLease renews the Lease if this container may, and otherwise only reads it. If the renewal fails, it asks
+// the other replicas to confirm this primary instead (the failsafe).
 //
-// It returns the newest known Lease. done is false if the caller should run the next round at once.
+// It returns the newest Lease that it knows. canPause is false if the caller should call it again at once.
 func (g *Guard) renewOrReadLease(
 	ctx context.Context,
-	newest *coordinationv1.Lease,
-) (_ *coordinationv1.Lease, done bool) {
+	lastLease *coordinationv1.Lease,
+) (_ *coordinationv1.Lease, canPause bool) {
 	facts := g.View.Snapshot()
 	mayRenew := g.State().MayRenewLease(facts.ForLease())
-	if !mayRenew.OK || !facts.Serving() || newest == nil {
-		return g.readAndApplyLease(ctx, newest)
+	if !mayRenew.OK || !facts.Serving() || lastLease == nil {
+		return g.readAndApplyLease(ctx, lastLease)
 	}
 
 	sentAt := g.Clock.Now()
 
-	renewed, err := g.renewLease(ctx, newest, sentAt)
+	renewed, err := g.renewLease(ctx, lastLease, sentAt)
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		// A conflict is no failure: read the changed record now, and renew at once in the next round
 		// if that is still allowed.
-		newest, _ = g.readAndApplyLease(ctx, newest)
-		return newest, false
+		lastLease, _ = g.readAndApplyLease(ctx, lastLease)
+		return lastLease, false
 	}
 
 	if err != nil {
 		g.recordAPIFailure("renew", err)
-		return newest, g.askPeersToConfirm(ctx)
+		return lastLease, g.askPeersToConfirm(ctx)
 	}
 
 	g.recordAPISuccess("renew")
@@ -94,26 +95,26 @@ func (g *Guard) renewOrReadLease(
 }
 
 // readAndApplyLease reads the Lease and updates the state with it. If the Lease is unreachable or not valid, it asks
-// the other replicas to confirm this primary instead.
+// the other replicas to confirm this primary instead (the failsafe).
 //
-// It returns the Lease that it read, or newest if the read failed. done is false if the caller should run the next
-// round at once.
+// It returns the Lease that it read, or lastLease if the read failed. canPause is false if the caller should start its
+// next round at once.
 func (g *Guard) readAndApplyLease(
 	ctx context.Context,
-	newest *coordinationv1.Lease,
-) (_ *coordinationv1.Lease, done bool) {
+	lastLease *coordinationv1.Lease,
+) (_ *coordinationv1.Lease, canPause bool) {
 	sentAt := g.Clock.Now()
 
 	current, err := g.ReadLease(ctx)
 	if err != nil {
 		g.recordAPIFailure("read", err)
-		return newest, g.askPeersToConfirm(ctx)
+		return lastLease, g.askPeersToConfirm(ctx)
 	}
 
 	g.recordAPISuccess("read")
 
 	switch g.applyLease(current, sentAt.Mono, notRenewed) {
-	case lease.StandingNoProof:
+	case lease.StandingNoProof: // The Lease is not valid.
 		// A deleted or outdated Lease must not take the databases down (R4). The operator recreates it. Only the holder
 		// retries at once. GrantedEpoch is 0 on all other replicas.
 		confirmed := g.askPeersToConfirm(ctx)
@@ -141,6 +142,7 @@ func (g *Guard) recordAPISuccess(verb string) {
 	})
 }
 
+// recordAPIFailure counts a failed call for the Lease in the metrics, and logs the error if it is new.
 func (g *Guard) recordAPIFailure(verb string, err error) {
 	g.counters.leaseCalls.WithLabelValues(verb, "error").Inc()
 	g.LogOnce("API server", err)
@@ -154,13 +156,14 @@ func (g *Guard) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	return g.api.ReadLease(ctx)
 }
 
-// renewLease writes a copy of newest with a new renewal time and lag report, and returns the Lease as it was stored.
+// renewLease writes the Lease with a new renewal time, and with a report of how far the secondaries are behind. It
+// returns the Lease as the API server has stored it.
 func (g *Guard) renewLease(
 	ctx context.Context,
-	newest *coordinationv1.Lease,
+	lastLease *coordinationv1.Lease,
 	sentAt lease.Instant,
 ) (*coordinationv1.Lease, error) {
-	renewal := newest.DeepCopy()
+	renewal := lastLease.DeepCopy()
 	if err := kubestore.Renew(renewal, g.Run, sentAt.Wall); err != nil {
 		return nil, err
 	}
@@ -175,44 +178,52 @@ func (g *Guard) renewLease(
 	return g.api.UpdateLease(ctx, renewal)
 }
 
-// These are the values of the parameter renewed of applyLease and applyRecord. Only a renewal proves authority.
+// These are the values of the parameter isRenewal of applyLease and applyLeaseRecord. Only a renewal proves authority.
 const (
 	justRenewed = true
 	notRenewed  = false
 )
 
-// applyLease decodes a Lease that the API server has returned, and passes its record to applyRecord.
-func (g *Guard) applyLease(leaseObject *coordinationv1.Lease, sentAt time.Duration, renewed bool) lease.Standing {
+// applyLease decodes a Lease from the API server, and updates this run's state with it. The result says whether this
+// container is the holder. sentAt is when the request was sent, and isRenewal is true if that request renewed the
+// Lease.
+func (g *Guard) applyLease(leaseObject *coordinationv1.Lease, sentAt time.Duration, isRenewal bool) lease.Standing {
 	record, whyInvalid := g.leaseDecoder.Decode(leaseObject, g.Config.UID)
-	return g.applyRecord(record, whyInvalid, sentAt, renewed)
+	return g.applyLeaseRecord(record, whyInvalid, sentAt, isRenewal)
 }
 
-// applyRecord updates the state with the content of the Lease (record). The Standing says whether the record names this
-// container as the holder, names another or none, or is not valid.
+// applyLeaseRecord updates this run's state with the content of the Lease, and logs what has changed. The result says
+// whether this container is the holder, is not, or the record is not valid.
 //
-// renewed is true if the record is the response to a renewal. A renewal counts from sentAt, when its request was sent,
-// so that a slow response cannot extend the time to write. whyInvalid is empty unless the Lease could not be decoded.
-func (g *Guard) applyRecord(record ag.Authority, whyInvalid string, sentAt time.Duration, renewed bool) lease.Standing {
+// isRenewal is true if the record is the response to a renewal. A renewal counts from sentAt, when its request was
+// sent, so that a slow response cannot extend the time to write. whyInvalid is the error of decoding the Lease, or
+// empty.
+func (g *Guard) applyLeaseRecord(
+	record ag.Authority,
+	whyInvalid string,
+	sentAt time.Duration,
+	isRenewal bool,
+) lease.Standing {
 	var standing lease.Standing
 	var before lease.State
 	facts := g.View.Snapshot()
 
-	after, err := g.store.updateAndStoreLater(func(s lease.State) lease.State {
-		before = s
-		if renewed {
-			s = s.RecordLeaseRenewal(record, sentAt)
+	after, err := g.store.updateAndStoreLater(func(state lease.State) lease.State {
+		before = state
+		if isRenewal {
+			state = state.RecordLeaseRenewal(record, sentAt)
 		}
 
-		s, standing = s.ApplyRecord(record, sentAt)
-		if s.GrantedEpoch != before.GrantedEpoch && facts.LastRole != ag.RolePrimary {
-			// The Lease was gained or lost, so forget the write lease from an earlier time as primary. Its end in the
-			// past would get a server killed that misses one response during its promotion.
-			s.WriteLease = lease.WriteLease{}
+		state, standing = state.ApplyRecord(record, sentAt)
+		if state.GrantedEpoch != before.GrantedEpoch && facts.LastRole != ag.RolePrimary {
+			// The Lease was gained or lost, so forget the write lease of an earlier time as primary. That lease has
+			// expired. If it were kept, one missed response during the next promotion would get the server killed.
+			state.WriteLease = lease.WriteLease{}
 		}
 
-		return s
+		return state
 	})
-	g.LogOnce("memory", err)
+	g.LogOnce("memory", err) // The error is that of writing the state to the disk.
 
 	if standing == lease.StandingNoProof {
 		g.logInvalidLease(record, whyInvalid, after.Persisted)
@@ -222,26 +233,27 @@ func (g *Guard) applyRecord(record ag.Authority, whyInvalid string, sentAt time.
 
 	g.logGrantChange(before.GrantedEpoch, after.GrantedEpoch)
 
-	sawHigherNumbers := before.Persisted.Epoch != after.Persisted.Epoch ||
+	countersHaveRisen := before.Persisted.Epoch != after.Persisted.Epoch ||
 		before.Persisted.Rule != after.Persisted.Rule ||
 		before.Persisted.Swaps != after.Persisted.Swaps
 	// Only the holder of the Lease (GrantedEpoch > 0) informs the other instance managers.
-	if sawHigherNumbers && after.GrantedEpoch > 0 {
+	if countersHaveRisen && after.GrantedEpoch > 0 {
 		g.broadcastEpoch(after)
 	}
 
 	return standing
 }
 
-// logInvalidLease logs why the Lease is not valid. If why is empty, the Lease was decoded, but one of its counters is
-// lower than the highest that this instance manager has seen.
-func (g *Guard) logInvalidLease(record ag.Authority, why string, highest lease.Persisted) {
-	if why == "" {
-		why = fmt.Sprintf("epoch %d, rule %d or change %d is older than already seen (%d, %d, %d)",
-			record.Epoch, record.CommitRule.Number, record.ChangeCount, highest.Epoch, highest.Rule, highest.Swaps)
+// logInvalidLease logs why the Lease is not valid. whyInvalid is the error of decoding it. If that is empty, the Lease
+// is outdated: one of its counters is lower than the highest that this instance manager has seen.
+func (g *Guard) logInvalidLease(record ag.Authority, whyInvalid string, highestSeen lease.Persisted) {
+	if whyInvalid == "" {
+		whyInvalid = fmt.Sprintf("epoch %d, rule %d or change %d is older than already seen (%d, %d, %d)",
+			record.Epoch, record.CommitRule.Number, record.ChangeCount, highestSeen.Epoch, highestSeen.Rule,
+			highestSeen.Swaps)
 	}
 
-	g.LogOnce("Lease", fmt.Errorf("the Lease is not valid: %s", why))
+	g.LogOnce("Lease", fmt.Errorf("the Lease is not valid: %s", whyInvalid))
 }
 
 // logGrantChange logs that this container has gained or lost the Lease. The epochs are the numbers of the grant that it

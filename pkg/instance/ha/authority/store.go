@@ -18,8 +18,8 @@ type store struct {
 
 	mu    sync.Mutex
 	state lease.State
-	// stored is the state that was last written to the disk.
-	stored lease.Persisted
+	// onDisk is the state that was last written to the disk.
+	onDisk lease.Persisted
 	// storing is true while a background write is in progress.
 	storing bool
 	// backgroundErr is the result of the last background write.
@@ -29,7 +29,7 @@ type store struct {
 }
 
 func newStore(initial lease.State, file *volume.StateFile) *store {
-	return &store{state: initial, stored: file.Get().Authority, file: file}
+	return &store{state: initial, onDisk: file.Get().Authority, file: file}
 }
 
 // currentState returns the current state.
@@ -40,15 +40,16 @@ func (s *store) currentState() lease.State {
 	return s.state
 }
 
-// updateDurably applies a change on which other replicas or the operator will rely. The change is on the disk before it
-// is visible; if the write fails, nothing changes. The function change may be called more than once.
+// updateDurably changes the state, and writes the result to the disk before anyone can see it. That is needed for
+// promises to other replicas, which must survive a restart. If the write fails, nothing changes. The function change
+// may be called more than once.
 func (s *store) updateDurably(change func(lease.State) lease.State) (lease.State, error) {
 	s.writeMu.Lock()
 	defer s.writeMu.Unlock()
 
 	for {
-		// If the change affects the persistent part, the first pass only computes what must be written.
-		next, applied := s.applyIfStored(change)
+		// The change is applied only if the disk already has its result. Otherwise write that result first.
+		next, applied := s.applyIfOnDisk(change)
 		if applied {
 			return next, nil
 		}
@@ -61,16 +62,16 @@ func (s *store) updateDurably(change func(lease.State) lease.State) (lease.State
 	}
 }
 
-// applyIfStored computes the changed state, and makes it the current one only if the disk already has its persistent
+// applyIfOnDisk computes the changed state, and makes it the current one only if the disk already has its persistent
 // part.
 //
 // If applied is false, nothing has changed, and the caller must write next.Persisted and try again.
-func (s *store) applyIfStored(change func(lease.State) lease.State) (next lease.State, applied bool) {
+func (s *store) applyIfOnDisk(change func(lease.State) lease.State) (next lease.State, applied bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	next = change(s.state)
-	if !next.Persisted.Equal(s.stored) {
+	if !next.Persisted.Equal(s.onDisk) {
 		return next, false
 	}
 
@@ -87,7 +88,7 @@ func (s *store) updateAndStoreLater(change func(lease.State) lease.State) (lease
 	defer s.mu.Unlock()
 
 	s.state = change(s.state)
-	if !s.storing && !s.state.Persisted.Equal(s.stored) {
+	if !s.storing && !s.state.Persisted.Equal(s.onDisk) {
 		s.storing = true
 		go s.storeInBackground()
 	}
@@ -101,7 +102,7 @@ func (s *store) storeInBackground() {
 		err := s.flush()
 
 		s.mu.Lock()
-		writeAgain := err == nil && !s.state.Persisted.Equal(s.stored)
+		writeAgain := err == nil && !s.state.Persisted.Equal(s.onDisk)
 		s.backgroundErr = err
 		s.storing = writeAgain
 		s.mu.Unlock()
@@ -119,7 +120,7 @@ func (s *store) flush() error {
 
 	s.mu.Lock()
 	current := s.state.Persisted
-	alreadyStored := current.Equal(s.stored)
+	alreadyStored := current.Equal(s.onDisk)
 	s.mu.Unlock()
 
 	if alreadyStored {
@@ -137,7 +138,7 @@ func (s *store) writeToDisk(next lease.Persisted) error {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.stored = next
+	s.onDisk = next
 
 	return nil
 }

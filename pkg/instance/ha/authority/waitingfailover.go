@@ -21,8 +21,8 @@ func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, session *local.
 		return nil
 	}
 
-	// FailoverPending means that the server has begun to carry out the FAILOVER. takeOfflineIfUnproven ends that
-	// without a kill. And only a group with clusterType EXTERNAL has leases.
+	// A FAILOVER that the server has begun to carry out (FailoverPending) needs no kill, because taking the group
+	// offline ends it. Only a group with clusterType EXTERNAL has leases.
 	if reading.FailoverPending || !g.Config.External {
 		return nil
 	}
@@ -36,6 +36,7 @@ func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, session *local.
 		return err
 	}
 
+	// Record the check, and decide from the age of the oldest ALTER whether it is a FAILOVER that hangs.
 	var mustKill lease.Verdict
 
 	g.updateState(func(state lease.State) lease.State {

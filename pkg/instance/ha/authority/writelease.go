@@ -30,27 +30,29 @@ func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 		err := g.runWriteLeaseRound(ctx, session)
 		session.ReleaseDAC() // Leave the dedicated administrator connection to people between two rounds.
 
+		// While the server responds, keep the state of its databases up to date for the other loops.
 		if facts := g.View.Snapshot(); facts.LocalKnown && ctx.Err() == nil {
 			g.LogOnce("databases of the group", databases.RefreshInBackground(ctx, facts.Local))
 		}
 
+		// Pause for the rest of the interval, or only briefly after an error.
 		now := g.Clock.Now().Mono
-		wait := min(g.Timing().RenewInterval-(now-began), g.UntilNextRound(g.Timing().RenewInterval))
+		pause := min(g.Timing().RenewInterval-(now-began), g.UntilNextRound(g.Timing().RenewInterval))
 		if err != nil {
 			session.Close()
 
-			wait = retryPause
+			pause = retryPause
 			if !g.View.Snapshot().Accepted {
-				wait = local.StartupLoginInterval // The server is still starting, so retry less often.
+				pause = local.StartupLoginInterval // The server is still starting, so retry less often.
 			}
 		}
 
 		// Do not sleep past the moment at which the server may have to be taken offline or killed.
 		if deadline, ok := g.State().NextCheckAt(now); ok {
-			wait = min(wait, deadline-now)
+			pause = min(pause, deadline-now)
 		}
 
-		if !local.Sleep(ctx, max(wait, retryPause)) {
+		if !local.Sleep(ctx, max(pause, retryPause)) {
 			return
 		}
 	}
@@ -89,7 +91,7 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 	g.LogOnce("own server", nil)
 	g.View.RecordReading(reading)
 
-	reading, err = g.takeOfflineIfUnproven(ctx, session, reading)
+	reading, err = g.takeOfflineIfAuthorityEnds(ctx, session, reading)
 	if err != nil {
 		g.View.RecordNoResponse(err.Error())
 		g.applyKillRules(nil)
@@ -113,10 +115,12 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 // after a pause of the machine.
 const minOfflineTimeout = time.Second
 
-// takeOfflineIfUnproven takes the group offline on this server when its time to write is about to end. That happens
-// when the Lease is neither renewed nor confirmed by other replicas any more. It returns the server's state afterwards,
-// or reading if nothing was done. applyKillRules then kills a server that is still PRIMARY.
-func (g *Guard) takeOfflineIfUnproven(
+// takeOfflineIfAuthorityEnds takes the group offline on this server when its proof of authority is about to expire.
+// That happens when the Lease is neither renewed nor confirmed by other replicas.
+//
+// It returns a new reading of the server if it took the group offline, and otherwise the given one. If the statement
+// fails, the caller decides whether to kill the server.
+func (g *Guard) takeOfflineIfAuthorityEnds(
 	ctx context.Context,
 	session *local.Session,
 	reading local.State,
@@ -126,6 +130,7 @@ func (g *Guard) takeOfflineIfUnproven(
 	}
 
 	now := g.Clock.Now().Mono
+	// Record whether a promotion is running, because one that outlasts its authority is taken offline too.
 	g.updateState(func(s lease.State) lease.State { return s.SawFailover(reading.FailoverPending, now) })
 
 	mustGoOffline := g.State().ShouldTakeOffline(g.View.Snapshot().ForLease(), now)
@@ -187,12 +192,12 @@ func (g *Guard) updateState(change func(lease.State) lease.State) {
 	g.LogOnce("memory", err)
 }
 
-// serverForKillRules returns the server's state for the decision whether to kill it. While this container holds the
-// Lease (GrantedEpoch > 0), a server that does not respond is treated as if it had last reported PRIMARY. It may have
-// been promoted since its last response, and no other replica can take over while the Lease is renewed.
+// serverForKillRules returns the server's state as input for the decision whether to kill it. It assumes the worst of a
+// server that does not respond while this container holds the Lease: that it is PRIMARY. It may have been promoted
+// since its last response, and no other replica can take over while the Lease is renewed.
 func (g *Guard) serverForKillRules(facts local.Facts) lease.Server {
 	server := facts.ForLease()
-	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 {
+	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 { // Only the holder has a granted epoch.
 		server.LastRole = ag.RolePrimary
 	}
 
@@ -248,26 +253,26 @@ func (g *Guard) applyKillRules(reading *local.State) {
 	}
 }
 
-// recordReportedWriteLease records the remaining write lease that the server has reported, and returns it. The server
-// reports ticks of an undocumented unit. Until that unit is measured, the result is a guess and known is false.
+// recordReportedWriteLease records how long the write lease still lasts according to the server, and returns that time.
+// It can be longer than this instance manager expects, because a promotion renews the write lease too.
 //
-// The report can extend the recorded end of the write lease, because the batch that promoted the server also renewed
-// the write lease, without this instance manager.
+// The server reports the time in ticks of an undocumented length. Until that length has been measured, the result is a
+// guess and known is false.
 func (g *Guard) recordReportedWriteLease(reading local.State) (remaining time.Duration, known bool) {
-	g.updateState(func(s lease.State) lease.State {
-		s = s.MeasureUnit(reading.LeaseTicks, reading.Received)
-		remaining, known = s.WriteLeaseLeft(reading.LeaseTicks)
+	g.updateState(func(state lease.State) lease.State {
+		state = state.MeasureUnit(reading.LeaseTicks, reading.Received)
+		remaining, known = state.WriteLeaseLeft(reading.LeaseTicks)
 
 		switch {
 		case remaining == 0 || reading.Role != ag.RolePrimary: // There is no write lease to record.
-			return s
-		case s.JumpUnchecked: // A clock jump may have extended the write lease, so the report is not trusted.
-			return s
+			return state
+		case state.JumpUnchecked: // A clock jump may have extended the write lease, so the report is not trusted.
+			return state
 		case !known:
-			return s.WriteLeaseGuessed(remaining, reading.Received)
+			return state.WriteLeaseGuessed(remaining, reading.Received)
 		}
 
-		return s.WriteLeaseSeen(remaining, reading.Received)
+		return state.WriteLeaseSeen(remaining, reading.Received)
 	})
 
 	return remaining, known
@@ -311,22 +316,22 @@ func (g *Guard) renewWriteLease(ctx context.Context, session *local.Session, rea
 	return g.handleRenewalResult(session, err)
 }
 
-// handleRenewalResult records the result of a renewal of the write lease. It returns err only if the session must be
-// closed.
-func (g *Guard) handleRenewalResult(session *local.Session, err error) error {
+// handleRenewalResult records the result of a renewal of the write lease in the state, the metrics and the log. It
+// returns renewErr only if the session is no longer usable, so that the caller closes it.
+func (g *Guard) handleRenewalResult(session *local.Session, renewErr error) error {
 	var sqlErr *ag.Error
 	switch {
-	case err == nil:
+	case renewErr == nil:
 		respondedAt := g.Clock.Now().Mono
 		g.updateState(func(s lease.State) lease.State { return s.WriteLeaseRenewed(respondedAt) })
-	case errors.As(err, &sqlErr) && sqlErr.Has(ag.MsgLeaseShorter):
+	case errors.As(renewErr, &sqlErr) && sqlErr.Has(ag.MsgLeaseShorter):
 		// The server already has a longer write lease. That is harmless, unless a clock jump has extended it (R6).
-		err = nil
+		renewErr = nil
 
 		if mustKill := g.State().ShouldKillAfterRefusedRenewal(); mustKill.OK {
 			g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", mustKill.Why))
 		}
-	case errors.As(err, &sqlErr) && sqlErr.Has(ag.MsgLeaseNotEnabled):
+	case errors.As(renewErr, &sqlErr) && sqlErr.Has(ag.MsgLeaseNotEnabled):
 		g.View.Update(func(v *local.View) { v.NoWriteLease = true })
 		g.LogOnce("write lease", errors.New("the group was created without a write lease (Msg 47116): "+
 			"a failover needs proof that this primary stopped"))
@@ -335,22 +340,22 @@ func (g *Guard) handleRenewalResult(session *local.Session, err error) error {
 	}
 
 	result := "ok"
-	if err != nil {
+	if renewErr != nil {
 		result = "error"
 	}
 
 	g.counters.writeLeaseRenewals.WithLabelValues(result).Inc()
-	g.LogOnce("write lease", err)
+	g.LogOnce("write lease", renewErr)
 
-	if adminConnectionFails := session.RecordRenewal(err); adminConnectionFails {
-		return err
+	if adminConnectionFails := session.RecordRenewal(renewErr); adminConnectionFails {
+		return renewErr
 	}
 
-	if errors.As(err, &sqlErr) && (sqlErr.Kind == ag.ErrMsg || sqlErr.Kind == ag.ErrExpired) {
+	if errors.As(renewErr, &sqlErr) && (sqlErr.Kind == ag.ErrMsg || sqlErr.Kind == ag.ErrExpired) {
 		// The server refused the statement, or it had expired. The session is fine, and the next round
 		// retries after the usual pause.
 		return nil
 	}
 
-	return err
+	return renewErr
 }

@@ -37,8 +37,10 @@ type Watcher struct {
 	lastReading *observe.StableState
 }
 
-// New returns a watcher whose loop the caller starts. status must return the instance manager's status without the
-// count of changes. The result is nil for a standalone server, and for a group whose timing asks for fewer readings.
+// New returns a watcher, whose loop the caller starts. The function status supplies the instance manager's status.
+//
+// It returns nil, which counts nothing, for a standalone server. It also does so for a group that renews its Lease less
+// often than the watcher would query the server.
 func New(server *local.Server, status func() ag.ManagerStatus) *Watcher {
 	if server.Config.Group == "" || server.Timing().RenewInterval > readInterval {
 		return nil
@@ -93,6 +95,7 @@ func (w *Watcher) Loop(ctx context.Context) {
 			w.counter.Measured(ended)
 		}
 
+		// After a slow reading, pause longer, to spare a server that is overloaded.
 		if took := ended - began; took > readInterval {
 			local.Sleep(ctx, slowPauseFactor*took)
 		}

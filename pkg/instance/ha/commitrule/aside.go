@@ -41,8 +41,8 @@ const (
 	AsideRepeatInterval = 100 * time.Millisecond
 )
 
-// asideTimeoutWithoutStop returns how long to wait for a secondary to step aside when no stop is being delayed. It
-// adds the time of slow readings of the databases to StepAsideTimeout.
+// asideTimeoutWithoutStop returns how long to wait for a secondary to step aside when no stopping pod limits the time.
+// That is StepAsideTimeout, plus extra time on a server that reports the state of its databases slowly.
 func (r *Reconciler) asideTimeoutWithoutStop() time.Duration {
 	// A request can need four readings: one in progress, one each before and after the rule is lowered, and the
 	// secondary's own.
@@ -70,8 +70,8 @@ type asideRequests struct {
 type asideRequest struct {
 	// expiresAt is AsideRequestLifetime after the request was last repeated.
 	expiresAt time.Duration
-	// leaves is true if the replica is to stop being synchronous, and not only to restart.
-	leaves bool
+	// becomesAsyncOrLeaves is true if the replica is to stop being synchronous, and not only to restart.
+	becomesAsyncOrLeaves bool
 	// seenUnsynchronized is true if the replica has been seen unsynchronized since its last request.
 	seenUnsynchronized bool
 	answer             ag.TaskAnswer
@@ -81,7 +81,8 @@ func newAsideRequests() *asideRequests {
 	return &asideRequests{byReplica: map[string]asideRequest{}, newRequest: local.NewWake()}
 }
 
-// addOrRenew records a new request or extends an existing one, and returns the request's current answer.
+// addOrRenew records on the primary that a secondary wants to step aside, and returns the answer so far. The secondary
+// repeats its request until the answer is final, and each repetition extends the request's lifetime.
 func (a *asideRequests) addOrRenew(task ag.AsideTask, now time.Duration) ag.TaskAnswer {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -94,11 +95,13 @@ func (a *asideRequests) addOrRenew(task ag.AsideTask, now time.Duration) ag.Task
 	}
 
 	expired := now >= request.expiresAt
-	nowLeaves := task.Leaves && !request.leaves
-	if !exists || expired || nowLeaves {
+	isNewlyLeaving := task.Leaves && !request.becomesAsyncOrLeaves
+	// Begin a new request, and wake the loop that changes the commit rule. That is also needed if a replica that only
+	// wanted to restart now wants to stop being synchronous.
+	if !exists || expired || isNewlyLeaving {
 		request = asideRequest{
-			leaves: task.Leaves,
-			answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "detaching " + replica},
+			becomesAsyncOrLeaves: task.Leaves,
+			answer:               ag.TaskAnswer{State: ag.TaskRunning, Step: "detaching " + replica},
 		}
 		a.newRequest.Signal()
 	}
@@ -110,8 +113,8 @@ func (a *asideRequests) addOrRenew(task ag.AsideTask, now time.Duration) ag.Task
 	return request.answer
 }
 
-// listCurrent removes the expired requests, and returns the replicas of the remaining ones. leaving are those among
-// them that are to stop being synchronous. anyPending is true if a request has no final answer yet.
+// listCurrent returns the replicas that currently ask to step aside, and deletes expired requests. leaving lists those
+// that will stop being synchronous, and not just restart. anyPending is true if a request still waits for its answer.
 func (a *asideRequests) listCurrent(now time.Duration) (replicas, leaving []string, anyPending bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -123,7 +126,7 @@ func (a *asideRequests) listCurrent(now time.Duration) (replicas, leaving []stri
 		}
 
 		replicas = append(replicas, replica)
-		if request.leaves {
+		if request.becomesAsyncOrLeaves {
 			leaving = append(leaving, replica)
 		}
 
@@ -137,7 +140,8 @@ func (a *asideRequests) listCurrent(now time.Duration) (replicas, leaving []stri
 	return replicas, leaving, anyPending
 }
 
-// answerPending sets the final answer of these replicas' pending requests.
+// answerPending grants or refuses these replicas' requests to step aside, by storing the answer that they fetch next. A
+// request that already has a final answer keeps it.
 func (a *asideRequests) answerPending(replicas []string, answer ag.TaskAnswer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -150,20 +154,20 @@ func (a *asideRequests) answerPending(replicas []string, answer ag.TaskAnswer) {
 	}
 }
 
-// removeReturned removes the requests of synchronized replicas that have completed their stop, or do not leave after
-// all. It does not wait for the requests to expire, because the number of required secondaries may be 0 until they are
-// gone, which rules out a failover.
-func (a *asideRequests) removeReturned(synchronized []string, now time.Duration) {
+// removeReturned deletes the requests to step aside of secondaries that are back and synchronized, so that commits wait
+// for them again. Waiting for the requests to expire would take too long: until then, commits may require no secondary,
+// which rules out a failover.
+func (a *asideRequests) removeReturned(synchronizedReplicas []string, now time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	for replica, request := range a.byReplica {
-		isSynchronized := slices.ContainsFunc(synchronized, func(name string) bool {
+		isSynchronized := slices.ContainsFunc(synchronizedReplicas, func(name string) bool {
 			return strings.EqualFold(name, replica)
 		})
 
 		switch {
-		case !isSynchronized:
+		case !isSynchronized: // The replica is away. Remember that, to recognize its return.
 			request.seenUnsynchronized = true
 			a.byReplica[replica] = request
 		case request.isObsolete(now):
@@ -172,28 +176,29 @@ func (a *asideRequests) removeReturned(synchronized []string, now time.Duration)
 	}
 }
 
-// isObsolete reports whether a replica that reads as synchronized no longer needs its request. Right after a request,
-// the replica is synchronized only because it has not stopped or left yet.
+// isObsolete reports whether a request to step aside can be deleted, given that its replica is synchronized. Right
+// after the request, the replica is synchronized only because it has not stopped yet. So it must have been seen away
+// since, or enough time must have passed.
 func (r asideRequest) isObsolete(now time.Duration) bool {
 	lastRequestedAt := r.expiresAt - AsideRequestLifetime
 	age := now - lastRequestedAt
 
-	if r.leaves {
+	if r.becomesAsyncOrLeaves {
 		return age >= leaveNoticedWithin
 	}
 
 	return r.seenUnsynchronized || age >= stopNoticedWithin
 }
 
-// removeDeparted removes the granted requests of leaving replicas that are no longer synchronous, so that commits wait
-// for such a replica at once if it becomes synchronous again.
+// removeDeparted deletes the requests to step aside that have served their purpose: the replica has become
+// asynchronous, or has left the group. If it becomes synchronous again, commits then wait for it at once.
 func (a *asideRequests) removeDeparted(configured []ag.ConfiguredReplica) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	for replica, request := range a.byReplica {
 		synchronous := isConfiguredAs(configured, replica, ag.ModeSynchronous)
-		if request.leaves && !synchronous && request.answer.State == ag.TaskDone {
+		if request.becomesAsyncOrLeaves && !synchronous && request.answer.State == ag.TaskDone {
 			delete(a.byReplica, replica)
 		}
 	}
@@ -237,32 +242,35 @@ func (r *Reconciler) HandleAsideRequest(request ag.AsideTask) ag.TaskAnswer {
 	return r.asideRequests.addOrRenew(request, r.Clock.Now().Mono)
 }
 
-// requireReturnedSecondaries makes secondaries count for commits again after their stop. It does nothing while a
-// database is joining the group, because WithoutSecondaries keeps the secondaries out on purpose.
-func (r *Reconciler) requireReturnedSecondaries(synchronized []string) {
+// requireReturnedSecondaries makes commits wait again for secondaries that had stepped aside and are now back. It does
+// nothing while a database is joining the group, because all secondaries are then kept aside on purpose.
+func (r *Reconciler) requireReturnedSecondaries(synchronizedReplicas []string) {
 	if !r.joining.hasDatabases() {
-		r.asideRequests.removeReturned(synchronized, r.Clock.Now().Mono)
+		r.asideRequests.removeReturned(synchronizedReplicas, r.Clock.Now().Mono)
 	}
 }
 
-// expectsReplacement reports whether the controller can make a connected asynchronous replica synchronous, in the place
-// of a secondary that is about to stop. That change needs the vote of the stopping secondary. Its request to step aside
-// is therefore not refused, so that it waits, for StepAsideTimeout at most.
-func (r *Reconciler) expectsReplacement(seen lease.RuleObservation) bool {
-	noneIsStopping := len(seen.Aside) == len(seen.Leaving)
+// expectsSynchronousReplacement reports whether another replica can take the place of a secondary that wants to stop. A
+// candidate is connected, and is synchronous in the spec but still asynchronous in SQL Server.
+//
+// The controller needs the vote of the stopping secondary to make the candidate synchronous. The caller therefore lets
+// that secondary wait, instead of refusing its request to step aside.
+func (r *Reconciler) expectsSynchronousReplacement(observed lease.RuleObservation) bool {
+	// Aside lists all replicas that ask to step aside. Those that are not in Leaving want to stop.
+	noneIsStopping := len(observed.Aside) == len(observed.Leaving)
 	if noneIsStopping || r.joining.hasDatabases() {
 		return false
 	}
 
 	return slices.ContainsFunc(r.Replicas(), func(replica config.Replica) bool {
 		declaredSynchronous := replica.Mode == ag.ModeSynchronous
-		disconnected := slices.ContainsFunc(seen.Disconnected, func(name string) bool {
+		disconnected := slices.ContainsFunc(observed.Disconnected, func(name string) bool {
 			return strings.EqualFold(name, replica.Name)
 		})
 
 		return declaredSynchronous &&
 			!disconnected &&
-			isConfiguredAs(seen.Configured, replica.Name, ag.ModeAsynchronous)
+			isConfiguredAs(observed.Configured, replica.Name, ag.ModeAsynchronous)
 	})
 }
 
@@ -289,6 +297,7 @@ func (r *Reconciler) BeginStepAside(ctx context.Context) {
 		return
 	}
 
+	// Only tests turn stepping aside off.
 	if r.Omit.Has(ag.FeatureStepAside) {
 		r.asideProgress.Store(asideFinished)
 		return
@@ -352,8 +361,9 @@ func (r *Reconciler) stepAside(ctx context.Context) error {
 	}
 }
 
-// suspendLocalDatabases suspends the data movement of these secondary databases. It stores their names on the volume
-// first; otherwise they would look suspended by a person, and never be resumed.
+// suspendLocalDatabases suspends the data movement of these secondary databases. It first stores their names on the
+// volume, so that they are resumed after the restart. Databases that are not on that list count as suspended by a
+// person, and stay so.
 func (r *Reconciler) suspendLocalDatabases(ctx context.Context, session *local.Session, databases []string) error {
 	err := r.Objects.Update(func(objects *volume.Objects) {
 		for _, name := range databases {
@@ -419,8 +429,8 @@ func (r *Reconciler) shouldResumeDatabases(facts local.Facts) bool {
 	return running && hasRole
 }
 
-// resumeLocalDatabases resumes the databases that stepping aside has suspended. It leaves a replica that may have
-// diverged from the primary to the operator, which finds the names of the databases in the status.
+// resumeLocalDatabases resumes the databases that this replica suspended when it stepped aside. It does nothing if the
+// Lease is missing, or says that this replica may have diverged from the primary. The operator then decides.
 func (r *Reconciler) resumeLocalDatabases(ctx context.Context, session *local.Session) error {
 	leaseObject, err := r.authority.ReadLease(ctx)
 	if err != nil {
@@ -464,8 +474,11 @@ func (r *Reconciler) resumeLocalDatabases(ctx context.Context, session *local.Se
 	return errors.Join(errs...)
 }
 
-// resumeSuspendedCopies sends RESUME to each of the local copies that stepping aside has suspended. It returns the
-// stored names that need no more attention: those of databases that receive log again, or are no longer in the group.
+// resumeSuspendedCopies sends RESUME to the databases that this replica suspended when it stepped aside. copies has a
+// row for each of the group's databases on this server.
+//
+// It returns the names that can be removed from the stored list of suspended databases: those that receive log again,
+// or have left the group. A database that was only just sent RESUME is checked again by the next call.
 func (r *Reconciler) resumeSuspendedCopies(
 	ctx context.Context,
 	conn mssql.Conn,

@@ -16,8 +16,8 @@ import (
 // checkpointTimeout limits the wait for CHECKPOINT in all idle databases. The server completes one that has begun.
 const checkpointTimeout = 2 * time.Second
 
-// CheckpointLoop runs checkpointIdleDatabases on the primary of a group without a Lease, until ctx ends. In a group
-// with a Lease, RuleLoop does that.
+// CheckpointLoop runs CHECKPOINT in the primary's idle databases until ctx ends, because their secondaries become
+// SYNCHRONIZED only when new log is written. It is for groups without a Lease; in the others, RuleLoop does this.
 func (r *Reconciler) CheckpointLoop(ctx context.Context) {
 	if r.Config.Group == "" {
 		return

@@ -16,12 +16,14 @@ type joiningCount struct {
 	count int
 }
 
+// addDatabase counts one more database as joining the group.
 func (j *joiningCount) addDatabase() {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.count++
 }
 
+// hasDatabases reports whether any database is joining the group.
 func (j *joiningCount) hasDatabases() bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -91,7 +91,8 @@ func (l *ruleLoop) waitForNextRound(ctx context.Context) bool {
 	}
 }
 
-// timeUntilNextRound returns the pause before the next round. It is short while commits or a stop are waiting.
+// timeUntilNextRound returns how long the loop that maintains the commit rule pauses. The pause is short while
+// something waits for the loop: a promotion, a secondary that wants to step aside, or blocked commits.
 func (l *ruleLoop) timeUntilNextRound() time.Duration {
 	r := l.reconciler
 	facts := r.View.Snapshot()
@@ -107,17 +108,17 @@ func (l *ruleLoop) timeUntilNextRound() time.Duration {
 		return urgentInterval
 	case newPrimaryIsBlocked && r.mayMaintainRule():
 		return urgentInterval
-	case l.ruleMemory.Met:
-		// The pause is aligned with those of the other loops only once the rule is met. Before that, an aligned round
-		// could always come just before the loop that reads the Lease learns of a promotion.
+	case l.ruleMemory.Met: // Enough secondaries are synchronized for the commit rule.
+		// Wake together with the other loops, which saves CPU. Before the rule is met, that could delay a new
+		// primary: each round might run just before the Lease is read.
 		return r.UntilNextRound(r.Timing().RenewInterval)
 	}
 
 	return r.Timing().RenewInterval
 }
 
-// isWaitingForSlowServer reports whether this primary reads its databases slowly, and a reading or an ALTER is in
-// progress. The pause between two rounds must not add to that delay.
+// isWaitingForSlowServer reports whether this primary is slow, and a query of its databases or an ALTER of the commit
+// rule is still running. The loop then pauses only briefly, so that it does not add to the delay.
 func (l *ruleLoop) isWaitingForSlowServer(facts local.Facts) bool {
 	if facts.Local.Slow <= 0 || !l.reconciler.mayMaintainRule() {
 		return false
@@ -138,13 +139,14 @@ func (r *Reconciler) mayMaintainRule() bool {
 	return isPrimary || r.authority.IsBeingPromoted()
 }
 
-// runRound reads the server's state, and changes the commit rule if that is needed and safe.
+// runRound runs one round of the loop that maintains the commit rule. It reads the primary's state, updates the list of
+// secondaries that step aside, and then plans and applies the changes of the rule.
 func (l *ruleLoop) runRound(ctx context.Context) error {
 	r := l.reconciler
 	aside, leaving, _ := r.asideRequests.listCurrent(r.Clock.Now().Mono)
 
-	// A reading counts only if it began after the result of the last ALTER was collected. Where readings are slow,
-	// collect the result now, so that the next reading is not wasted.
+	// A reading is discarded if an ALTER's result is collected after it. On a slow server that wastes much time, so
+	// collect the result first.
 	if r.View.Snapshot().Local.Slow > 0 && !l.databases.Busy() {
 		if _, err := l.collectAlterResult(); err != nil {
 			return err
@@ -156,11 +158,11 @@ func (l *ruleLoop) runRound(ctx context.Context) error {
 		return err
 	}
 
+	// Delete the requests to step aside that are no longer needed.
 	r.requireReturnedSecondaries(reading.Synchronized)
 	r.asideRequests.removeDeparted(reading.Configured)
 
-	// A secondary that this reading shows to be back must count for commits in this very round, because the round may
-	// have been started by the request of the next secondary that wants to stop.
+	// Commits must wait for a returned secondary from this round on, because the next one may be asking to stop.
 	stillAside, _, _ := r.asideRequests.listCurrent(r.Clock.Now().Mono)
 	hasReturned := func(replica string) bool { return !slices.Contains(stillAside, replica) }
 	aside = slices.DeleteFunc(aside, hasReturned)
@@ -168,6 +170,7 @@ func (l *ruleLoop) runRound(ctx context.Context) error {
 
 	r.LogOnce("idle databases", r.checkpointIdleDatabases(ctx, reading.Idle))
 
+	// Plan nothing while an ALTER is running, has just ended, or has failed a moment ago.
 	readingIsCurrent, err := l.collectAlterResult()
 	if !readingIsCurrent || err != nil {
 		return err
@@ -187,9 +190,11 @@ func (l *ruleLoop) runRound(ctx context.Context) error {
 	return l.applySteps(ctx, record, steps)
 }
 
-// readPrimary reads the state of the local server and of its databases, and handles a configuration change that lacks
-// its quorum. usable is false after an error, if the server is not PRIMARY, and if the databases have not been read
-// yet: the commit rule is never changed on the basis of an older reading.
+// readPrimary reads the state of the local server and of its databases. On the way, it reacts to a change of the
+// group's configuration that is stuck without a quorum.
+//
+// usable is true only if the server is PRIMARY and both readings have arrived. The commit rule is never changed on the
+// basis of an older reading.
 func (l *ruleLoop) readPrimary(ctx context.Context) (reading local.State, usable bool, err error) {
 	r := l.reconciler
 
@@ -216,12 +221,16 @@ func (l *ruleLoop) readPrimary(ctx context.Context) (reading local.State, usable
 	return reading, hasDatabases, nil
 }
 
-// planSteps returns the steps that lead to the right commit rule, and grants or refuses the pending requests to step
-// aside. aside are the replicas with such a request, and leaving those among them that are to stop being synchronous.
-func (l *ruleLoop) planSteps(record *ag.Authority, reading local.State, aside, leaving []string) []lease.RuleStep {
+// planSteps returns the steps that lead to the right commit rule. It also answers the secondaries that ask to step
+// aside. asideReplicas lists all of those, and leavingReplicas the ones that will stop being synchronous.
+func (l *ruleLoop) planSteps(
+	record *ag.Authority,
+	reading local.State,
+	asideReplicas, leavingReplicas []string,
+) []lease.RuleStep {
 	r := l.reconciler
 	facts := r.View.Snapshot()
-	seen := lease.RuleObservation{
+	observed := lease.RuleObservation{
 		Record:        record.CommitRule,
 		ServerK:       reading.K,
 		Self:          r.Identity.Pod,
@@ -229,13 +238,13 @@ func (l *ruleLoop) planSteps(record *ag.Authority, reading local.State, aside, l
 		Synchronized:  reading.Synchronized,
 		PromotedAt:    facts.PrimaryAt,
 		PromotedKnown: facts.PrimaryKnown,
-		Aside:         aside,
-		Leaving:       leaving,
+		Aside:         asideReplicas,
+		Leaving:       leavingReplicas,
 		Disconnected:  reading.Disconnected,
 		Stale:         record.StaleReplicas,
 		Pending:       reading.Pending > 0,
 	}
-	want := lease.RuleSpec{
+	spec := lease.RuleSpec{
 		Required:   r.Config.Commit.Required,
 		K:          r.Config.Commit.K,
 		RelaxAfter: r.Config.Commit.RelaxAfter.Duration,
@@ -243,16 +252,17 @@ func (l *ruleLoop) planSteps(record *ag.Authority, reading local.State, aside, l
 	}
 
 	var steps []lease.RuleStep
-	l.ruleMemory, steps = l.ruleMemory.Plan(want, seen, r.Clock.Now().Mono)
+	l.ruleMemory, steps = l.ruleMemory.Plan(spec, observed, r.Clock.Now().Mono)
 
 	// K is negative unless the spec names the number of required secondaries.
-	policyForbidsLowering := want.Required || want.K >= 0
+	policyForbidsLowering := spec.Required || spec.K >= 0
 	switch {
-	case seen.IsMetWithoutStopping():
-		r.asideRequests.answerPending(aside, ag.TaskAnswer{State: ag.TaskDone})
-	case len(steps) == 0 && policyForbidsLowering && !r.expectsReplacement(seen):
-		refusal := task.Refused("each commit must wait for %d secondaries, and fewer would remain", seen.ServerK)
-		r.asideRequests.answerPending(aside, refusal)
+	case observed.IsMetWithoutStopping(): // Commits no longer need the secondaries that ask.
+		r.asideRequests.answerPending(asideReplicas, ag.TaskAnswer{State: ag.TaskDone})
+	case len(steps) == 0 && policyForbidsLowering && !r.expectsSynchronousReplacement(observed):
+		// The rule cannot be lowered, and no other replica can take their place.
+		refusal := task.Refused("each commit must wait for %d secondaries, and fewer would remain", observed.ServerK)
+		r.asideRequests.answerPending(asideReplicas, refusal)
 	}
 
 	return steps
@@ -304,9 +314,11 @@ func (l *ruleLoop) startAlter(ctx context.Context, step lease.RuleStep) {
 	}()
 }
 
-// collectAlterResult picks up the result of the background ALTER without waiting, and returns its error once.
-// readingIsCurrent is true only if there was no ALTER to wait for. It is false even if the ALTER has just succeeded,
-// because this round's reading may be from before it took effect.
+// collectAlterResult checks, without waiting, whether the background ALTER of the commit rule has ended. If it has
+// failed, the error is returned once, and the next attempt is delayed.
+//
+// readingIsCurrent says whether the caller may trust its reading of the server. That is so only if there was no ALTER,
+// because a reading may be from before the ALTER took effect.
 func (l *ruleLoop) collectAlterResult() (readingIsCurrent bool, err error) {
 	if l.alterResult == nil {
 		return true, nil
@@ -315,7 +327,7 @@ func (l *ruleLoop) collectAlterResult() (readingIsCurrent bool, err error) {
 	select {
 	case err = <-l.alterResult:
 		l.alterResult = nil
-	default:
+	default: // The ALTER is still running.
 		return false, nil
 	}
 

@@ -50,9 +50,9 @@ func NewProber(server *local.Server, leaseState func() lease.State, connect Conn
 	return &Prober{Server: server, leaseState: leaseState, connect: connect}
 }
 
-// Loop tests the network to the other replicas' mirroring endpoints while this server receives no transaction log, and
-// publishes the results in the view. Only this pod can test that, because the controller takes another path through the
-// network.
+// Loop tests the network to the other replicas' mirroring endpoints while this server receives no transaction log. The
+// results tell the operator whether this replica is cut off. The operator cannot test that itself, because it takes
+// another path through the network.
 func (p *Prober) Loop(ctx context.Context) {
 	lastRoundWasIdle := true
 	for p.waitForNextRound(ctx, lastRoundWasIdle) {
@@ -74,6 +74,7 @@ func (p *Prober) Loop(ctx context.Context) {
 
 		p.View.Update(func(v *local.View) { v.CutOffFrom = cutOffFrom })
 
+		// Also report which of the other replicas can be reached.
 		var reachable []string
 		if primary != "" && !p.Omit.Has(ag.FeatureReportReachableReplicas) {
 			reachable = p.listReachableReplicas(ctx, primary)
@@ -81,15 +82,15 @@ func (p *Prober) Loop(ctx context.Context) {
 
 		p.View.Update(func(v *local.View) { v.Reaches = reachable })
 
+		// Except after a failover, probe less often: a replica may stay disconnected for days.
 		if primary != "" && !afterFailover {
 			local.Sleep(ctx, extraProbePause)
 		}
 	}
 }
 
-// waitForNextRound blocks until the next round is due, and returns false if ctx ends first. That is normally after
-// probeInterval. If the last round had nothing to probe and the server still follows its primary, the next round is
-// due as soon as a reading of the server shows otherwise.
+// waitForNextRound blocks until the endpoints should be probed again, and returns false if ctx ends first. While there
+// is something to probe, it waits for probeInterval. Otherwise it sleeps until the server loses its primary.
 func (p *Prober) waitForNextRound(ctx context.Context, lastRoundWasIdle bool) bool {
 	if !lastRoundWasIdle || followsNoPrimary(p.View.Snapshot()) {
 		return p.Pause(ctx, probeInterval)
@@ -97,7 +98,7 @@ func (p *Prober) waitForNextRound(ctx context.Context, lastRoundWasIdle bool) bo
 
 	for {
 		select {
-		case <-p.View.Read:
+		case <-p.View.Read: // Another loop has read the server's state.
 		case <-ctx.Done():
 			return false
 		}
@@ -117,8 +118,9 @@ func followsNoPrimary(facts local.Facts) bool {
 	return resolving || disconnected
 }
 
-// primaryToProbe returns the holder of the Lease while this server follows no primary, and otherwise "".
-// afterFailover is true if this server is resolving and an earlier primary may still be running.
+// primaryToProbe returns the replica whose endpoint must be tested: the holder of the Lease, if this server receives no
+// log from it. It returns "" if there is nothing to test. afterFailover is true if this server is still resolving after
+// a failover, so that the result is urgent.
 func (p *Prober) primaryToProbe() (primary string, afterFailover bool) {
 	record := p.leaseState().Record
 	facts := p.View.Snapshot()
@@ -127,6 +129,7 @@ func (p *Prober) primaryToProbe() (primary string, afterFailover bool) {
 		return "", false
 	}
 
+	// A failover leaves stale replicas in the Lease, such as the old primary.
 	afterFailover = facts.LastRole == ag.RoleResolving && len(record.StaleReplicas) > 0
 	if afterFailover || (followsNoPrimary(facts) && !p.Omit.Has(ag.FeatureReportReachableReplicas)) {
 		return record.Holder.Replica, afterFailover
