@@ -22,7 +22,7 @@ func (m *manager) detachedVolumeLoop(ctx context.Context) {
 
 	var pause time.Duration // the first check is immediate
 	for local.Sleep(ctx, pause) {
-		if !m.CurrentConfig().Moves {
+		if movesOnNodeLoss := m.CurrentConfig().Moves; !movesOnNodeLoss {
 			pause = configInterval
 			continue
 		}

@@ -147,8 +147,14 @@ type ServerObjects struct {
 
 // NewTiming converts the resource's intervals and timeouts to the form in which the configuration file stores them.
 func NewTiming(t v1alpha1.Timing) Timing {
-	d := func(d time.Duration) metav1.Duration { return metav1.Duration{Duration: d} }
-	return Timing{Renew: d(t.Renew), Call: d(t.Call), A: d(t.A), Q: d(t.Q), L: d(t.L), M: d(t.M)}
+	return Timing{
+		Renew: metav1.Duration{Duration: t.Renew},
+		Call:  metav1.Duration{Duration: t.Call},
+		A:     metav1.Duration{Duration: t.A}, // validity of a proof of authority
+		Q:     metav1.Duration{Duration: t.Q}, // statement timeout
+		L:     metav1.Duration{Duration: t.L}, // write lease
+		M:     metav1.Duration{Duration: t.M}, // clock margin
+	}
 }
 
 // toAPITiming converts the intervals and timeouts of the configuration file to the type of the API, which can validate

@@ -406,7 +406,7 @@ func (srv *Server) renameAndRestart(
 	currentName, registeredName, wantedName string,
 ) error {
 	if alreadyRenamed := srv.renamedInStart > 0; alreadyRenamed {
-		if srv.Starts.Load() > srv.renamedInStart {
+		if restartedSince := srv.Starts.Load() > srv.renamedInStart; restartedSince {
 			return fmt.Errorf("the server is called %q although it was renamed to %q and restarted",
 				currentName, wantedName)
 		}

@@ -184,7 +184,9 @@ func (srv *Server) getsSAPasswordFromPrimary() bool {
 		return false
 	}
 
-	return srv.LoginMode() != objectsync.Report && srv.LoginRecord().Complete
+	copiesLogins := srv.LoginMode() != objectsync.Report // In that mode, differences are only reported.
+
+	return copiesLogins && srv.LoginRecord().Complete
 }
 
 // setSAPassword gives sa the password, unless it already has it. A user may have renamed sa.

@@ -79,7 +79,8 @@ func isUnusedLogVolume(options config.Options, folder string) bool {
 		return false
 	}
 
-	used, err := mayHoldUserData(folder, "")
+	const noDataFolder = ""
+	used, err := mayHoldUserData(folder, noDataFolder)
 
 	return !used && err == nil
 }

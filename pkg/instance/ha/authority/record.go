@@ -17,7 +17,9 @@ import (
 func (g *Guard) HoldsLease() bool {
 	state := g.State()
 	// Incredible means that the last read found the Lease missing, outdated, or owned by another resource.
-	return state.Record != nil && !state.Incredible && state.Record.Holder.IsSameRun(state.Self)
+	isValid := state.Record != nil && !state.Incredible
+
+	return isValid && state.Record.Holder.IsSameRun(state.Self)
 }
 
 // IsBeingPromoted reports whether a switchover or failover is making this server the primary. That is so if this
@@ -78,7 +80,8 @@ func (g *Guard) RecordRule(ctx context.Context, oldRecord ag.Authority, rule ag.
 		return err
 	}
 
-	if g.applyLeaseRecord(written, "", sentAt, notRenewed) != lease.StandingHolder {
+	const noDecodeError = ""
+	if g.applyLeaseRecord(written, noDecodeError, sentAt, notRenewed) != lease.StandingHolder {
 		return errors.New("the record was written, but this server no longer holds the Lease")
 	}
 

@@ -48,7 +48,9 @@ func (r *Reconciler) asideTimeoutWithoutStop() time.Duration {
 	// secondary's own.
 	const readings = 4
 
-	return StepAsideTimeout + readings*r.View.Snapshot().Local.Slow
+	slowReadingTime := r.View.Snapshot().Local.Slow // 0 if the last reading was fast
+
+	return StepAsideTimeout + readings*slowReadingTime
 }
 
 // These are the values of Reconciler.asideProgress, the progress of stepping aside since sqlservr started.

@@ -120,7 +120,8 @@ func (l *ruleLoop) timeUntilNextRound() time.Duration {
 // isWaitingForSlowServer reports whether this primary is slow, and a query of its databases or an ALTER of the commit
 // rule is still running. The loop then pauses only briefly, so that it does not add to the delay.
 func (l *ruleLoop) isWaitingForSlowServer(facts local.Facts) bool {
-	if facts.Local.Slow <= 0 || !l.reconciler.mayMaintainRule() {
+	isSlow := facts.Local.Slow > 0
+	if !isSlow || !l.reconciler.mayMaintainRule() {
 		return false
 	}
 

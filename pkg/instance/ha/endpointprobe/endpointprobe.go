@@ -113,7 +113,8 @@ func (p *Prober) waitForNextRound(ctx context.Context, lastRoundWasIdle bool) bo
 // databases receives transaction log.
 func followsNoPrimary(facts local.Facts) bool {
 	resolving := facts.LastRole == ag.RoleResolving
-	disconnected := facts.LastRole == ag.RoleSecondary && facts.Local.Count > 0 && len(facts.Local.Following) == 0
+	hasDatabases := facts.Local.Count > 0
+	disconnected := facts.LastRole == ag.RoleSecondary && hasDatabases && len(facts.Local.Following) == 0
 
 	return resolving || disconnected
 }
