@@ -100,8 +100,20 @@ func TestBackups_FollowTheLeaseThroughAFailover(t *testing.T) {
 
 		first := plan.Steps[0].Set
 		last := plan.Steps[len(plan.Steps)-1].Set
-		if first.Epoch != 1 || last.Epoch > 2 || last.PreviousEpoch != last.Epoch-1 || last.Kind != chain.Log {
-			t.Errorf("%+v", plan.Steps)
+		if first.Epoch != 1 {
+			t.Errorf("the first set is not of epoch 1: %+v", plan.Steps)
+		}
+
+		if last.Epoch > 2 {
+			t.Errorf("the last set is of an epoch after 2: %+v", plan.Steps)
+		}
+
+		if last.PreviousEpoch != last.Epoch-1 {
+			t.Errorf("the last set does not follow the epoch before its own: %+v", plan.Steps)
+		}
+
+		if last.Kind != chain.Log {
+			t.Errorf("the last set is not a log backup: %+v", plan.Steps)
 		}
 	})
 }

@@ -111,11 +111,20 @@ func TestRun_BacksUpToAStore(t *testing.T) {
 	}
 
 	plan, err := a.Plan(t.Context(), archive.Request{Database: "orders"})
-	if err != nil ||
-		plan.Steps[0].Set.Zone != "Europe/Berlin" ||
-		plan.Steps[0].Set.Files[0].SHA256 == "" ||
-		time.Since(plan.Until).Abs() > 30*time.Minute {
-		t.Errorf("%+v, %v", plan, err)
+	if err != nil {
+		t.Fatalf("plan the restore: %v", err)
+	}
+
+	if plan.Steps[0].Set.Zone != "Europe/Berlin" {
+		t.Errorf("the set has the wrong time zone: %+v", plan)
+	}
+
+	if plan.Steps[0].Set.Files[0].SHA256 == "" {
+		t.Errorf("the file has no checksum: %+v", plan)
+	}
+
+	if time.Since(plan.Until).Abs() > 30*time.Minute {
+		t.Errorf("the plan does not end near the present: %+v", plan)
 	}
 
 	if err := r.cmd.Process.Signal(syscall.SIGTERM); err != nil ||

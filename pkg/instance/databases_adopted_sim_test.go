@@ -37,11 +37,20 @@ func TestDatabases_UsersWithoutALoginAreNamed(t *testing.T) {
 			"DROP LOGIN [ann]", "DROP LOGIN [bob]", "CREATE LOGIN [bob]"+password)
 
 		a := g.declare(0, ag.DatabaseTask{Name: "alt"})
-		if a.State != ag.TaskDone ||
-			len(a.Differences) != 2 ||
-			!strings.HasPrefix(a.Differences[0], "user ann has no login") ||
-			!strings.HasPrefix(a.Differences[1], "user bob has another SID than login bob") {
-			t.Fatalf("got %+v", a)
+		if a.State != ag.TaskDone {
+			t.Fatalf("the task is not done: %+v", a)
+		}
+
+		if len(a.Differences) != 2 {
+			t.Fatalf("want 2 differences: %+v", a)
+		}
+
+		if !strings.HasPrefix(a.Differences[0], "user ann has no login") {
+			t.Fatalf("the user without a login is not reported: %+v", a)
+		}
+
+		if !strings.HasPrefix(a.Differences[1], "user bob has another SID than login bob") {
+			t.Fatalf("the user with another SID is not reported: %+v", a)
 		}
 
 		g.run(0, "USE alt; DROP USER [ann]; ALTER USER [bob] WITH LOGIN = [bob]")

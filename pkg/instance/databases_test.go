@@ -173,8 +173,20 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 		}
 
 		r := b.m.databases.Record()
-		if !r.Complete || r.Epoch != 5 || r.Databases[0].Epoch != 5 || r.Databases[0].Owner != "aa" {
-			b.t.Errorf("recorded %+v", r)
+		if !r.Complete {
+			b.t.Fatalf("the record is not complete: %+v", r)
+		}
+
+		if r.Epoch != 5 {
+			b.t.Fatalf("the record is not of epoch 5: %+v", r)
+		}
+
+		if r.Databases[0].Epoch != 5 {
+			b.t.Errorf("the database is not of epoch 5: %+v", r)
+		}
+
+		if r.Databases[0].Owner != "aa" {
+			b.t.Errorf("the database has the wrong owner: %+v", r)
 		}
 
 		if got := b.m.buildStatus().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{

@@ -61,8 +61,20 @@ func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 	}
 
 	p := again.Get().Authority
-	if p.Seal == nil || p.Seal.Epoch != 9 || p.Epoch != 6 || p.Rule != 4 {
-		t.Errorf("on the disk: %+v", p)
+	if p.Seal == nil {
+		t.Fatalf("no seal is on the disk: %+v", p)
+	}
+
+	if p.Seal.Epoch != 9 {
+		t.Errorf("the stored seal has epoch %d, want 9", p.Seal.Epoch)
+	}
+
+	if p.Epoch != 6 {
+		t.Errorf("the stored epoch is %d, want 6", p.Epoch)
+	}
+
+	if p.Rule != 4 {
+		t.Errorf("the stored rule is %d, want 4", p.Rule)
 	}
 }
 

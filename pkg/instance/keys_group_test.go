@@ -88,11 +88,20 @@ func TestKeys_AnEncryptedDatabaseJoinsWhenItsCertificateHasArrived(t *testing.T)
 		g.run(1, "CREATE CERTIFICATE tde WITH SUBJECT = 'Another one of that name'")
 
 		needed, other := g.keys(0).Needed, g.keys(1)
-		if len(needed) != 1 ||
-			needed[0].Database != "orders" ||
-			!other.Lacks(needed[0].Thumbprint) ||
-			len(other.Needed) > 0 {
-			t.Fatalf("the primary needs %+v, and the secondary says %+v", needed, other)
+		if len(needed) != 1 {
+			t.Fatalf("the primary needs %+v, want one certificate", needed)
+		}
+
+		if needed[0].Database != "orders" {
+			t.Fatalf("the certificate is not needed for orders: %+v", needed)
+		}
+
+		if !other.Lacks(needed[0].Thumbprint) {
+			t.Fatalf("the secondary does not lack %+v: %+v", needed, other)
+		}
+
+		if len(other.Needed) > 0 {
+			t.Fatalf("the secondary needs certificates itself: %+v", other)
 		}
 
 		impatient, cancel := context.WithTimeout(t.Context(), local.LoginTimeout/5)

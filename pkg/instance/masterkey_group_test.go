@@ -61,14 +61,28 @@ func TestMasterKey_AColumnIsDecryptedAfterAFailover(t *testing.T) {
 		g.notKeyed(0, ag.MasterKeyTask{Database: "orders", Password: anotherPassword}, "does not open the master key")
 
 		seen := g.declare(0, ag.DatabaseTask{Group: "ag1", Name: "orders", Keyed: true}).MasterKey
-		if again := g.keyed(0, want); *again != *first ||
-			seen == nil ||
-			*seen != *first ||
-			!first.Grouped ||
-			first.Modified == "" ||
-			g.ask(0, storedPasswords) != "1" {
-			t.Errorf("the key was %+v, is %+v and is seen as %+v, with %s passwords",
-				first, again, seen, g.ask(0, storedPasswords))
+		if again := g.keyed(0, want); *again != *first {
+			t.Errorf("the key was %+v, and is now %+v", first, again)
+		}
+
+		if seen == nil {
+			t.Fatalf("the task for the database does not report the key %+v", first)
+		}
+
+		if *seen != *first {
+			t.Errorf("the key %+v is seen as %+v", first, seen)
+		}
+
+		if !first.Grouped {
+			t.Errorf("the key is not reported as in the group: %+v", first)
+		}
+
+		if first.Modified == "" {
+			t.Errorf("the key has no time of modification: %+v", first)
+		}
+
+		if count := g.ask(0, storedPasswords); count != "1" {
+			t.Errorf("%s passwords are stored, want 1", count)
 		}
 
 		g.run(1, "CREATE DATABASE crm")

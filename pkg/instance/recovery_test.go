@@ -411,14 +411,32 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 	n.restart()
 
 	r := n.recover(0, task, backup.RecoveryDone)
-	if r.Restored != 2 ||
-		r.Total != 2 ||
-		r.Databases[0].Name != "orders" ||
-		!r.Databases[0].Until.Equal(r.Databases[1].Until) ||
-		!strings.Contains(strings.Join(r.Notes, "\n"), "not restored: gone") ||
-		len(r.Notes) != 3 ||
-		!strings.Contains(r.Notes[2], "stock has change data capture") {
-		t.Errorf("%+v", r)
+	if r.Restored != 2 {
+		t.Fatalf("want 2 restored databases: %+v", r)
+	}
+
+	if r.Total != 2 {
+		t.Fatalf("want 2 databases in all: %+v", r)
+	}
+
+	if r.Databases[0].Name != "orders" {
+		t.Errorf("the first database is not orders: %+v", r)
+	}
+
+	if !r.Databases[0].Until.Equal(r.Databases[1].Until) {
+		t.Errorf("the databases were restored to different times: %+v", r)
+	}
+
+	if !strings.Contains(strings.Join(r.Notes, "\n"), "not restored: gone") {
+		t.Errorf("no note names the database that was not restored: %q", r.Notes)
+	}
+
+	if len(r.Notes) != 3 {
+		t.Fatalf("want 3 notes: %q", r.Notes)
+	}
+
+	if !strings.Contains(r.Notes[2], "stock has change data capture") {
+		t.Errorf("the last note is not about change data capture: %q", r.Notes)
 	}
 
 	n.expect(map[string]string{
@@ -490,11 +508,22 @@ func failedDatabase(t *testing.T, lost lostServer) {
 	task.Key = ""
 
 	r := n.recover(0, task, backup.RecoveryIncomplete)
-	if d := r.Databases[0]; r.Restored != 1 ||
-		d.Name != "orders" ||
-		d.State != backup.DatabaseFailed ||
-		d.Message == "" {
-		t.Errorf("%+v", r)
+	d := r.Databases[0]
+
+	if r.Restored != 1 {
+		t.Errorf("want 1 restored database: %+v", r)
+	}
+
+	if d.Name != "orders" {
+		t.Errorf("the first database is not orders: %+v", r)
+	}
+
+	if d.State != backup.DatabaseFailed {
+		t.Errorf("the database has not failed: %+v", d)
+	}
+
+	if d.Message == "" {
+		t.Errorf("the failure has no message: %+v", d)
 	}
 
 	if !strings.Contains(strings.Join(r.Notes, "\n"), "random passwords, so set new ones: ann]e, web") ||

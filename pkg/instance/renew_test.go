@@ -62,8 +62,20 @@ func TestRenewal_AHolderKeepsBothLeases(t *testing.T) {
 		}
 
 		s := b.m.buildStatus()
-		if s.GrantedAgo < 4*time.Minute || s.HighestEpoch != 5 || s.HighestRule != 3 || s.LastFailsafeAgo >= 0 {
-			t.Errorf("status %+v", s)
+		if s.GrantedAgo < 4*time.Minute {
+			t.Errorf("granted %s ago, want at least 4 minutes", s.GrantedAgo)
+		}
+
+		if s.HighestEpoch != 5 {
+			t.Errorf("highest epoch %d, want 5", s.HighestEpoch)
+		}
+
+		if s.HighestRule != 3 {
+			t.Errorf("highest rule %d, want 3", s.HighestRule)
+		}
+
+		if s.LastFailsafeAgo >= 0 {
+			t.Errorf("a failsafe is reported %s ago, want none", s.LastFailsafeAgo)
 		}
 
 		synctest.Wait()

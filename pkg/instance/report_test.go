@@ -39,12 +39,24 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 			t.Fatalf("the reading is not fresh: %+v", r)
 		}
 
-		if r.Role != ag.RolePrimary ||
-			!r.Holder ||
-			r.Epoch != 5 ||
-			r.RequiredToCommit == nil ||
-			*r.RequiredToCommit != 1 {
-			t.Errorf("got %+v", r)
+		if r.Role != ag.RolePrimary {
+			t.Errorf("the role is not primary: %+v", r)
+		}
+
+		if !r.Holder {
+			t.Errorf("the replica is not the holder: %+v", r)
+		}
+
+		if r.Epoch != 5 {
+			t.Errorf("epoch %d, want 5", r.Epoch)
+		}
+
+		if r.RequiredToCommit == nil {
+			t.Fatalf("the number of required secondaries is missing: %+v", r)
+		}
+
+		if *r.RequiredToCommit != 1 {
+			t.Errorf("%d secondaries are required, want 1", *r.RequiredToCommit)
 		}
 
 		if lag, known := r.Lag("ag1-1"); known {
@@ -86,11 +98,20 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 			t.Errorf("a value that was not measured has a number: %+v", c)
 		}
 
-		if len(r.Seeding) != 1 ||
-			r.Seeding[0].Attempts != 2 ||
-			r.Seeding[0].TransferredBytes == nil ||
-			*r.Seeding[0].TransferredBytes != 610 {
-			t.Errorf("seeding: %+v", r.Seeding)
+		if len(r.Seeding) != 1 {
+			t.Fatalf("want one seeding: %+v", r.Seeding)
+		}
+
+		if r.Seeding[0].Attempts != 2 {
+			t.Errorf("want 2 attempts: %+v", r.Seeding)
+		}
+
+		if r.Seeding[0].TransferredBytes == nil {
+			t.Fatalf("the transferred bytes are missing: %+v", r.Seeding)
+		}
+
+		if *r.Seeding[0].TransferredBytes != 610 {
+			t.Errorf("%d bytes were transferred, want 610", *r.Seeding[0].TransferredBytes)
 		}
 	})
 }

@@ -28,8 +28,20 @@ func TestUsableOptions_LeavesOutWhatIsOwnedOrHarmful(t *testing.T) {
 		strings.Repeat("x", 999):    {value: 1, says: "long name"},
 	} {
 		usable, leftOut := UsableOptions(map[string]int32{name: c.value})
-		if len(usable) > 0 || len(leftOut) != 1 || !strings.Contains(leftOut[0], c.says) || len(leftOut[0]) > 250 {
-			t.Errorf("%s: %v, %q", name, usable, leftOut)
+		if len(usable) > 0 {
+			t.Errorf("%s is usable: %v", name, usable)
+		}
+
+		if len(leftOut) != 1 {
+			t.Fatalf("%s: want one reason, got %q", name, leftOut)
+		}
+
+		if !strings.Contains(leftOut[0], c.says) {
+			t.Errorf("%s: the reason %q does not say %q", name, leftOut[0], c.says)
+		}
+
+		if len(leftOut[0]) > 250 {
+			t.Errorf("%s: the reason is too long: %q", name, leftOut[0])
 		}
 	}
 

@@ -37,11 +37,20 @@ func TestPlanStart_LeavesOutPlacesThatAreLostWithThePod(t *testing.T) {
 		"MSSQL_BACKUP_DIR=" + scratch,
 		"TZ=UTC",
 	}, slog.New(slog.DiscardHandler))
-	if err != nil ||
-		!maps.Equal(p.Config.MSSQLConf, stay) ||
-		!slices.Equal(p.Environ, []string{"TZ=UTC"}) ||
-		len(all) != 5 {
-		t.Fatalf("%v, %v, %v", err, p.Config.MSSQLConf, p.Environ)
+	if err != nil {
+		t.Fatalf("plan the start: %v", err)
+	}
+
+	if !maps.Equal(p.Config.MSSQLConf, stay) {
+		t.Fatalf("the settings are %v, want %v", p.Config.MSSQLConf, stay)
+	}
+
+	if !slices.Equal(p.Environ, []string{"TZ=UTC"}) {
+		t.Fatalf("the environment is %v, want only TZ", p.Environ)
+	}
+
+	if len(all) != 5 {
+		t.Fatalf("the caller's settings were changed: %v", all)
 	}
 
 	for _, name := range []string{"defaultdatadir", "masterlogfile", "MSSQL_BACKUP_DIR"} {

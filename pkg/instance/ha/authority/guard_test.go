@@ -73,8 +73,20 @@ func TestParseDiagnostics_NeedsItsThreeComponents(t *testing.T) {
 	full := instancetest.DiagnosticsResult(true)
 
 	d, err := parseDiagnostics([]mssql.Result{full})
-	if err != nil || d.System != 3 || d.Resource != 3 || d.QueryProcessing != 3 {
-		t.Errorf("got %+v, %v", d, err)
+	if err != nil {
+		t.Fatalf("parse the diagnostics: %v", err)
+	}
+
+	if d.System != 3 {
+		t.Errorf("system has state %d, want 3", d.System)
+	}
+
+	if d.Resource != 3 {
+		t.Errorf("resource has state %d, want 3", d.Resource)
+	}
+
+	if d.QueryProcessing != 3 {
+		t.Errorf("query_processing has state %d, want 3", d.QueryProcessing)
 	}
 
 	for _, row := range full.Rows {
