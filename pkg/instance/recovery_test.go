@@ -47,7 +47,7 @@ func startNewServers(
 	s *storetest.Memory,
 	replicas int,
 	policy *backup.Policy,
-	prepare ...func(*bench),
+	prepare ...func(*managerFixture),
 ) *newServers {
 	t.Helper()
 
@@ -56,7 +56,7 @@ func startNewServers(
 	}
 
 	n := &newServers{store: s, databaseGroup: &databaseGroup{t: t}}
-	n.prepare = []func(*bench){func(b *bench) {
+	n.prepare = []func(*managerFixture){func(b *managerFixture) {
 		b.m.Config.Backup = policy
 		if replicas == 1 {
 			b.m.Config.Group = ""
@@ -348,7 +348,7 @@ func volumeGrows(t *testing.T, lost lostServer) {
 	t.Helper()
 	var space atomic.Pointer[spool.Space]
 	space.Store(&spool.Space{Total: 1 << 30, Free: 1 << 20})
-	n := startNewServers(t, lost.store, 1, nil, func(b *bench) {
+	n := startNewServers(t, lost.store, 1, nil, func(b *managerFixture) {
 		b.m.Config.MaxSizes = map[v1alpha1.VolumeKind]int64{v1alpha1.VolumeData: 10 << 30}
 		b.spool.Measure = func() (spool.Volumes, error) {
 			return spool.Volumes{v1alpha1.VolumeData: *space.Load()}, nil
@@ -411,14 +411,32 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 	n.restart()
 
 	r := n.recover(0, task, backup.RecoveryDone)
-	if r.Restored != 2 ||
-		r.Total != 2 ||
-		r.Databases[0].Name != "orders" ||
-		!r.Databases[0].Until.Equal(r.Databases[1].Until) ||
-		!strings.Contains(strings.Join(r.Notes, "\n"), "not restored: gone") ||
-		len(r.Notes) != 3 ||
-		!strings.Contains(r.Notes[2], "stock has change data capture") {
-		t.Errorf("%+v", r)
+	if r.Restored != 2 {
+		t.Fatalf("want 2 restored databases: %+v", r)
+	}
+
+	if r.Total != 2 {
+		t.Fatalf("want 2 databases in all: %+v", r)
+	}
+
+	if r.Databases[0].Name != "orders" {
+		t.Errorf("the first database is not orders: %+v", r)
+	}
+
+	if !r.Databases[0].Until.Equal(r.Databases[1].Until) {
+		t.Errorf("the databases were restored to different times: %+v", r)
+	}
+
+	if !strings.Contains(strings.Join(r.Notes, "\n"), "not restored: gone") {
+		t.Errorf("no note names the database that was not restored: %q", r.Notes)
+	}
+
+	if len(r.Notes) != 3 {
+		t.Fatalf("want 3 notes: %q", r.Notes)
+	}
+
+	if !strings.Contains(r.Notes[2], "stock has change data capture") {
+		t.Errorf("the last note is not about change data capture: %q", r.Notes)
 	}
 
 	n.expect(map[string]string{
@@ -490,11 +508,22 @@ func failedDatabase(t *testing.T, lost lostServer) {
 	task.Key = ""
 
 	r := n.recover(0, task, backup.RecoveryIncomplete)
-	if d := r.Databases[0]; r.Restored != 1 ||
-		d.Name != "orders" ||
-		d.State != backup.DatabaseFailed ||
-		d.Message == "" {
-		t.Errorf("%+v", r)
+	d := r.Databases[0]
+
+	if r.Restored != 1 {
+		t.Errorf("want 1 restored database: %+v", r)
+	}
+
+	if d.Name != "orders" {
+		t.Errorf("the first database is not orders: %+v", r)
+	}
+
+	if d.State != backup.DatabaseFailed {
+		t.Errorf("the database has not failed: %+v", d)
+	}
+
+	if d.Message == "" {
+		t.Errorf("the failure has no message: %+v", d)
 	}
 
 	if !strings.Contains(strings.Join(r.Notes, "\n"), "random passwords, so set new ones: ann]e, web") ||
@@ -598,7 +627,7 @@ func TestRecovery_OfAGroupThatWasLostInMidWrite(t *testing.T) {
 			Recipient:          key.Recipient().String(),
 		}
 		old := &newServers{store: storetest.New()}
-		g := startDatabaseGroup(t, 2, true, func(b *bench) {
+		g := startDatabaseGroup(t, 2, true, func(b *managerFixture) {
 			b.m.Config.Backup, b.spool = policy, old.ports(b.m, policy)
 		})
 		saved := func() bool {

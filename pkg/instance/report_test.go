@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func askReport(t *testing.T, b *bench) managerapi.Report {
+func askReport(t *testing.T, b *managerFixture) managerapi.Report {
 	t.Helper()
 	w := httptest.NewRecorder()
 	b.m.monitor.ServeReport(w, httptest.NewRequestWithContext(t.Context(), "GET", managerapi.PathReport, nil))
@@ -31,7 +31,7 @@ func askReport(t *testing.T, b *bench) managerapi.Report {
 
 func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second) // no reading of the loop's own yet
 
 		r := askReport(t, b)
@@ -39,12 +39,24 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 			t.Fatalf("the reading is not fresh: %+v", r)
 		}
 
-		if r.Role != ag.RolePrimary ||
-			!r.Holder ||
-			r.Epoch != 5 ||
-			r.RequiredToCommit == nil ||
-			*r.RequiredToCommit != 1 {
-			t.Errorf("got %+v", r)
+		if r.Role != ag.RolePrimary {
+			t.Errorf("the role is not primary: %+v", r)
+		}
+
+		if !r.Holder {
+			t.Errorf("the replica is not the holder: %+v", r)
+		}
+
+		if r.Epoch != 5 {
+			t.Errorf("epoch %d, want 5", r.Epoch)
+		}
+
+		if r.RequiredToCommit == nil {
+			t.Fatalf("the number of required secondaries is missing: %+v", r)
+		}
+
+		if *r.RequiredToCommit != 1 {
+			t.Errorf("%d secondaries are required, want 1", *r.RequiredToCommit)
 		}
 
 		if lag, known := r.Lag("ag1-1"); known {
@@ -86,18 +98,27 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 			t.Errorf("a value that was not measured has a number: %+v", c)
 		}
 
-		if len(r.Seeding) != 1 ||
-			r.Seeding[0].Attempts != 2 ||
-			r.Seeding[0].TransferredBytes == nil ||
-			*r.Seeding[0].TransferredBytes != 610 {
-			t.Errorf("seeding: %+v", r.Seeding)
+		if len(r.Seeding) != 1 {
+			t.Fatalf("want one seeding: %+v", r.Seeding)
+		}
+
+		if r.Seeding[0].Attempts != 2 {
+			t.Errorf("want 2 attempts: %+v", r.Seeding)
+		}
+
+		if r.Seeding[0].TransferredBytes == nil {
+			t.Fatalf("the transferred bytes are missing: %+v", r.Seeding)
+		}
+
+		if *r.Seeding[0].TransferredBytes != 610 {
+			t.Errorf("%d bytes were transferred, want 610", *r.Seeding[0].TransferredBytes)
 		}
 	})
 }
 
 func TestReport_SaysWhyItHasNoNumbers(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 		b.m.View.Update(func(v *local.View) {
 			v.Accepted = false
@@ -113,9 +134,9 @@ func TestReport_SaysWhyItHasNoNumbers(t *testing.T) {
 
 func TestBacklog_AFailedReadingDoesNotEndARecovery(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
+	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(20 * time.Second)
-		b.sql.with(func(s *benchServer) { s.backlogErr = &ag.Error{Kind: ag.ErrTimeout} })
+		b.sql.with(func(s *fixtureServer) { s.backlogErr = &ag.Error{Kind: ag.ErrTimeout} })
 		b.m.View.Update(func(v *local.View) {
 			v.Backlog = &ag.Backlog{Open: &ag.OpenTransactions{}, Work: []ag.Work{{Advancing: true}}}
 		})
