@@ -25,9 +25,10 @@ const (
 	apiRequestTimeout = 3 * time.Second
 )
 
-// awaitAPI blocks until the API server responds, and passes the liveness probe meanwhile. A process that exited instead
-// would be in the kubelet's restart back-off, for minutes, when the API server returns and a failover is due.
-func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Logger) error {
+// awaitAPI blocks until the API server responds. Meanwhile it serves the kubelet's probes, so that the container stays
+// alive. If the process exited instead, the kubelet's restart back-off could keep it down for minutes, just when the
+// API server returns and a failover is due.
+func awaitAPI(ctx context.Context, cfg *rest.Config, healthAddress string, log logr.Logger) error {
 	cfg = rest.CopyConfig(cfg)
 	cfg.Timeout = apiRequestTimeout
 
@@ -42,7 +43,7 @@ func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Lo
 
 	log.Info("waiting for the API server", "error", err.Error())
 
-	stop, err := serveUnreadyProbes(ctx, address, "the API server does not respond")
+	stop, err := serveUnreadyProbes(ctx, healthAddress, "the API server does not respond")
 	if err != nil {
 		return err
 	}

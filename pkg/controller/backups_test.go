@@ -27,8 +27,8 @@ import (
 
 const withStore = `{"spec":{"backup":{"store":{"s3":{"bucket":"sql","credentialsSecretRef":{"name":"keys"}}}}}}`
 
-// backupLab is the running group "shop", whose instance managers report on the policy that they are given.
-type backupLab struct {
+// groupWithBackups is the running group "shop", whose instance managers report on the policy that they are given.
+type groupWithBackups struct {
 	apiServer
 	t      *testing.T
 	ns     string
@@ -42,10 +42,10 @@ type backupLab struct {
 	adjust func(*ag.Replica)
 }
 
-func newBackupLab(t *testing.T) *backupLab {
+func newGroupWithBackups(t *testing.T) *groupWithBackups {
 	t.Helper()
 	a := needAPIServer(t)
-	l := &backupLab{apiServer: a, t: t, ns: a.namespace(t), clock: clocktesting.NewFakeClock(time.Now())}
+	l := &groupWithBackups{apiServer: a, t: t, ns: a.namespace(t), clock: clocktesting.NewFakeClock(time.Now())}
 	a.running(t, l.ns, "")
 	a.createSecret(t, l.ns, "keys", map[string]string{
 		backup.KeyAccessKeyID:     "id",
@@ -57,7 +57,7 @@ func newBackupLab(t *testing.T) *backupLab {
 }
 
 // restart replaces the operator with a new process.
-func (l *backupLab) restart() {
+func (l *groupWithBackups) restart() {
 	var cli client.Client
 	cli, l.writes = l.logged(l.t)
 	l.r, l.events = groupReconciler(cli, cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) {
@@ -89,13 +89,13 @@ func (l *backupLab) restart() {
 	l.r.Clock = l.clock
 }
 
-func (l *backupLab) settle() {
+func (l *groupWithBackups) settle() {
 	l.t.Helper()
 	l.clock.Step(20 * time.Second)
 	pass(l.t, l.r, l.ns, "shop", 2)
 }
 
-func (l *backupLab) change(patch string) {
+func (l *groupWithBackups) change(patch string) {
 	l.t.Helper()
 	l.patch(l.t, l.group(l.t, l.ns, "shop"), patch)
 	l.settle()
@@ -125,9 +125,9 @@ func (a apiServer) managerConfig(t *testing.T, ns string) config.Config {
 	return c
 }
 
-func (l *backupLab) policy() *backup.Policy { return l.backupPolicy(l.t, l.ns) }
+func (l *groupWithBackups) policy() *backup.Policy { return l.backupPolicy(l.t, l.ns) }
 
-func (l *backupLab) credentials() (c backup.Credentials) {
+func (l *groupWithBackups) credentials() (c backup.Credentials) {
 	l.t.Helper()
 
 	if err := json.Unmarshal(l.secret(l.t, l.ns, "shop-backup").Data[backup.CredentialsFile], &c); err != nil {
@@ -137,11 +137,11 @@ func (l *backupLab) credentials() (c backup.Credentials) {
 	return c
 }
 
-func (l *backupLab) revision() string {
+func (l *groupWithBackups) revision() string {
 	return l.pod(l.t, l.ns, "shop-1").Annotations[v1alpha1.AnnotationBackupRevision]
 }
 
-func (l *backupLab) expect(kind, reason, says string) {
+func (l *groupWithBackups) expect(kind, reason, says string) {
 	l.t.Helper()
 
 	if c := l.condition(l.t, l.ns, kind); c.Reason != reason || !strings.Contains(c.Message, says) {
@@ -149,14 +149,14 @@ func (l *backupLab) expect(kind, reason, says string) {
 	}
 }
 
-func (l *backupLab) count(event string) int {
+func (l *groupWithBackups) count(event string) int {
 	return len(slices.DeleteFunc(l.events.all(), func(line string) bool { return !strings.Contains(line, event) }))
 }
 
 func TestTheBackupPolicyReachesThePodsWithoutARestart(t *testing.T) {
 	t.Parallel()
 
-	l := newBackupLab(t)
+	l := newGroupWithBackups(t)
 	if l.policy() != nil || l.revision() != "" || l.secret(t, l.ns, "shop-recovery") != nil {
 		t.Fatal("a group without spec.backup has something of it")
 	}
@@ -277,7 +277,7 @@ func TestAFaultInTheBackupSpecIsNamedAndHoldsUpNothing(t *testing.T) {
 
 func TestAConflictStartsOneNewArchiveThatThePVCsRemember(t *testing.T) {
 	t.Parallel()
-	l := newBackupLab(t)
+	l := newGroupWithBackups(t)
 	l.change(withStore)
 	first := l.policy().Archive
 	l.contested = first
@@ -315,7 +315,7 @@ func TestAConflictStartsOneNewArchiveThatThePVCsRemember(t *testing.T) {
 }
 
 // configWithoutPolicy returns the group's configuration file as a JSON string.
-func (l *backupLab) configWithoutPolicy() string {
+func (l *groupWithBackups) configWithoutPolicy() string {
 	text, err := config.ForGroup(l.group(l.t, l.ns, "shop"), 0).Encode()
 	if err != nil {
 		l.t.Fatal(err)
@@ -328,7 +328,7 @@ func (l *backupLab) configWithoutPolicy() string {
 
 func TestNoManagerIsToldAnArchiveThatNoPVCRecords(t *testing.T) {
 	t.Parallel()
-	l := newBackupLab(t)
+	l := newGroupWithBackups(t)
 	l.r.Client.Client = claimsRefused{l.r.Client.Client}
 	l.change(withStore)
 
@@ -362,7 +362,7 @@ func requestPatch(id string, kind v1alpha1.RequestKind) string {
 
 func TestABackupRequestSurvivesARestartAndYieldsToAFailover(t *testing.T) {
 	t.Parallel()
-	l := newBackupLab(t)
+	l := newGroupWithBackups(t)
 	expect := func(id, result string) {
 		t.Helper()
 

@@ -29,8 +29,8 @@ func NewScheme() (*runtime.Scheme, error) {
 	return s, nil
 }
 
-// cacheOptions restricts the cache to the given namespaces, if any. Objects that the operator creates are cached only
-// if they have its label, so other Secrets are never listed into this process. Nodes are reduced by slimNode.
+// cacheOptions restricts the cache to the given namespaces, if any. For the kinds that the operator creates, only
+// objects with its label are cached, so this process never lists the Secrets of others.
 func cacheOptions(namespaces []string) cache.Options {
 	onlyWithOurLabel := cache.ByObject{
 		Label: labels.SelectorFromSet(labels.Set{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}),
@@ -64,8 +64,8 @@ func cacheOptions(namespaces []string) cache.Options {
 	return options
 }
 
-// slimNode keeps only the fields of a node that can prove that a pod has stopped, or that say which pods it takes. It
-// drops images and addresses.
+// slimNode strips a Node before it is cached, to save memory. It keeps what proves that a pod has stopped (the boot ID
+// and the condition Ready), and what decides which pods the node accepts (labels and taints).
 func slimNode(object any) (any, error) {
 	node, ok := object.(*corev1.Node)
 	if !ok {

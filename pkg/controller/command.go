@@ -33,6 +33,8 @@ func NewCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cobra.
 	return cmd
 }
 
+// newRunCommand returns the command `controller run`, which starts the operator. If the operator loses its leadership
+// or its namespaces change, the command restarts the process.
 func newRunCommand(streams genericiooptions.IOStreams, forward ForwardFunc) *cobra.Command {
 	options := DefaultOptions(os.Getenv)
 	options.Forward = forward

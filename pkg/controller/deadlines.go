@@ -37,7 +37,7 @@ type readTimeoutManager struct {
 	reader client.Reader
 }
 
-// GetAPIReader implements cluster.Cluster.
+// GetAPIReader returns the uncached reader that has a deadline, in place of the wrapped manager's reader.
 func (m readTimeoutManager) GetAPIReader() client.Reader { return m.reader }
 
 // withReadTimeout wraps the manager so that its uncached reads time out after readTimeout.

@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
 )
 
-// leaderLock is the name of the leader election's Lease.
-const leaderLock = "kubectl-mssql-controller"
+// leaderLeaseName is the name of the leader election's Lease.
+const leaderLeaseName = "kubectl-mssql-controller"
 
 // newManagerWithElection returns a manager whose reconcilers start when it has acquired the leader Lease, unless
 // options turns the election off.
@@ -37,19 +37,19 @@ func newManagerWithElection(cfg *rest.Config, options Options, managerOptions ct
 	}
 
 	leaseLock := &resourcelock.LeaseLock{
-		LeaseMeta:  metav1.ObjectMeta{Namespace: options.LeaderNamespace, Name: leaderLock},
+		LeaseMeta:  metav1.ObjectMeta{Namespace: options.LeaderNamespace, Name: leaderLeaseName},
 		Client:     leases,
 		LockConfig: resourcelock.ResourceLockConfig{Identity: host + "_" + string(uuid.NewUUID())},
 	}
 	lock := leader.NewLock(leaseLock, clock.RealClock{}, ctrl.Log.WithName("leaderelection"))
 	managerOptions.LeaderElection = true
-	managerOptions.LeaderElectionID = leaderLock
+	managerOptions.LeaderElectionID = leaderLeaseName
 	managerOptions.LeaderElectionReleaseOnCancel = true
 	managerOptions.LeaderElectionResourceLockInterface = lock
 	managerOptions.BaseContext = lock.Context
 	managerOptions.RetryPeriod = ptr.To(leader.RetryPeriod)
 	managerOptions.RenewDeadline = ptr.To(leader.RenewDeadline)
-	// the lock stores leader.Duration in its place
+	// client-go demands a duration above RenewDeadline. Our lock writes leader.Duration into the Lease instead.
 	managerOptions.LeaseDuration = ptr.To(leader.RenewDeadline + leader.Duration)
 
 	mgr, err := ctrl.NewManager(cfg, managerOptions)

@@ -16,9 +16,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/certfiles"
 )
 
-// encryptionLab has instance managers that report what the test tells them to.
-type encryptionLab struct {
-	*backupLab
+// encryptedGroup has instance managers that report what the test tells them to.
+type encryptedGroup struct {
+	*groupWithBackups
 	// newest is the primary's newest certificate, and copied that of the secondaries. saved is the one in the archive.
 	newest, copied, saved, unsaved string
 	expires                        time.Time
@@ -27,9 +27,9 @@ type encryptionLab struct {
 	plain                          int
 }
 
-func newEncryptionLab(t *testing.T) *encryptionLab {
+func newEncryptedGroup(t *testing.T) *encryptedGroup {
 	t.Helper()
-	l := &encryptionLab{backupLab: newBackupLab(t), expires: time.Now().AddDate(10, 0, 0)}
+	l := &encryptedGroup{groupWithBackups: newGroupWithBackups(t), expires: time.Now().AddDate(10, 0, 0)}
 	l.adjust = func(r *ag.Replica) {
 		c := l.managerConfig(t, l.ns)
 
@@ -72,7 +72,7 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 }
 
 // is runs passes until the condition is as given, and status and instance managers have the certificate.
-func (l *encryptionLab) is(certificate, reason, says string) {
+func (l *encryptedGroup) is(certificate, reason, says string) {
 	l.t.Helper()
 
 	for range 6 {
@@ -94,16 +94,16 @@ func (l *encryptionLab) is(certificate, reason, says string) {
 		l.managerConfig(l.t, l.ns).Encryption.Certificate, certificate)
 }
 
-func (l *encryptionLab) change(patch string) { l.patch(l.t, l.group(l.t, l.ns, "shop"), patch) }
+func (l *encryptedGroup) change(patch string) { l.patch(l.t, l.group(l.t, l.ns, "shop"), patch) }
 
-func (l *encryptionLab) markSaved() {
+func (l *encryptedGroup) markSaved() {
 	l.patch(l.t, l.secret(l.t, l.ns, "shop-recovery"),
 		`{"metadata":{"annotations":{"`+v1alpha1.AnnotationRecoveryKeySaved+`":"true"}}}`)
 }
 
 func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T) {
 	t.Parallel()
-	l := newEncryptionLab(t)
+	l := newEncryptedGroup(t)
 	l.change(`{"spec":{"encryption":{"databases":["*"]}}}`)
 	l.newest = "AA"
 	l.copied = "AA"
@@ -210,7 +210,7 @@ func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T)
 
 func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 	t.Parallel()
-	l := newEncryptionLab(t)
+	l := newEncryptedGroup(t)
 	l.r.Phases.Encryption.Tasks = taskFunc(func(_ context.Context, task ag.Task) (ag.TaskAnswer, error) {
 		if task.Certificate.Password != "right-password" && task.Certificate.Prove {
 			return ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Message: "the password does not fit"}}, nil

@@ -22,8 +22,13 @@ import (
 // versionTimeout is the deadline for querying the version of a standalone server.
 const versionTimeout = 10 * time.Second
 
-// newSystem builds the failover engine and its connections on top of the manager's clients.
-func newSystem(mgr ctrl.Manager, options Options, clk clock.Clock, groupScheduler *scheduler.Scheduler) *wiring.System {
+// newEngineSystem builds the failover engine and its connections on top of the manager's clients.
+func newEngineSystem(
+	mgr ctrl.Manager,
+	options Options,
+	clk clock.Clock,
+	groupScheduler *scheduler.Scheduler,
+) *wiring.System {
 	log := mgr.GetLogger().WithName("engine")
 
 	var dial wiring.DialPod
@@ -31,7 +36,7 @@ func newSystem(mgr ctrl.Manager, options Options, clk clock.Clock, groupSchedule
 		dial = options.Forward(mgr.GetConfig())
 	}
 
-	// The engine calls this during a step if writes may be failing.
+	// The engine calls this during a long step if writes may be failing. It sets the condition Available to Unknown.
 	withdrawAvailable := func(ctx context.Context, key ag.Key, writes ag.Writes, unready []ag.Readiness) {
 		err := group.WithdrawAvailable(ctx, mgr.GetAPIReader(), mgr.GetClient(), key, writes, clk.Now(), unready...)
 		if err != nil && ctx.Err() == nil {
@@ -45,21 +50,21 @@ func newSystem(mgr ctrl.Manager, options Options, clk clock.Clock, groupSchedule
 		Reader:       mgr.GetAPIReader(),
 		Clock:        clk,
 		Identity:     "controller/" + options.Identity,
-		Rotate:       true,
-		KeepManagers: true,
+		Rotate:       true, // replace endpoint certificates
+		KeepManagers: true, // keep the connections to instance managers between passes
 		Dial:         dial,
-		FailoverOnly: leader.InDoubt,
+		FailoverOnly: leader.InDoubt, // true while this process may no longer be the leader
 		IdleInterval: options.IdleInterval,
 		PollBySQL:    options.PollBySQL,
 		Wake:         groupScheduler.Wake,
 		OnPoll:       groupScheduler.Metrics.CountChangePoll,
-		Progress:     func(action agops.Done) { logDone(log, action) },
+		Progress:     func(action agops.Done) { logEngineAction(log, action) },
 		Doubt:        withdrawAvailable,
 	})
 }
 
-// logDone logs one action of the engine, whether it succeeded or failed.
-func logDone(log logr.Logger, action agops.Done) {
+// logEngineAction logs one action of the engine, whether it succeeded or failed.
+func logEngineAction(log logr.Logger, action agops.Done) {
 	log = log.WithValues(
 		"namespace", action.Key.Namespace, "group", action.Key.Name, "took",
 		action.Took.Round(time.Millisecond).String(),

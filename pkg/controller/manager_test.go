@@ -356,7 +356,10 @@ func TestTheRightsOfAnInstallationAreEnough(t *testing.T) {
 	stop()
 
 	lease := &coordinationv1.Lease{}
-	if err := a.cli.Get(t.Context(), types.NamespacedName{Namespace: system, Name: leaderLock}, lease); err != nil {
+	if err := a.cli.Get(t.Context(), types.NamespacedName{
+		Namespace: system,
+		Name:      leaderLeaseName,
+	}, lease); err != nil {
 		t.Fatal(err)
 	}
 

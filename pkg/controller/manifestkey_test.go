@@ -10,7 +10,7 @@ import (
 func TestTheManifestKeyLastsAsLongAsItsSecret(t *testing.T) {
 	t.Parallel()
 
-	l := newBackupLab(t)
+	l := newGroupWithBackups(t)
 	l.change(withStore)
 
 	first := l.credentials().ManifestKey

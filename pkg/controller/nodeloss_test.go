@@ -25,9 +25,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// lossScene is a running instance with two attached volumes, on the first of three nodes. As a client, it hides the
-// nodes of other tests.
-type lossScene struct {
+// instanceOnThreeNodes is a running instance with two attached volumes, on the first of three nodes. As a client, it
+// hides the nodes of other tests.
+type instanceOnThreeNodes struct {
 	client.Client
 	t           *testing.T
 	a           apiServer
@@ -41,7 +41,7 @@ type lossScene struct {
 	refusal     error // of each read of a VolumeAttachment
 }
 
-func (s *lossScene) List(ctx context.Context, list client.ObjectList, o ...client.ListOption) error {
+func (s *instanceOnThreeNodes) List(ctx context.Context, list client.ObjectList, o ...client.ListOption) error {
 	err := s.Client.List(ctx, list, o...)
 	if all, ok := list.(*corev1.NodeList); ok {
 		all.Items = slices.DeleteFunc(all.Items, func(n corev1.Node) bool { return !slices.Contains(s.nodes, n.Name) })
@@ -50,7 +50,12 @@ func (s *lossScene) List(ctx context.Context, list client.ObjectList, o ...clien
 	return err
 }
 
-func (s *lossScene) Get(ctx context.Context, key client.ObjectKey, obj client.Object, o ...client.GetOption) error {
+func (s *instanceOnThreeNodes) Get(
+	ctx context.Context,
+	key client.ObjectKey,
+	obj client.Object,
+	o ...client.GetOption,
+) error {
 	if _, ok := obj.(*storagev1.VolumeAttachment); ok && s.refusal != nil {
 		return s.refusal
 	}
@@ -58,7 +63,7 @@ func (s *lossScene) Get(ctx context.Context, key client.ObjectKey, obj client.Ob
 	return s.Client.Get(ctx, key, obj, o...)
 }
 
-func (s *lossScene) must(err error) {
+func (s *instanceOnThreeNodes) must(err error) {
 	s.t.Helper()
 
 	if err != nil {
@@ -66,17 +71,17 @@ func (s *lossScene) must(err error) {
 	}
 }
 
-func (s *lossScene) patch(o client.Object, name, text string) {
+func (s *instanceOnThreeNodes) patch(o client.Object, name, text string) {
 	s.t.Helper()
 	o.SetNamespace(s.ns)
 	o.SetName(name)
 	s.must(s.Patch(s.t.Context(), o, client.RawPatch(types.MergePatchType, []byte(text))))
 }
 
-func newLossScene(t *testing.T) *lossScene {
+func newInstanceOnThreeNodes(t *testing.T) *instanceOnThreeNodes {
 	t.Parallel()
 	a := needAPIServer(t)
-	s := &lossScene{
+	s := &instanceOnThreeNodes{
 		Client: a.cli,
 		t:      t,
 		a:      a,
@@ -132,7 +137,7 @@ spec: {acceptEula: "Y", tolerations: [{operator: Exists}], nodeLoss: {action: Mo
 	return s
 }
 
-func (s *lossScene) restartController() {
+func (s *instanceOnThreeNodes) restartController() {
 	s.r, _ = instanceReconciler(s, s)
 	s.r.Clock = s.clock
 	s.r.Manager = func(_ context.Context, _ ag.Key, _ string, p ag.Pod) (ag.ManagerStatus, error) {
@@ -145,7 +150,7 @@ func (s *lossScene) restartController() {
 }
 
 // after runs a pass now and every 15 seconds for that time.
-func (s *lossScene) after(seconds int) {
+func (s *instanceOnThreeNodes) after(seconds int) {
 	s.t.Helper()
 
 	for pass(s.t, s.r, s.ns, "db", 1); seconds > 0; seconds -= 15 {
@@ -154,12 +159,12 @@ func (s *lossScene) after(seconds int) {
 	}
 }
 
-func (s *lossScene) vouch(yes bool) {
+func (s *instanceOnThreeNodes) vouch(yes bool) {
 	s.patch(&storagev1.StorageClass{}, s.class,
 		fmt.Sprintf(`{"metadata":{"annotations":{%q:"%t"}}}`, v1alpha1.AnnotationDetachFences, yes))
 }
 
-func (s *lossScene) returnNode(boot string) {
+func (s *instanceOnThreeNodes) returnNode(boot string) {
 	text := fmt.Sprintf(
 		`{"status":{"nodeInfo":{"bootID":%q},"conditions":[{"type":"Ready","status":"True","lastTransitionTime":%q}]}}`,
 		boot,
@@ -172,21 +177,21 @@ func (s *lossScene) returnNode(boot string) {
 	))
 }
 
-func (s *lossScene) loseNode() {
+func (s *instanceOnThreeNodes) loseNode() {
 	s.silent = true
 	s.a.nodeStatus(s.t, s.nodes[0], "boot", false)
 }
 
-func (s *lossScene) detach(attachments ...*storagev1.VolumeAttachment) {
+func (s *instanceOnThreeNodes) detach(attachments ...*storagev1.VolumeAttachment) {
 	for _, va := range attachments {
 		s.must(s.Delete(s.t.Context(), va))
 		s.patch(&storagev1.VolumeAttachment{}, va.Name, `{"metadata":{"finalizers":null}}`)
 	}
 }
 
-func (s *lossScene) pod() *corev1.Pod { return s.a.pod(s.t, s.ns, "db-0") }
+func (s *instanceOnThreeNodes) pod() *corev1.Pod { return s.a.pod(s.t, s.ns, "db-0") }
 
-func (s *lossScene) has(want string) {
+func (s *instanceOnThreeNodes) has(want string) {
 	s.t.Helper()
 
 	got := "a free pod"
@@ -206,7 +211,7 @@ func (s *lossScene) has(want string) {
 	}
 }
 
-func (s *lossScene) says(condition, text string) {
+func (s *instanceOnThreeNodes) says(condition, text string) {
 	s.t.Helper()
 
 	if c := status.FindCondition(
@@ -217,7 +222,7 @@ func (s *lossScene) says(condition, text string) {
 }
 
 func TestNodeLoss_MovesWhenAllVolumesAreDetached(t *testing.T) {
-	s := newLossScene(t)
+	s := newInstanceOnThreeNodes(t)
 	s.loseNode()
 	s.after(15)
 	s.clock.Step(time.Minute) // without reads, the time does not count
@@ -250,7 +255,7 @@ func TestNodeLoss_MovesWhenAllVolumesAreDetached(t *testing.T) {
 }
 
 func TestNodeLoss_ANodeThatReturnsGetsNoPodUntilItReboots(t *testing.T) {
-	s := newLossScene(t)
+	s := newInstanceOnThreeNodes(t)
 	s.loseNode()
 	s.after(30)
 	s.returnNode("boot")
@@ -265,14 +270,14 @@ func TestNodeLoss_ANodeThatReturnsGetsNoPodUntilItReboots(t *testing.T) {
 }
 
 func TestNodeLoss_ACleanStopAvoidsNoNode(t *testing.T) {
-	s := newLossScene(t)
+	s := newInstanceOnThreeNodes(t)
 	s.a.deletePod(t, s.ns, "db-0", 30)
 	s.a.replaced(t, s.r, s.ns, "db-0", s.nodes[0])
 	s.has("a free pod")
 }
 
 func TestNodeLoss_WaitsAndSaysWhy(t *testing.T) {
-	s := newLossScene(t)
+	s := newInstanceOnThreeNodes(t)
 	s.loseNode()
 	waits := func(has, condition, why string, set func(bool)) {
 		t.Helper()

@@ -121,7 +121,7 @@ func (o *Options) Validate() error {
 			o.OperatorPullPolicy))
 	}
 
-	if _, err := logLevel(o.LogLevel); err != nil {
+	if _, err := parseLogLevel(o.LogLevel); err != nil {
 		errs = append(errs, err)
 	}
 
@@ -150,6 +150,7 @@ func (o *Options) Validate() error {
 	return errors.Join(errs...)
 }
 
+// sortedNamespaces returns the namespaces to watch, sorted and without duplicates.
 func (o *Options) sortedNamespaces() []string {
 	ns := slices.Clone(o.Namespaces)
 	slices.Sort(ns)

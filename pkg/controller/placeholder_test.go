@@ -25,7 +25,7 @@ func (c withKarpenter) RESTMapper() meta.RESTMapper {
 }
 
 // moveWithoutRoom moves the instance, and reports as the scheduler that no node has room for its new pod.
-func (s *lossScene) moveWithoutRoom() {
+func (s *instanceOnThreeNodes) moveWithoutRoom() {
 	s.t.Helper()
 
 	s.loseNode()
@@ -43,7 +43,7 @@ func (s *lossScene) moveWithoutRoom() {
 }
 
 // placeholders returns the pods besides the instance's own. It fails unless Karpenter adds a node for each.
-func (s *lossScene) placeholders(want int) []corev1.Pod {
+func (s *instanceOnThreeNodes) placeholders(want int) []corev1.Pod {
 	s.t.Helper()
 
 	var all corev1.PodList
@@ -62,7 +62,7 @@ func (s *lossScene) placeholders(want int) []corev1.Pod {
 }
 
 func TestKarpenter_IsAskedForANodeThatTheMovedPodCanUse(t *testing.T) {
-	s := newLossScene(t)
+	s := newInstanceOnThreeNodes(t)
 	s.Client = withKarpenter{s.Client}
 
 	s.moveWithoutRoom()
@@ -90,7 +90,7 @@ func TestKarpenter_IsAskedForANodeThatTheMovedPodCanUse(t *testing.T) {
 }
 
 func TestKarpenter_IsAskedForANodeWhenTheLostOneWasTheOnlyOne(t *testing.T) {
-	s := newLossScene(t)
+	s := newInstanceOnThreeNodes(t)
 	s.Client = withKarpenter{s.Client}
 
 	for _, node := range s.nodes[1:] {
@@ -114,7 +114,7 @@ func TestKarpenter_IsAskedForANodeWhenTheLostOneWasTheOnlyOne(t *testing.T) {
 }
 
 func TestKarpenter_AQuotaThatRefusesThePlaceholderIsTold(t *testing.T) {
-	s := newLossScene(t)
+	s := newInstanceOnThreeNodes(t)
 	s.Client = withKarpenter{s.Client}
 	s.moveWithoutRoom()
 
@@ -131,7 +131,7 @@ func TestKarpenter_AQuotaThatRefusesThePlaceholderIsTold(t *testing.T) {
 }
 
 func TestKarpenter_WithoutItAMoveCreatesNoOtherPod(t *testing.T) {
-	s := newLossScene(t)
+	s := newInstanceOnThreeNodes(t)
 
 	s.moveWithoutRoom()
 	s.placeholders(0)

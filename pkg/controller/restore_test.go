@@ -30,8 +30,8 @@ import (
 const fromArchive = "restoreFrom: {store: {s3: {bucket: sql}}, archive: shop-k3v9x2, recoveryKeySecretRef: {name: " +
 	"key}}, backup: {store: {s3: {bucket: sql}}}"
 
-// restoreLab is the new server "shop", whose instance managers report what the test sets.
-type restoreLab struct {
+// restoringServer is the new server "shop", whose instance managers report what the test sets.
+type restoringServer struct {
 	apiServer
 	t       *testing.T
 	ns, key string
@@ -44,11 +44,11 @@ type restoreLab struct {
 	tasks   map[string]ag.RecoverTask
 }
 
-func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
+func newRestoringServer(t *testing.T, kind, spec string) *restoringServer {
 	t.Helper()
 	a := needAPIServer(t)
 	key, _ := age.GenerateX25519Identity()
-	l := &restoreLab{
+	l := &restoringServer{
 		apiServer: a,
 		t:         t,
 		ns:        a.namespace(t),
@@ -91,7 +91,13 @@ func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
 }
 
 // Task implements tasks.Sender.
-func (l *restoreLab) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
+func (l *restoringServer) Task(
+	_ context.Context,
+	_ ag.Key,
+	replica string,
+	_ ag.Pod,
+	t ag.Task,
+) (ag.TaskAnswer, error) {
 	if t.Recover == nil {
 		l.t.Errorf("the task %s was sent during the restore", t.Kind)
 		return ag.TaskAnswer{}, errors.New("refused")
@@ -106,7 +112,7 @@ func (l *restoreLab) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod,
 	return ag.TaskAnswer{}, errors.New("connection refused")
 }
 
-func (l *restoreLab) step() {
+func (l *restoringServer) step() {
 	l.t.Helper()
 	reflect.ValueOf(l.object).Elem().SetZero()
 
@@ -118,7 +124,7 @@ func (l *restoreLab) step() {
 }
 
 // expect takes a step, and checks the condition Restored and whether the server is open.
-func (l *restoreLab) expect(open bool, reason string, says ...string) {
+func (l *restoringServer) expect(open bool, reason string, says ...string) {
 	l.t.Helper()
 	l.step()
 	var conditions []metav1.Condition
@@ -193,7 +199,7 @@ func obstacle(reason backup.ObstacleReason) backup.RecoveryReport {
 
 func TestAnInstanceStaysClosedUntilItsDataIsBack(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindInstance, fromArchive)
+	l := newRestoringServer(t, desired.KindInstance, fromArchive)
 	l.expect(false, v1alpha1.ReasonRestoringServer, "waiting for the instance manager of shop-0")
 	l.deleteSecret(t, l.ns, "key")
 	l.expect(false, v1alpha1.ReasonServerRestoreBlocked, "kubectl create secret generic key")
@@ -239,7 +245,7 @@ func TestAnInstanceStaysClosedUntilItsDataIsBack(t *testing.T) {
 
 func TestAGroupIsRestoredOnlyIfNoReplicaHasData(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindGroup, fromArchive)
+	l := newRestoringServer(t, desired.KindGroup, fromArchive)
 	l.expect(false, v1alpha1.ReasonRestoringServer, "shop-1")
 	l.reports["shop-1 check"] = backup.RecoveryReport{Stage: backup.RecoveryHasData}
 	l.expect(true, v1alpha1.ReasonRestoreSkipped, "the volume of shop-1 has data already")
@@ -251,7 +257,7 @@ func TestAGroupIsRestoredOnlyIfNoReplicaHasData(t *testing.T) {
 
 func TestAGroupOpensOnceEveryReplicaHasTheCertificates(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindGroup, fromArchive)
+	l := newRestoringServer(t, desired.KindGroup, fromArchive)
 	back := restoring(backup.RecoveryJoining, backup.DatabaseRestored)
 	back.Certificates = 1
 	l.reports["shop-1 check"], l.reports["shop-0 restore"] = backup.RecoveryReport{Stage: backup.RecoveryEmpty}, back
@@ -271,7 +277,7 @@ func TestAGroupOpensOnceEveryReplicaHasTheCertificates(t *testing.T) {
 
 func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(
+	l := newRestoringServer(
 		t,
 		desired.KindInstance,
 		`backup: {store: {s3: {bucket: own}}}, restoreFrom: {store: {s3: {bucket: sql, credentialsSecretRef: {name: keys}}}, `+
@@ -319,7 +325,7 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 
 func TestTheNameOfABackupReachesTheInstanceManager(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindInstance,
+	l := newRestoringServer(t, desired.KindInstance,
 		`restoreFrom: {store: {s3: {bucket: sql}}, server: shop, pointInTime: "backup:old"}`)
 	l.step()
 

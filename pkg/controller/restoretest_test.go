@@ -35,7 +35,7 @@ func (provingManagers) Task(context.Context, ag.Key, string, ag.Pod, ag.Task) (a
 }
 
 // restoreTester returns the reconciler of restore tests with the rights and the PriorityClass of an installation.
-func (l *backupLab) restoreTester() *restoretest.Reconciler {
+func (l *groupWithBackups) restoreTester() *restoretest.Reconciler {
 	t, o := l.t, manifests.Default()
 	o.Namespace = l.namespace(t)
 	o.WatchNamespaces = []string{l.ns}
@@ -67,7 +67,7 @@ func (l *backupLab) restoreTester() *restoretest.Reconciler {
 
 func TestARestoreTestGetsAPodThatNeverPreemptsAndAVolumeThatGoesWithIt(t *testing.T) {
 	t.Parallel()
-	l := newBackupLab(t)
+	l := newGroupWithBackups(t)
 	l.change(withStore)
 	l.change(`{"metadata":{"annotations":{"kubectl-mssql.io/restore-test":"now"}}}`)
 

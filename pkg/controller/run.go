@@ -53,7 +53,7 @@ const (
 // Run runs the operator until ctx is done. After ErrLeadershipLost or ErrNamespacesChanged, the caller must restart the
 // process.
 func Run(ctx context.Context, cfg *rest.Config, options Options, errOut io.Writer) error {
-	level, err := logLevel(options.LogLevel)
+	level, err := parseLogLevel(options.LogLevel)
 	if err != nil {
 		return err
 	}
@@ -92,6 +92,7 @@ func runManager(ctx context.Context, cfg *rest.Config, options Options, log logr
 		return nil
 	}
 
+	// The manager has failed. Find out, without waiting, whether it had been the leader.
 	select {
 	case <-mgr.Elected():
 		// controller-runtime has no error value for lost leadership, but an elected manager stops for no other reason.
@@ -153,7 +154,7 @@ func Setup(mgr ctrl.Manager, options Options, clk clock.Clock) error {
 
 	groupScheduler := &scheduler.Scheduler{Metrics: operatorMetrics}
 
-	system := newSystem(mgr, options, clk, groupScheduler)
+	system := newEngineSystem(mgr, options, clk, groupScheduler)
 	groupScheduler.IdleWatcher = system.IdleWatcher
 
 	closeOnShutdown := manager.RunnableFunc(func(ctx context.Context) error {
@@ -166,6 +167,7 @@ func Setup(mgr ctrl.Manager, options Options, clk clock.Clock) error {
 		return err
 	}
 
+	// The Lease watch wakes a group that gets no passes now if the renewals of its Lease are overdue.
 	alarm := leasewatch.Alarm{
 		Unattended: groupScheduler.GroupsWithoutPasses,
 		Live:       mgr.GetAPIReader(),
@@ -175,7 +177,7 @@ func Setup(mgr ctrl.Manager, options Options, clk clock.Clock) error {
 		return err
 	}
 
-	if err := setupObjects(mgr, system.Tasks, clk, groupScheduler.GroupsWait); err != nil {
+	if err := setupDatabasesAndLogins(mgr, system.Tasks, clk, groupScheduler.GroupsWait); err != nil {
 		return fmt.Errorf("set up the controllers of databases and logins: %w", err)
 	}
 
@@ -280,8 +282,8 @@ func podSettings(options Options) phases.Settings {
 	}
 }
 
-func logLevel(s string) (slog.Level, error) {
-	switch s {
+func parseLogLevel(name string) (slog.Level, error) {
+	switch name {
 	case "error":
 		return slog.LevelError, nil
 	case "warn":
@@ -292,15 +294,15 @@ func logLevel(s string) (slog.Level, error) {
 		return slog.LevelDebug, nil
 	}
 
-	return 0, fmt.Errorf("--log-level is %q; it must be error, warn, info or debug", s)
+	return 0, fmt.Errorf("--log-level is %q; it must be error, warn, info or debug", name)
 }
 
 // newLogger returns a logger that writes one line for each entry, as text or JSON.
 func newLogger(w io.Writer, level slog.Level, format string) logr.Logger {
-	o := &slog.HandlerOptions{Level: level}
+	options := &slog.HandlerOptions{Level: level}
 	if format == "text" {
-		return logr.FromSlogHandler(slog.NewTextHandler(w, o))
+		return logr.FromSlogHandler(slog.NewTextHandler(w, options))
 	}
 
-	return logr.FromSlogHandler(slog.NewJSONHandler(w, o))
+	return logr.FromSlogHandler(slog.NewJSONHandler(w, options))
 }

@@ -24,8 +24,8 @@ import (
 
 const moreMemory = `{"spec":{"resources":{"limits":{"memory":"5Gi"}}}}`
 
-// rolling is the healthy group shop, whose primary is shop-0.
-type rolling struct {
+// rolloutGroup is the healthy group shop, whose primary is shop-0.
+type rolloutGroup struct {
 	apiServer
 	t            *testing.T
 	ns, nodeName string
@@ -34,9 +34,9 @@ type rolling struct {
 	clock        *clocktesting.FakeClock
 }
 
-func newRolling(t *testing.T) *rolling {
+func newRolling(t *testing.T) *rolloutGroup {
 	t.Helper()
-	w := &rolling{
+	w := &rolloutGroup{
 		apiServer: needAPIServer(t),
 		t:         t,
 		report:    healthyReport("shop-0"),
@@ -60,9 +60,9 @@ func newRolling(t *testing.T) *rolling {
 	return w
 }
 
-func (w *rolling) passes() { pass(w.t, w.r, w.ns, "shop", 2) }
+func (w *rolloutGroup) passes() { pass(w.t, w.r, w.ns, "shop", 2) }
 
-func (w *rolling) patch(text string) {
+func (w *rolloutGroup) patch(text string) {
 	w.t.Helper()
 
 	if err := w.cli.Patch(
@@ -74,14 +74,16 @@ func (w *rolling) patch(text string) {
 	w.passes()
 }
 
-func (w *rolling) annotate(key, value string) {
+func (w *rolloutGroup) annotate(key, value string) {
 	w.patch(fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, key, value))
 }
 
-func (w *rolling) stopping(name string) bool { return w.pod(w.t, w.ns, name).DeletionTimestamp != nil }
+func (w *rolloutGroup) stopping(name string) bool {
+	return w.pod(w.t, w.ns, name).DeletionTimestamp != nil
+}
 
 // restart lets a deleted pod stop, and runs its successor.
-func (w *rolling) restart(name string) {
+func (w *rolloutGroup) restart(name string) {
 	w.t.Helper()
 	w.end(w.t, w.ns, name)
 	w.passes()
@@ -95,7 +97,7 @@ func (w *rolling) restart(name string) {
 	w.passes()
 }
 
-func (w *rolling) wantPaused(want bool) {
+func (w *rolloutGroup) wantPaused(want bool) {
 	w.t.Helper()
 
 	g := w.group(w.t, w.ns, "shop")
@@ -109,8 +111,8 @@ func (w *rolling) wantPaused(want bool) {
 func TestRunning_APauseLetsTheReplacedReplicaComeBack(t *testing.T) {
 	t.Parallel()
 
-	for name, then := range map[string]func(*rolling){
-		"it comes back": func(w *rolling) {
+	for name, then := range map[string]func(*rolloutGroup){
+		"it comes back": func(w *rolloutGroup) {
 			r := w.report.Snapshot.Find("shop-2")
 			// only the engine ends that
 			r.Local.Role = ag.RoleResolving
@@ -119,8 +121,8 @@ func TestRunning_APauseLetsTheReplacedReplicaComeBack(t *testing.T) {
 			w.wantPaused(false)
 			w.report = healthyReport("shop-0")
 		},
-		"it takes too long": func(w *rolling) { w.clock.Step(11 * time.Minute) },
-		"a person insists":  func(w *rolling) { w.annotate(v1alpha1.AnnotationPauseNote, `{"now":true}`) },
+		"it takes too long": func(w *rolloutGroup) { w.clock.Step(11 * time.Minute) },
+		"a person insists":  func(w *rolloutGroup) { w.annotate(v1alpha1.AnnotationPauseNote, `{"now":true}`) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -142,8 +144,8 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 	t.Parallel()
 	type database = v1alpha1.SQLServerDatabase
 
-	for name, then := range map[string]func(*rolling, *database){
-		"it fails": func(w *rolling, d *database) {
+	for name, then := range map[string]func(*rolloutGroup, *database){
+		"it fails": func(w *rolloutGroup, d *database) {
 			d.Status.Init.Phase = v1alpha1.InitFailed
 			if err := w.cli.Status().Update(w.t.Context(), d); err != nil {
 				w.t.Fatal(err)
@@ -157,7 +159,7 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 				w.t.Errorf("%+v", c)
 			}
 		},
-		"the primary fails": func(w *rolling, _ *database) {
+		"the primary fails": func(w *rolloutGroup, _ *database) {
 			w.end(w.t, w.ns, "shop-0")
 
 			w.report = healthyReport("shop-1")
@@ -165,7 +167,7 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 				w.t.Error("the failover is held up")
 			}
 		},
-		"it takes too long": func(w *rolling, _ *database) {
+		"it takes too long": func(w *rolloutGroup, _ *database) {
 			w.clock.Step(2 * time.Hour) // which the rollout may have spent on other work
 
 			if w.passes(); w.stopping("shop-0") {
@@ -174,7 +176,7 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 
 			w.clock.Step(5 * time.Hour)
 		},
-		"an answer is lost": func(w *rolling, d *database) {
+		"an answer is lost": func(w *rolloutGroup, d *database) {
 			for _, reason := range []string{v1alpha1.ReasonServerUnavailable, v1alpha1.ReasonInitFailed} {
 				if w.passes(); w.stopping("shop-0") {
 					w.t.Fatal("the script is interrupted")
@@ -186,7 +188,7 @@ func TestRunning_ARolloutWaitsForAnInitScript(t *testing.T) {
 				}
 			}
 		},
-		"a person insists": func(w *rolling, _ *database) {
+		"a person insists": func(w *rolloutGroup, _ *database) {
 			w.annotate(v1alpha1.AnnotationRequest, `{"id":"r1","kind":"restart","target":"shop-0"}`)
 		},
 	} {

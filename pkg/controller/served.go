@@ -20,18 +20,19 @@ const namespaceRecheck = 10 * time.Second
 // restart the process, because the namespaces of a cache cannot change.
 var ErrNamespacesChanged = errors.New("the watched namespaces in which the operator has its rights have changed")
 
-// runInPermittedNamespaces calls run with the watched namespaces in which the operator has its rights. When that set
-// changes, it cancels run and returns ErrNamespacesChanged.
+// runInPermittedNamespaces runs the operator in those of the watched namespaces in which it has its RBAC rights. It
+// checks the rights periodically. When they change, it stops the operator and returns ErrNamespacesChanged, because the
+// namespaces of a running cache cannot change.
 func runInPermittedNamespaces(
 	ctx context.Context,
 	cfg *rest.Config,
 	options Options,
 	log logr.Logger,
 	checkInterval time.Duration,
-	run func(context.Context, Options) error,
+	runOperator func(context.Context, Options) error,
 ) error {
-	if len(options.Namespaces) == 0 {
-		return run(ctx, options)
+	if len(options.Namespaces) == 0 { // the operator watches the whole cluster
+		return runOperator(ctx, options)
 	}
 
 	cli, err := newUncachedClient(cfg)
@@ -39,25 +40,25 @@ func runInPermittedNamespaces(
 		return err
 	}
 
-	watch := namespaces.Watch{Client: cli, Names: options.sortedNamespaces(), Every: checkInterval, Log: log}
-	options.Namespaces = watch.Served(ctx)
+	rightsWatch := namespaces.Watch{Client: cli, Names: options.sortedNamespaces(), Every: checkInterval, Log: log}
+	options.Namespaces = rightsWatch.Served(ctx) // only those with rights
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	changed := make(chan bool, 1)
+	rightsChanged := make(chan bool, 1)
 	go func() {
 		defer cancel()
-		changed <- watch.WaitForChange(ctx, options.Namespaces)
+		rightsChanged <- rightsWatch.WaitForChange(ctx, options.Namespaces)
 	}()
 
 	if len(options.Namespaces) > 0 {
-		err = run(ctx, options)
+		err = runOperator(ctx, options)
 	} else { // a cache would treat an empty list as all namespaces
 		err = stayUnready(ctx, options.HealthAddress)
 	}
 
 	cancel()
 
-	if <-changed {
+	if <-rightsChanged {
 		log.Info("restarting", "why", ErrNamespacesChanged.Error())
 		return errors.Join(ErrNamespacesChanged, err)
 	}
@@ -78,6 +79,7 @@ func stayUnready(ctx context.Context, address string) error {
 	return nil
 }
 
+// newUncachedClient returns a client that talks to the API server directly, for use before the manager exists.
 func newUncachedClient(cfg *rest.Config) (client.Client, error) {
 	scheme, err := NewScheme()
 	if err != nil {

@@ -20,17 +20,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// serving is one life of the process, of which the test plays the controller.
-type serving struct {
+// operatorProcess is one life of the process, of which the test plays the controller.
+type operatorProcess struct {
 	started chan Options
 	ended   chan error
 }
 
-func serve(t *testing.T, cfg *rest.Config, namespaces ...string) serving {
+func serve(t *testing.T, cfg *rest.Config, namespaces ...string) operatorProcess {
 	t.Helper()
-	s := serving{started: make(chan Options, 1), ended: make(chan error, 1)}
+	s := operatorProcess{started: make(chan Options, 1), ended: make(chan error, 1)}
 	go func() {
-		s.ended <- runInPermittedNamespaces(t.Context(), cfg, Options{Namespaces: namespaces}, logr.Discard(), 50*time.Millisecond,
+		s.ended <- runInPermittedNamespaces(t.Context(), cfg, Options{Namespaces: namespaces}, logr.Discard(),
+			50*time.Millisecond,
 			func(ctx context.Context, o Options) error {
 				s.started <- o
 				<-ctx.Done()
@@ -42,7 +43,7 @@ func serve(t *testing.T, cfg *rest.Config, namespaces ...string) serving {
 	return s
 }
 
-func (s serving) restarts(t *testing.T) {
+func (s operatorProcess) restarts(t *testing.T) {
 	t.Helper()
 	eventually(t, "the process restarts", func(context.Context) (bool, string) { return len(s.ended) > 0, "it runs" })
 
@@ -51,7 +52,7 @@ func (s serving) restarts(t *testing.T) {
 	}
 }
 
-func (s serving) serves(t *testing.T, want ...string) Options {
+func (s operatorProcess) serves(t *testing.T, want ...string) Options {
 	t.Helper()
 	eventually(t, "the controller starts", func(context.Context) (bool, string) {
 		return len(s.started) > 0, "it has not"

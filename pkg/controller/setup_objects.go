@@ -20,11 +20,12 @@ import (
 // crdRecheck is how often the operator checks whether a missing CRD has been installed.
 const crdRecheck = 15 * time.Second
 
-// setupObjects registers the controllers of databases and logins. A controller whose CRD is missing starts when that
-// CRD is installed.
-func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWait func() bool) error {
+// setupDatabasesAndLogins registers the controllers of databases and logins. A controller whose CRD is missing starts
+// when that CRD is installed.
+func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, areGroupsWaiting func() bool) error {
 	recorder := mgr.GetEventRecorder(eventSource)
-	start := &declared.Start{Clock: clk, GroupsWait: groupsWait}
+	// After a start of the operator, groups get their first pass before databases and logins that need nothing.
+	start := &declared.Start{Clock: clk, GroupsWait: areGroupsWaiting}
 
 	reconcilers := map[string]interface{ SetupWithManager(ctrl.Manager) error }{
 		"SQLServerDatabase": &database.Reconciler{
@@ -46,7 +47,7 @@ func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWa
 		},
 	}
 	for kind, reconciler := range reconcilers {
-		err := setupKind(mgr, kind, reconciler.SetupWithManager)
+		err := setupIfCRDExists(mgr, kind, reconciler.SetupWithManager)
 		if meta.IsNoMatchError(err) {
 			mgr.GetLogger().Info("objects of this kind wait for its CRD, which is missing: Helm does not update CRDs",
 				"kind", kind)
@@ -65,8 +66,8 @@ func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWa
 	return monitoring.SetupWithManager(mgr)
 }
 
-// setupKind calls setup if the CRD of the kind is installed.
-func setupKind(mgr ctrl.Manager, kind string, setup func(ctrl.Manager) error) error {
+// setupIfCRDExists calls setup if the CRD of the kind is installed. Otherwise it returns the error of the lookup.
+func setupIfCRDExists(mgr ctrl.Manager, kind string, setup func(ctrl.Manager) error) error {
 	if err := checkCRDInstalled(mgr, kind); err != nil {
 		return err
 	}

@@ -16,14 +16,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
-func (l *restoreLab) annotate(key, value string) {
+func (l *restoringServer) annotate(key, value string) {
 	text, _ := json.Marshal(map[string]map[string]map[string]string{"metadata": {"annotations": {key: value}}})
 	l.patch(l.t, l.instance(l.t, l.ns, "shop"), string(text))
 }
 
 func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindInstance,
+	l := newRestoringServer(t, desired.KindInstance,
 		"restoreFrom: {store: {s3: {bucket: sql}}, archive: shop-k3v9x2, follow: true}, backup: {store: {s3: "+
 			"{bucket: sql}}}")
 	shop := func() *v1alpha1.SQLServerInstance { return l.instance(t, l.ns, "shop") }

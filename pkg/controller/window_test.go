@@ -24,8 +24,8 @@ import (
 
 const aDay = 24 * time.Hour
 
-// windowed is the running instance db, whose window opens on the first of each month at 03:00, for an hour.
-type windowed struct {
+// instanceWithWindow is the running instance db, whose window opens on the first of each month at 03:00, for an hour.
+type instanceWithWindow struct {
 	apiServer
 	t            *testing.T
 	ns, nodeName string
@@ -36,9 +36,9 @@ type windowed struct {
 	opens time.Time
 }
 
-func newWindowed(t *testing.T) *windowed {
+func newWindowed(t *testing.T) *instanceWithWindow {
 	t.Helper()
-	w := &windowed{
+	w := &instanceWithWindow{
 		apiServer: needAPIServer(t),
 		t:         t,
 		opens:     time.Date(time.Now().Year()+1, time.April, 1, 3, 0, 0, 0, time.UTC),
@@ -76,7 +76,7 @@ func newWindowed(t *testing.T) *windowed {
 	return w
 }
 
-func (w *windowed) patch(text string) {
+func (w *instanceWithWindow) patch(text string) {
 	w.t.Helper()
 
 	if err := w.cli.Patch(
@@ -86,12 +86,12 @@ func (w *windowed) patch(text string) {
 	}
 }
 
-func (w *windowed) condition(kind string) metav1.Condition {
+func (w *instanceWithWindow) condition(kind string) metav1.Condition {
 	return status.FindCondition(w.instance(w.t, w.ns, "db").Status.Conditions, kind)
 }
 
 // wants runs passes, and checks the condition RollingChange and that the pod stops only if the rollout is in progress.
-func (w *windowed) wants(reason string, texts ...string) {
+func (w *instanceWithWindow) wants(reason string, texts ...string) {
 	w.t.Helper()
 	pass(w.t, w.r, w.ns, "db", 2)
 
@@ -109,7 +109,7 @@ func (w *windowed) wants(reason string, texts ...string) {
 }
 
 // rests checks that a pass writes nothing, and returns the time until the next one.
-func (w *windowed) rests() time.Duration {
+func (w *instanceWithWindow) rests() time.Duration {
 	w.t.Helper()
 
 	before := w.instance(w.t, w.ns, "db").ResourceVersion
@@ -155,25 +155,25 @@ func TestWindow_AChangeWaitsUntilItOpens(t *testing.T) {
 func TestWindow_WhatDoesNotWait(t *testing.T) {
 	t.Parallel()
 
-	for name, then := range map[string]func(*windowed){
-		"a request": func(w *windowed) {
+	for name, then := range map[string]func(*instanceWithWindow){
+		"a request": func(w *instanceWithWindow) {
 			w.patch(`{"metadata":{"annotations":{"kubectl-mssql.io/request":"{\"id\":\"r1\",\"kind\":\"restart\"}"}}}`)
 		},
-		"a server that is down": func(w *windowed) {
+		"a server that is down": func(w *instanceWithWindow) {
 			w.podStatus(w.t, w.pod(w.t, w.ns, "db-0"), func(s *corev1.PodStatus) { s.Conditions = nil })
 		},
-		"a certificate that expires first": func(w *windowed) {
+		"a certificate that expires first": func(w *instanceWithWindow) {
 			w.manager.ServesUntil = w.opens.Add(aDay)
 			w.wants(v1alpha1.ReasonRestartScheduled)
 			w.manager.ServesUntil = w.opens.Add(-aDay)
 		},
-		"a removed window": func(w *windowed) { w.patch(`{"spec":{"restartWindow":null}}`) },
-		"a longer window": func(w *windowed) {
+		"a removed window": func(w *instanceWithWindow) { w.patch(`{"spec":{"restartWindow":null}}`) },
+		"a longer window": func(w *instanceWithWindow) {
 			w.clock.SetTime(w.opens.Add(time.Hour))
 			w.wants(v1alpha1.ReasonRestartScheduled)
 			w.patch(`{"spec":{"restartWindow":{"durationSeconds":7200}}}`)
 		},
-		"another time zone": func(w *windowed) {
+		"another time zone": func(w *instanceWithWindow) {
 			w.clock.SetTime(w.opens.Add(-2 * time.Hour))
 			w.patch(`{"spec":{"timezone":"Europe/Berlin"}}`)
 		},

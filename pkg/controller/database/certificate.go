@@ -20,8 +20,9 @@ type installation struct {
 	faults []string
 }
 
-// installCertificates gives replicas the certificates that importFrom names. It returns an error only if the API server
-// fails. Other problems are in the faults of the result.
+// installCertificates installs the certificates of spec.importFrom on the given replicas, which need them to read
+// encrypted backups. An unusable Secret or a failing replica becomes a fault in the result. Only a failure of the API
+// server is an error.
 func (r *Reconciler) installCertificates(
 	ctx context.Context, db *v1alpha1.SQLServerDatabase, server declared.Server, replicas []string,
 ) (installation, error) {
@@ -66,24 +67,24 @@ func (r *Reconciler) installCertificates(
 // returns an error only if the API server fails.
 func (r *Reconciler) readCertificate(
 	ctx context.Context, namespace, secret string,
-) (_ ag.CertificateTask, why string, _ error) {
-	data, why, err := declared.UsableSecret(ctx, r.Client, r.Live, namespace, secret,
+) (_ ag.CertificateTask, whyUnusable string, _ error) {
+	data, whyUnusable, err := declared.UsableSecret(ctx, r.Client, r.Live, namespace, secret,
 		v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey)
-	if err != nil || why != "" {
-		return ag.CertificateTask{}, why, err
+	if err != nil || whyUnusable != "" {
+		return ag.CertificateTask{}, whyUnusable, err
 	}
 
 	task, fault := certfile.NewCertificateTask(data)
 	if fault != nil {
-		why = fmt.Sprintf("cannot use Secret %s: %v", secret, fault)
+		whyUnusable = fmt.Sprintf("cannot use Secret %s: %v", secret, fault)
 	}
 
-	return task, why, nil
+	return task, whyUnusable, nil
 }
 
 // fieldOfSecret returns the field of the spec that names a Secret, for use in a message.
-func fieldOfSecret(from *v1alpha1.DatabaseImportFrom, secret string) string {
-	if secret == from.CertificateSecret() {
+func fieldOfSecret(importFrom *v1alpha1.DatabaseImportFrom, secret string) string {
+	if secret == importFrom.CertificateSecret() {
 		return "importFrom.certificateSecretRef"
 	}
 
@@ -112,9 +113,10 @@ func (r *Reconciler) sendCertificate(
 	return err
 }
 
-// spreadCertificate keeps the certificates of a finished import on every replica, also on those that are added
-// later. It returns the problems as entries for status.differences.
-func (r *Reconciler) spreadCertificate(
+// ensureCertificatesOnAllReplicas installs the certificates of a finished import on all data replicas of the group. It
+// is called with each database task, so replicas that are added later get them too. It returns the problems as entries
+// for status.differences.
+func (r *Reconciler) ensureCertificatesOnAllReplicas(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	server declared.Server,

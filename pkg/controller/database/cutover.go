@@ -29,6 +29,7 @@ type cutover struct {
 	request *v1alpha1.Request
 }
 
+// newCutover returns the cutover's view of a pass over an import, with the user's cutover request if one is pending.
 func newCutover(pass restorePass) cutover {
 	c := cutover{restorePass: pass}
 	if request, _ := declared.PendingRequest(pass.db); request != nil && request.Kind == v1alpha1.RequestCutover {
@@ -45,16 +46,20 @@ func refuseCutover(db *v1alpha1.SQLServerDatabase, request *v1alpha1.Request) *v
 			db.DatabaseName()))
 }
 
-func (c cutover) followsSource() bool { return !c.isWithdrawn() && c.db.Spec.ImportFrom.Follow }
+// followsSource reports whether the import is still requested, and is one that keeps restoring new log backups
+// (importFrom.follow).
+func (c cutover) followsSource() bool { return !c.isNoLongerRequested() && c.db.Spec.ImportFrom.Follow }
 
-// cannotHaveRecovered reports whether it is certain that no replica has recovered (opened) the database. That needs a
-// cutover, so neither the status nor a request may name one. The request counts because the status can be out of date.
+// cannotHaveRecovered reports whether the imported database is certainly still unopened on every replica. An import
+// that follows its source is opened only by a cutover, so this holds if there is no cutover. The pending request is
+// checked too, because the status may be out of date.
 func (c cutover) cannotHaveRecovered() bool {
 	return c.followsSource() && c.request == nil && c.status.Import.Cutover == nil
 }
 
-// beginIfReady starts a requested cutover: it puts into the status the statement that the user must run on the source.
-// That statement closes the source, so it is given only once the copy keeps up, unless the request allows data loss.
+// beginIfReady starts a requested cutover. It puts into the status the T-SQL statement that the user must run on the
+// source server. That statement closes the source database. So the cutover begins only once the import keeps up with
+// the source, or if the request allows data loss.
 func (c cutover) beginIfReady() (_ outcome, begins bool) {
 	importStatus := c.status.Import
 
@@ -79,7 +84,8 @@ func (c cutover) beginIfReady() (_ outcome, begins bool) {
 	}
 
 	result := outcome{restore: c.status, ready: storedReadyCondition(c.db)}
-	result = c.addToOutcome(result, &backup.ImportReport{Following: true})
+	stillFollowing := &backup.ImportReport{Following: true} // the replica has not been told of the cutover yet
+	result = c.addToOutcome(result, stillFollowing)
 	result.requeueAfter = nextStepDelay
 
 	return result, true
@@ -95,7 +101,8 @@ func (c cutover) buildCutoverTask() *ag.ImportCutover {
 	return &ag.ImportCutover{BackupName: c.status.Import.Cutover.BackupName, AllowDataLoss: c.request.AllowDataLoss}
 }
 
-// addToOutcome adds the state of the cutover to an outcome. report is nil if the replica was not asked.
+// addToOutcome adds the progress of the user's cutover request to the outcome of an import: done, refused, failed or
+// still running. report is the replica's report on the import, or nil if the replica was not asked.
 func (c cutover) addToOutcome(result outcome, report *backup.ImportReport) outcome {
 	report = cmp.Or(report, &backup.ImportReport{})
 	importStatus := c.status.Import
@@ -103,23 +110,23 @@ func (c cutover) addToOutcome(result outcome, report *backup.ImportReport) outco
 	case c.request == nil:
 		return c.endWithoutRequest(result, report)
 	case c.status.Phase == v1alpha1.RestoreDone && importStatus.Cutover != nil:
-		result.request = declared.RequestResult(c.request, v1alpha1.RequestDone, "", result.ready.Message)
-	case !c.followsSource() && !c.isWithdrawn():
-		result.request = refuseCutover(c.db, c.request)
+		result.requestResult = declared.RequestResult(c.request, v1alpha1.RequestDone, "", result.ready.Message)
+	case !c.followsSource() && !c.isNoLongerRequested():
+		result.requestResult = refuseCutover(c.db, c.request)
 	case c.status.Phase != v1alpha1.RestoreRunning:
-		result.request = declared.RequestResult(
+		result.requestResult = declared.RequestResult(
 			c.request, v1alpha1.RequestFailed, result.ready.Reason, result.ready.Message,
 		)
-	case importStatus.Cutover == nil:
-		result.request = declared.RequestResult(c.request, v1alpha1.RequestRunning, result.ready.Reason,
+	case importStatus.Cutover == nil: // requested, but not begun
+		result.requestResult = declared.RequestResult(c.request, v1alpha1.RequestRunning, result.ready.Reason,
 			"the cutover begins when the copy keeps up with its source: "+result.ready.Message)
 		result.requeueAfter = min(result.requeueAfter, taskPollInterval)
-	default:
+	default: // the cutover has begun
 		if report.Following {
 			result.ready = declared.NotReady(v1alpha1.ReasonWaitingForLastBackup, c.waitingMessage(report))
 		}
 
-		result.request = declared.RequestResult(
+		result.requestResult = declared.RequestResult(
 			c.request, v1alpha1.RequestRunning, result.ready.Reason, result.ready.Message,
 		)
 		result.requeueAfter = min(result.requeueAfter, cutoverPollInterval)
@@ -136,6 +143,7 @@ func (c cutover) waitingMessage(report *backup.ImportReport) string {
 
 	cutoverStatus := c.status.Import.Cutover
 
+	// report.Waits is the replica's own explanation of the wait, if it has one.
 	return fmt.Sprintf("%s"+advice.OnTheSource+", run this statement, and copy its file to the others: %s",
 		cmp.Or(report.Waits, foreign.MissingTailMessage(cutoverStatus.BackupName)), cutoverStatus.Statement)
 }
@@ -144,25 +152,28 @@ func (c cutover) waitingMessage(report *backup.ImportReport) string {
 // confirms that it still follows the source, because the replica may already be recovering the database.
 func (c cutover) endWithoutRequest(result outcome, report *backup.ImportReport) outcome {
 	importStatus := c.status.Import
-	last := c.db.Status.LastRequest
+	lastRequest := c.db.Status.LastRequest
 
 	requestResult := v1alpha1.RequestCancelled
 	message := "the request was removed"
 	switch {
 	case importStatus.Cutover == nil: // the cutover had not begun, so there is nothing to undo
-	case c.status.Phase == v1alpha1.RestoreDone:
+	case c.status.Phase == v1alpha1.RestoreDone: // the removal came too late
 		requestResult = v1alpha1.RequestDone
 		message = result.ready.Message
 	case !report.Following && c.status.Phase == v1alpha1.RestoreRunning:
-		return result
+		return result // the replica may be opening the database, so keep the cutover
 	default:
 		message += "; if its statement has closed the source, this opens it again: " + importStatus.Cutover.Undo
 		importStatus.Cutover = nil
 	}
 
-	if last != nil && last.Kind == string(v1alpha1.RequestCutover) && last.Result == v1alpha1.RequestRunning {
-		result.request = declared.RequestResult(&v1alpha1.Request{
-			ID:   last.ID,
+	// Give the removed request a final result, if the status still shows it as running.
+	if lastRequest != nil &&
+		lastRequest.Kind == string(v1alpha1.RequestCutover) &&
+		lastRequest.Result == v1alpha1.RequestRunning {
+		result.requestResult = declared.RequestResult(&v1alpha1.Request{
+			ID:   lastRequest.ID,
 			Kind: v1alpha1.RequestCutover,
 		}, requestResult, "", message)
 	}

@@ -44,7 +44,9 @@ func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, server declared
 	}
 }
 
-// pollImport asks the replica of a running import about it, or cancels it there.
+// pollImport advances a running import by one step. It sends the import task to the replica that runs the import, and
+// converts the response into an outcome. The task cancels the import if that is no longer requested, or if the primary
+// has changed.
 func (r *Reconciler) pollImport(ctx context.Context, pass restorePass, replicaServer declared.Server) (outcome, error) {
 	cutoverPass := newCutover(pass)
 	if result, begins := cutoverPass.beginIfReady(); begins {
@@ -55,13 +57,14 @@ func (r *Reconciler) pollImport(ctx context.Context, pass restorePass, replicaSe
 		Identity: pass.status.ID,
 		Name:     pass.db.DatabaseName(),
 		Outcome:  ag.RestoreOrdinary,
-		Cancel:   pass.isWithdrawn() || pass.hasPrimaryChanged(),
+		Cancel:   pass.isNoLongerRequested() || pass.hasPrimaryChanged(),
 		Import:   &ag.ImportTask{Owner: string(pass.db.UID)},
 	}
 	if cutoverPass.request == nil {
 		r.cleanUpFormerReplica(ctx, pass, task)
 	}
 
+	// An import that continues needs its source, its certificates, and the cutover if there is one.
 	var certificateFaults []string
 	if !task.Cancel {
 		err := r.prepareImport(ctx, pass, &task)
@@ -69,7 +72,7 @@ func (r *Reconciler) pollImport(ctx context.Context, pass restorePass, replicaSe
 			certificateFaults, err = r.installImportCertificates(ctx, pass, task.Import)
 		}
 
-		if fault, is := errors.AsType[backups.SpecError](err); is {
+		if fault, isSpecError := errors.AsType[backups.SpecError](err); isSpecError {
 			return cutoverPass.addToOutcome(pass.blockedOutcome(string(fault)), nil), nil
 		} else if err != nil {
 			return outcome{}, err
@@ -80,11 +83,12 @@ func (r *Reconciler) pollImport(ctx context.Context, pass restorePass, replicaSe
 
 	answer, err := r.sendRestoreTask(ctx, pass.db, replicaServer, task)
 
-	// The import need not wait for an unreachable former primary that cannot have opened the database.
+	// If the former primary is unreachable and cannot have opened the database, start again on the new primary.
+	// FormerReplica records where an unfinished copy must be removed later.
 	formerPrimaryUnreachable := err != nil && pass.hasPrimaryChanged()
-	if formerPrimaryUnreachable && !pass.isWithdrawn() && cutoverPass.cannotHaveRecovered() {
+	if formerPrimaryUnreachable && !pass.isNoLongerRequested() && cutoverPass.cannotHaveRecovered() {
 		pass.status.Import.FormerReplica = pass.status.Replica
-		return cutoverPass.addToOutcome(pass.stoppedOutcome(""), nil), nil
+		return cutoverPass.addToOutcome(pass.cancelOrMoveToPrimary(""), nil), nil
 	}
 
 	report := &backup.ImportReport{}
@@ -141,11 +145,11 @@ func (r *Reconciler) prepareImport(ctx context.Context, pass restorePass, task *
 	return nil
 }
 
-// installImportCertificates gives the certificates to the replica of an import. The other replicas need them only when
-// the database joins. It runs in each pass, so that a Secret that is added or corrected takes effect.
+// installImportCertificates installs the certificates of spec.importFrom on the replica that runs the import, and adds
+// their thumbprints to the task. It runs in each pass, so that a corrected Secret takes effect.
 //
-// Before the import has begun, a fault is a [backups.SpecError]. Later it is only returned, because the import may not
-// need that Secret any more.
+// Before the import has begun, a fault blocks it with a [backups.SpecError]. Later, faults are only returned as
+// messages, because the import may not need that certificate any more.
 func (r *Reconciler) installImportCertificates(
 	ctx context.Context,
 	pass restorePass,
@@ -191,8 +195,8 @@ func (r *Reconciler) cleanUpFormerReplica(ctx context.Context, pass restorePass,
 const trustNamesIgnored = "newer files are read in spite of importFrom.trustNames, because the plugin of 0.4.0 " +
 	"sets that for --yes. To skip them, give the object the annotation " + v1alpha1.AnnotationTrustNames + "=true"
 
-// recordImport copies into the status what the replica reports about the backup files. Their times are not in UTC, so
-// restoredTo stays empty.
+// recordImport copies the replica's report on the imported backup files into the status. It clears status.restoredTo,
+// because the times in these files are in the source server's time zone, and not in UTC.
 func (p restorePass) recordImport(report *backup.ImportReport) {
 	report = cmp.Or(report, &backup.ImportReport{})
 	status := p.status
@@ -209,6 +213,7 @@ func (p restorePass) recordImport(report *backup.ImportReport) {
 		importStatus.LastBackup = &v1alpha1.ImportedBackup{File: last.File, FinishedAt: last.Finished, LSN: last.LSN}
 	}
 
+	// Tell the user if importFrom.trustNames is set but has no effect.
 	if from := p.db.Spec.ImportFrom; from != nil && from.TrustNames && !p.db.TrustsNames() {
 		status.Notes = append([]string{trustNamesIgnored}, status.Notes[:min(len(status.Notes), maxNotes-1)]...)
 	}
@@ -244,13 +249,15 @@ func (p restorePass) refineRunningImport(result outcome, report *backup.ImportRe
 		p.status.Bytes = p.status.TotalBytes
 		p.status.SecondsLeft = 0
 
-		has := fmt.Sprintf("database %s on %s has the backups up to %s", name, p.status.Replica, p.describeLastBackup())
+		progress := fmt.Sprintf("database %s on %s has the backups up to %s",
+			name, p.status.Replica, p.describeLastBackup())
 		result.ready = declared.NotReady(v1alpha1.ReasonFollowing,
-			has+"; to open it: "+advice.For(p.db.Namespace, p.server.Key.Name).CutOverDatabase(name))
+			progress+"; to open it: "+advice.For(p.db.Namespace, p.server.Key.Name).CutOverDatabase(name))
 		if why := cmp.Or(report.Problem, report.Gap); why != "" {
-			result.ready = declared.NotReady(v1alpha1.ReasonImportGap, has+", and cannot continue: "+why)
+			result.ready = declared.NotReady(v1alpha1.ReasonImportGap, progress+", and cannot continue: "+why)
 		}
-	case p.status.TotalBytes > 0:
+
+	case p.status.TotalBytes > 0: // the size is known once the files have been checked
 		importStatus.Stage = v1alpha1.ImportRestoring
 	default:
 		importStatus.Stage = v1alpha1.ImportChecking
@@ -275,11 +282,11 @@ func (p restorePass) importedOutcome(report *backup.ImportReport) outcome {
 	}
 
 	return outcome{
-		ready:        declared.NotReady(v1alpha1.ReasonJoining, message),
-		restore:      p.status,
-		found:        true,
-		requeueAfter: nextStepDelay,
-		event:        event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseImported, message: message},
+		ready:          declared.NotReady(v1alpha1.ReasonJoining, message),
+		restore:        p.status,
+		databaseExists: true,
+		requeueAfter:   nextStepDelay,
+		event:          event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseImported, message: message},
 	}
 }
 

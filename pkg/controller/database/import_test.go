@@ -29,7 +29,7 @@ func importAnswer(state ag.TaskState, report backup.ImportReport) ag.TaskAnswer 
 	return a
 }
 
-// importing is a world whose object orders has importFrom, and whose group has the source old.
+// importing is a databaseFixture whose object orders has importFrom, and whose group has the source old.
 type importing struct {
 	*restoring
 	// certified are the replicas that got a certificate.

@@ -28,8 +28,9 @@ const (
 	unreachableReplicaTimeout = 2 * time.Minute
 )
 
-// isInitDue reports whether the init scripts must be handled before the database task, which would create an empty
-// database. request can be nil.
+// isInitDue reports whether this pass must work on the init scripts. They come before the ordinary database task, which
+// would create the database empty. They are due for an unfinished run, an init request, a new database, or a new join
+// request. request can be nil.
 func isInitDue(db *v1alpha1.SQLServerDatabase, server declared.Server, request *v1alpha1.Request) bool {
 	if _, held := outcomeIfHeldByRestore(db, server, request); held {
 		return false
@@ -64,7 +65,8 @@ type initPass struct {
 	status v1alpha1.DatabaseInitStatus
 }
 
-// reconcileInit advances spec.initScripts by one step. request can be nil.
+// reconcileInit advances spec.initScripts by one step, writes the status, and returns the delay until the next pass. A
+// pending join request fails if the scripts have failed or are blocked. request can be nil.
 func (r *Reconciler) reconcileInit(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
@@ -81,9 +83,9 @@ func (r *Reconciler) reconcileInit(
 	if isJoinRequest(request) {
 		ready := result.ready
 		if ready.Reason == v1alpha1.ReasonInitFailed || ready.Reason == v1alpha1.ReasonInitBlocked {
-			result.request = declared.RequestResult(request, v1alpha1.RequestFailed, ready.Reason, ready.Message)
+			result.requestResult = declared.RequestResult(request, v1alpha1.RequestFailed, ready.Reason, ready.Message)
 		} else {
-			result.request = joinRequestResult(request, outcome{ready: ready, step: result.step})
+			result.requestResult = joinRequestResult(request, outcome{ready: ready, step: result.step})
 		}
 	}
 
@@ -100,12 +102,12 @@ func (p *initPass) advanceRun(ctx context.Context) (outcome, error) {
 		return p.dropAndRerun(ctx)
 	}
 
-	if !p.db.InitUnfinished() {
+	if !p.db.InitUnfinished() { // no run is in progress, so begin one
 		if isJoinRequest(p.request) {
 			return p.beginRun(p.request.ID), nil
 		}
 
-		return p.beginRun(string(p.db.UID)), nil
+		return p.beginRun(string(p.db.UID)), nil // the automatic first run has the object's UID as its ID
 	}
 
 	// A new join request is the consent to create the database, for which the run may be waiting.
@@ -120,25 +122,26 @@ func (p *initPass) advanceRun(ctx context.Context) (outcome, error) {
 	return p.pollRun(ctx)
 }
 
-// beginRun returns the outcome that records a new run on the primary in the status. id is the object's UID for the
+// beginRun returns the outcome that records a new run on the primary in the status. runID is the object's UID for the
 // automatic first run, and otherwise the ID of a user's request.
-func (p *initPass) beginRun(id string) outcome {
-	p.status = v1alpha1.DatabaseInitStatus{ID: id, Phase: v1alpha1.InitRunning, Replica: p.server.Primary}
+func (p *initPass) beginRun(runID string) outcome {
+	p.status = v1alpha1.DatabaseInitStatus{ID: runID, Phase: v1alpha1.InitRunning, Replica: p.server.Primary}
 
 	return p.notReadyOutcome(v1alpha1.ReasonInitializing,
 		"looking for database "+p.db.DatabaseName()+" on "+p.server.Primary,
 		nextStepDelay)
 }
 
-func (p *initPass) notReadyOutcome(reason, message string, again time.Duration) outcome {
-	return outcome{ready: declared.NotReady(reason, message), init: &p.status, requeueAfter: again}
+// notReadyOutcome returns an outcome that stores the state of the run, with the condition Ready set to False.
+func (p *initPass) notReadyOutcome(reason, message string, requeueAfter time.Duration) outcome {
+	return outcome{ready: declared.NotReady(reason, message), init: &p.status, requeueAfter: requeueAfter}
 }
 
 // hasPrimaryChanged reports whether the replica of the run is no longer the primary.
 func (p *initPass) hasPrimaryChanged() bool { return p.status.Replica != p.server.Primary }
 
-// sendTask sends a task to the replica of the run, or polls it.
-func (p *initPass) sendTask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, error) {
+// sendTask sends an init task to the replica that runs the scripts. Sending the same task again polls it.
+func (p *initPass) sendTask(ctx context.Context, initTask ag.InitTask) (ag.TaskAnswer, error) {
 	replicaServer, err := p.server.ForReplica(ctx, p.reconciler.Client, p.status.Replica)
 	if err != nil {
 		return ag.TaskAnswer{}, err
@@ -148,29 +151,32 @@ func (p *initPass) sendTask(ctx context.Context, init ag.InitTask) (ag.TaskAnswe
 		return ag.TaskAnswer{}, errors.New(replicaServer.Why)
 	}
 
-	task := newDatabaseTask(p.db, p.server)
-	task.Collation = p.db.Spec.Collation
-	task.Outside = p.db.Spec.JoinMode == v1alpha1.JoinManual
-	task.Seen = p.db.Status.Found
-	task.Agreed = p.status.ID != string(p.db.UID)
+	databaseTask := newDatabaseTask(p.db, p.server)
+	databaseTask.Collation = p.db.Spec.Collation
+	databaseTask.Outside = p.db.Spec.JoinMode == v1alpha1.JoinManual
+	databaseTask.Seen = p.db.Status.Found
+	// a user has requested this run; the automatic one has the UID as its ID
+	databaseTask.Agreed = p.status.ID != string(p.db.UID)
 
-	init.Run = p.status.ID
+	initTask.Run = p.status.ID
 	kind := ag.TaskInit
-	if init.MasterKey != "" {
+	if initTask.MasterKey != "" {
 		kind = ag.TaskInitWithKey
 	}
 
-	return replicaServer.SendTask(ctx, p.reconciler.Tasks, p.db, fmt.Sprintf("/init/%s/%t", init.Run, init.Drop),
+	return replicaServer.SendTask(ctx, p.reconciler.Tasks, p.db,
+		fmt.Sprintf("/init/%s/%t", initTask.Run, initTask.Drop),
 		ag.Task{
 			Kind:     kind,
-			Database: &task,
-			Init:     &init,
+			Database: &databaseTask,
+			Init:     &initTask,
 		})
 }
 
-// pollRun asks the replica of the run for the state of the database, and sends the scripts if there is no database yet.
+// pollRun advances a run of the init scripts. It asks the run's replica what state the database is in. If there is no
+// database yet, it sends the scripts. Otherwise it ends the run as done, skipped or failed, or keeps waiting.
 func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
-	withdrawn := len(p.db.Spec.InitScripts) == 0
+	scriptsWereRemoved := len(p.db.Spec.InitScripts) == 0
 
 	isAutomaticRun := p.status.ID == string(p.db.UID) && p.status.Phase == v1alpha1.InitRunning
 	if p.hasPrimaryChanged() && p.db.Status.Found && isAutomaticRun {
@@ -178,13 +184,13 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 		return p.beginRun(p.status.ID), nil
 	}
 
-	answer, err := p.sendTask(ctx, ag.InitTask{Stop: withdrawn})
+	answer, err := p.sendTask(ctx, ag.InitTask{Stop: scriptsWereRemoved})
 	report := cmp.Or(answer.Init, &ag.InitReport{})
 	formerPrimaryUnreachable := err != nil && p.hasPrimaryChanged()
 	nothingLeftToStop := report.State != "" || tasks.IsManagerTooOld(answer, err) || formerPrimaryUnreachable
 
 	switch {
-	case withdrawn && nothingLeftToStop:
+	case scriptsWereRemoved && nothingLeftToStop:
 		return p.endRun(v1alpha1.InitSkipped, false, "spec.initScripts was removed"), nil
 	case report.State == ag.InitFinished:
 		result := p.endRun(v1alpha1.InitDone, true,
@@ -198,19 +204,21 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 		}
 
 		return result, nil
+		// InitForeign means that the database was not created for the scripts, and InitKept that it is used
+		// although they did not finish.
 	case report.State == ag.InitForeign && report.Empty && isListedInGroupSpec(p.server, p.db.DatabaseName()):
 		result := p.notReadyOutcome(v1alpha1.ReasonInitBlocked,
 			fmt.Sprintf("database %s is empty, and its init scripts cannot run: spec.databases of %s lists it, "+
 				"so it was created before this object. Run the scripts in it yourself, or remove spec.initScripts to "+
 				"use it as it is",
 				p.db.DatabaseName(), p.server.Key.Name), declared.RetryDelay)
-		result.found = true
+		result.databaseExists = true
 
 		return result, nil
 	case report.State == ag.InitForeign, report.State == ag.InitKept:
 		return p.endRun(v1alpha1.InitSkipped, true,
 			"database "+p.db.DatabaseName()+" exists, so no init script runs"), nil
-	case report.State == ag.InitUnfinished:
+	case report.State == ag.InitUnfinished: // a script has failed or was interrupted
 		p.status.ID = cmp.Or(report.Run, p.status.ID)
 
 		lastScriptChanged := p.reconciler.hasScriptChanged(ctx, p.db, report, report.Started-1)
@@ -221,21 +229,22 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 		return p.failRun(
 			"the init scripts did not finish, and " + p.status.Replica + " no longer has the database",
 		), nil
-	case report.State == ag.InitAbsent && p.hasPrimaryChanged():
+	case report.State == ag.InitAbsent && p.hasPrimaryChanged(): // start again on the new primary
 		return p.beginRun(p.status.ID), nil
 	case report.State == ag.InitAbsent:
-		init, why, err := p.reconciler.buildInitTask(ctx, p.db)
+		taskWithScripts, why, err := p.reconciler.buildInitTask(ctx, p.db)
 		if err != nil || why != "" {
 			return p.notReadyOutcome(v1alpha1.ReasonInitBlocked, why, declared.RetryDelay), err
 		}
 
-		return p.outcomeWithoutReport(p.sendTask(ctx, init)), nil
+		return p.outcomeWithoutReport(p.sendTask(ctx, taskWithScripts)), nil
 	}
 
 	return p.outcomeWithoutReport(answer, err), nil
 }
 
-// outcomeWithoutReport returns the outcome of a response that does not yet say what state the database is in.
+// outcomeWithoutReport converts the response to an init task into an outcome, for a response that has no report on the
+// database. The task is then still running, has only just ended, or has failed.
 func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome {
 	ready := storedReadyCondition(p.db)
 	switch {
@@ -256,7 +265,12 @@ func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome
 				p.status.Replica, initFailureAdvice(p.db, p.hasPrimaryChanged())), 3*taskPollInterval)
 	case err == nil && answer.State == ag.TaskRunning && answer.Step == ag.StepBeginning:
 		// Every inspection starts as a running task, so keep the condition until there is a result.
-		return outcome{ready: ready, step: p.db.Status.Step, requeueAfter: inspectionPollInterval, stale: true}
+		return outcome{
+			ready:                ready,
+			step:                 p.db.Status.Step,
+			requeueAfter:         inspectionPollInterval,
+			keepsStoredCondition: true,
+		}
 	case err == nil && answer.State == ag.TaskRunning:
 		result := p.notReadyOutcome(v1alpha1.ReasonInitializing, "running the init scripts on "+p.status.Replica,
 			taskPollInterval)
@@ -269,8 +283,9 @@ func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome
 			"looking for database "+p.db.DatabaseName()+" on "+p.status.Replica, inspectionPollInterval)
 	}
 
+	// The task has failed. Describe that like the failure of an ordinary database task.
 	result := databaseTaskOutcome(answer, err, p.server, newDatabaseTask(p.db, p.server))
-	result.found = false
+	result.databaseExists = false
 	if !needsPerson(result.ready) {
 		result.requeueAfter = 3 * taskPollInterval
 		if result.ready.Status == metav1.ConditionFalse {
@@ -281,27 +296,27 @@ func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome
 	return result
 }
 
-// endRun sets the final phase of the run, so that the next pass sends the ordinary database task. found is true if the
-// database exists.
-func (p *initPass) endRun(phase v1alpha1.InitPhase, found bool, message string) outcome {
+// endRun sets the final phase of the run, so that the next pass sends the ordinary database task.
+func (p *initPass) endRun(phase v1alpha1.InitPhase, databaseExists bool, message string) outcome {
 	p.status.Phase = phase
 	if isJoinRequest(p.request) {
 		p.status.ID = p.request.ID // so that the request now reaches the database task
 	}
 
 	result := p.notReadyOutcome(v1alpha1.ReasonJoining, message, nextStepDelay)
-	result.found = found
+	result.databaseExists = databaseExists
 
 	return result
 }
 
 // failRun marks the run as failed, and returns an outcome that says what has happened and what the user can do.
-func (p *initPass) failRun(what string) outcome {
+func (p *initPass) failRun(failure string) outcome {
 	p.status.Phase = v1alpha1.InitFailed
 	result := p.notReadyOutcome(
-		v1alpha1.ReasonInitFailed, what+". "+initFailureAdvice(p.db, p.hasPrimaryChanged()), declared.UserActionDelay,
+		v1alpha1.ReasonInitFailed, failure+". "+initFailureAdvice(p.db, p.hasPrimaryChanged()),
+		declared.UserActionDelay,
 	)
-	if p.db.Status.Init.Phase != v1alpha1.InitFailed {
+	if p.db.Status.Init.Phase != v1alpha1.InitFailed { // warn only once
 		result.event = event{
 			kind:    corev1.EventTypeWarning,
 			reason:  v1alpha1.ReasonInitFailed,
@@ -320,10 +335,10 @@ func (p *initPass) dropAndRerun(ctx context.Context) (outcome, error) {
 	name := p.db.DatabaseName()
 	respond := func(result, message string) outcome {
 		return outcome{
-			ready:        storedReadyCondition(p.db),
-			requeueAfter: inspectionPollInterval,
-			stale:        true,
-			request:      declared.RequestResult(request, result, "", message),
+			ready:                storedReadyCondition(p.db),
+			requeueAfter:         inspectionPollInterval,
+			keepsStoredCondition: true,
+			requestResult:        declared.RequestResult(request, result, "", message),
 		}
 	}
 	if !p.db.InitUnfinished() || request.Target != p.db.Status.Init.ID || len(p.db.Spec.InitScripts) == 0 {
@@ -342,28 +357,30 @@ func (p *initPass) dropAndRerun(ctx context.Context) (outcome, error) {
 	formerPrimaryUnreachable := err != nil && p.hasPrimaryChanged()
 
 	switch {
+	// Only this case, and a successful drop, continue after the switch with a new run.
 	case formerPrimaryUnreachable &&
 		(request.At == nil || p.reconciler.Clock.Since(request.At.Time) >= unreachableReplicaTimeout):
 		message = fmt.Sprintf("%s does not respond, and may still have the unfinished database %s",
 			p.status.Replica, name)
 	case err != nil:
-		//nolint:nilerr // the answer tells it
+		//nolint:nilerr // the request's result reports it
 		return respond(v1alpha1.RequestRunning, "waiting for "+p.status.Replica+" to respond"), nil
 	case answer.State == ag.TaskRunning, answer.State == ag.TaskRefused && !tasks.IsManagerTooOld(answer, nil):
 		return respond(v1alpha1.RequestRunning, "dropping the unfinished database "+name+" on "+p.status.Replica), nil
 	case answer.Error != nil:
 		_, why := ag.SplitPersonError(answer.Error.Error())
-		return respond(v1alpha1.RequestFailed, why), nil //nolint:nilerr // the answer tells it
-	// A database from this request's own run is accepted: the cache was behind, and the drop has already happened.
+		return respond(v1alpha1.RequestFailed, why), nil //nolint:nilerr // the request's result reports it
+	// The database is still there. That is no fault if this request's own run has created it: an earlier pass has then
+	// done the drop, and the cache was behind.
 	case answer.Init == nil || (answer.Init.State != ag.InitAbsent && answer.Init.Run != request.ID):
 		return respond(v1alpha1.RequestRefused,
 			"database "+name+" is not the unfinished one any more, so it was not dropped"), nil
 	}
 
-	o := p.beginRun(request.ID)
+	result := p.beginRun(request.ID)
 	message += "; the init scripts start again on " + p.server.Primary
-	o.request = declared.RequestResult(request, v1alpha1.RequestDone, "", message)
-	o.event = event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseDropped, message: message}
+	result.requestResult = declared.RequestResult(request, v1alpha1.RequestDone, "", message)
+	result.event = event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseDropped, message: message}
 
-	return o, nil
+	return result, nil
 }

@@ -29,34 +29,36 @@ func scriptContents(scripts []script) (all []ag.InitScript) {
 	return all
 }
 
-// buildInitTask returns the task that runs the scripts. why says what keeps them from running.
+// buildInitTask returns the task that runs the init scripts, with their contents and the password of the master key, if
+// any. whyBlocked is not empty if a script or the password cannot be used.
 func (r *Reconciler) buildInitTask(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-) (task ag.InitTask, why string, err error) {
-	scripts, why, err := r.readScripts(ctx, db)
+) (task ag.InitTask, whyBlocked string, err error) {
+	scripts, whyBlocked, err := r.readScripts(ctx, db)
 	task.Scripts = scriptContents(scripts)
-	if err == nil && why == "" && db.Spec.MasterKeyPasswordSecretRef != nil {
-		task.MasterKey, _, why, err = r.masterKeyPassword(ctx, db)
+	if err == nil && whyBlocked == "" && db.Spec.MasterKeyPasswordSecretRef != nil {
+		task.MasterKey, _, whyBlocked, err = r.readMasterKeyPassword(ctx, db)
 	}
 
-	return task, why, err
+	return task, whyBlocked, err
 }
 
-// readScripts reads and checks all init scripts. why says what keeps them from running.
+// readScripts reads and parses all of spec.initScripts. whyBlocked is not empty if a script is missing or invalid, or
+// if the scripts are too large. Only a failure of the API server is an error.
 func (r *Reconciler) readScripts(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
-) (all []script, why string, err error) {
-	size := 0
+) (scripts []script, whyBlocked string, err error) {
+	totalBytes := 0
 	for i, ref := range db.Spec.InitScripts {
-		content, why, err := r.readScript(ctx, db.Namespace, ref)
-		if err != nil || why != "" {
-			return nil, "cannot read " + scriptName(db, i) + ": " + why, err
+		content, whyBlocked, err := r.readScript(ctx, db.Namespace, ref)
+		if err != nil || whyBlocked != "" {
+			return nil, "cannot read " + scriptName(db, i) + ": " + whyBlocked, err
 		}
 
-		size += len(content)
-		if size > initscript.MaxBytes {
+		totalBytes += len(content)
+		if totalBytes > initscript.MaxBytes {
 			return nil, fmt.Sprintf("the init scripts have more than %s together; import a backup instead",
 				humanize.Size(initscript.MaxBytes)), nil
 		}
@@ -66,10 +68,10 @@ func (r *Reconciler) readScripts(
 			return nil, fmt.Sprintf("cannot run %s: %v", scriptName(db, i), refusal), nil
 		}
 
-		all = append(all, script{content: content, digest: parsed.Digest})
+		scripts = append(scripts, script{content: content, digest: parsed.Digest})
 	}
 
-	return all, "", nil
+	return scripts, "", nil
 }
 
 // readScript returns a script from its Secret or ConfigMap, or why it cannot be read. It asks the API server, because
@@ -146,10 +148,10 @@ var messageMeanings = map[int32]string{
 
 const noRights = "init scripts have no rights outside of their database"
 
-// describeInitFailure says how an unfinished run has ended. changed is true if its last script is not the
-// one in the spec.
-func describeInitFailure(db *v1alpha1.SQLServerDatabase, report ag.InitReport, changed bool) string {
-	if report.Failure == nil && report.Started == 0 { // the record can also be lost
+// describeInitFailure tells the user where and why a run of the init scripts stopped. report.Started and report.Ended
+// count scripts. lastScriptChanged is true if the script that was started last has been edited since.
+func describeInitFailure(db *v1alpha1.SQLServerDatabase, report ag.InitReport, lastScriptChanged bool) string {
+	if report.Failure == nil && report.Started == 0 { // no script has started, or the record of the run is lost
 		return "the init scripts were interrupted"
 	}
 
@@ -159,7 +161,7 @@ func describeInitFailure(db *v1alpha1.SQLServerDatabase, report ag.InitReport, c
 
 	name := scriptName(db, max(report.Started-1, 0))
 	failure := report.Failure
-	if changed {
+	if lastScriptChanged {
 		name = fmt.Sprintf("init script %d (as it was before it was changed)", report.Started)
 	}
 
@@ -184,7 +186,7 @@ func describeInitFailure(db *v1alpha1.SQLServerDatabase, report ag.InitReport, c
 			"which may be read-only or have a DDL trigger that refuses it: %s", name, msg)
 	case ag.InitNoMasterKey:
 		return "no init script has started, because creating the master key failed with " + msg
-	case ag.InitError:
+	case ag.InitError: // an ordinary SQL error, described below
 	}
 
 	return fmt.Sprintf("%s failed at line %d with %s", name, failure.Line, msg)
@@ -193,12 +195,12 @@ func describeInitFailure(db *v1alpha1.SQLServerDatabase, report ag.InitReport, c
 // initFailureAdvice says what a user can do about a failed run. After the primary has changed, the database cannot be
 // used as it is, because it is on a replica from which it cannot join the group.
 func initFailureAdvice(db *v1alpha1.SQLServerDatabase, primaryChanged bool) string {
-	keep := "To use the database as it is, remove spec.initScripts."
+	adviceOnKeeping := "To use the database as it is, remove spec.initScripts."
 	if primaryChanged {
-		keep = "The database is not on the primary."
+		adviceOnKeeping = "The database is not on the primary."
 	}
 
-	return "No script runs again by itself. " + keep + " To drop it and run all scripts again: " +
+	return "No script runs again by itself. " + adviceOnKeeping + " To drop it and run all scripts again: " +
 		advice.For(db.Namespace, db.Spec.ServerRef.Name).InitAgain(db.DatabaseName())
 }
 
@@ -241,19 +243,20 @@ func (r *Reconciler) initDifferences(
 	return differences
 }
 
-// hasScriptChanged reports whether a script of the spec is known to differ from the one that the run had at that index.
+// hasScriptChanged reports whether the init script at an index has been edited since it ran. It compares the script's
+// digest with the one in the report of the run. It returns false if the script is missing or unreadable.
 func (r *Reconciler) hasScriptChanged(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	report *ag.InitReport,
-	i int,
+	index int,
 ) bool {
-	if i < 0 || i >= min(len(report.Digests), len(db.Spec.InitScripts)) {
+	if index < 0 || index >= min(len(report.Digests), len(db.Spec.InitScripts)) {
 		return false
 	}
 
-	content, why, err := r.readScript(ctx, db.Namespace, db.Spec.InitScripts[i])
+	content, why, err := r.readScript(ctx, db.Namespace, db.Spec.InitScripts[index])
 	parsed, _ := initscript.Read(db.DatabaseName(), content)
 
-	return err == nil && why == "" && parsed.Digest != report.Digests[i]
+	return err == nil && why == "" && parsed.Digest != report.Digests[index]
 }

@@ -17,11 +17,11 @@ import (
 )
 
 // scripted has a database with a script in a Secret.
-func scripted(t *testing.T, labels map[string]string, change ...func(*v1alpha1.SQLServerDatabase)) *world {
+func scripted(t *testing.T, labels map[string]string, change ...func(*v1alpha1.SQLServerDatabase)) *databaseFixture {
 	t.Helper()
 	db := database("orders", change...)
 	db.Spec.InitScripts = []v1alpha1.InitScript{{SecretKeyRef: &v1alpha1.ScriptKey{Name: "s", Key: "a.sql"}}}
-	w := newWorld(t, db, &corev1.Secret{
+	w := newDatabaseFixture(t, db, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "s", Labels: labels},
 		Data:       map[string][]byte{"a.sql": []byte("SELECT 1")},
 	})
@@ -33,7 +33,7 @@ func scripted(t *testing.T, labels map[string]string, change ...func(*v1alpha1.S
 var usable = map[string]string{v1alpha1.LabelUsable: "true"}
 
 // step is exactly one pass.
-func (w *world) step() *v1alpha1.SQLServerDatabase {
+func (w *databaseFixture) step() *v1alpha1.SQLServerDatabase {
 	w.t.Helper()
 	key := client.ObjectKey{Namespace: "data", Name: "orders"}
 
@@ -46,14 +46,14 @@ func (w *world) step() *v1alpha1.SQLServerDatabase {
 	return d
 }
 
-func (w *world) reports(r ag.InitReport) *v1alpha1.SQLServerDatabase {
+func (w *databaseFixture) reports(r ag.InitReport) *v1alpha1.SQLServerDatabase {
 	w.t.Helper()
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Init: &r}
 
 	return w.step()
 }
 
-func (w *world) sentScripts() bool {
+func (w *databaseFixture) sentScripts() bool {
 	return slices.ContainsFunc(w.m.Asked, func(t ag.Task) bool { return t.Init != nil && len(t.Init.Scripts) > 0 })
 }
 

@@ -20,15 +20,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// keyOutcome is the condition MasterKeyReady, and status.masterKeyChecked if that is True. The zero value removes both.
-type keyOutcome struct {
-	ready   metav1.Condition
-	checked string
+// masterKeyOutcome is the condition MasterKeyReady, and status.masterKeyChecked if that is True. The zero
+// value removes both.
+type masterKeyOutcome struct {
+	ready        metav1.Condition
+	inputsDigest string
 }
 
-// masterKeyPassword returns the password from spec.masterKeyPasswordSecretRef, or why the Secret cannot be used.
+// readMasterKeyPassword returns the password from spec.masterKeyPasswordSecretRef, or why the Secret cannot be used.
 // version changes whenever the Secret does.
-func (r *Reconciler) masterKeyPassword(
+func (r *Reconciler) readMasterKeyPassword(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 ) (_ ag.Password, version, why string, _ error) {
@@ -50,25 +51,27 @@ func (r *Reconciler) masterKeyPassword(
 	return ag.Password(password), string(secret.UID) + "/" + secret.ResourceVersion, "", nil
 }
 
-// withMasterKey adds the master key to the outcome of a database task that has ended. seen is that task's report.
+// withMasterKey makes sure that the replicas have the password of the database's master key, and adds the condition
+// MasterKeyReady to the outcome. It runs after a database task has ended. keyReport is what that task has found out
+// about the key.
 func (r *Reconciler) withMasterKey(
 	ctx context.Context,
 	result outcome,
 	db *v1alpha1.SQLServerDatabase,
 	server declared.Server,
-	seen *ag.MasterKeyReport,
+	keyReport *ag.MasterKeyReport,
 ) outcome {
-	result.key = &keyOutcome{}
-	if !result.found {
+	result.masterKey = &masterKeyOutcome{} // the zero value removes the condition
+	if !result.databaseExists {
 		return result
 	}
 
-	key, err := r.ensureMasterKey(ctx, db, server, seen)
+	key, err := r.ensureMasterKey(ctx, db, server, keyReport)
 	if err != nil {
 		key.ready = declared.ReadyUnknown(v1alpha1.ReasonNotChecked, err.Error())
 	}
 
-	result.key = &key
+	result.masterKey = &key
 
 	switch key.ready.Status {
 	case metav1.ConditionFalse:
@@ -76,24 +79,26 @@ func (r *Reconciler) withMasterKey(
 		result.requeueAfter = min(result.requeueAfter, declared.UserActionDelay)
 	case metav1.ConditionUnknown:
 		result.requeueAfter = min(result.requeueAfter, declared.RetryDelay)
-	case metav1.ConditionTrue:
+	case metav1.ConditionTrue: // nothing to report or retry
 	}
 
 	return result
 }
 
-// ensureMasterKey has the primary verify the password of the master key, and only then gives it to the secondaries. It
-// sends no task while nothing has changed since that last succeeded. status.masterKeyChecked holds a digest of the
-// inputs for that purpose. seen is what the database task has reported about the key, or nil.
+// ensureMasterKey stores the password of the database's master key on every data replica. The primary comes first,
+// because only it can verify the password.
+//
+// After a success, status.masterKeyChecked holds a digest of the inputs. No task is sent while that digest stays the
+// same. keyReport is what the database task has found out about the key, or nil.
 func (r *Reconciler) ensureMasterKey(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
 	server declared.Server,
-	seen *ag.MasterKeyReport,
-) (keyOutcome, error) {
-	password, version, why, err := r.masterKeyPassword(ctx, db)
+	keyReport *ag.MasterKeyReport,
+) (masterKeyOutcome, error) {
+	password, secretVersion, why, err := r.readMasterKeyPassword(ctx, db)
 	if err != nil || why != "" {
-		return keyOutcome{
+		return masterKeyOutcome{
 			ready: declared.NotReady(v1alpha1.ReasonMasterKeyBlocked,
 				"cannot read the password of the master key: "+why),
 		}, err
@@ -101,7 +106,7 @@ func (r *Reconciler) ensureMasterKey(
 
 	var secondaries []declared.Server
 	inputs := []string{
-		version,
+		secretVersion,
 		server.Primary,
 		server.Pod.UID,
 		fmt.Sprint(server.Epoch),
@@ -115,7 +120,7 @@ func (r *Reconciler) ensureMasterKey(
 
 			replicaServer, err := server.ForReplica(ctx, r.Client, replica)
 			if err != nil {
-				return keyOutcome{}, err
+				return masterKeyOutcome{}, err
 			}
 
 			// The pod's UID is an input, because a new pod may have an empty volume.
@@ -124,20 +129,23 @@ func (r *Reconciler) ensureMasterKey(
 		}
 	}
 
-	readyOutcome := func(key *ag.MasterKeyReport) keyOutcome {
+	readyOutcome := func(key *ag.MasterKeyReport) masterKeyOutcome {
 		sum := sha256.Sum256(fmt.Appendf(nil, "%q %v", inputs, key))
 		message := "the password opens the master key, and is stored on every server that has the database"
 
-		return keyOutcome{ready: declared.Ready(message + flawNote(password)), checked: hex.EncodeToString(sum[:8])}
+		return masterKeyOutcome{
+			ready:        declared.Ready(message + flawNote(password)),
+			inputsDigest: hex.EncodeToString(sum[:8]),
+		}
 	}
-	if o := readyOutcome(seen); seen != nil && o.checked == db.Status.MasterKeyChecked {
-		return o, nil
+	if unchanged := readyOutcome(keyReport); keyReport != nil && unchanged.inputsDigest == db.Status.MasterKeyChecked {
+		return unchanged, nil
 	}
 
 	task := ag.MasterKeyTask{Database: db.DatabaseName(), Password: password}
 
 	key, fault := r.sendMasterKey(ctx, db, server, task)
-	task.Copy = true
+	task.Copy = true // a secondary stores the password without verifying it
 	if fault == nil && key != nil && key.Grouped {
 		for _, replicaServer := range secondaries {
 			_, secondaryFault := r.sendMasterKey(ctx, db, replicaServer, task)
@@ -149,14 +157,14 @@ func (r *Reconciler) ensureMasterKey(
 
 	if fault != nil {
 		fault.Message += flawNote(password)
-		return keyOutcome{ready: *fault}, nil
+		return masterKeyOutcome{ready: *fault}, nil
 	}
 
 	return readyOutcome(key), nil
 }
 
-// flawNote names invisible characters in a password, for the end of a message. They stay part of the password, because
-// a master key may have been created with them.
+// flawNote returns a remark for the end of a message if the password has invisible characters, and otherwise "". The
+// operator does not strip such characters, because the master key may have been created with them.
 func flawNote(password ag.Password) string {
 	flaw := passwordflaw.Describe(string(password))
 	if flaw == "" {
@@ -174,9 +182,10 @@ func (r *Reconciler) sendMasterKey(
 	replicaServer declared.Server,
 	task ag.MasterKeyTask,
 ) (_ *ag.MasterKeyReport, fault *metav1.Condition) {
-	cannot := "cannot store the password of the master key on " + replicaServer.Primary + ": "
+	// Primary is the replica that receives the task, which can be a secondary here.
+	failurePrefix := "cannot store the password of the master key on " + replicaServer.Primary + ": "
 	if replicaServer.Why != "" {
-		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, cannot+replicaServer.Why))
+		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, failurePrefix+replicaServer.Why))
 	}
 
 	answer, err := replicaServer.SendTask(ctx, r.Tasks, db, "/master-key", ag.Task{
@@ -190,22 +199,23 @@ func (r *Reconciler) sendMasterKey(
 				replicaServer.Primary,
 				advice.For(db.Namespace, replicaServer.Key.Name).RestartReplica(replicaServer.Primary))))
 	case err != nil:
-		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, cannot+err.Error()))
+		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, failurePrefix+err.Error()))
 	case answer.State == ag.TaskDone:
 		return answer.MasterKey, nil
-	case taskErr.Kind == ag.ErrPerson:
+	case taskErr.Kind == ag.ErrPerson: // a person must act
 		_, message := ag.SplitPersonError(taskErr.Message)
 		return nil, new(declared.NotReady(v1alpha1.ReasonMasterKeyBlocked, message))
-	case taskErr.Kind == ag.ErrMsg:
+	case taskErr.Kind == ag.ErrMsg: // SQL Server has returned an error
 		return nil, new(declared.NotReady(v1alpha1.ReasonMasterKeyPasswordMissing,
-			cannot+taskErr.Error()+"; the operator tries again every minute, and after a failover"))
+			failurePrefix+taskErr.Error()+"; the operator tries again every minute, and after a failover"))
 	default:
-		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, cannot+taskErr.Error()))
+		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, failurePrefix+taskErr.Error()))
 	}
 }
 
-// fillMasterKey writes key into the status. A nil key keeps what is there, unless the spec no longer names a password.
-func fillMasterKey(db *v1alpha1.SQLServerDatabase, key *keyOutcome, now metav1.Time) {
+// fillMasterKey updates the condition MasterKeyReady and status.masterKeyChecked. It removes both if the spec names no
+// password, or if key is the zero value. Otherwise a nil key leaves them as they are.
+func fillMasterKey(db *v1alpha1.SQLServerDatabase, key *masterKeyOutcome, now metav1.Time) {
 	switch status := &db.Status; {
 	case db.Spec.MasterKeyPasswordSecretRef == nil, key != nil && key.ready.Status == "":
 		status.MasterKeyChecked = ""
@@ -215,7 +225,7 @@ func fillMasterKey(db *v1alpha1.SQLServerDatabase, key *keyOutcome, now metav1.T
 		ready.Type = v1alpha1.ConditionMasterKeyReady
 		ready.ObservedGeneration = db.Generation
 		ready.LastTransitionTime = now
-		status.MasterKeyChecked = key.checked
+		status.MasterKeyChecked = key.inputsDigest
 		meta.SetStatusCondition(&status.Conditions, ready)
 	}
 }

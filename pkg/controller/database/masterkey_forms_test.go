@@ -11,7 +11,7 @@ func TestMasterKey_HasTheSamePasswordInEachSavedForm(t *testing.T) {
 
 	for name, content := range savedtext.Forms(keyPassword + "\n") {
 		t.Run(name, func(t *testing.T) {
-			w := newKeyWorld(t)
+			w := newMasterKeyFixture(t)
 			w.must(w.Update(t.Context(), keySecret(content, usable)))
 
 			w.sends(everyReplica, "True", "AsExpected", "")
@@ -22,7 +22,7 @@ func TestMasterKey_HasTheSamePasswordInEachSavedForm(t *testing.T) {
 func TestMasterKey_NamesABlankAfterThePassword(t *testing.T) {
 	t.Parallel()
 
-	w := newKeyWorld(t)
+	w := newMasterKeyFixture(t)
 	w.must(w.Update(t.Context(), keySecret(keyPassword+" \r\n", usable)))
 
 	w.sends("demo-0", "False", "MasterKeyBlocked", "ends with a space")

@@ -20,9 +20,9 @@ import (
 
 const keyPassword = "Key;Passw0rd"
 
-// keyWorld has a database whose master key opens with keyPassword, and is its instance managers.
-type keyWorld struct {
-	*world
+// masterKeyFixture has a database whose master key opens with keyPassword, and is its instance managers.
+type masterKeyFixture struct {
+	*databaseFixture
 	key ag.MasterKeyReport
 	// faults are the answers of replicas to the task, and got the replicas that it has reached in the last pass.
 	faults map[string]ag.TaskAnswer
@@ -47,10 +47,10 @@ func replicaPod(name, uid string) *corev1.Pod {
 	}
 }
 
-func newKeyWorld(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *keyWorld {
+func newMasterKeyFixture(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *masterKeyFixture {
 	t.Helper()
-	w := &keyWorld{key: ag.MasterKeyReport{Family: "F", Grouped: true, Modified: "1"}}
-	w.world = newWorld(
+	w := &masterKeyFixture{key: ag.MasterKeyReport{Family: "F", Grouped: true, Modified: "1"}}
+	w.databaseFixture = newDatabaseFixture(
 		t,
 		database("orders", append(change, declaresKey)...),
 		keySecret("\ufeff"+keyPassword+"\r\n", usable),
@@ -63,7 +63,13 @@ func newKeyWorld(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *key
 	return w
 }
 
-func (w *keyWorld) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
+func (w *masterKeyFixture) Task(
+	_ context.Context,
+	_ ag.Key,
+	replica string,
+	_ ag.Pod,
+	t ag.Task,
+) (ag.TaskAnswer, error) {
 	if t.Kind == ag.TaskMasterKey {
 		w.got = append(w.got, replica)
 		if a, ok := w.faults[replica]; ok {
@@ -81,7 +87,7 @@ func (w *keyWorld) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t
 	return ag.TaskAnswer{State: ag.TaskDone, MasterKey: new(w.key)}, nil
 }
 
-func (w *keyWorld) must(err error) {
+func (w *masterKeyFixture) must(err error) {
 	w.t.Helper()
 
 	if err != nil {
@@ -90,7 +96,11 @@ func (w *keyWorld) must(err error) {
 }
 
 // sends runs a pass. The database stays ready whatever becomes of its key.
-func (w *keyWorld) sends(to string, status metav1.ConditionStatus, reason, text string) *v1alpha1.SQLServerDatabase {
+func (w *masterKeyFixture) sends(
+	to string,
+	status metav1.ConditionStatus,
+	reason, text string,
+) *v1alpha1.SQLServerDatabase {
 	w.t.Helper()
 	w.got = nil
 	d := w.step()
@@ -118,7 +128,7 @@ const everyReplica = "demo-0 demo-1 demo-2"
 func TestMasterKey_IsSentAfterEachChangeAndNotAtRest(t *testing.T) {
 	t.Parallel()
 
-	w := newKeyWorld(t)
+	w := newMasterKeyFixture(t)
 	group := func(change func(*v1alpha1.SQLServerAvailabilityGroup)) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		w.must(w.Get(t.Context(), client.ObjectKey{Namespace: "data", Name: "demo"}, g))
@@ -167,7 +177,7 @@ func TestMasterKey_IsSentAfterEachChangeAndNotAtRest(t *testing.T) {
 
 func TestMasterKey_OnlyAProvenPasswordOfAUsableSecretReachesSecondaries(t *testing.T) {
 	t.Parallel()
-	w := newKeyWorld(t)
+	w := newMasterKeyFixture(t)
 	w.sends(everyReplica, "True", "AsExpected", "")
 	w.must(w.Update(t.Context(), keySecret("Another;Passw0rd", usable)))
 	w.sends("demo-0", "False", "MasterKeyBlocked", "it does not open")
@@ -185,7 +195,7 @@ func TestMasterKey_OnlyAProvenPasswordOfAUsableSecretReachesSecondaries(t *testi
 
 func TestMasterKey_AReplicaThatFailsHoldsNoOtherUp(t *testing.T) {
 	t.Parallel()
-	w := newKeyWorld(t)
+	w := newMasterKeyFixture(t)
 	w.faults = map[string]ag.TaskAnswer{
 		"demo-1": {State: ag.TaskRefused, Error: &ag.Error{Message: advice.TooOldForTask}},
 	}
@@ -200,7 +210,7 @@ func TestMasterKey_AReplicaThatFailsHoldsNoOtherUp(t *testing.T) {
 
 func TestMasterKey_OfAnInstance(t *testing.T) {
 	t.Parallel()
-	w := newKeyWorld(t, func(d *v1alpha1.SQLServerDatabase) { d.Spec.ServerRef.Name = "single" })
+	w := newMasterKeyFixture(t, func(d *v1alpha1.SQLServerDatabase) { d.Spec.ServerRef.Name = "single" })
 	w.key.Grouped = false
 	w.sends("single-0", "True", "AsExpected", "")
 	w.sends("", "True", "AsExpected", "")
@@ -232,7 +242,7 @@ func TestMasterKey_InitScriptsWaitForItsSecretAndNeedANewKindOfTask(t *testing.T
 
 func TestMasterKey_ItsPasswordIsNoInitScript(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, keySecret(keyPassword, usable), database("orders", func(d *v1alpha1.SQLServerDatabase) {
+	w := newDatabaseFixture(t, keySecret(keyPassword, usable), database("orders", func(d *v1alpha1.SQLServerDatabase) {
 		d.Spec.InitScripts = []v1alpha1.InitScript{{
 			SecretKeyRef: &v1alpha1.ScriptKey{Name: "key", Key: v1alpha1.MasterKeyPasswordKey},
 		}}

@@ -19,24 +19,24 @@ import (
 // outcome is the result of one pass, from which the status is filled.
 type outcome struct {
 	ready metav1.Condition
-	// stale is true if ready is the stored condition, which says nothing new about this generation.
-	stale bool
-	// found is true if the database is known to exist.
-	found   bool
-	step    string
-	percent int
-	// backup names a backup that the task has taken and that the user must keep.
-	backup string
-	// ended is true when the task has finished. Only then is differences valid.
-	ended       bool
+	// keepsStoredCondition is true if ready is the stored condition, which says nothing new about this generation.
+	keepsStoredCondition bool
+	// databaseExists is true if the database is known to exist.
+	databaseExists bool
+	step           string
+	percent        int
+	// backupToKeep names a backup that the task has taken and that the user must keep.
+	backupToKeep string
+	// taskEnded is true when the task has finished. Only then is differences valid.
+	taskEnded   bool
 	differences []string
 
 	// Each of these replaces its part of the status, unless it is nil.
-	request     *v1alpha1.LastRequestStatus
-	restore     *v1alpha1.DatabaseRestoreStatus
-	init        *v1alpha1.DatabaseInitStatus
-	key         *keyOutcome
-	replacement *v1alpha1.DatabaseReplacementStatus
+	requestResult *v1alpha1.LastRequestStatus
+	restore       *v1alpha1.DatabaseRestoreStatus
+	init          *v1alpha1.DatabaseInitStatus
+	masterKey     *masterKeyOutcome
+	replacement   *v1alpha1.DatabaseReplacementStatus
 
 	event        event
 	requeueAfter time.Duration
@@ -56,7 +56,8 @@ func needsPerson(c metav1.Condition) bool {
 	return ag.NeedsPerson(c.Reason) && c.Status == metav1.ConditionFalse
 }
 
-// databaseTaskOutcome converts the instance manager's response to a task into an outcome.
+// databaseTaskOutcome converts the instance manager's response to a database task into an outcome: the condition Ready,
+// and the delay until the next pass.
 func databaseTaskOutcome(answer ag.TaskAnswer, err error, server declared.Server, task ag.DatabaseTask) outcome {
 	switch {
 	case managerapi.IsUnsupported(err):
@@ -88,6 +89,7 @@ func databaseTaskOutcome(answer ag.TaskAnswer, err error, server declared.Server
 		}
 	}
 
+	// The task has failed. Its error has a reason code only if a person must act.
 	reason, message := ag.SplitPersonError(answer.Error.Message)
 	switch {
 	case reason != "":
@@ -96,7 +98,7 @@ func databaseTaskOutcome(answer ag.TaskAnswer, err error, server declared.Server
 		case v1alpha1.ReasonHistoryUnknown, v1alpha1.ReasonOnAnotherReplica:
 			result.requeueAfter = declared.RetryDelay // this depends on another replica, whose state may change soon
 		default:
-			result.found = reason != v1alpha1.ReasonDropped
+			result.databaseExists = reason != v1alpha1.ReasonDropped
 		}
 
 		return result
@@ -113,10 +115,10 @@ func databaseTaskOutcome(answer ag.TaskAnswer, err error, server declared.Server
 	}
 }
 
-// succeededOutcome returns the outcome of a task that has succeeded on the primary. Other replicas may
-// still lack the database.
+// succeededOutcome returns the outcome of a database task that has succeeded on the primary. The database is ready,
+// unless the group's status lists it as missing on some replica.
 func succeededOutcome(server declared.Server, task ag.DatabaseTask) outcome {
-	result := outcome{found: true, requeueAfter: declared.IdleDelay}
+	result := outcome{databaseExists: true, requeueAfter: declared.IdleDelay}
 	result.ready = declared.Ready(fmt.Sprintf("database %s is in availability group %s", task.Name, server.Key.Name))
 	if task.Group == "" {
 		result.ready.Message = fmt.Sprintf("database %s is on %s", task.Name, server.Primary)
@@ -124,13 +126,14 @@ func succeededOutcome(server declared.Server, task ag.DatabaseTask) outcome {
 
 	for _, outside := range outsideDatabases(server) {
 		switch {
-		case !strings.EqualFold(outside.Name, task.Name):
-		// Replicas are named only for a database outside the group. After a join, such an entry is out of date.
+		case !strings.EqualFold(outside.Name, task.Name): // the entry is about another database
+
+			// The status lists the database as outside the group, but a user's request (Agreed) has just added it.
 		case task.Outside && len(outside.Replicas) > 0 && task.Agreed:
 			result.step = "waiting for the group to report the database"
 			result.ready = declared.NotReady(v1alpha1.ReasonJoining, result.step)
 			result.requeueAfter = taskPollInterval
-		case task.Outside && len(outside.Replicas) > 0:
+		case task.Outside && len(outside.Replicas) > 0: // the database stays outside the group on purpose
 			result.ready.Message = fmt.Sprintf("database %s is on %s only, as joinMode Manual says",
 				task.Name, server.Primary)
 		case outside.Reason == v1alpha1.ReasonCopyInTheWay:
@@ -156,7 +159,7 @@ func joinRequestResult(request *v1alpha1.Request, result outcome) *v1alpha1.Last
 	// After the primary's task has ended, the reason Joining only means that some secondaries are still being seeded.
 	isReadyOrSeeding := ready.Status == metav1.ConditionTrue || ready.Reason == v1alpha1.ReasonJoining
 	switch {
-	case result.found && result.step == "" && isReadyOrSeeding:
+	case result.databaseExists && result.step == "" && isReadyOrSeeding:
 		return declared.RequestResult(request, v1alpha1.RequestDone, "", "the database is in the group")
 	case ready.Reason == v1alpha1.ReasonCopyInTheWay, ready.Reason == v1alpha1.ReasonOnAnotherReplica:
 		return declared.RequestResult(request, v1alpha1.RequestFailed, ready.Reason, ready.Message)
@@ -170,16 +173,17 @@ func joinRequestResult(request *v1alpha1.Request, result outcome) *v1alpha1.Last
 	return declared.RequestResult(request, v1alpha1.RequestRunning, "", message)
 }
 
-// fillStatus writes the outcome into the status.
+// fillStatus writes the outcome into the database's status. A part that the outcome does not have, such as the restore,
+// keeps its stored value.
 func (o outcome) fillStatus(db *v1alpha1.SQLServerDatabase, now time.Time) {
 	status := &db.Status
-	status.Found = status.Found || o.found
+	status.Found = status.Found || o.databaseExists
 
 	status.Step = o.step
 
 	status.ProgressPercent = int32(min(o.percent, 100)) //nolint:gosec // at most 100
-	status.JoinBackup = cmp.Or(o.backup, status.JoinBackup)
-	if o.ended {
+	status.JoinBackup = cmp.Or(o.backupToKeep, status.JoinBackup)
+	if o.taskEnded {
 		status.Differences = o.differences
 	}
 
@@ -189,15 +193,16 @@ func (o outcome) fillStatus(db *v1alpha1.SQLServerDatabase, now time.Time) {
 		status.Restore.Request = nil // so the same request counts as a new one when it is added again
 	}
 
-	if i := db.Import(); i != nil && db.Spec.ImportFrom == nil {
-		i.Request = nil
+	if importStatus := db.Import(); importStatus != nil && db.Spec.ImportFrom == nil {
+		importStatus.Request = nil
 	}
 
 	status.Init = cmp.Or(o.init, status.Init)
-	fillMasterKey(db, o.key, metav1.NewTime(now))
-	declared.FillStatus(db, o.ready, o.request, now)
+	fillMasterKey(db, o.masterKey, metav1.NewTime(now))
+	declared.FillStatus(db, o.ready, o.requestResult, now)
 
-	if o.stale {
+	// FillStatus has given the condition the current generation. Undo that if this pass has not checked it.
+	if o.keepsStoredCondition {
 		ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady)
 		ready.ObservedGeneration = o.ready.ObservedGeneration
 	}

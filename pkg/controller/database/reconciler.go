@@ -60,6 +60,7 @@ func (r *Reconciler) reconcileDatabase(
 	db *v1alpha1.SQLServerDatabase,
 	server declared.Server,
 ) (time.Duration, error) {
+	// A newly started operator checks its groups first.
 	if delay := r.Start.Delay(db, server); delay > 0 {
 		return delay, nil
 	}
@@ -123,15 +124,15 @@ func (r *Reconciler) ensureDatabase(
 		}
 	case request != nil && request.Kind == v1alpha1.RequestCutover:
 		return outcome{
-			ready:        storedReadyCondition(db),
-			requeueAfter: taskPollInterval,
-			request:      refuseCutover(db, request),
+			ready:         storedReadyCondition(db),
+			requeueAfter:  taskPollInterval,
+			requestResult: refuseCutover(db, request),
 		}
 	case request != nil && request.Kind != v1alpha1.RequestJoin:
 		return outcome{
 			ready:        storedReadyCondition(db),
 			requeueAfter: taskPollInterval,
-			request: declared.RequestResult(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
+			requestResult: declared.RequestResult(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
 				fmt.Sprintf("a database has no request %q; it has %q and %q",
 					request.Kind, v1alpha1.RequestJoin, v1alpha1.RequestRestore)),
 		}
@@ -145,12 +146,13 @@ func (r *Reconciler) ensureDatabase(
 		return result
 	}
 
+	// If the server already reports the database as unavailable, send a task only when a user requests it.
 	for _, unavailable := range server.UnavailableDatabases() {
 		if request == nil && strings.EqualFold(unavailable.Name, db.DatabaseName()) {
 			return outcome{
-				ready:        declared.NotReady(unavailable.Reason, unavailable.Message()),
-				found:        true,
-				requeueAfter: declared.IdleDelay,
+				ready:          declared.NotReady(unavailable.Reason, unavailable.Message()),
+				databaseExists: true,
+				requeueAfter:   declared.IdleDelay,
 			}
 		}
 	}
@@ -172,14 +174,15 @@ func (r *Reconciler) runDatabaseTask(
 	// A database that was to be restored counts as seen, so that no empty database takes its place.
 	task.Seen = db.Status.Found || db.Status.Restore != nil
 	task.Imported = wasImported(db)
+	// Ask for a report on the init scripts (Object), and on the master key if the spec has one (Keyed).
 	task.Object = true
 	task.Keyed = db.Spec.MasterKeyPasswordSecretRef != nil
 
-	certificateFaults := r.spreadCertificate(ctx, db, server)
+	certificateFaults := r.ensureCertificatesOnAllReplicas(ctx, db, server)
 
 	idSuffix := ""
 	if joinRequest != nil {
-		task.Agreed = true
+		task.Agreed = true // the request is the user's consent to add or recreate the database
 		idSuffix = "/" + joinRequest.ID
 	}
 
@@ -192,9 +195,9 @@ func (r *Reconciler) runDatabaseTask(
 	}
 
 	result := databaseTaskOutcome(answer, err, server, task)
-	result = applyPastRestore(result, db, server, answer)
-	result.backup = answer.Backup
-	result.ended = answer.State == ag.TaskDone || answer.State == ag.TaskFailed
+	result = addPastRestoreToOutcome(result, db, server, answer)
+	result.backupToKeep = answer.Backup
+	result.taskEnded = answer.State == ag.TaskDone || answer.State == ag.TaskFailed
 
 	result.differences = append(r.initDifferences(ctx, db, answer.Init), answer.Differences...)
 	if len(certificateFaults) > 0 {
@@ -202,18 +205,20 @@ func (r *Reconciler) runDatabaseTask(
 		result.requeueAfter = min(result.requeueAfter, declared.UserActionDelay)
 	}
 
-	if task.Keyed && result.ended {
+	if task.Keyed && result.taskEnded {
 		result = r.withMasterKey(ctx, result, db, server, answer.MasterKey)
 	}
 
 	if joinRequest != nil {
-		result.request = joinRequestResult(joinRequest, result)
+		result.requestResult = joinRequestResult(joinRequest, result)
 	}
 
 	return result
 }
 
-// isStoredConditionValid reports whether the stored condition Ready can stay while a check runs at the given step.
+// isStoredConditionValid reports whether the stored condition Ready can stay while a routine check of the database is
+// running, so that the status does not flicker. The condition must be of the current generation. True stays while every
+// replica has the database. A problem that needs a person stays until the check gets past its first step.
 func isStoredConditionValid(db *v1alpha1.SQLServerDatabase, server declared.Server, step string) bool {
 	ready := storedReadyCondition(db)
 	if ready.ObservedGeneration != db.Generation {
@@ -227,9 +232,8 @@ func isStoredConditionValid(db *v1alpha1.SQLServerDatabase, server declared.Serv
 	return needsPerson(ready) && step == ag.StepBeginning
 }
 
-// finalizeDatabase cancels the restore of a deleted object, or drops its database. It does nothing if the server is
-// gone, if the group lists the database in spec.databases, or if the object never managed it. A delay of 0 without an
-// error lets the caller remove the finalizer.
+// finalizeDatabase cleans up for a deleted object: it cancels a running restore or replacement, or drops the database.
+// It returns the delay until the next pass, or 0 when the finalizer can be removed.
 func (r *Reconciler) finalizeDatabase(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
@@ -242,7 +246,7 @@ func (r *Reconciler) finalizeDatabase(
 		return r.reconcileRestore(ctx, db, server)
 	case server.Gone, isSystemDatabase(server, db.DatabaseName()), isListedInGroupSpec(server, db.DatabaseName()),
 		!hasManagedDatabase(db), isForeignDatabase(db, server):
-		return 0, nil
+		return 0, nil // there is no database that this object may drop
 	case server.Why != "":
 		return r.writeOutcome(ctx, db, server, outcome{
 			ready:        declared.NotReady(v1alpha1.ReasonServerUnavailable, server.Why),
@@ -271,8 +275,9 @@ func (r *Reconciler) finalizeDatabase(
 	return 0, nil
 }
 
-// hasManagedDatabase reports whether the object has managed its database, which means that the primary has responded
-// to a task for it. An object in conflict with an older one, or with an invalid annotation, has sent no task.
+// hasManagedDatabase reports whether the primary has ever responded to a task of this object. If it has not, deleting
+// the object must not drop the database. The status shows a response: either the database was found, or Ready is False
+// for a reason that came from a task.
 func hasManagedDatabase(db *v1alpha1.SQLServerDatabase) bool {
 	if db.Status.Found {
 		return true
@@ -305,14 +310,16 @@ func (r *Reconciler) writeOutcome(
 		}
 	}
 
-	if written && result.backup != "" {
-		const keep = "keep %s on %s until there is a newer full backup of database %s"
-		r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, result.backup,
+	if written && result.backupToKeep != "" {
+		const keepBackupFormat = "keep %s on %s until there is a newer full backup of database %s"
+		r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keepBackupFormat,
+			result.backupToKeep,
 			server.Primary, db.DatabaseName())
 
 		if server.Group != nil { // `kubectl mssql events` shows the events of the group
-			r.Recorder.Eventf(server.Group, db, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep,
-				result.backup, server.Primary, db.DatabaseName())
+			r.Recorder.Eventf(server.Group, db, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile",
+				keepBackupFormat,
+				result.backupToKeep, server.Primary, db.DatabaseName())
 		}
 	}
 

@@ -23,20 +23,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
 )
 
-// world is the group demo with its primary, an object, and who reconciles it.
-type world struct {
+// databaseFixture is the group demo with its primary, an object, and who reconciles it.
+type databaseFixture struct {
 	*Reconciler
 	t *testing.T
 	m *declaredtest.Manager
 }
 
-func (w *world) last() ag.DatabaseTask { return *w.m.Last().Database }
+func (w *databaseFixture) last() ag.DatabaseTask { return *w.m.Last().Database }
 
-func newWorld(t *testing.T, objects ...client.Object) *world {
+func newDatabaseFixture(t *testing.T, objects ...client.Object) *databaseFixture {
 	t.Helper()
 	m := &declaredtest.Manager{Answer: ag.TaskAnswer{State: ag.TaskDone}}
 
-	return &world{
+	return &databaseFixture{
 		t: t,
 		m: m,
 		Reconciler: &Reconciler{
@@ -60,12 +60,12 @@ func database(name string, change ...func(*v1alpha1.SQLServerDatabase)) *v1alpha
 	return d
 }
 
-func (w *world) pass(name string) *v1alpha1.SQLServerDatabase {
+func (w *databaseFixture) pass(name string) *v1alpha1.SQLServerDatabase {
 	w.t.Helper()
 	return declaredtest.Pass(w.t, w, name, &v1alpha1.SQLServerDatabase{})
 }
 
-func (w *world) wants(d *v1alpha1.SQLServerDatabase, status metav1.ConditionStatus, reason, text string) {
+func (w *databaseFixture) wants(d *v1alpha1.SQLServerDatabase, status metav1.ConditionStatus, reason, text string) {
 	w.t.Helper()
 	declaredtest.Wants(w.t, d, status, reason, text)
 }
@@ -125,7 +125,7 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 			text:   "no space",
 		},
 	} {
-		w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) { d.Spec.Name = "Orders 1" }))
+		w := newDatabaseFixture(t, database("orders", func(d *v1alpha1.SQLServerDatabase) { d.Spec.Name = "Orders 1" }))
 		w.m.Answer = x.answer
 		w.m.Err = x.err
 		d := w.pass("orders")
@@ -147,7 +147,7 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 func TestReconcile_ARequestIsConsentOnce(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
+	w := newDatabaseFixture(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
 		d.Annotations = map[string]string{
 			v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String(),
 		}
@@ -167,7 +167,7 @@ func TestReconcile_ARequestIsConsentOnce(t *testing.T) {
 
 func TestReconcile_TheOlderOfTwoObjectsCounts(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders"), database("second", func(d *v1alpha1.SQLServerDatabase) {
+	w := newDatabaseFixture(t, database("orders"), database("second", func(d *v1alpha1.SQLServerDatabase) {
 		d.Spec.Name = "ORDERS"
 	}))
 	w.wants(w.pass("second"), "False", "Conflict", "orders")
@@ -190,7 +190,7 @@ func TestReconcile_OnlyDeletionPolicyDeleteDropsADatabase(t *testing.T) {
 	remove := func(d *v1alpha1.SQLServerDatabase) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }
 	inUse := ag.TaskAnswer{State: ag.TaskFailed, Error: ag.NewPersonError(ag.ReasonInUse, "2 sessions")}
 
-	w := newWorld(
+	w := newDatabaseFixture(
 		t,
 		database("kept"),
 		database("orders", remove),
@@ -235,7 +235,7 @@ func (conflicting) Patch(context.Context, client.Object, client.Patch, ...client
 // The write that came first may be one that begins no pass.
 func TestReconcile_ComesBackAfterAConflict(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
+	w := newDatabaseFixture(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
 		d.Spec.DeletionPolicy = v1alpha1.DeletionDelete
 	}))
 
@@ -252,7 +252,7 @@ func TestReconcile_ComesBackAfterAConflict(t *testing.T) {
 func TestReconcile_OnlyAnObjectThatHadTheDatabaseDropsIt(t *testing.T) {
 	t.Parallel()
 	remove := func(d *v1alpha1.SQLServerDatabase) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }
-	w := newWorld(t, database("orders"), database("orders-db", remove, func(d *v1alpha1.SQLServerDatabase) {
+	w := newDatabaseFixture(t, database("orders"), database("orders-db", remove, func(d *v1alpha1.SQLServerDatabase) {
 		d.Spec.Name = "orders"
 	}),
 		database("crm", remove), database("young", remove))
@@ -288,7 +288,7 @@ func TestReconcile_OnlyAnObjectThatHadTheDatabaseDropsIt(t *testing.T) {
 
 func TestReconcile_ADatabaseDoesNotOutliveItsServersEnd(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
+	w := newDatabaseFixture(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
 		d.Spec.ServerRef.Name = "gone"
 		d.Spec.DeletionPolicy = v1alpha1.DeletionDelete
 	}))
@@ -306,7 +306,7 @@ func TestReconcile_ADatabaseDoesNotOutliveItsServersEnd(t *testing.T) {
 // Git takes the object away and applies it again: nobody touches the database in between.
 func TestReconcile_AnObjectThatIsPrunedAndAppliedAgainChangesNothing(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders"))
+	w := newDatabaseFixture(t, database("orders"))
 	w.wants(w.pass("orders"), "True", "AsExpected", "")
 
 	if err := w.Delete(t.Context(), database("orders")); err != nil {
@@ -333,7 +333,7 @@ func TestReconcile_AnObjectThatIsPrunedAndAppliedAgainChangesNothing(t *testing.
 
 func TestReconcile_AtRestNothingIsWritten(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders"))
+	w := newDatabaseFixture(t, database("orders"))
 	rested := w.pass("orders")
 	w.wants(rested, "True", "AsExpected", "")
 
@@ -362,7 +362,7 @@ func TestReconcile_AtRestNothingIsWritten(t *testing.T) {
 // What only a person can solve stays in the condition while the manager looks again, and so does the status.
 func TestReconcile_AConditionForAPersonDoesNotFlicker(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders"))
+	w := newDatabaseFixture(t, database("orders"))
 	w.m.Answer = ag.TaskAnswer{
 		State: ag.TaskFailed,
 		Error: ag.NewPersonError(ag.ReasonOnAnotherReplica, "demo-1 has it"),
@@ -382,7 +382,7 @@ func TestReconcile_AConditionForAPersonDoesNotFlicker(t *testing.T) {
 func TestReconcile_TellsWhatKeepsACopyFromAReplica(t *testing.T) {
 	t.Parallel()
 
-	w := newWorld(t, database("orders"))
+	w := newDatabaseFixture(t, database("orders"))
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := w.Get(t.Context(), types.NamespacedName{Namespace: "data", Name: "demo"}, g); err != nil {
 		t.Fatal(err)
@@ -403,7 +403,7 @@ func TestReconcile_TellsWhatKeepsACopyFromAReplica(t *testing.T) {
 
 func TestReconcile_AManualDatabaseThatWasAddedIsNotOnThePrimaryOnly(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders", manual, func(d *v1alpha1.SQLServerDatabase) {
+	w := newDatabaseFixture(t, database("orders", manual, func(d *v1alpha1.SQLServerDatabase) {
 		d.Annotations = map[string]string{
 			v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String(),
 		}
@@ -429,7 +429,7 @@ func TestReconcile_AManualDatabaseThatWasAddedIsNotOnThePrimaryOnly(t *testing.T
 
 func TestReconcile_ShowsWhatDiffers(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders"))
+	w := newDatabaseFixture(t, database("orders"))
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Differences: []string{"the collation is another one"}}
 	w.pass("orders")
 
@@ -446,7 +446,7 @@ func TestReconcile_ShowsWhatDiffers(t *testing.T) {
 
 func TestReconcile_TheBackupOfAJoinIsInTheStatusAndInTheEventsOfTheGroup(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders"))
+	w := newDatabaseFixture(t, database("orders"))
 	recorder := events.NewFakeRecorder(10)
 	w.Recorder = recorder
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Backup: "/data/orders.bak"}
@@ -460,7 +460,7 @@ func TestReconcile_TheBackupOfAJoinIsInTheStatusAndInTheEventsOfTheGroup(t *test
 
 func TestReconcile_ANewOperatorPostponesAReadyDatabaseOnce(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, database("orders"))
+	w := newDatabaseFixture(t, database("orders"))
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
 	w.wants(w.pass("orders"), metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "")
 
@@ -478,7 +478,7 @@ func TestADatabaseThatCannotBeOpenedIsNotReady(t *testing.T) {
 		State:  "SUSPECT",
 		Reason: v1alpha1.ReasonDatabaseUnusable,
 	}}
-	w := newWorld(t)
+	w := newDatabaseFixture(t)
 
 	s := declared.Server{}
 	s.Instance = i

@@ -51,7 +51,7 @@ func (r *Reconciler) reconcileReplacement(
 		})
 	}
 
-	task, err := replaceTask(db)
+	task, err := buildReplaceTask(db)
 	if err != nil {
 		return 0, err
 	}
@@ -61,69 +61,73 @@ func (r *Reconciler) reconcileReplacement(
 	return r.writeOutcome(ctx, db, server, replacementOutcome(db, server, task, answer, err))
 }
 
-// acceptReplacement returns the status of a replacement that is about to start, or the refusal of its request.
+// acceptReplacement validates a user's request to replace the database with an earlier state from its backups. It
+// returns the outcome that refuses the request, or the one that records the new replacement in the status.
 func (r *Reconciler) acceptReplacement(
 	db *v1alpha1.SQLServerDatabase,
 	server declared.Server,
 	request *v1alpha1.Request,
 ) outcome {
-	asked := request.Replace
+	replaceSpec := request.Replace
 
 	var archive string
 	var err error
 	if !server.Gone {
-		archive, err = ownArchive(server, asked.Archive)
+		archive, err = resolveOwnArchive(server, replaceSpec.Archive)
 	}
 
 	if err == nil {
-		_, err = parseSource(archive, db.DatabaseName(), asked.PointInTime, asked.NotBefore)
+		_, err = parseSource(archive, db.DatabaseName(), replaceSpec.PointInTime, replaceSpec.NotBefore)
 	}
 
 	blockedOutcome, blocked := outcomeIfBlocked(db, server)
 
-	var why string
+	var whyRefused string
 	switch {
-	case asked.ObjectUID != string(db.UID) || asked.DatabaseGUID == "":
-		why = "the request must name the UID of this object and the GUID of its database; use " +
+	case replaceSpec.ObjectUID != string(db.UID) || replaceSpec.DatabaseGUID == "":
+		whyRefused = "the request must name the UID of this object and the GUID of its database; use " +
 			advice.For(db.Namespace, db.Spec.ServerRef.Name).ReplaceDatabase(db.DatabaseName())
 	case db.Status.Replacement != nil && db.Status.Replacement.ID == request.ID:
-		why = "this request has been carried out before"
+		whyRefused = "this request has been carried out before"
 	case db.RestoreAsked() || db.ImportAsked() || db.Restoring():
-		why = "the object has a restore that has not ended"
+		whyRefused = "the object has a restore that has not ended"
 	case blocked:
-		why = blockedOutcome.ready.Message
+		whyRefused = blockedOutcome.ready.Message
 	case err != nil:
-		why = err.Error()
+		whyRefused = err.Error()
 	}
 
-	if why != "" {
+	if whyRefused != "" {
 		return outcome{
 			ready:        storedReadyCondition(db),
 			requeueAfter: nextStepDelay,
-			request:      declared.RequestResult(request, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, why),
+			requestResult: declared.RequestResult(
+				request, v1alpha1.RequestRefused, v1alpha1.ReasonRestoreBlocked, whyRefused,
+			),
 		}
 	}
 
-	asked.Archive = archive
+	replaceSpec.Archive = archive
 	message := "the replacement is starting on " + server.Primary
 
 	return outcome{
-		// With found, no empty database ever takes the place of one that was lost in between.
-		ready:        declared.NotReady(v1alpha1.ReasonReplacing, message),
-		found:        true,
-		requeueAfter: nextStepDelay,
-		request:      declared.RequestResult(request, v1alpha1.RequestRunning, "", message),
+		// databaseExists keeps the operator from creating an empty database if this one is lost meanwhile.
+		ready:          declared.NotReady(v1alpha1.ReasonReplacing, message),
+		databaseExists: true,
+		requeueAfter:   nextStepDelay,
+		requestResult:  declared.RequestResult(request, v1alpha1.RequestRunning, "", message),
 		replacement: &v1alpha1.DatabaseReplacementStatus{
 			ID:          request.ID,
 			Phase:       v1alpha1.RestoreRunning,
-			Request:     asked,
+			Request:     replaceSpec,
 			RequestedAt: *cmp.Or(request.At, &metav1.Time{Time: r.Clock.Now()}),
 		},
 	}
 }
 
-// replaceTask builds the task of a running replacement from the stored status.
-func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
+// buildReplaceTask builds the task of a running replacement from the stored status, so that a new primary gets the same
+// task. The task cancels the replacement if the object is being deleted or its request is gone.
+func buildReplaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
 	status := db.Status.Replacement
 	request := pendingReplaceRequest(db)
 	source, err := parseSource(
@@ -140,7 +144,8 @@ func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
 	}, err
 }
 
-// replacementOutcome converts the primary's response to a replace task into an outcome.
+// replacementOutcome converts the primary's response to a replace task into an outcome. It records the progress in a
+// copy of status.replacement, and ends the replacement if it is done, canceled or has failed.
 func replacementOutcome(
 	db *v1alpha1.SQLServerDatabase,
 	server declared.Server,
@@ -157,13 +162,13 @@ func replacementOutcome(
 	}
 
 	report := cmp.Or(answer.Replace, &ag.ReplaceReport{})
-	if report.Kept {
+	if report.Kept { // the primary has kept the replaced database under another name
 		status.KeptAs = task.KeptName()
 		status.KeptOn = server.Primary
 	}
 
 	result := outcome{replacement: status, requeueAfter: taskPollInterval}
-	if status.Stage != "" {
+	if status.Stage != "" { // the database may be unavailable now, so poll faster
 		result.requeueAfter = swapPollInterval
 	}
 
@@ -189,7 +194,7 @@ func replacementOutcome(
 		result.ready = declared.NotReady(v1alpha1.ReasonReplacing, answer.Error.Message)
 	default:
 		running := declared.NotReady(v1alpha1.ReasonReplacing, "replacing database "+name+" on "+server.Primary)
-		result.ready = unlessStalled(running, answer.Restore)
+		result.ready = conditionWithStall(running, answer.Restore)
 		result.step = answer.Step
 		result.percent = answer.Percent
 
@@ -223,10 +228,10 @@ func endReplacement(
 	request := &v1alpha1.Request{ID: status.ID, Kind: v1alpha1.RequestRestore}
 
 	return outcome{
-		ready:        declared.NotReady(v1alpha1.ReasonJoining, message),
-		replacement:  status,
-		request:      declared.RequestResult(request, requestResult, reason, message),
-		event:        endEvent,
-		requeueAfter: nextStepDelay,
+		ready:         declared.NotReady(v1alpha1.ReasonJoining, message),
+		replacement:   status,
+		requestResult: declared.RequestResult(request, requestResult, reason, message),
+		event:         endEvent,
+		requeueAfter:  nextStepDelay,
 	}
 }

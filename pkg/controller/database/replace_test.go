@@ -25,7 +25,7 @@ func newReplacing(t *testing.T, uid string) *restoring {
 			PointInTime:  "2026-12-17T14:00:00Z",
 		},
 	}
-	r := &restoring{world: newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
+	r := &restoring{databaseFixture: newDatabaseFixture(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
 		d.Annotations = map[string]string{v1alpha1.AnnotationRequest: q.String()}
 	}))}
 	r.primary("demo-0")

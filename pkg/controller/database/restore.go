@@ -38,8 +38,8 @@ func (r *Reconciler) reconcileRestore(
 ) (time.Duration, error) {
 	if !db.Restoring() {
 		result, begun := r.beginRestore(db, server)
-		if again, err := r.writeOutcome(ctx, db, server, result); err != nil || !begun {
-			return again, err
+		if delay, err := r.writeOutcome(ctx, db, server, result); err != nil || !begun {
+			return delay, err
 		}
 	}
 
@@ -53,19 +53,19 @@ func (r *Reconciler) reconcileRestore(
 
 // beginRestore returns the outcome that records a new restore or import in the status. If none can start now, begun is
 // false and the outcome says why.
-func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, server declared.Server) (o outcome, begun bool) {
-	if o, blocked := outcomeIfBlocked(db, server); blocked {
-		return o, false
+func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, server declared.Server) (result outcome, begun bool) {
+	if result, blocked := outcomeIfBlocked(db, server); blocked {
+		return result, false
 	}
 
 	if db.Spec.ImportFrom != nil {
 		return r.beginImport(db, server), true
 	}
 
-	from := db.Spec.RestoreFrom
-	archive, err := ownArchive(server, from.Archive)
+	restoreFrom := db.Spec.RestoreFrom
+	archive, err := resolveOwnArchive(server, restoreFrom.Archive)
 	if err == nil {
-		_, err = parseSource(archive, from.Database, from.PointInTime, from.NotBefore)
+		_, err = parseSource(archive, restoreFrom.Database, restoreFrom.PointInTime, restoreFrom.NotBefore)
 	}
 
 	if err != nil {
@@ -82,9 +82,9 @@ func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, server declare
 		restore: &v1alpha1.DatabaseRestoreStatus{
 			ID:        fmt.Sprintf("%s-%d", db.UID, db.Generation),
 			Phase:     v1alpha1.RestoreRunning,
-			Request:   from.DeepCopy(),
+			Request:   restoreFrom.DeepCopy(),
 			Replica:   server.Primary,
-			Database:  from.Database,
+			Database:  restoreFrom.Database,
 			Archive:   archive,
 			Beside:    db.Spec.JoinMode == v1alpha1.JoinManual,
 			StartedAt: &now,
@@ -92,25 +92,26 @@ func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, server declare
 	}, true
 }
 
-// ownArchive returns the archive to read. Other servers can share the store, and the author of a database object must
-// not reach their backups.
-func ownArchive(server declared.Server, asked string) (string, error) {
+// resolveOwnArchive returns the archive that a restore reads: the requested one, or by default the server's current
+// one. It refuses an archive that is not this server's. Other servers can share the store, and the author of a database
+// object must not reach their backups.
+func resolveOwnArchive(server declared.Server, requestedArchive string) (string, error) {
 	status := server.Status().Backup
 	if status == nil || status.Archive == "" {
 		return "", fmt.Errorf("%s has no archive to restore from; set spec.backup.store there", server.Key.Name)
 	}
 
-	own := append([]string{status.Archive}, status.EarlierArchives...)
-	if asked != "" && !slices.Contains(own, asked) {
+	ownArchives := append([]string{status.Archive}, status.EarlierArchives...)
+	if requestedArchive != "" && !slices.Contains(ownArchives, requestedArchive) {
 		return "", fmt.Errorf("%s is not an archive of %s, which has %s",
-			asked, server.Key.Name, strings.Join(own, ", "))
+			requestedArchive, server.Key.Name, strings.Join(ownArchives, ", "))
 	}
 
-	return cmp.Or(asked, status.Archive), nil
+	return cmp.Or(requestedArchive, status.Archive), nil
 }
 
-// parseSource returns what a restore reads. pointInTime is a time, the name of a backup after [backup.NamePrefix], or
-// empty.
+// parseSource converts the text fields of a restore request into a backup.Source. pointInTime is empty, an RFC 3339
+// time, or [backup.NamePrefix] followed by the name of a backup.
 func parseSource(archive, database, pointInTime, notBefore string) (backup.Source, error) {
 	earliest, notBeforeErr := parseTime("notBefore", notBefore)
 	source := backup.Source{Archive: archive, Database: database, NotBefore: earliest}
@@ -118,7 +119,7 @@ func parseSource(archive, database, pointInTime, notBefore string) (backup.Sourc
 	var pointErr error
 	if name, named := strings.CutPrefix(pointInTime, backup.NamePrefix); named {
 		source.Backup = name
-		source.At = backup.NoMoment()
+		source.At = backup.NoMoment() // a time that older instance managers refuse, as they know no named backups
 		pointErr = backup.CheckName(name)
 	} else {
 		source.At, pointErr = parseTime("pointInTime", pointInTime)
@@ -145,7 +146,8 @@ func parseTime(field, text string) (time.Time, error) {
 	return at, nil
 }
 
-// pollRestore asks the replica of a running restore about it, or cancels it there.
+// pollRestore advances a running restore or import by one step. It sends the task to the replica that runs it, and
+// converts the response into an outcome. The task cancels a restore that is no longer wanted.
 func (r *Reconciler) pollRestore(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
@@ -183,6 +185,7 @@ func (r *Reconciler) pollRestore(
 	return pass.outcomeOfAnswer(task.Cancel, answer, err), nil
 }
 
+// sendRestoreTask sends a restore task to a replica, or polls it. It fails at once if the replica cannot receive tasks.
 func (r *Reconciler) sendRestoreTask(
 	ctx context.Context,
 	db *v1alpha1.SQLServerDatabase,
@@ -206,32 +209,35 @@ type restorePass struct {
 }
 
 // wording holds the words and the reason codes in which the status of a restore differs from that of an import.
-type wording struct{ noun, doing, field, running, blocked, failed string }
+type wording struct{ noun, doing, specField, runningReason, blockedReason, failedReason string }
 
+// statusWording returns the words and reason codes for the status, which differ between an import and a restore.
 func (p restorePass) statusWording() wording {
 	if p.status.Import != nil {
 		return wording{
-			noun:    "import",
-			doing:   "importing",
-			field:   "importFrom",
-			running: v1alpha1.ReasonImporting,
-			blocked: v1alpha1.ReasonImportBlocked,
-			failed:  v1alpha1.ReasonImportFailed,
+			noun:          "import",
+			doing:         "importing",
+			specField:     "importFrom",
+			runningReason: v1alpha1.ReasonImporting,
+			blockedReason: v1alpha1.ReasonImportBlocked,
+			failedReason:  v1alpha1.ReasonImportFailed,
 		}
 	}
 
 	return wording{
-		noun:    "restore",
-		doing:   "restoring",
-		field:   "restoreFrom",
-		running: v1alpha1.ReasonRestoring,
-		blocked: v1alpha1.ReasonRestoreBlocked,
-		failed:  v1alpha1.ReasonRestoreFailed,
+		noun:          "restore",
+		doing:         "restoring",
+		specField:     "restoreFrom",
+		runningReason: v1alpha1.ReasonRestoring,
+		blockedReason: v1alpha1.ReasonRestoreBlocked,
+		failedReason:  v1alpha1.ReasonRestoreFailed,
 	}
 }
 
-// isWithdrawn reports whether the object no longer asks for this restore.
-func (p restorePass) isWithdrawn() bool {
+// isNoLongerRequested reports whether the user has withdrawn the running restore or import. That is so if the object is
+// being deleted, if the field was removed from the spec, or if the spec asks for a different one (ImportAsked,
+// RestoreAsked).
+func (p restorePass) isNoLongerRequested() bool {
 	if p.status.Import != nil {
 		return p.db.DeletionTimestamp != nil || p.db.Spec.ImportFrom == nil || p.db.ImportAsked()
 	}
@@ -242,11 +248,13 @@ func (p restorePass) isWithdrawn() bool {
 // hasPrimaryChanged reports whether the replica that runs the restore is no longer the primary.
 func (p restorePass) hasPrimaryChanged() bool { return p.status.Replica != p.server.Primary }
 
-// buildTask returns the task for the restore's replica. The task cancels the restore if that is no longer useful.
+// buildTask returns the task for the replica that runs the restore. It is a cancellation if the restore is no longer
+// requested, or if its result could not join the group.
 func (p restorePass) buildTask() (ag.RestoreTask, error) {
 	task := ag.RestoreTask{Identity: p.status.ID, Name: p.db.DatabaseName(), Outcome: ag.RestoreOrdinary}
-	// A database can join the group only from the primary. A copy outside the group is as useful on a secondary.
-	task.Cancel = p.isWithdrawn() || (p.hasPrimaryChanged() && !p.status.Beside)
+	// A database can join the group only from the primary. A copy that stays outside the group (Beside)
+	// can finish on a former primary.
+	task.Cancel = p.isNoLongerRequested() || (p.hasPrimaryChanged() && !p.status.Beside)
 	if task.Cancel {
 		return task, nil
 	}
@@ -269,7 +277,7 @@ func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err e
 	report := cmp.Or(answer.Restore, &backup.RestoreReport{})
 	switch {
 	case tasks.IsManagerTooOld(answer, err) && canceling:
-		return p.stoppedOutcome("")
+		return p.cancelOrMoveToPrimary("")
 	case tasks.IsManagerTooOld(answer, err):
 		return p.blockedOutcome(fmt.Sprintf("%s runs an older instance manager, which cannot restore; to update it: %s",
 			p.status.Replica, advice.For(p.server.Key.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)))
@@ -278,7 +286,7 @@ func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err e
 	case answer.State == ag.TaskRunning:
 		p.recordProgress(report)
 		message := fmt.Sprintf("%s database %s on %s", p.statusWording().doing, p.db.DatabaseName(), p.status.Replica)
-		ready := unlessStalled(declared.NotReady(p.statusWording().running, message), report)
+		ready := conditionWithStall(declared.NotReady(p.statusWording().runningReason, message), report)
 
 		return outcome{
 			ready:        ready,
@@ -290,33 +298,34 @@ func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err e
 	case answer.State == ag.TaskDone && !report.Finished.IsZero():
 		return p.finishedOutcome(report)
 	case answer.State == ag.TaskDone && canceling:
-		return p.stoppedOutcome("")
+		return p.cancelOrMoveToPrimary("")
 	case len(report.Obstacles) > 0:
 		return p.obstructedOutcome(report.Obstacles)
 	}
 
+	// The replica has reported an error. Only a failed restore is final; anything else is tried again.
 	why := cmp.Or(answer.Error, &ag.Error{Message: p.status.Replica + " gave no reason"}).Error()
 	if answer.State == ag.TaskFailed && !canceling {
-		return p.failedOutcome(p.statusWording().failed, why)
+		return p.failedOutcome(p.statusWording().failedReason, why)
 	}
 
-	return outcome{ready: declared.NotReady(p.statusWording().running, why), requeueAfter: taskPollInterval}
+	return outcome{ready: declared.NotReady(p.statusWording().runningReason, why), requeueAfter: taskPollInterval}
 }
 
-// unreachableOutcome returns the outcome when the restore's replica does not respond. A user who has withdrawn the
-// restore does not have to wait for a replica that is no longer the primary.
+// unreachableOutcome returns the outcome when the replica that runs the restore does not respond. Normally the operator
+// keeps waiting. It ends the restore only if the user has withdrawn it and the replica is no longer the primary.
 func (p restorePass) unreachableOutcome(err error) outcome {
 	name := p.db.DatabaseName()
 	message := fmt.Sprintf("the instance manager of %s does not respond: %v", p.status.Replica, err)
 	switch {
-	case p.hasPrimaryChanged() && p.isWithdrawn():
-		return p.stoppedOutcome(fmt.Sprintf("; %s does not respond, and may still have a database %s",
+	case p.hasPrimaryChanged() && p.isNoLongerRequested():
+		return p.cancelOrMoveToPrimary(fmt.Sprintf("; %s does not respond, and may still have a database %s",
 			p.status.Replica, name))
 	case p.hasPrimaryChanged():
 		message = fmt.Sprintf("the %s started on %s, which is no longer the primary and does not respond, "+
 			"so it is not known whether it has finished. "+
 			"To stop waiting: %s", p.statusWording().noun, p.status.Replica,
-			advice.On(p.db.Namespace, "sqldb", p.db.Name).RemoveField(p.statusWording().field))
+			advice.On(p.db.Namespace, "sqldb", p.db.Name).RemoveField(p.statusWording().specField))
 	}
 
 	return outcome{
@@ -342,6 +351,7 @@ func (p restorePass) recordProgress(report *backup.RestoreReport) {
 	}
 }
 
+// markEnded gives the restore its final phase in the status, and clears the fields that no longer apply.
 func (p restorePass) markEnded(phase v1alpha1.RestorePhase) {
 	p.status.Phase = phase
 
@@ -370,23 +380,24 @@ func (p restorePass) finishedOutcome(report *backup.RestoreReport) outcome {
 		p.db.DatabaseName(), p.status.Replica, p.status.Database, p.status.RestoredTo)
 
 	return outcome{
-		ready:        declared.NotReady(v1alpha1.ReasonJoining, message),
-		restore:      p.status,
-		found:        true,
-		requeueAfter: nextStepDelay,
-		event:        event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseRestored, message: message},
+		ready:          declared.NotReady(v1alpha1.ReasonJoining, message),
+		restore:        p.status,
+		databaseExists: true,
+		requeueAfter:   nextStepDelay,
+		event:          event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseRestored, message: message},
 	}
 }
 
-// stoppedOutcome returns the outcome when the restore no longer runs on its replica. A withdrawn restore ends as
-// canceled, with caveat appended to the message. Any other restore starts again on the primary.
-func (p restorePass) stoppedOutcome(caveat string) outcome {
+// cancelOrMoveToPrimary updates the status of a restore that has stopped on its replica, and returns the outcome. If
+// the user has withdrawn the restore, it ends as canceled, and messageSuffix is added to its message. Otherwise the
+// primary has changed, and the restore starts again there.
+func (p restorePass) cancelOrMoveToPrimary(messageSuffix string) outcome {
 	p.recordProgress(&backup.RestoreReport{})
 
 	result := outcome{restore: p.status, requeueAfter: nextStepDelay}
 	message := fmt.Sprintf("the %s of database %s on %s ",
 		p.statusWording().noun, p.db.DatabaseName(), p.status.Replica)
-	if p.isWithdrawn() {
+	if p.isNoLongerRequested() {
 		p.markEnded(v1alpha1.RestoreCanceled)
 
 		p.status.Request = nil
@@ -394,13 +405,13 @@ func (p restorePass) stoppedOutcome(caveat string) outcome {
 			p.status.Import.Request = nil
 		}
 
-		message += "was canceled" + caveat
-		result.ready = declared.NotReady(p.statusWording().failed, message)
+		message += "was canceled" + messageSuffix
+		result.ready = declared.NotReady(p.statusWording().failedReason, message)
 	} else {
 		p.status.Replica = p.server.Primary
 		p.status.RestoredTo = ""
 		message += "had not finished when the primary changed, and starts again on " + p.server.Primary
-		result.ready = declared.NotReady(p.statusWording().running, message)
+		result.ready = declared.NotReady(p.statusWording().runningReason, message)
 	}
 
 	result.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
@@ -414,7 +425,8 @@ func (p restorePass) stoppedOutcome(caveat string) outcome {
 func (p restorePass) obstructedOutcome(obstacles []backup.Obstacle) outcome {
 	var texts []string
 	for _, obstacle := range obstacles {
-		// For a named backup the task has a time that an older instance manager refuses (see backup.NoMoment).
+		// An older instance manager knows no named backups, and complains about the task's time instead.
+		// Give the real cause.
 		request := p.status.Request
 		namesBackup := request != nil && strings.HasPrefix(request.PointInTime, backup.NamePrefix)
 		if obstacle.Reason == backup.ObstacleTime && namesBackup {
@@ -431,10 +443,10 @@ func (p restorePass) obstructedOutcome(obstacles []backup.Obstacle) outcome {
 		return obstacle.Reason == backup.ObstacleName
 	}) {
 		return p.failedOutcome(v1alpha1.ReasonDatabaseExists,
-			message+"\nTo use that database as it is, remove spec."+p.statusWording().field)
+			message+"\nTo use that database as it is, remove spec."+p.statusWording().specField)
 	}
 
-	if p.status.Import != nil && !p.isWithdrawn() && p.db.Spec.ImportFrom.Upload != nil {
+	if p.status.Import != nil && !p.isNoLongerRequested() && p.db.Spec.ImportFrom.Upload != nil {
 		// the uploaded files are deleted, so a retry cannot succeed
 		return p.failedOutcome(v1alpha1.ReasonImportFailed, message)
 	}
@@ -446,14 +458,14 @@ func (p restorePass) obstructedOutcome(obstacles []backup.Obstacle) outcome {
 // changed in the meantime, the restore moves to the new primary.
 func (p restorePass) blockedOutcome(message string) outcome {
 	if p.hasPrimaryChanged() {
-		return p.stoppedOutcome("")
+		return p.cancelOrMoveToPrimary("")
 	}
 
 	p.recordProgress(&backup.RestoreReport{})
 
 	p.status.RestoredTo = ""
 	result := outcome{
-		ready:        declared.NotReady(p.statusWording().blocked, message),
+		ready:        declared.NotReady(p.statusWording().blockedReason, message),
 		restore:      p.status,
 		requeueAfter: declared.RetryDelay,
 	}

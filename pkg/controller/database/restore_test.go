@@ -31,9 +31,9 @@ var (
 	}
 )
 
-// restoring is a world whose object orders has restoreFrom, and whose replicas answer each for itself.
+// restoring is a databaseFixture whose object orders has restoreFrom, and whose replicas answer each for itself.
 type restoring struct {
-	*world
+	*databaseFixture
 	// restores has the answer of each replica that responds. A canceled restore is gone at once, unless
 	// it has finished.
 	restores map[string]ag.TaskAnswer
@@ -91,8 +91,8 @@ func newRestoring(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *re
 		Status:     corev1.PodStatus{PodIP: "127.0.0.1"},
 	}
 	r := &restoring{
-		world:    newWorld(t, d, second),
-		restores: map[string]ag.TaskAnswer{"demo-0": running, "demo-1": running},
+		databaseFixture: newDatabaseFixture(t, d, second),
+		restores:        map[string]ag.TaskAnswer{"demo-0": running, "demo-1": running},
 	}
 	r.Tasks = r
 	r.primary("demo-0")

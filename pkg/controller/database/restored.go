@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// outcomeIfHeldByRestore returns an outcome and true if the object's past restore keeps the primary from working on the
-// database: the restore has failed, or its copy is on a former primary. A request, if there is one, is refused.
+// outcomeIfHeldByRestore returns an outcome and true if an earlier restore forbids sending a database task. There are
+// two cases: the restore has failed and is still in the spec, or the restored copy is on a former primary. The outcome
+// also refuses the user's request, which may be nil.
 func outcomeIfHeldByRestore(
 	db *v1alpha1.SQLServerDatabase,
 	server declared.Server,
@@ -36,7 +37,7 @@ func outcomeIfHeldByRestore(
 	}
 
 	if request != nil {
-		result.request = declared.RequestResult(
+		result.requestResult = declared.RequestResult(
 			request, v1alpha1.RequestRefused, result.ready.Reason, result.ready.Message,
 		)
 	}
@@ -63,8 +64,10 @@ func isCopyOnFormerPrimary(db *v1alpha1.SQLServerDatabase, server declared.Serve
 	return server.Primary != "" && restore.Replica != server.Primary
 }
 
-// applyPastRestore adds to the outcome of a database task what follows from the object's past restore.
-func applyPastRestore(
+// addPastRestoreToOutcome adapts the outcome of a database task for a database that was restored or imported earlier.
+// It records whether the database is still a copy outside the group (Beside). If the database is missing, it adds the
+// restore to the explanation.
+func addPastRestoreToOutcome(
 	result outcome,
 	db *v1alpha1.SQLServerDatabase,
 	server declared.Server,
@@ -77,27 +80,27 @@ func applyPastRestore(
 	restore := db.Status.Restore.DeepCopy()
 	name := db.DatabaseName()
 
-	if answer.State == ag.TaskDone || (answer.State == ag.TaskFailed && result.found) {
+	if answer.State == ag.TaskDone || (answer.State == ag.TaskFailed && result.databaseExists) {
 		restore.Beside = answer.Beside
 		result.restore = restore
 	}
 
-	missing := result.ready.Reason == v1alpha1.ReasonDropped || result.ready.Reason == v1alpha1.ReasonHistoryUnknown
+	isMissing := result.ready.Reason == v1alpha1.ReasonDropped || result.ready.Reason == v1alpha1.ReasonHistoryUnknown
 	switch {
 	case answer.Beside && result.ready.Status == metav1.ConditionTrue:
 		result.ready.Message = fmt.Sprintf("database %s is a copy of %s as of %s, on %s only and without backups",
 			name, restore.Database, restore.RestoredTo, server.Primary)
-	case missing && restore.Phase != v1alpha1.RestoreDone && !db.Status.Found:
+	case isMissing && restore.Phase != v1alpha1.RestoreDone && !db.Status.Found:
 		result.ready.Message = fmt.Sprintf("the restore of database %s did not finish, "+
 			"and no empty one takes its place "+
 			"until a person asks for it: %s",
 			name, advice.For(server.Key.Namespace, server.Key.Name).AddDatabase(name))
-	case missing && wasImported(db) && restore.Replica != server.Primary:
+	case isMissing && wasImported(db) && restore.Replica != server.Primary:
 		result.ready.Message = fmt.Sprintf("database %s was imported on %s and is not on the primary. "+
 			"If it had not joined the group, switch back: %s; otherwise: %s",
 			name, restore.Replica, advice.For(db.Namespace, server.Key.Name).FailoverTo(restore.Replica),
 			result.ready.Message)
-	case missing && restore.Phase == v1alpha1.RestoreDone && restore.Replica != server.Primary:
+	case isMissing && restore.Phase == v1alpha1.RestoreDone && restore.Replica != server.Primary:
 		result.ready.Message = fmt.Sprintf("database %s was restored on %s, which may still have it; %s",
 			name, restore.Replica, result.ready.Message)
 	}
@@ -105,8 +108,9 @@ func applyPastRestore(
 	return result
 }
 
-// isForeignDatabase reports whether the primary's database of that name, if there is one, did not come from the
-// object's restore. Deleting the object must not drop such a database.
+// isForeignDatabase reports whether a database of this name on the primary would be another one than the object has
+// restored. That is so if the restore has not begun, did not finish, or left its copy on a former primary. Deleting the
+// object must not drop such a database.
 func isForeignDatabase(db *v1alpha1.SQLServerDatabase, server declared.Server) bool {
 	if db.RestoreAsked() || db.ImportAsked() || isCopyOnFormerPrimary(db, server) {
 		return true

@@ -45,5 +45,7 @@ func isMissingOnSomeReplica(server declared.Server, name string) bool {
 
 // isSystemDatabase reports whether the database is the master or msdb of a contained group.
 func isSystemDatabase(server declared.Server, name string) bool {
-	return ag.Contained(server.Group.Contained()).System(name)
+	containedGroup := ag.Contained(server.Group.Contained()) // its name, or "" if the group is not contained
+
+	return containedGroup.System(name)
 }

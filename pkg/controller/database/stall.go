@@ -14,13 +14,14 @@ import (
 // maxStallBytes bounds what a condition quotes of a failure.
 const maxStallBytes = 2000
 
-// unlessStalled returns the condition Ready of a running restore, import or replacement. report can be nil.
+// conditionWithStall returns the condition Ready of a running restore, import or replacement. If the report says that
+// it makes no progress, the condition gives the cause. Otherwise, or if report is nil, runningCondition is returned as
+// it is.
 //
-// A stall does not use the reason ImportBlocked, because older plugins then delete the import with all that it has
-// restored.
-func unlessStalled(running metav1.Condition, report *backup.RestoreReport) metav1.Condition {
+// A stall never gets the reason ImportBlocked, because older plugins would then delete the import and all its progress.
+func conditionWithStall(runningCondition metav1.Condition, report *backup.RestoreReport) metav1.Condition {
 	if report == nil || report.Stall == nil {
-		return running
+		return runningCondition
 	}
 
 	reason := v1alpha1.ReasonRestoreStalled
@@ -30,5 +31,5 @@ func unlessStalled(running metav1.Condition, report *backup.RestoreReport) metav
 
 	cause := humanize.Shorten(report.Stall.Message, maxStallBytes)
 
-	return declared.NotReady(reason, fmt.Sprintf("%s makes no progress: %s", running.Message, cause))
+	return declared.NotReady(reason, fmt.Sprintf("%s makes no progress: %s", runningCondition.Message, cause))
 }

@@ -53,12 +53,12 @@ type Object interface {
 // until the next pass.
 type Step[T Object] func(ctx context.Context, o T, s Server) (again time.Duration, err error)
 
-// Reconcile runs one pass over the object that req names, using object and all as empty buffers. It maintains the
-// finalizer, and calls reconcileObject unless the object is being deleted. The items of all are those of the cache, and
-// must not be changed.
+// Reconcile runs one pass over a SQLServerDatabase or SQLServerLogin. It reads the object, finds its server, adds or
+// removes the finalizer, and calls reconcileObject. object and namespaceObjects are empty values to read into. The
+// listed items belong to the cache, and must not be changed.
 //
-// For a deleted object it calls finalize, if deletionPolicy is Delete and no other object declares the same thing, or
-// if its work is unfinished. The finalizer stays until finalize returns no delay and no error.
+// For a deleted object it calls finalize instead, if there is anything to clean up. The finalizer stays until finalize
+// returns no delay and no error.
 func Reconcile[T interface {
 	Object
 	DeepCopy() T
@@ -67,7 +67,7 @@ func Reconcile[T interface {
 	c client.Client,
 	req ctrl.Request,
 	object T,
-	all client.ObjectList,
+	namespaceObjects client.ObjectList,
 	reconcileObject, finalize Step[T],
 ) (ctrl.Result, error) {
 	if err := c.Get(ctx, req.NamespacedName, object); err != nil {
@@ -75,7 +75,9 @@ func Reconcile[T interface {
 	}
 
 	declaration := object.Declaration()
-	if err := c.List(ctx, all, client.InNamespace(req.Namespace), client.UnsafeDisableDeepCopy); err != nil {
+	if err := c.List(
+		ctx, namespaceObjects, client.InNamespace(req.Namespace), client.UnsafeDisableDeepCopy,
+	); err != nil {
 		return ctrl.Result{}, fmt.Errorf("list the %ss of namespace %s: %w", declaration.What, req.Namespace, err)
 	}
 
@@ -84,42 +86,43 @@ func Reconcile[T interface {
 		return ctrl.Result{}, err
 	}
 
-	duplicates := findDuplicates(object, all)
+	duplicates := findDuplicates(object, namespaceObjects)
 	target.Older = findOlder(object, duplicates)
 
-	was := object.DeepCopy()
-	changed := false
+	original := object.DeepCopy()
+	finalizersChanged := false
 	dropOnDelete := declaration.DeletionPolicy == v1alpha1.DeletionDelete
 
+	// The object needs a finalizer if its deletion drops something on the server, or must cancel unfinished work.
 	switch {
 	case object.GetDeletionTimestamp() == nil && (dropOnDelete || declaration.Unfinished):
-		changed = controllerutil.AddFinalizer(object, declaration.Finalizer)
+		finalizersChanged = controllerutil.AddFinalizer(object, declaration.Finalizer)
 	case object.GetDeletionTimestamp() == nil:
-		changed = controllerutil.RemoveFinalizer(object, declaration.Finalizer)
+		finalizersChanged = controllerutil.RemoveFinalizer(object, declaration.Finalizer)
 	case !controllerutil.ContainsFinalizer(object, declaration.Finalizer):
 		return ctrl.Result{}, nil
-	default:
+	default: // the object is being deleted; what another object declares too is not dropped
 		if (dropOnDelete && len(duplicates) == 0) || declaration.Unfinished {
 			if delay, err := finalize(ctx, object, target); delay > 0 || err != nil {
 				return ctrl.Result{RequeueAfter: delay}, err
 			}
 		}
 
-		changed = controllerutil.RemoveFinalizer(object, declaration.Finalizer)
+		finalizersChanged = controllerutil.RemoveFinalizer(object, declaration.Finalizer)
 	}
 
-	if changed {
+	if finalizersChanged {
 		err = c.Patch(
 			ctx,
 			object,
-			client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{}),
+			client.MergeFromWithOptions(original, client.MergeFromWithOptimisticLock{}),
 			client.FieldOwner(finalizerOwner),
 		)
 		if apierrors.IsConflict(err) {
 			return ctrl.Result{RequeueAfter: minRetryDelay}, nil // the conflicting change may not trigger a pass
 		}
 
-		if err != nil || was.GetDeletionTimestamp() != nil {
+		if err != nil || original.GetDeletionTimestamp() != nil {
 			return ctrl.Result{}, client.IgnoreNotFound(err)
 		}
 	}
@@ -130,8 +133,8 @@ func Reconcile[T interface {
 	return ctrl.Result{RequeueAfter: addJitter(delay, object.GetUID())}, err
 }
 
-// addJitter shortens the delay IdleDelay by up to a tenth, so that the objects of a fleet are not all checked
-// at the same moment.
+// addJitter shortens the delay of an idle object by up to a tenth, so that many objects are not all checked at the same
+// moment. Any other delay is returned as it is.
 func addJitter(delay time.Duration, uid types.UID) time.Duration {
 	if delay != IdleDelay {
 		return delay
@@ -140,10 +143,10 @@ func addJitter(delay time.Duration, uid types.UID) time.Duration {
 	return delay - stableFraction(delay/10, uid)
 }
 
-// stableFraction returns a pseudo-random duration below d that is always the same for one object.
-func stableFraction(d time.Duration, uid types.UID) time.Duration {
+// stableFraction returns a pseudo-random duration below limit. The same UID always gives the same duration.
+func stableFraction(limit time.Duration, uid types.UID) time.Duration {
 	const steps = 1000
-	return d / steps * time.Duration(crc32.ChecksumIEEE([]byte(uid))%steps)
+	return limit / steps * time.Duration(crc32.ChecksumIEEE([]byte(uid))%steps)
 }
 
 // findDuplicates returns the other objects that declare the same name on the same server and are not being deleted.
@@ -175,18 +178,19 @@ func objectsOfServer(server string, all client.ObjectList) []Object {
 	return out
 }
 
-// SendTask sends a task to the primary's instance manager, or polls it if it was already sent. Different tasks for the
-// same object and generation must have different suffixes.
+// SendTask sends a task to the primary's instance manager. The task's ID is built from the object, its generation, the
+// epoch and idSuffix. Sending the same ID again polls the task, so different tasks of one object need different
+// suffixes.
 func (s Server) SendTask(
 	ctx context.Context,
 	sender tasks.Sender,
 	object Object,
-	suffix string,
+	idSuffix string,
 	task ag.Task,
 ) (ag.TaskAnswer, error) {
 	task.ID = fmt.Sprintf(
 		"%s %s/%s/%d/%d%s", object.Declaration().What, object.GetName(), object.GetUID(), object.GetGeneration(),
-		s.Epoch, suffix,
+		s.Epoch, idSuffix,
 	)
 	task.AGUID = s.UID
 	task.Epoch = s.Epoch
@@ -194,8 +198,8 @@ func (s Server) SendTask(
 	return tasks.Send(ctx, sender, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, task)
 }
 
-// findOlder returns the name of the first duplicate that takes precedence over the object, or "". The older object
-// takes precedence, and the name decides between two of the same age.
+// findOlder returns the name of a duplicate that was created before the object, or "". Of two objects that declare the
+// same thing, only the older one is applied. If they have the same age, the name that sorts first wins.
 func findOlder(object Object, duplicates []Object) string {
 	for _, other := range duplicates {
 		order := other.GetCreationTimestamp().Compare(object.GetCreationTimestamp().Time)

@@ -25,8 +25,9 @@ type reservation struct {
 	keys []string
 }
 
-// ReservedIn returns the keys of Secrets that any server of the namespace uses. It reads all servers, because an object
-// on one server must not publish the keys of another.
+// ReservedIn returns the keys of Secrets that the groups and instances of a namespace use, such as the password of sa.
+// Databases and logins must not read those. It covers all servers, so that an object on one server cannot get at the
+// keys of another.
 func ReservedIn(ctx context.Context, from client.Reader, namespace string) (Reserved, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
@@ -39,7 +40,7 @@ func ReservedIn(ctx context.Context, from client.Reader, namespace string) (Rese
 	var reserved Reserved
 	for i := range groups.Items {
 		group := &groups.Items[i]
-		reserved.addServer(group.Name, &group.Spec.ServerSpec, reflect.ValueOf(&group.Spec))
+		reserved.reserveSecretsOfServer(group.Name, &group.Spec.ServerSpec, reflect.ValueOf(&group.Spec))
 
 		if group.Spec.Contained {
 			reserved.reserveKeys(group.Name, v1alpha1.MachineKeySecretName(group.Name))
@@ -48,14 +49,14 @@ func ReservedIn(ctx context.Context, from client.Reader, namespace string) (Rese
 
 	for i := range instances.Items {
 		instance := &instances.Items[i]
-		reserved.addServer(instance.Name, &instance.Spec.ServerSpec, reflect.ValueOf(&instance.Spec))
+		reserved.reserveSecretsOfServer(instance.Name, &instance.Spec.ServerSpec, reflect.ValueOf(&instance.Spec))
 	}
 
 	return reserved, nil
 }
 
-// Owner returns a server that uses the key, or with an empty key any part of the Secret. It returns "" if
-// there is none.
+// Owner returns the name of a server that uses the given key of the Secret, or "" if none does. An empty key stands for
+// any key of the Secret.
 func (r Reserved) Owner(secret, key string) string {
 	for _, reservation := range r {
 		coversKey := key == "" || len(reservation.keys) == 0 || slices.Contains(reservation.keys, key)
@@ -73,15 +74,17 @@ func IsRecoveryKey(value []byte) bool {
 	return strings.Contains(strings.ToUpper(textfile.SecretASCII(value)), "AGE-SECRET-KEY-")
 }
 
+// reserveKeys records that a server uses these keys of a Secret, or the whole Secret if no key is given.
 func (r *Reserved) reserveKeys(server, secret string, keys ...string) {
 	if secret != "" {
 		*r = append(*r, reservation{server: server, secret: secret, keys: keys})
 	}
 }
 
-// addServer reserves the Secrets that the operator creates for a server, and those that the server's spec names.
-func (r *Reserved) addServer(server string, shared *v1alpha1.ServerSpec, spec reflect.Value) {
-	// A person may have restored these without the operator's label.
+// reserveSecretsOfServer reserves the Secrets that the operator creates for a server, and those that the
+// server's spec names.
+func (r *Reserved) reserveSecretsOfServer(server string, shared *v1alpha1.ServerSpec, spec reflect.Value) {
+	// Reserve the operator's own Secrets by name, because a person may have restored them without its label.
 	r.reserveKeys(server, v1alpha1.OperatorSecretName(server))
 	r.reserveKeys(server, v1alpha1.CASecretName(server))
 	r.reserveKeys(server, v1alpha1.RecoverySecretName(server), v1alpha1.RecoveryKeyPrivate)
@@ -92,25 +95,26 @@ func (r *Reserved) addServer(server string, shared *v1alpha1.ServerSpec, spec re
 
 	sa, key := shared.SAPasswordSecret(server)
 	r.reserveKeys(server, sa, key)
-	r.addFields(server, "", spec)
+	r.reserveReferencedSecrets(server, "", spec)
 }
 
-// addFields reserves the Secrets that are referenced anywhere below a field of the spec. By the conventions of
-// Kubernetes such fields have "Secret" in their names, so a new one is covered without a change here.
-func (r *Reserved) addFields(server, field string, v reflect.Value) {
-	v = reflect.Indirect(v)
+// reserveReferencedSecrets walks recursively through a field of a server's spec, and reserves each Secret that it
+// refers to. It recognizes a reference by the word "Secret" in the field's name, as is the convention in Kubernetes. So
+// new fields are covered automatically.
+func (r *Reserved) reserveReferencedSecrets(server, fieldName string, fieldValue reflect.Value) {
+	fieldValue = reflect.Indirect(fieldValue)
 
 	switch {
-	case !v.IsValid() || !v.CanInterface() || v.IsZero():
-	case v.Kind() == reflect.Slice || v.Kind() == reflect.Map:
-		for _, item := range v.Seq2() {
-			r.addFields(server, field, item)
+	case !fieldValue.IsValid() || !fieldValue.CanInterface() || fieldValue.IsZero(): // unset or unexported
+	case fieldValue.Kind() == reflect.Slice || fieldValue.Kind() == reflect.Map:
+		for _, item := range fieldValue.Seq2() {
+			r.reserveReferencedSecrets(server, fieldName, item)
 		}
-	case strings.Contains(field, "Secret"):
-		r.reserveKeys(server, secretName(v), usedKeys(field, v)...)
-	case v.Kind() == reflect.Struct:
-		for f, value := range v.Fields() {
-			r.addFields(server, f.Name, value)
+	case strings.Contains(fieldName, "Secret"):
+		r.reserveKeys(server, secretName(fieldValue), usedKeys(fieldName, fieldValue)...)
+	case fieldValue.Kind() == reflect.Struct:
+		for f, value := range fieldValue.Fields() {
+			r.reserveReferencedSecrets(server, f.Name, value)
 		}
 	}
 }
@@ -124,30 +128,31 @@ func secretName(ref reflect.Value) string {
 	return ref.String()
 }
 
-// usedKeys returns the keys of a Secret that a reference in the named field uses. For a kind of reference that it does
-// not know it returns nil, which reserves the whole Secret.
+// usedKeys returns the keys of a Secret that a reference in a server's spec uses. field is the Go name of the
+// reference's field. The result nil reserves the whole Secret, which is also the default for an unknown kind of
+// reference.
 func usedKeys(field string, ref reflect.Value) (keys []string) {
 	switch field {
 	case "CredentialsSecretRef":
 		return []string{backup.KeyAccessKeyID, backup.KeySecretAccessKey, backup.KeySessionToken, backup.KeySASToken}
-	case "PasswordSecretRef": // of the monitoring login, whose tools keep connection strings beside the password
+	case "PasswordSecretRef": // the Secret of the monitoring login may also hold connection strings
 		return nil
-	case "KeytabSecretRef": // the account's password or another keytab may be beside it
+	case "KeytabSecretRef": // the Secret may also hold the account's password or another keytab
 		return nil
 	case "RecoveryKeySecretRef":
 		return []string{v1alpha1.RecoveryKeyPrivate}
 	}
 
 	var items []corev1.KeyToPath
-	switch x := ref.Interface().(type) {
+	switch reference := ref.Interface().(type) {
 	case corev1.SecretKeySelector:
-		keys = append(keys, x.Key)
+		keys = append(keys, reference.Key)
 	case v1alpha1.SecretKeyRef:
-		keys = append(keys, x.Key)
+		keys = append(keys, reference.Key)
 	case corev1.SecretVolumeSource:
-		items = x.Items
+		items = reference.Items
 	case corev1.SecretProjection:
-		items = x.Items
+		items = reference.Items
 	}
 
 	for _, item := range items {

@@ -35,7 +35,8 @@ type Server struct {
 	Older string
 }
 
-// FindServer reads the group of that name or, if there is none, the instance, and finds the pod of its primary.
+// FindServer returns the group or instance with the given name, and the address of its primary. A server that is
+// missing or cannot receive tasks now is not an error: the field Why of the result then has the reason.
 func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Server, error) {
 	target := Server{Key: ag.Key{Namespace: key.Namespace, Name: key.Name}}
 	group := &v1alpha1.SQLServerAvailabilityGroup{}
@@ -77,7 +78,8 @@ func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Ser
 	return target.withPod(ctx, c)
 }
 
-// ForReplica returns a server whose tasks go to a given replica instead of the primary.
+// ForReplica returns a copy of the server whose tasks go to the given replica. In the copy, the fields Primary and Pod
+// describe that replica, even if it is a secondary.
 func (s Server) ForReplica(ctx context.Context, c client.Reader, replica string) (Server, error) {
 	if replica == s.Primary {
 		return s, nil
@@ -88,7 +90,8 @@ func (s Server) ForReplica(ctx context.Context, c client.Reader, replica string)
 	return s.withPod(ctx, c)
 }
 
-// withPod returns the server with the address of the pod that receives its tasks. It sets Why if the pod has none.
+// withPod returns a copy of the server with the address of the pod that receives its tasks. If that pod has no IP
+// address, the copy's field Why says that it is not running.
 func (s Server) withPod(ctx context.Context, c client.Reader) (Server, error) {
 	to, err := tasks.Find(ctx, c, s.Key, s.Primary, s.Pod.Port)
 	if err != nil {
@@ -147,8 +150,9 @@ func affectsDeclaredObjects(e event.UpdateEvent) bool {
 	return primaryChanged || databasesChanged || MissingPasswords(oldGroup) != MissingPasswords(newGroup)
 }
 
-// MissingPasswords returns a text that changes when a replica is found to lack the password of a master
-// key. group can be nil.
+// MissingPasswords returns the message of the group's condition that says which replicas may lack the password of a
+// database master key. It returns "" if none does, or if group is nil. Callers watch the text for changes, to know when
+// to send the passwords again.
 func MissingPasswords(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	if group == nil {
 		return ""

@@ -22,38 +22,44 @@ type Start struct {
 	GroupsWait func() bool
 
 	mu sync.Mutex
-	// began is the time of the first pass, which follows the election. seen has the objects that have had
+	// firstPassAt is the time of the first pass, which follows the election. hadPass has the objects that have had
 	// a pass in its minute.
-	began time.Time
-	seen  map[types.UID]bool
+	firstPassAt time.Time
+	hadPass     map[types.UID]bool
 }
 
-// Delay must be called in each pass. It returns by how long the object's check is postponed, or 0. Only the first pass
-// over an object is postponed, so any event ends the delay. A nil Start postpones nothing.
-func (t *Start) Delay(object Object, target Server) time.Duration {
-	if t == nil {
+// Delay returns how long to postpone the check of a database or login, or 0 to check it now. A newly started operator
+// should check its groups first. So while groups are waiting, an object that needs nothing is postponed by up to a
+// minute.
+//
+// Only an object's first pass is postponed, so any event ends the delay. A nil Start postpones nothing.
+func (s *Start) Delay(object Object, target Server) time.Duration {
+	if s == nil {
 		return 0
 	}
 
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	if t.seen == nil {
-		t.began = t.Clock.Now()
-		t.seen = map[types.UID]bool{}
+	if s.hadPass == nil { // this is the first pass of the process
+		s.firstPassAt = s.Clock.Now()
+		s.hadPass = map[types.UID]bool{}
 	}
 
-	left := maxFirstCheckDelay - stableFraction(maxFirstCheckDelay/2, object.GetUID()) - t.Clock.Since(t.began)
-	if left <= 0 || t.seen[object.GetUID()] {
+	// Each object has its own deadline, so that the postponed checks do not all come at once.
+	remaining := maxFirstCheckDelay - stableFraction(
+		maxFirstCheckDelay/2, object.GetUID(),
+	) - s.Clock.Since(s.firstPassAt)
+	if remaining <= 0 || s.hadPass[object.GetUID()] {
 		return 0
 	}
 
-	t.seen[object.GetUID()] = true
-	if !isSettled(object, target) || !t.GroupsWait() {
+	s.hadPass[object.GetUID()] = true
+	if !isSettled(object, target) || !s.GroupsWait() {
 		return 0
 	}
 
-	return left
+	return remaining
 }
 
 // isSettled reports whether an object was ready when it was last checked, and neither it nor its server shows a change.

@@ -44,13 +44,13 @@ func ReadyUnknown(reason, message string) metav1.Condition {
 	}
 }
 
-// StoredReady returns the object's stored condition Ready, or first if it has none yet.
-func StoredReady(object Object, first metav1.Condition) metav1.Condition {
+// StoredReady returns the object's stored condition Ready, or fallback if it has none yet.
+func StoredReady(object Object, fallback metav1.Condition) metav1.Condition {
 	if c := meta.FindStatusCondition(*object.Declaration().Conditions, v1alpha1.ConditionReady); c != nil {
 		return *c
 	}
 
-	return first
+	return fallback
 }
 
 // PendingRequest returns the request in the object's annotation, or nil if there is none or it has a final result.
@@ -70,25 +70,25 @@ func RequestResult(request *v1alpha1.Request, result, reason, message string) *v
 	}
 }
 
-// FillStatus sets the status fields that both kinds have: the conditions and, if answer is not nil, the result
-// of the request.
-func FillStatus(object Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, now time.Time) {
+// FillStatus sets the status fields that databases and logins have in common: the observed generation, the conditions
+// and, unless requestResult is nil, status.lastRequest.
+func FillStatus(object Object, ready metav1.Condition, requestResult *v1alpha1.LastRequestStatus, now time.Time) {
 	declaration := object.Declaration()
 
 	at := metav1.NewTime(now)
 	*declaration.ObservedGeneration = object.GetGeneration()
-	if answer != nil {
-		if answer.Result != v1alpha1.RequestRunning {
-			answer.CompletedAt = &at
+	if requestResult != nil {
+		if requestResult.Result != v1alpha1.RequestRunning {
+			requestResult.CompletedAt = &at
 		}
 
-		*declaration.LastRequest = answer
+		*declaration.LastRequest = requestResult
 	}
 
 	ready.ObservedGeneration = object.GetGeneration()
 	ready.LastTransitionTime = at
 	meta.SetStatusCondition(declaration.Conditions, ready)
-	conditions.Declared(declaration, now)
+	conditions.Declared(declaration, now) // derives the other conditions from Ready
 }
 
 // WriteStatus writes the status if it has changed. written is false if it has not, or if the object no longer exists.

@@ -13,10 +13,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// UsableSecret returns the data of a Secret that has [v1alpha1.LabelUsable]. live must read from the API server,
-// because the cache has only the operator's Secrets. If the Secret cannot be used, why is the text for a condition. It
-// is the same for a Secret that is missing and one without the label, so that it does not tell which Secrets exist.
-// keys are those that the caller will use: the label does not open a [Reserved] one.
+// UsableSecret returns the data of a Secret that a database or login refers to, or why that object may not read it. The
+// Secret must have the label [v1alpha1.LabelUsable]. None of keys, which the caller will read, may belong to a server
+// or be the password of a master key.
+//
+// live must read from the API server, because the cache has only the operator's Secrets.
 func UsableSecret(
 	ctx context.Context,
 	cached, live client.Reader,
@@ -36,7 +37,12 @@ func UsableSecret(
 	return secret.Data, "", nil
 }
 
-// UsableSecretObject is [UsableSecret] for the whole object, and also for the password of a master key.
+// UsableSecretObject returns a Secret that a database or login refers to, or why that object may not read it. The
+// Secret must have the label [v1alpha1.LabelUsable]. None of keys, which the caller will read, may belong to a server
+// or hold a recovery key.
+//
+// A missing Secret gets the same message as one without the label, so that the status does not reveal which Secrets
+// exist.
 func UsableSecretObject(
 	ctx context.Context,
 	cached, live client.Reader,
@@ -54,13 +60,13 @@ func UsableSecretObject(
 			name, advice.On(namespace, "secret", name).Mark(v1alpha1.LabelUsable)), nil
 	}
 
-	used, err := ReservedIn(ctx, cached, namespace)
+	reserved, err := ReservedIn(ctx, cached, namespace)
 	if err != nil {
 		return nil, "", err
 	}
 
 	for _, key := range keys {
-		if server := used.Owner(name, key); server != "" {
+		if server := reserved.Owner(name, key); server != "" {
 			return nil, fmt.Sprintf(
 				"the key %s of Secret %s belongs to the server %s, and no database can use it; name another Secret",
 				key, name, server,

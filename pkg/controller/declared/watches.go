@@ -31,15 +31,18 @@ const (
 )
 
 // Queue returns a controller builder that watches the objects of one kind and their servers. Each kind has its own
-// queue, so that it cannot delay a failover. list must return an empty list of that kind.
-func Queue(mgr ctrl.Manager, object Object, list func() client.ObjectList) *builder.Builder {
-	what := object.Declaration().What
-	ofServer := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, server client.Object) []reconcile.Request {
-		all := list()
+// queue, so that it cannot delay a failover. newList must return an empty list of that kind.
+func Queue(mgr ctrl.Manager, object Object, newList func() client.ObjectList) *builder.Builder {
+	kindName := object.Declaration().What
+	enqueueObjectsOfServer := handler.EnqueueRequestsFromMapFunc(func(
+		ctx context.Context,
+		server client.Object,
+	) []reconcile.Request {
+		all := newList()
 		if err := mgr.GetClient().List(
 			ctx, all, client.InNamespace(server.GetNamespace()), client.UnsafeDisableDeepCopy,
 		); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "list "+what+"s", "namespace", server.GetNamespace())
+			ctrl.LoggerFrom(ctx).Error(err, "list "+kindName+"s", "namespace", server.GetNamespace())
 			return nil
 		}
 
@@ -52,26 +55,27 @@ func Queue(mgr ctrl.Manager, object Object, list func() client.ObjectList) *buil
 	})
 
 	return ctrl.NewControllerManagedBy(mgr).
-		Named(what).
+		Named(kindName).
 		For(object, builder.WithPredicates(predicate.Or[client.Object](
 			predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{},
 		))).
 		Watches(
 			&v1alpha1.SQLServerAvailabilityGroup{},
-			ofServer,
+			enqueueObjectsOfServer,
 			builder.WithPredicates(predicate.Funcs{UpdateFunc: affectsDeclaredObjects}),
 		).
-		Watches(&v1alpha1.SQLServerInstance{}, ofServer, builder.WithPredicates(predicate.Funcs{
+		Watches(&v1alpha1.SQLServerInstance{}, enqueueObjectsOfServer, builder.WithPredicates(predicate.Funcs{
 			UpdateFunc: affectsDeclaredObjects,
 		})).
 		WithOptions(controllerOptions())
 }
 
-// ServerQueue returns a controller builder for something that groups and instances declare in their own specs. It also
-// watches the condition that reports on it, because the server's reconciler can overwrite that with an earlier value.
-func ServerQueue(mgr ctrl.Manager, name, condition string) *builder.Builder {
+// ServerQueue returns a controller builder for a feature that is declared in the spec of a group or instance, such as
+// the monitoring login. A change of the feature's condition triggers a pass too, because the server's own reconciler
+// can overwrite that condition with an old value.
+func ServerQueue(mgr ctrl.Manager, name, conditionType string) *builder.Builder {
 	conditionOf := func(o client.Object) *metav1.Condition {
-		return meta.FindStatusCondition(server.Of(o).Status().Conditions, condition)
+		return meta.FindStatusCondition(server.Of(o).Status().Conditions, conditionType)
 	}
 	changed := builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return affectsDeclaredObjects(e) ||

@@ -13,9 +13,10 @@ import (
 // AnnotationTestAccount on the instance of a restore test is restoreTest.serviceAccountName of its source.
 const AnnotationTestAccount = v1alpha1.Group + "/restore-test-account"
 
-// accountName returns the name of the pods' ServiceAccount. A restore test can have a name of the user's choice, but
-// only with the suffix "-restore-test", so that it cannot take the name and the rights of another workload. The suffix
-// is checked here too, because the API server does not validate annotations.
+// accountName returns the name of the pods' ServiceAccount.
+//
+// For a restore test, the user can choose the name through an annotation. It must end in "-restore-test", so that the
+// test cannot take the account and the rights of another workload.
 func (s Server) accountName() string {
 	if s.Instance.IsRestoreTest() {
 		if name := s.Instance.Annotations[AnnotationTestAccount]; strings.HasSuffix(name, "-restore-test") {
@@ -29,16 +30,16 @@ func (s Server) accountName() string {
 // ServiceAccount returns the pods' account. Its token is not mounted automatically; the pod has an
 // explicit volume for it.
 func (s Server) ServiceAccount() *corev1.ServiceAccount {
-	no := false
+	automount := false
 	meta := s.ownedObjectMeta(s.accountName())
-	users, _ := s.AccountMetadata()
-	meta.Labels = mergeMaps(users.Labels, meta.Labels)
-	meta.Annotations = users.Annotations
+	userMetadata, _ := s.AccountMetadata()
+	meta.Labels = mergeMaps(userMetadata.Labels, meta.Labels)
+	meta.Annotations = userMetadata.Annotations
 
 	return &corev1.ServiceAccount{
 		TypeMeta:                     metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"},
 		ObjectMeta:                   meta,
-		AutomountServiceAccountToken: &no,
+		AutomountServiceAccountToken: &automount,
 	}
 }
 

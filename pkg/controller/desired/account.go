@@ -10,33 +10,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// AccountMetadata returns the entries of spec.serviceAccount that Kubernetes accepts, and the keys of the others. An
-// invalid entry would make the API server refuse the ServiceAccount, without which no pod can be created.
-func (s Server) AccountMetadata() (valid v1alpha1.ServiceAccountSpec, invalid []string) {
+// AccountMetadata returns the valid labels and annotations of spec.serviceAccount, and the keys of the invalid ones.
+// One invalid entry would make the API server refuse the ServiceAccount, and no pod could be created.
+func (s Server) AccountMetadata() (valid v1alpha1.ServiceAccountSpec, invalidKeys []string) {
 	if s.Spec.ServiceAccount == nil {
 		return valid, nil
 	}
 
 	valid.Annotations = maps.Clone(s.Spec.ServiceAccount.Annotations)
 	valid.Labels = maps.Clone(s.Spec.ServiceAccount.Labels)
-	drop := func(from map[string]string, faults func(key, value string) []string) {
-		for _, key := range slices.Sorted(maps.Keys(from)) {
-			if len(faults(key, from[key])) > 0 {
-				invalid = append(invalid, key)
-				delete(from, key)
+	dropInvalid := func(entries map[string]string, validate func(key, value string) []string) {
+		for _, key := range slices.Sorted(maps.Keys(entries)) {
+			if len(validate(key, entries[key])) > 0 {
+				invalidKeys = append(invalidKeys, key)
+				delete(entries, key)
 			}
 		}
 	}
-	drop(valid.Annotations, func(key, _ string) []string { return validation.IsQualifiedName(strings.ToLower(key)) })
-	drop(valid.Labels, func(key, value string) []string {
+	dropInvalid(valid.Annotations, func(key, _ string) []string {
+		return validation.IsQualifiedName(strings.ToLower(key))
+	})
+	dropInvalid(valid.Labels, func(key, value string) []string {
 		return append(validation.IsQualifiedName(key), validation.IsValidLabelValue(value)...)
 	})
 
-	return valid, invalid
+	return valid, invalidKeys
 }
 
-// AccountDigest returns a hash of the ServiceAccount's annotations that the webhook of a cloud identity copies into a
-// pod when the pod is created, or "" if there are none. Others, such as that of GKE, apply to running pods.
+// AccountDigest returns a hash of the ServiceAccount's annotations for AWS and Azure identities, or "" if there are
+// none. These clouds apply the annotations only when a pod is created, so the hash shows whether a pod has old values.
+// Other annotations, such as that of GKE, also apply to running pods.
 func (s Server) AccountDigest() string {
 	account, _ := s.AccountMetadata()
 	maps.DeleteFunc(account.Annotations, func(key, _ string) bool {

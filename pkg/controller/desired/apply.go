@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Applicable converts an object to the form that is sent in a server-side apply: without status and empty fields, and
-// with a digest of its content in the annotation v1alpha1.AnnotationApplied.
+// Applicable prepares an object for a server-side apply, and returns it with a digest of its content. It removes the
+// status and the creation time, and stores the digest in the annotation v1alpha1.AnnotationApplied.
 func Applicable(obj runtime.Object) (*unstructured.Unstructured, string, error) {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
 	if err != nil {

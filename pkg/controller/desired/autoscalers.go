@@ -24,16 +24,18 @@ const (
 	autoscalerSettings = v1alpha1.Group + "/autoscaler-settings"
 )
 
-// AnnotateForAutoscalers gives a new or running pod the annotations for autoscalers that the spec has. Where it has
-// none, autoscalers are forbidden to evict an only replica, because that is an outage. That default ends when the group
-// has grown, and yields to a change on the pod.
+// AnnotateForAutoscalers sets the annotations that tell Cluster Autoscaler and Karpenter whether they may evict a pod.
+// A value in spec.podAnnotations always wins. Without one, the pod of a single replica forbids eviction, because that
+// would be an outage. A value that a person has put on the pod is kept.
+//
+// Two more annotations record which keys the operator has set, so that a later call can take them back.
 func (s Server) AnnotateForAutoscalers(pod *metav1.ObjectMeta) {
-	alone := len(s.Replicas) == 1
-	becameAlone := alone && !metav1.HasAnnotation(*pod, autoscalerDefaults)
-	earlierDefaults := strings.Split(pod.Annotations[autoscalerDefaults], ",")
-	earlierSettings := strings.Split(pod.Annotations[autoscalerSettings], ",")
+	isOnlyReplica := len(s.Replicas) == 1
+	becameOnlyReplica := isOnlyReplica && !metav1.HasAnnotation(*pod, autoscalerDefaults)
+	earlierDefaultedKeys := strings.Split(pod.Annotations[autoscalerDefaults], ",")
+	earlierKeysFromSpec := strings.Split(pod.Annotations[autoscalerSettings], ",")
 
-	var defaults, settings []string
+	var defaultedKeys, keysFromSpec []string
 
 	for _, annotation := range []struct{ key, forbids string }{
 		{key: SafeToEvict, forbids: "false"},
@@ -43,20 +45,20 @@ func (s Server) AnnotateForAutoscalers(pod *metav1.ObjectMeta) {
 		value, onPod := pod.Annotations[key]
 		setting, inSpec := s.Spec.PodAnnotations[key]
 
-		isDefault := value == annotation.forbids && slices.Contains(earlierDefaults, key)
-		setByOperator := isDefault || slices.Contains(earlierSettings, key)
-		// podAnnotations gave the pod this value when its group had several replicas.
-		ofLargerGroup := s.Group != nil && key == SafeToEvict && value == "true"
-		lacksDefault := becameAlone && (!onPod || ofLargerGroup)
+		isDefault := value == annotation.forbids && slices.Contains(earlierDefaultedKeys, key)
+		setByOperator := isDefault || slices.Contains(earlierKeysFromSpec, key)
+		// The pods of a group with several replicas are safe to evict by default.
+		isLeftFromLargerGroup := s.Group != nil && key == SafeToEvict && value == "true"
+		lacksDefault := becameOnlyReplica && (!onPod || isLeftFromLargerGroup)
 
 		switch {
 		case inSpec:
 			metav1.SetMetaDataAnnotation(pod, key, setting)
-			settings = append(settings, key)
-		case alone && (setByOperator || lacksDefault):
+			keysFromSpec = append(keysFromSpec, key)
+		case isOnlyReplica && (setByOperator || lacksDefault):
 			metav1.SetMetaDataAnnotation(pod, key, annotation.forbids)
-			defaults = append(defaults, key)
-		case setByOperator:
+			defaultedKeys = append(defaultedKeys, key)
+		case setByOperator: // the earlier value no longer applies
 			delete(pod.Annotations, key)
 
 			if usual, has := s.podAnnotations()[key]; has {
@@ -65,15 +67,16 @@ func (s Server) AnnotateForAutoscalers(pod *metav1.ObjectMeta) {
 		}
 	}
 
+	// Record what was set, for the next call.
 	delete(pod.Annotations, autoscalerDefaults)
 
-	if alone {
-		metav1.SetMetaDataAnnotation(pod, autoscalerDefaults, strings.Join(defaults, ","))
+	if isOnlyReplica {
+		metav1.SetMetaDataAnnotation(pod, autoscalerDefaults, strings.Join(defaultedKeys, ","))
 	}
 
 	delete(pod.Annotations, autoscalerSettings)
 
-	if len(settings) > 0 {
-		metav1.SetMetaDataAnnotation(pod, autoscalerSettings, strings.Join(settings, ","))
+	if len(keysFromSpec) > 0 {
+		metav1.SetMetaDataAnnotation(pod, autoscalerSettings, strings.Join(keysFromSpec, ","))
 	}
 }

@@ -10,8 +10,9 @@ import (
 // DirMachineKey is where the instance manager expects the Secret of a contained group.
 const DirMachineKey = "/etc/kubectl-mssql/machine-key"
 
-// MachineKeySecret holds what the replicas of a contained group have in common. It has no owner reference, because the
-// volumes outlive the resource, and a replica that is added to them needs their key.
+// MachineKeySecret returns the Secret with the machine key and the password that all replicas of a contained
+// availability group share. It is not deleted with the group, because the volumes are kept too, and a replica that
+// joins them later needs the same key.
 func (s Server) MachineKeySecret(key []byte, password string) *corev1.Secret {
 	secret := s.newSecret(v1alpha1.MachineKeySecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.MachineKeyEntry: key, v1alpha1.MachineKeyLoginEntry: []byte(password)})

@@ -13,9 +13,10 @@ import (
 
 const volumeDirectory = "kubectl-mssql-directory"
 
-// DirectorySecret passes a usable keytab and its domain to the pods.
-func (s Server) DirectorySecret(d *directory.Domain, keytab []byte) *corev1.Secret {
-	return s.newSecret(v1alpha1.DirectorySecretName(s.Name), s.Labels(), d.Files(keytab))
+// DirectorySecret returns the Secret that gives the pods their Active Directory files: the keytab and the settings of
+// the domain.
+func (s Server) DirectorySecret(domain *directory.Domain, keytab []byte) *corev1.Secret {
+	return s.newSecret(v1alpha1.DirectorySecretName(s.Name), s.Labels(), domain.Files(keytab))
 }
 
 // mountDirectory adds the Secret for Active Directory to a pod. The keytab is mounted as part of a folder, because only
@@ -42,7 +43,7 @@ func (s Server) mountDirectory(spec *corev1.PodSpec) {
 			ReadOnly:  true,
 		},
 	)
-	// Kerberos records the tickets that it has accepted in /var/tmp otherwise, which is read-only.
+	// Move Kerberos' replay cache to /tmp, because its default folder, /var/tmp, is read-only.
 	if !slices.ContainsFunc(container.Env, func(e corev1.EnvVar) bool { return e.Name == "KRB5RCACHEDIR" }) {
 		container.Env = append(container.Env, corev1.EnvVar{Name: "KRB5RCACHEDIR", Value: "/tmp"})
 	}
@@ -70,7 +71,7 @@ func (s Server) ServicePrincipals(clusterDomain string) (names []string) {
 
 	if s.Spec.TLS != nil {
 		for _, host := range s.Spec.TLS.DNSNames {
-			add(host, services[0])
+			add(host, services[0]) // with the port of the read-write Service
 		}
 	}
 

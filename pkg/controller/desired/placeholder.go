@@ -20,13 +20,16 @@ func (s Server) PlaceholderSelector() map[string]string {
 	return map[string]string{v1alpha1.LabelComponent: componentPlaceholder, labelPlaceholderFor: s.Name}
 }
 
-// Placeholder returns a pod that asks Karpenter for a node on behalf of owner, and is deleted with it. It needs the
-// same room in the same place, but names no node, because Karpenter ignores a pod that does. It can therefore land on
-// a node with a stale mount, and must never refer to a PVC: the node affinities of the volumes stand in for them.
+// Placeholder returns an idle pod whose only purpose is to make the autoscaler Karpenter create a node for owner, a
+// replica's pod. Karpenter ignores owner because its affinity names nodes. The placeholder requests the same resources
+// without naming a node, and is deleted with owner.
+//
+// It must not mount a PVC, because it may land on a node with a stale mount. volumeAffinities, the node affinities of
+// owner's volumes, keep it where they can be attached.
 func (s Server) Placeholder(
 	name string,
 	owner *corev1.Pod,
-	volumes []*corev1.NodeSelector,
+	volumeAffinities []*corev1.NodeSelector,
 	options PodOptions,
 ) *corev1.Pod {
 	container := s.initContainer(options)
@@ -39,7 +42,7 @@ func (s Server) Placeholder(
 	spec.ServiceAccountName = s.accountName()
 	spec.PriorityClassName = "" // it must not evict other pods
 	spec.TerminationGracePeriodSeconds = ptr.To(int64(0))
-	spec.Affinity = s.placeholderAffinity(volumes)
+	spec.Affinity = s.placeholderAffinity(volumeAffinities)
 	spec.TopologySpreadConstraints = s.Spec.TopologySpreadConstraints
 	// The gate is never opened, so that no Service that selects by spec.podLabels routes here.
 	spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: v1alpha1.Group + "/never"}}
@@ -58,28 +61,29 @@ func (s Server) Placeholder(
 	}
 }
 
-// placeholderAffinity adds to the user's affinity that the node reaches the volumes, and has no other placeholder.
-func (s Server) placeholderAffinity(volumes []*corev1.NodeSelector) *corev1.Affinity {
+// placeholderAffinity returns the affinity of a placeholder pod. It is the user's affinity with two more requirements:
+// the node can attach all the volumes, and it runs no other placeholder of this server.
+func (s Server) placeholderAffinity(volumeAffinities []*corev1.NodeSelector) *corev1.Affinity {
 	affinity := s.Spec.Affinity.DeepCopy()
 	if affinity == nil {
 		affinity = &corev1.Affinity{}
 	}
 
-	for _, volume := range volumes {
+	for _, volumeAffinity := range volumeAffinities {
 		if affinity.NodeAffinity == nil {
 			affinity.NodeAffinity = &corev1.NodeAffinity{}
 		}
 
 		required := &affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
-		*required = intersectSelectors(*required, volume)
+		*required = intersectSelectors(*required, volumeAffinity)
 	}
 
 	if affinity.PodAntiAffinity == nil {
 		affinity.PodAntiAffinity = &corev1.PodAntiAffinity{}
 	}
 
-	apart := &affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
-	*apart = append(*apart, corev1.PodAffinityTerm{
+	antiAffinityTerms := &affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	*antiAffinityTerms = append(*antiAffinityTerms, corev1.PodAffinityTerm{
 		LabelSelector: &metav1.LabelSelector{MatchLabels: s.PlaceholderSelector()},
 		TopologyKey:   corev1.LabelHostname,
 	})

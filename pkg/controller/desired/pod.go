@@ -136,9 +136,10 @@ func (s Server) GracePeriodSeconds() int64 {
 	return shutdownSeconds + switchoverSeconds + managerExitSeconds
 }
 
+// podAnnotations returns the annotations of a pod: the operator's defaults, overridden by spec.podAnnotations.
 func (s Server) podAnnotations() map[string]string {
-	// Mirroring traffic and TDS negotiate TLS themselves, and the proxy of a service mesh breaks both
-	// (server-first protocols).
+	// Keep the proxies of service meshes out. They break the mirroring and client protocols, which
+	// negotiate TLS themselves.
 	base := map[string]string{
 		"sidecar.istio.io/inject":                 "false",
 		"linkerd.io/inject":                       "disabled",
@@ -153,7 +154,8 @@ func (s Server) podAnnotations() map[string]string {
 	return mergeMaps(base, s.Spec.PodAnnotations)
 }
 
-// initContainer copies the instance manager into the pod.
+// initContainer returns the init container, which copies the instance manager's binary from the operator's image into a
+// volume of the pod.
 func (s Server) initContainer(options PodOptions) corev1.Container {
 	return corev1.Container{
 		Name:            v1alpha1.InitContainerName,
@@ -167,12 +169,13 @@ func (s Server) initContainer(options PodOptions) corev1.Container {
 	}
 }
 
-// initResources returns the server's resources for the init container. The two never run at the same time, so the pod
-// requests no more, and a quota or limit range that accepts the server accepts both containers.
+// initResources returns the resources of the init container: the same as the server's, or small requests if the spec
+// has none. The two containers never run together, so this costs nothing, and a quota or limit range that accepts one
+// accepts both.
 func (s Server) initResources() corev1.ResourceRequirements {
-	r := s.Spec.Resources
-	if len(r.Requests)+len(r.Limits) > 0 {
-		return corev1.ResourceRequirements{Requests: r.Requests, Limits: r.Limits}
+	resources := s.Spec.Resources
+	if len(resources.Requests)+len(resources.Limits) > 0 {
+		return corev1.ResourceRequirements{Requests: resources.Requests, Limits: resources.Limits}
 	}
 
 	return corev1.ResourceRequirements{Requests: corev1.ResourceList{
@@ -181,6 +184,7 @@ func (s Server) initResources() corev1.ResourceRequirements {
 	}}
 }
 
+// serverContainer returns the pod's main container. It runs the instance manager, which starts SQL Server.
 func (s Server) serverContainer() corev1.Container {
 	ports := []corev1.ContainerPort{containerPort(PortNameTDS, s.Port())}
 	if s.Group != nil {
@@ -204,6 +208,7 @@ func (s Server) serverContainer() corev1.Container {
 		Ports:           ports,
 		Resources:       s.Spec.Resources,
 		VolumeMounts:    append(standardMounts(), s.userMounts()...),
+		// The numbers of a probe are its period and its timeout in seconds, and the failures that it tolerates.
 		// The first start creates the system databases and may upgrade them, so allow 10 minutes.
 		StartupProbe:  httpProbe("/startup", 5, 5, 120),
 		LivenessProbe: httpProbe("/live", 10, 5, 6),
@@ -218,15 +223,15 @@ func containerPort(name string, number int32) corev1.ContainerPort {
 	return corev1.ContainerPort{Name: name, ContainerPort: number, Protocol: corev1.ProtocolTCP}
 }
 
-func httpProbe(path string, period, timeout, failures int32) *corev1.Probe {
+func httpProbe(path string, periodSeconds, timeoutSeconds, failures int32) *corev1.Probe {
 	return &corev1.Probe{
 		ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
 			Path:   path,
 			Port:   intstr.FromString(PortNameProbes),
 			Scheme: corev1.URISchemeHTTP,
 		}},
-		PeriodSeconds:    period,
-		TimeoutSeconds:   timeout,
+		PeriodSeconds:    periodSeconds,
+		TimeoutSeconds:   timeoutSeconds,
 		FailureThreshold: failures,
 		SuccessThreshold: 1,
 	}

@@ -38,7 +38,7 @@ func (s Server) userVolumes() []corev1.Volume {
 	return out
 }
 
-// userMounts returns the mounts of userVolumes.
+// userMounts returns the mounts for the user's own content: the product key and spec.additionalVolumeMounts.
 func (s Server) userMounts() []corev1.VolumeMount {
 	var out []corev1.VolumeMount
 	if s.Spec.ProductKeySecretRef != nil {

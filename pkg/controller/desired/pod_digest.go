@@ -41,10 +41,11 @@ type podInputs struct {
 	v1alpha1.PodSettings
 }
 
-// Digest returns a hash of the inputs of a replica's pod. It excludes labels, annotations, the pull policy, pull
-// secrets, the metadata of the ServiceAccount, and the operator's image.
+// Digest returns a hash of the settings whose change requires a new pod for a replica. A pod with another digest is
+// outdated. Labels, annotations, the pull policy, pull secrets, the ServiceAccount's metadata and the operator's image
+// are left out, so changing them restarts nothing.
 func (s Server) Digest(replica, configDigest string) string {
-	in := podInputs{
+	inputs := podInputs{
 		Image:           s.Spec.Image,
 		Edition:         s.Spec.Edition,
 		Port:            s.Port(),
@@ -61,21 +62,21 @@ func (s Server) Digest(replica, configDigest string) string {
 		Config:          configDigest,
 		DataClaimVolume: DataClaimName(replica),
 	}
-	in.ProductKey = s.Spec.ProductKeySecretRef
+	inputs.ProductKey = s.Spec.ProductKeySecretRef
 
-	in.PodSettings = s.Spec.PodSettings
-	in.ServiceAccount = nil
-	if d := s.Directory; d != nil {
-		in.Directory = append([]string{d.Realm, d.Account}, d.Controllers...)
+	inputs.PodSettings = s.Spec.PodSettings
+	inputs.ServiceAccount = nil
+	if domain := s.Directory; domain != nil {
+		inputs.Directory = append([]string{domain.Realm, domain.Account}, domain.Controllers...)
 	}
 
-	in.Mounted = s.Mounted(replica)
-	in.SASecret, in.SAKey = s.Spec.SAPasswordSecret(s.Name)
+	inputs.Mounted = s.Mounted(replica)
+	inputs.SASecret, inputs.SAKey = s.Spec.SAPasswordSecret(s.Name)
 	if s.Group != nil {
-		in.EndpointPort = s.EndpointPort()
+		inputs.EndpointPort = s.EndpointPort()
 	}
 
-	return DigestOf(in)
+	return DigestOf(inputs)
 }
 
 // DigestOf returns a short hash of a value. Equal values have equal digests.

@@ -30,12 +30,14 @@ func identityEnv() []corev1.EnvVar {
 	}
 }
 
-// IsIdentity reports whether a variable is part of the pod's identity. Users cannot set those.
+// IsIdentity reports whether an environment variable is one that tells the instance manager which pod it runs in, such
+// as POD_NAME. Users cannot set those.
 func IsIdentity(name string) bool {
 	return slices.ContainsFunc(identityEnv(), func(e corev1.EnvVar) bool { return e.Name == name })
 }
 
-// serverEnv returns the pod's identity and the user's variables. The operator never adds a secret to them.
+// serverEnv returns the environment of the server's container: the variables that identify the pod, the time zone, and
+// the user's variables. The operator never adds a secret to it.
 func (s Server) serverEnv() []corev1.EnvVar {
 	env := identityEnv()
 	if s.Spec.Timezone != "" {
@@ -48,6 +50,8 @@ func (s Server) serverEnv() []corev1.EnvVar {
 		}
 	}
 
+	// Tell the instance manager which variables are set explicitly, because they take precedence over spec.envFrom. "="
+	// separates the names, as no name can contain it.
 	if len(s.Spec.EnvFrom) > 0 {
 		var names []string
 		for _, e := range env {
@@ -60,9 +64,9 @@ func (s Server) serverEnv() []corev1.EnvVar {
 	return env
 }
 
-// envFrom returns the user's sources of variables, each with a prefix. A source can change after the operator has
-// checked it, and the prefix keeps its variables from affecting the instance manager. The instance manager removes the
-// prefix for sqlservr.
+// envFrom returns spec.envFrom with a prefix added to each source. The prefix keeps the user's variables from affecting
+// the instance manager, even if a Secret or ConfigMap changes after the operator has checked it. The instance manager
+// removes the prefix when it starts SQL Server.
 func (s Server) envFrom() []corev1.EnvFromSource {
 	sources := slices.Clone(s.Spec.EnvFrom)
 	for i := range sources {

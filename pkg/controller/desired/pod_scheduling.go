@@ -8,12 +8,12 @@ import (
 
 // BasePodSpec returns what every pod of the resource has in common: the nodes on which it can run, its pull secrets and
 // its security context. It has no containers, no ServiceAccount token, and none of the rules that keep replicas apart.
-// For platformUser, see PodOptions.
-func (s Server) BasePodSpec(platformUser bool) corev1.PodSpec {
+// platformAssignsUser is true where the platform assigns user IDs, as OpenShift does.
+func (s Server) BasePodSpec(platformAssignsUser bool) corev1.PodSpec {
 	spec := corev1.PodSpec{
 		AutomountServiceAccountToken: ptr.To(false),
 		EnableServiceLinks:           ptr.To(false),
-		SecurityContext:              s.podSecurityContext(platformUser),
+		SecurityContext:              s.podSecurityContext(platformAssignsUser),
 		ImagePullSecrets:             s.Spec.ImagePullSecrets,
 		NodeSelector: mergeMaps(map[string]string{
 			corev1.LabelArchStable: "amd64",
@@ -56,7 +56,8 @@ func (s Server) replicaAffinity() *corev1.Affinity {
 	}}
 }
 
-// requireNode requires or excludes a node, in addition to what the pod's affinity already requires.
+// requireNode changes a pod's affinity so that it must run on the named node (operator In), or must not (NotIn). The
+// terms of an affinity are alternatives, so the requirement is added to each of them.
 func requireNode(spec *corev1.PodSpec, op corev1.NodeSelectorOperator, node string) {
 	onNode := corev1.NodeSelectorRequirement{Key: metav1.ObjectNameField, Operator: op, Values: []string{node}}
 

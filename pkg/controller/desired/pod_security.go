@@ -10,24 +10,25 @@ import (
 // UserID is the numeric user and group ID in Microsoft's image.
 const UserID int64 = 10001
 
-// podSecurityContext returns the user's settings, with the operator's defaults in the fields that are not set. If the
-// platform assigns user IDs (platformUser) and the spec names none, it leaves the user and the group to the platform.
-func (s Server) podSecurityContext(platformUser bool) *corev1.PodSecurityContext {
+// podSecurityContext returns spec.podSecurityContext, with the operator's defaults in the fields that are not set.
+// Where the platform assigns user IDs, as OpenShift does, the user and the group get no default unless the spec names a
+// user.
+func (s Server) podSecurityContext(platformAssignsUser bool) *corev1.PodSecurityContext {
 	security := cmp.Or(s.Spec.PodSecurityContext.DeepCopy(), &corev1.PodSecurityContext{})
 	security.RunAsNonRoot = ptr.To(true)
 
 	security.SeccompProfile = cmp.Or(security.SeccompProfile, &corev1.SeccompProfile{
 		Type: corev1.SeccompProfileTypeRuntimeDefault,
 	})
-	ownUser := cmp.Or(security.RunAsUser, s.securityContext().RunAsUser)
-	if ownUser != nil || !platformUser {
-		security.RunAsUser = cmp.Or(ownUser, ptr.To(UserID))
+	userInSpec := cmp.Or(security.RunAsUser, s.containerSecurityContext().RunAsUser)
+	if userInSpec != nil || !platformAssignsUser {
+		security.RunAsUser = cmp.Or(userInSpec, ptr.To(UserID))
 		security.FSGroup = cmp.Or(security.FSGroup, ptr.To(UserID))
 	}
 
 	policy := corev1.FSGroupChangeOnRootMismatch
-	if ownUser != nil || platformUser {
-		// The volume may hold private files of another user although its root already belongs to the group.
+	if userInSpec != nil || platformAssignsUser {
+		// The files may belong to an earlier user ID even if the volume's root has the right group, so check them all.
 		policy = corev1.FSGroupChangeAlways
 	}
 
@@ -36,8 +37,8 @@ func (s Server) podSecurityContext(platformUser bool) *corev1.PodSecurityContext
 	return security
 }
 
-// securityContext returns the user's settings for containers, without privileges and capabilities.
-func (s Server) securityContext() *corev1.SecurityContext {
+// containerSecurityContext returns the user's settings for containers, without privileges and capabilities.
+func (s Server) containerSecurityContext() *corev1.SecurityContext {
 	c := cmp.Or(s.Spec.SecurityContext.DeepCopy(), &corev1.SecurityContext{})
 	c.AllowPrivilegeEscalation = ptr.To(false)
 	c.Capabilities = &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}}
@@ -47,7 +48,7 @@ func (s Server) securityContext() *corev1.SecurityContext {
 
 // ServerSecurityContext returns the security context of a container that runs sqlservr.
 func (s Server) ServerSecurityContext() *corev1.SecurityContext {
-	c := s.securityContext()
+	c := s.containerSecurityContext()
 	// sqlservr has this file capability, and cannot be executed if the bounding set lacks it.
 	c.Capabilities.Add = []corev1.Capability{"NET_BIND_SERVICE"}
 
@@ -55,7 +56,7 @@ func (s Server) ServerSecurityContext() *corev1.SecurityContext {
 }
 
 func (s Server) initSecurityContext() *corev1.SecurityContext {
-	c := s.securityContext()
+	c := s.containerSecurityContext()
 	c.ReadOnlyRootFilesystem = ptr.To(true)
 
 	return c

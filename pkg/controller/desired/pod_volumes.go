@@ -19,6 +19,7 @@ const (
 	volumeToken    = "token"
 )
 
+// standardMounts returns the mounts that every server container has.
 func standardMounts() []corev1.VolumeMount {
 	readOnly := func(name, path string) corev1.VolumeMount {
 		return corev1.VolumeMount{Name: name, MountPath: path, ReadOnly: true}
@@ -37,6 +38,8 @@ func standardMounts() []corev1.VolumeMount {
 	}
 }
 
+// standardVolumes returns the volumes that every replica's pod has: its data, the instance manager's binary and
+// configuration, the Secrets, the API token, and /tmp.
 func (s Server) standardVolumes(replica string, options PodOptions) []corev1.Volume {
 	saName, saKey := s.Spec.SAPasswordSecret(s.Name)
 	// Besides their owner, only the pod's fsGroup can read the files.
@@ -60,8 +63,8 @@ func (s Server) standardVolumes(replica string, options PodOptions) []corev1.Vol
 		sa.Secret.Optional = ptr.To(true)
 	}
 
-	// Every pod mounts it, so that backups can be turned on without a restart. The one key keeps a user's
-	// Secret of that name out.
+	// Every pod mounts the credentials of the backup store, so that backups can be turned on without a restart. Only
+	// one key is mounted, so that a user's Secret of the same name is not exposed.
 	store := secret(volumeBackup, v1alpha1.BackupSecretName(s.Name), corev1.KeyToPath{
 		Key:  backup.CredentialsFile,
 		Path: backup.CredentialsFile,
@@ -107,7 +110,7 @@ func tokenVolume(mode int32) corev1.Volume {
 				{
 					ServiceAccountToken: &corev1.ServiceAccountTokenProjection{
 						Path:              "token",
-						ExpirationSeconds: ptr.To(int64(3607)),
+						ExpirationSeconds: ptr.To(int64(3607)), // as in the volume that Kubernetes adds
 					},
 				},
 				{ConfigMap: &corev1.ConfigMapProjection{

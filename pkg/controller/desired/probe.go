@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// ProbePod returns the pod that pulls an image and reports the version of its SQL Server. It is admitted,
-// placed and allowed to pull like a replica, but has no data volume, no Secret and no token. Its digest
-// changes with everything that it depends on.
+// ProbePod returns a short-lived pod that pulls an image and reports the version of SQL Server in it. The pod has the
+// same node constraints, pull secrets and security settings as a replica, but no data, Secrets or API token. An
+// annotation holds a digest of its spec, which shows when it is outdated.
 func (s Server) ProbePod(image string, options PodOptions) *corev1.Pod {
 	spec := s.BasePodSpec(options.PlatformUser)
 	spec.PriorityClassName = "" // it must not evict other pods
@@ -54,12 +54,13 @@ func (s Server) ProbePod(image string, options PodOptions) *corev1.Pod {
 	return pod
 }
 
-// probeLabels returns the user's labels, which admission may demand, without any label by which replicas are selected.
+// probeLabels returns the labels of the pod that probes an image. They include spec.podLabels, which an admission
+// policy may demand. The labels of replicas are removed, so that no selector takes the pod for a replica.
 func (s Server) probeLabels() map[string]string {
 	labels := map[string]string{}
 	maps.Copy(labels, s.Spec.PodLabels)
 
-	for key := range s.ReplicaLabels("") {
+	for key := range s.ReplicaLabels("") { // only the keys matter
 		delete(labels, key)
 	}
 
@@ -79,5 +80,5 @@ func probeResources() corev1.ResourceRequirements {
 	return corev1.ResourceRequirements{Requests: size, Limits: size}
 }
 
-// AcceptedImage returns the image that new pods get according to the stored status.
+// AcceptedImage returns the image for new pods: the one that the status records as accepted, or else spec.image.
 func (s Server) AcceptedImage() string { return s.Status().Image.AcceptedOr(s.Spec.Image) }

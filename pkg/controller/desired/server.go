@@ -66,7 +66,7 @@ func (s Server) HasOwnCertificate() bool { return s.Spec.TLS != nil && s.Spec.TL
 // need no quoting for a shell.
 func (s Server) SQLCommand(replica, statement string) string {
 	if s.Group == nil {
-		replica = ""
+		replica = "" // the command for an instance names no replica
 	}
 
 	return advice.For(s.Namespace, s.Name).PlainQuery(replica, statement)
@@ -116,10 +116,10 @@ func (s Server) componentLabel() string {
 
 // ReplicaLabels returns the labels of one replica's objects.
 func (s Server) ReplicaLabels(replica string) map[string]string {
-	l := s.Labels()
-	l[v1alpha1.LabelReplica] = replica
+	labels := s.Labels()
+	labels[v1alpha1.LabelReplica] = replica
 
-	return l
+	return labels
 }
 
 // Selector returns the labels that select all pods of this resource.
@@ -149,10 +149,10 @@ func (s Server) ownedObjectMeta(name string) metav1.ObjectMeta {
 	}
 }
 
-// mergeMaps returns the entries of both maps, with those of over taking precedence. If over is empty, it returns base
-// itself.
-func mergeMaps(base, over map[string]string) map[string]string {
-	if len(over) == 0 {
+// mergeMaps returns the entries of both maps, with those of overrides taking precedence. If overrides is empty, it
+// returns base itself.
+func mergeMaps(base, overrides map[string]string) map[string]string {
+	if len(overrides) == 0 {
 		return base
 	}
 
@@ -161,7 +161,7 @@ func mergeMaps(base, over map[string]string) map[string]string {
 		out = map[string]string{}
 	}
 
-	maps.Copy(out, over)
+	maps.Copy(out, overrides)
 
 	return out
 }
@@ -172,7 +172,8 @@ func (s Server) MemoryLimitMB() int64 { return s.Spec.MemoryLimitMB() }
 // Closed reports whether a cutover has closed the server.
 func (s Server) Closed() bool { return v1alpha1.Closed(s.Meta().Annotations) != nil }
 
-// RestoreUnfinished reports whether status.restore will still change.
+// RestoreUnfinished reports whether a restore of the whole server is in progress, including its last phase, in which
+// the databases join the group.
 func (s Server) RestoreUnfinished() bool {
 	return s.Restoring() || (s.Status().Restore != nil && s.Status().Restore.Phase == v1alpha1.ServerRestoreJoining)
 }

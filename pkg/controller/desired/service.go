@@ -39,6 +39,8 @@ func (s Server) additionalServices() []v1alpha1.AdditionalServiceSpec {
 	return s.Group.Spec.AdditionalServices
 }
 
+// additionalService builds the Service for one entry of spec.additionalServices. In a group, the entry's role selects
+// the pods; the default is the primary.
 func (s Server) additionalService(additional v1alpha1.AdditionalServiceSpec) *corev1.Service {
 	switch {
 	case s.Group == nil:
@@ -86,9 +88,8 @@ func (s Server) primaryService(name string, spec v1alpha1.ServiceSpec) *corev1.S
 	return svc
 }
 
-// readerService returns a Service that routes to the pods chosen for readers, with session affinity unless
-// the spec says otherwise.
-// A load balancer has none by default, because AWS and Oracle Cloud give no address to a Service that has one.
+// readerService returns a Service for read-only clients. By default, session affinity keeps each client on one replica.
+// A load balancer gets no affinity by default, because AWS and Oracle Cloud would then give it no address.
 func (s Server) readerService(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	selector := s.Selector()
 	selector[v1alpha1.LabelServesReads] = "true"
@@ -140,8 +141,11 @@ func (s Server) LegacyReaderSelector() map[string]string {
 	return selector
 }
 
-// clientService returns a Service for clients. It does not set fields that the spec omits or that the Service's type
-// does not support, because Kubernetes, load balancers or people may have set them.
+// clientService returns a Service that routes SQL clients to the pods that match selector. While the server is being
+// restored or is closed for a cutover, it extends selector so that no pod matches.
+//
+// Fields that the spec omits, or that the Service's type does not support, stay unset, because Kubernetes, a load
+// balancer or a person may have set them.
 func (s Server) clientService(name string, spec v1alpha1.ServiceSpec, selector map[string]string) *corev1.Service {
 	svc := s.newService(name)
 	svc.Labels = mergeMaps(spec.Labels, svc.Labels)
@@ -185,7 +189,8 @@ func (s Server) clientService(name string, spec v1alpha1.ServiceSpec, selector m
 	return svc
 }
 
-// hasHealthCheck reports whether a load balancer must find the nodes that have a pod of the Service.
+// hasHealthCheck reports whether the Service has a health check node port. Kubernetes gives one only to a load balancer
+// with the traffic policy Local.
 func hasHealthCheck(spec v1alpha1.ServiceSpec) bool {
 	return spec.ServiceType == corev1.ServiceTypeLoadBalancer &&
 		spec.ExternalTrafficPolicy == corev1.ServiceExternalTrafficPolicyLocal
@@ -203,26 +208,30 @@ func serviceType(spec v1alpha1.ServiceSpec) corev1.ServiceType {
 func UnusedServiceFields(spec v1alpha1.ServiceSpec) []string {
 	kind := serviceType(spec)
 	var names []string
-	for _, f := range []struct {
-		name      string
-		set, used bool
+	for _, field := range []struct {
+		name             string
+		isSet, supported bool
 	}{
-		{name: "nodePort", set: spec.NodePort != 0, used: kind != corev1.ServiceTypeClusterIP},
+		{name: "nodePort", isSet: spec.NodePort != 0, supported: kind != corev1.ServiceTypeClusterIP},
 		{
-			name: "externalTrafficPolicy",
-			set:  spec.ExternalTrafficPolicy != "",
-			used: kind != corev1.ServiceTypeClusterIP,
+			name:      "externalTrafficPolicy",
+			isSet:     spec.ExternalTrafficPolicy != "",
+			supported: kind != corev1.ServiceTypeClusterIP,
 		},
 		{
-			name: "loadBalancerSourceRanges",
-			set:  len(spec.LoadBalancerSourceRanges) > 0,
-			used: kind == corev1.ServiceTypeLoadBalancer,
+			name:      "loadBalancerSourceRanges",
+			isSet:     len(spec.LoadBalancerSourceRanges) > 0,
+			supported: kind == corev1.ServiceTypeLoadBalancer,
 		},
-		{name: "loadBalancerClass", set: spec.LoadBalancerClass != "", used: kind == corev1.ServiceTypeLoadBalancer},
-		{name: "healthCheckNodePort", set: spec.HealthCheckNodePort != 0, used: hasHealthCheck(spec)},
+		{
+			name:      "loadBalancerClass",
+			isSet:     spec.LoadBalancerClass != "",
+			supported: kind == corev1.ServiceTypeLoadBalancer,
+		},
+		{name: "healthCheckNodePort", isSet: spec.HealthCheckNodePort != 0, supported: hasHealthCheck(spec)},
 	} {
-		if f.set && !f.used {
-			names = append(names, f.name)
+		if field.isSet && !field.supported {
+			names = append(names, field.name)
 		}
 	}
 

@@ -23,7 +23,8 @@ func (s Server) HasVolume(replica string, kind v1alpha1.VolumeKind) bool {
 	return slices.ContainsFunc(s.Volumes(replica), func(v v1alpha1.Volume) bool { return v.Kind == kind })
 }
 
-// Mounted returns the kinds of volumes, besides the data volume, that a new pod of a replica mounts.
+// Mounted returns the kinds of extra volumes, besides the data volume, that a new pod of a replica mounts. They are
+// those in the spec, and those that were removed from it but that the server still needs (Leaving).
 func (s Server) Mounted(replica string) []v1alpha1.VolumeKind {
 	return slices.DeleteFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
 		return kind == v1alpha1.VolumeData ||
@@ -48,8 +49,9 @@ func JoinKinds(kinds []v1alpha1.VolumeKind) string {
 	return strings.Join(names, ",")
 }
 
-// mountVolumes adds the volumes besides the data volume to a pod. The instance manager learns of them through an
-// argument, and not through its configuration file, because that file changes while the pod keeps its mounts.
+// mountVolumes adds a replica's extra volumes, such as that for tempdb, to its pod. It names them to the instance
+// manager in a command-line argument. The configuration file would not do, because it can change while the pod keeps
+// its mounts.
 func (s Server) mountVolumes(spec *corev1.PodSpec, replica string) {
 	server := &spec.Containers[0]
 
@@ -71,8 +73,8 @@ func (s Server) mountVolumes(spec *corev1.PodSpec, replica string) {
 		server.Args = append(server.Args, "--volumes", JoinKinds(kinds))
 	}
 
-	// SQL Server does not start without the folder of tempdb. If the volume is gone before the files were moved back,
-	// the server starts with them here, and the instance manager moves them.
+	// Without a tempdb volume, mount an empty folder in its place. SQL Server may still have that path for tempdb, and
+	// would not start without it. The instance manager then moves the files.
 	if !slices.Contains(kinds, v1alpha1.VolumeTempDB) {
 		mount(v1alpha1.VolumeTempDB, corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}})
 	}

@@ -5,7 +5,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
-// backupView returns what the engine has seen of the servers.
+// backupView extracts what the backup phase needs from the engine's report: the primary, its epoch and the replicas.
+// The view is empty if there is no report, or if the group is not initialized.
 func backupView(facts status.GroupFacts) backups.View {
 	if facts.Report == nil || !facts.Initialized() {
 		return backups.View{}

@@ -17,7 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// applyDisruptionBudget applies the PodDisruptionBudget that package placement chooses.
+// applyDisruptionBudget updates the group's PodDisruptionBudget, so that a node drain evicts a replica only when the
+// group can afford it. Package placement decides how many pods must stay available. A single replica has no budget.
 func (r *Reconciler) applyDisruptionBudget(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -47,7 +48,9 @@ func (r *Reconciler) applyDisruptionBudget(
 		)
 	}
 
-	return r.ApplyOrReport(ctx, sc, budget, false)
+	const podsNeedIt = false // a conflict over the budget must not block the creation of pods
+
+	return r.ApplyOrReport(ctx, sc, budget, podsNeedIt)
 }
 
 // budgetFacts returns what package placement needs to decide whether the group can afford an eviction.
@@ -77,6 +80,7 @@ func budgetFacts(facts status.GroupFacts) placement.BudgetFacts {
 	}
 
 	result.Rebuild = rebuildProgress(facts.Scope, replicas)
+	// The state of the secondaries is unknown if no primary reports on them.
 	result.Unknown = !slices.ContainsFunc(replicas, func(replica ag.Replica) bool {
 		return replica.SeenByPrimary != nil
 	})
@@ -89,7 +93,8 @@ func budgetFacts(facts status.GroupFacts) placement.BudgetFacts {
 	return result
 }
 
-// canBePrimary reports whether the replica is the primary or can become it.
+// canBePrimary reports whether the replica is the primary or can become it: it is synchronous, not fenced, caught up,
+// and its pod is ready.
 func canBePrimary(sc *scope.Scope, replica ag.Replica) bool {
 	if replica.Mode != ag.ModeSynchronous || replica.Fenced {
 		return false
@@ -98,13 +103,14 @@ func canBePrimary(sc *scope.Scope, replica ag.Replica) bool {
 	return !isCatchingUp(replica) && workload.Ready(sc.Pods[replica.Name])
 }
 
-// rebuildProgress describes the databases with which the secondaries are still catching up. The result is empty if a
-// secondary can take over. It ignores cordoned nodes, because a drain evicts before the budget could react to a cordon.
+// rebuildProgress returns how far the secondaries are in catching up with the primary, for a group in which none of
+// them can take over yet. If one can, the result is empty.
+//
+// A secondary on a cordoned node counts too, because a drain evicts pods before the budget could react to the cordon.
 func rebuildProgress(sc *scope.Scope, replicas []ag.Replica) placement.Rebuild {
 	var progress placement.Rebuild
 
 	for _, replica := range replicas {
-		// Remote is the primary's view of a secondary.
 		if replica.SeenByPrimary == nil || replica.Fenced || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
@@ -122,8 +128,9 @@ func rebuildProgress(sc *scope.Scope, replicas []ag.Replica) placement.Rebuild {
 	return progress
 }
 
-// canEvictLastCandidate reports whether the next eviction can take the last replica that is the primary or can become
-// it. That is so if at most one such replica is left, and none is on a node that is not being drained.
+// canEvictLastCandidate reports whether a node drain could leave the group without a candidate, which is a replica that
+// is the primary or can become it. That is so if there is no candidate, or if the only one is on a node that is being
+// drained.
 func canEvictLastCandidate(sc *scope.Scope, replicas []ag.Replica) bool {
 	drainedCandidates := 0
 

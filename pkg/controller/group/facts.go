@@ -16,8 +16,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// collectFacts combines the engine's report of this pass with the result of the latest upkeep, which may be nil. If
-// that upkeep is from an earlier pass, the facts describe the generation that it used, together with the current pods.
+// collectFacts gathers what the group's status is built from. It combines the engine's report with the result of the
+// latest upkeep, which is the background work on the group's Kubernetes objects.
+//
+// lastUpkeep is nil if none has finished yet. If it is from an earlier pass, upkeepIsFresh is false, and the pods are
+// read again.
 func (r *Reconciler) collectFacts(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -29,7 +32,8 @@ func (r *Reconciler) collectFacts(
 	facts := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: lastUpkeep == nil}
 	if lastUpkeep == nil {
 		facts.Group = group.DeepCopy()
-		// A new group has the observed generation -1, which no condition may have.
+		// Nothing has been applied yet, so report the last observed generation. A new group has -1, which
+		// is invalid in a condition.
 		facts.Group.Generation = max(group.Status.ObservedGeneration, 0)
 		facts.Scope = scope.New(desired.For(facts.Group), facts.Group)
 	} else {
@@ -55,7 +59,7 @@ func (r *Reconciler) collectFacts(
 		}
 	}
 
-	facts.CutOff = r.checkRoute(ctx, facts)
+	facts.CutOff = r.checkRoute(ctx, facts) // nil if the write Service routes to the primary
 	facts.Backups = r.Phases.Backups.Observe(ctx, facts.Scope, desired.For(group), backupView(facts))
 
 	return facts

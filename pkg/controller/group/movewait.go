@@ -4,16 +4,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
-// whyPrimaryWaits returns why the pod of the replica next is not replaced yet, or "". Only the primary waits, and only
-// for a successor. It does not wait if it is restartTarget, the replica that a restart request names.
-func (r *Reconciler) whyPrimaryWaits(facts status.GroupFacts, next, restartTarget string) string {
+// whyPrimaryWaits returns why a rollout should not replace the primary's pod yet, or "". The rollout waits for a moment
+// at which the switchover to the successor causes a shorter outage. There is no wait if nextReplica is not the primary,
+// or if a user's restart request names it (restartTarget).
+func (r *Reconciler) whyPrimaryWaits(facts status.GroupFacts, nextReplica, restartTarget string) string {
 	primary := facts.Report.Snapshot.Find(facts.Holder())
 	successor := facts.Report.Snapshot.Find(facts.Report.Decision.Successor)
 	if primary == nil || successor == nil {
 		return ""
 	}
 
-	if next != primary.Name || next == restartTarget {
+	if nextReplica != primary.Name || nextReplica == restartTarget {
 		return ""
 	}
 

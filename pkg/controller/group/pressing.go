@@ -13,9 +13,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
-// isUrgent reports whether the cache shows that a person or the group's clients wait for its next pass: the spec or a
-// request is new, a role change is in progress, or the primary's pod is not ready. It ignores the phase in the status,
-// which turns Degraded in many groups when the operator itself is slow.
+// isUrgent reports whether the group's next pass should go before those of other groups. That is so if the spec or a
+// request is new, if a role change is in progress, or if no ready primary is known.
+//
+// It reads only the cache. It ignores status.phase, which turns Degraded in many groups when the operator itself is
+// slow.
 func (r *Reconciler) isUrgent(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) bool {
 	if group.Status.ObservedGeneration != group.Generation {
 		return true

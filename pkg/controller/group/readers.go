@@ -15,15 +15,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// updateReadableLabels updates the label readable of the pods after a change of readableSecondary.
+// updateReadableLabels updates each pod's label "readable", so that it follows a change of the replica's setting
+// readableSecondary.
 func (r *Reconciler) updateReadableLabels(ctx context.Context, sc *scope.Scope, report *agops.Report) error {
 	if sc.Paused {
 		return nil
 	}
 
 	var errs []error
-	for _, mark := range readers.PlanReadableLabels(sc.Pods, report.Snapshot) {
-		_, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelReadable, mark)
+	for _, change := range readers.PlanReadableLabels(sc.Pods, report.Snapshot) {
+		_, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelReadable, change)
 		errs = append(errs, err)
 	}
 
@@ -43,14 +44,15 @@ func (r *Reconciler) routeReaders(
 	}
 
 	now := r.Clock.Now()
-	for _, mark := range r.readerMemory.PlanLabels(group, sc.Pods, report.Snapshot, now) {
-		if done, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelServesReads, mark); err != nil || !done {
+	for _, change := range r.readerMemory.PlanLabels(group, sc.Pods, report.Snapshot, now) {
+		if patched, err := r.patchReaderLabel(ctx, sc, v1alpha1.LabelServesReads, change); err != nil || !patched {
 			return err
 		}
 	}
 
 	r.readerMemory.NoteLabelsApplied(group.UID, now)
 
+	// A secondary is about to serve readers again, and no event announces when.
 	if r.readerMemory.HasReturningSecondary(group.UID) {
 		sc.Requeue(scope.RouteRecheck)
 	}
@@ -58,20 +60,20 @@ func (r *Reconciler) routeReaders(
 	return nil
 }
 
-// patchReaderLabel sets a label of a replica's pod to "true" or removes it, as mark says, and reports whether the write
-// succeeded. The patch is conditional on the resourceVersion, because the pod's role may have changed. After a
-// conflict, the next pass decides again.
+// patchReaderLabel sets a label of a replica's pod to "true", or removes it, and reports whether the patch succeeded.
+// The patch fails if the pod has changed meanwhile, because its role may be different now. The next pass then decides
+// again.
 func (r *Reconciler) patchReaderLabel(
 	ctx context.Context,
 	sc *scope.Scope,
 	label string,
-	mark readers.LabelChange,
+	change readers.LabelChange,
 ) (bool, error) {
-	pod := sc.Pods[mark.Replica]
+	pod := sc.Pods[change.Replica]
 	labeled := pod.DeepCopy()
 	delete(labeled.Labels, label)
 
-	if mark.On {
+	if change.On {
 		labeled.Labels[label] = "true"
 	}
 
@@ -81,10 +83,10 @@ func (r *Reconciler) patchReaderLabel(
 		sc.Requeue(scope.AfterWrite)
 		return false, nil
 	case err != nil:
-		return false, fmt.Errorf("label pod %s for readers: %w", mark.Replica, err)
+		return false, fmt.Errorf("label pod %s for readers: %w", change.Replica, err)
 	}
 
-	sc.Pods[mark.Replica] = labeled
+	sc.Pods[change.Replica] = labeled
 
 	return true, nil
 }

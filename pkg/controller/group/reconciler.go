@@ -66,6 +66,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 
+	// The scheduler limits how many groups have a pass at once. If this one must wait, it returns when to try again.
 	if wait := r.Scheduler.Admit(group, r.isUrgent(ctx, group), r.Clock.Now()); wait != nil {
 		return *wait, nil
 	}
@@ -75,9 +76,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return r.runPass(ctx, group)
 }
 
-// runPass runs one step of the failover engine, starts the upkeep of the group's objects, and writes the status. The
-// step comes first and does not depend on the upkeep, so that a broken Service cannot stop a failover and a slow write
-// cannot delay it.
+// runPass runs one step of the failover engine, starts the upkeep of the group's Kubernetes objects in the background,
+// writes the status, and schedules the next pass. The engine's step comes first, so that a broken Service or a slow
+// write cannot delay a failover.
 func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (ctrl.Result, error) {
 	passStart := r.Clock.Now()
 	report, stepErr := r.stepEngine(ctx, group)
@@ -93,7 +94,8 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 	var statusWasCurrent bool
 	var writeErr error
 
-	// Until the first upkeep has finished, only the engine's report on an initialized group is worth a status.
+	// Write a status only if there is something to say: an upkeep has finished (Unchecked is false), or the engine has
+	// reported on an initialized group.
 	hasFindings := !facts.Unchecked || (report != nil && facts.Initialized())
 	if hasFindings {
 		if !r.Scheduler.DefersStatus(ag.Key(client.ObjectKeyFromObject(group)), report, stepEnd) {
@@ -104,12 +106,12 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 	}
 
 	pass := scheduler.Pass{GroupFacts: facts, Complete: upkeepIsFresh && statusWasCurrent}
-	if report == nil {
+	if report == nil { // the step has failed, or the group has no pods yet
 		result := r.Scheduler.ScheduleNextPass(ctx, pass, facts.Scope.RequeueAfter)
 
 		err := kube.IgnoreCanceled(ctx, errors.Join(facts.Err, writeErr))
 		if err != nil {
-			result.RequeueAfter = 0
+			result.RequeueAfter = 0 // after an error, the queue's back-off decides
 		}
 
 		return result, err
@@ -129,9 +131,11 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 	return r.Scheduler.ScheduleNextPass(ctx, pass, delay), nil
 }
 
-// runUpkeep reconciles the group's Kubernetes objects: it runs the phases, routes readers and writers, applies the
-// disruption budget and advances the rollout. The engine keeps running meanwhile, so each part asks latestReport again.
-// That report is nil if the engine's latest step has failed.
+// runUpkeep reconciles the group's Kubernetes objects. It creates and updates them, routes readers and writers, applies
+// the disruption budget, and advances the rollout.
+//
+// It runs in the background while the engine continues, so each part calls latestReport for the newest state of the
+// servers. That returns nil if the engine's latest step has failed.
 func (r *Reconciler) runUpkeep(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -142,6 +146,7 @@ func (r *Reconciler) runUpkeep(
 		sc.Measured = report.Snapshot
 	}
 
+	// Collect the inputs of the phases, which create and update the objects.
 	sc.Restart = scope.GroupRestart(group)
 	sc.ReadersLabeled = r.readerMemory.Settled(group.UID, r.Clock.Now())
 	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerAvailabilityGroup")
@@ -172,7 +177,7 @@ func (r *Reconciler) runUpkeep(
 
 	// The rollout takes a replica down, so it advances only if nothing has failed and no volume was just replaced.
 	if report := latestReport(); err == nil && report != nil && !replacedLostVolume {
-		expiry.Facts{Scope: sc, Report: report, Now: r.Clock.Now()}.MarkRestarts()
+		expiry.Facts{Scope: sc, Report: report, Now: r.Clock.Now()}.MarkRestarts() // for expiring certificates
 		err = r.advanceRollout(ctx, sc, group, report)
 	}
 
@@ -192,7 +197,7 @@ func (r *Reconciler) runUpkeep(
 func (r *Reconciler) forgetGroup(key types.NamespacedName) {
 	r.Scheduler.Forget(ag.Key(key))
 	r.Metrics.Forget(key)
-	r.Metrics.ObserveBackups(desired.KindGroup, key, nil)
+	r.Metrics.ObserveBackups(desired.KindGroup, key, nil) // nil removes the metrics
 	r.Phases.Forget(desired.KindGroup, key)
 
 	if uid := r.upkeeps.forgetGroup(key); uid != "" {
@@ -248,7 +253,7 @@ const minRequeueDelay = 100 * time.Millisecond
 
 // writeStatus writes the status if it has changed. wasCurrent is true if the status was already up to date.
 func (r *Reconciler) writeStatus(ctx context.Context, facts status.GroupFacts) (wasCurrent bool, err error) {
-	if facts.Overtaken() {
+	if facts.Overtaken() { // the Lease changed during the observation, so the facts are inconsistent
 		return false, nil
 	}
 
@@ -322,9 +327,9 @@ func specWithoutTimes(lease *coordinationv1.Lease) *coordinationv1.LeaseSpec {
 	return spec
 }
 
-// idleStatusChanges passes the updates of an idle group, including those of its status. Such a group needs a pass
-// because another reconciler may have written what its conditions depend on, or because the last pass may have compared
-// its findings with a stale cache.
+// idleStatusChanges returns a predicate that triggers a pass on any update of an idle group, even one of its status
+// only. An idle group gets few passes. Without this, it would be slow to notice a status that another reconciler has
+// written, or that its last pass read from a stale cache.
 func (r *Reconciler) idleStatusChanges() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return r.Scheduler.MayBeIdle(ag.Key(client.ObjectKeyFromObject(e.ObjectNew)))

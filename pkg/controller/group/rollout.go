@@ -35,7 +35,8 @@ func whyPrimaryNeedsRestartRequest(group *v1alpha1.SQLServerAvailabilityGroup, p
 	return text
 }
 
-// advanceRollout replaces at most one outdated pod.
+// advanceRollout replaces at most one outdated pod of the group. It skips pods whose replacement would lose database
+// files, and does nothing while the group is paused or no new pod could be created (Fatal).
 func (r *Reconciler) advanceRollout(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -67,8 +68,8 @@ func (r *Reconciler) advanceRollout(
 	return r.replaceNext(ctx, sc, upgrade.Apply(rollout, sc.Outdated), facts)
 }
 
-// replaceFirstUnready replaces the first outdated pod that is not ready, unless its server is starting for the first
-// time. It is the rollout of a group that is not initialized, where the usual order does not apply.
+// replaceFirstUnready is the rollout of a group that is not initialized yet. It replaces the first outdated pod that is
+// not ready, so that a corrected spec can repair it. A server that is starting for the first time is left alone.
 func (r *Reconciler) replaceFirstUnready(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -143,8 +144,8 @@ func upgradeFacts(facts status.GroupFacts) images.Upgrade {
 	return upgrade
 }
 
-// replaceNext replaces the pod whose turn it is, unless that would interrupt running work, such as a backup. If the pod
-// that must wait is not ready, the turn passes to another pod that is not ready, or that a restart request names.
+// replaceNext replaces the pod that is next in the rollout, unless that would interrupt work such as a backup. If the
+// busy pod is not ready, another pod may go first, so that one stuck pod does not block the repair of others.
 func (r *Reconciler) replaceNext(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -157,7 +158,8 @@ func (r *Reconciler) replaceNext(
 	}
 
 	for sc.Pods[next] != nil {
-		// A stranded replica does not wait for its work, because commits may be waiting for that replica.
+		// A stranded replica cannot follow the primary until its pod is replaced. Replace it even if it is busy,
+		// because commits may be waiting for it.
 		if slices.Contains(rollout.Stranded, next) {
 			break
 		}
@@ -168,7 +170,7 @@ func (r *Reconciler) replaceNext(
 		}
 
 		i := slices.Index(rollout.Broken, next)
-		if i < 0 || err != nil {
+		if i < 0 || err != nil { // the busy pod is ready, so the whole rollout waits for it
 			return err
 		}
 
@@ -190,16 +192,16 @@ func (r *Reconciler) replaceNext(
 	return r.Phases.ReplacePod(ctx, sc, sc.Pods[next])
 }
 
-// withStartFailure extends unhealthy, the reason why the group is unhealthy, with the first problem of a server that
-// does not start. An empty reason stays empty.
-func withStartFailure(unhealthy string, sc *scope.Scope) string {
+// withStartFailure appends to the reason why a group is unhealthy the error of the first server that does not start.
+// For a healthy group, whose reason is empty, it returns "".
+func withStartFailure(whyUnhealthy string, sc *scope.Scope) string {
 	for _, problem := range sc.Problems {
-		if unhealthy != "" && problem.Reason == v1alpha1.ReasonServerDoesNotStart {
-			return unhealthy + ". " + problem.Replica + ": " + problem.Message
+		if whyUnhealthy != "" && problem.Reason == v1alpha1.ReasonServerDoesNotStart {
+			return whyUnhealthy + ". " + problem.Replica + ": " + problem.Message
 		}
 	}
 
-	return unhealthy
+	return whyUnhealthy
 }
 
 // whyRolloutMustWait returns why no pod can be replaced now, or "": an operation is in progress, a pod is missing,
@@ -231,13 +233,14 @@ func whyRolloutMustWait(facts status.GroupFacts) string {
 		return "the new endpoint certificate of " + trial.Replica + " is being tested"
 	}
 
+	// The engine moves a healthy primary off a draining node, unless it has a reason not to (PrimaryStays).
 	if facts.Scope.IsOnDrainingNode(facts.Holder()) &&
 		report.Decision.PrimaryStays == "" &&
 		facts.WhyUnhealthy() == "" {
 		return "the primary is about to leave a node that is being drained"
 	}
 
-	if len(report.Outcomes) > 0 {
+	if len(report.Outcomes) > 0 { // the engine has executed actions in its last step
 		return "the last change has not taken effect yet"
 	}
 
@@ -248,15 +251,16 @@ func whyRolloutMustWait(facts status.GroupFacts) string {
 // after its stop.
 const commitExclusionPeriod = time.Minute
 
-// whyOldManagerDelaysRollout returns why the next secondary must not stop yet, or "". If the primary has an instance
-// manager of release 0.2.0, commits do not wait for a secondary that has just restarted. If another secondary stopped
-// during that time, commits would wait for neither.
+// whyOldManagerDelaysRollout returns why the next secondary must not restart yet, or "". It matters only if the primary
+// has the instance manager of release 0.2.0. That release leaves a restarted secondary out of the commit rule for a
+// minute. If a second one restarted within that minute, commits would wait for neither.
 func whyOldManagerDelaysRollout(facts status.GroupFacts) string {
 	primary := facts.Report.Snapshot.Find(facts.Holder())
 	if primary == nil {
 		return ""
 	}
 
+	// Release 0.2.0 is recognized by its feature level.
 	hasOldManager := primary.Manager.Level >= ag.LevelTasks && primary.Manager.Level < ag.LevelDayTwo
 	if !hasOldManager {
 		return ""

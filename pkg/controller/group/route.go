@@ -16,9 +16,10 @@ const brokenRouteRecheck = 250 * time.Millisecond
 
 // routeState is the result of the last check of one group's route.
 type routeState struct {
-	// versions holds the resourceVersions of the Service and the pod when the EndpointSlices last contained the pod.
+	// checkedVersions holds the resourceVersions of the Service and the pod when the EndpointSlices last
+	// contained the pod.
 	// The slices are not read again until one of them changes.
-	versions string
+	checkedVersions string
 	// brokenSince is when the route was first found broken.
 	brokenSince time.Time
 }
@@ -39,9 +40,9 @@ func (r *Reconciler) checkRoute(ctx context.Context, facts status.GroupFacts) *s
 
 	state := r.memory.stateOf(uid).route
 
-	versions, fault := r.checkWriteService(ctx, facts, state.versions)
+	versions, fault := r.checkWriteService(ctx, facts, state.checkedVersions)
 	if fault == nil {
-		r.memory.storeRoute(uid, routeState{versions: versions})
+		r.memory.storeRoute(uid, routeState{checkedVersions: versions})
 		return nil
 	}
 
@@ -60,8 +61,10 @@ func (r *Reconciler) checkRoute(ctx context.Context, facts status.GroupFacts) *s
 }
 
 // checkWriteService checks that the write Service selects the primary's pod, and that its EndpointSlices contain the
-// pod. It returns the fault or, without one, the resourceVersions of the Service and the pod. If these equal
-// checkedVersions, the result of the last successful check, it does not read the EndpointSlices.
+// pod. It returns the fault, if there is one.
+//
+// On success it returns the resourceVersions of the Service and the pod. The caller passes them back as
+// checkedVersions, so that the EndpointSlices are not read again while neither has changed.
 func (r *Reconciler) checkWriteService(
 	ctx context.Context,
 	facts status.GroupFacts,

@@ -47,11 +47,11 @@ type upkeeps struct {
 type upkeep struct {
 	// report is the report of the engine's latest step, or nil if that step failed.
 	report *agops.Report
-	// group is the resource that the latest run uses. cancel cancels that run, and is nil once it has finished.
-	group  *v1alpha1.SQLServerAvailabilityGroup
-	cancel context.CancelFunc
-	// last is the result of the latest run that was not canceled, or nil if there is none yet.
-	last *upkeepResult
+	// group is the resource that the latest run uses. cancelRun cancels that run, and is nil once it has finished.
+	group     *v1alpha1.SQLServerAvailabilityGroup
+	cancelRun context.CancelFunc
+	// lastResult is the result of the latest run that was not canceled, or nil if there is none yet.
+	lastResult *upkeepResult
 }
 
 // upkeepResult is the result of one run of the upkeep.
@@ -68,8 +68,9 @@ type upkeepFunc func(
 	latestReport func() *agops.Report,
 ) (*scope.Scope, error)
 
-// startAndWait starts an upkeep unless one is in progress, and waits a short time for the one that it has started. It
-// returns the group's latest result, or nil if there is none. fresh is true if this call has produced that result.
+// startAndWait starts an upkeep, which is the background work on a group's Kubernetes objects, and waits a short time
+// for it. If one is already running, it neither starts nor waits. It returns the group's latest result, or nil. fresh
+// is true if that result comes from this call.
 func (u *upkeeps) startAndWait(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -78,7 +79,9 @@ func (u *upkeeps) startAndWait(
 ) (last *upkeepResult, fresh bool) {
 	state, done := u.startUnlessRunning(ctx, group, report, run)
 	if done != nil {
-		if timeout := u.waitTimeout; timeout > 0 {
+		if timeout := u.waitTimeout; timeout > 0 { // without a timeout, wait until the upkeep ends
+			// A group becomes idle only after a pass with a finished upkeep, so wait longer if it has
+			// nothing else to do.
 			mayBecomeIdle := report != nil && idle.Judge(report, idle.DefaultInterval).For > 0
 			if mayBecomeIdle {
 				timeout *= idleTimeoutFactor
@@ -99,16 +102,20 @@ func (u *upkeeps) startAndWait(
 	defer u.mu.Unlock()
 
 	// A result with another UID belongs to an earlier group of the same name.
-	if state.last == nil || state.last.group.UID != group.UID {
+	if state.lastResult == nil || state.lastResult.group.UID != group.UID {
 		return nil, false
 	}
 
 	// Each pass reads its own copy of the group, so the pointer identifies the pass.
-	return state.last, state.last.group == group
+	return state.lastResult, state.lastResult.group == group
 }
 
-// startUnlessRunning stores the engine's report and starts an upkeep in the background. It returns the state of the
-// group's upkeep, and a channel that is closed when the new run finishes. The channel is nil if no run was started.
+// startUnlessRunning starts the background work on a group's Kubernetes objects (its upkeep), unless a run is in
+// progress, the operator is stopping, or it may have lost its leadership. In any case it stores the engine's report,
+// for the run to read.
+//
+// It returns the group's state, and a channel that is closed when the new run ends. The channel is nil if no run was
+// started.
 func (u *upkeeps) startUnlessRunning(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -130,9 +137,9 @@ func (u *upkeeps) startUnlessRunning(
 	state := u.groups[key]
 	state.report = report
 
-	isRunning := state.cancel != nil
+	isRunning := state.cancelRun != nil
 	if isRunning && !hasSameInput(state.group, group) {
-		state.cancel() // the spec or an annotation has changed; for example, the group may be paused now
+		state.cancelRun() // the spec or an annotation has changed; for example, the group may be paused now
 	}
 
 	if isRunning || u.stopped || leader.InDoubt(ctx) {
@@ -142,7 +149,7 @@ func (u *upkeeps) startUnlessRunning(
 	// The run outlives the pass that starts it.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), kube.PassTimeout)
 	state.group = group
-	state.cancel = cancel
+	state.cancelRun = cancel
 
 	latestReport := func() *agops.Report {
 		u.mu.Lock()
@@ -164,9 +171,9 @@ func (u *upkeeps) startUnlessRunning(
 		u.mu.Lock()
 		defer u.mu.Unlock()
 
-		state.cancel = nil
+		state.cancelRun = nil // marks the run as finished
 		if result != nil {
-			state.last = result
+			state.lastResult = result
 		}
 	})
 
@@ -217,8 +224,8 @@ func (u *upkeeps) forgetGroup(key types.NamespacedName) types.UID {
 		return ""
 	}
 
-	if state.cancel != nil {
-		state.cancel()
+	if state.cancelRun != nil {
+		state.cancelRun()
 	}
 
 	return state.group.UID
@@ -231,8 +238,8 @@ func (u *upkeeps) Start(ctx context.Context) error {
 
 	u.stopped = true
 	for _, state := range u.groups {
-		if state.cancel != nil {
-			state.cancel()
+		if state.cancelRun != nil {
+			state.cancelRun()
 		}
 	}
 

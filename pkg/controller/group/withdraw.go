@@ -17,9 +17,9 @@ import (
 // withdrawTimeout is the deadline of WithdrawAvailable.
 const withdrawTimeout = 5 * time.Second
 
-// WithdrawAvailable changes the condition Available from True to Unknown while a pass is still running,
-// because writes may be failing, and withdraws the readiness of the replicas in unready. The pass writes
-// the rest of the status when it finishes.
+// WithdrawAvailable changes the group's condition Available from True to Unknown. The engine calls it in the middle of
+// a long pass when writes may be failing, so that the status does not claim availability until the pass ends. It also
+// marks the replicas in unready as not ready for promotion.
 func WithdrawAvailable(
 	ctx context.Context,
 	live client.Reader,

@@ -33,7 +33,8 @@ type writePath struct {
 	routed       bool      // whether the EndpointSlices route to that pod
 }
 
-// isNudgeDue reports whether the next nudge is due.
+// isNudgeDue reports whether it is time to nudge a lagging Service, which means to change an annotation so that
+// Kubernetes updates its endpoints. That is due nudgeInterval after the primary got its label, or after the last nudge.
 func (p writePath) isNudgeDue(now time.Time) bool {
 	last := p.labeledSince
 	if p.nudgedAt.After(last) {
@@ -43,15 +44,12 @@ func (p writePath) isNudgeDue(now time.Time) bool {
 	return now.Sub(last) >= nudgeInterval
 }
 
-// followPrimary checks that the write Services route to the primary, and nudges those that lag by changing an
-// annotation, which makes Kubernetes update their EndpointSlices. After a failure it asks for another pass instead of
-// returning an error.
+// followPrimary makes sure that the write Services route to the current primary. It nudges a Service that lags: it
+// changes an annotation, which makes Kubernetes update the EndpointSlices at once. Without that, Kubernetes can back
+// off for minutes after an outage of the API server, and leave the Service without endpoints.
 //
-// The EndpointSlice controller of Kubernetes doubles its back-off after every failure, up to minutes, and
-// it fails for a while after an outage of the API server because its cache is stale. The primary is then
-// up and labeled, but the Service has no endpoints. Any change of the Service triggers an immediate
-// retry, so the operator changes an annotation (a nudge) until the slices contain the primary. After
-// that, nothing is read or written until the primary changes.
+// Until all Services route correctly, it asks for another pass, also after an error. Then it does nothing until the
+// primary changes.
 func (r *Reconciler) followPrimary(ctx context.Context, facts status.GroupFacts) {
 	primary := labeledPrimaryPod(facts)
 	if primary == nil || facts.Scope.Paused {
@@ -100,8 +98,8 @@ func (r *Reconciler) followPrimary(ctx context.Context, facts status.GroupFacts)
 	}
 }
 
-// needsNoNudge reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not
-// own it or cannot check it.
+// needsNoNudge reports whether a write Service can be left alone. That is so if it already routes to the primary only,
+// or if the operator does not own it or may not check it. It reads the stored Service into service.
 func (r *Reconciler) needsNoNudge(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -139,13 +137,14 @@ func labeledPrimaryPod(facts status.GroupFacts) *corev1.Pod {
 	return pod
 }
 
-// loadWritePath returns the stored state of the group's route, or a new state if the primary's pod has changed.
-func (m *memory) loadWritePath(group, primary types.UID, now time.Time) writePath {
-	if path := m.stateOf(group).writePath; path != nil && path.primary == primary {
+// loadWritePath returns what is remembered about the routing of the group's write Services to the primary. If the
+// primary's pod has changed, it returns a new state, so that the routing is checked again.
+func (m *memory) loadWritePath(groupUID, primaryPodUID types.UID, now time.Time) writePath {
+	if path := m.stateOf(groupUID).writePath; path != nil && path.primary == primaryPodUID {
 		return *path
 	}
 
-	return writePath{primary: primary, labeledSince: now}
+	return writePath{primary: primaryPodUID, labeledSince: now}
 }
 
 func (m *memory) storeWritePath(group types.UID, path writePath) {

@@ -14,8 +14,10 @@ import (
 )
 
 // hasAutomaticGrowth reports whether one of the instance's volumes is expanded automatically.
-func hasAutomaticGrowth(i *v1alpha1.SQLServerInstance) bool {
-	return slices.ContainsFunc(i.Spec.Storage.AllVolumes(), func(v v1alpha1.Volume) bool { return v.MaxSize != nil })
+func hasAutomaticGrowth(instance *v1alpha1.SQLServerInstance) bool {
+	return slices.ContainsFunc(instance.Spec.Storage.AllVolumes(), func(v v1alpha1.Volume) bool {
+		return v.MaxSize != nil
+	})
 }
 
 // measureVolumes asks the instance manager how full the volumes are, so that the phases can expand them. It returns an
@@ -37,7 +39,8 @@ func (r *Reconciler) measureVolumes(
 
 	manager, responds := r.fetchManagerStatus(ctx, sc, instance, pod)
 	if !responds {
-		sc.Requeue(scope.InputRecheck) // a container on a full volume may run for moments only
+		// Ask again soon: on a full volume the container keeps crashing, and responds only briefly.
+		sc.Requeue(scope.InputRecheck)
 	}
 
 	return ag.Snapshot{Replicas: []ag.Replica{{Name: pod.Name, Manager: manager}}}

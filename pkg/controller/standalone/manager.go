@@ -32,9 +32,10 @@ type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Po
 // and users. No event announces them, and older managers never have them.
 const firstReadingsPeriod = 3 * time.Minute
 
-// observeManager returns the status of the instance manager, and records the problems that it reports in the scope. A
-// manager that does not respond adds no problems. No event announces a change inside the server, so observeManager also
-// asks for another pass whenever it expects one.
+// observeManager returns the status of the instance manager, and records the problems that it reports in the scope.
+//
+// A change inside SQL Server causes no Kubernetes event. So observeManager also schedules another pass when it expects
+// a change, for example while a database is not online.
 func (r *Reconciler) observeManager(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -50,11 +51,11 @@ func (r *Reconciler) observeManager(
 	sc.Requeue(disks.RecheckInterval(manager, hasAutomaticGrowth(instance)))
 	sc.NoteManager(pod.Name, manager)
 
-	wantedSettings := config.OptionsDigest(instance.Spec.ServerSettings)
+	wantedSettingsDigest := config.OptionsDigest(instance.Spec.ServerSettings)
 	switch {
-	case manager.Settings != nil && manager.Settings.Digest != wantedSettings: // they are not applied yet
+	case manager.Settings != nil && manager.Settings.Digest != wantedSettingsDigest: // the settings are not applied yet
 		sc.Requeue(scope.InputRecheck)
-	case wantedSettings != "": // a person may change them in the server
+	case wantedSettingsDigest != "": // a person may change the settings with T-SQL
 		sc.Requeue(settingsRecheck)
 	}
 
@@ -101,6 +102,7 @@ func runsWithAddress(pod *corev1.Pod) bool {
 	return workload.Runs(pod) && pod.Status.PodIP != ""
 }
 
+// addressOf returns what is needed to connect to the server in a pod.
 func addressOf(sc *scope.Scope, pod *corev1.Pod) ag.Pod {
 	return ag.Pod{
 		Exists:      true,
@@ -111,7 +113,7 @@ func addressOf(sc *scope.Scope, pod *corev1.Pod) ag.Pod {
 	}
 }
 
-// backupView presents the instance's server as a primary without secondaries.
+// backupView describes the instance as a primary without secondaries, so that it can share the backup code of groups.
 func backupView(sc *scope.Scope, manager ag.ManagerStatus) backups.View {
 	server := ag.Replica{Name: sc.Server.Instance.ReplicaName(), Manager: manager}
 	if pod := sc.Pods[server.Name]; pod != nil {

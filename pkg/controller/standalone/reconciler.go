@@ -41,7 +41,8 @@ type Reconciler struct {
 // maxPassInterval is the longest time between two passes over an instance.
 const maxPassInterval = 5 * time.Minute
 
-// Reconcile runs one pass over one instance.
+// Reconcile runs one pass over one instance: it reconciles the Kubernetes objects, writes the status, and updates the
+// metrics. The status is written even after an error, so that it shows the error.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	instance := &v1alpha1.SQLServerInstance{}
 	switch err := r.Get(ctx, req.NamespacedName, instance); {
@@ -59,6 +60,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	r.Metrics.ObserveBackups(desired.KindInstance, req.NamespacedName, facts.Backups.Failing)
 	writeErr := r.writeStatus(ctx, facts)
 
+	// The metrics show the new status, even if it could not be written.
 	updated := instance.DeepCopy()
 	fillStatus(facts, updated)
 
@@ -78,14 +80,16 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 // forgetInstance drops the in-memory state and the metrics of a deleted instance.
 func (r *Reconciler) forgetInstance(key client.ObjectKey) {
 	r.Phases.Forget(desired.KindInstance, key)
+	// Observing nil removes a metric.
 	r.Metrics.ObserveInstance(key, nil)
 	r.Metrics.ObserveIntegrity(key, nil)
 	r.Metrics.ObserveCertificates(key, nil)
 	r.Metrics.ObserveBackups(desired.KindInstance, key, nil)
 }
 
-// reconcileObjects runs the phases, replaces an outdated pod, and advances the work that depends on the instance
-// manager's status. It returns that status even together with an error.
+// reconcileObjects creates or updates the Kubernetes objects of an instance, and replaces its pod if that is outdated.
+// It then does the work that needs the instance manager's status, such as releasing volumes. It returns that status
+// even together with an error.
 func (r *Reconciler) reconcileObjects(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -100,16 +104,18 @@ func (r *Reconciler) reconcileObjects(
 		sc.Requeue(scope.AfterWrite) // a change of status.restore triggers no pass
 	}
 
+	// Collect the inputs of the phases, which create and update the objects.
 	sc.Measured = r.measureVolumes(ctx, sc, instance)
 	sc.Restart = scope.InstanceRestart(instance)
-	sc.NoteWindow(now)
+	sc.NoteWindow(now) // spec.restartWindow
 	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerInstance")
 
 	err := errors.Join(scope.LoadInstanceConfig(instance, sc), r.Phases.Run(ctx, sc))
 	if err == nil {
-		err = r.replaceOutdated(ctx, sc, now)
+		err = r.replaceOutdatedPod(ctx, sc, now)
 	}
 
+	// These steps need the instance manager's status. Each runs even if an earlier one has failed.
 	manager := r.observeManager(ctx, sc, instance)
 	err = errors.Join(err, r.Phases.NodeLoss.Run(ctx, sc, manager))
 	err = errors.Join(err, r.Phases.ReleaseVolumes(ctx, sc, instance.ReplicaName(), manager))
@@ -121,8 +127,8 @@ func (r *Reconciler) reconcileObjects(
 	// Only the manager's status shows whether the server must restart to load a renewed certificate.
 	if err == nil {
 		certificates := expiry.Facts{Scope: sc, Manager: manager, Now: r.Clock.Now()}
-		if certificates.MarkRestarts() {
-			err = r.replaceOutdated(ctx, sc, now)
+		if markedPodOutdated := certificates.MarkRestarts(); markedPodOutdated {
+			err = r.replaceOutdatedPod(ctx, sc, now)
 		}
 	}
 
@@ -153,6 +159,7 @@ func (r *Reconciler) collectFacts(
 
 	if pod := sc.Pods[instance.ReplicaName()]; workload.Ready(pod) {
 		service, err := r.ReadService(ctx, pod.Namespace, instance.ServiceName())
+		// CutOff stays nil if the Service selects the pod.
 		facts.CutOff = status.CheckSelector(instance.ServiceName(), service, err, pod)
 	}
 
@@ -165,10 +172,10 @@ func (r *Reconciler) collectFacts(
 	return facts
 }
 
-// replaceOutdated deletes the instance's pod if it is outdated. There is no other replica to switch over to, so the
-// server is down until the new pod is ready. now is the time for which the scope has the restart window.
-func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now time.Time) error {
-	if sc.PauseRequested || sc.Fatal {
+// replaceOutdatedPod deletes the instance's pod if it is outdated. The server is down until the new pod is ready, so
+// the deletion waits for the restart window and for work that must not be interrupted.
+func (r *Reconciler) replaceOutdatedPod(ctx context.Context, sc *scope.Scope, now time.Time) error {
+	if sc.PauseRequested || sc.Fatal { // after a fatal problem, no new pod could be created
 		return nil
 	}
 
@@ -195,14 +202,15 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 
 		// An upgrade to a new major version starts only with a restart request.
 		restartRequested := slices.Contains(sc.PendingRestarts, name)
-		if sc.Image.Image.Previous != "" && !restartRequested {
+		isMajorUpgrade := sc.Image.Image.Previous != ""
+		if isMajorUpgrade && !restartRequested {
 			sc.WhyRolloutWaits = images.ManualUpgradeMessage(sc.Image.Image, pod.Namespace, sc.Server.Name)
 			continue
 		}
 
 		observed := &ag.Replica{Manager: managerStatusOf(name)}
-		certificateSuperseded := expiry.Facts{Scope: sc, Manager: observed.Manager}.SupersededCertificateExpiry(name)
-		if sc.AwaitsWindow(name, certificateSuperseded, now) {
+		oldCertificateExpiry := expiry.Facts{Scope: sc, Manager: observed.Manager}.SupersededCertificateExpiry(name)
+		if sc.AwaitsWindow(name, oldCertificateExpiry, now) {
 			_, err := r.Phases.CheckReplaceable(ctx, sc, pod) // report now what would fail in the window
 			return err
 		}

@@ -91,11 +91,12 @@ func Client(t *testing.T, objects ...client.Object) client.Client {
 		).Build()
 }
 
-// Pass reconciles an object and then reads it into o. It returns nil if the object no longer exists.
+// Pass reconciles the named object three times, so that it settles, and then reads it into object. It returns nil if
+// the object no longer exists.
 func Pass[T client.Object](t *testing.T, r interface {
 	client.Client
 	reconcile.Reconciler
-}, name string, o T,
+}, name string, object T,
 ) T {
 	t.Helper()
 	var none T
@@ -107,16 +108,17 @@ func Pass[T client.Object](t *testing.T, r interface {
 		}
 	}
 
-	if err := r.Get(t.Context(), key, o); client.IgnoreNotFound(err) != nil {
+	if err := r.Get(t.Context(), key, object); client.IgnoreNotFound(err) != nil {
 		t.Fatal(err)
 	} else if err != nil {
 		return none
 	}
 
-	return o
+	return object
 }
 
-// Wants checks the object's condition Ready.
+// Wants fails the test unless the object's condition Ready is of the current generation, has the given status and
+// reason, and contains text in its message.
 func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reason, text string) {
 	t.Helper()
 
@@ -129,7 +131,8 @@ func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reaso
 	}
 }
 
-// BusyStart makes the group demo healthy, and returns the start of an operator whose other groups wait for their turn.
+// BusyStart returns a declared.Start for a newly started operator whose groups are still waiting for their first pass.
+// It also marks the group demo as healthy, so that the checks of its databases and logins can be postponed.
 func BusyStart(t *testing.T, c client.Client) *declared.Start {
 	t.Helper()
 
@@ -149,7 +152,8 @@ func BusyStart(t *testing.T, c client.Client) *declared.Start {
 	}
 }
 
-// Asks reconciles an object once, and reports whether that has sent a task. The pass must ask for another one.
+// Asks reconciles the named object once, and reports whether the fake instance manager has received a task. It fails
+// the test unless the pass schedules another one.
 func (m *Manager) Asks(t *testing.T, r reconcile.Reconciler, name string) bool {
 	t.Helper()
 	before := len(m.Asked)

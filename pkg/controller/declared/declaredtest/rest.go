@@ -29,35 +29,36 @@ type Meter struct {
 	Cost
 }
 
-// Take returns what was counted, and starts from zero.
-func (n *Meter) Take() Cost {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	c := n.Cost
-	n.Cost = Cost{}
+// Take returns the counts so far, and resets them to zero.
+func (m *Meter) Take() Cost {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	c := m.Cost
+	m.Cost = Cost{}
 
 	return c
 }
 
-func (n *Meter) add(to *int, count int) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	*to += count
+func (m *Meter) add(counter *int, count int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	*counter += count
 }
 
-// Cached returns c as the client that reads from the cache.
-func (n *Meter) Cached(c client.Client) client.Client {
+// Cached wraps a fake client that stands for the cached one. The wrapper counts writes, and the objects that a List
+// copies.
+func (m *Meter) Cached(c client.Client) client.Client {
 	return interceptor.NewClient(c.(client.WithWatch), interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 			err := c.List(ctx, list, opts...)
 			if shared := (&client.ListOptions{}).ApplyOptions(opts).UnsafeDisableDeepCopy; shared == nil || !*shared {
-				n.add(&n.Copies, meta.LenList(list))
+				m.add(&m.Copies, meta.LenList(list))
 			}
 
 			return err
 		},
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
-			n.add(&n.Writes, 1)
+			m.add(&m.Writes, 1)
 			return c.Create(ctx, o, opts...)
 		},
 		Patch: func(
@@ -67,7 +68,7 @@ func (n *Meter) Cached(c client.Client) client.Client {
 			p client.Patch,
 			opts ...client.PatchOption,
 		) error {
-			n.add(&n.Writes, 1)
+			m.add(&m.Writes, 1)
 			return c.Patch(ctx, o, p, opts...)
 		},
 		SubResourcePatch: func(
@@ -78,14 +79,15 @@ func (n *Meter) Cached(c client.Client) client.Client {
 			p client.Patch,
 			opts ...client.SubResourcePatchOption,
 		) error {
-			n.add(&n.Writes, 1)
+			m.add(&m.Writes, 1)
 			return c.SubResource(sub).Patch(ctx, o, p, opts...)
 		},
 	})
 }
 
-// Live returns c as the client that reads from the API server.
-func (n *Meter) Live(c client.Client) client.Reader {
+// Live wraps a fake client that stands for the API server. The wrapper counts each Get, and counts reads of metadata
+// separately.
+func (m *Meter) Live(c client.Client) client.Reader {
 	return interceptor.NewClient(c.(client.WithWatch), interceptor.Funcs{
 		Get: func(
 			ctx context.Context,
@@ -95,9 +97,9 @@ func (n *Meter) Live(c client.Client) client.Reader {
 			opts ...client.GetOption,
 		) error {
 			if _, ok := o.(*metav1.PartialObjectMetadata); ok {
-				n.add(&n.MetadataReads, 1)
+				m.add(&m.MetadataReads, 1)
 			} else {
-				n.add(&n.Reads, 1)
+				m.add(&m.Reads, 1)
 			}
 
 			return c.Get(ctx, key, o, opts...)
@@ -113,7 +115,8 @@ type Checker struct {
 	running string
 }
 
-// Task implements tasks.Sender.
+// Task responds as a real instance manager does. A new task is counted, and reported as running. When the same task is
+// sent again, it gets the response that the test has set.
 func (c *Checker) Task(ctx context.Context, key ag.Key, replica string, pod ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
 	if c.running != t.ID {
 		c.running = t.ID
@@ -127,12 +130,12 @@ func (c *Checker) Task(ctx context.Context, key ag.Key, replica string, pod ag.P
 	return c.Manager.Task(ctx, key, replica, pod, t)
 }
 
-// Queue reconciles one object in virtual time: when a pass has asked for it, and after each call of wake. The passes
-// run inside of wait, which lets that much time pass.
+// Queue simulates the work queue of one object, for a test in virtual time. wait lets a duration pass, and meanwhile
+// runs each pass that becomes due. wake makes a pass due at once, as a watch event would.
 func Queue(t *testing.T, r reconcile.Reconciler, name string) (wait func(time.Duration), wake func(reconcile.Request)) {
 	request := reconcile.Request{NamespacedName: client.ObjectKey{Namespace: Namespace, Name: name}}
 	woken := make(chan struct{}, 1)
-	due := time.NewTimer(0)
+	nextPass := time.NewTimer(0)
 	wait = func(d time.Duration) {
 		end := time.NewTimer(d)
 		for {
@@ -140,7 +143,7 @@ func Queue(t *testing.T, r reconcile.Reconciler, name string) (wait func(time.Du
 			case <-end.C:
 				return
 			case <-woken:
-			case <-due.C:
+			case <-nextPass.C:
 			}
 
 			result, err := r.Reconcile(t.Context(), request)
@@ -148,12 +151,12 @@ func Queue(t *testing.T, r reconcile.Reconciler, name string) (wait func(time.Du
 				t.Fatalf("no further pass: %v", err)
 			}
 
-			due.Reset(result.RequeueAfter)
+			nextPass.Reset(result.RequeueAfter)
 		}
 	}
 
-	return wait, func(q reconcile.Request) {
-		if q == request && len(woken) == 0 {
+	return wait, func(wokenRequest reconcile.Request) {
+		if wokenRequest == request && len(woken) == 0 {
 			woken <- struct{}{}
 		}
 	}

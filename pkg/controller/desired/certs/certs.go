@@ -40,8 +40,8 @@ type Authority struct {
 	cert *x509.Certificate
 	key  crypto.Signer
 	pem  []byte
-	// unit is the organizational unit of the certificates that it issues.
-	unit []string
+	// organizationalUnit is the organizational unit of the certificates that it issues.
+	organizationalUnit []string
 }
 
 // Leaf describes a certificate to issue.
@@ -100,6 +100,8 @@ func NewAuthority(commonName string, now time.Time) (certPEM, keyPEM []byte, err
 	return encodeKeyPair(der, key)
 }
 
+// authorityTemplate returns the template of a CA certificate that expires AuthorityValidity after now, and that can
+// sign only leaf certificates.
 func authorityTemplate(serial *big.Int, notBefore, now time.Time) *x509.Certificate {
 	return &x509.Certificate{
 		SerialNumber:          serial,
@@ -112,13 +114,16 @@ func authorityTemplate(serial *big.Int, notBefore, now time.Time) *x509.Certific
 	}
 }
 
-// ParseAuthority parses the certificate and key that NewAuthority returned.
+// ParseAuthority parses the PEM certificate and key of an authority. The result is cached, because every pass asks
+// again.
 func ParseAuthority(certPEM, keyPEM []byte) (*Authority, error) {
 	return knownAuthorities.getOrCompute(certPEM, keyPEM, func() (*Authority, error) {
 		return parseAuthority(bytes.Clone(certPEM), keyPEM)
 	})
 }
 
+// parseAuthority parses the PEM certificate and key of an authority, and checks that they belong together and that the
+// certificate is that of a CA.
 func parseAuthority(certPEM, keyPEM []byte) (*Authority, error) {
 	cert, err := ParseCertificate(certPEM)
 	if err != nil {
@@ -161,7 +166,8 @@ func (a *Authority) NotAfter() time.Time { return a.cert.NotAfter }
 // Since returns when the authority was created.
 func (a *Authority) Since() time.Time { return Issued(a.cert) }
 
-// Issued returns when an Authority signed the certificate.
+// Issued returns when an Authority signed the certificate. That is later than NotBefore, which is backdated to tolerate
+// slow clocks.
 func Issued(cert *x509.Certificate) time.Time { return cert.NotBefore.Add(backdate) }
 
 // Issue generates a key and signs a certificate for it. It returns both as PEM, the key in PKCS #8.
@@ -189,7 +195,7 @@ func (a *Authority) Issue(leaf Leaf, now time.Time) (certPEM, keyPEM []byte, err
 
 	template := &x509.Certificate{
 		SerialNumber: serial,
-		Subject:      pkix.Name{CommonName: leaf.CommonName, OrganizationalUnit: a.unit},
+		Subject:      pkix.Name{CommonName: leaf.CommonName, OrganizationalUnit: a.organizationalUnit},
 		NotBefore:    now.Add(-backdate),
 		NotAfter:     end,
 		DNSNames:     leaf.DNSNames,
@@ -210,16 +216,16 @@ func (a *Authority) Issue(leaf Leaf, now time.Time) (certPEM, keyPEM []byte, err
 }
 
 func (l Leaf) extKeyUsages() []x509.ExtKeyUsage {
-	var u []x509.ExtKeyUsage
+	var usages []x509.ExtKeyUsage
 	if l.Server {
-		u = append(u, x509.ExtKeyUsageServerAuth)
+		usages = append(usages, x509.ExtKeyUsageServerAuth)
 	}
 
 	if l.Client {
-		u = append(u, x509.ExtKeyUsageClientAuth)
+		usages = append(usages, x509.ExtKeyUsageClientAuth)
 	}
 
-	return u
+	return usages
 }
 
 // WhyRenew returns why a certificate must be replaced, or "" if it can stay.
@@ -245,8 +251,8 @@ func (a *Authority) WhyRenew(certPEM, keyPEM []byte, leaf Leaf, now time.Time) s
 		return fmt.Sprintf("the old one expires on %s", humanize.RFC3339(cert.NotAfter))
 	}
 
-	// A user's authority can have much less time left than a certificate's usual validity.
-	isUsersAuthority := a.unit != nil
+	// A certificate is cut short if a user's authority expires soon. Once that is renewed, issue a full-length one.
+	isUsersAuthority := a.organizationalUnit != nil
 	if isUsersAuthority && lifetime < leaf.Validity && canEndLater {
 		return "the authority was renewed"
 	}
@@ -282,16 +288,18 @@ func ParseCertificate(certPEM []byte) (*x509.Certificate, error) {
 	return cert, nil
 }
 
-func encodeKeyPair(der []byte, key crypto.Signer) (certPEM, keyPEM []byte, err error) {
-	k, err := x509.MarshalPKCS8PrivateKey(key)
+// encodeKeyPair returns a DER certificate and its private key as PEM, the key in PKCS #8.
+func encodeKeyPair(certDER []byte, key crypto.Signer) (certPEM, keyPEM []byte, err error) {
+	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		return nil, nil, fmt.Errorf("encode the key: %w", err)
 	}
 
-	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
-		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: k}), nil
+	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certDER}),
+		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER}), nil
 }
 
+// newSerial returns a random serial number of 127 bits for a certificate.
 func newSerial() (*big.Int, error) {
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {

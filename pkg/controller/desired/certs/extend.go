@@ -13,13 +13,14 @@ import (
 // AuthorityPrefix begins the common name of every authority that the operator creates.
 const AuthorityPrefix = "kubectl-mssql "
 
-// NeedsExtension reports whether the authority would expire before a TDS certificate that is issued now. That leaves
-// clients five years to fetch the next one. An authority that a user has put in its place is never extended.
+// NeedsExtension reports whether the authority's certificate must be issued again with a later expiry. That is due when
+// it has less time left than a new server certificate needs, five years, which also gives clients time to fetch the new
+// one. An authority that the operator has not created is never extended.
 func (a *Authority) NeedsExtension(now time.Time) bool {
-	ours := strings.HasPrefix(a.cert.Subject.CommonName, AuthorityPrefix) &&
+	createdByOperator := strings.HasPrefix(a.cert.Subject.CommonName, AuthorityPrefix) &&
 		bytes.Equal(a.cert.RawIssuer, a.cert.RawSubject)
 
-	return ours && a.cert.NotAfter.Sub(now) < ServerValidity
+	return createdByOperator && a.cert.NotAfter.Sub(now) < ServerValidity
 }
 
 // Extend issues the authority's certificate again with a later expiry. Key, name and key identifier stay, so that the

@@ -21,8 +21,10 @@ type memo[V any] struct {
 	results map[[2][sha256.Size]byte]V
 }
 
-func (m *memo[V]) getOrCompute(a, b []byte, compute func() (V, error)) (V, error) {
-	key := [2][sha256.Size]byte{sha256.Sum256(a), sha256.Sum256(b)}
+// getOrCompute returns the cached result for a pair of inputs, or calls compute and caches its result. Errors are not
+// cached. A full cache is emptied.
+func (m *memo[V]) getOrCompute(firstInput, secondInput []byte, compute func() (V, error)) (V, error) {
+	key := [2][sha256.Size]byte{sha256.Sum256(firstInput), sha256.Sum256(secondInput)}
 	m.mu.Lock()
 	result, known := m.results[key]
 	m.mu.Unlock()

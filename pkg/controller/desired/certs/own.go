@@ -26,10 +26,11 @@ type Own struct {
 	Anchors []byte
 }
 
-// ReadOwn validates the PEM contents of a Secret of type kubernetes.io/tls: the chain, the key and the roots. The
-// certificate must be valid for the given names, which clients and the operator use. An error says what to correct.
+// ReadOwn parses and validates a certificate that a user provides for SQL Server. chain, key and roots are tls.crt,
+// tls.key and ca.crt of the user's Secret. The certificate must cover all the given DNS names. An error tells the user
+// what to correct.
 func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, error) {
-	chainCerts, rootCerts, pair, err := readPair(chain, key, roots)
+	chainCerts, rootCerts, pair, err := parseTLSSecret(chain, key, roots)
 	if err != nil {
 		return nil, err
 	}
@@ -61,6 +62,7 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 		Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: leaf.Raw}),
 		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
 	}
+	// The anchors, which clients must trust, are all certificates except the leaf.
 	var bundle []byte
 	for _, c := range slices.Concat(chainCerts, rootCerts) {
 		bundle = append(bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
@@ -74,6 +76,8 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 	return own, nil
 }
 
+// checkLifetime refuses a user's certificate that is so short-lived that its renewals would restart SQL Server too
+// often.
 func checkLifetime(cert *x509.Certificate) error {
 	if life := cert.NotAfter.Sub(cert.NotBefore); life < OwnValidity {
 		return fmt.Errorf("the certificate is valid for %s, but SQL Server reads a renewed one only when it "+
@@ -85,9 +89,9 @@ func checkLifetime(cert *x509.Certificate) error {
 }
 
 // verifyChain returns a complete chain from the leaf to a self-signed certificate.
-func verifyChain(leaf *x509.Certificate, above []*x509.Certificate, now time.Time) ([]*x509.Certificate, error) {
+func verifyChain(leaf *x509.Certificate, issuers []*x509.Certificate, now time.Time) ([]*x509.Certificate, error) {
 	options := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), CurrentTime: now}
-	for _, c := range append(above, leaf) {
+	for _, c := range append(issuers, leaf) {
 		if bytes.Equal(c.RawIssuer, c.RawSubject) {
 			options.Roots.AddCert(c)
 		} else {
@@ -109,6 +113,7 @@ func verifyChain(leaf *x509.Certificate, above []*x509.Certificate, now time.Tim
 	return chains[0], nil
 }
 
+// missingNames returns those of the DNS names that the certificate does not cover.
 func missingNames(leaf *x509.Certificate, names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(n string) bool {
 		return slices.Contains(leaf.DNSNames, n) || leaf.VerifyHostname(n) == nil

@@ -58,15 +58,16 @@ func ParseBundle(text []byte) ([]*x509.Certificate, error) {
 	return all, nil
 }
 
-// Without returns the certificates of bundle that are not in other, without duplicates. It drops what it cannot parse.
-func Without(bundle, other []byte) []byte {
+// Without returns, as PEM, the certificates of bundle that are not in excluded. It leaves out duplicates. A bundle that
+// cannot be parsed counts as empty.
+func Without(bundle, excluded []byte) []byte {
 	all, _ := ParseBundle(bundle)
 
-	known, _ := ParseBundle(other)
+	skip, _ := ParseBundle(excluded)
 	var rest []byte
 	for _, c := range all {
-		if !slices.ContainsFunc(known, c.Equal) {
-			known = append(known, c)
+		if !slices.ContainsFunc(skip, c.Equal) {
+			skip = append(skip, c)
 			rest = append(rest, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
 		}
 	}

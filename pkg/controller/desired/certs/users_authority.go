@@ -28,10 +28,10 @@ type UsersAuthority struct {
 	chain []*x509.Certificate
 }
 
-// ReadAuthority validates the PEM contents of a Secret as cert-manager writes it for a CA: the chain, the key and the
-// roots. An error says what to correct.
+// ReadAuthority parses and validates a CA that a user provides for signing the certificates of SQL Server. chain, key
+// and roots are tls.crt, tls.key and ca.crt of the user's Secret. An error tells the user what to correct.
 func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, error) {
-	chainCerts, rootCerts, pair, err := readPair(chain, key, roots)
+	chainCerts, rootCerts, pair, err := parseTLSSecret(chain, key, roots)
 	if err != nil {
 		return nil, err
 	}
@@ -68,20 +68,23 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 		return nil, err
 	}
 
-	for below, c := range verified {
-		if (c.MaxPathLen > 0 || c.MaxPathLenZero) && below > c.MaxPathLen {
+	// The chain begins with the user's CA. Each issuer in it may limit the number of CAs below itself.
+	for authoritiesBelow, c := range verified {
+		if (c.MaxPathLen > 0 || c.MaxPathLenZero) && authoritiesBelow > c.MaxPathLen {
 			return nil, fmt.Errorf("the path length of %q allows no further CA below it", c.Subject.CommonName)
 		}
 	}
 
 	return &UsersAuthority{
-		Authority: &Authority{cert: cert, key: signer, unit: []string{issuedUnit}},
+		Authority: &Authority{cert: cert, key: signer, organizationalUnit: []string{issuedUnit}},
 		chain:     verified,
 	}, nil
 }
 
-// readPair parses the three keys of a Secret of type kubernetes.io/tls. chainCerts has at least one certificate.
-func readPair(chain, key, roots []byte) (chainCerts, rootCerts []*x509.Certificate, pair tls.Certificate, err error) {
+// parseTLSSecret parses the three keys of a Secret of type kubernetes.io/tls. chainCerts has at least one certificate.
+func parseTLSSecret(
+	chain, key, roots []byte,
+) (chainCerts, rootCerts []*x509.Certificate, pair tls.Certificate, err error) {
 	if chain, err = textfile.SecretPEM(chain); err != nil {
 		return nil, nil, pair, fmt.Errorf("tls.crt %w", err)
 	}
@@ -121,8 +124,8 @@ func readPair(chain, key, roots []byte) (chainCerts, rootCerts []*x509.Certifica
 // encryptedKey matches the headers of a key with a password, in PKCS #8 and in the older form of OpenSSL.
 var encryptedKey = regexp.MustCompile(`BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED`)
 
-// Anchors returns the certificates from the authority to its root. Clients need all, because SQL Server
-// sends only its own.
+// Anchors returns, as PEM, the chain from the authority to its root. Clients must have the whole chain, because SQL
+// Server sends only its own certificate.
 func (a *UsersAuthority) Anchors() []byte {
 	var text []byte
 	for _, c := range a.chain {
@@ -137,23 +140,24 @@ func (a *UsersAuthority) Expires() time.Time {
 	return slices.MinFunc(a.chain, func(x, y *x509.Certificate) int { return x.NotAfter.Compare(y.NotAfter) }).NotAfter
 }
 
-// Permits reports whether the name constraints of the chain allow a DNS name. One name that they do not
-// makes a certificate invalid.
+// Permits reports whether the name constraints of the authority's chain allow a DNS name. A single forbidden name would
+// make a whole certificate invalid.
 func (a *UsersAuthority) Permits(name string) bool {
-	within := func(domain string) bool {
+	coversName := func(domain string) bool {
 		domain = strings.ToLower(domain)
 		return domain == "" || name == domain || strings.HasSuffix(name, "."+strings.TrimPrefix(domain, "."))
 	}
 
 	return !slices.ContainsFunc(a.chain, func(c *x509.Certificate) bool {
-		isNotPermitted := len(c.PermittedDNSDomains) > 0 && !slices.ContainsFunc(c.PermittedDNSDomains, within)
-		isExcluded := slices.ContainsFunc(c.ExcludedDNSDomains, within)
+		isNotPermitted := len(c.PermittedDNSDomains) > 0 && !slices.ContainsFunc(c.PermittedDNSDomains, coversName)
+		isExcluded := slices.ContainsFunc(c.ExcludedDNSDomains, coversName)
 
 		return isNotPermitted || isExcluded
 	})
 }
 
-// OfUsersAuthority reports whether the operator has issued a certificate with a user's authority.
+// OfUsersAuthority reports whether the operator has signed the certificate with a CA that a user provides. The operator
+// marks such certificates with an organizational unit.
 func OfUsersAuthority(cert *x509.Certificate) bool {
 	return slices.Equal(cert.Subject.OrganizationalUnit, []string{issuedUnit})
 }
