@@ -88,7 +88,7 @@ func (r *Reconciler) pollImport(ctx context.Context, pass restorePass, replicaSe
 	formerPrimaryUnreachable := err != nil && pass.hasPrimaryChanged()
 	if formerPrimaryUnreachable && !pass.isNoLongerRequested() && cutoverPass.cannotHaveRecovered() {
 		pass.status.Import.FormerReplica = pass.status.Replica
-		return cutoverPass.addToOutcome(pass.cancelOrMoveToPrimary(""), nil), nil
+		return cutoverPass.addToOutcome(pass.cancelOrMoveToPrimary(noMessageSuffix), nil), nil
 	}
 
 	report := &backup.ImportReport{}

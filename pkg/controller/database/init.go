@@ -191,9 +191,9 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 
 	switch {
 	case scriptsWereRemoved && nothingLeftToStop:
-		return p.endRun(v1alpha1.InitSkipped, false, "spec.initScripts was removed"), nil
+		return p.endRun(v1alpha1.InitSkipped, "spec.initScripts was removed"), nil
 	case report.State == ag.InitFinished:
-		result := p.endRun(v1alpha1.InitDone, true,
+		result := p.endRunWithDatabase(v1alpha1.InitDone,
 			fmt.Sprintf("the init scripts of database %s have ended on %s", p.db.DatabaseName(), p.status.Replica))
 		if storedReadyCondition(p.db).Reason == v1alpha1.ReasonInitializing && report.Run == p.status.ID {
 			result.event = event{
@@ -216,7 +216,7 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 
 		return result, nil
 	case report.State == ag.InitForeign, report.State == ag.InitKept:
-		return p.endRun(v1alpha1.InitSkipped, true,
+		return p.endRunWithDatabase(v1alpha1.InitSkipped,
 			"database "+p.db.DatabaseName()+" exists, so no init script runs"), nil
 	case report.State == ag.InitUnfinished: // a script has failed or was interrupted
 		p.status.ID = cmp.Or(report.Run, p.status.ID)
@@ -262,7 +262,7 @@ func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome
 		return p.notReadyOutcome(v1alpha1.ReasonInitFailed,
 			fmt.Sprintf("the init scripts were sent to %s, which is no longer the primary and does not respond, "+
 				"so it is not known how far they came. %s",
-				p.status.Replica, initFailureAdvice(p.db, p.hasPrimaryChanged())), 3*taskPollInterval)
+				p.status.Replica, initFailureAdvice(p.db, p.hasPrimaryChanged())), slowPollInterval)
 	case err == nil && answer.State == ag.TaskRunning && answer.Step == ag.StepBeginning:
 		// Every inspection starts as a running task, so keep the condition until there is a result.
 		return outcome{
@@ -287,7 +287,7 @@ func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome
 	result := databaseTaskOutcome(answer, err, p.server, newDatabaseTask(p.db, p.server))
 	result.databaseExists = false
 	if !needsPerson(result.ready) {
-		result.requeueAfter = 3 * taskPollInterval
+		result.requeueAfter = slowPollInterval
 		if result.ready.Status == metav1.ConditionFalse {
 			result.ready.Reason = v1alpha1.ReasonInitializing
 		}
@@ -297,14 +297,19 @@ func (p *initPass) outcomeWithoutReport(answer ag.TaskAnswer, err error) outcome
 }
 
 // endRun sets the final phase of the run, so that the next pass sends the ordinary database task.
-func (p *initPass) endRun(phase v1alpha1.InitPhase, databaseExists bool, message string) outcome {
+func (p *initPass) endRun(phase v1alpha1.InitPhase, message string) outcome {
 	p.status.Phase = phase
 	if isJoinRequest(p.request) {
 		p.status.ID = p.request.ID // so that the request now reaches the database task
 	}
 
-	result := p.notReadyOutcome(v1alpha1.ReasonJoining, message, nextStepDelay)
-	result.databaseExists = databaseExists
+	return p.notReadyOutcome(v1alpha1.ReasonJoining, message, nextStepDelay)
+}
+
+// endRunWithDatabase sets the final phase of the run, and records that the database exists.
+func (p *initPass) endRunWithDatabase(phase v1alpha1.InitPhase, message string) outcome {
+	result := p.endRun(phase, message)
+	result.databaseExists = true
 
 	return result
 }

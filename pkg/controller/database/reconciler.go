@@ -27,6 +27,9 @@ import (
 // taskPollInterval is the delay between polls of a running task.
 const taskPollInterval = 2 * time.Second
 
+// slowPollInterval is the delay between polls of a task whose replica does not respond or has reported an error.
+const slowPollInterval = 3 * taskPollInterval
+
 // Reconciler reconciles databases.
 type Reconciler struct {
 	client.Client

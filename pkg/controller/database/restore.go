@@ -29,6 +29,9 @@ const nextStepDelay = 100 * time.Millisecond
 // maxNotes is the maximum length of the lists of notes and of omitted files in the status.
 const maxNotes = 20
 
+// noMessageSuffix adds nothing to the message of a canceled restore.
+const noMessageSuffix = ""
+
 // reconcileRestore advances spec.restoreFrom or spec.importFrom by one step. A new restore is stored in the status
 // before its replica gets the task.
 func (r *Reconciler) reconcileRestore(
@@ -277,7 +280,7 @@ func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err e
 	report := cmp.Or(answer.Restore, &backup.RestoreReport{})
 	switch {
 	case tasks.IsManagerTooOld(answer, err) && canceling:
-		return p.cancelOrMoveToPrimary("")
+		return p.cancelOrMoveToPrimary(noMessageSuffix)
 	case tasks.IsManagerTooOld(answer, err):
 		return p.blockedOutcome(fmt.Sprintf("%s runs an older instance manager, which cannot restore; to update it: %s",
 			p.status.Replica, advice.For(p.server.Key.Namespace, p.server.Key.Name).RestartReplica(p.status.Replica)))
@@ -298,7 +301,7 @@ func (p restorePass) outcomeOfAnswer(canceling bool, answer ag.TaskAnswer, err e
 	case answer.State == ag.TaskDone && !report.Finished.IsZero():
 		return p.finishedOutcome(report)
 	case answer.State == ag.TaskDone && canceling:
-		return p.cancelOrMoveToPrimary("")
+		return p.cancelOrMoveToPrimary(noMessageSuffix)
 	case len(report.Obstacles) > 0:
 		return p.obstructedOutcome(report.Obstacles)
 	}
@@ -330,7 +333,7 @@ func (p restorePass) unreachableOutcome(err error) outcome {
 
 	return outcome{
 		ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, message),
-		requeueAfter: 3 * taskPollInterval,
+		requeueAfter: slowPollInterval,
 	}
 }
 
@@ -458,7 +461,7 @@ func (p restorePass) obstructedOutcome(obstacles []backup.Obstacle) outcome {
 // changed in the meantime, the restore moves to the new primary.
 func (p restorePass) blockedOutcome(message string) outcome {
 	if p.hasPrimaryChanged() {
-		return p.cancelOrMoveToPrimary("")
+		return p.cancelOrMoveToPrimary(noMessageSuffix)
 	}
 
 	p.recordProgress(&backup.RestoreReport{})
