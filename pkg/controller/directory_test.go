@@ -59,12 +59,17 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 
 	r, _ := a.running(t, ns, inDomain+", tls: {dnsNames: [sql.corp.test, '*.corp.test']}")
 	st := a.group(t, ns, "shop").Status.ActiveDirectory
-	if !desired.MountsDirectory(a.pod(t, ns, "shop-0")) ||
-		st.KeyVersion != 2 ||
-		!slices.Equal(st.ServicePrincipals, []string{name}) ||
-		slices.Contains(st.MissingServicePrincipals, name) ||
-		st.MissingServicePrincipals[len(st.MissingServicePrincipals)-1] != "MSSQLSvc/sql.corp.test:1433" {
-		t.Fatalf("%+v", st)
+	switch {
+	case !desired.MountsDirectory(a.pod(t, ns, "shop-0")):
+		t.Fatalf("the pod does not mount the keytab: %+v", st)
+	case st.KeyVersion != 2:
+		t.Fatalf("wrong key version: %+v", st)
+	case !slices.Equal(st.ServicePrincipals, []string{name}):
+		t.Fatalf("wrong service principals: %+v", st)
+	case slices.Contains(st.MissingServicePrincipals, name):
+		t.Fatalf("a present principal is listed as missing: %+v", st)
+	case st.MissingServicePrincipals[len(st.MissingServicePrincipals)-1] != "MSSQLSvc/sql.corp.test:1433":
+		t.Fatalf("wrong last missing principal: %+v", st)
 	}
 
 	good := keytabs.Usable(t, name, 3)
@@ -210,9 +215,11 @@ func TestDirectory_AdmissionOfLogins(t *testing.T) {
 		`type: SQL, name: 'CORP\ann'`:        form,
 		`type: Windows, name: 'CORP\ann', passwordSecretRef: {name: a, key: b}`: "has no password",
 	} {
-		if err := a.cli.Create(t.Context(), login(spec), client.DryRunAll); (refusal == "" && err != nil) ||
-			(refusal != "" && !contains(err, refusal)) {
-			t.Errorf("%s: got %v, want %q", spec, err, refusal)
+		switch err := a.cli.Create(t.Context(), login(spec), client.DryRunAll); {
+		case refusal == "" && err != nil:
+			t.Errorf("refused: %s: got %v, want %q", spec, err, refusal)
+		case refusal != "" && !contains(err, refusal):
+			t.Errorf("not refused as expected: %s: got %v, want %q", spec, err, refusal)
 		}
 	}
 

@@ -158,10 +158,13 @@ func TestAnInstanceOnADeadNodeIsNotStarting(t *testing.T) {
 
 		s := a.instance(t, ns, "solo").Status
 		c := meta.FindStatusCondition(s.Conditions, "ProblemFound")
-		if (s.Phase == v1alpha1.PhaseStarting) == dead ||
-			strings.Contains(s.Reason, "out-of-service") != dead ||
-			(c != nil && c.Message == "NodeNotReady") != dead {
-			t.Errorf("dead is %t: %s: %s; %+v", dead, s.Phase, s.Reason, c)
+		switch {
+		case (s.Phase == v1alpha1.PhaseStarting) == dead:
+			t.Errorf("wrong phase: dead is %t: %s: %s; %+v", dead, s.Phase, s.Reason, c)
+		case strings.Contains(s.Reason, "out-of-service") != dead:
+			t.Errorf("wrong advice on the taint: dead is %t: %s: %s; %+v", dead, s.Phase, s.Reason, c)
+		case (c != nil && c.Message == "NodeNotReady") != dead:
+			t.Errorf("wrong condition: dead is %t: %s: %s; %+v", dead, s.Phase, s.Reason, c)
 		}
 	}
 }

@@ -200,11 +200,15 @@ func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T)
 	l.settle()
 
 	s := l.group(t, l.ns, "shop").Status
-	if c := l.managerConfig(t, l.ns); c.Encryption != nil ||
-		c.Backup.Encryptor != "" ||
-		s.Encryption != nil ||
-		meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionEncrypted) != nil {
-		t.Errorf("something is left: %+v, %+v", c.Encryption, s.Encryption)
+	switch c := l.managerConfig(t, l.ns); {
+	case c.Encryption != nil:
+		t.Errorf("the configuration has encryption: %+v, %+v", c.Encryption, s.Encryption)
+	case c.Backup.Encryptor != "":
+		t.Errorf("backups have an encryptor: %+v, %+v", c.Encryption, s.Encryption)
+	case s.Encryption != nil:
+		t.Errorf("the status has encryption: %+v, %+v", c.Encryption, s.Encryption)
+	case meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionEncrypted) != nil:
+		t.Errorf("the condition Encrypted is left: %+v, %+v", c.Encryption, s.Encryption)
 	}
 }
 
@@ -270,10 +274,14 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 
 	const pvkInBase64 = "HvG1s"
 	shown := string(status) + strings.Join(l.events.all(), "")
-	if p := l.policy(); p.Encryptor != "" ||
-		err != nil ||
-		strings.Contains(shown, "-password") ||
-		strings.Contains(shown, pvkInBase64) {
-		t.Errorf("backups use %q; status and events: %s (%v)", p.Encryptor, shown, err)
+	switch p := l.policy(); {
+	case p.Encryptor != "":
+		t.Errorf("backups have an encryptor: backups use %q; status and events: %s (%v)", p.Encryptor, shown, err)
+	case err != nil:
+		t.Errorf("unexpected error: backups use %q; status and events: %s (%v)", p.Encryptor, shown, err)
+	case strings.Contains(shown, "-password"):
+		t.Errorf("a password is shown: backups use %q; status and events: %s (%v)", p.Encryptor, shown, err)
+	case strings.Contains(shown, pvkInBase64):
+		t.Errorf("the private key is shown: backups use %q; status and events: %s (%v)", p.Encryptor, shown, err)
 	}
 }

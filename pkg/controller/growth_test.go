@@ -95,11 +95,15 @@ func TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota(t *testing.T) {
 		}
 
 		c := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionStoragePressure)
-		if patches.count != attempts ||
-			i.Status.Volume.Requested != requested ||
-			c.Reason != reason ||
-			!strings.Contains(c.Message, text) {
-			t.Fatalf("%d attempts, %+v, %+v", patches.count, i.Status.Volume, c)
+		switch {
+		case patches.count != attempts:
+			t.Fatalf("wrong number of attempts: %d attempts, %+v, %+v", patches.count, i.Status.Volume, c)
+		case i.Status.Volume.Requested != requested:
+			t.Fatalf("wrong requested size: %d attempts, %+v, %+v", patches.count, i.Status.Volume, c)
+		case c.Reason != reason:
+			t.Fatalf("wrong reason: %d attempts, %+v, %+v", patches.count, i.Status.Volume, c)
+		case !strings.Contains(c.Message, text):
+			t.Fatalf("wrong message: %d attempts, %+v, %+v", patches.count, i.Status.Volume, c)
 		}
 
 		if log := i.Status.Volumes[0]; i.Spec.Storage.DataVolumeSize.String() != "10Gi" ||

@@ -24,9 +24,11 @@ func TestImportFrom_IsCheckedAtAdmission(t *testing.T) {
 		instance + `[{name: old, s3: {bucket: abc}}]}`:          "",
 		instance + `[{name: old}]}`:                             "exactly one of s3 and azure",
 	} {
-		if err := a.cli.Create(t.Context(), object(t, text, ns), client.DryRunAll); (want == "" && err != nil) ||
-			(want != "" && !contains(err, want)) {
-			t.Errorf("%s: %v\nwant %q", text, err, want)
+		switch err := a.cli.Create(t.Context(), object(t, text, ns), client.DryRunAll); {
+		case want == "" && err != nil:
+			t.Errorf("refused: %s: %v\nwant %q", text, err, want)
+		case want != "" && !contains(err, want):
+			t.Errorf("not refused as expected: %s: %v\nwant %q", text, err, want)
 		}
 	}
 
@@ -50,8 +52,11 @@ func TestImportFrom_IsCheckedAtAdmission(t *testing.T) {
 			client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"importFrom":`+change+`}}`)),
 			client.DryRunAll,
 		)
-		if (allowed && err != nil) || (!allowed && !contains(err, "importFrom is immutable")) {
-			t.Errorf("%s: %v", change, err)
+		switch {
+		case allowed && err != nil:
+			t.Errorf("refused: %s: %v", change, err)
+		case !allowed && !contains(err, "importFrom is immutable"):
+			t.Errorf("not refused as immutable: %s: %v", change, err)
 		}
 	}
 }

@@ -180,11 +180,15 @@ func TestAVolumeWhoseFileSystemGrowsOnlyAtMountHasItsPodReplacedOnce(t *testing.
 		t.Fatal("its node had no time to grow the file system")
 	}
 
-	if v := a.instance(t, ns, "db").Status.Volume; v == nil ||
-		v.Requested != "20Gi" ||
-		v.Capacity != "10Gi" ||
-		v.Message == "" {
-		t.Errorf("%+v", v)
+	switch v := a.instance(t, ns, "db").Status.Volume; {
+	case v == nil:
+		t.Fatalf("no status of the volume: %+v", v)
+	case v.Requested != "20Gi":
+		t.Errorf("wrong requested size: %+v", v)
+	case v.Capacity != "10Gi":
+		t.Errorf("wrong capacity: %+v", v)
+	case v.Message == "":
+		t.Errorf("no message: %+v", v)
 	}
 
 	pending(2 * workload.RemountAfter)

@@ -441,8 +441,11 @@ func TestAPodMayReadItsOwnGroupRenewItsOwnLeaseAndNothingElse(t *testing.T) {
 			allowed: false,
 		},
 	} {
-		if (c.allowed && c.err != nil) || (!c.allowed && !apierrors.IsForbidden(c.err)) {
-			t.Errorf("%s: %v", what, c.err)
+		switch {
+		case c.allowed && c.err != nil:
+			t.Errorf("refused: %s: %v", what, c.err)
+		case !c.allowed && !apierrors.IsForbidden(c.err):
+			t.Errorf("not forbidden: %s: %v", what, c.err)
 		}
 	}
 }

@@ -111,12 +111,17 @@ func TestPodOptions_APodThatCouldNotStartStopsNoServer(t *testing.T) {
 	} {
 		s := x.patch(`{"spec":{"` + c.field + `":` + c.value + `}}`)
 		got := status.FindCondition(s.Conditions, v1alpha1.ConditionConfigured)
-		if got.Reason != c.reason ||
-			!strings.Contains(got.Message, c.says) ||
-			strings.Contains(got.Message, "AAAAA") ||
-			s.Phase != v1alpha1.PhaseRunning ||
-			x.stopped() {
-			t.Fatalf("%s: stopped %v, phase %s, %+v", c.field, x.stopped(), s.Phase, got)
+		switch {
+		case got.Reason != c.reason:
+			t.Fatalf("wrong reason: %s: stopped %v, phase %s, %+v", c.field, x.stopped(), s.Phase, got)
+		case !strings.Contains(got.Message, c.says):
+			t.Fatalf("wrong message: %s: stopped %v, phase %s, %+v", c.field, x.stopped(), s.Phase, got)
+		case strings.Contains(got.Message, "AAAAA"):
+			t.Fatalf("the message shows the value: %s: stopped %v, phase %s, %+v", c.field, x.stopped(), s.Phase, got)
+		case s.Phase != v1alpha1.PhaseRunning:
+			t.Fatalf("not running: %s: stopped %v, phase %s, %+v", c.field, x.stopped(), s.Phase, got)
+		case x.stopped():
+			t.Fatalf("the pod was stopped: %s: stopped %v, phase %s, %+v", c.field, x.stopped(), s.Phase, got)
 		}
 
 		x.patch(`{"spec":{"` + c.field + `":null}}`)
@@ -186,11 +191,15 @@ func TestPodOptions_AccountAndOpenShiftRestartNothing(t *testing.T) {
 	x.get("db-mssql", account)
 
 	told = status.FindCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored).Message
-	if account.Annotations["eks.amazonaws.com/role-arn"] != "" ||
-		account.Labels["team"] != "" ||
-		strings.Contains(told, "restart") ||
-		x.stopped() {
-		t.Errorf("account %v; told %q; stopped %v", account.ObjectMeta, told, x.stopped())
+	switch {
+	case account.Annotations["eks.amazonaws.com/role-arn"] != "":
+		t.Errorf("the annotation is left: account %v; told %q; stopped %v", account.ObjectMeta, told, x.stopped())
+	case account.Labels["team"] != "":
+		t.Errorf("the label is left: account %v; told %q; stopped %v", account.ObjectMeta, told, x.stopped())
+	case strings.Contains(told, "restart"):
+		t.Errorf("a restart is mentioned: account %v; told %q; stopped %v", account.ObjectMeta, told, x.stopped())
+	case x.stopped():
+		t.Errorf("the pod was stopped: account %v; told %q; stopped %v", account.ObjectMeta, told, x.stopped())
 	}
 
 	x.end(t, x.ns, "db-0")
@@ -246,12 +255,17 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 
 	s := request("one")
 	second, previous := secret()
-	if second == first ||
-		previous != first ||
-		s.LastRequest.Result != v1alpha1.RequestDone ||
-		s.PasswordRotation == nil ||
-		len(s.PasswordRotation.WaitingFor) != 1 {
-		t.Fatalf("%+v, %+v", s.LastRequest, s.PasswordRotation)
+	switch {
+	case second == first:
+		t.Fatalf("the password has not changed: %+v, %+v", s.LastRequest, s.PasswordRotation)
+	case previous != first:
+		t.Fatalf("the previous password is not kept: %+v, %+v", s.LastRequest, s.PasswordRotation)
+	case s.LastRequest.Result != v1alpha1.RequestDone:
+		t.Fatalf("the request is not done: %+v, %+v", s.LastRequest, s.PasswordRotation)
+	case s.PasswordRotation == nil:
+		t.Fatalf("no rotation in the status: %+v, %+v", s.LastRequest, s.PasswordRotation)
+	case len(s.PasswordRotation.WaitingFor) != 1:
+		t.Fatalf("want one replica to wait for: %+v, %+v", s.LastRequest, s.PasswordRotation)
 	}
 
 	refused("two", "has not reached db-0", second)
@@ -267,16 +281,27 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 	}
 
 	s = request("one")
-	if now, previous := secret(); now != second ||
-		previous != first ||
-		s.LastRequest.Result != v1alpha1.RequestDone ||
-		s.PasswordRotation == nil {
-		t.Fatalf("after a restart: %+v, %+v", s.LastRequest, s.PasswordRotation)
+	switch now, previous := secret(); {
+	case now != second:
+		t.Fatalf("the password has changed again: after a restart: %+v, %+v", s.LastRequest, s.PasswordRotation)
+	case previous != first:
+		t.Fatalf("the previous password is not kept: after a restart: %+v, %+v", s.LastRequest, s.PasswordRotation)
+	case s.LastRequest.Result != v1alpha1.RequestDone:
+		t.Fatalf("the request is not done: after a restart: %+v, %+v", s.LastRequest, s.PasswordRotation)
+	case s.PasswordRotation == nil:
+		t.Fatalf("no rotation in the status: after a restart: %+v, %+v", s.LastRequest, s.PasswordRotation)
 	}
 
 	inServer = second
 	s = x.pass()
-	if now, previous := secret(); now != second || previous != "" || s.PasswordRotation != nil || x.stopped() {
-		t.Errorf("at the end: previous kept %v, %+v", previous != "", s.PasswordRotation)
+	switch now, previous := secret(); {
+	case now != second:
+		t.Errorf("the password has changed again: at the end: previous kept %v, %+v", previous != "", s.PasswordRotation)
+	case previous != "":
+		t.Errorf("the previous password is left: at the end: previous kept %v, %+v", previous != "", s.PasswordRotation)
+	case s.PasswordRotation != nil:
+		t.Errorf("the rotation has not ended: at the end: previous kept %v, %+v", previous != "", s.PasswordRotation)
+	case x.stopped():
+		t.Errorf("the pod was stopped: at the end: previous kept %v, %+v", previous != "", s.PasswordRotation)
 	}
 }

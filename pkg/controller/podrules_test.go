@@ -134,9 +134,11 @@ func podRulesHold(t *testing.T, a apiServer) {
 		g := object(t,
 			"kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: "+
 				"[{}, {}, {}], "+spec+"}", ns)
-		if err := a.cli.Create(t.Context(), g, client.DryRunAll); (refusal == "" && err != nil) ||
-			(refusal != "" && !contains(err, refusal)) {
-			t.Errorf("%s: got %v, want %q", spec, err, refusal)
+		switch err := a.cli.Create(t.Context(), g, client.DryRunAll); {
+		case refusal == "" && err != nil:
+			t.Errorf("refused: %s: got %v, want %q", spec, err, refusal)
+		case refusal != "" && !contains(err, refusal):
+			t.Errorf("not refused as expected: %s: got %v, want %q", spec, err, refusal)
 		}
 	}
 }

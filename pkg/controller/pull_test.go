@@ -45,11 +45,15 @@ func TestAPodWhoseImageCannotBePulledIsReplacedWhenPullSecretsChange(t *testing.
 	pass(t, r, ns, "shop", 2)
 
 	p := a.pod(t, ns, "shop-1")
-	if p == nil ||
-		p.UID == failing.UID ||
-		len(p.Spec.ImagePullSecrets) != 1 ||
-		p.Spec.ImagePullSecrets[0].Name != "mirror" {
-		t.Fatalf("not replaced by a pod with the pull secret: %+v", p)
+	switch {
+	case p == nil:
+		t.Fatalf("no pod: %+v", p)
+	case p.UID == failing.UID:
+		t.Fatalf("still the failing pod: %+v", p)
+	case len(p.Spec.ImagePullSecrets) != 1:
+		t.Fatalf("want one pull secret: %+v", p)
+	case p.Spec.ImagePullSecrets[0].Name != "mirror":
+		t.Fatalf("wrong pull secret: %+v", p)
 	}
 
 	noImage()

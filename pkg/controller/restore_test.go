@@ -155,10 +155,15 @@ func (l *restoringServer) expect(open bool, reason string, says ...string) {
 	}
 
 	ready := status.FindCondition(conditions, v1alpha1.ConditionReady)
-	if (service.Spec.Selector[v1alpha1.LabelRestored] == "") != open ||
-		(l.backupPolicy(l.t, l.ns) != nil) != open ||
-		(!open && ready.Reason != reason) {
-		l.t.Errorf("%s: selector %v, policy %+v, Ready %+v",
+	switch {
+	case (service.Spec.Selector[v1alpha1.LabelRestored] == "") != open:
+		l.t.Errorf("wrong selector: %s: selector %v, policy %+v, Ready %+v",
+			reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
+	case (l.backupPolicy(l.t, l.ns) != nil) != open:
+		l.t.Errorf("wrong backup policy: %s: selector %v, policy %+v, Ready %+v",
+			reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
+	case !open && ready.Reason != reason:
+		l.t.Errorf("wrong reason of Ready: %s: selector %v, policy %+v, Ready %+v",
 			reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
 	}
 
@@ -295,12 +300,17 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 		Databases:      []string{"orders"},
 		IgnoredArchive: "shop-newer1",
 	}
-	if !reflect.DeepEqual(got.From, want) ||
-		!got.EnableJobs ||
-		string(got.Key) != l.key ||
-		got.Store.SecretAccessKey != "hush" ||
-		got.OwnStore.For.S3.Bucket != "own" {
-		t.Errorf("%+v", got)
+	switch {
+	case !reflect.DeepEqual(got.From, want):
+		t.Errorf("wrong source: %+v", got)
+	case !got.EnableJobs:
+		t.Errorf("jobs are not enabled: %+v", got)
+	case string(got.Key) != l.key:
+		t.Errorf("wrong recovery key: %+v", got)
+	case got.Store.SecretAccessKey != "hush":
+		t.Errorf("wrong credentials: %+v", got)
+	case got.OwnStore.For.S3.Bucket != "own":
+		t.Errorf("wrong own store: %+v", got)
 	}
 
 	for _, c := range [][2]string{

@@ -70,9 +70,11 @@ func TestSamplesOfServersGetTheirPods(t *testing.T) {
 		}
 
 		for _, c := range conditions {
-			if (c.Type == v1alpha1.ConditionConfigured && c.Status != metav1.ConditionTrue) ||
-				(c.Type == v1alpha1.ConditionSettingsIgnored && c.Status == metav1.ConditionTrue) {
-				t.Errorf("%s: %s: %s", file, c.Type, c.Message)
+			switch {
+			case c.Type == v1alpha1.ConditionConfigured && c.Status != metav1.ConditionTrue:
+				t.Errorf("not configured: %s: %s: %s", file, c.Type, c.Message)
+			case c.Type == v1alpha1.ConditionSettingsIgnored && c.Status == metav1.ConditionTrue:
+				t.Errorf("settings are ignored: %s: %s: %s", file, c.Type, c.Message)
 			}
 		}
 	}

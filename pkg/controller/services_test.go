@@ -60,14 +60,21 @@ func TestAServiceHasTheFieldsOfTheSpec(t *testing.T) {
 
 	svc := a.service(t, ns, "shop-rw")
 	s := svc.Spec
-	if svc.Labels["team"] != "sales" ||
-		svc.Labels[v1alpha1.LabelApp] != "shop" ||
-		s.ExternalTrafficPolicy != corev1.ServiceExternalTrafficPolicyLocal ||
-		len(s.LoadBalancerSourceRanges) != 1 ||
-		s.LoadBalancerClass == nil ||
-		*s.LoadBalancerClass != "example.com/internal" ||
-		s.Ports[0].NodePort == 0 {
-		t.Errorf("labels %v, %+v", svc.Labels, s)
+	switch {
+	case svc.Labels["team"] != "sales":
+		t.Errorf("the user's label is missing: labels %v, %+v", svc.Labels, s)
+	case svc.Labels[v1alpha1.LabelApp] != "shop":
+		t.Errorf("wrong label app: labels %v, %+v", svc.Labels, s)
+	case s.ExternalTrafficPolicy != corev1.ServiceExternalTrafficPolicyLocal:
+		t.Errorf("wrong traffic policy: labels %v, %+v", svc.Labels, s)
+	case len(s.LoadBalancerSourceRanges) != 1:
+		t.Errorf("want one source range: labels %v, %+v", svc.Labels, s)
+	case s.LoadBalancerClass == nil:
+		t.Fatalf("no load balancer class: labels %v, %+v", svc.Labels, s)
+	case *s.LoadBalancerClass != "example.com/internal":
+		t.Errorf("wrong load balancer class: labels %v, %+v", svc.Labels, s)
+	case s.Ports[0].NodePort == 0:
+		t.Errorf("no node port: labels %v, %+v", svc.Labels, s)
 	}
 
 	// Back to the inside of the cluster: what only a load balancer has is gone, and said to have no effect.
@@ -75,11 +82,15 @@ func TestAServiceHasTheFieldsOfTheSpec(t *testing.T) {
 	pass(t, r, ns, "shop", 1)
 
 	s = a.service(t, ns, "shop-rw").Spec
-	if s.Type != corev1.ServiceTypeClusterIP ||
-		s.Ports[0].NodePort != 0 ||
-		s.ExternalTrafficPolicy != "" ||
-		len(s.LoadBalancerSourceRanges) != 0 {
-		t.Errorf("%+v", s)
+	switch {
+	case s.Type != corev1.ServiceTypeClusterIP:
+		t.Errorf("wrong type: %+v", s)
+	case s.Ports[0].NodePort != 0:
+		t.Errorf("a node port is left: %+v", s)
+	case s.ExternalTrafficPolicy != "":
+		t.Errorf("a traffic policy is left: %+v", s)
+	case len(s.LoadBalancerSourceRanges) != 0:
+		t.Errorf("source ranges are left: %+v", s)
 	}
 
 	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionSettingsIgnored)

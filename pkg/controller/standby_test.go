@@ -40,11 +40,15 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	before := shop()
 	l.step()
 
-	if s := shop(); s.ResourceVersion != before.ResourceVersion ||
-		s.Status.Phase != v1alpha1.PhaseStandby ||
-		!l.tasks["shop-0 restore"].From.Follow ||
-		status.FindCondition(s.Status.Conditions, v1alpha1.ConditionReady).Status != metav1.ConditionTrue {
-		t.Errorf("at rest, after version %s: %+v", before.ResourceVersion, s)
+	switch s := shop(); {
+	case s.ResourceVersion != before.ResourceVersion:
+		t.Errorf("the resource was written: at rest, after version %s: %+v", before.ResourceVersion, s)
+	case s.Status.Phase != v1alpha1.PhaseStandby:
+		t.Errorf("not a standby: at rest, after version %s: %+v", before.ResourceVersion, s)
+	case !l.tasks["shop-0 restore"].From.Follow:
+		t.Errorf("the task does not follow: at rest, after version %s: %+v", before.ResourceVersion, s)
+	case status.FindCondition(s.Status.Conditions, v1alpha1.ConditionReady).Status != metav1.ConditionTrue:
+		t.Errorf("not ready: at rest, after version %s: %+v", before.ResourceVersion, s)
 	}
 
 	if err := remove(); !contains(err, "cannot be removed from a standby") {

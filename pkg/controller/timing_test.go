@@ -85,8 +85,11 @@ func TestTiming_CanOnlyBeLengthened(t *testing.T) {
 				client.RawPatch("application/json-patch+json", []byte(patch)),
 				client.DryRunAll,
 			)
-			if (want && err != nil) || (!want && !contains(err, "spec.automaticFailover.timing")) {
-				t.Errorf("from {%s} to {%s}: want accepted %t, got %v", start, change, want, err)
+			switch {
+			case want && err != nil:
+				t.Errorf("refused: from {%s} to {%s}: want accepted %t, got %v", start, change, want, err)
+			case !want && !contains(err, "spec.automaticFailover.timing"):
+				t.Errorf("not refused for its timing: from {%s} to {%s}: want accepted %t, got %v", start, change, want, err)
 			}
 		}
 		for _, change := range changes {

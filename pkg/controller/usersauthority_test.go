@@ -87,9 +87,19 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 		"Put a renewed CA into Secret company")
 
 	first := served("tls.crt")
-	if first.CheckSignatureFrom(ca.Cert) != nil || !trusted(root) || !trusted(ca) || len(a.pods(t, ns)) != 3 ||
-		slices.ContainsFunc(first.DNSNames, func(name string) bool { return !strings.Contains(name, "."+ns+".svc") }) {
-		t.Errorf("issuer %s, names %q, trusted: %t", first.Issuer, first.DNSNames, trusted(ca))
+	switch {
+	case first.CheckSignatureFrom(ca.Cert) != nil:
+		t.Errorf("not signed by the user's CA: issuer %s, names %q, trusted: %t",
+			first.Issuer, first.DNSNames, trusted(ca))
+	case !trusted(root):
+		t.Errorf("the root is not trusted: issuer %s, names %q, trusted: %t", first.Issuer, first.DNSNames, trusted(ca))
+	case !trusted(ca):
+		t.Errorf("the CA is not trusted: issuer %s, names %q, trusted: %t", first.Issuer, first.DNSNames, trusted(ca))
+	case len(a.pods(t, ns)) != 3:
+		t.Errorf("want three pods: issuer %s, names %q, trusted: %t", first.Issuer, first.DNSNames, trusted(ca))
+	case slices.ContainsFunc(first.DNSNames, func(name string) bool { return !strings.Contains(name, "."+ns+".svc") }):
+		t.Errorf("a name is outside the namespace: issuer %s, names %q, trusted: %t",
+			first.Issuer, first.DNSNames, trusted(ca))
 	}
 
 	if own := served("ca.crt"); served("manager.crt").CheckSignatureFrom(own) != nil ||
@@ -234,11 +244,19 @@ func TestSessionAffinityAndTheHealthPortReachTheServices(t *testing.T) {
 			told += configured.Message
 		}
 
-		if svc.Spec.SessionAffinity != c.affinity ||
-			svc.Spec.HealthCheckNodePort != c.port ||
-			!strings.Contains(told, c.says) ||
-			(c.says == "" && told != "") {
-			t.Errorf("%s: %s, port %d, and %q", c.change, svc.Spec.SessionAffinity, svc.Spec.HealthCheckNodePort, told)
+		switch {
+		case svc.Spec.SessionAffinity != c.affinity:
+			t.Errorf("wrong session affinity: %s: %s, port %d, and %q",
+				c.change, svc.Spec.SessionAffinity, svc.Spec.HealthCheckNodePort, told)
+		case svc.Spec.HealthCheckNodePort != c.port:
+			t.Errorf("wrong health check port: %s: %s, port %d, and %q",
+				c.change, svc.Spec.SessionAffinity, svc.Spec.HealthCheckNodePort, told)
+		case !strings.Contains(told, c.says):
+			t.Errorf("a message is missing: %s: %s, port %d, and %q",
+				c.change, svc.Spec.SessionAffinity, svc.Spec.HealthCheckNodePort, told)
+		case c.says == "" && told != "":
+			t.Errorf("unexpected message: %s: %s, port %d, and %q",
+				c.change, svc.Spec.SessionAffinity, svc.Spec.HealthCheckNodePort, told)
 		}
 	}
 }

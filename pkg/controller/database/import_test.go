@@ -111,11 +111,15 @@ func TestImport_ReadsOnlyADeclaredSource_AndActsOnce(t *testing.T) {
 	i = newImporting(t, v1alpha1.DatabaseImportFrom{Source: "old", Path: "sales/", Database: "Sales", TrustNames: true})
 	i.wants(i.pass("orders"), "False", "Importing", "demo-0")
 
-	if task := i.m.Last().Restore; task.Source.Store.S3.Bucket != "windows" ||
-		task.Import.Path != "sales/" ||
-		task.Source.Database != "Sales" ||
-		!task.Import.TrustNames {
-		t.Errorf("task %+v", task)
+	switch task := i.m.Last().Restore; {
+	case task.Source.Store.S3.Bucket != "windows":
+		t.Errorf("wrong bucket: task %+v", task)
+	case task.Import.Path != "sales/":
+		t.Errorf("wrong path: task %+v", task)
+	case task.Source.Database != "Sales":
+		t.Errorf("wrong source database: task %+v", task)
+	case !task.Import.TrustNames:
+		t.Errorf("TrustNames is not set: task %+v", task)
 	}
 
 	if last := i.cutover("a", false).Status.LastRequest; last.Reason != v1alpha1.ReasonNotFollowing {
@@ -129,11 +133,15 @@ func TestImport_ReadsOnlyADeclaredSource_AndActsOnce(t *testing.T) {
 	i.wants(d, "True", "AsExpected", "group demo")
 	i.wantsSent("demo-0 restore", "demo-0 database", "demo-1 database")
 
-	if task := i.m.Last().Database; !task.Imported ||
-		!task.Seen ||
-		d.Status.Restore.RestoredTo != "" ||
-		d.Import().LastBackup.File != "9.trn" {
-		t.Errorf("task %+v, status %+v", task, d.Status.Restore)
+	switch task := i.m.Last().Database; {
+	case !task.Imported:
+		t.Errorf("the task is not marked as imported: task %+v, status %+v", task, d.Status.Restore)
+	case !task.Seen:
+		t.Errorf("the task is not marked as seen: task %+v, status %+v", task, d.Status.Restore)
+	case d.Status.Restore.RestoredTo != "":
+		t.Errorf("restoredTo is set: task %+v, status %+v", task, d.Status.Restore)
+	case d.Import().LastBackup.File != "9.trn":
+		t.Errorf("wrong last backup: task %+v, status %+v", task, d.Status.Restore)
 	}
 
 	i.m.Answer = ag.TaskAnswer{
@@ -185,9 +193,18 @@ func TestImport_CertificateNeedsTheLabel_AndReachesEveryReplica(t *testing.T) {
 	i.answer(importAnswer(ag.TaskDone, backup.ImportReport{}))
 
 	d := i.pass("orders")
-	if i.certified["demo-0"].Password != certfiles.Password || i.certified["demo-1"].Password != certfiles.Password ||
-		len(d.Status.Differences) != 1 || !strings.Contains(d.Status.Differences[0], "on demo-2") {
-		t.Errorf("%d replicas have it; differences %q", len(i.certified), d.Status.Differences)
+	switch {
+	case i.certified["demo-0"].Password != certfiles.Password:
+		t.Errorf("demo-0 lacks the certificate: %d replicas have it; differences %q",
+			len(i.certified), d.Status.Differences)
+	case i.certified["demo-1"].Password != certfiles.Password:
+		t.Errorf("demo-1 lacks the certificate: %d replicas have it; differences %q",
+			len(i.certified), d.Status.Differences)
+	case len(d.Status.Differences) != 1:
+		t.Fatalf("want one difference: %d replicas have it; differences %q", len(i.certified), d.Status.Differences)
+	case !strings.Contains(d.Status.Differences[0], "on demo-2"):
+		t.Errorf("the difference does not name demo-2: %d replicas have it; differences %q",
+			len(i.certified), d.Status.Differences)
 	}
 }
 

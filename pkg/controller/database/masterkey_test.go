@@ -107,12 +107,19 @@ func (w *masterKeyFixture) sends(
 	w.wants(d, "True", "AsExpected", "")
 
 	c := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady)
-	if c == nil ||
-		c.Status != status ||
-		c.Reason != reason ||
-		!strings.Contains(c.Message, text) ||
-		!slices.Equal(w.got, strings.Fields(to)) {
-		w.t.Errorf("sent to %q, and got %+v; want %q, and %s %s %q", w.got, c, to, status, reason, text)
+	switch {
+	case c == nil:
+		w.t.Fatalf("the condition is missing: sent to %q, and got %+v; want %q, and %s %s %q",
+			w.got, c, to, status, reason, text)
+	case c.Status != status:
+		w.t.Errorf("wrong status: sent to %q, and got %+v; want %q, and %s %s %q", w.got, c, to, status, reason, text)
+	case c.Reason != reason:
+		w.t.Errorf("wrong reason: sent to %q, and got %+v; want %q, and %s %s %q", w.got, c, to, status, reason, text)
+	case !strings.Contains(c.Message, text):
+		w.t.Errorf("wrong message: sent to %q, and got %+v; want %q, and %s %s %q", w.got, c, to, status, reason, text)
+	case !slices.Equal(w.got, strings.Fields(to)):
+		w.t.Errorf("wrong recipients: sent to %q, and got %+v; want %q, and %s %s %q",
+			w.got, c, to, status, reason, text)
 	}
 
 	if all, _ := json.Marshal(d); strings.Contains(string(all), "Passw0rd") ||

@@ -135,11 +135,15 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 			t.Errorf("%s: status %+v", name, d.Status)
 		}
 
-		if got := w.m.Asked[0]; got.Epoch != 4 ||
-			got.AGUID != "g" ||
-			got.Database.Name != "Orders 1" ||
-			got.Database.Agreed {
-			t.Errorf("%s: asked for %+v", name, got)
+		switch got := w.m.Asked[0]; {
+		case got.Epoch != 4:
+			t.Errorf("wrong epoch: %s: asked for %+v", name, got)
+		case got.AGUID != "g":
+			t.Errorf("wrong UID of the group: %s: asked for %+v", name, got)
+		case got.Database.Name != "Orders 1":
+			t.Errorf("wrong database: %s: asked for %+v", name, got)
+		case got.Database.Agreed:
+			t.Errorf("the task has a consent that was not given: %s: asked for %+v", name, got)
 		}
 	}
 }

@@ -56,13 +56,19 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 	for _, stage := range []ag.ReplaceStage{ag.ReplaceSwap, ag.ReplaceOpen, ag.ReplaceSwap} {
 		r.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Replace: &ag.ReplaceReport{AwaitedStage: stage}}
 		d := r.once()
-		if task := r.m.Last().Replace; task.AllowedStage != allowed ||
-			task.Cancel ||
-			task.Live.GUID != "G" ||
-			!task.Source.At.Equal(restoredTo) ||
-			!task.Source.NotBefore.Equal(restoredTo) ||
-			len(d.Finalizers) == 0 {
-			t.Errorf("sent %+v; finalizers %q", task, d.Finalizers)
+		switch task := r.m.Last().Replace; {
+		case task.AllowedStage != allowed:
+			t.Errorf("wrong allowed stage: sent %+v; finalizers %q", task, d.Finalizers)
+		case task.Cancel:
+			t.Errorf("the task cancels: sent %+v; finalizers %q", task, d.Finalizers)
+		case task.Live.GUID != "G":
+			t.Errorf("wrong GUID: sent %+v; finalizers %q", task, d.Finalizers)
+		case !task.Source.At.Equal(restoredTo):
+			t.Errorf("wrong point in time: sent %+v; finalizers %q", task, d.Finalizers)
+		case !task.Source.NotBefore.Equal(restoredTo):
+			t.Errorf("wrong notBefore: sent %+v; finalizers %q", task, d.Finalizers)
+		case len(d.Finalizers) == 0:
+			t.Errorf("no finalizer: sent %+v; finalizers %q", task, d.Finalizers)
 		}
 
 		allowed = ag.ReplaceStage(d.Status.Replacement.Stage)

@@ -140,26 +140,38 @@ func TestRestore_ActsOnce(t *testing.T) {
 	d := r.pass("orders")
 	r.wants(d, "False", "Restoring", "demo-0")
 
-	if s, task := d.Status.Restore, r.m.Last().Restore; s.Bytes != 4 ||
-		s.SecondsLeft != 60 ||
-		d.Status.ProgressPercent != 40 ||
-		len(d.Finalizers) == 0 ||
-		!task.Source.At.Equal(restoredTo) ||
-		!task.Source.NotBefore.Equal(restoredTo) ||
-		task.Source.Archive != "demo-aaaaaa" ||
-		task.Outcome != ag.RestoreOrdinary {
-		t.Errorf("status %+v, task %+v", s, task)
+	switch s, task := d.Status.Restore, r.m.Last().Restore; {
+	case s.Bytes != 4:
+		t.Errorf("wrong bytes: status %+v, task %+v", s, task)
+	case s.SecondsLeft != 60:
+		t.Errorf("wrong time left: status %+v, task %+v", s, task)
+	case d.Status.ProgressPercent != 40:
+		t.Errorf("wrong progress: status %+v, task %+v", s, task)
+	case len(d.Finalizers) == 0:
+		t.Errorf("no finalizer: status %+v, task %+v", s, task)
+	case !task.Source.At.Equal(restoredTo):
+		t.Errorf("wrong point in time: status %+v, task %+v", s, task)
+	case !task.Source.NotBefore.Equal(restoredTo):
+		t.Errorf("wrong notBefore: status %+v, task %+v", s, task)
+	case task.Source.Archive != "demo-aaaaaa":
+		t.Errorf("wrong archive: status %+v, task %+v", s, task)
+	case task.Outcome != ag.RestoreOrdinary:
+		t.Errorf("not an ordinary restore: status %+v, task %+v", s, task)
 	}
 
 	r.restores["demo-0"] = finished
 	d = r.pass("orders")
 	r.wants(d, "True", "AsExpected", "group demo")
 
-	if s := d.Status.Restore; s.Phase != v1alpha1.RestoreDone ||
-		s.RestoredTo != "2026-12-17T14:00:00Z" ||
-		s.CompletedAt == nil ||
-		len(d.Finalizers) > 0 {
-		t.Errorf("status %+v, finalizers %q", s, d.Finalizers)
+	switch s := d.Status.Restore; {
+	case s.Phase != v1alpha1.RestoreDone:
+		t.Errorf("the restore is not done: status %+v, finalizers %q", s, d.Finalizers)
+	case s.RestoredTo != "2026-12-17T14:00:00Z":
+		t.Errorf("wrong restoredTo: status %+v, finalizers %q", s, d.Finalizers)
+	case s.CompletedAt == nil:
+		t.Errorf("no completion time: status %+v, finalizers %q", s, d.Finalizers)
+	case len(d.Finalizers) > 0:
+		t.Errorf("a finalizer is left: status %+v, finalizers %q", s, d.Finalizers)
 	}
 
 	r.primary("demo-1")

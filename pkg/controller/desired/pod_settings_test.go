@@ -97,8 +97,15 @@ func TestPod_ThePlatformChoosesTheUserUnlessTheSpecDoes(t *testing.T) {
 
 	for _, field := range []string{"podSecurityContext", "securityContext"} {
 		c := set(t, instance(t), field, "{runAsUser: 2000}").BasePodSpec(true).SecurityContext
-		if c.RunAsUser == nil || *c.RunAsUser != 2000 || c.FSGroup == nil || *c.FSGroupChangePolicy != "Always" {
-			t.Errorf("%s.runAsUser gives %v", field, c)
+		switch {
+		case c.RunAsUser == nil:
+			t.Fatalf("no user: %s.runAsUser gives %v", field, c)
+		case *c.RunAsUser != 2000:
+			t.Errorf("wrong user: %s.runAsUser gives %v", field, c)
+		case c.FSGroup == nil:
+			t.Errorf("no fsGroup: %s.runAsUser gives %v", field, c)
+		case *c.FSGroupChangePolicy != "Always":
+			t.Errorf("wrong fsGroupChangePolicy: %s.runAsUser gives %v", field, c)
 		}
 	}
 }

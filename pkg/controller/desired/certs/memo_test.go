@@ -33,10 +33,13 @@ func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 
 			return step.a + "/" + step.b, nil
 		})
-		if computed != step.computes ||
-			(err != nil) != (step.a == "fails") ||
-			(err == nil && got != step.a+"/"+step.b) {
-			t.Errorf("step %d: %q, %v, computed %v", i, got, err, computed)
+		switch {
+		case computed != step.computes:
+			t.Errorf("wrong use of the cache: step %d: %q, %v, computed %v", i, got, err, computed)
+		case (err != nil) != (step.a == "fails"):
+			t.Errorf("wrong error: step %d: %q, %v, computed %v", i, got, err, computed)
+		case err == nil && got != step.a+"/"+step.b:
+			t.Errorf("wrong result: step %d: %q, %v, computed %v", i, got, err, computed)
 		}
 	}
 }

@@ -45,8 +45,15 @@ func TestTrustStoresHoldTheAuthorities(t *testing.T) {
 	}
 
 	got, err := pkcs12.DecodeTrustStore(store, "")
-	if err != nil || len(got) != 2 || !got[0].Equal(want[0]) || !got[1].Equal(want[1]) {
-		t.Fatalf("%d certificates, %v", len(got), err)
+	switch {
+	case err != nil:
+		t.Fatalf("cannot decode the trust store: %d certificates, %v", len(got), err)
+	case len(got) != 2:
+		t.Fatalf("want two certificates: %d certificates, %v", len(got), err)
+	case !got[0].Equal(want[0]):
+		t.Fatalf("wrong first certificate: %d certificates, %v", len(got), err)
+	case !got[1].Equal(want[1]):
+		t.Fatalf("wrong second certificate: %d certificates, %v", len(got), err)
 	}
 
 	// Java is the reader that counts.
