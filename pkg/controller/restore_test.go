@@ -30,8 +30,8 @@ import (
 const fromArchive = "restoreFrom: {store: {s3: {bucket: sql}}, archive: shop-k3v9x2, recoveryKeySecretRef: {name: " +
 	"key}}, backup: {store: {s3: {bucket: sql}}}"
 
-// restoreLab is the new server "shop", whose instance managers report what the test sets.
-type restoreLab struct {
+// restoringServer is the new server "shop", whose instance managers report what the test sets.
+type restoringServer struct {
 	apiServer
 	t       *testing.T
 	ns, key string
@@ -44,11 +44,11 @@ type restoreLab struct {
 	tasks   map[string]ag.RecoverTask
 }
 
-func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
+func newRestoringServer(t *testing.T, kind, spec string) *restoringServer {
 	t.Helper()
 	a := needAPIServer(t)
 	key, _ := age.GenerateX25519Identity()
-	l := &restoreLab{
+	l := &restoringServer{
 		apiServer: a,
 		t:         t,
 		ns:        a.namespace(t),
@@ -91,7 +91,13 @@ func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
 }
 
 // Task implements tasks.Sender.
-func (l *restoreLab) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
+func (l *restoringServer) Task(
+	_ context.Context,
+	_ ag.Key,
+	replica string,
+	_ ag.Pod,
+	t ag.Task,
+) (ag.TaskAnswer, error) {
 	if t.Recover == nil {
 		l.t.Errorf("the task %s was sent during the restore", t.Kind)
 		return ag.TaskAnswer{}, errors.New("refused")
@@ -106,7 +112,7 @@ func (l *restoreLab) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod,
 	return ag.TaskAnswer{}, errors.New("connection refused")
 }
 
-func (l *restoreLab) step() {
+func (l *restoringServer) step() {
 	l.t.Helper()
 	reflect.ValueOf(l.object).Elem().SetZero()
 
@@ -118,7 +124,7 @@ func (l *restoreLab) step() {
 }
 
 // expect takes a step, and checks the condition Restored and whether the server is open.
-func (l *restoreLab) expect(open bool, reason string, says ...string) {
+func (l *restoringServer) expect(open bool, reason string, says ...string) {
 	l.t.Helper()
 	l.step()
 	var conditions []metav1.Condition
@@ -149,10 +155,15 @@ func (l *restoreLab) expect(open bool, reason string, says ...string) {
 	}
 
 	ready := status.FindCondition(conditions, v1alpha1.ConditionReady)
-	if (service.Spec.Selector[v1alpha1.LabelRestored] == "") != open ||
-		(l.backupPolicy(l.t, l.ns) != nil) != open ||
-		(!open && ready.Reason != reason) {
-		l.t.Errorf("%s: selector %v, policy %+v, Ready %+v",
+	switch {
+	case (service.Spec.Selector[v1alpha1.LabelRestored] == "") != open:
+		l.t.Errorf("wrong selector: %s: selector %v, policy %+v, Ready %+v",
+			reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
+	case (l.backupPolicy(l.t, l.ns) != nil) != open:
+		l.t.Errorf("wrong backup policy: %s: selector %v, policy %+v, Ready %+v",
+			reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
+	case !open && ready.Reason != reason:
+		l.t.Errorf("wrong reason of Ready: %s: selector %v, policy %+v, Ready %+v",
 			reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
 	}
 
@@ -193,7 +204,7 @@ func obstacle(reason backup.ObstacleReason) backup.RecoveryReport {
 
 func TestAnInstanceStaysClosedUntilItsDataIsBack(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindInstance, fromArchive)
+	l := newRestoringServer(t, desired.KindInstance, fromArchive)
 	l.expect(false, v1alpha1.ReasonRestoringServer, "waiting for the instance manager of shop-0")
 	l.deleteSecret(t, l.ns, "key")
 	l.expect(false, v1alpha1.ReasonServerRestoreBlocked, "kubectl create secret generic key")
@@ -239,7 +250,7 @@ func TestAnInstanceStaysClosedUntilItsDataIsBack(t *testing.T) {
 
 func TestAGroupIsRestoredOnlyIfNoReplicaHasData(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindGroup, fromArchive)
+	l := newRestoringServer(t, desired.KindGroup, fromArchive)
 	l.expect(false, v1alpha1.ReasonRestoringServer, "shop-1")
 	l.reports["shop-1 check"] = backup.RecoveryReport{Stage: backup.RecoveryHasData}
 	l.expect(true, v1alpha1.ReasonRestoreSkipped, "the volume of shop-1 has data already")
@@ -251,7 +262,7 @@ func TestAGroupIsRestoredOnlyIfNoReplicaHasData(t *testing.T) {
 
 func TestAGroupOpensOnceEveryReplicaHasTheCertificates(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindGroup, fromArchive)
+	l := newRestoringServer(t, desired.KindGroup, fromArchive)
 	back := restoring(backup.RecoveryJoining, backup.DatabaseRestored)
 	back.Certificates = 1
 	l.reports["shop-1 check"], l.reports["shop-0 restore"] = backup.RecoveryReport{Stage: backup.RecoveryEmpty}, back
@@ -271,7 +282,7 @@ func TestAGroupOpensOnceEveryReplicaHasTheCertificates(t *testing.T) {
 
 func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(
+	l := newRestoringServer(
 		t,
 		desired.KindInstance,
 		`backup: {store: {s3: {bucket: own}}}, restoreFrom: {store: {s3: {bucket: sql, credentialsSecretRef: {name: keys}}}, `+
@@ -289,12 +300,17 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 		Databases:      []string{"orders"},
 		IgnoredArchive: "shop-newer1",
 	}
-	if !reflect.DeepEqual(got.From, want) ||
-		!got.EnableJobs ||
-		string(got.Key) != l.key ||
-		got.Store.SecretAccessKey != "hush" ||
-		got.OwnStore.For.S3.Bucket != "own" {
-		t.Errorf("%+v", got)
+	switch {
+	case !reflect.DeepEqual(got.From, want):
+		t.Errorf("wrong source: %+v", got)
+	case !got.EnableJobs:
+		t.Errorf("jobs are not enabled: %+v", got)
+	case string(got.Key) != l.key:
+		t.Errorf("wrong recovery key: %+v", got)
+	case got.Store.SecretAccessKey != "hush":
+		t.Errorf("wrong credentials: %+v", got)
+	case got.OwnStore.For.S3.Bucket != "own":
+		t.Errorf("wrong own store: %+v", got)
 	}
 
 	for _, c := range [][2]string{
@@ -319,7 +335,7 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 
 func TestTheNameOfABackupReachesTheInstanceManager(t *testing.T) {
 	t.Parallel()
-	l := newRestoreLab(t, desired.KindInstance,
+	l := newRestoringServer(t, desired.KindInstance,
 		`restoreFrom: {store: {s3: {bucket: sql}}, server: shop, pointInTime: "backup:old"}`)
 	l.step()
 
