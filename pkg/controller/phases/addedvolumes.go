@@ -18,14 +18,14 @@ import (
 
 // checkAddedVolumesUsable reports whether the successor of a pod can get the volumes that were added to the
 // spec. If not, it records why.
-func (s *Runner) checkAddedVolumesUsable(ctx context.Context, sc *scope.Scope, old *corev1.Pod) (bool, error) {
-	for _, volume := range sc.Server.Volumes(old.Name) {
-		name := volume.Kind.ClaimName(old.Name)
-		if volume.Kind == v1alpha1.VolumeData || desired.MountsClaim(old, name) {
+func (r *Runner) checkAddedVolumesUsable(ctx context.Context, sc *scope.Scope, oldPod *corev1.Pod) (bool, error) {
+	for _, volume := range sc.Server.Volumes(oldPod.Name) {
+		name := volume.Kind.ClaimName(oldPod.Name)
+		if volume.Kind == v1alpha1.VolumeData || desired.MountsClaim(oldPod, name) {
 			continue
 		}
 
-		why, err := s.whyNotProvisionable(ctx, sc.Claim(old.Name, volume.Kind))
+		why, err := r.whyNotProvisionable(ctx, sc.Claim(oldPod.Name, volume.Kind))
 		if err != nil {
 			return false, err
 		}
@@ -42,9 +42,9 @@ func (s *Runner) checkAddedVolumesUsable(ctx context.Context, sc *scope.Scope, o
 	return true, nil
 }
 
-// whyNotProvisionable returns why a PVC, which may be nil, will not get a volume, or "". Most PVCs are bound
-// only when a pod uses them.
-func (s *Runner) whyNotProvisionable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (string, error) {
+// whyNotProvisionable returns why a PVC will never get a volume, or "". claim is nil if the PVC does not exist. Being
+// unbound is no fault in itself, because most PVCs are bound only when a pod uses them.
+func (r *Runner) whyNotProvisionable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (string, error) {
 	if claim == nil {
 		return "it could not be created", nil
 	}
@@ -58,7 +58,7 @@ func (s *Runner) whyNotProvisionable(ctx context.Context, claim *corev1.Persiste
 		return "it has no StorageClass, and no PersistentVolume is bound to it", nil
 	}
 
-	switch err := s.Live.Get(ctx, client.ObjectKey{Name: class}, &storagev1.StorageClass{}); {
+	switch err := r.Live.Get(ctx, client.ObjectKey{Name: class}, &storagev1.StorageClass{}); {
 	case apierrors.IsNotFound(err):
 		return "StorageClass " + class + " does not exist", nil
 	case err != nil && !apierrors.IsForbidden(err):

@@ -17,25 +17,26 @@ const configKey = "instance.json"
 
 // phaseConfiguration applies the pods' ServiceAccount, its Role and RoleBinding, and the instance
 // manager's configuration file.
-func (s *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error {
+func (r *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error {
 	objects := []client.Object{sc.Server.ServiceAccount(), sc.Server.Role(), sc.Server.RoleBinding()}
 	if sc.Config != "" {
 		objects = append(objects, sc.Server.ConfigMap(configKey, sc.Config))
 	}
 
-	return s.applyAll(ctx, sc, objects)
+	return r.applyAll(ctx, sc, objects)
 }
 
 // phasePause marks a paused group as paused in the instance managers' configuration file. All other settings stay
 // unchanged until the group is resumed and phaseConfiguration writes the whole file.
-func (s *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
+func (r *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
+	// Only the file of a group with cluster type EXTERNAL, or of a server with encryption, gets the mark.
 	if !sc.Paused || (!sc.Server.External() && !sc.Server.Spec.Encrypts()) {
 		return nil
 	}
 
 	var live corev1.ConfigMap
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.ConfigMapName(sc.Server.Name)}
-	if err := s.Get(ctx, key, &live); err != nil {
+	if err := r.Get(ctx, key, &live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 
@@ -44,14 +45,14 @@ func (s *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
 		return err
 	}
 
-	return s.applyAll(ctx, sc, []client.Object{sc.Server.ConfigMap(configKey, text)})
+	return r.applyAll(ctx, sc, []client.Object{sc.Server.ConfigMap(configKey, text)})
 }
 
 // applyAll applies every object, even if an earlier one fails, and returns all errors.
-func (s *Runner) applyAll(ctx context.Context, sc *scope.Scope, objects []client.Object) error {
+func (r *Runner) applyAll(ctx context.Context, sc *scope.Scope, objects []client.Object) error {
 	var errs []error
 	for _, o := range objects {
-		if err := s.ApplyOrRefuse(ctx, sc, o); err != nil {
+		if err := r.ApplyOrRefuse(ctx, sc, o); err != nil {
 			errs = append(errs, err)
 		}
 	}

@@ -22,8 +22,8 @@ func whyNoContainedGroups(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	return ""
 }
 
-// checkContained reports each entry of spec.databases that names a system database of a contained group.
-func checkContained(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
+// reportListedSystemDatabases reports each entry of spec.databases that names a system database of a contained group.
+func reportListedSystemDatabases(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	for _, database := range group.Spec.Databases {
 		if ag.Contained(group.Contained()).System(database.Name) {
 			sc.AddProblem(scope.Problem{

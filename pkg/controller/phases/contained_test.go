@@ -28,7 +28,7 @@ func TestAContainedGroupIsRefusedWhatItCannotHave(t *testing.T) {
 		}
 
 		sc := scope.New(desired.For(g), g)
-		if checkContained(g, sc); (len(sc.Problems) == 1) != contained {
+		if reportListedSystemDatabases(g, sc); (len(sc.Problems) == 1) != contained {
 			t.Errorf("contained %v: %+v", contained, sc.Problems)
 		}
 	}

@@ -44,7 +44,7 @@ func whyGroupIsImpossible(group *v1alpha1.SQLServerAvailabilityGroup) string {
 
 // refuseImpossibleGroup refuses a new group that SQL Server cannot create. A group that already has a PVC, perhaps from
 // an earlier resource of the same name, is not refused.
-func (s *Runner) refuseImpossibleGroup(
+func (r *Runner) refuseImpossibleGroup(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	sc *scope.Scope,
@@ -55,7 +55,7 @@ func (s *Runner) refuseImpossibleGroup(
 	}
 
 	for _, replica := range sc.Server.Replicas {
-		claim, err := s.readDataClaim(ctx, group.Namespace, replica)
+		claim, err := r.readDataClaim(ctx, group.Namespace, replica)
 		if err != nil || claim != nil {
 			return err
 		}

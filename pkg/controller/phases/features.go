@@ -14,15 +14,15 @@ import (
 
 // AdvanceFeatures runs the steps that groups and instances have in common and that need the status of the instance
 // managers: the rotation of the operator's password, and encryption. A failure does not stop the later steps.
-func (s *Runner) AdvanceFeatures(
+func (r *Runner) AdvanceFeatures(
 	ctx context.Context,
 	sc *scope.Scope,
 	replicas []ag.Replica,
 	primary string,
 	epoch int64,
 ) error {
-	err := s.Password.Advance(ctx, sc, replicas)
-	s.Encryption.Advance(ctx, sc, replicas, primary, epoch)
+	err := r.Password.Advance(ctx, sc, replicas)
+	r.Encryption.Advance(ctx, sc, replicas, primary, epoch)
 
 	return err
 }
@@ -37,7 +37,7 @@ func FillFeatureStatus(facts requests.Facts, view server.View) {
 }
 
 // Forget drops what the phases remember about a deleted resource.
-func (s *Runner) Forget(kind string, key types.NamespacedName) {
-	s.Secrets.Forget(kind, key)
-	s.Backups.Forget(kind, key)
+func (r *Runner) Forget(kind string, key types.NamespacedName) {
+	r.Secrets.Forget(kind, key)
+	r.Backups.Forget(kind, key)
 }

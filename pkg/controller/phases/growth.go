@@ -14,7 +14,7 @@ import (
 
 // expandClaim raises the storage request of a PVC to size. An expansion beyond the size in the spec is automatic
 // growth, which is not tried again for a while after the API server has rejected it.
-func (s *Runner) expandClaim(
+func (r *Runner) expandClaim(
 	ctx context.Context,
 	sc *scope.Scope,
 	volume v1alpha1.Volume,
@@ -23,25 +23,26 @@ func (s *Runner) expandClaim(
 ) error {
 	isAutomatic := size.Cmp(volume.Size) > 0
 	if !isAutomatic {
-		return s.patchClaimSize(ctx, claim, size)
+		return r.patchClaimSize(ctx, claim, size)
 	}
 
 	generation := sc.Resource.GetGeneration()
-	if recentRefusal := s.expansionRefusals.ActiveRefusal(claim.UID, generation, s.Clock.Now()); recentRefusal != nil {
+	if recentRefusal := r.expansionRefusals.ActiveRefusal(claim.UID, generation, r.Clock.Now()); recentRefusal != nil {
 		return recentRefusal
 	}
 
 	// The patch must fail if claim is out of date, because it could then lower a request that was just raised.
-	err := s.patchClaimSize(ctx, claim, size, client.MergeFromWithOptimisticLock{})
+	err := r.patchClaimSize(ctx, claim, size, client.MergeFromWithOptimisticLock{})
 	if kube.Rejected(err) {
-		s.expansionRefusals.Add(claim.UID, generation, s.Clock.Now(), err)
+		r.expansionRefusals.Add(claim.UID, generation, r.Clock.Now(), err)
 	}
 
 	return err
 }
 
-// sizeField returns the field of the spec with which a person can lower size.
-func sizeField(volume v1alpha1.Volume, size resource.Quantity) string {
+// fieldThatLimitsSize returns the field of the spec that a user must lower to get a PVC smaller than size. A size above
+// the one in the spec comes from automatic growth, so its field is the limit of that growth.
+func fieldThatLimitsSize(volume v1alpha1.Volume, size resource.Quantity) string {
 	if size.Cmp(volume.Size) > 0 {
 		return volume.Kind.MaxSizeField()
 	}

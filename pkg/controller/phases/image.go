@@ -19,23 +19,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// phaseImage decides which image new pods get. After a change of spec.image, a probe pod tries the new
-// image first. That pod exists until the status has recorded the result, so a new operator process finds
-// the result in one of the two.
-func (s *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
-	facts := s.imageFacts(ctx, sc)
+// phaseImage decides which image new pods get. A changed spec.image is first tried in a probe pod. That pod is deleted
+// only after the status has recorded the result, so that a restart of the operator cannot lose it.
+func (r *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
+	facts := r.imageFacts(ctx, sc)
 
 	verdict := images.Check(facts)
 	var err error
 	switch {
 	case verdict.NeedsProbe:
-		facts.Probe, err = s.probeImage(ctx, sc, verdict.Image.Accepted)
+		facts.Probe, err = r.probeImage(ctx, sc, verdict.Image.Accepted)
 		verdict = images.Check(facts)
 		sc.Requeue(scope.InputRecheck)
-	case !sc.Paused:
-		err = s.removeProbe(ctx, sc, s.cachedOwnPod(ctx, sc, v1alpha1.ProbePodName(sc.Server.Name)))
+	case !sc.Paused: // no probe is needed, so remove one that is left
+		err = r.removeProbe(ctx, sc, r.cachedOwnPod(ctx, sc, v1alpha1.ProbePodName(sc.Server.Name)))
 	}
 
+	// The status is about to record the result. Another pass must then delete the probe pod.
 	if verdict.Image != facts.Recorded && facts.Probe.Done && sc.StoresImage() {
 		sc.Requeue(scope.AfterWrite) // a change of the status triggers no pass
 	}
@@ -46,7 +46,7 @@ func (s *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
 }
 
 // imageFacts returns what package images needs to judge spec.image.
-func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
+func (r *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 	recorded := sc.RecordedImage()
 
 	rollout := meta.FindStatusCondition(recorded.Conditions, v1alpha1.ConditionRollingChange)
@@ -64,7 +64,7 @@ func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 		RolledOut: rolledOut,
 	}
 	for _, name := range sc.Server.Replicas {
-		pod := s.cachedOwnPod(ctx, sc, name)
+		pod := r.cachedOwnPod(ctx, sc, name)
 		if workload.Ready(pod) {
 			facts.Ready = append(facts.Ready, images.OfPod(pod))
 		}
@@ -79,9 +79,9 @@ func (s *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 }
 
 // cachedOwnPod returns the resource's pod of that name from the cache, or nil.
-func (s *Runner) cachedOwnPod(ctx context.Context, sc *scope.Scope, name string) *corev1.Pod {
+func (r *Runner) cachedOwnPod(ctx context.Context, sc *scope.Scope, name string) *corev1.Pod {
 	pod := &corev1.Pod{}
-	if s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod) != nil ||
+	if r.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod) != nil ||
 		!metav1.IsControlledBy(pod, sc.Resource) {
 		return nil
 	}
@@ -91,42 +91,42 @@ func (s *Runner) cachedOwnPod(ctx context.Context, sc *scope.Scope, name string)
 
 // probeImage ensures that a probe pod runs spec.image, and returns what that pod has found so far. acceptedImage is the
 // image that is known to work.
-func (s *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage string) (images.Finding, error) {
-	platformUser, err := podcheck.PlatformChoosesUser(ctx, s.Client, sc.Server.Namespace)
+func (r *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage string) (images.Finding, error) {
+	platformUser, err := podcheck.PlatformChoosesUser(ctx, r.Client, sc.Server.Namespace)
 	if err != nil {
 		return images.Finding{}, err
 	}
 
 	want := sc.Server.ProbePod(sc.Server.Spec.Image, desired.PodOptions{
-		OperatorImage:      s.Settings.OperatorImage,
-		OperatorPullPolicy: s.Settings.OperatorPullPolicy,
+		OperatorImage:      r.Settings.OperatorImage,
+		OperatorPullPolicy: r.Settings.OperatorPullPolicy,
 		PlatformUser:       platformUser,
 	})
 	pending := images.Finding{Pod: want.Name}
 
 	existing := &corev1.Pod{}
-	switch err := s.Read(ctx, client.ObjectKeyFromObject(want), existing); {
+	switch err := r.Read(ctx, client.ObjectKeyFromObject(want), existing); {
 	case apierrors.IsNotFound(err): // it is created below
 	case err != nil:
 		return pending, fmt.Errorf("read pod %s: %w", want.Name, err)
 	case !metav1.IsControlledBy(existing, sc.Resource):
 		return images.Finding{Done: true, Unchecked: "pod " + want.Name + " belongs to another owner"}, nil
 	case existing.Annotations[v1alpha1.AnnotationDigest] == want.Annotations[v1alpha1.AnnotationDigest]:
-		return images.ReadProbe(existing, s.Clock.Now()), nil
+		return images.ReadProbe(existing, r.Clock.Now()), nil
 	case !sc.Paused: // the pod probes an earlier spec
-		return pending, s.removeProbe(ctx, sc, existing)
+		return pending, r.removeProbe(ctx, sc, existing)
 	}
 
 	if sc.Paused || sc.Fatal {
 		return images.Finding{}, nil
 	}
 
-	switch err := s.Create(ctx, want, client.FieldOwner(kube.FieldManager)); {
+	switch err := r.Create(ctx, want, client.FieldOwner(kube.FieldManager)); {
 	case kube.Rejected(err):
 		// If the same pod is admitted with the accepted image, a policy forbids the new image. Otherwise the rejection
 		// says nothing about the image: a quota may be full.
 		want.Spec.Containers[0].Image = acceptedImage
-		if s.Create(ctx, want, client.DryRunAll) == nil {
+		if r.Create(ctx, want, client.DryRunAll) == nil {
 			return images.Finding{
 				PullFailure: "the API server rejects pods with image " + sc.Server.Spec.Image + ": " + err.Error(),
 			}, nil
@@ -141,12 +141,12 @@ func (s *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage 
 }
 
 // removeProbe deletes the probe pod, which may be nil.
-func (s *Runner) removeProbe(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
+func (r *Runner) removeProbe(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
 	if pod == nil || pod.DeletionTimestamp != nil {
 		return nil
 	}
 
-	err := s.Delete(ctx, pod, client.Preconditions{UID: &pod.UID})
+	err := r.Delete(ctx, pod, client.Preconditions{UID: &pod.UID})
 	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}

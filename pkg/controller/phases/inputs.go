@@ -13,13 +13,13 @@ import (
 
 // phaseInputs validates what admission cannot: annotations, combinations of settings, and the Secret of sa. Without it,
 // these faults would appear only as a pod that hangs or crashes repeatedly.
-func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
+func (r *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	if group := sc.Server.Group; group != nil {
-		checkGroup(group, sc)
-		checkReplicas(group, sc)
-		checkContained(group, sc)
+		reportInvalidGroupSettings(group, sc)
+		reportIgnoredReplicaChanges(group, sc)
+		reportListedSystemDatabases(group, sc)
 
-		if err := s.refuseImpossibleGroup(ctx, group, sc); err != nil {
+		if err := r.refuseImpossibleGroup(ctx, group, sc); err != nil {
 			return err
 		}
 	} else if _, err := v1alpha1.ParseRequest(sc.Resource.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {
@@ -29,12 +29,12 @@ func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 		})
 	}
 
-	return s.Secrets.CheckSASecret(ctx, sc)
+	return r.Secrets.CheckSASecret(ctx, sc)
 }
 
-// checkGroup validates the annotations of a group, and those settings that the CRD's CEL rules cannot check because
-// they depend on defaults.
-func checkGroup(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
+// reportInvalidGroupSettings validates the annotations of a group, and those settings that the CRD's CEL rules cannot
+// check because they depend on defaults.
+func reportInvalidGroupSettings(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if err := group.Spec.AutomaticFailover.Timing.Effective().Validate(); err != nil {
 		sc.Refuse(v1alpha1.ReasonInvalidSpec,
 			fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))

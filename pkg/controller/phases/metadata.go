@@ -11,10 +11,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// markClaim protects a PVC that a user or an earlier release has created from pruning, and labels it. The labels put it
-// into the cache, and only a cached PVC has its UID recorded, which is how a replaced volume is detected. Labels that
-// other tools use to track the PVC keep their values.
-func (s *Runner) markClaim(
+// protectAndLabelClaim adds the operator's labels to a PVC, and keeps GitOps tools from pruning it. A PVC that a user
+// or an earlier release has created may lack both. The labels matter because the operator caches only labeled PVCs, and
+// notices a replaced volume only for those. Existing labels keep their values, except for two that the operator relies
+// on.
+func (r *Runner) protectAndLabelClaim(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
@@ -40,12 +41,12 @@ func (s *Runner) markClaim(
 		delete(claim.Annotations, v1alpha1.AnnotationReleased) // the volume is in the spec again
 	}
 
-	s.WriteMetadata(ctx, sc, "PVC", before, claim)
+	r.WriteMetadata(ctx, sc, "PVC", before, claim)
 }
 
 // labelPod restores the labels by which Services, the cache and the plugin find a pod of the resource, and keeps its
 // annotations for autoscalers up to date.
-func (s *Runner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) {
+func (r *Runner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) {
 	before := pod.DeepCopy()
 	for key, value := range sc.Server.ReplicaLabels(pod.Name) {
 		mayHaveOtherValue := key == v1alpha1.LabelApp || key == v1alpha1.LabelName
@@ -55,5 +56,5 @@ func (s *Runner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod)
 	}
 
 	sc.Server.AnnotateForAutoscalers(&pod.ObjectMeta)
-	s.WriteMetadata(ctx, sc, "pod", before, pod)
+	r.WriteMetadata(ctx, sc, "pod", before, pod)
 }

@@ -21,28 +21,28 @@ import (
 )
 
 // phaseNetwork applies the Services, and deletes those that the spec no longer names.
-func (s *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
+func (r *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, svc := range sc.Server.Services() {
-		if err := errors.Join(s.keepOldReaderSelector(ctx, sc, svc), s.keepHealthPort(ctx, sc, svc)); err != nil {
+		if err := errors.Join(r.keepOldReaderSelector(ctx, sc, svc), r.keepHealthPort(ctx, sc, svc)); err != nil {
 			errs = append(errs, fmt.Errorf("read Service %s: %w", svc.Name, err))
 			continue
 		}
 
-		errs = append(errs, s.applyService(ctx, sc, svc))
+		errs = append(errs, r.applyService(ctx, sc, svc))
 	}
 
 	if err := errors.Join(errs...); err != nil || sc.Fatal {
 		return err
 	}
 
-	return s.removeOldServices(ctx, sc)
+	return r.removeOldServices(ctx, sc)
 }
 
 // applyService applies a Service. If the API server rejects its settings, such as a node port in use or a load balancer
 // over quota, it records a problem and returns nil, so that pods are still created.
-func (s *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
-	err := s.ApplyOrReport(ctx, sc, svc, !sc.Server.IsAdditional(svc.Name))
+func (r *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
+	err := r.ApplyOrReport(ctx, sc, svc, !sc.Server.IsAdditional(svc.Name))
 	if !kube.Rejected(err) {
 		return err
 	}
@@ -81,26 +81,26 @@ func rejectedFields(err error) string {
 // removeOldServices deletes the resource's own Services that the spec no longer names, once their
 // replacements have endpoints.
 // Call it after the new Services were applied.
-func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
+func (r *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	var list corev1.ServiceList
 
-	err := s.List(ctx, &list, client.InNamespace(sc.Server.Namespace),
+	err := r.List(ctx, &list, client.InNamespace(sc.Server.Namespace),
 		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelInstance: sc.Server.Name})
 	if err != nil {
 		return fmt.Errorf("list Services: %w", err)
 	}
 
-	wanted := sc.Server.Services()
+	servicesInSpec := sc.Server.Services()
 	for i := range list.Items {
-		old := &list.Items[i]
-		sc.Services[old.Name] = old.CreationTimestamp.Time
+		service := &list.Items[i]
+		sc.Services[service.Name] = service.CreationTimestamp.Time
 
-		isInSpec := slices.ContainsFunc(wanted, func(w *corev1.Service) bool { return w.Name == old.Name })
-		if !metav1.IsControlledBy(old, sc.Resource) || old.DeletionTimestamp != nil || isInSpec {
+		isInSpec := slices.ContainsFunc(servicesInSpec, func(w *corev1.Service) bool { return w.Name == service.Name })
+		if !metav1.IsControlledBy(service, sc.Resource) || service.DeletionTimestamp != nil || isInSpec {
 			continue
 		}
 
-		needed, err := s.isServiceStillNeeded(ctx, old, wanted)
+		needed, err := r.isServiceStillNeeded(ctx, service, servicesInSpec)
 		if err != nil {
 			return err
 		}
@@ -110,11 +110,11 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 			continue
 		}
 
-		if err := s.Delete(ctx, old, client.Preconditions{UID: &old.UID}); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("delete Service %s, which the spec no longer names: %w", old.Name, err)
+		if err := r.Delete(ctx, service, client.Preconditions{UID: &service.UID}); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("delete Service %s, which the spec no longer names: %w", service.Name, err)
 		}
 
-		ctrl.LoggerFrom(ctx).Info("deleted a Service that the spec no longer names", "service", old.Name)
+		ctrl.LoggerFrom(ctx).Info("deleted a Service that the spec no longer names", "service", service.Name)
 	}
 
 	return nil
@@ -122,27 +122,28 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 
 // isServiceStillNeeded reports whether an old Service has endpoints while one of its replacements has none yet. It
 // returns false if the operator has no right to read EndpointSlices.
-func (s *Runner) isServiceStillNeeded(
+func (r *Runner) isServiceStillNeeded(
 	ctx context.Context,
-	old *corev1.Service,
-	wanted []*corev1.Service,
+	oldService *corev1.Service,
+	servicesInSpec []*corev1.Service,
 ) (bool, error) {
-	pods, err := s.PodsBehind(ctx, old.Namespace, old.Name)
+	pods, err := r.PodsBehind(ctx, oldService.Namespace, oldService.Name)
 	if apierrors.IsForbidden(err) || (err == nil && len(pods) == 0) {
 		return false, nil
 	}
 
 	if err != nil {
-		return false, fmt.Errorf("read where Service %s leads: %w", old.Name, err)
+		return false, fmt.Errorf("read where Service %s leads: %w", oldService.Name, err)
 	}
 
-	for _, service := range wanted {
+	for _, service := range servicesInSpec {
 		// A replacement is a Service that is not headless and routes to the same role.
-		if service.Spec.ClusterIP == corev1.ClusterIPNone || desired.TargetRole(service) != desired.TargetRole(old) {
+		if service.Spec.ClusterIP == corev1.ClusterIPNone ||
+			desired.TargetRole(service) != desired.TargetRole(oldService) {
 			continue
 		}
 
-		pods, err := s.PodsBehind(ctx, service.Namespace, service.Name)
+		pods, err := r.PodsBehind(ctx, service.Namespace, service.Name)
 		if err != nil {
 			return false, fmt.Errorf("read where Service %s leads: %w", service.Name, err)
 		}
@@ -155,20 +156,21 @@ func (s *Runner) isServiceStillNeeded(
 	return false, nil
 }
 
-// keepOldReaderSelector keeps the selector of a read-only Service from an earlier release until the pods have the label
-// that the new selector requires.
-func (s *Runner) keepOldReaderSelector(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
+// keepOldReaderSelector edits svc, a read-only Service that is about to be applied, so that it keeps the selector from
+// an earlier release of the operator. The new selector requires a pod label, and would match no pod until that label is
+// set.
+func (r *Runner) keepOldReaderSelector(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
 	if sc.ReadersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
 		return nil
 	}
 
 	live := &corev1.Service{}
-	if err := s.Get(ctx, client.ObjectKeyFromObject(svc), live); err != nil {
+	if err := r.Get(ctx, client.ObjectKeyFromObject(svc), live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 
-	if released := sc.Server.LegacyReaderSelector(); maps.Equal(live.Spec.Selector, released) {
-		svc.Spec.Selector = released
+	if oldSelector := sc.Server.LegacyReaderSelector(); maps.Equal(live.Spec.Selector, oldSelector) {
+		svc.Spec.Selector = oldSelector
 		sc.Requeue(scope.RouteRecheck)
 	}
 

@@ -17,35 +17,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// newPod returns the pod that the operator would create for a replica now. If node is not empty, the pod is pinned to
-// that node. avoid lists the nodes on which the pod must not run.
-func (s *Runner) newPod(
+// newPod builds the pod that the operator would create for a replica now. The pod must run on pinnedNode, unless that
+// is "", and must not run on any of avoidedNodes.
+func (r *Runner) newPod(
 	ctx context.Context,
 	sc *scope.Scope,
-	replica, node string,
-	avoid ...string,
+	replica, pinnedNode string,
+	avoidedNodes ...string,
 ) (*corev1.Pod, error) {
-	platformUser, err := podcheck.PlatformChoosesUser(ctx, s.Client, sc.Server.Namespace)
+	platformUser, err := podcheck.PlatformChoosesUser(ctx, r.Client, sc.Server.Namespace)
 	if err != nil {
 		return nil, err
 	}
 
 	return sc.ServerFor(replica).Pod(replica, desired.PodOptions{
-		OperatorImage:      s.Settings.OperatorImage,
-		OperatorPullPolicy: s.Settings.OperatorPullPolicy,
+		OperatorImage:      r.Settings.OperatorImage,
+		OperatorPullPolicy: r.Settings.OperatorPullPolicy,
 		ConfigKey:          configKey,
 		ConfigDigest:       sc.RestartDigest(replica),
-		Node:               node,
-		Avoid:              avoid,
+		Node:               pinnedNode,
+		Avoid:              avoidedNodes,
 		Restart:            scope.RestartID(sc.Restart),
 		WithoutSASecret:    sc.LostSecret != "",
 		PlatformUser:       platformUser,
 	}), nil
 }
 
-// phaseReferences checks the objects that the pod options name. It does so only while a pod is outdated or does not
-// run, so that a healthy resource causes no requests.
-func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
+// phaseReferences reports settings that keep pods from starting: invalid metadata for the ServiceAccount, a scheduler
+// that does not run, and an unusable Secret, ConfigMap or PVC that the spec names. It reads those objects only while a
+// pod is outdated or does not run, so that a healthy resource causes no requests.
+func (r *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 	if _, invalid := sc.Server.AccountMetadata(); len(invalid) > 0 {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
@@ -60,7 +61,7 @@ func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 	for _, replica := range sc.Server.Replicas {
 		if pod := sc.Pods[replica]; pod != nil && !workload.Runs(pod) {
 			needsCheck = true
-			s.checkScheduler(sc, pod)
+			r.reportIgnoredPod(sc, pod)
 		}
 	}
 
@@ -68,7 +69,7 @@ func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 		return nil
 	}
 
-	_, err := s.checkSpecUsable(ctx, sc)
+	_, err := r.checkSpecUsable(ctx, sc)
 
 	return err
 }
@@ -76,9 +77,9 @@ func (s *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 // schedulerTimeout is how long a scheduler may take to look at a pod.
 const schedulerTimeout = time.Minute
 
-// checkScheduler reports a pod that the scheduler in spec.schedulerName ignores. Kubernetes says nothing if no
+// reportIgnoredPod reports a pod that the scheduler in spec.schedulerName ignores. Kubernetes says nothing if no
 // scheduler has that name.
-func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
+func (r *Runner) reportIgnoredPod(sc *scope.Scope, pod *corev1.Pod) {
 	if sc.Server.Spec.SchedulerName == "" || pod.Spec.NodeName != "" {
 		return
 	}
@@ -92,7 +93,7 @@ func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
 
 	sc.Requeue(scope.InputRecheck)
 
-	if s.Clock.Since(pod.CreationTimestamp.Time) > schedulerTimeout {
+	if r.Clock.Since(pod.CreationTimestamp.Time) > schedulerTimeout {
 		sc.AddProblem(scope.Problem{
 			Reason:  v1alpha1.ReasonUnschedulable,
 			Replica: pod.Name,
@@ -103,8 +104,8 @@ func (s *Runner) checkScheduler(sc *scope.Scope, pod *corev1.Pod) {
 }
 
 // checkSpecUsable reports whether pods may be created from the spec. If not, it records why, and blocks the rollout.
-func (s *Runner) checkSpecUsable(ctx context.Context, sc *scope.Scope) (bool, error) {
-	problem, err := podcheck.CheckSpec(ctx, s.Live, sc.Server)
+func (r *Runner) checkSpecUsable(ctx context.Context, sc *scope.Scope) (bool, error) {
+	problem, err := podcheck.CheckSpec(ctx, r.Live, sc.Server)
 	if problem != nil {
 		refusePods(sc, problem.Reason, problem.Message)
 	}
@@ -112,30 +113,31 @@ func (s *Runner) checkSpecUsable(ctx context.Context, sc *scope.Scope) (bool, er
 	return problem == nil && err == nil, err
 }
 
-// CheckReplaceable reports whether the API server would accept the successor of an outdated pod that runs. If
-// not, it records why.
-func (s *Runner) CheckReplaceable(ctx context.Context, sc *scope.Scope, old *corev1.Pod) (bool, error) {
-	if !workload.Runs(old) || !slices.Contains(sc.Outdated, old.Name) {
+// CheckReplaceable reports whether a pod can be deleted without leaving its replica down. For a running, outdated pod
+// it checks that the replacement would get its volumes and be accepted by the API server. If not, it records why. Any
+// other pod passes.
+func (r *Runner) CheckReplaceable(ctx context.Context, sc *scope.Scope, oldPod *corev1.Pod) (bool, error) {
+	if !workload.Runs(oldPod) || !slices.Contains(sc.Outdated, oldPod.Name) {
 		return true, nil
 	}
 
-	if ok, err := s.checkAddedVolumesUsable(ctx, sc, old); !ok {
+	if ok, err := r.checkAddedVolumesUsable(ctx, sc, oldPod); !ok {
 		return false, err
 	}
 
-	successor, err := s.newPod(ctx, sc, old.Name, "")
+	successor, err := r.newPod(ctx, sc, oldPod.Name, "")
 	if err != nil {
 		return false, err
 	}
 
-	switch err := podcheck.CheckReplacement(ctx, s.Client, old, successor); {
+	switch err := podcheck.CheckReplacement(ctx, r.Client, oldPod, successor); {
 	case kube.Rejected(err):
 		refusePods(sc, v1alpha1.ReasonPodRefused,
 			"the API server would reject a new pod, so the running ones stay: "+err.Error()+quotaRemedy(err))
 
 		return false, nil
 	case err != nil:
-		return false, fmt.Errorf("try out the new pod %s: %w", old.Name, err)
+		return false, fmt.Errorf("try out the new pod %s: %w", oldPod.Name, err)
 	}
 
 	return true, nil

@@ -20,14 +20,14 @@ import (
 )
 
 // phasePlacement records which pods are on nodes that are being drained, which share a node, and which wait for one.
-func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
+func (r *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 	for _, pod := range sc.Pods {
 		if pod.Spec.NodeName == "" {
 			continue
 		}
 
 		var node corev1.Node
-		if err := s.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, &node); client.IgnoreNotFound(err) != nil {
+		if err := r.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, &node); client.IgnoreNotFound(err) != nil {
 			return fmt.Errorf("read node %s: %w", pod.Spec.NodeName, err)
 		}
 
@@ -48,7 +48,7 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 		return nil
 	}
 
-	layout, err := s.readLayout(ctx, sc, affected)
+	layout, err := r.readLayout(ctx, sc, affected)
 	if err != nil {
 		return err
 	}
@@ -63,14 +63,16 @@ func (s *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 	return nil
 }
 
+// isAboutUnschedulablePod reports whether the problem says that an existing pod cannot be scheduled.
 func isAboutUnschedulablePod(sc *scope.Scope, problem scope.Problem) bool {
 	return problem.Reason == v1alpha1.ReasonUnschedulable && sc.Pods[problem.Replica] != nil
 }
 
-// readLayout reads all nodes from the cache, and the volumes of the given replicas.
-func (s *Runner) readLayout(ctx context.Context, sc *scope.Scope, replicas []string) (placement.Layout, error) {
+// readLayout reads what is needed to explain where pods can run: all nodes, and the node affinity of the volumes of the
+// given replicas.
+func (r *Runner) readLayout(ctx context.Context, sc *scope.Scope, replicas []string) (placement.Layout, error) {
 	var nodes corev1.NodeList
-	if err := s.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
+	if err := r.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
 		return placement.Layout{}, fmt.Errorf("list the nodes: %w", err)
 	}
 
@@ -81,7 +83,7 @@ func (s *Runner) readLayout(ctx context.Context, sc *scope.Scope, replicas []str
 		Volumes: map[string]placement.Volumes{},
 	}
 	for _, replica := range replicas {
-		volumes, err := s.podVolumes.lookUpVolumes(ctx, s.Client, sc.Pods[replica])
+		volumes, err := r.podVolumes.lookUpVolumes(ctx, r.Client, sc.Pods[replica])
 		if err != nil {
 			return layout, err
 		}
@@ -108,15 +110,15 @@ type volumesOfPod struct {
 func (p *podVolumes) lookUpVolumes(ctx context.Context, c *kube.Client, pod *corev1.Pod) (placement.Volumes, error) {
 	key := client.ObjectKeyFromObject(pod)
 	p.mu.Lock()
-	known, ok := p.byPod[key]
+	cached, ok := p.byPod[key]
 	p.mu.Unlock()
 
-	if ok && known.uid == pod.UID {
-		return known.Volumes, nil
+	if ok && cached.uid == pod.UID {
+		return cached.Volumes, nil
 	}
 
-	volumes, bound, err := readVolumes(ctx, c, pod)
-	if err != nil || !bound {
+	volumes, isFinal, err := readVolumes(ctx, c, pod)
+	if err != nil || !isFinal {
 		return volumes, err
 	}
 
@@ -132,12 +134,13 @@ func (p *podVolumes) lookUpVolumes(ctx context.Context, c *kube.Client, pod *cor
 	return volumes, nil
 }
 
-// readVolumes reads the node affinity of the pod's volumes. bound is false while a PVC has no volume.
+// readVolumes reads the node affinity of the pod's volumes. isFinal says whether the result may be cached. It is false
+// while a PVC is not bound yet.
 func readVolumes(
 	ctx context.Context,
 	c *kube.Client,
 	pod *corev1.Pod,
-) (volumes placement.Volumes, bound bool, err error) {
+) (volumes placement.Volumes, isFinal bool, err error) {
 	for _, podVolume := range pod.Spec.Volumes {
 		if podVolume.PersistentVolumeClaim == nil {
 			continue
@@ -162,7 +165,7 @@ func readVolumes(
 		var volume corev1.PersistentVolume
 		switch err := c.Live.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, &volume); {
 		case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
-			return placement.Volumes{}, true, nil
+			return placement.Volumes{}, true, nil // the affinity stays unknown, and another read would not help
 		case err != nil:
 			return placement.Volumes{}, false, fmt.Errorf("read volume %s: %w", claim.Spec.VolumeName, err)
 		}

@@ -19,20 +19,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// findRemovedVolumes looks for the PVCs of volumes that were removed from the spec. Pods keep mounting such a
-// volume until its server has released it, so that no restart, at whatever moment, cuts the server off
-// from log backups that still wait there.
-func (s *Runner) findRemovedVolumes(ctx context.Context, sc *scope.Scope) error {
+// findRemovedVolumes finds the PVCs of tempdb and backup volumes that were removed from the spec, and adds remarks
+// about them to the status. Those that a server may still need go into sc.Server.Leaving, so that new pods still mount
+// them. Otherwise a restart could cut the server off from log backups that wait there for their upload.
+func (r *Runner) findRemovedVolumes(ctx context.Context, sc *scope.Scope) error {
 	sc.Server.Leaving = map[string][]v1alpha1.VolumeKind{}
 	var leaving, retained []string
 	for _, replica := range sc.Server.Replicas {
 		for _, kind := range []v1alpha1.VolumeKind{v1alpha1.VolumeTempDB, v1alpha1.VolumeBackup} {
-			claim, err := s.claimOfRemovedVolume(ctx, sc, replica, kind)
+			claim, err := r.claimOfRemovedVolume(ctx, sc, replica, kind)
 			switch {
 			case err != nil:
 				return err
-			case claim == nil:
+			case claim == nil: // the volume is in the spec, or has no PVC
 			case isReleased(claim) || workload.Unbound(claim) || claim.Status.Phase == corev1.ClaimLost:
+				// The server needs nothing from this volume.
 				retained = append(retained, claim.Name)
 			default:
 				leaving = append(leaving, claim.Name)
@@ -58,7 +59,7 @@ func (s *Runner) findRemovedVolumes(ctx context.Context, sc *scope.Scope) error 
 
 // claimOfRemovedVolume returns the PVC of a volume that the spec does not have, or nil. It reads the cache, because
 // most servers never had such a PVC.
-func (s *Runner) claimOfRemovedVolume(
+func (r *Runner) claimOfRemovedVolume(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
@@ -71,7 +72,7 @@ func (s *Runner) claimOfRemovedVolume(
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: kind.ClaimName(replica)}
 
 	claim := &corev1.PersistentVolumeClaim{}
-	if err := s.Get(ctx, key, claim); client.IgnoreNotFound(err) != nil {
+	if err := r.Get(ctx, key, claim); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read PVC %s: %w", key.Name, err)
 	}
 
@@ -84,14 +85,16 @@ func (s *Runner) claimOfRemovedVolume(
 	return claim, nil
 }
 
+// isReleased reports whether the PVC of a removed volume is marked as no longer needed by its server.
 func isReleased(claim *corev1.PersistentVolumeClaim) bool {
 	return claim.Annotations[v1alpha1.AnnotationReleased] == "true"
 }
 
-// ReleaseVolumes annotates a replica's pod with the volumes that were removed from the spec, and marks the PVCs of
-// those that its server no longer needs. The pod is then outdated, and the next one does not mount them. manager is the
-// status of the replica's instance manager, or the zero value. Call ReleaseVolumes after Run.
-func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica string, manager ag.ManagerStatus) error {
+// ReleaseVolumes takes a replica's server off the volumes that were removed from the spec. It names them in an
+// annotation of the pod, which the instance manager reads. When the manager reports a volume as released, its PVC is
+// marked, and the next pod does not mount it. manager is the zero value if there is no report. Call ReleaseVolumes
+// after Run.
+func (r *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica string, manager ag.ManagerStatus) error {
 	pod := sc.Pods[replica]
 	leaving := sc.Server.Leaving[replica]
 	if pod == nil || sc.Paused || sc.Fatal {
@@ -106,11 +109,11 @@ func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica st
 		sc.Requeue(scope.InputRecheck)
 	}
 
-	s.WriteMetadata(ctx, sc, "pod", before, pod)
+	r.WriteMetadata(ctx, sc, "pod", before, pod)
 
 	for _, kind := range leaving {
 		if manager.PodUID == string(pod.UID) && slices.Contains(manager.ReleasedVolumes, string(kind)) {
-			if err := s.markReleased(ctx, sc, replica, kind); err != nil {
+			if err := r.markReleased(ctx, sc, replica, kind); err != nil {
 				return err
 			}
 		}
@@ -119,14 +122,15 @@ func (s *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica st
 	return nil
 }
 
-// releaseUnmounted marks the removed volumes that an existing pod does not mount, as when a volume is removed before
-// the rollout that adds it has reached the replica. Otherwise the pod would be replaced only to release them.
-func (s *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
+// releaseUnmounted handles volumes that were removed from the spec before this pod ever mounted them. It marks their
+// PVCs as released, and takes them off sc.Server.Leaving. Otherwise the pod would be replaced only to mount and release
+// them.
+func (r *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
 	var mounted []v1alpha1.VolumeKind
 	for _, kind := range sc.Server.Leaving[pod.Name] {
 		if sc.Paused || desired.MountsClaim(pod, kind.ClaimName(pod.Name)) {
 			mounted = append(mounted, kind)
-		} else if err := s.markReleased(ctx, sc, pod.Name, kind); err != nil {
+		} else if err := r.markReleased(ctx, sc, pod.Name, kind); err != nil {
 			return err
 		}
 	}
@@ -139,8 +143,8 @@ func (s *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *cor
 }
 
 // markReleased annotates the PVC of a removed volume as no longer needed, so that new pods do not mount it.
-func (s *Runner) markReleased(ctx context.Context, sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) error {
-	claim, err := s.claimOfRemovedVolume(ctx, sc, replica, kind)
+func (r *Runner) markReleased(ctx context.Context, sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) error {
+	claim, err := r.claimOfRemovedVolume(ctx, sc, replica, kind)
 	if claim == nil {
 		return err
 	}
@@ -148,12 +152,12 @@ func (s *Runner) markReleased(ctx context.Context, sc *scope.Scope, replica stri
 	before := claim.DeepCopy()
 	metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationReleased, "true")
 
-	if err := s.Patch(ctx, claim, client.MergeFrom(before), client.FieldOwner(kube.FieldManager)); err != nil {
+	if err := r.Patch(ctx, claim, client.MergeFrom(before), client.FieldOwner(kube.FieldManager)); err != nil {
 		return fmt.Errorf("mark PVC %s as released: %w", claim.Name, err)
 	}
 
 	sc.Requeue(scope.AfterWrite)
-	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeReleased, "Release",
+	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeReleased, "Release",
 		"%s no longer needs its %s volume. PVC %s is retained; to delete it: %s",
 		replica, kind, claim.Name, advice.On(claim.Namespace, "pvc", claim.Name).Delete())
 

@@ -17,16 +17,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// RetireReplica handles what is left of a replica that the group no longer has. If gone is true, it deletes the pod and
-// then the Secret with the replica's certificate. It never deletes a PVC. Instead it records on the PVC how the pod
-// ended, because a volume can be used again only if its last server has provably stopped (safety rule R8).
-func (s *Runner) RetireReplica(ctx context.Context, sc *scope.Scope, replica string, gone bool) error {
+// RetireReplica cleans up after a replica that was removed from the group. Once hasLeftGroup is true, it deletes the
+// replica's pod, and in a later pass its certificate Secret. It keeps the PVC and records there how the pod ended,
+// because a volume can be used again only if its last server has provably stopped (safety rule R8).
+func (r *Runner) RetireReplica(ctx context.Context, sc *scope.Scope, replica string, hasLeftGroup bool) error {
 	// Only the cache is read, because for most names nothing exists.
 	readCached := func(name string, into client.Object) bool {
-		return s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, into) == nil
+		return r.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, into) == nil
 	}
 
-	pod := s.cachedOwnPod(ctx, sc, replica)
+	pod := r.cachedOwnPod(ctx, sc, replica)
 	if pod != nil {
 		sc.Retiring = append(sc.Retiring, pod)
 	}
@@ -37,31 +37,31 @@ func (s *Runner) RetireReplica(ctx context.Context, sc *scope.Scope, replica str
 
 	claim := &corev1.PersistentVolumeClaim{}
 	if readCached(desired.DataClaimName(replica), claim) {
-		if err := s.recordPodEnd(ctx, sc, claim, pod); err != nil {
+		if err := r.recordPodEnd(ctx, sc, claim, pod); err != nil {
 			return err
 		}
 	}
 
-	if !gone {
+	if !hasLeftGroup {
 		return nil
 	}
 
 	if pod != nil && pod.DeletionTimestamp == nil {
 		sc.Requeue(scope.AfterWrite)
-		return s.deleteByUID(ctx, pod)
+		return r.deleteByUID(ctx, pod)
 	}
 
 	secret := &corev1.Secret{}
 	if readCached(v1alpha1.ReplicaTLSSecretName(replica), secret) && metav1.IsControlledBy(secret, sc.Resource) {
-		return s.deleteByUID(ctx, secret)
+		return r.deleteByUID(ctx, secret)
 	}
 
 	return nil
 }
 
-// recordPodEnd updates the annotation in which a retained PVC records its last pod, until that says how the pod ended.
-// pod is nil if the cache has none.
-func (s *Runner) recordPodEnd(
+// recordPodEnd keeps a removed replica's PVC up to date with the fate of its last pod. An annotation of the PVC names
+// that pod, and finally says how it ended. Only then can the volume be used again. pod is nil if the cache has none.
+func (r *Runner) recordPodEnd(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
@@ -72,8 +72,8 @@ func (s *Runner) recordPodEnd(
 		return nil //nolint:nilerr // an unreadable record is reported when the replica returns
 	}
 
-	facts := workload.PodFacts{Claim: claim, Last: last, Pod: pod, End: s.Ends.Of(last.UID), Hold: true}
-	if facts.Node, err = s.readNodeOfPod(ctx, facts); err != nil {
+	facts := workload.PodFacts{Claim: claim, Last: last, Pod: pod, End: r.Ends.Of(last.UID), Hold: true}
+	if facts.Node, err = r.readNodeOfPod(ctx, facts); err != nil {
 		return err
 	}
 
@@ -82,7 +82,7 @@ func (s *Runner) recordPodEnd(
 		return nil
 	}
 
-	err = s.RecordPod(ctx, claim, *plan.Record)
+	err = r.RecordPod(ctx, claim, *plan.Record)
 	if apierrors.IsConflict(err) {
 		sc.Requeue(scope.AfterWrite)
 		return nil
@@ -92,10 +92,10 @@ func (s *Runner) recordPodEnd(
 }
 
 // deleteByUID deletes the object with this UID, never a newer one of the same name.
-func (s *Runner) deleteByUID(ctx context.Context, object client.Object) error {
+func (r *Runner) deleteByUID(ctx context.Context, object client.Object) error {
 	uid := object.GetUID()
 
-	err := s.Delete(ctx, object, client.Preconditions{UID: &uid})
+	err := r.Delete(ctx, object, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete %s of a removed replica: %w", object.GetName(), err)
 	}
@@ -103,9 +103,9 @@ func (s *Runner) deleteByUID(ctx context.Context, object client.Object) error {
 	return nil
 }
 
-// checkReplicas reports a change of spec.replicas that the operator does not follow: a new order of the entries, or the
-// removal of a replica without a confirmation.
-func checkReplicas(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
+// reportIgnoredReplicaChanges reports a change of spec.replicas that the operator does not follow: a new order of the
+// entries, or the removal of a replica without a confirmation.
+func reportIgnoredReplicaChanges(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if why := group.Reordered(); why != "" {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonReplicasReordered,

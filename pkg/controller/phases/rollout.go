@@ -25,10 +25,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// ListDatabases returns the objects of the server's databases, which the caller must not change.
-func (s *Runner) ListDatabases(ctx context.Context, sc *scope.Scope) ([]v1alpha1.SQLServerDatabase, error) {
+// ListDatabases returns the SQLServerDatabase objects that refer to this group or instance. They share memory with the
+// cache, so the caller must not change them.
+func (r *Runner) ListDatabases(ctx context.Context, sc *scope.Scope) ([]v1alpha1.SQLServerDatabase, error) {
 	var all v1alpha1.SQLServerDatabaseList
-	if err := s.List(ctx, &all, client.InNamespace(sc.Server.Namespace), client.UnsafeDisableDeepCopy); err != nil &&
+	if err := r.List(ctx, &all, client.InNamespace(sc.Server.Namespace), client.UnsafeDisableDeepCopy); err != nil &&
 		!meta.IsNoMatchError(err) {
 		return nil, fmt.Errorf("list the databases: %w", err)
 	}
@@ -41,25 +42,25 @@ func (s *Runner) ListDatabases(ctx context.Context, sc *scope.Scope) ([]v1alpha1
 // MustWaitForWork reports whether the replacement of an outdated pod must wait for running work, such as a backup, and
 // records why. The wait has a time limit. observed is the latest state of the pod's server, or nil. A requested restart
 // does not wait, and neither does a pod that must stop so that one of its volumes can grow or be deleted.
-func (s *Runner) MustWaitForWork(
+func (r *Runner) MustWaitForWork(
 	ctx context.Context,
 	sc *scope.Scope,
 	pod *corev1.Pod,
-	observed *ag.Replica,
+	serverState *ag.Replica,
 ) (bool, error) {
-	neverWaiting := slices.Concat(sc.PendingRestarts, sc.Remount, sc.Releasing)
-	if !workload.Runs(pod) || slices.Contains(neverWaiting, pod.Name) {
+	urgentPods := slices.Concat(sc.PendingRestarts, sc.Remount, sc.Releasing)
+	if !workload.Runs(pod) || slices.Contains(urgentPods, pod.Name) {
 		return false, nil
 	}
 
 	step := sc.Server.Status().Rollout
 	alreadyWaiting := step != nil && step.WaitingSince != nil
 
-	facts := runningWorkFacts(sc, pod.Name, observed)
+	facts := runningWorkFacts(sc, pod.Name, serverState)
 	facts.Awaited = alreadyWaiting && workload.Ready(pod)
 
 	var err error
-	if facts.Databases, err = s.ListDatabases(ctx, sc); err != nil {
+	if facts.Databases, err = r.ListDatabases(ctx, sc); err != nil {
 		return true, err
 	}
 
@@ -71,7 +72,7 @@ func (s *Runner) MustWaitForWork(
 	}
 
 	if !alreadyWaiting {
-		step, err = s.mergeRolloutStatus(ctx, sc, jsonObject{"waitingSince": metav1.NewTime(s.Clock.Now())})
+		step, err = r.mergeRolloutStatus(ctx, sc, jsonObject{"waitingSince": metav1.NewTime(r.Clock.Now())})
 		if err != nil {
 			return true, err
 		}
@@ -82,7 +83,7 @@ func (s *Runner) MustWaitForWork(
 		}
 	}
 
-	now := s.Clock.Now()
+	now := r.Clock.Now()
 
 	deadline := sc.Window.WorkDeadline(step.WaitingSince.Time, now, maxWait)
 	if !now.Before(deadline) {
@@ -95,26 +96,27 @@ func (s *Runner) MustWaitForWork(
 	return true, nil
 }
 
-// runningWorkFacts returns what the state of a replica's server says about its running work. observed may be nil.
-func runningWorkFacts(sc *scope.Scope, replica string, observed *ag.Replica) running.Facts {
-	if observed == nil {
-		observed = &ag.Replica{}
+// runningWorkFacts collects the signs that a replica is busy with work that a restart would interrupt: a backup, an
+// upload, the recovery of a database, or upgrade scripts. serverState is nil if the replica was not observed.
+func runningWorkFacts(sc *scope.Scope, replica string, serverState *ag.Replica) running.Facts {
+	if serverState == nil {
+		serverState = &ag.Replica{}
 	}
 
 	facts := running.Facts{
 		Server:    sc.Server.View,
-		Backups:   map[string]*backup.Summary{replica: observed.Manager.Archive},
-		Uploading: map[string]bool{replica: observed.Manager.Uploading},
+		Backups:   map[string]*backup.Summary{replica: serverState.Manager.Archive},
+		Uploading: map[string]bool{replica: serverState.Manager.Uploading},
 	}
-	if reach := observed.Manager.Reach; reach != ag.ReachOK && reach != ag.ReachUnknown {
+	if reach := serverState.Manager.Reach; reach != ag.ReachOK && reach != ag.ReachUnknown {
 		facts.Unreachable = replica
 	}
 
-	if observed.Recovering() {
+	if serverState.Recovering() {
 		facts.Recovering = replica
 	}
 
-	if sqlErr := observed.Local.Err; sqlErr != nil && sqlErr.Has(ag.MsgUpgradeScripts) {
+	if sqlErr := serverState.Local.Err; sqlErr != nil && sqlErr.Has(ag.MsgUpgradeScripts) {
 		facts.Upgrading = []string{replica}
 	}
 
@@ -139,32 +141,32 @@ func describeWaitForWork(sc *scope.Scope, pod *corev1.Pod, work string, now, dea
 
 // ReplacePod deletes an outdated pod, unless its successor could not start or files would be lost. It first records the
 // step in status.rollout, so that a pause cannot leave the replica down.
-func (s *Runner) ReplacePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
-	if ok, err := s.CheckReplaceable(ctx, sc, pod); !ok {
+func (r *Runner) ReplacePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
+	if ok, err := r.CheckReplaceable(ctx, sc, pod); !ok {
 		return err
 	}
 
-	if s.mustKeepForStrayFiles(ctx, sc, pod) {
+	if r.mustKeepForStrayFiles(ctx, sc, pod) {
 		return nil
 	}
 
 	step := jsonObject{
 		"replica":      pod.Name,
 		"podUID":       pod.UID,
-		"deletedAt":    metav1.NewTime(s.Clock.Now()),
+		"deletedAt":    metav1.NewTime(r.Clock.Now()),
 		"waitingSince": nil,
 	}
-	if _, err := s.mergeRolloutStatus(ctx, sc, step); err != nil {
+	if _, err := r.mergeRolloutStatus(ctx, sc, step); err != nil {
 		return err
 	}
 
-	return s.deletePod(ctx, sc, pod, sc.ReplaceReason(pod.Name))
+	return r.deletePod(ctx, sc, pod, sc.ReplaceReason(pod.Name))
 }
 
-// EndRolloutStep removes status.rollout, the record of the current step of a rollout, once that step has ended. A step
-// that has deleted a pod ends when isBack accepts the new pod, or when that is overdue. A step that is still waiting
-// ends when the resource is paused or no pod is outdated.
-func (s *Runner) EndRolloutStep(ctx context.Context, sc *scope.Scope, isBack func(*corev1.Pod) bool) error {
+// EndRolloutStep removes status.rollout, which records the replacement of one pod, once that step is over. If the old
+// pod was deleted, the step is over when isPodBack accepts the new pod, or after a time limit. If it was not deleted
+// yet, the step is over when a pause is requested or no pod is outdated.
+func (r *Runner) EndRolloutStep(ctx context.Context, sc *scope.Scope, isPodBack func(*corev1.Pod) bool) error {
 	step := sc.Server.Status().Rollout
 	if step == nil {
 		return nil
@@ -179,8 +181,8 @@ func (s *Runner) EndRolloutStep(ctx context.Context, sc *scope.Scope, isBack fun
 		ended = sc.PauseRequested || (len(sc.Outdated) == 0 && !sc.Fatal)
 	} else {
 		pod := sc.Pods[step.Replica]
-		newPodIsBack := pod != nil && string(pod.UID) != step.PodUID && isBack(pod)
-		ended = newPodIsBack || s.Clock.Since(step.DeletedAt.Time) >= running.PauseLimit
+		newPodIsBack := pod != nil && string(pod.UID) != step.PodUID && isPodBack(pod)
+		ended = newPodIsBack || r.Clock.Since(step.DeletedAt.Time) >= running.PauseLimit
 	}
 
 	sc.Requeue(scope.InputRecheck)
@@ -193,7 +195,7 @@ func (s *Runner) EndRolloutStep(ctx context.Context, sc *scope.Scope, isBack fun
 
 	const path = "/status/rollout"
 
-	_, err := s.patchRolloutStatus(ctx, sc, types.JSONPatchType, []jsonObject{
+	_, err := r.patchRolloutStatus(ctx, sc, types.JSONPatchType, []jsonObject{
 		{"op": "test", "path": path, "value": step},
 		{"op": "remove", "path": path},
 	})
@@ -207,16 +209,16 @@ func (s *Runner) EndRolloutStep(ctx context.Context, sc *scope.Scope, isBack fun
 type jsonObject = map[string]any
 
 // mergeRolloutStatus sets the given fields of status.rollout, and returns it as the API server has stored it.
-func (s *Runner) mergeRolloutStatus(
+func (r *Runner) mergeRolloutStatus(
 	ctx context.Context,
 	sc *scope.Scope,
 	fields jsonObject,
 ) (*v1alpha1.RolloutStatus, error) {
-	return s.patchRolloutStatus(ctx, sc, types.MergePatchType, jsonObject{"status": jsonObject{"rollout": fields}})
+	return r.patchRolloutStatus(ctx, sc, types.MergePatchType, jsonObject{"status": jsonObject{"rollout": fields}})
 }
 
 // patchRolloutStatus patches the resource's status, and returns status.rollout as the API server has stored it.
-func (s *Runner) patchRolloutStatus(
+func (r *Runner) patchRolloutStatus(
 	ctx context.Context,
 	sc *scope.Scope,
 	kind types.PatchType,
@@ -225,7 +227,7 @@ func (s *Runner) patchRolloutStatus(
 	stored := sc.Server.Copy()
 	text, err := json.Marshal(patch)
 	if err == nil {
-		err = s.Status().Patch(ctx, stored.Object(), client.RawPatch(kind, text), client.FieldOwner(kube.FieldManager))
+		err = r.Status().Patch(ctx, stored.Object(), client.RawPatch(kind, text), client.FieldOwner(kube.FieldManager))
 	}
 
 	if err != nil {

@@ -28,32 +28,33 @@ type phase struct {
 	optionalForPods bool
 }
 
-func (s *Runner) orderedPhases() []phase {
+// orderedPhases returns the phases of a pass, in the order in which they run.
+func (r *Runner) orderedPhases() []phase {
 	return []phase{
-		{name: "inputs", run: s.phaseInputs, runsWhilePaused: true},
-		{name: "secrets", run: s.Secrets.EnsurePasswords},
-		{name: "machine key", run: s.Secrets.EnsureMachineKey},
-		{name: "keytab", run: s.Secrets.EnsureDirectory, runsWhilePaused: true},
-		{name: "certificates", run: s.Secrets.EnsureCertificates},
-		{name: "backups", run: s.Backups.Ensure, runsWhilePaused: true},
-		{name: "configuration", run: s.phaseConfiguration},
-		{name: "pause", run: s.phasePause, runsWhilePaused: true},
-		{name: "network", run: s.phaseNetwork, optionalForPods: true},
-		{name: "lost volumes", run: s.LostVolumes.Find, runsWhilePaused: true},
-		{name: "storage", run: s.phaseStorage, runsWhilePaused: true},
-		{name: "image", run: s.phaseImage, runsWhilePaused: true, optionalForPods: true},
-		{name: "workload", run: s.phaseWorkload, runsWhilePaused: true},
-		{name: "references", run: s.phaseReferences},
-		{name: "placement", run: s.phasePlacement, runsWhilePaused: true, optionalForPods: true},
-		{name: "backup delivery", run: s.Backups.Deliver, optionalForPods: true},
+		{name: "inputs", run: r.phaseInputs, runsWhilePaused: true},
+		{name: "secrets", run: r.Secrets.EnsurePasswords},
+		{name: "machine key", run: r.Secrets.EnsureMachineKey},
+		{name: "keytab", run: r.Secrets.EnsureDirectory, runsWhilePaused: true},
+		{name: "certificates", run: r.Secrets.EnsureCertificates},
+		{name: "backups", run: r.Backups.Ensure, runsWhilePaused: true},
+		{name: "configuration", run: r.phaseConfiguration},
+		{name: "pause", run: r.phasePause, runsWhilePaused: true},
+		{name: "network", run: r.phaseNetwork, optionalForPods: true},
+		{name: "lost volumes", run: r.LostVolumes.Find, runsWhilePaused: true},
+		{name: "storage", run: r.phaseStorage, runsWhilePaused: true},
+		{name: "image", run: r.phaseImage, runsWhilePaused: true, optionalForPods: true},
+		{name: "workload", run: r.phaseWorkload, runsWhilePaused: true},
+		{name: "references", run: r.phaseReferences},
+		{name: "placement", run: r.phasePlacement, runsWhilePaused: true, optionalForPods: true},
+		{name: "backup delivery", run: r.Backups.Deliver, optionalForPods: true},
 	}
 }
 
 // Run runs the phases in order and returns all their errors. Load the configuration into the scope first. For a paused
 // resource, it runs only the phases that read the state or announce the pause.
-func (s *Runner) Run(ctx context.Context, sc *scope.Scope) error {
+func (r *Runner) Run(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
-	for _, phase := range s.orderedPhases() {
+	for _, phase := range r.orderedPhases() {
 		if sc.Paused && !phase.runsWhilePaused {
 			continue
 		}

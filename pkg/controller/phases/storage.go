@@ -30,8 +30,8 @@ const resizeRecheck = 15 * time.Second
 
 // phaseStorage creates and expands the PVCs. It runs before everything that needs a server, so that a full volume can
 // grow while nothing else works.
-func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
-	errs := []error{s.findRemovedVolumes(ctx, sc)}
+func (r *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
+	errs := []error{r.findRemovedVolumes(ctx, sc)}
 
 	// All PVCs are read first, because the size of a new PVC depends on those of the other replicas. A volume whose PVC
 	// cannot be read is left out.
@@ -42,7 +42,7 @@ func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 			key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: volume.Kind.ClaimName(replica)}
 
 			claim := &corev1.PersistentVolumeClaim{}
-			switch err := s.Read(ctx, key, claim); {
+			switch err := r.Read(ctx, key, claim); {
 			case err == nil:
 				sc.SetClaim(replica, volume.Kind, claim)
 			case !apierrors.IsNotFound(err):
@@ -55,7 +55,7 @@ func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	for _, volume := range volumes {
-		err := s.reconcileClaim(ctx, sc, volume.replica, volume.Volume)
+		err := r.reconcileClaim(ctx, sc, volume.replica, volume.Volume)
 		if kube.Rejected(err) {
 			// The rejection concerns only this volume. An error would block the creation of pods for all replicas.
 			sc.AddProblem(scope.Problem{
@@ -82,32 +82,32 @@ type replicaVolume struct {
 
 // reconcileClaim creates the PVC of a volume if the scope has none. Otherwise it updates the PVC's labels, its
 // StorageClass and its size, and the reclaim policy of its PersistentVolume.
-func (s *Runner) reconcileClaim(ctx context.Context, sc *scope.Scope, replica string, volume v1alpha1.Volume) error {
+func (r *Runner) reconcileClaim(ctx context.Context, sc *scope.Scope, replica string, volume v1alpha1.Volume) error {
 	claim := sc.Claim(replica, volume.Kind)
 	if claim == nil {
-		return s.createClaim(ctx, sc, replica, volume)
+		return r.createClaim(ctx, sc, replica, volume)
 	}
 
 	if claim.DeletionTimestamp != nil || sc.Paused {
 		return nil
 	}
 
-	s.markClaim(ctx, sc, replica, volume.Kind, claim)
+	r.protectAndLabelClaim(ctx, sc, replica, volume.Kind, claim)
 
-	if err := s.reconcileStorageClass(ctx, sc, replica, volume.StorageClassName, claim); err != nil {
+	if err := r.reconcileStorageClass(ctx, sc, replica, volume.StorageClassName, claim); err != nil {
 		return err
 	}
 
-	if err := s.growClaim(ctx, sc, replica, volume, claim); err != nil {
+	if err := r.growClaim(ctx, sc, replica, volume, claim); err != nil {
 		return err
 	}
 
-	return s.applyReclaimPolicy(ctx, sc, claim)
+	return r.applyReclaimPolicy(ctx, sc, claim)
 }
 
-// createClaim creates a PVC that is as large as the largest of its kind, because the replica gets the
-// same databases as the others.
-func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica string, volume v1alpha1.Volume) error {
+// createClaim creates the PVC of a replica's volume, unless the scope forbids that. If another replica has a larger PVC
+// of this kind, the new one gets that size, because all replicas hold the same databases.
+func (r *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica string, volume v1alpha1.Volume) error {
 	if sc.Fatal || sc.Paused || sc.MustNotCreateClaim(replica, volume.Kind) {
 		return nil
 	}
@@ -120,7 +120,7 @@ func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica strin
 	}
 
 	want := sc.Server.Claim(replica, volume)
-	if err := s.Create(ctx, want, client.FieldOwner(kube.FieldManager)); err != nil && !apierrors.IsAlreadyExists(err) {
+	if err := r.Create(ctx, want, client.FieldOwner(kube.FieldManager)); err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("create PVC %s: %w", want.Name, err)
 	}
 
@@ -129,38 +129,37 @@ func (s *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica strin
 	return nil
 }
 
-// reconcileStorageClass reconciles the StorageClass of an unbound PVC, which may be from an earlier
-// resource of the same name.
-// Kubernetes allows a class to be added but not replaced, and the operator deletes only the PVCs of lost volumes, so a
-// different class becomes a problem for a person.
-func (s *Runner) reconcileStorageClass(
+// reconcileStorageClass makes an unbound PVC use the StorageClass in the spec. Such a PVC may be left from a deleted
+// resource of the same name. A PVC without a class is patched. A PVC with another class is only reported: Kubernetes
+// cannot change the class, and the operator deletes only the PVCs of lost volumes.
+func (r *Runner) reconcileStorageClass(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
-	class *string,
+	wantedClass *string,
 	claim *corev1.PersistentVolumeClaim,
 ) error {
-	if class == nil || !workload.Unbound(claim) || ptr.Equal(claim.Spec.StorageClassName, class) {
+	if wantedClass == nil || !workload.Unbound(claim) || ptr.Equal(claim.Spec.StorageClassName, wantedClass) {
 		return nil
 	}
 
 	if claim.Spec.StorageClassName == nil {
 		before := claim.DeepCopy()
-		claim.Spec.StorageClassName = class
+		claim.Spec.StorageClassName = wantedClass
 		// The patch is conditional on the resourceVersion, because the PVC may be bound at this moment.
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		switch err := s.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager)); {
+		switch err := r.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager)); {
 		case apierrors.IsConflict(err):
 			sc.Requeue(scope.AfterWrite)
 		case err != nil:
-			return fmt.Errorf("set StorageClass %s on PVC %s: %w", *class, claim.Name, err)
+			return fmt.Errorf("set StorageClass %s on PVC %s: %w", *wantedClass, claim.Name, err)
 		}
 
 		return nil
 	}
 
 	// Read the PVC again: the cache may be stale, and the message must not advise deleting a bound PVC.
-	current, err := s.readClaim(ctx, claim.Namespace, claim.Name)
+	current, err := r.readClaim(ctx, claim.Namespace, claim.Name)
 	if err != nil || current == nil || !workload.Unbound(current) {
 		return err
 	}
@@ -170,7 +169,8 @@ func (s *Runner) reconcileStorageClass(
 		Replica: replica,
 		Message: fmt.Sprintf(
 			"PVC %s has StorageClass %q, but the spec says %q. It has no volume and holds no data. To replace it: %s",
-			claim.Name, *claim.Spec.StorageClassName, *class, advice.On(claim.Namespace, "pvc", claim.Name).Delete()),
+			claim.Name, *claim.Spec.StorageClassName, *wantedClass,
+			advice.On(claim.Namespace, "pvc", claim.Name).Delete()),
 	})
 
 	return nil
@@ -178,7 +178,7 @@ func (s *Runner) reconcileStorageClass(
 
 // growClaim raises the storage request of a PVC to the size in the spec, or to the size that automatic growth asks for.
 // It also reports an expansion that is in progress, and a PVC that is larger than the spec says.
-func (s *Runner) growClaim(
+func (r *Runner) growClaim(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
@@ -190,11 +190,11 @@ func (s *Runner) growClaim(
 	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity, bound := claim.Status.Capacity[corev1.ResourceStorage]
 	lowerSizeHint := fmt.Sprintf(
-		". To ask for less, set %s to a size above %s", sizeField(volume, wanted), capacity.String())
+		". To ask for less, set %s to a size above %s", fieldThatLimitsSize(volume, wanted), capacity.String())
 
 	if bound && requested.Cmp(wanted) > 0 && wanted.Cmp(capacity) > 0 {
 		// The spec now asks for less than an unfinished expansion, which may never succeed, so lower the request.
-		switch err := s.patchClaimSize(ctx, claim, wanted); {
+		switch err := r.patchClaimSize(ctx, claim, wanted); {
 		case err == nil:
 			requested = wanted
 		case kube.Rejected(err):
@@ -216,7 +216,7 @@ func (s *Runner) growClaim(
 	}
 
 	if requested.Cmp(wanted) < 0 {
-		return s.startExpansion(ctx, sc, volumeName, volume, claim, wanted)
+		return r.startExpansion(ctx, sc, volumeName, volume, claim, wanted)
 	}
 
 	if capacity.Cmp(requested) < 0 {
@@ -242,23 +242,23 @@ func reportExpansion(sc *scope.Scope, volumeName string, claim *corev1.Persisten
 
 // startExpansion raises the storage request of a bound PVC to wanted. If the StorageClass or the API server does not
 // allow that, it records why.
-func (s *Runner) startExpansion(
+func (r *Runner) startExpansion(
 	ctx context.Context,
 	sc *scope.Scope,
 	volumeName string,
 	volume v1alpha1.Volume,
 	claim *corev1.PersistentVolumeClaim,
-	wanted resource.Quantity,
+	newSize resource.Quantity,
 ) error {
-	previous := claim.Spec.Resources.Requests[corev1.ResourceStorage]
+	oldSize := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 
-	allowed, whyNot, err := s.isExpandable(ctx, claim)
+	allowed, whyNot, err := r.isExpandable(ctx, claim)
 	if err != nil {
 		return err
 	}
 
 	if allowed {
-		switch err := s.expandClaim(ctx, sc, volume, claim, wanted); {
+		switch err := r.expandClaim(ctx, sc, volume, claim, newSize); {
 		case apierrors.IsConflict(err):
 			sc.Requeue(scope.AfterWrite)
 			return nil
@@ -267,7 +267,7 @@ func (s *Runner) startExpansion(
 			whyNot = err.Error()
 			sc.Requeue(scope.InputRecheck)
 		case err != nil:
-			return fmt.Errorf("grow PVC %s to %s: %w", claim.Name, wanted.String(), err)
+			return fmt.Errorf("grow PVC %s to %s: %w", claim.Name, newSize.String(), err)
 		}
 	}
 
@@ -276,7 +276,7 @@ func (s *Runner) startExpansion(
 		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
 			Reason: v1alpha1.ReasonExpansionUnsupported,
 			Message: fmt.Sprintf(
-				"PVC %s cannot grow from %s to %s: %s", claim.Name, previous.String(), wanted.String(), whyNot),
+				"PVC %s cannot grow from %s to %s: %s", claim.Name, oldSize.String(), newSize.String(), whyNot),
 		})
 
 		return nil
@@ -284,14 +284,14 @@ func (s *Runner) startExpansion(
 
 	sc.AddGrowing(volumeName, workload.GrowthText(claim))
 	sc.Requeue(resizeRecheck)
-	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand",
-		"PVC %s is growing from %s to %s", claim.Name, previous.String(), wanted.String())
+	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand",
+		"PVC %s is growing from %s to %s", claim.Name, oldSize.String(), newSize.String())
 
 	return nil
 }
 
 // patchClaimSize patches the storage request of a PVC. It updates claim only on success.
-func (s *Runner) patchClaimSize(
+func (r *Runner) patchClaimSize(
 	ctx context.Context,
 	claim *corev1.PersistentVolumeClaim,
 	size resource.Quantity,
@@ -301,7 +301,7 @@ func (s *Runner) patchClaimSize(
 	resized.Spec.Resources.Requests[corev1.ResourceStorage] = size
 
 	patch := client.MergeFromWithOptions(claim, opts...)
-	if err := s.Patch(ctx, resized, patch, client.FieldOwner(kube.FieldManager)); err != nil {
+	if err := r.Patch(ctx, resized, patch, client.FieldOwner(kube.FieldManager)); err != nil {
 		return err
 	}
 
@@ -311,7 +311,7 @@ func (s *Runner) patchClaimSize(
 }
 
 // isExpandable reports whether the PVC's StorageClass allows expansion, and if not, why.
-func (s *Runner) isExpandable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, string, error) {
+func (r *Runner) isExpandable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, string, error) {
 	if claim.Spec.StorageClassName == nil || *claim.Spec.StorageClassName == "" {
 		return false, "it has no StorageClass that can expand it", nil
 	}
@@ -319,7 +319,7 @@ func (s *Runner) isExpandable(ctx context.Context, claim *corev1.PersistentVolum
 	name := *claim.Spec.StorageClassName
 
 	var class storagev1.StorageClass
-	err := s.Live.Get(ctx, client.ObjectKey{Name: name}, &class)
+	err := r.Live.Get(ctx, client.ObjectKey{Name: name}, &class)
 	switch {
 	case apierrors.IsNotFound(err):
 		return false, fmt.Sprintf("StorageClass %s does not exist", name), nil
@@ -332,12 +332,13 @@ func (s *Runner) isExpandable(ctx context.Context, claim *corev1.PersistentVolum
 	return true, "", nil
 }
 
-// applyReclaimPolicy sets the spec's reclaim policy on the bound volume, so that the default of the StorageClass does
-// not decide whether data is deleted. Each process checks a volume once for each policy.
-func (s *Runner) applyReclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
-	want := sc.Server.Spec.Storage.ReclaimPolicy
-	if want == "" {
-		want = corev1.PersistentVolumeReclaimRetain
+// applyReclaimPolicy sets the spec's reclaim policy on the PersistentVolume of a bound PVC. Otherwise the default of
+// the StorageClass would decide whether data is deleted. The result is remembered, so that later passes do not read the
+// volume again.
+func (r *Runner) applyReclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
+	policy := sc.Server.Spec.Storage.ReclaimPolicy
+	if policy == "" {
+		policy = corev1.PersistentVolumeReclaimRetain
 	}
 
 	name := claim.Spec.VolumeName
@@ -345,14 +346,14 @@ func (s *Runner) applyReclaimPolicy(ctx context.Context, sc *scope.Scope, claim 
 		return nil
 	}
 
-	if done, ok := s.appliedReclaimPolicies.Load(name); ok && done == want {
+	if appliedPolicy, ok := r.appliedReclaimPolicies.Load(name); ok && appliedPolicy == policy {
 		return nil
 	}
 
 	var volume corev1.PersistentVolume
-	if err := s.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
+	if err := r.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
 		if apierrors.IsForbidden(err) || apierrors.IsNotFound(err) { // another attempt would fail too
-			s.appliedReclaimPolicies.Store(name, want)
+			r.appliedReclaimPolicies.Store(name, policy)
 			return nil
 		}
 
@@ -360,32 +361,32 @@ func (s *Runner) applyReclaimPolicy(ctx context.Context, sc *scope.Scope, claim 
 	}
 
 	if ref := volume.Spec.ClaimRef; ref == nil || ref.UID != claim.UID {
-		return nil
+		return nil // the volume does not belong to this PVC
 	}
 
-	if volume.Spec.PersistentVolumeReclaimPolicy != want {
+	if volume.Spec.PersistentVolumeReclaimPolicy != policy {
 		patch := client.RawPatch(types.MergePatchType,
-			fmt.Appendf(nil, `{"spec":{"persistentVolumeReclaimPolicy":%q}}`, want))
-		if err := s.Patch(ctx, &volume, patch, client.FieldOwner(kube.FieldManager)); err != nil {
-			return fmt.Errorf("set the reclaim policy of volume %s to %s: %w", name, want, err)
+			fmt.Appendf(nil, `{"spec":{"persistentVolumeReclaimPolicy":%q}}`, policy))
+		if err := r.Patch(ctx, &volume, patch, client.FieldOwner(kube.FieldManager)); err != nil {
+			return fmt.Errorf("set the reclaim policy of volume %s to %s: %w", name, policy, err)
 		}
 	}
 
-	s.appliedReclaimPolicies.Store(name, want)
+	r.appliedReclaimPolicies.Store(name, policy)
 
 	return nil
 }
 
 // readDataClaim reads a replica's data PVC from the API server. It returns nil if there is none.
-func (s *Runner) readDataClaim(ctx context.Context, namespace, replica string) (*corev1.PersistentVolumeClaim, error) {
-	return s.readClaim(ctx, namespace, desired.DataClaimName(replica))
+func (r *Runner) readDataClaim(ctx context.Context, namespace, replica string) (*corev1.PersistentVolumeClaim, error) {
+	return r.readClaim(ctx, namespace, desired.DataClaimName(replica))
 }
 
 // readClaim reads a PVC from the API server. It returns nil if there is none.
-func (s *Runner) readClaim(ctx context.Context, namespace, name string) (*corev1.PersistentVolumeClaim, error) {
+func (r *Runner) readClaim(ctx context.Context, namespace, name string) (*corev1.PersistentVolumeClaim, error) {
 	claim := &corev1.PersistentVolumeClaim{}
 
-	err := s.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, claim)
+	err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, claim)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}

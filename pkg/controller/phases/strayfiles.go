@@ -18,12 +18,12 @@ const strayFilesTimeout = 2 * time.Second
 // files are lost with the pod.
 type StrayFilesFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error)
 
-// mustKeepForStrayFiles reports whether a pod that is about to be replaced has database files outside its volumes,
-// which the instance manager's last periodic check has not seen yet. The next pass finds them in the manager's status,
-// and names them or refuses the restart. If the manager does not respond, its last check counts, because a new pod is
-// the remedy for a server that hangs and for an instance manager that is too old.
-func (s *Runner) mustKeepForStrayFiles(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) bool {
-	canBeAsked := s.StrayFiles != nil && workload.Runs(pod) && pod.Status.PodIP != ""
+// mustKeepForStrayFiles reports whether replacing a pod now would lose database files that are outside its volumes. It
+// asks the instance manager, whose last periodic check may have missed a new file. If there are such files, the rollout
+// waits for the next pass, which reports them. An instance manager that does not respond does not block the rollout,
+// because a new pod is the remedy for one that hangs or is too old.
+func (r *Runner) mustKeepForStrayFiles(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) bool {
+	canBeAsked := r.StrayFiles != nil && workload.Runs(pod) && pod.Status.PodIP != ""
 	if !canBeAsked || sc.MayLoseFiles(pod.Name) {
 		return false
 	}
@@ -34,7 +34,7 @@ func (s *Runner) mustKeepForStrayFiles(ctx context.Context, sc *scope.Scope, pod
 	key := ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name}
 	address := ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP}
 
-	files, err := s.StrayFiles(ctx, key, pod.Name, address)
+	files, err := r.StrayFiles(ctx, key, pod.Name, address)
 	if err != nil || len(files) == 0 {
 		return false
 	}

@@ -28,10 +28,10 @@ const (
 )
 
 // phaseWorkload ensures that each replica has one pod, and records which pods are outdated.
-func (s *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
+func (r *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, replica := range sc.Server.Replicas {
-		if err := s.reconcilePod(ctx, sc, replica); err != nil {
+		if err := r.reconcilePod(ctx, sc, replica); err != nil {
 			errs = append(errs, err)
 		}
 	}
@@ -41,12 +41,12 @@ func (s *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 
 // reconcilePod records the state of a replica's pod in the scope, and takes the step that package workload plans for
 // it: create the pod, let it be scheduled, or delete it.
-func (s *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica string) error {
-	if err := s.Secrets.NoteCertificate(ctx, sc, replica); err != nil {
+func (r *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica string) error {
+	if err := r.Secrets.NoteCertificate(ctx, sc, replica); err != nil {
 		return err
 	}
 
-	facts, err := s.podFacts(ctx, sc, replica)
+	facts, err := r.podFacts(ctx, sc, replica)
 	if err != nil {
 		return err
 	}
@@ -54,24 +54,24 @@ func (s *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica stri
 	pod := facts.Pod
 	if pod != nil {
 		if pod.DeletionTimestamp != nil {
-			sc.AddTrouble(replica, workload.CannotStop(pod, facts.Node, s.Clock.Now()))
+			sc.AddTrouble(replica, workload.CannotStop(pod, facts.Node, r.Clock.Now()))
 			sc.Requeue(podStopRecheck)
 		}
 
 		if owner := metav1.GetControllerOf(pod); owner == nil || owner.UID != sc.Server.UID {
-			return s.handleForeignPod(sc, pod, owner)
+			return r.handleForeignPod(sc, pod, owner)
 		}
 
-		s.labelPod(ctx, sc, pod)
+		r.labelPod(ctx, sc, pod)
 
-		if err := s.inspectPod(ctx, sc, replica, pod, facts.Node); err != nil {
+		if err := r.inspectPod(ctx, sc, replica, pod, facts.Node); err != nil {
 			return err
 		}
 	}
 
 	plan := workload.PlanPod(facts)
 	if plan.Record != nil && !sc.Paused {
-		switch err := s.RecordPod(ctx, facts.Claim, *plan.Record); {
+		switch err := r.RecordPod(ctx, facts.Claim, *plan.Record); {
 		case apierrors.IsConflict(err):
 			sc.Requeue(scope.AfterWrite)
 			return nil
@@ -87,14 +87,14 @@ func (s *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica stri
 
 	switch {
 	case plan.Remove:
-		return s.RemovePod(ctx, sc, pod, "it has terminated ("+string(pod.Status.Phase)+")")
-	case sc.LostSecret != "" && !facts.Hold && workload.CannotMount(pod, sc.LostSecret, s.Clock.Now()):
+		return r.RemovePod(ctx, sc, pod, "it has terminated ("+string(pod.Status.Phase)+")")
+	case sc.LostSecret != "" && !facts.Hold && workload.CannotMount(pod, sc.LostSecret, r.Clock.Now()):
 		// The new pod does not mount the lost Secret.
-		return s.RemovePod(ctx, sc, pod, "it cannot start without Secret "+sc.LostSecret)
+		return r.RemovePod(ctx, sc, pod, "it cannot start without Secret "+sc.LostSecret)
 	case plan.Create:
-		return s.createPod(ctx, sc, replica, plan)
+		return r.createPod(ctx, sc, replica, plan)
 	case plan.Release && !sc.Paused:
-		return s.removeSchedulingGate(ctx, pod)
+		return r.removeSchedulingGate(ctx, pod)
 	}
 
 	return nil
@@ -102,7 +102,7 @@ func (s *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica stri
 
 // inspectPod adds a replica's pod to the scope, and records whether its node is down, why it does not run, and whether
 // it is outdated. It also releases the removed volumes that the pod does not mount.
-func (s *Runner) inspectPod(
+func (r *Runner) inspectPod(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
@@ -122,11 +122,11 @@ func (s *Runner) inspectPod(
 		sc.PendingRestarts = append(sc.PendingRestarts, replica)
 	}
 
-	if err := s.releaseUnmounted(ctx, sc, pod); err != nil {
+	if err := r.releaseUnmounted(ctx, sc, pod); err != nil {
 		return err
 	}
 
-	needsRemount := s.needsRemount(sc, pod)
+	needsRemount := r.needsRemount(sc, pod)
 	if needsRemount {
 		sc.Remount = append(sc.Remount, replica)
 	}
@@ -138,17 +138,18 @@ func (s *Runner) inspectPod(
 		sc.TimingOutdated(pod),
 		slices.Contains(sc.Releasing, replica),
 		pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(replica),
-		s.newPodMayFixPull(sc, pod, trouble):
+		r.newPodMayFixPull(sc, pod, trouble):
 		sc.Outdated = append(sc.Outdated, replica)
 	}
 
 	return nil
 }
 
-// needsRemount reports whether the file system of one of the pod's volumes grows only when it is mounted again.
-func (s *Runner) needsRemount(sc *scope.Scope, pod *corev1.Pod) bool {
+// needsRemount reports whether the pod must restart to finish the expansion of a volume. Some file systems grow only
+// when they are mounted again. If it is too early to tell, it asks for another pass.
+func (r *Runner) needsRemount(sc *scope.Scope, pod *corev1.Pod) bool {
 	return slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
-		remount, recheckAfter := workload.NeedsRemount(sc.Claim(pod.Name, kind), pod, s.Clock.Now())
+		remount, recheckAfter := workload.NeedsRemount(sc.Claim(pod.Name, kind), pod, r.Clock.Now())
 		sc.Requeue(recheckAfter)
 
 		return remount
@@ -157,7 +158,7 @@ func (s *Runner) needsRemount(sc *scope.Scope, pod *corev1.Pod) bool {
 
 // podFacts reads what package workload needs to plan a replica's pod: the pod, the record of the last pod on the data
 // PVC, and the state of the nodes.
-func (s *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) (workload.PodFacts, error) {
+func (r *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) (workload.PodFacts, error) {
 	facts := workload.PodFacts{Claim: sc.Claims[replica], Hold: sc.Paused || sc.Fatal || sc.Lost[replica] != nil}
 	if facts.Claim != nil {
 		last, err := workload.ParseLastPod(facts.Claim)
@@ -171,7 +172,7 @@ func (s *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) 
 	}
 
 	pod := &corev1.Pod{}
-	err := s.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: replica}, pod)
+	err := r.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: replica}, pod)
 	switch {
 	case err == nil:
 		facts.Pod = pod
@@ -179,18 +180,18 @@ func (s *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) 
 		return facts, fmt.Errorf("read pod %s: %w", replica, err)
 	}
 
-	err = s.addNodeFacts(ctx, &facts)
+	err = r.addNodeFacts(ctx, &facts)
 
 	return facts, err
 }
 
-// addNodeFacts adds to facts how the last pod ended and the state of its node. If a new pod is needed, it also adds the
-// nodes to avoid, because they may still have a stale mount of the volume.
-func (s *Runner) addNodeFacts(ctx context.Context, facts *workload.PodFacts) error {
-	facts.End = s.Ends.Of(facts.Last.UID)
+// addNodeFacts adds to facts how the replica's last pod ended, and the state of that pod's node. If the replica needs a
+// new pod, it also lists the nodes to avoid: those that may still have the volume mounted.
+func (r *Runner) addNodeFacts(ctx context.Context, facts *workload.PodFacts) error {
+	facts.End = r.Ends.Of(facts.Last.UID)
 
 	var err error
-	if facts.Node, err = s.readNodeOfPod(ctx, *facts); err != nil {
+	if facts.Node, err = r.readNodeOfPod(ctx, *facts); err != nil {
 		return err
 	}
 
@@ -200,7 +201,7 @@ func (s *Runner) addNodeFacts(ctx context.Context, facts *workload.PodFacts) err
 
 	mounts, parseErr := workload.ParseMounts(facts.Claim)
 	for _, mount := range mounts {
-		node, err := readNode(ctx, s.Live, mount.Node)
+		node, err := readNode(ctx, r.Live, mount.Node)
 		if err != nil {
 			return err
 		}
@@ -213,10 +214,10 @@ func (s *Runner) addNodeFacts(ctx context.Context, facts *workload.PodFacts) err
 	return parseErr
 }
 
-// readNodeOfPod returns the state of the node of the current pod or, if there is none, of the deleted one. Any state
-// that can prove that a pod has stopped, now or later, is read from the API server: a cache that is refilling may show
-// an older boot ID, or a taint that was removed.
-func (s *Runner) readNodeOfPod(ctx context.Context, facts workload.PodFacts) (workload.NodeView, error) {
+// readNodeOfPod returns the state of the node that runs the replica's pod, or that ran its last one. It reads the cache
+// first. If that state could serve as proof that the pod has stopped, it reads the node again from the API server,
+// because a stale cache may show an older boot ID or a removed taint.
+func (r *Runner) readNodeOfPod(ctx context.Context, facts workload.PodFacts) (workload.NodeView, error) {
 	name := facts.Last.Node
 	if facts.Pod != nil {
 		name = facts.Pod.Spec.NodeName
@@ -226,14 +227,15 @@ func (s *Runner) readNodeOfPod(ctx context.Context, facts workload.PodFacts) (wo
 		return workload.NodeView{}, nil
 	}
 
-	cached, err := readNode(ctx, s.Client, name)
+	cached, err := readNode(ctx, r.Client, name)
 	if err != nil || !cached.Exists || !cached.CouldProveStop(facts) {
 		return cached, err
 	}
 
-	return readNode(ctx, s.Live, name)
+	return readNode(ctx, r.Live, name)
 }
 
+// readNode returns the state of a node. The result is the zero value if the node does not exist.
 func readNode(ctx context.Context, from client.Reader, name string) (workload.NodeView, error) {
 	node := &corev1.Node{}
 
@@ -251,7 +253,7 @@ func readNode(ctx context.Context, from client.Reader, name string) (workload.No
 
 // handleForeignPod handles a pod that has a replica's name but does not belong to this resource. If it belongs to an
 // earlier resource of the same name, garbage collection deletes it. Otherwise a person must.
-func (s *Runner) handleForeignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
+func (r *Runner) handleForeignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
 	if owner != nil && owner.Kind == sc.Server.Kind && owner.Name == sc.Server.Name {
 		sc.Requeue(podStopRecheck)
 		return nil
@@ -271,8 +273,8 @@ func (s *Runner) handleForeignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav
 // createPod creates a replica's pod. It first repeats the decision with the PVC as the API server has it,
 // because the cache may be stale and two servers on one volume would destroy the data. The API server
 // refuses the pod if one of that name exists.
-func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string, cachedPlan workload.PodPlan) error {
-	claim, err := s.readDataClaim(ctx, sc.Server.Namespace, replica)
+func (r *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string, cachedPlan workload.PodPlan) error {
+	claim, err := r.readDataClaim(ctx, sc.Server.Namespace, replica)
 	if err != nil {
 		return err
 	}
@@ -284,7 +286,7 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		}
 	}
 
-	if err := s.addNodeFacts(ctx, &facts); err != nil {
+	if err := r.addNodeFacts(ctx, &facts); err != nil {
 		return err
 	}
 
@@ -294,11 +296,11 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		return nil
 	}
 
-	if usable, err := s.checkSpecUsable(ctx, sc); !usable {
+	if usable, err := r.checkSpecUsable(ctx, sc); !usable {
 		return err
 	}
 
-	pod, err := s.newPod(ctx, sc, replica, plan.Node, facts.Avoid...)
+	pod, err := r.newPod(ctx, sc, replica, plan.Node, facts.Avoid...)
 	if err != nil {
 		return err
 	}
@@ -309,11 +311,11 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 
 	workload.NoteSize(pod, claim)
 	pod.Annotations[v1alpha1.AnnotationImage] = sc.ServerFor(replica).Spec.Image
-	pod.Annotations[v1alpha1.AnnotationPullDigest] = s.pullDigest(sc)
+	pod.Annotations[v1alpha1.AnnotationPullDigest] = r.pullDigest(sc)
 	// The gate keeps the pod from being scheduled until its PVC records it.
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: workload.Gate}}
 
-	err = s.Create(ctx, pod, client.FieldOwner(kube.FieldManager))
+	err = r.Create(ctx, pod, client.FieldOwner(kube.FieldManager))
 	switch {
 	case apierrors.IsAlreadyExists(err):
 		sc.Requeue(scope.AfterWrite)
@@ -332,7 +334,7 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 	}
 
 	sc.Pods[replica] = pod
-	if err := s.recordAndUngate(ctx, sc, claim, pod); err != nil {
+	if err := r.recordAndUngate(ctx, sc, claim, pod); err != nil {
 		return err
 	}
 
@@ -341,20 +343,20 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		where = fmt.Sprintf(" on node %s, where the previous pod may still be running", plan.Node)
 	}
 
-	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
+	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
 
 	return nil
 }
 
 // recordAndUngate records a new pod on its data PVC, and then lets it be scheduled. If one of these writes fails, the
 // next pass repeats it for the existing pod.
-func (s *Runner) recordAndUngate(
+func (r *Runner) recordAndUngate(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
 	pod *corev1.Pod,
 ) error {
-	switch err := s.RecordPod(ctx, claim, workload.LastPod{UID: pod.UID}); {
+	switch err := r.RecordPod(ctx, claim, workload.LastPod{UID: pod.UID}); {
 	case apierrors.IsConflict(err):
 		sc.Requeue(scope.AfterWrite)
 		return nil
@@ -362,7 +364,7 @@ func (s *Runner) recordAndUngate(
 		return err
 	}
 
-	return s.removeSchedulingGate(ctx, pod)
+	return r.removeSchedulingGate(ctx, pod)
 }
 
 // quotaRemedy returns a hint if a ResourceQuota has rejected a pod for missing requests or limits, and otherwise "".
@@ -375,13 +377,13 @@ func quotaRemedy(err error) string {
 }
 
 // removeSchedulingGate removes the operator's scheduling gate, so that the pod can be scheduled.
-func (s *Runner) removeSchedulingGate(ctx context.Context, pod *corev1.Pod) error {
+func (r *Runner) removeSchedulingGate(ctx context.Context, pod *corev1.Pod) error {
 	before := pod.DeepCopy()
 
 	pod.Spec.SchedulingGates = slices.DeleteFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool {
 		return g.Name == workload.Gate
 	})
-	err := s.Patch(
+	err := r.Patch(
 		ctx,
 		pod,
 		client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}),
@@ -394,39 +396,39 @@ func (s *Runner) removeSchedulingGate(ctx context.Context, pod *corev1.Pod) erro
 	return nil
 }
 
-// RemovePod deletes the pod with this UID, never a newer one of the same name, and records an event with the reason
-// why. It keeps an outdated pod that runs if the API server would reject its successor.
-func (s *Runner) RemovePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error {
-	if ok, err := s.CheckReplaceable(ctx, sc, pod); !ok {
+// RemovePod deletes a pod so that it is replaced, and records an event with the cause. It keeps a running, outdated pod
+// if the API server would reject the replacement.
+func (r *Runner) RemovePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, cause string) error {
+	if ok, err := r.CheckReplaceable(ctx, sc, pod); !ok {
 		return err
 	}
 
-	return s.deletePod(ctx, sc, pod, why)
+	return r.deletePod(ctx, sc, pod, cause)
 }
 
 // deletePod deletes the pod with this UID, and records an event with the reason. A primary's pod first gets the reason
 // as an annotation, for the group's history of role changes.
-func (s *Runner) deletePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error {
+func (r *Runner) deletePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, cause string) error {
 	if pod.Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary {
-		noted := pod.DeepCopy()
-		metav1.SetMetaDataAnnotation(&noted.ObjectMeta, v1alpha1.AnnotationReplaced, why)
+		annotated := pod.DeepCopy()
+		metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationReplaced, cause)
 		// Without the note, only a text in the history is less exact.
-		_ = s.Patch(
+		_ = r.Patch(
 			ctx,
-			noted,
+			annotated,
 			client.MergeFromWithOptions(pod, client.MergeFromWithOptimisticLock{}),
 			client.FieldOwner(kube.FieldManager),
 		)
 	}
 
 	uid := pod.UID
-	err := s.Delete(ctx, pod, client.Preconditions{UID: &uid})
+	err := r.Delete(ctx, pod, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
 
-	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete",
-		"deleted pod %s to replace it: %s", pod.Name, why)
+	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete",
+		"deleted pod %s to replace it: %s", pod.Name, cause)
 	sc.Requeue(scope.AfterWrite)
 
 	return nil
@@ -434,24 +436,24 @@ func (s *Runner) deletePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod
 
 // pullDigest returns a hash of the settings with which a new pod pulls its images. It is separate from the pod's
 // digest, because a change of these settings must not restart a running server.
-func (s *Runner) pullDigest(sc *scope.Scope) string {
+func (r *Runner) pullDigest(sc *scope.Scope) string {
 	return desired.DigestOf([]any{
-		sc.Server.Spec.ImagePullSecrets, sc.Server.Spec.ImagePullPolicy, s.Settings.OperatorImage,
-		s.Settings.OperatorPullPolicy,
+		sc.Server.Spec.ImagePullSecrets, sc.Server.Spec.ImagePullPolicy, r.Settings.OperatorImage,
+		r.Settings.OperatorPullPolicy,
 	})
 }
 
 // newPodMayFixPull reports whether a pod is not running because an image pull fails, and a new pod would pull with
 // different settings. It compares digests instead of pod specs, because admission may have changed the pod.
-func (s *Runner) newPodMayFixPull(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
+func (r *Runner) newPodMayFixPull(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
 	pullFails := trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed && !workload.Runs(pod)
-	return pullFails && pod.Annotations[v1alpha1.AnnotationPullDigest] != s.pullDigest(sc)
+	return pullFails && pod.Annotations[v1alpha1.AnnotationPullDigest] != r.pullDigest(sc)
 }
 
 // MustWaitForFirstStart reports whether an outdated pod must be kept for now because its server is starting for the
 // first time. If so, it records the reason in the scope and asks for another pass.
-func (s *Runner) MustWaitForFirstStart(sc *scope.Scope, pod *corev1.Pod) bool {
-	remaining := workload.RemainingFirstStart(pod, s.Clock.Now())
+func (r *Runner) MustWaitForFirstStart(sc *scope.Scope, pod *corev1.Pod) bool {
+	remaining := workload.RemainingFirstStart(pod, r.Clock.Now())
 	if remaining > 0 {
 		sc.WhyRolloutWaits = pod.Name + " is starting for the first time"
 		sc.Requeue(remaining)

@@ -93,9 +93,9 @@ func (h history) withClaims(claims []*corev1.PersistentVolumeClaim) history {
 
 // findRecord returns the first of the PVCs' own records that names this archive.
 func (h history) findRecord(archiveID string) (record, bool) {
-	for _, own := range h.ownRecords {
-		if own.Archive == archiveID {
-			return own, true
+	for _, stored := range h.ownRecords {
+		if stored.Archive == archiveID {
+			return stored, true
 		}
 	}
 
@@ -123,7 +123,7 @@ func (h history) chooseArchive(newID string, now time.Time) choice {
 		chosen.whyNew = "these data volumes have none yet"
 	case len(latest) > 1:
 		chosen.whyNew = "the data volumes come from different archives"
-	case h.copiedArchive != "" && !h.continuesDelivered(latest[0]):
+	case h.copiedArchive != "" && !h.continuesDeliveredArchive(latest[0]):
 		chosen.whyNew = "a data volume is a copy of one of archive " + h.copiedArchive
 	case latest[0].Archive == h.contestedArchive:
 		chosen.whyNew = "another cluster writes to archive " + h.contestedArchive
@@ -143,67 +143,70 @@ func (h history) chooseArchive(newID string, now time.Time) choice {
 	return chosen
 }
 
-// countRecreations returns how many earlier resources of the same name have written to an archive.
+// countRecreations returns how often the resource was deleted and created again while it kept this archive. Each PVC
+// records such a count, with the UID of the resource that wrote it. The highest count wins.
 func (h history) countRecreations(archiveID string) int64 {
 	var count int64
 
-	for _, own := range h.ownRecords {
-		if own.Archive != archiveID {
+	for _, stored := range h.ownRecords {
+		if stored.Archive != archiveID {
 			continue
 		}
 
-		if own.Owner == h.owner {
-			count = max(count, own.Recreated)
+		if stored.Owner == h.owner {
+			count = max(count, stored.Recreated)
 		} else { // the record's owner is one more predecessor
-			count = max(count, own.Recreated+1)
+			count = max(count, stored.Recreated+1)
 		}
 	}
 
 	return count
 }
 
-// latestRecords returns one record for each archive on the PVCs that no other archive has replaced.
+// latestRecords returns the candidates for the archive to continue: one record for each archive that a PVC names. An
+// archive is left out if another PVC lists it as an earlier one.
 func (h history) latestRecords() []record {
 	var latest []record
 
-	for _, own := range h.ownRecords {
+	for _, stored := range h.ownRecords {
 		isReplaced := slices.ContainsFunc(h.ownRecords, func(other record) bool {
-			return slices.Contains(other.Earlier, own.Archive)
+			return slices.Contains(other.Earlier, stored.Archive)
 		})
-		isListed := slices.ContainsFunc(latest, func(other record) bool { return other.Archive == own.Archive })
+		isListed := slices.ContainsFunc(latest, func(other record) bool { return other.Archive == stored.Archive })
 
 		if !isReplaced && !isListed {
-			latest = append(latest, own)
+			latest = append(latest, stored)
 		}
 	}
 
-	// While the server has an archive, a volume from another history only gets its data from the running group, so that
-	// history does not count.
-	if slices.ContainsFunc(latest, h.continuesDelivered) {
-		return slices.DeleteFunc(latest, func(r record) bool { return !h.continuesDelivered(r) })
+	// If a PVC continues the archive in use, the other archives do not count. A volume that names one of them only gets
+	// its data from the running group.
+	if slices.ContainsFunc(latest, h.continuesDeliveredArchive) {
+		return slices.DeleteFunc(latest, func(r record) bool { return !h.continuesDeliveredArchive(r) })
 	}
 
 	return latest
 }
 
-// continuesDelivered reports whether the record names the archive that the instance managers have, or a
+// continuesDeliveredArchive reports whether the record names the archive that the instance managers have, or a
 // successor of it.
-func (h history) continuesDelivered(r record) bool {
+func (h history) continuesDeliveredArchive(r record) bool {
 	return h.deliveredArchive != "" &&
 		(r.Archive == h.deliveredArchive || slices.Contains(r.Earlier, h.deliveredArchive))
 }
 
-// earlierArchives lists all known archives of the server except the current one, beginning with those in first. It
-// leaves out the archive of a copied volume, which belongs to another server.
-func (h history) earlierArchives(current string, first []string) []string {
-	all := slices.Concat(first, h.statusArchives)
-	for _, own := range h.ownRecords {
-		all = append(append(all, own.Archive), own.Earlier...)
+// earlierArchives lists the server's known archives except currentArchive, without duplicates and up to a limit.
+// newestArchives come first, then those in the status, then those on the PVCs. The archive of a copied volume is left
+// out, because it belongs to another server.
+func (h history) earlierArchives(currentArchive string, newestArchives []string) []string {
+	all := slices.Concat(newestArchives, h.statusArchives)
+	for _, stored := range h.ownRecords {
+		all = append(append(all, stored.Archive), stored.Earlier...)
 	}
 
 	var earlier []string
 	for _, id := range all {
-		isEarlier := id != "" && id != current
+		isEarlier := id != "" && id != currentArchive
 		if isEarlier && !slices.Contains(earlier, id) && len(earlier) < maxEarlierArchives {
 			earlier = append(earlier, id)
 		}

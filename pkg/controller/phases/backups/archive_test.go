@@ -16,19 +16,19 @@ const a, b, fresh = "shop-aaaaaa", "shop-bbbbbb", "shop-ffffff"
 
 var now = time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 
-func annotated(text string) *corev1.PersistentVolumeClaim {
+func claimWithAnnotation(text string) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{UID: "own", Annotations: map[string]string{v1alpha1.AnnotationArchive: text}},
 	}
 }
 
-func own(archive string, earlier ...string) *corev1.PersistentVolumeClaim {
+func claimWithArchive(archive string, earlier ...string) *corev1.PersistentVolumeClaim {
 	text, _ := json.Marshal(record{Archive: archive, UID: "own", Earlier: earlier})
-	return annotated(string(text))
+	return claimWithAnnotation(string(text))
 }
 
 func copyOf(archive string) *corev1.PersistentVolumeClaim {
-	c := own(archive)
+	c := claimWithArchive(archive)
 	c.UID = "copy"
 
 	return c
@@ -67,7 +67,7 @@ func TestOneHistoryHasOneArchive(t *testing.T) {
 	t.Parallel()
 	type claims = []*corev1.PersistentVolumeClaim
 
-	empty := annotated("")
+	empty := claimWithAnnotation("")
 	for name, c := range map[string]struct {
 		claims claims
 		h      history
@@ -76,39 +76,47 @@ func TestOneHistoryHasOneArchive(t *testing.T) {
 	}{
 		"a new group": {claims: claims{empty, empty}, h: history{}, want: []string{fresh}},
 		"at rest": {
-			claims: claims{own(b, a), own(b, a)},
+			claims: claims{claimWithArchive(b, a), claimWithArchive(b, a)},
 			h:      history{deliveredArchive: b, statusArchives: []string{b, a}},
 			want:   []string{b, a},
 		},
 		"recreated on its volumes": {
-			claims: claims{own(b, a), own(b, a)},
+			claims: claims{claimWithArchive(b, a), claimWithArchive(b, a)},
 			h:      history{},
 			want:   []string{b, a},
 		},
-		"recreated with one more replica": {claims: claims{own(a), empty}, h: history{}, want: []string{a}},
+		"recreated with one more replica": {
+			claims: claims{claimWithArchive(a), empty},
+			h:      history{},
+			want:   []string{a},
+		},
 		"created on copies": {
 			claims: claims{copyOf(a), copyOf(a)},
 			h:      history{},
 			want:   []string{fresh},
 		},
 		"recreated on a copy and its own": {
-			claims: claims{copyOf(a), own(a)},
+			claims: claims{copyOf(a), claimWithArchive(a)},
 			h:      history{},
 			want:   []string{fresh, a},
 		},
 		"recreated on two histories": {
-			claims: claims{own(a), own(b)},
+			claims: claims{claimWithArchive(a), claimWithArchive(b)},
 			h:      history{},
 			want:   []string{fresh, a, b},
 		},
-		"a replaced volume": {claims: claims{empty, own(a)}, h: history{deliveredArchive: a}, want: []string{a}},
+		"a replaced volume": {
+			claims: claims{empty, claimWithArchive(a)},
+			h:      history{deliveredArchive: a},
+			want:   []string{a},
+		},
 		"a copy joins a running group": {
-			claims: claims{copyOf(b), own(a)},
+			claims: claims{copyOf(b), claimWithArchive(a)},
 			h:      history{deliveredArchive: a},
 			want:   []string{a},
 		},
 		"an old volume joins": {
-			claims: claims{own(b), own(a)},
+			claims: claims{claimWithArchive(b), claimWithArchive(a)},
 			h:      history{deliveredArchive: a},
 			want:   []string{a, b},
 		},
@@ -124,27 +132,27 @@ func TestOneHistoryHasOneArchive(t *testing.T) {
 			want:   []string{fresh, b, a},
 		},
 		"another cluster writes": {
-			claims: claims{own(a), own(a)},
+			claims: claims{claimWithArchive(a), claimWithArchive(a)},
 			h:      history{deliveredArchive: a, contestedArchive: a},
 			want:   []string{fresh, a},
 		},
 		"the new archive is on one PVC": {
-			claims: claims{own(a), own(b, a)},
+			claims: claims{claimWithArchive(a), claimWithArchive(b, a)},
 			h:      history{deliveredArchive: a, contestedArchive: a},
 			want:   []string{b, a},
 		},
 		"a complaint about the previous one": {
-			claims: claims{own(b, a)},
+			claims: claims{claimWithArchive(b, a)},
 			h:      history{deliveredArchive: b, contestedArchive: a},
 			want:   []string{b, a},
 		},
 		"records that replace each other": {
-			claims: claims{own(a, b), own(b, a)},
+			claims: claims{claimWithArchive(a, b), claimWithArchive(b, a)},
 			h:      history{},
 			want:   []string{fresh, a, b},
 		},
 		"a path instead of an archive": {
-			claims: claims{own("../other-aaaaaa")},
+			claims: claims{claimWithArchive("../other-aaaaaa")},
 			h:      history{},
 			want:   []string{fresh},
 		},

@@ -22,33 +22,33 @@ import (
 // ensureArchive chooses the server's archive, records it in an annotation of each data PVC, and returns the record. A
 // new archive counts only once a PVC has it. Until then, and after a failed read, the result is the archive that the
 // instance managers already have if that can continue, and otherwise empty.
-func (k *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, known history) (record, error) {
+func (r *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, archives history) (record, error) {
 	newID := archive.NewID(sc.Server.Name)
-	now := k.Clock.Now()
+	now := r.Clock.Now()
 
-	claims, err := readClaims(ctx, k.Client, sc.Server)
+	claims, err := readClaims(ctx, r.Client, sc.Server)
 	if err == nil && len(claims) == len(sc.Server.Replicas) {
-		chosen := known.withClaims(claims).chooseArchive(newID, now)
-		if chosen.Archive == known.deliveredArchive && len(claimsWithoutRecord(claims, chosen.record)) == 0 {
+		chosen := archives.withClaims(claims).chooseArchive(newID, now)
+		if chosen.Archive == archives.deliveredArchive && len(claimsWithoutRecord(claims, chosen.record)) == 0 {
 			return chosen.record, nil
 		}
 	}
 
 	// Something must change, and a stale cache must not decide that.
-	if claims, err = readClaims(ctx, k.Live, sc.Server); err != nil {
+	if claims, err = readClaims(ctx, r.Live, sc.Server); err != nil {
 		return record{
-			Archive:   known.deliveredArchive,
-			Recreated: known.deliveredRecreated,
-			Earlier:   known.earlierArchives(known.deliveredArchive, nil),
+			Archive:   archives.deliveredArchive,
+			Recreated: archives.deliveredRecreated,
+			Earlier:   archives.earlierArchives(archives.deliveredArchive, nil),
 		}, err
 	}
 
-	known = known.withClaims(claims)
-	chosen := known.chooseArchive(newID, now)
+	archives = archives.withClaims(claims)
+	chosen := archives.chooseArchive(newID, now)
 
 	var errs []error
 	for _, claim := range claimsWithoutRecord(claims, chosen.record) {
-		errs = append(errs, k.writeRecord(ctx, sc, claim, chosen.record))
+		errs = append(errs, r.writeRecord(ctx, sc, claim, chosen.record))
 	}
 
 	err = errors.Join(errs...)
@@ -58,7 +58,7 @@ func (k *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, known h
 
 	if !slices.ContainsFunc(claims, chosen.isRecordedOn) { // no write has succeeded
 		sc.Requeue(scope.AfterWrite)
-		delivered, _ := known.findRecord(known.deliveredArchive)
+		delivered, _ := archives.findRecord(archives.deliveredArchive)
 
 		return delivered, err
 	}
@@ -68,7 +68,7 @@ func (k *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, known h
 		eventType = corev1.EventTypeWarning
 	}
 
-	k.Event(sc.Resource, eventType, v1alpha1.EventArchiveStarted, "Backup",
+	r.Event(sc.Resource, eventType, v1alpha1.EventArchiveStarted, "Backup",
 		"started archive %s, because %s; every database gets a full backup", chosen.Archive, chosen.whyNew)
 
 	return chosen.record, err
@@ -102,8 +102,9 @@ func readClaims(
 	return claims, nil
 }
 
-// writeRecord annotates a PVC if it has not changed since it was read. It updates claim only on success.
-func (k *Reconciler) writeRecord(
+// writeRecord stores the chosen archive in an annotation of a data PVC, and on success updates claim too. If the PVC
+// has changed or vanished since it was read, it asks for another pass and returns nil.
+func (r *Reconciler) writeRecord(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
@@ -118,7 +119,7 @@ func (k *Reconciler) writeRecord(
 	annotated := claim.DeepCopy()
 	metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationArchive, string(text))
 
-	err = k.Patch(
+	err = r.Patch(
 		ctx,
 		annotated,
 		client.MergeFromWithOptions(claim, client.MergeFromWithOptimisticLock{}),

@@ -16,9 +16,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// applyCredentials fills the Secret <name>-backup, unless that name belongs to a user's Secret.
-func (k *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, credentials backup.Credentials) error {
-	manifestKey, err := k.manifestKey(ctx, sc.Server)
+// applyCredentials writes the store's credentials and the manifest key into the Secret <name>-backup, which the pods
+// mount. It returns a [SpecError] if a user's Secret has that name.
+func (r *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, credentials backup.Credentials) error {
+	manifestKey, err := r.readOrCreateManifestKey(ctx, sc.Server)
 	if err != nil {
 		return err
 	}
@@ -40,7 +41,7 @@ func (k *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, cred
 		return errNameTaken
 	}
 
-	if owned, err := k.ApplyIfOwned(ctx, want); err != nil || owned {
+	if owned, err := r.ApplyIfOwned(ctx, want); err != nil || owned {
 		return err
 	}
 
@@ -50,8 +51,8 @@ func (k *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, cred
 // Deliver makes the kubelet hand a changed policy or changed credentials to the pods at once, and deletes credentials
 // that no policy needs. It changes an annotation of each pod, because that makes the kubelet refresh the pod's files.
 // It acts on what the cache shows: a change that has reached this process has also been sent to the kubelets.
-func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
-	delivered, err := readDeliveredConfig(ctx, k.Client, sc.Server)
+func (r *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
+	delivered, err := readDeliveredConfig(ctx, r.Client, sc.Server)
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
@@ -66,7 +67,7 @@ func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 	var secret corev1.Secret
 
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.BackupSecretName(sc.Server.Name)}
-	if err := k.Get(ctx, key, &secret); client.IgnoreNotFound(err) != nil {
+	if err := r.Get(ctx, key, &secret); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read Secret %s: %w", key.Name, err)
 	}
 
@@ -80,7 +81,7 @@ func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 			metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationBackupRevision, revision)
 		}
 
-		k.WriteMetadata(ctx, sc, "pod", before, pod)
+		r.WriteMetadata(ctx, sc, "pod", before, pod)
 	}
 
 	credentialsNeeded := isManaged(policy) || sc.Server.Spec.Backup.Managed()
@@ -88,7 +89,7 @@ func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 		return nil
 	}
 
-	err = k.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID})
+	err = r.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete Secret %s: %w", key.Name, err)
 	}

@@ -37,8 +37,8 @@ type finding struct {
 }
 
 // precedenceRank returns the position of the finding's reason in reasonPrecedence. Notes come last.
-func (x finding) precedenceRank() int {
-	if i := slices.Index(reasonPrecedence, x.reason); i >= 0 {
+func (f finding) precedenceRank() int {
+	if i := slices.Index(reasonPrecedence, f.reason); i >= 0 {
 		return i
 	}
 
@@ -47,53 +47,53 @@ func (x finding) precedenceRank() int {
 
 // totals adds up the summaries of all instance managers.
 type totals struct {
-	// databases counts the databases to back up, and waiting those that have no full backup yet.
-	databases, waiting int
+	// databases counts the databases to back up, and withoutFullBackup those that have no full backup yet.
+	databases, withoutFullBackup int
 	// moreProblems counts the problems that the summaries leave out.
 	moreProblems int
-	// lastFull is the oldest of the summaries' times of the last full backup.
-	lastFull time.Time
-	// whyUnknown says why the primary's summary proves nothing, or is "".
+	// oldestLastFull is the oldest of the summaries' times of the last full backup.
+	oldestLastFull time.Time
+	// whyHealthIsUnknown says why the primary's summary proves nothing, or is "".
 	whyUnknown string
-	// unchecked lists the replicas without a usable summary.
-	unchecked []string
+	// uncheckedReplicas lists the replicas without a usable summary.
+	uncheckedReplicas []string
 }
 
-// healthReport returns the conditions and status.backup. No text contains an age, or a time that changes with each log
-// backup, because each change is a write of the status.
+// healthReport returns the backup conditions and status.backup. Their texts contain no age and no time of a log backup,
+// because every change of a text causes a write of the status.
 func (f facts) healthReport() scope.BackupReport {
-	before := f.server.Status()
+	oldStatus := f.server.Status()
 	sums := f.sumSummaries()
 	findings := f.collectFindings()
-	previous := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionBackupsHealthy)
+	oldCondition := meta.FindStatusCondition(oldStatus.Conditions, v1alpha1.ConditionBackupsHealthy)
 
-	healthy := f.healthyCondition(sums, findings)
-	report := scope.BackupReport{Status: f.backupStatus(sums, findings, before.Backup)}
+	condition := f.healthyCondition(sums, findings)
+	report := scope.BackupReport{Status: f.backupStatus(sums, findings, oldStatus.Backup)}
 
-	isUnknown := healthy.Status == metav1.ConditionUnknown
-	if isUnknown && previous == nil && !f.backupsWanted() {
+	isUnknown := condition.Status == metav1.ConditionUnknown
+	if isUnknown && oldCondition == nil && !f.backupsWanted() {
 		// Without a policy, the condition begins with the first report, which older instance managers never send.
 		return report
 	}
 
 	// A problem is not solved just because it cannot be checked, so it stays while no primary responds.
-	wasUnhealthy := previous != nil && previous.Status == metav1.ConditionFalse
+	wasUnhealthy := oldCondition != nil && oldCondition.Status == metav1.ConditionFalse
 	primaryIsDown := f.respondingPrimary() == nil && scope.HasStarted(f.server)
 	if isUnknown && wasUnhealthy && primaryIsDown {
-		healthy = *previous
-		report.Status = f.backupStatus(sums, nil, before.Backup)
+		condition = *oldCondition
+		report.Status = f.backupStatus(sums, nil, oldStatus.Backup)
 
-		if before.Backup != nil {
+		if oldStatus.Backup != nil {
 			report.Status = cmp.Or(report.Status, &v1alpha1.BackupStatus{})
-			report.Status.Problems = before.Backup.Problems
+			report.Status.Problems = oldStatus.Backup.Problems
 		}
 	}
 
-	healthy.Type = v1alpha1.ConditionBackupsHealthy
-	report.Conditions = append(f.databasesBackedUp(sums, healthy), healthy)
+	condition.Type = v1alpha1.ConditionBackupsHealthy
+	report.Conditions = append(f.databasesBackedUpCondition(sums, condition), condition)
 
 	if f.backupsWanted() && scope.HasStarted(f.server) {
-		failing := healthy.Reason == v1alpha1.ReasonBackupsFailing || sums.whyUnknown != ""
+		failing := condition.Reason == v1alpha1.ReasonBackupsFailing || sums.whyUnknown != ""
 		report.Failing = &failing
 	}
 
@@ -103,8 +103,9 @@ func (f facts) healthReport() scope.BackupReport {
 // backupsWanted reports whether the operator takes the backups, or is asked to.
 func (f facts) backupsWanted() bool { return isManaged(f.Policy) || f.server.Spec.Backup.Managed() }
 
+// sumSummaries adds up the backup summaries of all data replicas, and lists the replicas that have none.
 func (f facts) sumSummaries() totals {
-	sums := totals{whyUnknown: f.whyUnknown()}
+	sums := totals{whyUnknown: f.whyHealthIsUnknown()}
 	for _, replica := range f.dataReplicas() {
 		summary := f.summaryOf(replica)
 		if summary != nil {
@@ -112,22 +113,24 @@ func (f facts) sumSummaries() totals {
 		}
 
 		if summary == nil || !summary.Known {
-			sums.unchecked = append(sums.unchecked, replica.Name)
+			sums.uncheckedReplicas = append(sums.uncheckedReplicas, replica.Name)
 			continue
 		}
 
 		sums.databases += summary.Databases
-		sums.waiting += summary.Waiting
-		if !summary.LastFull.IsZero() && (sums.lastFull.IsZero() || summary.LastFull.Before(sums.lastFull)) {
-			sums.lastFull = summary.LastFull
+		sums.withoutFullBackup += summary.Waiting
+		if !summary.LastFull.IsZero() &&
+			(sums.oldestLastFull.IsZero() || summary.LastFull.Before(sums.oldestLastFull)) {
+			sums.oldestLastFull = summary.LastFull
 		}
 	}
 
 	return sums
 }
 
-// whyUnknown says why the absence of problems does not prove that the backups work, or returns "".
-func (f facts) whyUnknown() string {
+// whyHealthIsUnknown returns why the operator cannot tell whether the backups work, or "". It can tell once the primary
+// has checked its databases under the current policy.
+func (f facts) whyHealthIsUnknown() string {
 	primary := f.respondingPrimary()
 	switch {
 	case f.backupsWanted() && !isManaged(f.Policy):
@@ -160,8 +163,9 @@ func (f facts) hasGroupDatabaseToBackUp(replica *ag.Replica) bool {
 	})
 }
 
-// serverWideProblemSuffix returns the first problem that concerns all databases, as the end of a sentence, or "". A
-// store that fails is only a note at first, so the condition would otherwise not mention it.
+// serverWideProblemSuffix returns ": " and the summary's first problem that is not about a single database, or "". An
+// example is a store that fails. At first that is only a note, which the condition BackupsHealthy would not show
+// otherwise.
 func serverWideProblemSuffix(summary *backup.Summary) string {
 	for _, problem := range summary.Problems {
 		if problem.Database == "" {
@@ -257,7 +261,7 @@ func reasonOf(severity backup.Severity) string {
 		return v1alpha1.ReasonBackupsMissing
 	case backup.SeverityConflict:
 		return v1alpha1.ReasonBackupConflict
-	case backup.SeverityFailing:
+	case backup.SeverityFailing: // see below
 	}
 
 	return v1alpha1.ReasonBackupsFailing // an unknown severity, from a later release, also counts as a failure
@@ -270,7 +274,7 @@ func (f facts) healthyCondition(sums totals, findings []finding) metav1.Conditio
 		return newCondition(metav1.ConditionFalse, findings[0].reason, allProblems(findings, sums.moreProblems))
 	case sums.whyUnknown != "":
 		return newCondition(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, sums.whyUnknown)
-	case isManaged(f.Policy) && sums.waiting > 0:
+	case isManaged(f.Policy) && sums.withoutFullBackup > 0:
 		return newCondition(metav1.ConditionUnknown, v1alpha1.ReasonFirstBackupPending, f.missingFullBackupsText(sums))
 	}
 
@@ -287,14 +291,15 @@ func (f facts) healthyCondition(sums totals, findings []finding) metav1.Conditio
 		message = "the operator takes no backups, and no transaction log is filling for lack of them"
 	}
 
-	if len(sums.unchecked) > 0 {
-		message += "; databases outside the group are not checked on " + strings.Join(sums.unchecked, ", ")
+	if len(sums.uncheckedReplicas) > 0 {
+		message += "; databases outside the group are not checked on " + strings.Join(sums.uncheckedReplicas, ", ")
 	}
 
 	return newCondition(metav1.ConditionTrue, v1alpha1.ReasonAsExpected, message)
 }
 
-// unprovenDatabasesSuffix names the databases that the restore tests have left out so far.
+// unprovenDatabasesSuffix returns the end of a message that names the databases which no restore test has proven, or ""
+// if there are none.
 func unprovenDatabasesSuffix(tests *v1alpha1.RestoreTestStatus) string {
 	var names []string
 	for _, proof := range tests.Proofs() {
@@ -316,12 +321,12 @@ func newCondition(status metav1.ConditionStatus, reason, message string) metav1.
 
 func (f facts) missingFullBackupsText(sums totals) string {
 	return fmt.Sprintf("%d of %d databases without a full backup in %s yet",
-		sums.waiting, sums.databases, f.Policy.Store.Host())
+		sums.withoutFullBackup, sums.databases, f.Policy.Store.Host())
 }
 
-// allProblems returns one line for each finding that is not a note, up to a limit. more counts the problems that the
-// instance managers have already left out.
-func allProblems(findings []finding, more int) string {
+// allProblems returns the message of the condition BackupsHealthy: one line for each problem, up to a limit.
+// omittedCount is the number of problems that the instance managers have already left out of their summaries.
+func allProblems(findings []finding, omittedCount int) string {
 	var lines []string
 	for _, problem := range findings {
 		line := withRemedy(problem.Message, problem.Remedy)
@@ -334,40 +339,41 @@ func allProblems(findings []finding, more int) string {
 		case len(lines) < backup.MaxProblems:
 			lines = append(lines, line)
 		default:
-			more++
+			omittedCount++
 		}
 	}
 
-	if more > 0 {
+	if omittedCount > 0 {
 		lines = append(lines, "there are more problems")
 	}
 
 	return strings.Join(lines, "\n")
 }
 
-// databasesBackedUp returns the condition DatabasesBackedUp for managed backups. It returns nothing if the condition is
-// left to SQL Server's own backup history. That history is less exact: it counts a backup that never reached the
-// store, and misses one that the schedule lets become older than a week.
-func (f facts) databasesBackedUp(sums totals, healthy metav1.Condition) []metav1.Condition {
+// databasesBackedUpCondition returns the condition DatabasesBackedUp, which says whether the store has a full backup of
+// every database. It returns nil if the instance managers cannot tell, and SQL Server's own backup history then
+// decides. That history is less exact: it counts a backup that never reached the store, and ignores one that is older
+// than a week.
+func (f facts) databasesBackedUpCondition(sums totals, healthy metav1.Condition) []metav1.Condition {
 	primary := f.respondingPrimary()
 	if !isManaged(f.Policy) || primary == nil || primary.Manager.Level < ag.LevelBackups {
 		return nil
 	}
 
 	failingForLong := healthy.Reason == v1alpha1.ReasonBackupsFailing &&
-		f.now.Sub(sums.lastFull) > objectsync.RecentBackup
+		f.now.Sub(sums.oldestLastFull) > objectsync.RecentBackup
 
 	var condition metav1.Condition
 	switch {
 	case sums.whyUnknown != "":
 		condition = newCondition(metav1.ConditionUnknown, v1alpha1.ReasonBackupsUnknown, sums.whyUnknown)
-	case sums.waiting > 0:
+	case sums.withoutFullBackup > 0:
 		condition = newCondition(
 			metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing, f.missingFullBackupsText(sums),
 		)
 	case sums.databases > 0 && failingForLong:
 		condition = newCondition(metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing,
-			"a database has no full backup in "+f.Policy.Store.Host()+" after "+humanize.RFC3339(sums.lastFull))
+			"a database has no full backup in "+f.Policy.Store.Host()+" after "+humanize.RFC3339(sums.oldestLastFull))
 	case sums.databases == 0 || len(f.Policy.Excluded) > 0:
 		return nil // only the history knows about the backups of excluded databases
 	default:
@@ -381,9 +387,9 @@ func (f facts) databasesBackedUp(sums totals, healthy metav1.Condition) []metav1
 }
 
 // backupStatus returns status.backup, or nil if there is nothing to say.
-func (f facts) backupStatus(sums totals, findings []finding, before *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
+func (f facts) backupStatus(sums totals, findings []finding, oldStatus *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
 	status := &v1alpha1.BackupStatus{}
-	before = cmp.Or(before, &v1alpha1.BackupStatus{})
+	oldStatus = cmp.Or(oldStatus, &v1alpha1.BackupStatus{})
 
 	for _, problem := range findings[:min(len(findings), backup.MaxProblems)] {
 		status.Problems = append(status.Problems, problem.BackupProblem)
@@ -395,18 +401,19 @@ func (f facts) backupStatus(sums totals, findings []finding, before *v1alpha1.Ba
 		status.EarlierArchives = f.Earlier
 	case f.backupsWanted():
 		// The status keeps these archives, because it may be the only record of them if the PVCs are gone.
-		status.Archive = before.Archive
-		status.EarlierArchives = before.EarlierArchives
+		status.Archive = oldStatus.Archive
+		status.EarlierArchives = oldStatus.EarlierArchives
 	case len(status.Problems) == 0:
 		return nil
 	}
 
-	everyDatabaseHasFull := isManaged(f.Policy) && sums.waiting == 0 && !sums.lastFull.IsZero()
+	// While the health is unknown, the time of the last full backup stays as it was for the same archive.
+	everyDatabaseHasFull := isManaged(f.Policy) && sums.withoutFullBackup == 0 && !sums.oldestLastFull.IsZero()
 	switch {
-	case sums.whyUnknown != "" && status.Archive == before.Archive:
-		status.LastFullTime = before.LastFullTime
+	case sums.whyUnknown != "" && status.Archive == oldStatus.Archive:
+		status.LastFullTime = oldStatus.LastFullTime
 	case sums.whyUnknown == "" && everyDatabaseHasFull:
-		status.LastFullTime = new(metav1.NewTime(sums.lastFull.Truncate(time.Second)))
+		status.LastFullTime = new(metav1.NewTime(sums.oldestLastFull.Truncate(time.Second)))
 	}
 
 	return status

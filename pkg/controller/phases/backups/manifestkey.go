@@ -13,13 +13,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 )
 
-// manifestKey returns the key that the Secret <name>-backup has, or else a new one. It is derived from no password or
-// certificate, so that no rotation changes it.
-func (k *Reconciler) manifestKey(ctx context.Context, server desired.Server) (backup.ManifestKey, error) {
+// readOrCreateManifestKey returns the manifest key from the Secret <name>-backup, or a new random one if there is none
+// yet. The key is not derived from a password or certificate, so that rotating those does not change it.
+func (r *Reconciler) readOrCreateManifestKey(ctx context.Context, server desired.Server) (backup.ManifestKey, error) {
 	name := client.ObjectKey{Namespace: server.Namespace, Name: v1alpha1.BackupSecretName(server.Name)}
 
 	// The cache may not show a key that the last pass has written.
-	for _, reader := range []client.Reader{k.Client, k.Live} {
+	for _, reader := range []client.Reader{r.Client, r.Live} {
 		var secret corev1.Secret
 		if err := reader.Get(ctx, name, &secret); client.IgnoreNotFound(err) != nil {
 			return "", fmt.Errorf("read Secret %s: %w", name.Name, err)

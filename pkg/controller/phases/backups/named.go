@@ -27,8 +27,10 @@ func (p *progress) namedTask() *ag.NamedBackupTask {
 	}
 }
 
-// nameRefusal returns why the backup name in the request cannot be used, or two empty strings.
-func (p *progress) nameRefusal(f facts) (reason, why string) {
+// nameRefusal checks the part of a request that concerns a named backup: its kind, the name, the date until which it is
+// kept, and that all instance managers support names. It returns the reason and the message for refusing the request,
+// or two empty strings.
+func (p *progress) nameRefusal(f facts) (reason, message string) {
 	task := p.namedTask()
 	switch err := backup.CheckName(p.request.Backup.Name); {
 	case task == nil && p.request.Backup == (v1alpha1.NamedBackupRequest{}):
@@ -55,9 +57,10 @@ func (p *progress) nameRefusal(f facts) (reason, why string) {
 	return "", ""
 }
 
-// awaitedManager returns the instance manager that a named backup waits for, as the end of a sentence, or "". Each
-// pod's manager must respond once, so that its version is known. awaitedManager records those that have.
-func (p *progress) awaitedManager(f facts) string {
+// trackManagerResponses records which instance managers have responded during a request for a named backup. Each must
+// respond once to show its version, because an older one would let the named backup expire. The result completes the
+// sentence "waiting ...", and is "" if nothing is awaited.
+func (p *progress) trackManagerResponses(f facts) string {
 	if p.request.Kind != v1alpha1.RequestNamedBackup {
 		return ""
 	}
@@ -80,6 +83,8 @@ func (p *progress) awaitedManager(f facts) string {
 	return awaited
 }
 
+// namedBackupDoneText returns the message for a named backup that was taken or released. An empty database stands for
+// all databases.
 func namedBackupDoneText(task *ag.NamedBackupTask, database, replica string) string {
 	if task.Release {
 		return "backup " + task.Name + " is released; its files now expire like those of any other backup"

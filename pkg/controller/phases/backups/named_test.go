@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func withName() (facts, *progress) {
+func newNamedBackupRequest() (facts, *progress) {
 	f := backedUp()
-	p := requested("")
+	p := newBackupRequest("")
 
 	for i := range f.Replicas {
 		f.Replicas[i].Manager.Level, f.Replicas[i].Pod.Exists = ag.LevelNamedBackups, true
@@ -56,7 +56,7 @@ func TestANamedBackupIsNotTakenInDoubt(t *testing.T) {
 			says:   "named-backup",
 		},
 	} {
-		f, p := withName()
+		f, p := newNamedBackupRequest()
 		c.change(f, &p.request)
 
 		if asked := p.round(f, ag.TaskDone); asked != nil {
@@ -69,7 +69,7 @@ func TestANamedBackupIsNotTakenInDoubt(t *testing.T) {
 
 func TestANamedBackupGoesToTheNextPrimaryAlone(t *testing.T) {
 	t.Parallel()
-	f, p := withName()
+	f, p := newNamedBackupRequest()
 	p.round(f, ag.TaskRunning)
 
 	f.Primary, f.Epoch, f.Replicas[0].Manager, f.of(2).Databases = "shop-1", 5, ag.ManagerStatus{}, 1

@@ -61,8 +61,8 @@ type facts struct {
 	now    time.Time
 }
 
-// summaryOf returns the backup summary of a replica's instance manager, or nil if it has none for the current policy.
-// Only the primary reports on the group's databases, so these are removed from the summary of any other replica.
+// summaryOf returns the backup summary of a replica's instance manager, or nil if it has none for the current policy. A
+// secondary's summary is cut down to its databases outside the group, because the primary reports on the others.
 func (f facts) summaryOf(replica *ag.Replica) *backup.Summary {
 	summary := replica.Manager.Archive
 	if replica.Manager.Reach != ag.ReachOK || summary == nil || !f.matchesPolicy(summary) {
@@ -96,32 +96,32 @@ func (f facts) matchesPolicy(summary *backup.Summary) bool {
 	return summary.Store == "" || summary.Store == f.Policy.Store.Host()
 }
 
-// Observe returns the state of the backups for the status, and advances a backup request. It waits for nothing. current
-// is the resource as this pass has read it, which is newer than the scope's if that is from an earlier pass.
-func (k *Reconciler) Observe(
+// Observe returns the state of the backups for the status, and advances a backup request without waiting for it.
+// latestServer is the resource as this pass has read it. The copy in the scope can be from an earlier pass.
+func (r *Reconciler) Observe(
 	ctx context.Context,
 	sc *scope.Scope,
-	current desired.Server,
+	latestServer desired.Server,
 	view View,
 ) scope.BackupReport {
 	if sc.Backup == nil {
-		return scope.BackupReport{Status: current.Status().Backup}
+		return scope.BackupReport{Status: latestServer.Status().Backup}
 	}
 
-	observed := facts{Backup: *sc.Backup, View: view, server: current, paused: sc.Paused, now: k.Clock.Now()}
+	observed := facts{Backup: *sc.Backup, View: view, server: latestServer, paused: sc.Paused, now: r.Clock.Now()}
 
 	// If another cluster writes to the archive, the next pass starts a new one.
 	mayStartArchive := isManaged(observed.Policy) && !sc.Paused
 	for _, replica := range view.dataReplicas() {
 		if summary := observed.summaryOf(replica); summary != nil && summary.NeedsNewArchive && mayStartArchive {
-			k.withState(current, func(state *serverState) { state.contestedArchive = summary.Archive })
+			r.withState(latestServer, func(state *serverState) { state.contestedArchive = summary.Archive })
 			sc.Requeue(scope.AfterWrite)
 		}
 	}
 
 	report := observed.healthReport()
 
-	report.Answer = k.advanceRequest(ctx, sc, observed)
+	report.Answer = r.advanceRequest(ctx, sc, observed)
 	if report.Answer != nil && report.Answer.Result == v1alpha1.RequestRunning {
 		sc.Requeue(taskPollInterval)
 	}

@@ -51,7 +51,8 @@ type taskCall struct {
 	task ag.Task
 }
 
-// recordAnswer records an answer.
+// recordAnswer stores an instance manager's latest answer about a task. If the task's state has changed, it also notes
+// the time, from which timeouts are measured.
 func (p *progress) recordAnswer(key taskKey, answer ag.TaskAnswer, now time.Time) {
 	task := p.tasks[key]
 	if task.answer.State != answer.State {
@@ -68,16 +69,16 @@ func (p *progress) nextStep(f facts) (v1alpha1.LastRequestStatus, []taskCall) {
 		return *p.result, nil
 	}
 
-	if reason, why := f.whyRefused(); why != "" {
-		return p.finishRequest(f, v1alpha1.RequestRefused, reason, why), nil
+	if reason, message := f.whyRefused(); message != "" {
+		return p.finishRequest(f, v1alpha1.RequestRefused, reason, message), nil
 	}
 
-	if reason, why := p.nameRefusal(f); why != "" {
-		return p.finishRequest(f, v1alpha1.RequestRefused, reason, why), nil
+	if reason, message := p.nameRefusal(f); message != "" {
+		return p.finishRequest(f, v1alpha1.RequestRefused, reason, message), nil
 	}
 
 	obstacle := f.whatRequestAwaits()
-	awaitedManager := p.awaitedManager(f) // called in any case, because it records the managers that respond
+	awaitedManager := p.trackManagerResponses(f) // called in any case, because it records the managers that respond
 	if awaited := cmp.Or(obstacle, awaitedManager); awaited != "" {
 		return p.newStatus(v1alpha1.RequestRunning, "waiting "+awaited), nil
 	}
@@ -134,6 +135,7 @@ func (p *progress) followTasks(f facts) (v1alpha1.LastRequestStatus, []taskCall)
 	return p.finishRequest(f, v1alpha1.RequestDone, "", f.doneText(p.request.Target)), nil
 }
 
+// newStatus returns status.lastRequest for this backup request, with the given result and message.
 func (p *progress) newStatus(result, message string) v1alpha1.LastRequestStatus {
 	return v1alpha1.LastRequestStatus{
 		ID:      p.request.ID,
@@ -154,17 +156,17 @@ func (p *progress) finishRequest(f facts, result, reason, message string) v1alph
 	return final
 }
 
-// callFor returns the task for a replica. The ID of the primary's task contains the epoch, so that an answer from
-// before a role change is never mistaken for the current one.
-func (p *progress) callFor(f facts, r *ag.Replica) taskCall {
+// callFor returns the backup task to send to a replica for this request. The ID of the primary's task contains the
+// epoch, so that an answer from before a role change is never mistaken for the current one.
+func (p *progress) callFor(f facts, replica *ag.Replica) taskCall {
 	id := "backup/" + p.request.ID
-	if r.Name == f.Primary {
+	if replica.Name == f.Primary {
 		id = fmt.Sprintf("%s/%d", id, f.Epoch)
 	}
 
 	return taskCall{
-		key: taskKey{replica: r.Name, nonce: r.Manager.Nonce, task: id},
-		pod: r.Pod,
+		key: taskKey{replica: replica.Name, nonce: replica.Manager.Nonce, task: id},
+		pod: replica.Pod,
 		task: ag.Task{
 			ID:     id,
 			Kind:   ag.TaskBackup,
@@ -175,8 +177,9 @@ func (p *progress) callFor(f facts, r *ag.Replica) taskCall {
 	}
 }
 
-// whyRefused says why no backup can be taken until a person acts.
-func (f facts) whyRefused() (reason, why string) {
+// whyRefused returns the reason and the message for refusing a backup request, because backups are not set up or an
+// instance manager is too old. It returns two empty strings if a backup can be taken.
+func (f facts) whyRefused() (reason, message string) {
 	switch {
 	case !f.server.Spec.Backup.Managed():
 		return v1alpha1.ReasonBackupsNotManaged, "the operator takes no backups of " + f.server.Name +
@@ -194,7 +197,8 @@ func (f facts) whyRefused() (reason, why string) {
 	return "", ""
 }
 
-// whatRequestAwaits says what the request is waiting for, or returns "".
+// whatRequestAwaits returns what keeps a backup request from starting, as the end of the sentence "waiting ...". It
+// returns "" if the request can start.
 func (f facts) whatRequestAwaits() string {
 	primary := f.respondingPrimary()
 	switch {
@@ -213,9 +217,9 @@ func (f facts) whatRequestAwaits() string {
 	return ""
 }
 
-// responsibleReplicas returns the replicas that back up the database, or any database if the name is "". A secondary is
-// responsible only for its databases outside the group. If no replica has the database, the result is the primary,
-// whose task then reports that.
+// responsibleReplicas returns the replicas that must take a requested backup. An empty database stands for all
+// databases. The primary backs up every database that it has, and a secondary only those outside the group. An unknown
+// database goes to the primary, whose task then reports the error.
 func (f facts) responsibleReplicas(database string) []*ag.Replica {
 	primary := f.respondingPrimary()
 	hasDatabase := func(replica *ag.Replica) bool {
@@ -256,7 +260,9 @@ func (f facts) doneText(database string) string {
 
 	text += " that is online and not excluded"
 
-	unchecked := slices.DeleteFunc(f.sumSummaries().unchecked, func(name string) bool { return name == f.Primary })
+	unchecked := slices.DeleteFunc(f.sumSummaries().uncheckedReplicas, func(name string) bool {
+		return name == f.Primary
+	})
 	if len(unchecked) > 0 {
 		text += ", except any outside the group on " + strings.Join(unchecked, ", ") + ", from which there is no report"
 	}

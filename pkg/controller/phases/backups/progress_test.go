@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func requested(database string) *progress {
+func newBackupRequest(database string) *progress {
 	return &progress{
 		request: v1alpha1.Request{ID: "b1", Kind: v1alpha1.RequestBackup, Target: database},
 		tasks:   map[taskKey]taskState{},
@@ -54,7 +54,7 @@ func TestARequestGoesToTheManagersThatHaveItsDatabases(t *testing.T) {
 	} {
 		f := backedUp()
 
-		p := requested(database)
+		p := newBackupRequest(database)
 		f.of(2).Databases, f.Replicas[2].Local.UserDatabases = 1, []ag.UserDatabase{
 			{Name: "orders", InGroup: true},
 			{Name: "local"},
@@ -77,7 +77,7 @@ func TestARequestGoesToTheManagersThatHaveItsDatabases(t *testing.T) {
 func TestARequestContinuesOnTheNextPrimary(t *testing.T) {
 	t.Parallel()
 	f := backedUp()
-	p := requested("")
+	p := newBackupRequest("")
 	p.round(f, ag.TaskFailed) // canceled, before the operator sees why
 	expect(t, p, f, v1alpha1.RequestRunning, "403")
 	f.RoleChanging = true
@@ -100,7 +100,7 @@ func TestAFailureIsFinalOnceTheServersStayAsTheyAre(t *testing.T) {
 		ag.TaskRefused: refusalTimeout,
 	} {
 		f := backedUp()
-		p := requested("")
+		p := newBackupRequest("")
 		p.round(f, state)
 
 		f.now = now.Add(after - time.Second)
@@ -140,7 +140,7 @@ func TestARequestThatCannotBeCarriedOutSaysWhy(t *testing.T) {
 		{change: func(f *facts) { f.paused = true }, result: v1alpha1.RequestRunning, says: "resumed"},
 	} {
 		f := backedUp()
-		p := requested("")
+		p := newBackupRequest("")
 		c.change(&f)
 
 		if asked := p.round(f, ag.TaskDone); asked != nil {
@@ -154,7 +154,7 @@ func TestARequestThatCannotBeCarriedOutSaysWhy(t *testing.T) {
 func TestAWrongRequestIsRefusedAtOnce(t *testing.T) {
 	t.Parallel()
 	f := backedUp()
-	p := requested("")
+	p := newBackupRequest("")
 	p.recordAnswer(p.callFor(f, f.respondingPrimary()).key, ag.TaskAnswer{
 		State: ag.TaskFailed,
 		Error: &ag.Error{Kind: ag.ErrGuard, Message: "taken"},

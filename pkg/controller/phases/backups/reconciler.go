@@ -64,9 +64,9 @@ type inputs struct {
 	validUntil time.Time
 
 	credentials backup.Credentials
-	// recipient is the public half of the generated recovery key. keySaved is true if a user has saved
+	// publicKey is the public half of the generated recovery key. keySaved is true if a user has saved
 	// the private half.
-	recipient string
+	publicKey string
 	keySaved  bool
 	// storeErr and keyErr say why the credentials or the key cannot be used.
 	storeErr error
@@ -74,33 +74,33 @@ type inputs struct {
 }
 
 // withState calls use with the state of a resource, under the lock.
-func (k *Reconciler) withState(server desired.Server, use func(*serverState)) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (r *Reconciler) withState(server desired.Server, use func(*serverState)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	key := serverKey{kind: server.Kind, name: types.NamespacedName{Namespace: server.Namespace, Name: server.Name}}
 
-	if k.servers == nil {
-		k.servers = map[serverKey]*serverState{}
+	if r.servers == nil {
+		r.servers = map[serverKey]*serverState{}
 	}
 
-	if k.servers[key] == nil || k.servers[key].uid != server.UID {
-		k.servers[key] = &serverState{uid: server.UID}
+	if r.servers[key] == nil || r.servers[key].uid != server.UID {
+		r.servers[key] = &serverState{uid: server.UID}
 	}
 
-	use(k.servers[key])
+	use(r.servers[key])
 }
 
 // Forget drops the state of a resource that was deleted.
-func (k *Reconciler) Forget(kind string, name types.NamespacedName) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	delete(k.servers, serverKey{kind: kind, name: name})
+func (r *Reconciler) Forget(kind string, name types.NamespacedName) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.servers, serverKey{kind: kind, name: name})
 }
 
-// Ensure puts the backup policy into the scope's configuration file, after creating what that policy needs. A fault
-// becomes a problem in the scope, and the last valid policy still applies. An error means that the file must not be
-// written.
-func (k *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
+// Ensure works out the backup policy for the instance managers, creates the Secrets and the archive that it needs, and
+// puts it into the scope's configuration file. If the spec has a fault, that becomes a problem in the scope, and the
+// last valid policy stays. After an error the configuration file must not be written.
+func (r *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Restoring() {
 		return sc.UseBackup(scope.Backup{}) // an archive must not begin before the server has all of its data
 	}
@@ -110,14 +110,14 @@ func (k *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 		return sc.UseBackup(scope.Backup{Policy: spec.Policy("")})
 	}
 
-	// delivered is the policy that the instance managers have now.
-	delivered, err := readDeliveredPolicy(ctx, k.Client, sc.Server)
+	// Read the policy that the instance managers have now. If the cache fails, ask the API server.
+	deliveredPolicy, err := readDeliveredPolicy(ctx, r.Client, sc.Server)
 	if err != nil {
-		delivered, err = readDeliveredPolicy(ctx, k.Live, sc.Server)
+		deliveredPolicy, err = readDeliveredPolicy(ctx, r.Live, sc.Server)
 	}
 
 	if client.IgnoreNotFound(err) != nil {
-		sc.Config = ""
+		sc.Config = "" // an empty configuration file is not written
 		return err
 	}
 
@@ -126,76 +126,81 @@ func (k *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	if sc.Paused || sc.Fatal {
-		return sc.UseBackup(k.unchangedFindings(ctx, sc, delivered))
+		return sc.UseBackup(r.unchangedFindings(ctx, sc, deliveredPolicy))
 	}
 
-	found := scope.Backup{}
+	findings := scope.Backup{}
 
-	policy, faults := k.validPolicy(ctx, sc, delivered)
+	policy, faults := r.preparePolicy(ctx, sc, deliveredPolicy)
 	if len(faults) > 0 {
 		// The cache may not show the last valid policy yet.
-		if live, err := readDeliveredPolicy(ctx, k.Live, sc.Server); err == nil {
-			delivered = live
+		if live, err := readDeliveredPolicy(ctx, r.Live, sc.Server); err == nil {
+			deliveredPolicy = live
 		}
 
-		policy = delivered
-		found.Rejected = reportFaults(sc, faults, delivered)
+		policy = deliveredPolicy
+		findings.Rejected = reportFaults(sc, faults, deliveredPolicy)
 	}
 
-	found.Policy = policy
+	findings.Policy = policy
 	if isManaged(policy) {
-		found = k.withArchive(ctx, sc, found, delivered)
+		findings = r.withArchive(ctx, sc, findings, deliveredPolicy)
 	}
 
 	// A user who puts a public key into the spec has its private half already.
-	found.SavedKey = spec.RecoveryPublicKey
-	k.withState(sc.Server, func(state *serverState) {
+	findings.SavedKey = spec.RecoveryPublicKey
+	r.withState(sc.Server, func(state *serverState) {
 		if state.inputs.keySaved {
-			found.SavedKey = state.inputs.recipient
+			findings.SavedKey = state.inputs.publicKey
 		}
 	})
 
-	return sc.UseBackup(found)
+	return sc.UseBackup(findings)
 }
 
-// unchangedFindings returns the findings for a resource whose objects must not change: the policy that the instance
-// managers already have, and what the PVCs record about its archive.
-func (k *Reconciler) unchangedFindings(ctx context.Context, sc *scope.Scope, delivered *backup.Policy) scope.Backup {
-	found := scope.Backup{Policy: delivered}
-	if !isManaged(delivered) {
-		return found
-	}
-
-	claims, _ := readClaims(ctx, k.Client, sc.Server) // without them, the status still has the earlier archives
-	known := history{statusArchives: archivesInStatus(sc.Server)}.withClaims(claims)
-
-	found.Earlier = known.earlierArchives(delivered.Archive, nil)
-	if current, ok := known.findRecord(delivered.Archive); ok {
-		found.ConflictAt = current.ConflictAt
-	}
-
-	return found
-}
-
-// validPolicy returns the policy of the spec, still without an archive, and writes its credentials to the Secret that
-// the pods mount. The policy must not be used if there are faults.
-func (k *Reconciler) validPolicy(
+// unchangedFindings returns the backup settings for a resource that is paused or has a fatal problem, and so must not
+// change. They consist of the policy that the instance managers already have, and of what the PVCs record about its
+// archive.
+func (r *Reconciler) unchangedFindings(
 	ctx context.Context,
 	sc *scope.Scope,
-	delivered *backup.Policy,
+	deliveredPolicy *backup.Policy,
+) scope.Backup {
+	findings := scope.Backup{Policy: deliveredPolicy}
+	if !isManaged(deliveredPolicy) {
+		return findings
+	}
+
+	claims, _ := readClaims(ctx, r.Client, sc.Server) // without them, the status still has the earlier archives
+	archives := history{statusArchives: archivesInStatus(sc.Server)}.withClaims(claims)
+
+	findings.Earlier = archives.earlierArchives(deliveredPolicy.Archive, nil)
+	if current, ok := archives.findRecord(deliveredPolicy.Archive); ok {
+		findings.ConflictAt = current.ConflictAt
+	}
+
+	return findings
+}
+
+// preparePolicy returns the policy of the spec, still without an archive, and writes its credentials to the Secret that
+// the pods mount. The policy must not be used if there are faults.
+func (r *Reconciler) preparePolicy(
+	ctx context.Context,
+	sc *scope.Scope,
+	deliveredPolicy *backup.Policy,
 ) (policy *backup.Policy, faults []error) {
 	spec := sc.Server.Spec.Backup
 	policy = spec.Policy(sc.Server.Spec.Timezone)
 	faults = checkPolicy(policy, spec.Effective().RestoreTest.Schedule)
 
-	reading := k.readInputs(ctx, sc, delivered)
+	reading := r.readInputs(ctx, sc, deliveredPolicy)
 	if policy.Recipient == "" {
-		policy.Recipient = reading.recipient
+		policy.Recipient = reading.publicKey
 	}
 
 	if encryption := sc.Server.Status().Encryption; policy.Encrypt && encryption != nil {
 		// With an expired certificate of TDE, backups would fail instead of waiting for a valid one.
-		if encryption.Expires != nil && k.Clock.Now().Before(encryption.Expires.Time) {
+		if encryption.Expires != nil && r.Clock.Now().Before(encryption.Expires.Time) {
 			policy.Encryptor = encryption.Certificate
 		}
 	}
@@ -210,9 +215,9 @@ func (k *Reconciler) validPolicy(
 
 	// After a fault the delivered policy still applies. If it has the same store, it must still get
 	// renewed credentials.
-	sameStore := isManaged(delivered) && reflect.DeepEqual(delivered.Store, policy.Store)
+	sameStore := isManaged(deliveredPolicy) && reflect.DeepEqual(deliveredPolicy.Store, policy.Store)
 	if len(faults) == 0 || sameStore {
-		if err := k.applyCredentials(ctx, sc, reading.credentials); err != nil {
+		if err := r.applyCredentials(ctx, sc, reading.credentials); err != nil {
 			faults = append(faults, err)
 		}
 	}
@@ -222,11 +227,11 @@ func (k *Reconciler) validPolicy(
 
 // readInputs returns the store's credentials and the recovery key. It reuses the last reading until that expires or
 // the spec changes.
-func (k *Reconciler) readInputs(ctx context.Context, sc *scope.Scope, delivered *backup.Policy) inputs {
+func (r *Reconciler) readInputs(ctx context.Context, sc *scope.Scope, deliveredPolicy *backup.Policy) inputs {
 	var last inputs
-	k.withState(sc.Server, func(state *serverState) { last = state.inputs })
+	r.withState(sc.Server, func(state *serverState) { last = state.inputs })
 
-	now := k.Clock.Now()
+	now := r.Clock.Now()
 	if last.generation == sc.Resource.GetGeneration() && now.Before(last.validUntil) {
 		sc.Poll(last.validUntil.Sub(now))
 		return last
@@ -235,47 +240,47 @@ func (k *Reconciler) readInputs(ctx context.Context, sc *scope.Scope, delivered 
 	spec := sc.Server.Spec.Backup
 	reading := inputs{generation: sc.Resource.GetGeneration(), validUntil: now.Add(inputsRecheck)}
 	reading.credentials, reading.storeErr = ResolveStore(
-		ctx, k.Live, sc.Server.Namespace, "spec.backup.store", spec.Store,
+		ctx, r.Live, sc.Server.Namespace, "spec.backup.store", spec.Store,
 	)
 
 	if spec.RecoveryPublicKey == "" {
 		deliveredKey := ""
-		if delivered != nil {
-			deliveredKey = delivered.Recipient
+		if deliveredPolicy != nil {
+			deliveredKey = deliveredPolicy.Recipient
 		}
 
-		reading.recipient, reading.keySaved, reading.keyErr = k.ensureRecoveryKey(ctx, sc, deliveredKey)
+		reading.publicKey, reading.keySaved, reading.keyErr = r.ensureRecoveryKey(ctx, sc, deliveredKey)
 	}
 
 	// Read again sooner while the operator waits for a person.
-	encryptionAwaitsSavedKey := sc.Server.Spec.Encrypts() && reading.recipient != "" && !reading.keySaved
+	encryptionAwaitsSavedKey := sc.Server.Spec.Encrypts() && reading.publicKey != "" && !reading.keySaved
 	if reading.storeErr != nil || reading.keyErr != nil || encryptionAwaitsSavedKey {
 		reading.validUntil = now.Add(scope.InputRecheck)
 	}
 
 	if ctx.Err() == nil { // the errors of a canceled pass are not worth remembering
-		k.withState(sc.Server, func(state *serverState) { state.inputs = reading })
+		r.withState(sc.Server, func(state *serverState) { state.inputs = reading })
 	}
 
 	return reading
 }
 
 // withArchive adds the archive to the findings. The instance managers get no policy until a PVC records its archive.
-func (k *Reconciler) withArchive(
+func (r *Reconciler) withArchive(
 	ctx context.Context,
 	sc *scope.Scope,
-	found scope.Backup,
-	delivered *backup.Policy,
+	findings scope.Backup,
+	deliveredPolicy *backup.Policy,
 ) scope.Backup {
-	known := history{owner: sc.Server.UID, statusArchives: archivesInStatus(sc.Server)}
-	if delivered != nil {
-		known.deliveredArchive = delivered.Archive
-		known.deliveredRecreated = delivered.Recreated
+	archives := history{owner: sc.Server.UID, statusArchives: archivesInStatus(sc.Server)}
+	if deliveredPolicy != nil {
+		archives.deliveredArchive = deliveredPolicy.Archive
+		archives.deliveredRecreated = deliveredPolicy.Recreated
 	}
 
-	k.withState(sc.Server, func(state *serverState) { known.contestedArchive = state.contestedArchive })
+	r.withState(sc.Server, func(state *serverState) { archives.contestedArchive = state.contestedArchive })
 
-	current, err := k.ensureArchive(ctx, sc, known)
+	current, err := r.ensureArchive(ctx, sc, archives)
 	if err != nil {
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonControllerError, Message: err.Error()})
 		sc.Requeue(scope.InputRecheck)
@@ -283,28 +288,28 @@ func (k *Reconciler) withArchive(
 
 	if current.Archive == "" {
 		if err != nil {
-			found.Rejected = err.Error()
+			findings.Rejected = err.Error()
 		}
 
-		return scope.Backup{Rejected: found.Rejected}
+		return scope.Backup{Rejected: findings.Rejected}
 	}
 
-	policy := *found.Policy
+	policy := *findings.Policy
 	policy.Archive = current.Archive
 	policy.EarlierArchives = current.Earlier
 	policy.Recreated = current.Recreated
 
-	found.Policy = &policy
-	found.Earlier = current.Earlier
-	found.ConflictAt = current.ConflictAt
+	findings.Policy = &policy
+	findings.Earlier = current.Earlier
+	findings.ConflictAt = current.ConflictAt
 
 	// The source of a restore is listed in the status, but not in the policy.
 	source := restoredFrom(sc.Server, policy)
 	if source != "" && !slices.Contains(current.Earlier, source) && len(current.Earlier) < maxEarlierArchives {
-		found.Earlier = append(slices.Clip(current.Earlier), source)
+		findings.Earlier = append(slices.Clip(current.Earlier), source)
 	}
 
-	return found
+	return findings
 }
 
 // restoredFrom returns the archive that the server was restored from, if that is another archive in the policy's store,
@@ -323,10 +328,11 @@ func restoredFrom(server desired.Server, policy backup.Policy) string {
 	return restore.Archive
 }
 
-// reportFaults records the faults as problems, and returns the first.
-func reportFaults(sc *scope.Scope, faults []error, delivered *backup.Policy) string {
+// reportFaults records each fault of the backup settings as a problem, and says whether an earlier policy still
+// applies. It returns the text of the first fault. faults must not be empty.
+func reportFaults(sc *scope.Scope, faults []error, deliveredPolicy *backup.Policy) string {
 	effect := ". " + advice.NoBackups
-	if delivered != nil {
+	if deliveredPolicy != nil {
 		effect = ". The last valid " + advice.PolicyStays
 	}
 

@@ -21,14 +21,14 @@ import (
 // ensureRecoveryKey returns the public half of the key in the Secret <name>-recovery, and whether a user has saved the
 // private half. It creates that Secret if there is none, and never changes one that exists. deliveredKey is the public
 // key that the instance managers have, or "".
-func (k *Reconciler) ensureRecoveryKey(
+func (r *Reconciler) ensureRecoveryKey(
 	ctx context.Context,
 	sc *scope.Scope,
 	deliveredKey string,
 ) (public string, saved bool, err error) {
 	var secret corev1.Secret
 	name := v1alpha1.RecoverySecretName(sc.Server.Name)
-	switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret); {
+	switch err := r.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret); {
 	case err == nil:
 		public, err = publicKeyOf(&secret)
 		// A user who has removed the private half keeps it elsewhere.
@@ -40,7 +40,7 @@ func (k *Reconciler) ensureRecoveryKey(
 		return "", false, fmt.Errorf("cannot read Secret %s: %w", name, err)
 	}
 
-	claims, err := readClaims(ctx, k.Live, sc.Server)
+	claims, err := readClaims(ctx, r.Live, sc.Server)
 	if err != nil {
 		return "", false, err
 	}
@@ -53,7 +53,7 @@ func (k *Reconciler) ensureRecoveryKey(
 	public = key.Recipient().String()
 
 	newSecret := sc.Server.RecoverySecret(key.String(), public)
-	if err := k.Create(ctx, newSecret, client.FieldOwner(kube.FieldManager)); err != nil {
+	if err := r.Create(ctx, newSecret, client.FieldOwner(kube.FieldManager)); err != nil {
 		return "", false, fmt.Errorf("cannot create Secret %s: %w", name, err)
 	}
 
@@ -61,13 +61,13 @@ func (k *Reconciler) ensureRecoveryKey(
 
 	isFirstKey := deliveredKey == "" && len(history{}.withClaims(claims).ownRecords) == 0
 	if isFirstKey {
-		k.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventRecoveryKeyCreated, "Create",
+		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventRecoveryKeyCreated, "Create",
 			"created the recovery key in Secret %s. Save it outside the cluster: %s", name, saveCommand)
 
 		return public, false, nil
 	}
 
-	k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventRecoveryKeyReplaced, "Create",
+	r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventRecoveryKeyReplaced, "Create",
 		"Secret %s did not exist, so a new recovery key was created. Keep your copy of the previous key %s: "+
 			"earlier backups need it for "+
 			"passwords, jobs and certificates, and so for databases with TDE. Save the new key too: %s",
@@ -99,6 +99,7 @@ func publicKeyOf(secret *corev1.Secret) (string, error) {
 	return public, nil
 }
 
+// publicHalfOf returns the public key that belongs to a private age key.
 func publicHalfOf(private string) (string, error) {
 	keys, err := serverset.ParseKey(private)
 	if err != nil {

@@ -19,7 +19,7 @@ const taskPollInterval = 2 * time.Second
 // advanceRequest returns the state of the backup request in the annotation, or nil if there is none to report. It sends
 // the tasks in the background and uses their answers in the next pass, because backups must never delay a failover,
 // not even if an instance manager hangs (B4).
-func (k *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
+func (r *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
 	last := f.server.Status().LastRequest
 
 	request := server.Unanswered(server.Request(f.server.Object()), last)
@@ -39,7 +39,7 @@ func (k *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f fact
 	}
 
 	var result v1alpha1.LastRequestStatus
-	k.withState(f.server, func(state *serverState) {
+	r.withState(f.server, func(state *serverState) {
 		if state.request == nil || state.request.request.ID != request.ID {
 			state.request = &progress{request: *request, tasks: map[taskKey]taskState{}}
 		}
@@ -52,7 +52,7 @@ func (k *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f fact
 		if len(calls) > 0 && !current.sending && !leader.InDoubt(ctx) {
 			current.sending = true
 			key := ag.Key{Namespace: f.server.Namespace, Name: f.server.Name}
-			k.senders.Go(func() { k.sendTasks(context.WithoutCancel(ctx), key, current, calls) })
+			r.senders.Go(func() { r.sendTasks(context.WithoutCancel(ctx), key, current, calls) })
 		}
 	})
 
@@ -60,11 +60,11 @@ func (k *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f fact
 }
 
 // sendTasks sends the tasks and records the answers. A task without an answer is sent again in the next pass.
-func (k *Reconciler) sendTasks(ctx context.Context, key ag.Key, request *progress, calls []taskCall) {
+func (r *Reconciler) sendTasks(ctx context.Context, key ag.Key, request *progress, calls []taskCall) {
 	var calling sync.WaitGroup
 	for _, call := range calls {
 		calling.Go(func() {
-			answer, err := tasks.Send(ctx, k.Tasks, tasks.Target{
+			answer, err := tasks.Send(ctx, r.Tasks, tasks.Target{
 				Key:     key,
 				Replica: call.key.replica,
 				Pod:     call.pod,
@@ -73,17 +73,17 @@ func (k *Reconciler) sendTasks(ctx context.Context, key ag.Key, request *progres
 				answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "waiting for the instance manager to respond"}
 			}
 
-			k.mu.Lock()
-			defer k.mu.Unlock()
-			request.recordAnswer(call.key, answer, k.Clock.Now())
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			request.recordAnswer(call.key, answer, r.Clock.Now())
 		})
 	}
 
 	calling.Wait()
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	request.sending = false
 }
 
 // Wait returns when no task is being sent.
-func (k *Reconciler) Wait() { k.senders.Wait() }
+func (r *Reconciler) Wait() { r.senders.Wait() }

@@ -21,28 +21,29 @@ func (e SpecError) Error() string { return string(e) }
 
 func specErrorf(format string, args ...any) error { return SpecError(fmt.Sprintf(format, args...)) }
 
-// ResolveStore checks a store and reads the Secret and the ConfigMap that it names. The member For of the result is the
-// store's location. field names the store in messages, such as "spec.backup.store". Users' objects are not in the
-// cache, so live must read from the API server. An error is a [SpecError], unless the API server has failed.
+// ResolveStore checks the spec of a backup store, and returns its location with the credentials from the user's Secret
+// and ConfigMap. liveReader must bypass the cache, which lacks users' objects. Each error begins with fieldName, such
+// as "spec.backup.store". It is a [SpecError] unless the API server has failed.
 func ResolveStore(
 	ctx context.Context,
-	live client.Reader,
-	namespace, field string,
+	liveReader client.Reader,
+	namespace, fieldName string,
 	spec *v1alpha1.StoreSpec,
 ) (backup.Credentials, error) {
-	credentials, err := resolveStore(ctx, live, namespace, spec)
+	credentials, err := resolveStore(ctx, liveReader, namespace, spec)
 	var fault *store.Error
 	switch {
 	case errors.As(err, &fault):
-		return backup.Credentials{}, specErrorf("%s: %s", field, withRemedy(fault.Message, fault.Remedy))
+		return backup.Credentials{}, specErrorf("%s: %s", fieldName, withRemedy(fault.Message, fault.Remedy))
 	case err != nil:
-		return backup.Credentials{}, fmt.Errorf("%s: %w", field, err)
+		return backup.Credentials{}, fmt.Errorf("%s: %w", fieldName, err)
 	}
 
 	return credentials, nil
 }
 
-// resolveStore is ResolveStore without the name of the field in its errors.
+// resolveStore returns the location of a store, with the keys from the Secret and the certificate authority from the
+// ConfigMap that its spec names. Both are optional.
 func resolveStore(
 	ctx context.Context,
 	live client.Reader,
@@ -76,6 +77,7 @@ func resolveStore(
 	return credentials, err
 }
 
+// checkLocation returns an error unless the location is in S3 or Azure and has a valid prefix.
 func checkLocation(location backup.Location) error {
 	var err error
 	switch {

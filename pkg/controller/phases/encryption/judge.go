@@ -137,7 +137,7 @@ func (f facts) isWantedCertificate(thumbprint string) bool {
 
 // checkCertificateSource checks that the primary's newest certificate is the wanted one, and that it can outlive the
 // cluster, in the backup store or in the user's hands. That must also hold after the certificate's first use.
-func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
+func (f facts) checkCertificateSource(certificate ag.NewestCertificate) obstacle {
 	spec := f.server.ServerSpec()
 	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
 	for _, replica := range f.replicas {
@@ -150,7 +150,7 @@ func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
 	case f.userCertificate.fault != nil:
 		return blockedBy("cannot use Secret %s of spec.encryption.certificateSecretRef, "+
 			"which takes the two files of BACKUP CERTIFICATE and their password: %v",
-			f.userCertificate.secret, f.userCertificate.fault)
+			f.userCertificate.secretName, f.userCertificate.fault)
 	case !managed && !f.policy.FromSecret:
 		return blockedBy("the certificate would exist only in this cluster. Set spec.backup.store, " +
 			"or bring a certificate in spec.encryption.certificateSecretRef")
@@ -166,26 +166,27 @@ func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
 		}
 	case report.Error != "":
 		return blockedBy("%s %s", f.primary.Name, report.Error)
-	case !f.isWantedCertificate(newest.Thumbprint):
+	case !f.isWantedCertificate(certificate.Thumbprint):
 		return inProgress("waiting for a new certificate on %s", f.primary.Name)
-	case spec.Backup.Encrypts() && newest.Expires.Before(f.now.Add(minValidity)):
+	case spec.Backup.Encrypts() && certificate.Expires.Before(f.now.Add(minValidity)):
 		return blockedBy("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
 			"expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
-			newest.Thumbprint, humanize.RFC3339(newest.Expires))
+			certificate.Thumbprint, humanize.RFC3339(certificate.Expires))
 	}
 
 	return obstacle{}
 }
 
-// checkReplicasHaveCertificate requires that all data replicas agree on the certificate, so that each can take over.
-func (f facts) checkReplicasHaveCertificate(newest ag.NewestCertificate) obstacle {
+// checkReplicasHaveCertificate returns an obstacle until every data replica responds and has the certificate as its
+// newest. Each needs it to take over as primary.
+func (f facts) checkReplicasHaveCertificate(certificate ag.NewestCertificate) obstacle {
 	var pending obstacle
 	for _, replica := range f.replicas {
 		switch keys := replica.Manager.Keys; {
 		case replica.Manager.Reach != ag.ReachOK:
 			return blockedBy("%s does not respond, and every data replica must have a certificate before its first "+
 				"use. Bring it back, or remove it", replica.Name)
-		case keys == nil || keys.Newest.Thumbprint != newest.Thumbprint:
+		case keys == nil || keys.Newest.Thumbprint != certificate.Thumbprint:
 			pending = inProgress("the certificate is being copied to %s; if that lasts, see the condition %s",
 				replica.Name, v1alpha1.ConditionEncryptionKeysInSync)
 		}
@@ -194,11 +195,12 @@ func (f facts) checkReplicasHaveCertificate(newest ag.NewestCertificate) obstacl
 	return pending
 }
 
-// checkCertificateSaved requires that the archive has the certificate, encrypted for the recovery key that was saved.
-func (f facts) checkCertificateSaved(newest ag.NewestCertificate) obstacle {
+// checkCertificateSaved returns an obstacle until the archive has a copy of the certificate that the user's saved
+// recovery key can decrypt. If the operator takes no backups, there is nothing to check.
+func (f facts) checkCertificateSaved(certificate ag.NewestCertificate) obstacle {
 	switch archive, _ := f.archiveEncryption(); {
 	case !f.server.ServerSpec().Backup.Managed(),
-		archive.Saved == newest.Thumbprint && archive.Recipient == f.backup.SavedKey:
+		archive.Saved == certificate.Thumbprint && archive.Recipient == f.backup.SavedKey:
 		return obstacle{}
 	case archive.Unsaved != "":
 		return blockedBy("cannot save the certificate in the backup store: %s", archive.Unsaved)
@@ -207,10 +209,11 @@ func (f facts) checkCertificateSaved(newest ag.NewestCertificate) obstacle {
 	return inProgress("the certificate is being saved in the backup store")
 }
 
-// meanwhileSuffix says what the wait for a certificate means for the backups.
+// meanwhileSuffix returns a sentence for the condition's message, which says what happens to backups while a new
+// certificate is not usable yet.
 func (f facts) meanwhileSuffix() string {
 	switch archive, _ := f.archiveEncryption(); {
-	case archive.Held:
+	case archive.Held: // backups are held back until they can be encrypted
 		return ". Until then NO BACKUPS are taken"
 	case archive.Certificate != "", f.policy.Certificate != "" && !f.server.ServerSpec().Backup.Encrypts():
 		return ". Until then the present certificate stays in use"
@@ -246,9 +249,9 @@ func (f facts) checkProgress() obstacle {
 	return f.checkBackupProgress()
 }
 
-// certificateUse returns status.encryption.certificateUse. It lets the plugin follow the rotation of the certificate
-// while the condition is false because of a blocked database without a key, which the rotation does not concern. It
-// returns "" if there is no such database, or if the rotation itself is blocked.
+// certificateUse returns status.encryption.certificateUse: whether a rotation of the certificate is partial or
+// complete. The plugin needs it when the condition Encrypted cannot tell, because an unencrypted database is blocked
+// and keeps it false. The result is "" if there is no such database, or if the rotation itself is blocked.
 func (f facts) certificateUse() string {
 	report := f.primary.Manager.Encryption
 	if report == nil || report.PolicyDigest != f.policy.Digest() || report.BlockedWithoutKey == 0 {
@@ -272,7 +275,7 @@ func (f facts) certificateUse() string {
 // certificate.
 func (f facts) checkBackupProgress() obstacle {
 	switch archive, known := f.archiveEncryption(); {
-	case !f.server.ServerSpec().Backup.Encrypts():
+	case !f.server.ServerSpec().Backup.Encrypts(): // the spec does not ask for encrypted backups
 	case !known || archive.Certificate != f.policy.Certificate:
 		return inProgress("%s has not begun to encrypt backups with the certificate 0x%s",
 			f.primary.Name, f.policy.Certificate)

@@ -41,22 +41,24 @@ type Reconciler struct {
 
 // secretReading is one reading of the Secret with the user's certificate. It holds no key.
 type secretReading struct {
-	secret, thumbprint string
+	secretName, thumbprint string
 	// fault says why the certificate cannot be used, or is nil.
 	fault      error
 	validUntil time.Time
-	// provenVersion is the version of the Secret whose key the primary has accepted.
-	provenVersion string
+	// acceptedVersion is the version of the Secret whose key the primary has accepted.
+	acceptedVersion string
 }
 
-// Advance records in the scope how far encryption has come. primary is the replica that holds the grant of the epoch.
-func (k *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Replica, primary string, epoch int64) {
+// Advance checks the encryption of a group or instance, and records the result in the scope for the status. It also
+// installs the certificate from the user's Secret if the spec names one. primary is the name of the replica that holds
+// the Lease in this epoch.
+func (r *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Replica, primary string, epoch int64) {
 	policy := config.EncryptionOf(sc.Server.View)
 	if policy == nil || sc.Paused || sc.Backup == nil {
 		return
 	}
 
-	f := facts{server: sc.Server.View, policy: *policy, backup: *sc.Backup, now: k.Clock.Now()}
+	f := facts{server: sc.Server.View, policy: *policy, backup: *sc.Backup, now: r.Clock.Now()}
 	for i := range replicas {
 		replica := &replicas[i]
 		if replica.Mode == ag.ModeConfigurationOnly {
@@ -70,7 +72,7 @@ func (k *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag
 	}
 
 	if policy.FromSecret {
-		f.userCertificate = k.syncUserCertificate(ctx, sc, f, epoch)
+		f.userCertificate = r.syncUserCertificate(ctx, sc, f, epoch)
 	}
 
 	sc.Encryption = f.judgeEncryption()
@@ -83,24 +85,24 @@ func (k *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag
 
 // syncUserCertificate reads the user's Secret, and has the primary verify and install each new version of it. The
 // certificate is then copied from the primary to the other replicas. The last reading is reused until it expires.
-func (k *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f facts, epoch int64) secretReading {
+func (r *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f facts, epoch int64) secretReading {
 	name := sc.Server.Spec.EncryptionSecret()
 
-	k.mu.Lock()
+	r.mu.Lock()
 	// This drops the readings of deleted resources.
-	maps.DeleteFunc(k.readings, func(_ types.UID, old secretReading) bool {
+	maps.DeleteFunc(r.readings, func(_ types.UID, old secretReading) bool {
 		return f.now.Sub(old.validUntil) > time.Hour
 	})
-	last := k.readings[sc.Server.UID]
-	k.mu.Unlock()
+	last := r.readings[sc.Server.UID]
+	r.mu.Unlock()
 
-	if last.secret == name && f.now.Before(last.validUntil) {
+	if last.secretName == name && f.now.Before(last.validUntil) {
 		return last
 	}
 
-	certificate, version, err := k.readUserCertificate(ctx, sc.Server.Namespace, name)
+	certificate, version, err := r.readUserCertificate(ctx, sc.Server.Namespace, name)
 
-	reading := secretReading{secret: name, fault: err, validUntil: f.now.Add(scope.InputRecheck)}
+	reading := secretReading{secretName: name, fault: err, validUntil: f.now.Add(scope.InputRecheck)}
 	if err == nil {
 		reading.thumbprint = certificate.Thumbprint()
 		certificate.Prove = true
@@ -112,12 +114,12 @@ func (k *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f
 
 	switch {
 	case err != nil: // there is nothing to install
-	case version == last.provenVersion && slices.ContainsFunc(f.replicas, hasCertificate):
-		reading.provenVersion = version
+	case version == last.acceptedVersion && slices.ContainsFunc(f.replicas, hasCertificate):
+		reading.acceptedVersion = version
 		reading.validUntil = f.now.Add(recheckInterval)
 	case f.primary == nil || f.primary.Manager.Keys == nil:
 		// The reading expires at once, so that the certificate is installed as soon as the primary reports its keys.
-		reading.provenVersion = last.provenVersion
+		reading.acceptedVersion = last.acceptedVersion
 		reading.validUntil = f.now
 	default:
 		task := ag.Task{
@@ -128,31 +130,31 @@ func (k *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f
 			Certificate: &certificate,
 		}
 
-		reading.fault = k.installCertificate(ctx, sc, f.primary, task)
+		reading.fault = r.installCertificate(ctx, sc, f.primary, task)
 		if reading.fault == nil {
-			reading.provenVersion = version
+			reading.acceptedVersion = version
 		}
 	}
 
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
 
-	if k.readings == nil {
-		k.readings = map[types.UID]secretReading{}
+	if r.readings == nil {
+		r.readings = map[types.UID]secretReading{}
 	}
 
-	k.readings[sc.Server.UID] = reading
+	r.readings[sc.Server.UID] = reading
 
 	return reading
 }
 
 // readUserCertificate returns the certificate in the user's Secret, and a version that changes with that Secret.
-func (k *Reconciler) readUserCertificate(
+func (r *Reconciler) readUserCertificate(
 	ctx context.Context,
 	namespace, name string,
 ) (_ ag.CertificateTask, version string, _ error) {
 	var secret corev1.Secret
-	if err := k.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); apierrors.IsNotFound(err) {
+	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); apierrors.IsNotFound(err) {
 		return ag.CertificateTask{}, "", errors.New("it does not exist")
 	} else if err != nil {
 		return ag.CertificateTask{}, "", err
@@ -167,14 +169,14 @@ func (k *Reconciler) readUserCertificate(
 }
 
 // installCertificate sends the task to the replica's instance manager, and returns an error unless it has succeeded.
-func (k *Reconciler) installCertificate(ctx context.Context, sc *scope.Scope, replica *ag.Replica, task ag.Task) error {
+func (r *Reconciler) installCertificate(ctx context.Context, sc *scope.Scope, replica *ag.Replica, task ag.Task) error {
 	target := tasks.Target{
 		Key:     ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name},
 		Replica: replica.Name,
 		Pod:     replica.Pod,
 	}
 
-	answer, err := tasks.Send(ctx, k.Tasks, target, task)
+	answer, err := tasks.Send(ctx, r.Tasks, target, task)
 	if err == nil && answer.State != ag.TaskDone {
 		return cmp.Or(answer.Error, &ag.Error{Message: replica.Name + " gave no reason"})
 	}

@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// wroteUnencrypted reports whether the primary shows that something unencrypted was written after
-// status.encryption.since, the time from which the status promises encrypted backups. What the primary has not read yet
-// does not count. If the backups themselves are encrypted, it does not matter whether the databases have TDE.
+// wroteUnencrypted reports whether the primary has evidence of unencrypted backups after status.encryption.since, the
+// time from which the status promises encrypted ones. If the spec encrypts backups, the archive tells. Otherwise
+// backups rely on TDE, so a declared database that is not encrypted counts.
 func (f facts) wroteUnencrypted() bool {
 	if f.server.ServerSpec().Backup.Encrypts() {
 		return f.wroteUnencryptedBackup()
@@ -48,10 +48,10 @@ func (f facts) wroteUnencryptedBackup() bool {
 	return since == nil || archive.NewestPlain.IsZero() || !archive.NewestPlain.Before(since.Time)
 }
 
-// mayDeclareMore reports whether the spec may ask for more encryption than it did at status.encryption.since. That time
-// must then be reset, because the added databases can become encrypted between two passes, so that no report ever shows
-// their unencrypted backups.
-func mayDeclareMore(found scope.Encryption, view server.View) bool {
+// specMayAskForMore reports whether the spec may now encrypt more than it did at status.encryption.since, the time from
+// which the status promises encrypted backups. The caller then resets that time. Reports cannot be relied on for this:
+// an added database can become encrypted between two passes, and its older backups go unnoticed.
+func specMayAskForMore(findings scope.Encryption, view server.View) bool {
 	status := view.Status()
 	if encryption := status.Encryption; encryption != nil && encryption.Declared != "" {
 		return encryption.Declared != declarationDigest(view.ServerSpec())
@@ -60,7 +60,7 @@ func mayDeclareMore(found scope.Encryption, view server.View) bool {
 	// An older operator or an older CRD records no digest, so any change of the spec counts.
 	previous := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionEncrypted)
 
-	return !found.AllBackups && (previous == nil || previous.ObservedGeneration != status.ObservedGeneration)
+	return !findings.AllBackups && (previous == nil || previous.ObservedGeneration != status.ObservedGeneration)
 }
 
 // declarationDigest returns a hash of which backups the spec declares as encrypted: all, or those of

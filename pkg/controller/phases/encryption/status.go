@@ -15,7 +15,7 @@ import (
 )
 
 // Fill writes status.encryption and the condition Encrypted.
-func Fill(found scope.Encryption, view server.View, now time.Time) {
+func Fill(findings scope.Encryption, view server.View, now time.Time) {
 	fields := view.StatusFields()
 
 	spec := view.ServerSpec()
@@ -27,13 +27,13 @@ func Fill(found scope.Encryption, view server.View, now time.Time) {
 	}
 
 	status := *cmp.Or(*fields.Encryption, &v1alpha1.EncryptionStatus{})
-	fillCertificates(&status, found, spec)
+	fillCertificates(&status, findings, spec)
 
-	if found.WroteUnencrypted || mayDeclareMore(found, view) {
+	if findings.WroteUnencrypted || specMayAskForMore(findings, view) {
 		status.Since = nil
 	}
 
-	condition := found.Condition
+	condition := findings.Condition
 	switch {
 	case view.Restoring():
 		condition = notChecked("encryption begins when the restore has ended")
@@ -71,20 +71,20 @@ func Fill(found scope.Encryption, view server.View, now time.Time) {
 
 // fillCertificates updates what the status says about the certificates. A certificate stays approved until another one
 // is, because a new primary must continue to use it while the old primary is down.
-func fillCertificates(status *v1alpha1.EncryptionStatus, found scope.Encryption, spec *v1alpha1.ServerSpec) {
-	if approved := found.Approved; approved.Thumbprint != "" {
+func fillCertificates(status *v1alpha1.EncryptionStatus, findings scope.Encryption, spec *v1alpha1.ServerSpec) {
+	if approved := findings.Approved; approved.Thumbprint != "" {
 		status.Certificate = approved.Thumbprint
 		status.Expires = new(metav1.NewTime(approved.Expires).Rfc3339Copy())
 	}
 
-	status.SecretCertificate = cmp.Or(found.UserThumbprint, status.SecretCertificate)
+	status.SecretCertificate = cmp.Or(findings.UserThumbprint, status.SecretCertificate)
 	if spec.EncryptionSecret() == "" {
 		status.SecretCertificate = ""
 	}
 
-	wasChecked := found.Condition.Type != "" && found.Condition.Status != metav1.ConditionUnknown
+	wasChecked := findings.Condition.Type != "" && findings.Condition.Status != metav1.ConditionUnknown
 	if wasChecked {
-		status.CertificateUse = found.CertificateUse
+		status.CertificateUse = findings.CertificateUse
 	}
 }
 

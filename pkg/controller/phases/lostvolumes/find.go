@@ -50,15 +50,16 @@ type replica struct {
 	pod *corev1.Pod
 }
 
-// Find records in the scope which replicas have lost their volumes. A resource that has never run has none to lose.
-func (k *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
+// Find records in the scope which replicas have lost their data or log volume, and which may start on empty ones. It
+// also replaces lost tempdb and backup volumes. A resource that has never run has nothing to lose.
+func (r *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 	if !scope.HasStarted(sc.Server) {
 		return nil
 	}
 
 	var replicas []replica
 	for _, name := range sc.Server.Replicas {
-		current, err := k.readReplica(ctx, sc, name)
+		current, err := r.readReplica(ctx, sc, name)
 		if err != nil {
 			return err
 		}
@@ -68,28 +69,34 @@ func (k *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 
 	anyCopyLeft := slices.ContainsFunc(replicas, replica.mayHaveCopy)
 	for _, current := range replicas {
-		lost := current.findLoss(k.Clock.Now())
-		k.annotateLoss(ctx, sc, current.databaseVolumes[0].claim, lost)
+		lost := current.findLoss(r.Clock.Now())
+		r.annotateLoss(ctx, sc, current.databaseVolumes[0].claim, lost)
 
 		switch {
-		case current.isBeingCreated(), lost != nil && k.startsEmpty(sc, current, lost, anyCopyLeft):
+		case current.isBeingCreated(), lost != nil && r.decideEmptyStart(sc, current, lost, anyCopyLeft):
 			sc.StartsEmpty = append(sc.StartsEmpty, current.name)
 		case lost != nil:
 			sc.Lost[current.name] = lost
 			sc.Requeue(scope.InputRecheck)
 		}
 
-		k.replaceScratch(ctx, sc, current)
+		r.replaceScratch(ctx, sc, current)
 	}
 
 	return nil
 }
 
-// startsEmpty reports whether a replica that has lost its copy gets empty volumes now, and records an event if so. If
-// not, it may record the cause in lost. anyCopyLeft says whether there is a replica to seed from.
-func (k *Reconciler) startsEmpty(sc *scope.Scope, affected replica, lost *scope.LostVolume, anyCopyLeft bool) bool {
+// decideEmptyStart reports whether a replica that has lost its databases may get empty volumes now, and records an
+// event if so. That requires that its old pod and PVCs are gone, and that a replica is left to seed from (anyCopyLeft).
+// A standalone instance never may. Advice for the user goes into loss.
+func (r *Reconciler) decideEmptyStart(
+	sc *scope.Scope,
+	affected replica,
+	loss *scope.LostVolume,
+	anyCopyLeft bool,
+) bool {
 	if sc.Server.Instance != nil {
-		reportInstanceLoss(sc, lost)
+		reportInstanceLoss(sc, loss)
 		return false
 	}
 
@@ -100,14 +107,14 @@ func (k *Reconciler) startsEmpty(sc *scope.Scope, affected replica, lost *scope.
 
 	status := replicaStatus(sc, affected.name)
 	if status.Connected {
-		lost.Next = "It gets a new volume when its previous server has stopped: the primary is still connected to it"
+		loss.Next = "It gets a new volume when its previous server has stopped: the primary is still connected to it"
 		return false
 	}
 
 	// A replica that was just added has lost nothing. The status has neither a volume nor a message for it.
 	isNewReplica := status.Volume == nil && status.Message == ""
 	if !sc.Paused && !sc.Fatal && !isNewReplica {
-		k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Create",
+		r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Create",
 			"%s has lost its volume, and gets an empty one that is seeded from the primary", affected.name)
 	}
 
@@ -115,7 +122,7 @@ func (k *Reconciler) startsEmpty(sc *scope.Scope, affected replica, lost *scope.
 }
 
 // readReplica reads a replica's pod and PVCs, and determines for each volume whether it is lost.
-func (k *Reconciler) readReplica(ctx context.Context, sc *scope.Scope, name string) (replica, error) {
+func (r *Reconciler) readReplica(ctx context.Context, sc *scope.Scope, name string) (replica, error) {
 	result := replica{name: name}
 	if group := sc.Server.Group; group != nil {
 		i := slices.Index(group.ReplicaNames(), name)
@@ -123,7 +130,7 @@ func (k *Reconciler) readReplica(ctx context.Context, sc *scope.Scope, name stri
 	}
 
 	pod := &corev1.Pod{}
-	switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod); {
+	switch err := r.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod); {
 	case client.IgnoreNotFound(err) != nil:
 		return result, fmt.Errorf("read pod %s: %w", name, err)
 	case err == nil && pod.Spec.NodeName != "" && metav1.IsControlledBy(pod, sc.Resource):
@@ -131,11 +138,11 @@ func (k *Reconciler) readReplica(ctx context.Context, sc *scope.Scope, name stri
 	}
 
 	// If the pod's node exists, no volume can be local to a node that is gone.
-	podNodeExists := result.pod != nil && k.nodeExists(ctx, result.pod.Spec.NodeName)
+	podNodeExists := result.pod != nil && r.cacheMayHaveNode(ctx, result.pod.Spec.NodeName)
 
 	for _, want := range sc.Server.Volumes(name) {
 		found := volume{kind: want.Kind, name: want.Kind.ClaimName(name), claim: &corev1.PersistentVolumeClaim{}}
-		switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: found.name}, found.claim); {
+		switch err := r.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: found.name}, found.claim); {
 		case apierrors.IsNotFound(err):
 			found.claim = nil
 		case err != nil:
@@ -144,7 +151,7 @@ func (k *Reconciler) readReplica(ctx context.Context, sc *scope.Scope, name stri
 
 		found.loss = kubestore.ClaimLoss(found.claim)
 		if found.loss == ag.VolumePresent && !podNodeExists {
-			found.node = k.findGoneNode(ctx, found.claim)
+			found.node = r.findGoneNode(ctx, found.claim)
 			if found.node != "" {
 				found.loss = ag.VolumeNodeGone
 			}
@@ -181,20 +188,20 @@ func (r replica) findLoss(now time.Time) *scope.LostVolume {
 	return lost
 }
 
-// describeLoss describes the volume's loss. If the PVC annotated, which may be nil, already records the same loss, the
-// result keeps the time of that record.
-func (v volume) describeLoss(annotated *corev1.PersistentVolumeClaim, now time.Time) v1alpha1.LostVolume {
+// describeLoss returns the status entry for this lost volume. The loss dates from now, unless an annotation of
+// recordingClaim already records the same loss with an earlier time. recordingClaim may be nil.
+func (v volume) describeLoss(recordingClaim *corev1.PersistentVolumeClaim, now time.Time) v1alpha1.LostVolume {
 	loss := v1alpha1.LostVolume{
 		Claim: v.name,
 		Cause: string(v.loss),
 		Node:  v.node,
 		Since: metav1.NewTime(now.UTC().Truncate(time.Second)),
 	}
-	if annotated == nil {
+	if recordingClaim == nil {
 		return loss
 	}
 
-	recorded := v1alpha1.ParseLostVolume(annotated.Annotations)
+	recorded := v1alpha1.ParseLostVolume(recordingClaim.Annotations)
 	if recorded == nil {
 		return loss
 	}
@@ -206,8 +213,8 @@ func (v volume) describeLoss(annotated *corev1.PersistentVolumeClaim, now time.T
 	return loss
 }
 
-// isBeingCreated reports whether only the log PVC is missing beside a new data volume. No pod has used that volume, so
-// there was no log to lose.
+// isBeingCreated reports whether the replica's log PVC is missing only because it has not been created yet. That is so
+// if no pod has ever used the data volume, so there was no log to lose.
 func (r replica) isBeingCreated() bool {
 	data := r.databaseVolumes[0]
 
@@ -237,13 +244,13 @@ func (r replica) mayHaveCopy() bool {
 	return !r.witness && (!lostForGood || podRemains)
 }
 
-// annotateLoss keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it
-// lets the time of the loss survive a restart of the operator.
-func (k *Reconciler) annotateLoss(
+// annotateLoss records a lost volume in an annotation of a PVC, or removes the annotation if loss is nil. The engine
+// and the plugin read it, and it lets the time of the loss survive a restart of the operator.
+func (r *Reconciler) annotateLoss(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
-	lost *scope.LostVolume,
+	loss *scope.LostVolume,
 ) {
 	if claim == nil || claim.DeletionTimestamp != nil {
 		return
@@ -252,12 +259,12 @@ func (k *Reconciler) annotateLoss(
 	before := claim.DeepCopy()
 	delete(claim.Annotations, v1alpha1.AnnotationLost)
 
-	if lost != nil {
-		text, _ := json.Marshal(lost.LostVolume) // strings and a time always marshal
+	if loss != nil {
+		text, _ := json.Marshal(loss.LostVolume) // strings and a time always marshal
 		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationLost, string(text))
 	}
 
-	k.WriteMetadata(ctx, sc, "PVC", before, claim)
+	r.WriteMetadata(ctx, sc, "PVC", before, claim)
 }
 
 // replicaStatus returns what the group's status says of a replica.

@@ -31,20 +31,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// world is the group shop with data, log and tempdb volumes that are local to the nodes. shop-2 has no pod.
-type world struct {
+// groupWithLocalVolumes is the group shop with data, log and tempdb volumes that are local to the nodes.
+// shop-2 has no pod.
+type groupWithLocalVolumes struct {
 	client.Client
-	t       *testing.T
-	group   *v1alpha1.SQLServerAvailabilityGroup
-	report  *agops.Report
-	clock   *clocktesting.FakePassiveClock
-	keeper  *Reconciler
-	right   bool
-	refused int
+	t               *testing.T
+	group           *v1alpha1.SQLServerAvailabilityGroup
+	report          *agops.Report
+	clock           *clocktesting.FakePassiveClock
+	reconciler      *Reconciler
+	mayDeleteClaims bool
+	refused         int
 }
 
-func newWorld(t *testing.T) *world {
-	w, scheme := &world{t: t, clock: clocktesting.NewFakePassiveClock(statustest.Now), right: true}, runtime.NewScheme()
+func newGroupWithLocalVolumes(t *testing.T) *groupWithLocalVolumes {
+	w, scheme := &groupWithLocalVolumes{
+		t:               t,
+		clock:           clocktesting.NewFakePassiveClock(statustest.Now),
+		mayDeleteClaims: true,
+	}, runtime.NewScheme()
 	w.must(corev1.AddToScheme(scheme))
 	// The default tracker manages fields, which takes much longer.
 	tracker := clienttesting.NewObjectTracker(scheme, serializer.NewCodecFactory(scheme).UniversalDecoder())
@@ -70,7 +75,7 @@ func newWorld(t *testing.T) *world {
 			claim.Spec.VolumeName = claim.Name
 			claim.Status.Phase = corev1.ClaimBound
 			w.must(errors.Join(w.Create(t.Context(), claim),
-				w.Create(t.Context(), local(claim.Name, corev1.LabelHostname, "node-"+name))))
+				w.Create(t.Context(), newLocalVolume(claim.Name, corev1.LabelHostname, "node-"+name))))
 		}
 	}
 
@@ -79,7 +84,7 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-func local(name, key, value string) *corev1.PersistentVolume {
+func newLocalVolume(name, key, value string) *corev1.PersistentVolume {
 	v := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	v.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{
 		Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
@@ -95,12 +100,12 @@ func local(name, key, value string) *corev1.PersistentVolume {
 }
 
 // restart replaces the operator by one that remembers nothing.
-func (w *world) restart() {
+func (w *groupWithLocalVolumes) restart() {
 	operator := interceptor.NewClient(
 		w.Client.(client.WithWatch),
 		interceptor.Funcs{ //nolint:forcetypeassert // a fake client
 			Delete: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
-				if !w.right {
+				if !w.mayDeleteClaims {
 					w.refused++
 
 					return apierrors.NewForbidden(
@@ -114,16 +119,16 @@ func (w *world) restart() {
 			},
 		},
 	)
-	w.keeper = &Reconciler{
+	w.reconciler = &Reconciler{
 		Client: &kube.Client{Client: operator, Live: operator, Recorder: &events.FakeRecorder{}, Clock: w.clock},
 	}
 }
 
-func (w *world) meta(name string) metav1.ObjectMeta {
+func (w *groupWithLocalVolumes) meta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: w.group.Namespace, Name: name}
 }
 
-func (w *world) must(err error) {
+func (w *groupWithLocalVolumes) must(err error) {
 	w.t.Helper()
 
 	if err != nil {
@@ -131,18 +136,18 @@ func (w *world) must(err error) {
 	}
 }
 
-func (w *world) deleteClaims(names ...string) {
+func (w *groupWithLocalVolumes) deleteClaims(names ...string) {
 	for _, name := range names {
 		w.must(w.Delete(w.t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: w.meta(name)}))
 	}
 }
 
-func (w *world) deleteNode() {
+func (w *groupWithLocalVolumes) deleteNode() {
 	w.must(w.Delete(w.t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-shop-2"}}))
 }
 
 // claim returns nil if the PVC does not exist.
-func (w *world) claim(name string) *corev1.PersistentVolumeClaim {
+func (w *groupWithLocalVolumes) claim(name string) *corev1.PersistentVolumeClaim {
 	claim := &corev1.PersistentVolumeClaim{}
 	if w.Get(w.t.Context(), client.ObjectKey{Namespace: w.group.Namespace, Name: name}, claim) != nil {
 		return nil
@@ -151,16 +156,16 @@ func (w *world) claim(name string) *corev1.PersistentVolumeClaim {
 	return claim
 }
 
-func (w *world) unbind(name string) {
+func (w *groupWithLocalVolumes) unbind(name string) {
 	claim := w.claim(name)
 	claim.Status.Phase = corev1.ClaimLost
 	w.must(w.Status().Update(w.t.Context(), claim))
 }
 
 // pass runs Find, lets the engine see the PVCs, and runs Replace.
-func (w *world) pass() *scope.Scope {
+func (w *groupWithLocalVolumes) pass() *scope.Scope {
 	sc := scope.New(desired.For(w.group), w.group)
-	w.must(w.keeper.Find(w.t.Context(), sc))
+	w.must(w.reconciler.Find(w.t.Context(), sc))
 	pods, _, err := kubestore.Cluster{Reader: w}.Pods(w.t.Context(), ag.Key{
 		Namespace: w.group.Namespace,
 		Name:      w.group.Name,
@@ -171,14 +176,14 @@ func (w *world) pass() *scope.Scope {
 		w.report.Snapshot.Replicas[i].Pod.VolumeLoss = pods[i].VolumeLoss
 	}
 
-	_, err = w.keeper.Replace(w.t.Context(), sc, w.report, true, nil)
+	_, err = w.reconciler.Replace(w.t.Context(), sc, w.report, true, nil)
 	w.must(err)
 
 	return sc
 }
 
 // expect runs a pass, and checks what it says of shop-2 and which of its PVCs are left.
-func (w *world) expect(says string, blocked bool, left ...string) {
+func (w *groupWithLocalVolumes) expect(says string, blocked bool, left ...string) {
 	w.t.Helper()
 	sc := w.pass()
 
@@ -204,31 +209,31 @@ func TestANodeThatIsGone(t *testing.T) {
 
 	const gone = "was on node node-shop-2, which is gone"
 	for name, c := range map[string]struct {
-		change func(*world)
+		change func(*groupWithLocalVolumes)
 		later  string
 	}{
 		"without automaticReseed": {
-			change: func(w *world) { w.group.Spec.AutomaticReseed = false },
+			change: func(w *groupWithLocalVolumes) { w.group.Spec.AutomaticReseed = false },
 			later:  "kubectl mssql reinit shop shop-2 -n sales",
 		},
 		"it may hold more": {
-			change: func(w *world) { w.report.Authority.Notes.LostCommitHolders = []string{"shop-2"} },
+			change: func(w *groupWithLocalVolumes) { w.report.Authority.Notes.LostCommitHolders = []string{"shop-2"} },
 			later:  "forced failover",
 		},
 		"its server is connected": {
-			change: func(w *world) { w.report.Snapshot.Replicas[2].SeenByPrimary.Connected = true },
+			change: func(w *groupWithLocalVolumes) { w.report.Snapshot.Replicas[2].SeenByPrimary.Connected = true },
 			later:  "still connected",
 		},
 		"there is no primary": {
-			change: func(w *world) { w.report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving },
+			change: func(w *groupWithLocalVolumes) { w.report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving },
 			later:  "there is no primary",
 		},
 		"without the right": {
-			change: func(w *world) { w.right = false },
+			change: func(w *groupWithLocalVolumes) { w.mayDeleteClaims = false },
 			later:  "kubectl mssql reinit shop shop-2 -n sales",
 		},
 		"it has a database outside the group": {
-			change: func(w *world) {
+			change: func(w *groupWithLocalVolumes) {
 				w.group.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{
 					Name:     "own",
 					Replicas: []string{"shop-2"},
@@ -239,7 +244,7 @@ func TestANodeThatIsGone(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := newWorld(t)
+			w := newGroupWithLocalVolumes(t)
 			w.group.Spec.AutomaticReseed = true
 			c.change(w)
 			w.deleteNode()
@@ -257,7 +262,7 @@ func TestANodeThatIsGone(t *testing.T) {
 
 	t.Run("it is replaced after 30 minutes, counted from its last absence", func(t *testing.T) {
 		t.Parallel()
-		w := newWorld(t)
+		w := newGroupWithLocalVolumes(t)
 		w.group.Spec.AutomaticReseed = true
 		w.deleteNode()
 		w.expect("rebuilds the replica at 2026-04-05T06:37:08Z", true, "data", "log", "tempdb")
@@ -287,16 +292,16 @@ func TestOnlyAVolumeOfOneNodeIsLocal(t *testing.T) {
 		"topology.ebs.csi.aws.com/zone": "",
 		"example.com/hostname":          "",
 	} {
-		w := newWorld(t)
+		w := newGroupWithLocalVolumes(t)
 		renamed := &corev1.Node{
 			ObjectMeta: metav1.ObjectMeta{
 				Name:   "x.example.com",
 				Labels: map[string]string{"example.com/hostname": "x"},
 			},
 		}
-		w.must(errors.Join(w.Create(t.Context(), local("v", key, "x")), w.Create(t.Context(), renamed)))
+		w.must(errors.Join(w.Create(t.Context(), newLocalVolume("v", key, "x")), w.Create(t.Context(), renamed)))
 
-		if got, err := w.keeper.readGoneNode(t.Context(), "v"); got != want || err != nil {
+		if got, err := w.reconciler.readGoneNode(t.Context(), "v"); got != want || err != nil {
 			t.Errorf("%s: got %q (%v), want %q", key, got, err, want)
 		}
 	}
@@ -306,25 +311,25 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 	t.Parallel()
 
 	for name, c := range map[string]struct {
-		lose func(*world)
+		lose func(*groupWithLocalVolumes)
 		left []string
 	}{
 		"the data PVC is deleted": {
-			lose: func(w *world) { w.deleteClaims("data-shop-2") },
+			lose: func(w *groupWithLocalVolumes) { w.deleteClaims("data-shop-2") },
 			left: []string{"log", "tempdb"},
 		},
 		"the log PVC is deleted": {
-			lose: func(w *world) { w.deleteClaims("log-shop-2") },
+			lose: func(w *groupWithLocalVolumes) { w.deleteClaims("log-shop-2") },
 			left: []string{"data", "tempdb"},
 		},
 		"the log PVC is Lost": {
-			lose: func(w *world) { w.unbind("log-shop-2") },
+			lose: func(w *groupWithLocalVolumes) { w.unbind("log-shop-2") },
 			left: []string{"data", "log", "tempdb"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := newWorld(t)
+			w := newGroupWithLocalVolumes(t)
 			c.lose(w)
 			w.report.Authority.Notes.LostCommitHolders = []string{"shop-2"}
 			w.expect("keeps its PVCs, because it may have commits", true, c.left...)
@@ -349,16 +354,16 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 
 func TestALostTempDBVolumeCostsNoCopy(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	w := newGroupWithLocalVolumes(t)
 	w.unbind("tempdb-shop-2")
 
-	w.right = false
+	w.mayDeleteClaims = false
 	if sc := w.pass(); len(sc.Problems) != 1 ||
 		!strings.Contains(sc.Problems[0].Message, "kubectl delete pvc tempdb-shop-2 -n sales") {
 		t.Errorf("without the right: %v", sc.Problems)
 	}
 
-	w.right = true
+	w.mayDeleteClaims = true
 	w.clock.SetTime(statustest.Now.Add(forbiddenRetryDelay))
 	w.expect("nothing is lost", false, "data", "log")
 }
@@ -366,21 +371,21 @@ func TestALostTempDBVolumeCostsNoCopy(t *testing.T) {
 func TestAnEmptyVolumeIsWithheld(t *testing.T) {
 	t.Parallel()
 
-	for name, change := range map[string]func(*world){
-		"from the last replica": func(w *world) { w.deleteClaims("data-shop-0", "log-shop-1") },
-		"while the last copy is in a pod that stops": func(w *world) {
+	for name, change := range map[string]func(*groupWithLocalVolumes){
+		"from the last replica": func(w *groupWithLocalVolumes) { w.deleteClaims("data-shop-0", "log-shop-1") },
+		"while the last copy is in a pod that stops": func(w *groupWithLocalVolumes) {
 			w.deleteClaims("data-shop-0", "data-shop-1")
 			pod := &corev1.Pod{ObjectMeta: w.meta("shop-0"), Spec: corev1.PodSpec{NodeName: "node-shop-0"}}
 			pod.Finalizers = []string{"example.com/slow"}
 			pod.OwnerReferences = []metav1.OwnerReference{{UID: w.group.UID, Controller: new(true)}}
 			w.must(errors.Join(w.Create(w.t.Context(), pod), w.Delete(w.t.Context(), pod)))
 		},
-		"while its old server is connected": func(w *world) {
+		"while its old server is connected": func(w *groupWithLocalVolumes) {
 			w.group.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "shop-2", Connected: true}}
 		},
 	} {
-		w := newWorld(t)
-		w.right = false
+		w := newGroupWithLocalVolumes(t)
+		w.mayDeleteClaims = false
 		w.deleteClaims("data-shop-2", "log-shop-2")
 
 		if w.pass().MustNotCreateClaim("shop-2", v1alpha1.VolumeData) {

@@ -58,19 +58,19 @@ func selectsSingleNodes(r corev1.NodeSelectorRequirement) bool {
 	return r.Operator == corev1.NodeSelectorOpIn && slices.Contains(keys, strings.ToLower(path.Base(r.Key)))
 }
 
-// nodeExists reports whether the cache has the node. It also returns true if the cache cannot be read.
-func (k *Reconciler) nodeExists(ctx context.Context, name string) bool {
-	return !apierrors.IsNotFound(k.Get(ctx, client.ObjectKey{Name: name}, &corev1.Node{}))
+// cacheMayHaveNode reports whether the cache has the node. It also returns true if the cache cannot be read.
+func (r *Reconciler) cacheMayHaveNode(ctx context.Context, name string) bool {
+	return !apierrors.IsNotFound(r.Get(ctx, client.ObjectKey{Name: name}, &corev1.Node{}))
 }
 
-// findGoneNode returns the node to which a PVC's volume is local, if the API server no longer has that node, or "". If
-// that cannot be checked, it returns the last result, which the PVC's annotation has.
-func (k *Reconciler) findGoneNode(ctx context.Context, claim *corev1.PersistentVolumeClaim) string {
+// findGoneNode returns the name of a deleted node if the PVC's volume was local to that node, and otherwise "". If the
+// API server cannot be asked, it returns the previous result, from the PVC's annotation.
+func (r *Reconciler) findGoneNode(ctx context.Context, claim *corev1.PersistentVolumeClaim) string {
 	if claim.Status.Phase != corev1.ClaimBound {
 		return ""
 	}
 
-	node, err := k.readGoneNode(ctx, claim.Spec.VolumeName)
+	node, err := r.readGoneNode(ctx, claim.Spec.VolumeName)
 	if err != nil {
 		if recorded := v1alpha1.ParseLostVolume(claim.Annotations); recorded != nil && recorded.Claim == claim.Name {
 			return recorded.Node
@@ -80,16 +80,17 @@ func (k *Reconciler) findGoneNode(ctx context.Context, claim *corev1.PersistentV
 	return node
 }
 
-// readGoneNode returns a node of the local volume of this name if all its nodes are gone, and otherwise "".
-func (k *Reconciler) readGoneNode(ctx context.Context, name string) (string, error) {
+// readGoneNode checks whether all nodes that can use a local PersistentVolume were deleted. If so, it returns the name
+// of one of them. It returns "" if one exists, or if the volume is not local.
+func (r *Reconciler) readGoneNode(ctx context.Context, name string) (string, error) {
 	var volume corev1.PersistentVolume
-	if err := k.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
+	if err := r.Live.Get(ctx, client.ObjectKey{Name: name}, &volume); err != nil {
 		return "", client.IgnoreNotFound(err)
 	}
 
 	gone := ""
 	for _, ref := range nodesOfLocalVolume(&volume) {
-		if exists, err := k.referencedNodeExists(ctx, ref); exists || err != nil {
+		if exists, err := r.referencedNodeExists(ctx, ref); exists || err != nil {
 			return "", err
 		}
 
@@ -99,19 +100,21 @@ func (k *Reconciler) readGoneNode(ctx context.Context, name string) (string, err
 	return gone, nil
 }
 
-func (k *Reconciler) referencedNodeExists(ctx context.Context, ref nodeRef) (bool, error) {
-	if k.nodeExists(ctx, ref.value) {
+// referencedNodeExists reports whether the cluster has the node that a local volume refers to, by name or by label.
+// Only the API server can show that it does not.
+func (r *Reconciler) referencedNodeExists(ctx context.Context, ref nodeRef) (bool, error) {
+	if r.cacheMayHaveNode(ctx, ref.value) {
 		return true, nil
 	}
 
 	// The cache may be stale, and it has no labels.
 	if ref.labelKey == "" {
-		err := k.Live.Get(ctx, client.ObjectKey{Name: ref.value}, &corev1.Node{})
+		err := r.Live.Get(ctx, client.ObjectKey{Name: ref.value}, &corev1.Node{})
 		return err == nil, client.IgnoreNotFound(err)
 	}
 
 	var nodes corev1.NodeList
-	err := k.Live.List(ctx, &nodes, client.MatchingLabels{ref.labelKey: ref.value})
+	err := r.Live.List(ctx, &nodes, client.MatchingLabels{ref.labelKey: ref.value})
 
 	return len(nodes.Items) > 0, err
 }

@@ -26,8 +26,9 @@ const (
 	forbiddenRetryDelay = time.Minute
 )
 
-// errNoRight means that the operator may not delete PVCs. It has that right only where an administrator has granted it.
-var errNoRight = errors.New("the operator has no right to delete PVCs")
+// errDeletionForbidden means that the operator may not delete PVCs. It has that right only where an
+// administrator has granted it.
+var errDeletionForbidden = errors.New("the operator has no right to delete PVCs")
 
 // step is what is done for a lost volume.
 type step int
@@ -41,9 +42,10 @@ const (
 // RemovePod deletes a pod and records why.
 type RemovePod func(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error
 
-// Replace records what each lost volume of a group waits for. If mayAct is true, it takes at most one step, and reports
-// whether it did.
-func (k *Reconciler) Replace(
+// Replace clears away what is left of a group's lost volumes, so that their replicas can be rebuilt. For each one it
+// records what happens next. If mayAct is true, it also takes at most one step: it deletes a replica's PVCs or its pod.
+// acted says whether it did.
+func (r *Reconciler) Replace(
 	ctx context.Context,
 	sc *scope.Scope,
 	report *agops.Report,
@@ -57,22 +59,22 @@ func (k *Reconciler) Replace(
 			continue
 		}
 
-		next := planStep(group, name, lost, report.Writes().PrimaryUp(), report.VolumeHold(name), k.Clock.Now())
+		next := planStep(group, name, lost, report.Writes().PrimaryUp(), report.VolumeHold(name), r.Clock.Now())
 		changesBlocked := sc.Paused || sc.Fatal
 		mayActNow := mayAct && !acted && !changesBlocked
 
 		switch {
-		case next == stepDeleteClaims && k.lacksRight(sc):
-			err = errNoRight
+		case next == stepDeleteClaims && r.wasDeletionForbidden(sc):
+			err = errDeletionForbidden
 		case next == stepDeleteClaims && mayActNow:
-			err = k.deleteClaims(ctx, sc, lost.Remains, name+" has lost its volume")
+			err = r.deleteClaims(ctx, sc, lost.Remains, name+" has lost its volume")
 			acted = err == nil
 		case next == stepDeletePod && mayActNow:
 			acted = true
 			err = removePod(ctx, sc, lost.Pod, "its volume is being deleted")
 		}
 
-		if errors.Is(err, errNoRight) { // a person must delete the PVCs
+		if errors.Is(err, errDeletionForbidden) { // a person must delete the PVCs
 			lost.Blocked = true
 			lost.Next = "To rebuild the replica on a new volume: " + reinitCommand(group, name)
 			err = nil
@@ -86,59 +88,60 @@ func (k *Reconciler) Replace(
 	return acted, nil
 }
 
-// planStep returns the next step for a lost volume, and records in lost what happens next and whether that needs a
-// person. hold is the engine's reason to keep what is left of the replica's copy, if it has one.
+// planStep decides whether to delete the PVCs or the pod of a replica that has lost a volume, or to wait. It writes the
+// explanation for the user into loss.Next, and sets loss.Blocked if a person may have to act. hold is the engine's
+// reason to keep the replica's remaining data, if it has one.
 func planStep(
 	group *v1alpha1.SQLServerAvailabilityGroup,
-	name string,
-	lost *scope.LostVolume,
+	replica string,
+	loss *scope.LostVolume,
 	primaryUp bool,
 	hold agops.Hold,
 	now time.Time,
 ) step {
 	if hold.Why == "" {
-		hold = holdForOutsideDatabase(group, name)
+		hold = holdForOutsideDatabase(group, replica)
 	}
 
-	hasClaims := len(lost.Remains) > 0
-	hasPod := lost.Pod != nil && lost.Pod.DeletionTimestamp == nil
-	nodeGone := lost.Loss() == ag.VolumeNodeGone
+	hasClaims := len(loss.Remains) > 0
+	hasPod := loss.Pod != nil && loss.Pod.DeletionTimestamp == nil
+	nodeGone := loss.Loss() == ag.VolumeNodeGone
 
-	rebuildAt := lost.Since.Add(NodeGracePeriod)
+	rebuildAt := loss.Since.Add(NodeGracePeriod)
 	anythingLeft := hasClaims || hasPod
 
-	lost.Blocked = (hold.NeedsPerson && anythingLeft) || nodeGone
+	loss.Blocked = (hold.NeedsPerson && anythingLeft) || nodeGone
 	switch {
 	case !anythingLeft:
-		if lost.Next == "" && primaryUp {
-			lost.Next = "It gets a new volume when its pod and its PVCs are gone"
+		if loss.Next == "" && primaryUp { // a more exact message from earlier in the pass stays
+			loss.Next = "It gets a new volume when its pod and its PVCs are gone"
 		}
 	case !primaryUp:
-		lost.Next = "The operator keeps what is left of its copy, because there is no primary"
+		loss.Next = "The operator keeps what is left of its copy, because there is no primary"
 	case hold.Why == agops.LastCopy:
-		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
+		loss.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
 			"The group loses its databases when that pod stops. "+
 			"Back them up now, and add a replica: %s",
 			hold.Why, advice.For(group.Namespace, group.Name).Scale(len(group.Replicas())+1))
 	case hold.NeedsPerson && hasClaims:
-		lost.Next = fmt.Sprintf("The operator keeps its PVCs, because %s. If you need nothing on them: %s",
-			hold.Why, reinitCommand(group, name))
+		loss.Next = fmt.Sprintf("The operator keeps its PVCs, because %s. If you need nothing on them: %s",
+			hold.Why, reinitCommand(group, replica))
 	case hold.NeedsPerson:
-		lost.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
+		loss.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
 			"The replica loses its data when that pod stops. If that is acceptable: %s",
-			hold.Why, advice.On(group.Namespace, "pod", name).Delete())
+			hold.Why, advice.On(group.Namespace, "pod", replica).Delete())
 	case nodeGone && !group.Spec.AutomaticReseed:
-		lost.Next = "If the node does not come back, make sure that its machine is off, and rebuild the replica: " +
-			reinitCommand(group, name)
+		loss.Next = "If the node does not come back, make sure that its machine is off, and rebuild the replica: " +
+			reinitCommand(group, replica)
 	case nodeGone && now.Before(rebuildAt):
-		lost.Next = fmt.Sprintf("Unless the node is back, the operator rebuilds the replica at %s. "+
+		loss.Next = fmt.Sprintf("Unless the node is back, the operator rebuilds the replica at %s. "+
 			"If its machine is off, you can do that now: %s",
-			humanize.RFC3339(rebuildAt), reinitCommand(group, name))
+			humanize.RFC3339(rebuildAt), reinitCommand(group, replica))
 	case hold.Why != "":
-		lost.Next = "The operator waits with its replacement, because " + hold.Why
+		loss.Next = "The operator waits with its replacement, because " + hold.Why
 	default:
-		lost.Blocked = false
-		lost.Next = "The operator is replacing the volume"
+		loss.Blocked = false
+		loss.Next = "The operator is replacing the volume"
 
 		if hasClaims {
 			return stepDeleteClaims
@@ -169,16 +172,17 @@ func reinitCommand(g *v1alpha1.SQLServerAvailabilityGroup, replica string) strin
 	return advice.For(g.Namespace, g.Name).Reinit(replica)
 }
 
-// lacksRight reports whether a deletion in the resource's namespace was refused a moment ago.
-func (k *Reconciler) lacksRight(sc *scope.Scope) bool {
-	at, _ := k.forbiddenAt.Load(sc.Server.Namespace)
+// wasDeletionForbidden reports whether the API server has recently forbidden the operator to delete a PVC in the
+// resource's namespace. Callers then do not try again yet.
+func (r *Reconciler) wasDeletionForbidden(sc *scope.Scope) bool {
+	at, _ := r.forbiddenAt.Load(sc.Server.Namespace)
 	refused, ok := at.(time.Time)
 
-	return ok && k.Clock.Since(refused) < forbiddenRetryDelay
+	return ok && r.Clock.Since(refused) < forbiddenRetryDelay
 }
 
 // deleteClaims deletes these PVCs, unless they have changed since they were read: one that was Lost may be bound again.
-func (k *Reconciler) deleteClaims(
+func (r *Reconciler) deleteClaims(
 	ctx context.Context,
 	sc *scope.Scope,
 	claims []*corev1.PersistentVolumeClaim,
@@ -186,10 +190,10 @@ func (k *Reconciler) deleteClaims(
 ) error {
 	for _, claim := range claims {
 		unchanged := client.Preconditions{UID: &claim.UID, ResourceVersion: &claim.ResourceVersion}
-		switch err := k.Delete(ctx, claim.DeepCopy(), unchanged); {
+		switch err := r.Delete(ctx, claim.DeepCopy(), unchanged); {
 		case apierrors.IsForbidden(err):
-			k.forbiddenAt.Store(sc.Server.Namespace, k.Clock.Now())
-			return errNoRight
+			r.forbiddenAt.Store(sc.Server.Namespace, r.Clock.Now())
+			return errDeletionForbidden
 		case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 			sc.Requeue(scope.AfterWrite)
 			return nil
@@ -197,7 +201,7 @@ func (k *Reconciler) deleteClaims(
 			return fmt.Errorf("delete PVC %s: %w", claim.Name, err)
 		}
 
-		k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Delete",
+		r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Delete",
 			"deleted PVC %s to replace it: %s", claim.Name, why)
 	}
 

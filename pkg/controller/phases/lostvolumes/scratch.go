@@ -14,16 +14,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// replaceScratch clears the way for a new tempdb or backup volume in the place of a lost one. The replica keeps its
-// data and log volumes. While one of those is lost too, replaceScratch only annotates the loss.
-func (k *Reconciler) replaceScratch(ctx context.Context, sc *scope.Scope, owner replica) {
+// replaceScratch deletes the PVCs of a replica's lost tempdb and backup volumes, so that new ones are created. If the
+// pod keeps such a PVC from going away, it asks for the pod's replacement. While the replica's data or log volume is
+// lost too, it only annotates the PVCs.
+func (r *Reconciler) replaceScratch(ctx context.Context, sc *scope.Scope, owner replica) {
 	for _, scratch := range owner.scratchVolumes {
 		var lost *scope.LostVolume
 		if scratch.loss == ag.VolumeUnbound || scratch.loss == ag.VolumeNodeGone {
-			lost = &scope.LostVolume{LostVolume: scratch.describeLoss(scratch.claim, k.Clock.Now())}
+			lost = &scope.LostVolume{LostVolume: scratch.describeLoss(scratch.claim, r.Clock.Now())}
 		}
 
-		k.annotateLoss(ctx, sc, scratch.claim, lost)
+		r.annotateLoss(ctx, sc, scratch.claim, lost)
 
 		if sc.Lost[owner.name] != nil {
 			continue
@@ -31,7 +32,7 @@ func (k *Reconciler) replaceScratch(ctx context.Context, sc *scope.Scope, owner 
 
 		switch {
 		case lost != nil:
-			k.deleteScratch(ctx, sc, owner.name, scratch, lost)
+			r.deleteScratch(ctx, sc, owner.name, scratch, lost)
 		case scratch.loss == ag.VolumeDeleting && owner.pod != nil:
 			// The PVC stays as long as the pod does. An instance that works is not restarted for that.
 			if sc.Server.Group != nil || !workload.Ready(owner.pod) {
@@ -43,7 +44,7 @@ func (k *Reconciler) replaceScratch(ctx context.Context, sc *scope.Scope, owner 
 
 // deleteScratch deletes the PVC of a lost tempdb or backup volume. If it must not or cannot do so now, it records a
 // problem with the command for that.
-func (k *Reconciler) deleteScratch(
+func (r *Reconciler) deleteScratch(
 	ctx context.Context,
 	sc *scope.Scope,
 	replica string,
@@ -56,16 +57,16 @@ func (k *Reconciler) deleteScratch(
 	// A node that comes back would bring back the backups on its disk.
 	awaitsNode := scratch.kind == v1alpha1.VolumeBackup &&
 		scratch.loss == ag.VolumeNodeGone &&
-		k.Clock.Since(lost.Since.Time) < NodeGracePeriod
+		r.Clock.Since(lost.Since.Time) < NodeGracePeriod
 	changesBlocked := sc.Paused || sc.Fatal
 
-	if !awaitsNode && !changesBlocked && !k.lacksRight(sc) {
-		err := k.deleteClaims(ctx, sc, []*corev1.PersistentVolumeClaim{scratch.claim}, "its volume is lost")
+	if !awaitsNode && !changesBlocked && !r.wasDeletionForbidden(sc) {
+		err := r.deleteClaims(ctx, sc, []*corev1.PersistentVolumeClaim{scratch.claim}, "its volume is lost")
 		if err == nil {
 			return
 		}
 
-		if !errors.Is(err, errNoRight) {
+		if !errors.Is(err, errDeletionForbidden) {
 			lost.Next += fmt.Sprintf(" (the operator could not: %v)", err)
 		}
 	}

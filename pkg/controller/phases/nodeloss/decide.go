@@ -41,51 +41,51 @@ type Decision struct {
 // Decide returns the next step. A move has three stages: the pod on the lost node is deleted, Kubernetes detaches its
 // volumes, and a new pod is scheduled.
 func Decide(facts Facts) Decision {
-	d := Decision{
+	decision := Decision{
 		Record:       facts.LastPod,
 		Mounts:       slices.DeleteFunc(slices.Clone(facts.Mounts), facts.isUnmounted),
 		RecheckAfter: idleRecheck,
 	}
-	staleNodes := facts.staleNodes()
+	staleNodes := facts.nodesWithStaleMounts()
 
 	podIsUnscheduled := facts.Pod != nil && facts.Pod.Spec.NodeName == ""
 	if podIsUnscheduled {
-		d.Reschedule = facts.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(staleNodes, ",")
-		d.RecheckAfter = scope.InputRecheck
-		d.NeedsNode = len(staleNodes) > 0 && !d.Reschedule && fitsNoNode(facts.Pod)
+		decision.Reschedule = facts.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(staleNodes, ",")
+		decision.RecheckAfter = scope.InputRecheck
+		decision.NeedsNode = len(staleNodes) > 0 && !decision.Reschedule && fitsNoNode(facts.Pod)
 	}
 
 	if !facts.Spec.Moves() {
-		d.Record.Attachments = nil
-		return d
+		decision.Record.Attachments = nil
+		return decision
 	}
 
 	// Here and below, the first obstacle that is found is the one that is reported.
 	for _, volume := range facts.Volumes {
 		if volume.PV != nil {
-			d.Obstacle = cmp.Or(d.Obstacle, facts.whyVolumeCannotMove(volume))
+			decision.Obstacle = cmp.Or(decision.Obstacle, facts.whyVolumeCannotMove(volume))
 		}
 	}
 
 	switch {
 	case facts.Pod != nil && !podIsUnscheduled:
-		d.noteAttachments(facts)
+		decision.noteAttachments(facts)
 
-		d.Obstacle = cmp.Or(d.Obstacle, facts.WhyBlocked, facts.whyOutageIsWidespread())
+		decision.Obstacle = cmp.Or(decision.Obstacle, facts.WhyBlocked, facts.whyOutageIsWidespread())
 		if !workload.ViewNode(facts.Nodes[facts.LastPod.Node]).Ready {
-			d.decideOnLostNode(facts)
+			decision.decideOnLostNode(facts)
 		}
 
 	case facts.Pod == nil && facts.LastPod.Node != "" && facts.LastPod.Ended == "": // the old server may still run
-		d.awaitDetach(facts)
+		decision.awaitDetach(facts)
 	case podIsUnscheduled && len(staleNodes) > 0:
-		d.Step = "the new pod is waiting for a node" + facts.staleNodesSuffix()
+		decision.Step = "the new pod is waiting for a node" + facts.staleNodesSuffix()
 	}
 
-	d.Obstacle = cmp.Or(d.Obstacle, facts.WhyBlocked, facts.whyNoTargetNode())
-	d.Recorded = len(d.Record.Attachments) > 0
+	decision.Obstacle = cmp.Or(decision.Obstacle, facts.WhyBlocked, facts.whyNoTargetNode())
+	decision.Recorded = len(decision.Record.Attachments) > 0
 
-	return d
+	return decision
 }
 
 // whyNoTargetNode returns why the instance has no node to move to, or "".
@@ -100,7 +100,7 @@ func (f Facts) whyNoTargetNode() string {
 
 // staleNodesSuffix returns a sentence that names the other nodes which the pod must avoid until they reboot, or "".
 func (f Facts) staleNodesSuffix() string {
-	nodes := slices.DeleteFunc(f.staleNodes(), func(name string) bool {
+	nodes := slices.DeleteFunc(f.nodesWithStaleMounts(), func(name string) bool {
 		return f.Nodes[name] == nil || name == f.LastPod.Node
 	})
 	if len(nodes) == 0 {
@@ -111,8 +111,9 @@ func (f Facts) staleNodesSuffix() string {
 		humanize.Names(nodes)
 }
 
-// noteAttachments records the VolumeAttachments of a scheduled pod once all its volumes are attached. Their later
-// absence proves a detach, whereas the absence of one that was never seen proves nothing.
+// noteAttachments puts the VolumeAttachments of a scheduled pod into the decision's records, once all its volumes are
+// attached. When a recorded attachment vanishes later, that proves a detach. An attachment that was never seen could
+// prove nothing.
 func (d *Decision) noteAttachments(facts Facts) {
 	managerResponds := facts.Manager.PodUID == string(facts.Pod.UID)
 	if managerResponds && facts.Manager.Level < ag.LevelMoves {
@@ -149,8 +150,9 @@ func (d *Decision) noteAttachments(facts Facts) {
 	d.Mounts = append(onOtherNodes, mount)
 }
 
-// checkDetachIsProof checks that the absence of the recorded attachments would prove that the old server cannot write,
-// and records an obstacle if not. It reports whether the decision has no obstacle at all.
+// checkDetachIsProof checks that a detach of the volumes would prove that the old server can no longer write. That
+// needs recorded attachments, and StorageClasses that guarantee it. Otherwise it sets d.Obstacle, unless that is set
+// already. It reports whether the decision is free of obstacles.
 func (d *Decision) checkDetachIsProof(facts Facts) bool {
 	if len(d.Record.Attachments) == 0 {
 		d.Obstacle = cmp.Or(d.Obstacle,
@@ -165,8 +167,9 @@ func (d *Decision) checkDetachIsProof(facts Facts) bool {
 	return d.Obstacle == ""
 }
 
-// decideOnLostNode decides whether to delete a pod by force whose node is gone or NotReady. It must not add obstacles
-// that appear only now, because the condition MoveReady must show each one before the node is lost.
+// decideOnLostNode decides whether to force the deletion of the instance's pod, whose node is gone or NotReady. A node
+// that still exists first gets a grace period. Do not add obstacles here that cannot be seen earlier: the condition
+// MoveReady must show each one before the node is lost.
 func (d *Decision) decideOnLostNode(facts Facts) {
 	d.RecheckAfter = moveRecheck
 	if !d.checkDetachIsProof(facts) {
@@ -211,7 +214,7 @@ func (d *Decision) awaitDetach(facts Facts) {
 	d.RecheckAfter = moveRecheck
 	if !d.checkDetachIsProof(facts) {
 		// The next pod starts on that node, where the lock on the data volume keeps out a second server.
-		if !slices.Contains(facts.staleNodes(), facts.LastPod.Node) {
+		if !slices.Contains(facts.nodesWithStaleMounts(), facts.LastPod.Node) {
 			d.Record.Attachments = nil
 		}
 
@@ -220,7 +223,7 @@ func (d *Decision) awaitDetach(facts Facts) {
 
 	for _, recorded := range facts.LastPod.Attachments {
 		switch attachment := facts.Attachments[recorded.Name]; {
-		case attachment == nil:
+		case attachment == nil: // this volume is detached
 			continue
 		case attachment.DeletionTimestamp != nil:
 			d.Step = "the storage driver is detaching the volumes from node " + facts.LastPod.Node +

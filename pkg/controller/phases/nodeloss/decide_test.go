@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// running is an instance on node a, whose attachment is not recorded yet.
-func running() Facts {
+// runningInstance is an instance on node a, whose attachment is not recorded yet.
+func runningInstance() Facts {
 	f := Facts{
 		Now:     time.Unix(1e9, 0),
 		Spec:    &v1alpha1.NodeLossSpec{Action: v1alpha1.NodeLossMove, AfterSeconds: 60},
@@ -53,7 +53,7 @@ func running() Facts {
 	return f
 }
 
-func only(label string) func(*Facts) {
+func restrictVolumeByLabel(label string) func(*Facts) {
 	return func(f *Facts) {
 		f.Volumes[0].PV.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{
 			Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
@@ -74,7 +74,7 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 		change   func(*Facts)
 	}{
 		{obstacle: "", moves: true, change: func(*Facts) {}},
-		{obstacle: "no other node", moves: true, change: only("zone")},
+		{obstacle: "no other node", moves: true, change: restrictVolumeByLabel("zone")},
 		{
 			obstacle: "no other node",
 			moves:    true,
@@ -87,7 +87,7 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 			moves:    true,
 			change:   func(f *Facts) { f.Placement.NodeSelector = map[string]string{"zone": "a"} },
 		},
-		{obstacle: "local to its node", moves: false, change: only(corev1.LabelHostname)},
+		{obstacle: "local to its node", moves: false, change: restrictVolumeByLabel(corev1.LabelHostname)},
 		{obstacle: "not a CSI volume", moves: false, change: func(f *Facts) { f.Volumes[0].PV.Spec.CSI = nil }},
 		{
 			obstacle: "not that of its StorageClass",
@@ -107,7 +107,7 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 		{obstacle: "not attached", moves: false, change: func(f *Facts) { f.Attachments["va"].Finalizers = nil }},
 		{obstacle: "older instance manager", moves: false, change: func(f *Facts) { f.Manager.Level-- }},
 	} {
-		f := running()
+		f := runningInstance()
 		c.change(&f)
 
 		d := Decide(f)
@@ -151,7 +151,7 @@ func TestDecide_AMountEndsWithARebootOrAnOrdinaryDetach(t *testing.T) {
 			stays:  true,
 		},
 	} {
-		f := running()
+		f := runningInstance()
 		f.Nodes["a"].Status.NodeInfo.BootID = "1"
 		f.Mounts = Decide(f).Mounts
 		f.Pod = nil
@@ -165,7 +165,7 @@ func TestDecide_AMountEndsWithARebootOrAnOrdinaryDetach(t *testing.T) {
 }
 
 func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
-	f := running()
+	f := runningInstance()
 	f.LastPod = Decide(f).Record
 	f.LastPod.Ended = "reported"
 	f.Nodes["a"].Status.Conditions = nil
@@ -183,7 +183,7 @@ func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
 }
 
 func TestDecide_AnInTreeVolumeIsToldWithItsRemedy(t *testing.T) {
-	f := running()
+	f := runningInstance()
 	f.Volumes[0].PV.Spec.CSI = nil
 
 	if obstacle := Decide(f).Obstacle; !strings.Contains(obstacle, "StorageClass whose provisioner is a CSI driver") {

@@ -47,8 +47,9 @@ type Volume struct {
 	Attachment string
 }
 
-// whyDetachProvesNothing returns why the detach of a volume of this StorageClass does not prove that the old server
-// cannot write, or "".
+// whyDetachProvesNothing returns "" if an administrator has confirmed that detaching a volume of this StorageClass
+// stops a node's writes to it. Otherwise it returns a message. Without that guarantee an instance must not move,
+// because its old server might still write.
 func (f Facts) whyDetachProvesNothing(className string) string {
 	switch class := f.Classes[className]; {
 	case class == nil:
@@ -87,13 +88,16 @@ func (f Facts) whyVolumeCannotMove(volume Volume) string {
 
 // isAttached reports whether a VolumeAttachment, which may be nil, is in effect. It requires the attacher's finalizer,
 // because without one the object can vanish without a call to the driver.
-func isAttached(a *storagev1.VolumeAttachment) bool {
-	return a != nil && a.Status.Attached && len(a.Finalizers) > 0 && a.DeletionTimestamp == nil
+func isAttached(attachment *storagev1.VolumeAttachment) bool {
+	return attachment != nil &&
+		attachment.Status.Attached &&
+		len(attachment.Finalizers) > 0 &&
+		attachment.DeletionTimestamp == nil
 }
 
-// staleNodes returns the nodes that a new pod must avoid, because the volumes may have been detached from them while
-// they were still mounted.
-func (f Facts) staleNodes() (nodes []string) {
+// nodesWithStaleMounts returns the nodes that a new pod must avoid, because the volumes may have been detached from
+// them while they were still mounted.
+func (f Facts) nodesWithStaleMounts() (nodes []string) {
 	for _, m := range f.Mounts {
 		if m.Stale(workload.ViewNode(f.Nodes[m.Node])) {
 			nodes = append(nodes, m.Node)
@@ -103,9 +107,9 @@ func (f Facts) staleNodes() (nodes []string) {
 	return nodes
 }
 
-// isUnmounted reports whether a mount has certainly ended: the node has rebooted, or the volumes were detached while it
-// was healthy. The node's volumesInUse cannot tell: a kubelet that restarts after a forced detach leaves the volume out
-// while it is still mounted.
+// isUnmounted reports whether a node has certainly unmounted the instance's volumes. That is so if it has rebooted, or
+// if the volumes were detached while it was healthy. The node's status.volumesInUse is not used, because it can omit a
+// mounted volume after a forced detach.
 func (f Facts) isUnmounted(mount workload.Mount) bool {
 	node := workload.ViewNode(f.Nodes[mount.Node])
 	if mount.Rebooted(node) {
@@ -127,7 +131,7 @@ func (f Facts) couldTakeOver(node corev1.Node) bool {
 
 	takesPods := !node.Spec.Unschedulable && workload.ViewNode(&node).Ready
 
-	return takesPods && node.Name != f.LastPod.Node && !slices.Contains(f.staleNodes(), node.Name)
+	return takesPods && node.Name != f.LastPod.Node && !slices.Contains(f.nodesWithStaleMounts(), node.Name)
 }
 
 // volumeAffinities returns the node affinity of each volume that has one.

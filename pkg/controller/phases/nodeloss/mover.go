@@ -161,6 +161,8 @@ func (m *Mover) applyDecision(
 	return nil
 }
 
+// recordMounts stores in an annotation of the data PVC which nodes may have the volumes mounted. It fails if the PVC
+// has changed since it was read.
 func (m *Mover) recordMounts(ctx context.Context, claim *corev1.PersistentVolumeClaim, mounts []workload.Mount) error {
 	text, err := json.Marshal(mounts)
 	if err != nil {
@@ -281,7 +283,9 @@ func (f Facts) storageObjectNames() (classes, attachments []string) {
 	return classes, attachments
 }
 
-// trackNotReady records one successful read of a node, and returns for how long this process has seen it NotReady.
+// trackNotReady records whether a node is Ready now, and returns for how long this process has seen it NotReady without
+// a break. That is 0 for a Ready node. A long gap between two calls restarts the count, because the node may have been
+// Ready in between.
 func (m *Mover) trackNotReady(node string, ready bool, now time.Time) time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -311,10 +315,10 @@ func mountsClaim(pod *corev1.Pod, claim string) bool {
 	})
 }
 
-// attachmentName is the name that Kubernetes gives to a VolumeAttachment. If that ever changes, none is
-// seen, and nothing moves.
-func attachmentName(v *corev1.CSIPersistentVolumeSource, node string) string {
-	return fmt.Sprintf("csi-%x", sha256.Sum256([]byte(v.VolumeHandle+v.Driver+node)))
+// attachmentName computes the name that Kubernetes gives to the VolumeAttachment of a CSI volume on a node. If
+// Kubernetes ever changes that scheme, no attachment is found and no instance moves, which is safe.
+func attachmentName(source *corev1.CSIPersistentVolumeSource, node string) string {
+	return fmt.Sprintf("csi-%x", sha256.Sum256([]byte(source.VolumeHandle+source.Driver+node)))
 }
 
 type object[T any] interface {

@@ -17,9 +17,9 @@ const outageWindow = 15 * time.Minute
 // taintShutDown is on a node whose machine the cloud reports as stopped.
 const taintShutDown = "node.cloudprovider.kubernetes.io/shutdown"
 
-// whyOutageIsWidespread returns why the loss of the instance's node would point to a wider outage, in which the
-// instance must not move, or "". It counts that node as lost even while it is Ready, so that the status shows the
-// result ahead of a move.
+// whyOutageIsWidespread returns a message if so many nodes are NotReady that the network or the control plane is the
+// likely cause, and otherwise "". The instance must not move then. Its own node always counts as lost, so that the
+// status can warn before that node fails.
 func (f Facts) whyOutageIsWidespread() string {
 	var own, ready, lost int
 
@@ -43,8 +43,8 @@ func (f Facts) whyOutageIsWidespread() string {
 		own+lost, own+lost+ready, humanize.Age(outageWindow))
 }
 
-// isLongDownOrOff reports whether a NotReady node says nothing about the present state of the network and the control
-// plane, because it is known to be off or has been NotReady for long.
+// isLongDownOrOff reports whether a NotReady node is known to be off, or has been NotReady for long. Such a node is no
+// sign of a current outage.
 func isLongDownOrOff(node *corev1.Node, now time.Time) bool {
 	knownToBeOff := slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
 		return taint.Key == taintShutDown || taint.Key == corev1.TaintNodeOutOfService

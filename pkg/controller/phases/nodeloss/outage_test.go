@@ -57,7 +57,7 @@ func TestDecide_OnlyNodesThatWereLostRecentlyPreventAMove(t *testing.T) {
 		"lost with the instance's": {ago: time.Minute},
 		"lost ten minutes ago":     {ago: 10 * time.Minute},
 	} {
-		f := running()
+		f := runningInstance()
 		addNotReadyNodes(&f, 15, test.ago, test.taints...)
 		loseNode(&f)
 
@@ -88,7 +88,7 @@ func TestDecide_TheObstacleAtRestIsThatOfTheMove(t *testing.T) {
 	}
 
 	for subset := range 1 << len(changes) {
-		f := running()
+		f := runningInstance()
 		for i, change := range changes {
 			if subset&(1<<i) != 0 {
 				change(&f)

@@ -35,10 +35,11 @@ const (
 	removePlaceholders
 )
 
-// nextPlaceholderStep decides for an instance that needs a node. A placeholder on a stale node, which the instance must
-// avoid, stays there to keep the next placeholder away. One on any other node has found room, and must be removed so
-// that the instance's pod can use that room.
-func nextPlaceholderStep(placeholders []corev1.Pod, stale []string) placeholderStep {
+// nextPlaceholderStep decides what to do with the placeholders, the pods that make Karpenter add a node for an
+// instance. A placeholder on a usable node has found room, so all are removed to free that room for the instance. One
+// on a node to avoid stays, which keeps the next placeholder off that node. A new one is added unless one is still
+// waiting for a node.
+func nextPlaceholderStep(placeholders []corev1.Pod, nodesToAvoid []string) placeholderStep {
 	step := addPlaceholder
 
 	for i := range placeholders {
@@ -48,9 +49,9 @@ func nextPlaceholderStep(placeholders []corev1.Pod, stale []string) placeholderS
 		switch {
 		case phase == corev1.PodFailed || phase == corev1.PodSucceeded:
 			return removePlaceholders
-		case node == "":
+		case node == "": // it is still waiting for a node
 			step = keepPlaceholders
-		case !slices.Contains(stale, node):
+		case !slices.Contains(nodesToAvoid, node):
 			return removePlaceholders
 		}
 	}
@@ -58,7 +59,8 @@ func nextPlaceholderStep(placeholders []corev1.Pod, stale []string) placeholderS
 	return step
 }
 
-// syncPlaceholders asks Karpenter for a node while the instance needs one, and leaves no placeholder otherwise.
+// syncPlaceholders creates and deletes the placeholders of an instance. A placeholder is a pod whose only purpose is to
+// make Karpenter add a node. If needsNode is false, all are deleted.
 func (m *Mover) syncPlaceholders(ctx context.Context, sc *scope.Scope, facts Facts, needsNode bool) error {
 	var placeholders corev1.PodList
 
@@ -75,16 +77,17 @@ func (m *Mover) syncPlaceholders(ctx context.Context, sc *scope.Scope, facts Fac
 		sc.Requeue(moveRecheck) // their events do not reach the instance, which is not their owner
 	}
 
-	switch nextPlaceholderStep(placeholders.Items, facts.staleNodes()) {
+	switch nextPlaceholderStep(placeholders.Items, facts.nodesWithStaleMounts()) {
 	case removePlaceholders:
 		m.pausePlaceholders(facts.Pod.UID, facts.Now)
 
 		return m.deletePlaceholders(ctx, placeholders.Items)
 	case addPlaceholder:
 		if !m.placeholdersPaused(facts.Pod.UID, facts.Now) {
-			return m.createPlaceholder(ctx, sc, facts, freeName(facts.Pod.Name, placeholders.Items))
+			return m.createPlaceholder(ctx, sc, facts, unusedPlaceholderName(facts.Pod.Name, placeholders.Items))
 		}
-	case keepPlaceholders:
+
+	case keepPlaceholders: // one is still waiting for a node
 	}
 
 	return nil
@@ -129,7 +132,8 @@ func (m *Mover) createPlaceholder(ctx context.Context, sc *scope.Scope, facts Fa
 	return nil
 }
 
-// reportRejection adds the refusal of a placeholder to the message that says why the instance is down.
+// reportRejection extends the status message of a move with the news that the API server has rejected a placeholder
+// pod. That message is the current step if there is one, and otherwise the obstacle.
 func reportRejection(sc *scope.Scope, err error) {
 	text := ". Add a node yourself, because the API server rejects the pod that asks Karpenter for one: " + err.Error()
 
@@ -155,8 +159,9 @@ func (m *Mover) deletePlaceholders(ctx context.Context, placeholders []corev1.Po
 	return nil
 }
 
-// freeName returns the first name for a placeholder that is not taken. A repeated creation gets the same name.
-func freeName(pod string, placeholders []corev1.Pod) string {
+// unusedPlaceholderName returns the name with the lowest number that no placeholder pod has. The name is not random, so
+// that a pass with a stale cache cannot create a second placeholder.
+func unusedPlaceholderName(pod string, placeholders []corev1.Pod) string {
 	for number := 0; ; number++ {
 		name := fmt.Sprintf("%s-placeholder-%d", pod, number)
 
@@ -166,6 +171,8 @@ func freeName(pod string, placeholders []corev1.Pod) string {
 	}
 }
 
+// pausePlaceholders blocks new placeholders for a while, so that the instance's pod can take the room of a deleted one.
+// It also forgets pauses that have ended.
 func (m *Mover) pausePlaceholders(pod types.UID, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -178,6 +185,7 @@ func (m *Mover) pausePlaceholders(pod types.UID, now time.Time) {
 	m.pausedUntil[pod] = now.Add(placeholderPause)
 }
 
+// placeholdersPaused reports whether it is too early to create another placeholder for the instance's pod.
 func (m *Mover) placeholdersPaused(pod types.UID, now time.Time) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()

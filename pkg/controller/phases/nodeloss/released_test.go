@@ -43,7 +43,7 @@ func TestReleased_APodThatAvoidsTheLostNodeIsKept(t *testing.T) {
 		lostMounts := slices.DeleteFunc(mounts, func(m workload.Mount) bool { return m.Node != "node4" })
 
 		facts := Facts{Pod: pod, Mounts: lostMounts, Nodes: map[string]*corev1.Node{"node4": {}}}
-		if len(facts.staleNodes()) == 0 {
+		if len(facts.nodesWithStaleMounts()) == 0 {
 			r.Broken("annotation mounts", "the lost node counts as safe")
 		}
 

@@ -19,8 +19,9 @@ import (
 // annotationUserRange is on each namespace in which OpenShift assigns user IDs.
 const annotationUserRange = "openshift.io/sa.scc.uid-range"
 
-// PlatformChoosesUser reports whether OpenShift assigns the user IDs of pods in a namespace. An operator that may not
-// read namespaces assumes so if the cluster has security context constraints, which every client can discover.
+// PlatformChoosesUser reports whether OpenShift assigns the user IDs of pods in a namespace, which an annotation of the
+// namespace shows. If the operator may not read the namespace, it assumes so on any OpenShift cluster. It recognizes
+// one by the kind SecurityContextConstraints.
 func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) (bool, error) {
 	ns := &corev1.Namespace{}
 
@@ -39,16 +40,16 @@ func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) 
 	return ns.Annotations[annotationUserRange] != "", nil
 }
 
-// CheckReplacement asks the API server, with a dry run, whether it would accept next once old is gone. It returns the
-// error with which the pod would be refused or the dry run has failed; kube.Rejected tells them apart.
-func CheckReplacement(ctx context.Context, c client.Writer, old, next *corev1.Pod) error {
-	err := c.Create(ctx, next, client.DryRunAll, client.FieldOwner(kube.FieldManager))
+// CheckReplacement asks the API server, with a dry run, whether it would accept newPod once oldPod is gone. It returns
+// nil if so. An error is either the refusal or a failure of the request; kube.Rejected is true only for a refusal.
+func CheckReplacement(ctx context.Context, c client.Writer, oldPod, newPod *corev1.Pod) error {
+	err := c.Create(ctx, newPod, client.DryRunAll, client.FieldOwner(kube.FieldManager))
 	// The API server checks the name last, so a pod whose name is taken has passed validation and admission.
 	if err == nil || apierrors.IsAlreadyExists(err) {
 		return nil
 	}
 
-	if apierrors.IsForbidden(err) && fitsWithout(old, err.Error()) {
+	if apierrors.IsForbidden(err) && fitsWithout(oldPod, err.Error()) {
 		return nil
 	}
 
@@ -57,9 +58,9 @@ func CheckReplacement(ctx context.Context, c client.Writer, old, next *corev1.Po
 
 var exceededQuota = regexp.MustCompile(`exceeded quota: \S+, requested: (\S+), used: (\S+), limited: (\S+)`)
 
-// fitsWithout reports whether a refusal comes from a quota that has room for the new pod once the old pod, which the
-// quota still counts, is gone.
-func fitsWithout(old *corev1.Pod, refusal string) bool {
+// fitsWithout reports whether a new pod was refused only because the old pod still counts against a ResourceQuota.
+// refusal is the API server's message, which lists the requested, used and allowed amounts.
+func fitsWithout(oldPod *corev1.Pod, refusal string) bool {
 	match := exceededQuota.FindStringSubmatch(refusal)
 	if match == nil {
 		return false
@@ -71,7 +72,7 @@ func fitsWithout(old *corev1.Pod, refusal string) bool {
 
 	for name, total := range requested {
 		total.Add(used[name])
-		total.Sub(quotaUsage(old, name))
+		total.Sub(quotaUsage(oldPod, name))
 
 		if total.Cmp(limits[name]) > 0 {
 			return false

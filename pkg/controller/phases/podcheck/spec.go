@@ -117,8 +117,9 @@ func (r reference) checkObject(server desired.Server, object client.Object) *sco
 	return nil
 }
 
-// isReserved reports whether the object is a Secret of the operator or the volume of a server, of this resource or
-// another. object is nil if it does not exist. No ConfigMap is reserved, because the operator's hold nothing secret.
+// isReserved reports whether the spec refers to a Secret or PVC that users must not put into a pod: a Secret of the
+// operator, a certificate authority, or the volume of any server. object is nil if it does not exist. No ConfigMap is
+// reserved, because those of the operator hold nothing secret.
 func (r reference) isReserved(server desired.Server, object client.Object) bool {
 	if r.kind == kindConfigMap {
 		return false

@@ -19,20 +19,20 @@ const certificateRecheck = 24 * time.Hour
 
 // EnsureCertificates creates the certificate authority, issues or renews the certificates of every replica, and
 // publishes what clients must trust.
-func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) error {
+func (r *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) error {
 	sc.Requeue(certificateRecheck)
 
-	authority, err := s.ensureAuthority(ctx, sc)
+	authority, err := r.ensureAuthority(ctx, sc)
 	if err != nil || authority == nil {
 		return err
 	}
 
-	userCert, err := s.readUserCertificate(ctx, sc)
+	userCert, err := r.readUserCertificate(ctx, sc)
 	if err != nil {
 		return err
 	}
 
-	userAuthority, err := s.readUserAuthority(ctx, sc)
+	userAuthority, err := r.readUserAuthority(ctx, sc)
 	if err != nil {
 		return err
 	}
@@ -51,32 +51,32 @@ func (s *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 	}
 
 	if len(anchors) > 0 { // trust them before any server can present a certificate that needs them
-		if _, err := s.storeTrustAnchors(ctx, sc, anchors, authority); err != nil {
+		if _, err := r.storeTrustAnchors(ctx, sc, anchors, authority); err != nil {
 			return err
 		}
 	}
 
 	for _, replica := range sc.Server.Replicas {
-		if err := s.ensureReplicaCertificates(ctx, sc, authority, userCert, userAuthority, replica); err != nil {
+		if err := r.ensureReplicaCertificates(ctx, sc, authority, userCert, userAuthority, replica); err != nil {
 			return err
 		}
 	}
 
-	trusted, err := s.storeTrustAnchors(ctx, sc, anchors, authority)
+	trusted, err := r.storeTrustAnchors(ctx, sc, anchors, authority)
 	if err != nil {
 		return err
 	}
 
-	return s.publishAuthority(ctx, sc, authority, trusted)
+	return r.publishAuthority(ctx, sc, authority, trusted)
 }
 
 // ensureAuthority returns the resource's certificate authority, after creating or extending it if necessary. It returns
 // nil without an error if the Secret is unusable, which it records as a problem, or has just been changed by another
 // writer.
-func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
+func (r *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 
-	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
+	secret, err := r.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +85,7 @@ func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 		longName := certs.AuthorityPrefix + sc.Server.Namespace + "/" + sc.Server.Name
 		shortName := certs.AuthorityPrefix + sc.Server.Name
 
-		cert, key, err := certs.NewAuthority(certs.CommonName(longName, shortName), s.Clock.Now())
+		cert, key, err := certs.NewAuthority(certs.CommonName(longName, shortName), r.Clock.Now())
 		if err != nil {
 			return nil, err
 		}
@@ -93,7 +93,7 @@ func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 		secret = sc.Server.CASecret(cert, key)
 		// Running servers still present certificates from the lost authority. The operator must keep
 		// trusting it to connect.
-		published, err := s.publishedAuthorities(ctx, sc)
+		published, err := r.publishedAuthorities(ctx, sc)
 		if err != nil {
 			return nil, err
 		}
@@ -102,13 +102,13 @@ func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 			secret.Data[v1alpha1.TrustedKey] = []byte(published)
 		}
 
-		if created, err := s.createSecret(ctx, secret); !created {
+		if created, err := r.createSecret(ctx, secret); !created {
 			sc.Requeue(time.Second)
 			return nil, err
 		}
 
 		if scope.HasStarted(sc.Server) {
-			s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
+			r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
 				"Secret %s was missing, and was created again with a new certificate authority, "+
 					"which each server uses after its next restart. "+
 					"Restore the Secret before then, or let applications trust the new authority in ConfigMap %s",
@@ -126,13 +126,13 @@ func (s *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 		return nil, nil
 	}
 
-	return s.extendAuthorityIfDue(ctx, sc, secret, authority)
+	return r.extendAuthorityIfDue(ctx, sc, secret, authority)
 }
 
 // ensureReplicaCertificates issues or renews the two certificates of a replica, one for SQL Server and one for the
 // instance manager, and records them in the scope. userCert and userAuthority are nil unless the spec names them and
 // they are usable.
-func (s *Reconciler) ensureReplicaCertificates(
+func (r *Reconciler) ensureReplicaCertificates(
 	ctx context.Context,
 	sc *scope.Scope,
 	authority *certs.Authority,
@@ -140,7 +140,7 @@ func (s *Reconciler) ensureReplicaCertificates(
 	userAuthority *signer,
 	replica string,
 ) error {
-	secret, err := s.readSecret(ctx, sc.Server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
+	secret, err := r.readSecret(ctx, sc.Server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
 	if err != nil {
 		return err
 	}
@@ -150,14 +150,14 @@ func (s *Reconciler) ensureReplicaCertificates(
 		stored = secret.Data
 	}
 
-	now := s.Clock.Now()
+	now := r.Clock.Now()
 
 	rotationRequestedAt := sc.Server.Status().Certificates.Since()
 	if now.Before(rotationRequestedAt) { // the clock of the controller that accepted the request was ahead
 		now = rotationRequestedAt
 	}
 
-	serverLeaf, managerLeaf := s.replicaLeaves(sc, replica)
+	serverLeaf, managerLeaf := r.wantedCertificates(sc, replica)
 	tls := desired.ReadReplicaTLS(stored)
 	tls.CA = authority.PEM()
 
@@ -202,7 +202,7 @@ func (s *Reconciler) ensureReplicaCertificates(
 	}
 
 	problemsBefore := len(sc.Problems)
-	if err := s.ApplyOrRefuse(ctx, sc, sc.Server.ReplicaTLSSecret(replica, tls)); err != nil {
+	if err := r.ApplyOrRefuse(ctx, sc, sc.Server.ReplicaTLSSecret(replica, tls)); err != nil {
 		return err
 	}
 
@@ -217,7 +217,7 @@ func (s *Reconciler) ensureReplicaCertificates(
 	sc.NoteSecret(replica, tls)
 
 	if secret != nil {
-		s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew",
+		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew",
 			"certificates of %s were renewed: %s",
 			replica, firstNonEmpty(whyRenewServer, whyRenewManager, "the authority has changed"))
 	}
@@ -225,9 +225,9 @@ func (s *Reconciler) ensureReplicaCertificates(
 	return nil
 }
 
-// replicaLeaves describes the certificates that a replica's SQL Server and its instance manager need.
-func (s *Reconciler) replicaLeaves(sc *scope.Scope, replica string) (server, manager certs.Leaf) {
-	dnsNames := sc.Server.DNSNames(replica, s.ClusterDomain)
+// wantedCertificates describes the certificates that a replica's SQL Server and its instance manager need.
+func (r *Reconciler) wantedCertificates(sc *scope.Scope, replica string) (server, manager certs.Leaf) {
+	dnsNames := sc.Server.DNSNames(replica, r.ClusterDomain)
 	server = certs.Leaf{
 		CommonName: certs.CommonName(sc.Server.HostName(replica), replica),
 		DNSNames:   dnsNames,

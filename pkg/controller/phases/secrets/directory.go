@@ -22,13 +22,13 @@ const keytabRecheck = 30 * time.Second
 // EnsureDirectory copies a usable keytab for Active Directory to the Secret that pods mount, and records in the scope
 // what that copy holds. A fault of the user's Secret is not an error, because pods must still be recreated: the last
 // usable copy stays in use.
-func (s *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
+func (r *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.DirectorySecretName(sc.Server.Name)
 	if sc.Server.Spec.ActiveDirectory == nil {
-		return s.deleteKeytabCopy(ctx, sc, name)
+		return r.deleteKeytabCopy(ctx, sc, name)
 	}
 
-	lastCopy, err := s.readSecret(ctx, sc.Server.Namespace, name)
+	lastCopy, err := r.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
@@ -41,7 +41,7 @@ func (s *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error
 	report := &scope.DirectoryReport{}
 	if !sc.Paused {
 		sc.Directory = report
-		if newCopy, fault := s.copyKeytab(ctx, sc); fault == nil {
+		if newCopy, fault := r.copyKeytab(ctx, sc); fault == nil {
 			files = newCopy.Data
 			sc.Requeue(keytabRecheck)
 		} else {
@@ -58,7 +58,7 @@ func (s *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error
 		status.KeyVersion, status.ServicePrincipals, _ = directory.ReadKeytab(keytab, domain.Realm, domain.Account)
 	}
 
-	needed := sc.Server.ServicePrincipals(s.ClusterDomain)
+	needed := sc.Server.ServicePrincipals(r.ClusterDomain)
 	status.MissingServicePrincipals = slices.DeleteFunc(needed, func(principal string) bool {
 		return slices.Contains(status.ServicePrincipals, principal)
 	})
@@ -67,12 +67,12 @@ func (s *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error
 }
 
 // copyKeytab checks the keytab in the user's Secret, and copies it to the operator's Secret, which it returns.
-func (s *Reconciler) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secret, error) {
+func (r *Reconciler) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secret, error) {
 	spec := sc.Server.Spec.ActiveDirectory
 
 	userSecret := &corev1.Secret{}
 	ref := spec.KeytabSecretRef
-	switch err := s.Live.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: ref.Name}, userSecret); {
+	switch err := r.Live.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: ref.Name}, userSecret); {
 	case client.IgnoreNotFound(err) != nil:
 		return nil, fmt.Errorf("the operator cannot read Secret %s: %w", ref.Name, err)
 	case len(userSecret.Data[ref.Key]) == 0:
@@ -96,7 +96,7 @@ func (s *Reconciler) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.S
 	}
 
 	keytabCopy := sc.Server.DirectorySecret(domain, userSecret.Data[ref.Key])
-	if owned, err := s.ApplyIfOwned(ctx, keytabCopy); owned {
+	if owned, err := r.ApplyIfOwned(ctx, keytabCopy); owned {
 		return keytabCopy, err
 	}
 
@@ -105,9 +105,9 @@ func (s *Reconciler) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.S
 }
 
 // deleteKeytabCopy deletes the copy of a keytab that the spec no longer names, once no pod mounts it.
-func (s *Reconciler) deleteKeytabCopy(ctx context.Context, sc *scope.Scope, name string) error {
+func (r *Reconciler) deleteKeytabCopy(ctx context.Context, sc *scope.Scope, name string) error {
 	var secret corev1.Secret
-	if err := s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret); err != nil {
+	if err := r.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 
@@ -115,7 +115,7 @@ func (s *Reconciler) deleteKeytabCopy(ctx context.Context, sc *scope.Scope, name
 		return nil
 	}
 
-	pods, err := s.listPods(ctx, sc)
+	pods, err := r.listPods(ctx, sc)
 	if err != nil {
 		return err
 	}
@@ -124,5 +124,5 @@ func (s *Reconciler) deleteKeytabCopy(ctx context.Context, sc *scope.Scope, name
 		return nil
 	}
 
-	return client.IgnoreNotFound(s.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID}))
+	return client.IgnoreNotFound(r.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID}))
 }

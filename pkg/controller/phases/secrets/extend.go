@@ -20,18 +20,18 @@ import (
 
 // extendAuthorityIfDue returns the authority that the Secret holds. If that expires soon, it first extends its validity
 // with the same key, and writes it to the Secret. It returns nil if the Secret has changed since it was read.
-func (s *Reconciler) extendAuthorityIfDue(
+func (r *Reconciler) extendAuthorityIfDue(
 	ctx context.Context,
 	sc *scope.Scope,
 	secret *corev1.Secret,
 	authority *certs.Authority,
 ) (*certs.Authority, error) {
-	if !authority.NeedsExtension(s.Clock.Now()) {
+	if !authority.NeedsExtension(r.Clock.Now()) {
 		sc.NotePreviousAuthority(secret.Annotations[v1alpha1.AnnotationPreviousExpiry])
 		return authority, nil
 	}
 
-	extended, err := authority.Extend(s.Clock.Now())
+	extended, err := authority.Extend(r.Clock.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func (s *Reconciler) extendAuthorityIfDue(
 		&updated.ObjectMeta, v1alpha1.AnnotationPreviousExpiry, previousExpiry.Format(time.RFC3339),
 	)
 
-	err = s.Patch(
+	err = r.Patch(
 		ctx,
 		updated,
 		client.MergeFromWithOptions(secret, client.MergeFromWithOptimisticLock{}),
@@ -59,7 +59,7 @@ func (s *Reconciler) extendAuthorityIfDue(
 	}
 
 	sc.NotePreviousAuthority(updated.Annotations[v1alpha1.AnnotationPreviousExpiry])
-	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventAuthorityRenewed, "Renew",
+	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventAuthorityRenewed, "Renew",
 		"the certificate authority was renewed with the same key. Clients with a copy of the old ca.crt need the new "+
 			"one from ConfigMap %s before %s",
 		v1alpha1.CAConfigMapName(sc.Server.Name), humanize.RFC3339(previousExpiry))

@@ -17,6 +17,8 @@ import (
 // 1, eleven zeros, and 32 random bytes.
 const machineKeyHeader, machineKeyBytes = 12, 44
 
+// newMachineKey returns a random machine key for a contained group, in SQL Server's format: a fixed header, then random
+// bytes.
 func newMachineKey() []byte {
 	key := make([]byte, machineKeyBytes)
 	key[0] = 1
@@ -27,14 +29,14 @@ func newMachineKey() []byte {
 
 // EnsureMachineKey creates the Secret with the machine key that the replicas of a contained group share. It generates
 // a key only while no volume can have one, and never changes a key. Call CheckSASecret first.
-func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
+func (r *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Group.Contained() == "" {
 		return nil
 	}
 
 	name := v1alpha1.MachineKeySecretName(sc.Server.Name)
 
-	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
+	secret, err := r.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
@@ -44,9 +46,10 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 		return err
 	}
 
+	// The Secret also holds the password of a sysadmin login.
 	switch {
-	case secret == nil && !sc.HasPassword:
-		_, err = s.createSecret(ctx, sc.Server.MachineKeySecret(newMachineKey(), password))
+	case secret == nil && !sc.HasPassword: // no server has run yet, so no volume has a key
+		_, err = r.createSecret(ctx, sc.Server.MachineKeySecret(newMachineKey(), password))
 	case secret == nil:
 		reportMissingMachineKey(sc, v1alpha1.ReasonSecretMissing, "does not exist")
 	case secret.Annotations[v1alpha1.AnnotationLogin] != "":
@@ -60,7 +63,7 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 	case len(secret.Data[v1alpha1.MachineKeyLoginEntry]) == 0: // a person has put the key back
 		patch := client.MergeFromWithOptions(secret.DeepCopy(), client.MergeFromWithOptimisticLock{})
 		secret.Data[v1alpha1.MachineKeyLoginEntry] = []byte(password)
-		if err = s.Patch(ctx, secret, patch, client.FieldOwner(kube.GuestManager)); err != nil {
+		if err = r.Patch(ctx, secret, patch, client.FieldOwner(kube.GuestManager)); err != nil {
 			err = fmt.Errorf("add a password to Secret %s: %w", name, err)
 		}
 	}
@@ -72,7 +75,7 @@ func (s *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 // only before the first start, because pods on volumes that have the key must still be recreated.
 func reportMissingMachineKey(sc *scope.Scope, reason, fault string) {
 	server := sc.Server
-	sc.Fatal = sc.Fatal || !sc.HasPassword
+	sc.Fatal = sc.Fatal || !sc.HasPassword // sa has a password once a server has run
 	sc.Requeue(scope.InputRecheck)
 	sc.AddProblem(scope.Problem{
 		Reason: reason,

@@ -15,34 +15,34 @@ import (
 
 // EnsurePasswords creates the Secrets with the passwords of sa and of the operator's login. It never changes an
 // existing password, because the servers use it. Call CheckSASecret first.
-func (s *Reconciler) EnsurePasswords(ctx context.Context, sc *scope.Scope) error {
+func (r *Reconciler) EnsurePasswords(ctx context.Context, sc *scope.Scope) error {
 	if sc.GenerateSA {
 		password, err := NewPassword()
 		if err != nil {
 			return err
 		}
 
-		if _, err := s.createSecret(ctx, sc.Server.SASecret(password)); err != nil {
+		if _, err := r.createSecret(ctx, sc.Server.SASecret(password)); err != nil {
 			return err
 		}
 	}
 
-	return s.ensureOperatorSecret(ctx, sc)
+	return r.ensureOperatorSecret(ctx, sc)
 }
 
 // seenPassword is the password that this process last read from the operator's Secret of a resource.
 type seenPassword struct {
-	resource types.UID
-	password string
+	resourceUID types.UID
+	password    string
 }
 
 // ensureOperatorSecret ensures that the Secret with the password of the operator's login exists. A deleted
 // Secret is recreated with the password that this process last read from it or, failing that, with a new
 // one, because a failover needs the login.
-func (s *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) error {
+func (r *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.OperatorSecretName(sc.Server.Name)
 
-	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
+	secret, err := r.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func (s *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) 
 
 	if secret != nil {
 		if password := secret.Data[desired.KeyPassword]; len(password) > 0 {
-			s.operatorPasswords.Store(key, seenPassword{resource: sc.Server.UID, password: string(password)})
+			r.operatorPasswords.Store(key, seenPassword{resourceUID: sc.Server.UID, password: string(password)})
 		} else {
 			sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf(
 				"Secret %s has no key %s: restore it, or delete the Secret so that the operator creates it again",
@@ -70,12 +70,12 @@ func (s *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) 
 		return nil
 	}
 
-	stored, _ := s.operatorPasswords.Load(key)
+	stored, _ := r.operatorPasswords.Load(key)
 	seen, _ := stored.(seenPassword)
 
 	password := seen.password
 	recreatedWith := "its previous password. To change the password, edit the Secret"
-	if seen.resource != sc.Server.UID { // this process has never seen the password of this resource
+	if seen.resourceUID != sc.Server.UID { // this process has never seen the password of this resource
 		if password, err = NewPassword(); err != nil {
 			return err
 		}
@@ -85,9 +85,9 @@ func (s *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) 
 			"its pod, which takes a minute or two"
 	}
 
-	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
+	created, err := r.createSecret(ctx, sc.Server.OperatorSecret(password))
 	if created && scope.HasStarted(sc.Server) {
-		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
+		r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
 			"Secret %s was missing, and was created again with %s", name, recreatedWith)
 	}
 

@@ -20,22 +20,22 @@ import (
 
 // readUserCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or
 // if the certificate is unusable; in that case it records a problem, and the servers keep their current certificates.
-func (s *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
+func (r *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
 	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
 	}
 
 	name := sc.Server.Spec.TLS.SecretName
-	refuse := func(reason, why string) {
+	reportFault := func(reason, fault string) {
 		sc.Requeue(scope.InputRecheck)
 		sc.AddProblem(scope.Problem{
 			Reason: reason,
 			Message: fmt.Sprintf("Secret %s in spec.tls.secretName %s. The servers keep their present certificates",
-				name, why),
+				name, fault),
 		})
 	}
 
-	secret, err := s.readUserSecret(ctx, sc.Server.Namespace, name, refuse)
+	secret, err := r.readUserSecret(ctx, sc.Server.Namespace, name, reportFault)
 	if secret == nil {
 		return nil, err
 	}
@@ -45,29 +45,29 @@ func (s *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (
 		secret.Data[desired.KeyTLSKey],
 		secret.Data[desired.KeyCA],
 		sc.Server.UserCertificateNames(),
-		s.Clock.Now(),
+		r.Clock.Now(),
 	)
 	if err != nil {
-		refuse(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("cannot be used: %v", err))
+		reportFault(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("cannot be used: %v", err))
 		return nil, nil
 	}
 
 	return userCert, nil
 }
 
-// readUserSecret reads a Secret that the cache does not have. If it is missing or forbidden, it calls refuse
-// and returns nil.
-func (s *Reconciler) readUserSecret(
+// readUserSecret reads a user's Secret from the API server, because the cache does not have it. If the Secret is
+// missing or may not be read, it calls reportFault and returns nil without an error.
+func (r *Reconciler) readUserSecret(
 	ctx context.Context,
 	namespace, name string,
-	refuse func(reason, why string),
+	reportFault func(reason, fault string),
 ) (*corev1.Secret, error) {
 	var secret corev1.Secret
-	switch err := s.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); {
+	switch err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); {
 	case apierrors.IsNotFound(err):
-		refuse(v1alpha1.ReasonSecretMissing, "does not exist")
+		reportFault(v1alpha1.ReasonSecretMissing, "does not exist")
 	case apierrors.IsForbidden(err):
-		refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("cannot be read by the operator: %v", err))
+		reportFault(v1alpha1.ReasonSecretMissing, fmt.Sprintf("cannot be read by the operator: %v", err))
 	case err != nil:
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	default:
@@ -77,11 +77,11 @@ func (s *Reconciler) readUserSecret(
 	return nil, nil
 }
 
-// storeTrustAnchors stores the certificates that must be trusted besides the resource's own authority, and returns
-// them. They go into the authority's Secret, where the operator and the plugin read them. They consist of userAnchors,
-// the issuers of a user's certificate or authority, and of earlier anchors, such as a lost authority. An earlier anchor
-// stays as long as a server may present a certificate that needs it.
-func (s *Reconciler) storeTrustAnchors(
+// storeTrustAnchors updates and returns the list of extra certificates that the operator and the plugin must trust. The
+// list is kept in the Secret of the resource's own authority. It holds userAnchors, the issuers of the user's
+// certificate or authority. Earlier entries, such as a lost authority, stay while a server may still present a
+// certificate that needs them.
+func (r *Reconciler) storeTrustAnchors(
 	ctx context.Context,
 	sc *scope.Scope,
 	userAnchors []byte,
@@ -89,7 +89,7 @@ func (s *Reconciler) storeTrustAnchors(
 ) ([]byte, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 
-	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
+	secret, err := r.readSecret(ctx, sc.Server.Namespace, name)
 	if err != nil || secret == nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (s *Reconciler) storeTrustAnchors(
 
 	wanted := userAnchors
 	if earlier := certs.Without(stored, wanted); len(earlier) > 0 {
-		olderPodsRun, err := s.hasOlderPods(ctx, sc, authority.Since())
+		olderPodsRun, err := r.hasOlderPods(ctx, sc, authority.Since())
 		if err != nil {
 			return nil, err
 		}
@@ -121,32 +121,32 @@ func (s *Reconciler) storeTrustAnchors(
 		delete(updated.Data, v1alpha1.TrustedKey)
 	}
 
-	if err := s.Patch(ctx, updated, client.MergeFrom(secret), client.FieldOwner(kube.FieldManager)); err != nil {
+	if err := r.Patch(ctx, updated, client.MergeFrom(secret), client.FieldOwner(kube.FieldManager)); err != nil {
 		return nil, fmt.Errorf("write the trusted certificates to Secret %s: %w", name, err)
 	}
 
 	return wanted, nil
 }
 
-// hasOlderPods reports whether any pod may present an earlier certificate, because it has an outdated digest or was
-// created before since.
-func (s *Reconciler) hasOlderPods(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
-	pods, err := s.listPods(ctx, sc)
+// hasOlderPods reports whether any pod may still present an earlier certificate. That is so for a pod that is outdated,
+// or older than the certificate authority.
+func (r *Reconciler) hasOlderPods(ctx context.Context, sc *scope.Scope, authorityCreatedAt time.Time) (bool, error) {
+	pods, err := r.listPods(ctx, sc)
 	if err != nil {
 		return false, err
 	}
 
 	return slices.ContainsFunc(pods, func(pod corev1.Pod) bool {
 		isOutdated := pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(pod.Name)
-		return isOutdated || pod.CreationTimestamp.Time.Before(since)
+		return isOutdated || pod.CreationTimestamp.Time.Before(authorityCreatedAt)
 	}), nil
 }
 
 // listPods returns the resource's pods from the cache. The scope has none yet when the phases of this package run.
-func (s *Reconciler) listPods(ctx context.Context, sc *scope.Scope) ([]corev1.Pod, error) {
+func (r *Reconciler) listPods(ctx context.Context, sc *scope.Scope) ([]corev1.Pod, error) {
 	var pods corev1.PodList
 
-	err := s.List(ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()))
+	err := r.List(ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector()))
 	if err != nil {
 		return nil, fmt.Errorf("list pods: %w", err)
 	}
@@ -156,12 +156,12 @@ func (s *Reconciler) listPods(ctx context.Context, sc *scope.Scope) ([]corev1.Po
 
 // NoteCertificate reads a replica's certificate into the scope, unless EnsureCertificates has already put it there. A
 // paused pass needs this, because it skips EnsureCertificates.
-func (s *Reconciler) NoteCertificate(ctx context.Context, sc *scope.Scope, replica string) error {
+func (r *Reconciler) NoteCertificate(ctx context.Context, sc *scope.Scope, replica string) error {
 	if _, known := sc.Certificates[replica]; known {
 		return nil
 	}
 
-	secret, err := s.readSecret(ctx, sc.Server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
+	secret, err := r.readSecret(ctx, sc.Server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
 	if err != nil {
 		return err
 	}

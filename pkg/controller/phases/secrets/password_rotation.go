@@ -27,15 +27,18 @@ func pendingRotation(sc *scope.Scope) *v1alpha1.Request {
 	return request
 }
 
+// isRotatingPassword reports whether the operator's Secret still holds the previous password, which it does until every
+// server has the new one.
 func isRotatingPassword(secret *corev1.Secret) bool {
 	return len(secret.Data[v1alpha1.PreviousPasswordKey]) > 0
 }
 
-// rotationProgress returns the rotation that the Secret records, with the replicas that are still to be checked. Those
-// that the status no longer lists are not asked again: an absent replica can make a rotation last for days.
+// rotationProgress returns the status of the password rotation that the Secret records: when it began, and which
+// replicas may still lack the new password. A replica that lastStatus already counts as done is not listed again. That
+// saves checks, because an absent replica can make a rotation last for days.
 func rotationProgress(
 	secret *corev1.Secret,
-	inStatus *v1alpha1.PasswordRotationStatus,
+	lastStatus *v1alpha1.PasswordRotationStatus,
 	replicas []string,
 ) *v1alpha1.PasswordRotationStatus {
 	rotation := &v1alpha1.PasswordRotationStatus{Since: secret.CreationTimestamp, WaitingFor: slices.Clone(replicas)}
@@ -43,9 +46,9 @@ func rotationProgress(
 		rotation.Since = metav1.NewTime(at)
 	}
 
-	if inStatus != nil && inStatus.Since.Equal(&rotation.Since) {
+	if lastStatus != nil && lastStatus.Since.Equal(&rotation.Since) {
 		rotation.WaitingFor = slices.DeleteFunc(rotation.WaitingFor, func(name string) bool {
-			return !slices.Contains(inStatus.WaitingFor, name)
+			return !slices.Contains(lastStatus.WaitingFor, name)
 		})
 	}
 

@@ -44,13 +44,13 @@ type PasswordRotator struct {
 // of the replicas. Without a rotation, it reads only the cache.
 func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Replica) error {
 	request := pendingRotation(sc)
-	inStatus := sc.Server.Status().PasswordRotation
+	lastStatus := sc.Server.Status().PasswordRotation
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.OperatorSecretName(sc.Server.Name)}
 
 	cached := &corev1.Secret{}
 	hasBegun := r.Get(ctx, key, cached) == nil && isRotatingPassword(cached)
 
-	hasWork := request != nil || inStatus != nil || hasBegun
+	hasWork := request != nil || lastStatus != nil || hasBegun
 	if sc.Paused || !hasWork {
 		return nil
 	}
@@ -71,11 +71,11 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 		sc.Password.Answer = answer
 	}
 
-	if !isRotatingPassword(secret) && inStatus == nil {
+	if !isRotatingPassword(secret) && lastStatus == nil {
 		return nil
 	}
 
-	rotation := rotationProgress(secret, inStatus, sc.Server.Replicas)
+	rotation := rotationProgress(secret, lastStatus, sc.Server.Replicas)
 	newPassword := textfile.SharedPassword(secret.Data[desired.KeyPassword])
 	rotation.WaitingFor = r.replicasWithoutPassword(ctx, sc, rotation.WaitingFor, servers, newPassword)
 

@@ -14,30 +14,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// publishAuthority writes the certificates that clients must trust into a ConfigMap: the authority, and the issuers of
-// a user's certificate. A replaced authority stays there until every pod is newer than its successor, because older
-// servers still present certificates that it has signed.
-func (s *Reconciler) publishAuthority(
+// publishAuthority writes the certificates that clients must trust into a ConfigMap: the resource's own authority, and
+// trustAnchors. A replaced authority stays there as long as a pod is older than the current authority, because that
+// pod's server still presents a certificate from the replaced one.
+func (r *Reconciler) publishAuthority(
 	ctx context.Context,
 	sc *scope.Scope,
 	authority *certs.Authority,
-	trusted []byte,
+	trustAnchors []byte,
 ) error {
-	published, err := s.publishedAuthorities(ctx, sc)
+	published, err := r.publishedAuthorities(ctx, sc)
 	if err != nil {
 		return err
 	}
 
-	bundle := slices.Concat(authority.PEM(), trusted)
-	if previous := certs.Without([]byte(published), bundle); len(previous) > 0 {
-		pods, err := s.listPods(ctx, sc)
+	bundle := slices.Concat(authority.PEM(), trustAnchors)
+	if replacedAuthorities := certs.Without([]byte(published), bundle); len(replacedAuthorities) > 0 {
+		pods, err := r.listPods(ctx, sc)
 		if err != nil {
 			return err
 		}
 
 		predatesAuthority := func(pod corev1.Pod) bool { return pod.CreationTimestamp.Time.Before(authority.Since()) }
 		if slices.ContainsFunc(pods, predatesAuthority) {
-			bundle = slices.Concat(bundle, previous)
+			bundle = slices.Concat(bundle, replacedAuthorities)
 		}
 	}
 
@@ -46,14 +46,14 @@ func (s *Reconciler) publishAuthority(
 		return err
 	}
 
-	return s.ApplyOrReport(ctx, sc, sc.Server.CAConfigMap(bundle, store), false)
+	return r.ApplyOrReport(ctx, sc, sc.Server.CAConfigMap(bundle, store), false)
 }
 
 // publishedAuthorities returns the certificates in the ConfigMap for clients, or "" if it does not exist.
-func (s *Reconciler) publishedAuthorities(ctx context.Context, sc *scope.Scope) (string, error) {
+func (r *Reconciler) publishedAuthorities(ctx context.Context, sc *scope.Scope) (string, error) {
 	var live corev1.ConfigMap
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.CAConfigMapName(sc.Server.Name)}
-	if err := s.Get(ctx, key, &live); client.IgnoreNotFound(err) != nil {
+	if err := r.Get(ctx, key, &live); client.IgnoreNotFound(err) != nil {
 		return "", fmt.Errorf("read ConfigMap %s: %w", key.Name, err)
 	}
 

@@ -15,8 +15,8 @@ import (
 
 // createSecret creates a Secret, and reports false if it already exists. It does not use apply, which would overwrite a
 // Secret that the cache does not show yet.
-func (s *Reconciler) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
-	err = s.Create(ctx, secret, client.FieldOwner(kube.FieldManager))
+func (r *Reconciler) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
+	err = r.Create(ctx, secret, client.FieldOwner(kube.FieldManager))
 	if client.IgnoreAlreadyExists(err) != nil {
 		return false, fmt.Errorf("create Secret %s: %w", secret.Name, err)
 	}
@@ -25,10 +25,10 @@ func (s *Reconciler) createSecret(ctx context.Context, secret *corev1.Secret) (c
 }
 
 // readSecret reads a Secret. It returns nil if the Secret does not exist.
-func (s *Reconciler) readSecret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
+func (r *Reconciler) readSecret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 
-	err := s.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
+	err := r.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -58,6 +58,6 @@ type Reconciler struct {
 }
 
 // Forget drops the remembered operator password of a resource that was deleted.
-func (s *Reconciler) Forget(kind string, name types.NamespacedName) {
-	s.operatorPasswords.Delete(resourceKey{kind: kind, name: name})
+func (r *Reconciler) Forget(kind string, name types.NamespacedName) {
+	r.operatorPasswords.Delete(resourceKey{kind: kind, name: name})
 }

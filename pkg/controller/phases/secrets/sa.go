@@ -17,12 +17,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-// CheckSASecret validates the Secret with the password of sa, and records in the scope whether one must be generated.
-// Instance managers of every release set sa to the password in that Secret, so the operator generates one only while no
-// server has a password yet.
-func (s *Reconciler) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
+// CheckSASecret validates the Secret with the password of sa. If the Secret is missing, it records either a problem or
+// that a password must be generated. A password is generated only while no server has one, because the instance
+// managers would otherwise overwrite the existing password with it.
+func (r *Reconciler) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 	name, key := sc.Server.Spec.SAPasswordSecret(sc.Server.Name)
-	secret, err := s.readSecret(ctx, sc.Server.Namespace, name)
+	secret, err := r.readSecret(ctx, sc.Server.Namespace, name)
 	if apierrors.IsForbidden(err) {
 		sc.Refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("the operator is not allowed to %v", err))
 		sc.Requeue(scope.InputRecheck)
@@ -34,7 +34,7 @@ func (s *Reconciler) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 		return err
 	}
 
-	if sc.HasPassword, err = s.hasPassword(ctx, sc); err != nil {
+	if sc.HasPassword, err = r.mayHaveSAPassword(ctx, sc); err != nil {
 		return err
 	}
 
@@ -42,7 +42,7 @@ func (s *Reconciler) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 	switch {
 	case secret != nil:
 		checkPasswordSecret(secret, key, sc)
-		s.markSASecret(ctx, sc, secret)
+		r.keepSASecretFromPruning(ctx, sc, secret)
 	case sc.HasPassword:
 		sc.NoteLostPassword(v1alpha1.ReasonSecretMissing, name, "does not exist",
 			"Restore the Secret, or create it again; sa then gets the password that you put into it: "+createCommand)
@@ -78,7 +78,7 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 		sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf(
 			"Secret %s does not have the key %s with the password of sa. Add the key to the Secret, "+
 				"or name another key in spec.saPasswordSecretRef", secret.Name, key))
-	case weakness == "":
+	case weakness == "": // SQL Server accepts the password despite its flaw
 		sc.SAPasswordFlaw = flaw.InUse("sa")
 	default:
 		message := fmt.Sprintf("the password in Secret %s, key %s, does not meet SQL Server's policy: %s. "+
@@ -94,9 +94,9 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 	}
 }
 
-// hasPassword reports whether a server may already have a password of sa: a server has run, or a pod was created on one
-// of the volumes, perhaps by an earlier resource of the same name.
-func (s *Reconciler) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
+// mayHaveSAPassword reports whether a server may already have a password of sa: a server has run, or a pod was created
+// on one of the volumes, perhaps by an earlier resource of the same name.
+func (r *Reconciler) mayHaveSAPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
 	if scope.HasStarted(sc.Server) {
 		return true, nil
 	}
@@ -104,7 +104,7 @@ func (s *Reconciler) hasPassword(ctx context.Context, sc *scope.Scope) (bool, er
 	for _, replica := range sc.Server.Replicas {
 		claim := &corev1.PersistentVolumeClaim{}
 		key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: desired.DataClaimName(replica)}
-		if err := s.Get(ctx, key, claim); client.IgnoreNotFound(err) != nil {
+		if err := r.Get(ctx, key, claim); client.IgnoreNotFound(err) != nil {
 			return false, fmt.Errorf("read PVC %s: %w", key.Name, err)
 		}
 
@@ -116,14 +116,14 @@ func (s *Reconciler) hasPassword(ctx context.Context, sc *scope.Scope) (bool, er
 	return false, nil
 }
 
-// markSASecret marks a Secret of sa that an earlier release has generated, so that GitOps tools do not prune it. It
-// does not change a user's Secret.
-func (s *Reconciler) markSASecret(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
+// keepSASecretFromPruning marks a Secret of sa that an earlier release has generated, so that GitOps tools do not prune
+// it. It does not change a user's Secret.
+func (r *Reconciler) keepSASecretFromPruning(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
 	if sc.Server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
 		return
 	}
 
 	before := secret.DeepCopy()
 	desired.KeepFromPruning(&secret.ObjectMeta)
-	s.WriteMetadata(ctx, sc, "Secret", before, secret)
+	r.WriteMetadata(ctx, sc, "Secret", before, secret)
 }

@@ -18,34 +18,34 @@ import (
 // signer is the user's authority in spec.tls.authoritySecretName, with the names that the owner of its Secret allows.
 type signer struct {
 	*certs.UsersAuthority
-	// allowed holds DNS names, and patterns that begin with *.
-	allowed []string
+	// allowedNames holds DNS names, and patterns that begin with *.
+	allowedNames []string
 }
 
 // signableNames returns those of the names that both the authority's name constraints and its owner allow.
-func (a *signer) signableNames(names []string) []string {
+func (s *signer) signableNames(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
-		return !a.Permits(name) || !a.ownerAllows(name)
+		return !s.Permits(name) || !s.ownerAllows(name)
 	})
 }
 
 // ownerAllows reports whether a DNS name matches one of the allowed names or patterns.
-func (a *signer) ownerAllows(name string) bool {
-	return slices.ContainsFunc(a.allowed, func(pattern string) bool {
+func (s *signer) ownerAllows(name string) bool {
+	return slices.ContainsFunc(s.allowedNames, func(pattern string) bool {
 		matchesDomain := strings.HasPrefix(pattern, "*.") && strings.HasSuffix(name, pattern[1:])
 		return pattern == name || pattern == "*" || matchesDomain
 	})
 }
 
 // unsignableNames returns the names that the authority does not sign.
-func (a *signer) unsignableNames(names []string) []string {
-	signed := a.signableNames(names)
+func (s *signer) unsignableNames(names []string) []string {
+	signed := s.signableNames(names)
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(signed, name) })
 }
 
 // readUserAuthority reads the authority of spec.tls.authoritySecretName. It returns nil if the spec names none, or if
 // it is unusable; in that case it records a problem.
-func (s *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
+func (r *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
 	name := sc.Server.Spec.AuthoritySecretName()
 	namespace := sc.Server.Namespace
 
@@ -53,10 +53,10 @@ func (s *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*s
 		return nil, nil
 	}
 
-	refuse := func(reason, why string) {
+	reportFault := func(reason, fault string) {
 		sc.Requeue(scope.InputRecheck)
 
-		sc.Expiries.AuthorityProblem = fmt.Sprintf("Secret %s in spec.tls.authoritySecretName %s", name, why)
+		sc.Expiries.AuthorityProblem = fmt.Sprintf("Secret %s in spec.tls.authoritySecretName %s", name, fault)
 		if scope.HasStarted(sc.Server) {
 			sc.AddProblem(scope.Problem{
 				Reason:  reason,
@@ -67,14 +67,14 @@ func (s *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*s
 		}
 	}
 
-	secret, err := s.readUserSecret(ctx, namespace, name, refuse)
+	secret, err := r.readUserSecret(ctx, namespace, name, reportFault)
 	if secret == nil {
 		return nil, err
 	}
 
-	authority, why := s.readSigner(sc, secret)
+	authority, fault := r.readSigner(sc, secret)
 	if authority == nil {
-		refuse(v1alpha1.ReasonInvalidSpec, why)
+		reportFault(v1alpha1.ReasonInvalidSpec, fault)
 		return nil, nil
 	}
 
@@ -96,7 +96,7 @@ func (s *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*s
 // readSigner returns the authority of a user's Secret, or why it cannot be used. Unless the Secret's owner lists more
 // names in an annotation, the authority signs only names in the namespace's domain. Short names are not among those,
 // because they can be public names: a Service "bank" in the namespace "dev" has the short name bank.dev.
-func (s *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *signer, why string) {
+func (r *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *signer, why string) {
 	switch {
 	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy:
 		return nil, "belongs to the operator. Name a Secret of your own"
@@ -106,7 +106,7 @@ func (s *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *sign
 	}
 
 	authority, err := certs.ReadAuthority(
-		secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey], secret.Data[desired.KeyCA], s.Clock.Now(),
+		secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey], secret.Data[desired.KeyCA], r.Clock.Now(),
 	)
 	if err != nil {
 		return nil, fmt.Sprintf("cannot be used: %v", err)
@@ -120,7 +120,7 @@ func (s *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *sign
 
 	result := &signer{
 		UsersAuthority: authority,
-		allowed:        append(listed, namespacePattern, namespacePattern+"."+s.ClusterDomain),
+		allowedNames:   append(listed, namespacePattern, namespacePattern+"."+r.ClusterDomain),
 	}
 	needed := slices.DeleteFunc(sc.Server.UserCertificateNames(), func(name string) bool {
 		return slices.Contains(sc.Server.Spec.TLS.DNSNames, name)
