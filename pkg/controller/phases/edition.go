@@ -30,7 +30,8 @@ const maxGroupNameLength = 64
 
 // whyGroupIsImpossible returns why SQL Server cannot create the group, and the remedy. It returns "" if SQL Server can.
 func whyGroupIsImpossible(group *v1alpha1.SQLServerAvailabilityGroup) string {
-	if edition := ag.EditionOf(string(group.Spec.Edition), ""); !edition.HasGroups() {
+	const newestVersion = ""
+	if edition := ag.EditionOf(string(group.Spec.Edition), newestVersion); !edition.HasGroups() {
 		return edition.WhyNoGroups() + ". " + alternativesToGroup(group)
 	}
 

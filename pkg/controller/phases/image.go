@@ -112,6 +112,7 @@ func (r *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage 
 	case !metav1.IsControlledBy(existing, sc.Resource):
 		return images.Finding{Done: true, Unchecked: "pod " + want.Name + " belongs to another owner"}, nil
 	case existing.Annotations[v1alpha1.AnnotationDigest] == want.Annotations[v1alpha1.AnnotationDigest]:
+		// The pod probes the current spec.
 		return images.ReadProbe(existing, r.Clock.Now()), nil
 	case !sc.Paused: // the pod probes an earlier spec
 		return pending, r.removeProbe(ctx, sc, existing)
@@ -121,12 +122,25 @@ func (r *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage 
 		return images.Finding{}, nil
 	}
 
-	switch err := r.Create(ctx, want, client.FieldOwner(kube.FieldManager)); {
+	return r.createProbe(ctx, sc, want, acceptedImage)
+}
+
+// createProbe creates the pod that tries out spec.image. The finding is still open, unless the API server rejects the
+// pod. A dry run with acceptedImage, which is known to work, then shows whether the new image is the cause.
+func (r *Runner) createProbe(
+	ctx context.Context,
+	sc *scope.Scope,
+	probe *corev1.Pod,
+	acceptedImage string,
+) (images.Finding, error) {
+	pending := images.Finding{Pod: probe.Name}
+
+	switch err := r.Create(ctx, probe, client.FieldOwner(kube.FieldManager)); {
 	case kube.Rejected(err):
 		// If the same pod is admitted with the accepted image, a policy forbids the new image. Otherwise the rejection
 		// says nothing about the image: a quota may be full.
-		want.Spec.Containers[0].Image = acceptedImage
-		if r.Create(ctx, want, client.DryRunAll) == nil {
+		probe.Spec.Containers[0].Image = acceptedImage
+		if r.Create(ctx, probe, client.DryRunAll) == nil {
 			return images.Finding{
 				PullFailure: "the API server rejects pods with image " + sc.Server.Spec.Image + ": " + err.Error(),
 			}, nil
@@ -134,7 +148,7 @@ func (r *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage 
 
 		return images.Finding{Done: true, Unchecked: "the API server rejects the probe: " + err.Error()}, nil
 	case client.IgnoreAlreadyExists(err) != nil:
-		return pending, fmt.Errorf("create pod %s: %w", want.Name, err)
+		return pending, fmt.Errorf("create pod %s: %w", probe.Name, err)
 	}
 
 	return pending, nil

@@ -16,6 +16,7 @@ import (
 func (r *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	if group := sc.Server.Group; group != nil {
 		reportInvalidGroupSettings(group, sc)
+		reportInvalidGroupAnnotations(group, sc)
 		reportIgnoredReplicaChanges(group, sc)
 		reportListedSystemDatabases(group, sc)
 
@@ -32,8 +33,8 @@ func (r *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	return r.Secrets.CheckSASecret(ctx, sc)
 }
 
-// reportInvalidGroupSettings validates the annotations of a group, and those settings that the CRD's CEL rules cannot
-// check because they depend on defaults.
+// reportInvalidGroupSettings records a problem if a group's failover timing contradicts itself, or if its preferred
+// primary is not a replica. The CRD's validation rules cannot check these, because they depend on defaults.
 func reportInvalidGroupSettings(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if err := group.Spec.AutomaticFailover.Timing.Effective().Validate(); err != nil {
 		sc.Refuse(v1alpha1.ReasonInvalidSpec,
@@ -48,7 +49,11 @@ func reportInvalidGroupSettings(group *v1alpha1.SQLServerAvailabilityGroup, sc *
 				preferred, group.ReplicaNames()),
 		})
 	}
+}
 
+// reportInvalidGroupAnnotations records a problem if the list of fenced replicas or the request in a group's
+// annotations cannot be parsed, or if the request is of an unsupported kind.
+func reportInvalidGroupAnnotations(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if _, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced]); err != nil {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidAnnotation,

@@ -42,7 +42,9 @@ func (r *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 // applyService applies a Service. If the API server rejects its settings, such as a node port in use or a load balancer
 // over quota, it records a problem and returns nil, so that pods are still created.
 func (r *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
-	err := r.ApplyOrReport(ctx, sc, svc, !sc.Server.IsAdditional(svc.Name))
+	neededByPods := !sc.Server.IsAdditional(svc.Name)
+
+	err := r.ApplyOrReport(ctx, sc, svc, neededByPods)
 	if !kube.Rejected(err) {
 		return err
 	}

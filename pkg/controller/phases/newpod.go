@@ -125,7 +125,9 @@ func (r *Runner) CheckReplaceable(ctx context.Context, sc *scope.Scope, oldPod *
 		return false, err
 	}
 
-	successor, err := r.newPod(ctx, sc, oldPod.Name, "")
+	const anyNode = ""
+
+	successor, err := r.newPod(ctx, sc, oldPod.Name, anyNode)
 	if err != nil {
 		return false, err
 	}
@@ -146,6 +148,8 @@ func (r *Runner) CheckReplaceable(ctx context.Context, sc *scope.Scope, oldPod *
 // refusePods records why a new pod could not start. That blocks the creation of pods and the rollout.
 func refusePods(sc *scope.Scope, reason, message string) {
 	sc.Refuse(reason, message)
+
+	// The status must show neither a replacement in progress nor one that is scheduled for a restart window.
 	sc.Replacing = ""
 	sc.WhyRolloutWaits = "a new pod could not start"
 	sc.Window.Scheduled = ""

@@ -21,19 +21,8 @@ import (
 
 // phasePlacement records which pods are on nodes that are being drained, which share a node, and which wait for one.
 func (r *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
-	for _, pod := range sc.Pods {
-		if pod.Spec.NodeName == "" {
-			continue
-		}
-
-		var node corev1.Node
-		if err := r.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, &node); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("read node %s: %w", pod.Spec.NodeName, err)
-		}
-
-		if kubestore.IsDraining(&node) {
-			sc.Draining = append(sc.Draining, node.Name)
-		}
+	if err := r.findDrainingNodes(ctx, sc); err != nil {
+		return err
 	}
 
 	// The nodes and volumes are read only for replicas that share a node or cannot be scheduled.
@@ -54,9 +43,31 @@ func (r *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	sc.SharedNodes = layout.SharedNodes()
+
+	// If a pod is waiting for a particular node, its problem says that instead.
 	for i, problem := range sc.Problems {
 		if text := layout.AwaitedNode(problem.Replica); text != "" && isAboutUnschedulablePod(sc, problem) {
 			sc.Problems[i].Message = text
+		}
+	}
+
+	return nil
+}
+
+// findDrainingNodes records in the scope which nodes of the resource's pods are being drained.
+func (r *Runner) findDrainingNodes(ctx context.Context, sc *scope.Scope) error {
+	for _, pod := range sc.Pods {
+		if pod.Spec.NodeName == "" {
+			continue
+		}
+
+		var node corev1.Node
+		if err := r.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, &node); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("read node %s: %w", pod.Spec.NodeName, err)
+		}
+
+		if kubestore.IsDraining(&node) {
+			sc.Draining = append(sc.Draining, node.Name)
 		}
 	}
 

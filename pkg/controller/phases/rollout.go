@@ -40,14 +40,14 @@ func (r *Runner) ListDatabases(ctx context.Context, sc *scope.Scope) ([]v1alpha1
 }
 
 // MustWaitForWork reports whether the replacement of an outdated pod must wait for running work, such as a backup, and
-// records why. The wait has a time limit. observed is the latest state of the pod's server, or nil. A requested restart
-// does not wait, and neither does a pod that must stop so that one of its volumes can grow or be deleted.
+// records why. The wait has a time limit. serverState is nil if the pod's server was not observed.
 func (r *Runner) MustWaitForWork(
 	ctx context.Context,
 	sc *scope.Scope,
 	pod *corev1.Pod,
 	serverState *ag.Replica,
 ) (bool, error) {
+	// A requested restart does not wait. Neither does a pod that must stop so that a volume can grow or be deleted.
 	urgentPods := slices.Concat(sc.PendingRestarts, sc.Remount, sc.Releasing)
 	if !workload.Runs(pod) || slices.Contains(urgentPods, pod.Name) {
 		return false, nil
@@ -67,10 +67,11 @@ func (r *Runner) MustWaitForWork(
 	change := running.Change{Kind: running.Rollout, Replicas: []string{pod.Name}}
 
 	work, maxWait := running.LongestWait(running.Now(facts), change)
-	if maxWait == 0 {
+	if maxWait == 0 { // no work is running that a rollout waits for
 		return false, nil
 	}
 
+	// The status records when the wait began, so that its time limit survives a restart of the operator.
 	if !alreadyWaiting {
 		step, err = r.mergeRolloutStatus(ctx, sc, jsonObject{"waitingSince": metav1.NewTime(r.Clock.Now())})
 		if err != nil {
@@ -83,17 +84,29 @@ func (r *Runner) MustWaitForWork(
 		}
 	}
 
+	return r.mayKeepWaiting(sc, pod, work.Message, step.WaitingSince.Time, maxWait), nil
+}
+
+// mayKeepWaiting reports whether a rollout that waits for running work on a pod is still within its time limit. If so,
+// it records the wait in the scope and asks for another pass. work describes that work for the user.
+func (r *Runner) mayKeepWaiting(
+	sc *scope.Scope,
+	pod *corev1.Pod,
+	work string,
+	waitingSince time.Time,
+	maxWait time.Duration,
+) bool {
 	now := r.Clock.Now()
 
-	deadline := sc.Window.WorkDeadline(step.WaitingSince.Time, now, maxWait)
+	deadline := sc.Window.WorkDeadline(waitingSince, now, maxWait)
 	if !now.Before(deadline) {
-		return false, nil
+		return false
 	}
 
-	sc.WhyRolloutWaits = describeWaitForWork(sc, pod, work.Message, now, deadline)
+	sc.WhyRolloutWaits = describeWaitForWork(sc, pod, work, now, deadline)
 	sc.Requeue(scope.InputRecheck)
 
-	return true, nil
+	return true
 }
 
 // runningWorkFacts collects the signs that a replica is busy with work that a restart would interrupt: a backup, an
@@ -193,6 +206,12 @@ func (r *Runner) EndRolloutStep(ctx context.Context, sc *scope.Scope, isPodBack 
 
 	sc.Requeue(scope.AfterWrite)
 
+	return r.removeRolloutStatus(ctx, sc, step)
+}
+
+// removeRolloutStatus removes status.rollout if it still records this step, so that the record of a later step is never
+// lost.
+func (r *Runner) removeRolloutStatus(ctx context.Context, sc *scope.Scope, step *v1alpha1.RolloutStatus) error {
 	const path = "/status/rollout"
 
 	_, err := r.patchRolloutStatus(ctx, sc, types.JSONPatchType, []jsonObject{

@@ -33,26 +33,9 @@ const resizeRecheck = 15 * time.Second
 func (r *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	errs := []error{r.findRemovedVolumes(ctx, sc)}
 
-	// All PVCs are read first, because the size of a new PVC depends on those of the other replicas. A volume whose PVC
-	// cannot be read is left out.
-	var volumes []replicaVolume
-
-	for _, replica := range sc.Server.Replicas {
-		for _, volume := range sc.Server.Volumes(replica) {
-			key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: volume.Kind.ClaimName(replica)}
-
-			claim := &corev1.PersistentVolumeClaim{}
-			switch err := r.Read(ctx, key, claim); {
-			case err == nil:
-				sc.SetClaim(replica, volume.Kind, claim)
-			case !apierrors.IsNotFound(err):
-				errs = append(errs, fmt.Errorf("read PVC %s: %w", key.Name, err))
-				continue
-			}
-
-			volumes = append(volumes, replicaVolume{replica: replica, Volume: volume})
-		}
-	}
+	// All PVCs are read first, because the size of a new PVC depends on those of the other replicas.
+	volumes, readErrs := r.readAllClaims(ctx, sc)
+	errs = append(errs, readErrs...)
 
 	for _, volume := range volumes {
 		err := r.reconcileClaim(ctx, sc, volume.replica, volume.Volume)
@@ -72,6 +55,29 @@ func (r *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	return errors.Join(errs...)
+}
+
+// readAllClaims reads the PVCs of all replicas into the scope, and returns the volumes that the spec asks for. A volume
+// whose PVC does not exist is included. One whose PVC cannot be read is left out, and adds an error.
+func (r *Runner) readAllClaims(ctx context.Context, sc *scope.Scope) (volumes []replicaVolume, errs []error) {
+	for _, replica := range sc.Server.Replicas {
+		for _, volume := range sc.Server.Volumes(replica) {
+			key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: volume.Kind.ClaimName(replica)}
+
+			claim := &corev1.PersistentVolumeClaim{}
+			switch err := r.Read(ctx, key, claim); {
+			case err == nil:
+				sc.SetClaim(replica, volume.Kind, claim)
+			case !apierrors.IsNotFound(err):
+				errs = append(errs, fmt.Errorf("read PVC %s: %w", key.Name, err))
+				continue
+			}
+
+			volumes = append(volumes, replicaVolume{replica: replica, Volume: volume})
+		}
+	}
+
+	return volumes, errs
 }
 
 // replicaVolume is one volume of one replica.
@@ -144,18 +150,7 @@ func (r *Runner) reconcileStorageClass(
 	}
 
 	if claim.Spec.StorageClassName == nil {
-		before := claim.DeepCopy()
-		claim.Spec.StorageClassName = wantedClass
-		// The patch is conditional on the resourceVersion, because the PVC may be bound at this moment.
-		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		switch err := r.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager)); {
-		case apierrors.IsConflict(err):
-			sc.Requeue(scope.AfterWrite)
-		case err != nil:
-			return fmt.Errorf("set StorageClass %s on PVC %s: %w", *wantedClass, claim.Name, err)
-		}
-
-		return nil
+		return r.setStorageClass(ctx, sc, claim, wantedClass)
 	}
 
 	// Read the PVC again: the cache may be stale, and the message must not advise deleting a bound PVC.
@@ -176,6 +171,28 @@ func (r *Runner) reconcileStorageClass(
 	return nil
 }
 
+// setStorageClass gives a StorageClass to an unbound PVC that has none. If the PVC has changed since it was read, it
+// asks for another pass instead.
+func (r *Runner) setStorageClass(
+	ctx context.Context,
+	sc *scope.Scope,
+	claim *corev1.PersistentVolumeClaim,
+	class *string,
+) error {
+	before := claim.DeepCopy()
+	claim.Spec.StorageClassName = class
+	// The patch is conditional on the resourceVersion, because the PVC may be bound at this moment.
+	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+	switch err := r.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager)); {
+	case apierrors.IsConflict(err):
+		sc.Requeue(scope.AfterWrite)
+	case err != nil:
+		return fmt.Errorf("set StorageClass %s on PVC %s: %w", *class, claim.Name, err)
+	}
+
+	return nil
+}
+
 // growClaim raises the storage request of a PVC to the size in the spec, or to the size that automatic growth asks for.
 // It also reports an expansion that is in progress, and a PVC that is larger than the spec says.
 func (r *Runner) growClaim(
@@ -192,8 +209,9 @@ func (r *Runner) growClaim(
 	lowerSizeHint := fmt.Sprintf(
 		". To ask for less, set %s to a size above %s", fieldThatLimitsSize(volume, wanted), capacity.String())
 
-	if bound && requested.Cmp(wanted) > 0 && wanted.Cmp(capacity) > 0 {
-		// The spec now asks for less than an unfinished expansion, which may never succeed, so lower the request.
+	// An unfinished expansion may never succeed. If the spec now asks for a smaller one, lower the request.
+	wantsSmallerExpansion := bound && requested.Cmp(wanted) > 0 && wanted.Cmp(capacity) > 0
+	if wantsSmallerExpansion {
 		switch err := r.patchClaimSize(ctx, claim, wanted); {
 		case err == nil:
 			requested = wanted
@@ -240,7 +258,7 @@ func reportExpansion(sc *scope.Scope, volumeName string, claim *corev1.Persisten
 	}
 }
 
-// startExpansion raises the storage request of a bound PVC to wanted. If the StorageClass or the API server does not
+// startExpansion raises the storage request of a bound PVC to newSize. If the StorageClass or the API server does not
 // allow that, it records why.
 func (r *Runner) startExpansion(
 	ctx context.Context,

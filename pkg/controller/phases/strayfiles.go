@@ -39,7 +39,7 @@ func (r *Runner) mustKeepForStrayFiles(ctx context.Context, sc *scope.Scope, pod
 		return false
 	}
 
-	sc.Replacing = ""
+	sc.Replacing = "" // no pod is being replaced after all
 	sc.WhyRolloutWaits = "files outside the volumes are lost with the pod of " + pod.Name
 	sc.Requeue(scope.AfterWrite)
 

@@ -39,8 +39,8 @@ func (r *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 	return errors.Join(errs...)
 }
 
-// reconcilePod records the state of a replica's pod in the scope, and takes the step that package workload plans for
-// it: create the pod, let it be scheduled, or delete it.
+// reconcilePod records the state of a replica's pod in the scope, and then creates, schedules or deletes the pod as
+// needed. It leaves a pod of another owner alone.
 func (r *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica string) error {
 	if err := r.Secrets.NoteCertificate(ctx, sc, replica); err != nil {
 		return err
@@ -69,7 +69,15 @@ func (r *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica stri
 		}
 	}
 
+	return r.carryOutPodPlan(ctx, sc, replica, facts)
+}
+
+// carryOutPodPlan takes the next step for a replica's pod, as package workload plans it from the facts: delete the pod,
+// create it, or let it be scheduled.
+func (r *Runner) carryOutPodPlan(ctx context.Context, sc *scope.Scope, replica string, facts workload.PodFacts) error {
 	plan := workload.PlanPod(facts)
+
+	// The data PVC records the replica's last pod. That record is updated before anything else happens.
 	if plan.Record != nil && !sc.Paused {
 		switch err := r.RecordPod(ctx, facts.Claim, *plan.Record); {
 		case apierrors.IsConflict(err):
@@ -85,15 +93,18 @@ func (r *Runner) reconcilePod(ctx context.Context, sc *scope.Scope, replica stri
 		sc.Requeue(podStopRecheck)
 	}
 
+	pod := facts.Pod
+	podsMayBeCreated := !facts.Hold
+
 	switch {
 	case plan.Remove:
 		return r.RemovePod(ctx, sc, pod, "it has terminated ("+string(pod.Status.Phase)+")")
-	case sc.LostSecret != "" && !facts.Hold && workload.CannotMount(pod, sc.LostSecret, r.Clock.Now()):
+	case sc.LostSecret != "" && podsMayBeCreated && workload.CannotMount(pod, sc.LostSecret, r.Clock.Now()):
 		// The new pod does not mount the lost Secret.
 		return r.RemovePod(ctx, sc, pod, "it cannot start without Secret "+sc.LostSecret)
 	case plan.Create:
 		return r.createPod(ctx, sc, replica, plan)
-	case plan.Release && !sc.Paused:
+	case plan.Release && !sc.Paused: // the PVC records the pod, so it may be scheduled
 		return r.removeSchedulingGate(ctx, pod)
 	}
 
@@ -131,7 +142,7 @@ func (r *Runner) inspectPod(
 		sc.Remount = append(sc.Remount, replica)
 	}
 
-	// Each of these cases is a reason to replace the pod.
+	// Each of these cases is a reason to replace the pod. A pod in Releasing holds a PVC that is being deleted.
 	switch {
 	case restartRequested,
 		needsRemount,
@@ -274,19 +285,8 @@ func (r *Runner) handleForeignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav
 // because the cache may be stale and two servers on one volume would destroy the data. The API server
 // refuses the pod if one of that name exists.
 func (r *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string, cachedPlan workload.PodPlan) error {
-	claim, err := r.readDataClaim(ctx, sc.Server.Namespace, replica)
+	facts, err := r.readLiveClaimFacts(ctx, sc, replica)
 	if err != nil {
-		return err
-	}
-
-	facts := workload.PodFacts{Claim: claim}
-	if claim != nil {
-		if facts.Last, err = workload.ParseLastPod(claim); err != nil {
-			return err
-		}
-	}
-
-	if err := r.addNodeFacts(ctx, &facts); err != nil {
 		return err
 	}
 
@@ -305,36 +305,16 @@ func (r *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		return err
 	}
 
-	for _, kind := range sc.Server.Mounted(replica) {
-		workload.NoteSize(pod, sc.Claim(replica, kind))
-	}
-
-	workload.NoteSize(pod, claim)
-	pod.Annotations[v1alpha1.AnnotationImage] = sc.ServerFor(replica).Spec.Image
-	pod.Annotations[v1alpha1.AnnotationPullDigest] = r.pullDigest(sc)
+	r.annotateNewPod(sc, replica, pod, facts.Claim)
 	// The gate keeps the pod from being scheduled until its PVC records it.
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: workload.Gate}}
 
-	err = r.Create(ctx, pod, client.FieldOwner(kube.FieldManager))
-	switch {
-	case apierrors.IsAlreadyExists(err):
-		sc.Requeue(scope.AfterWrite)
-		return nil
-	case kube.Rejected(err): // by an admission policy or a quota, or because of an invalid field
-		sc.AddProblem(scope.Problem{
-			Reason:  v1alpha1.ReasonInvalidSpec,
-			Replica: replica,
-			Message: "the API server rejects the pod: " + err.Error() + quotaRemedy(err),
-		})
-		sc.Requeue(scope.InputRecheck)
-
-		return nil
-	case err != nil:
-		return fmt.Errorf("create pod %s: %w", replica, err)
+	if created, err := r.submitPod(ctx, sc, replica, pod); !created {
+		return err
 	}
 
 	sc.Pods[replica] = pod
-	if err := r.recordAndUngate(ctx, sc, claim, pod); err != nil {
+	if err := r.recordAndUngate(ctx, sc, facts.Claim, pod); err != nil {
 		return err
 	}
 
@@ -346,6 +326,72 @@ func (r *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
 
 	return nil
+}
+
+// readLiveClaimFacts reads the facts for planning a replica's new pod, with the data PVC from the API server instead of
+// the cache. It assumes that the replica has no pod.
+func (r *Runner) readLiveClaimFacts(ctx context.Context, sc *scope.Scope, replica string) (workload.PodFacts, error) {
+	claim, err := r.readDataClaim(ctx, sc.Server.Namespace, replica)
+	if err != nil {
+		return workload.PodFacts{}, err
+	}
+
+	facts := workload.PodFacts{Claim: claim}
+	if claim != nil {
+		if facts.Last, err = workload.ParseLastPod(claim); err != nil {
+			return facts, err
+		}
+	}
+
+	err = r.addNodeFacts(ctx, &facts)
+
+	return facts, err
+}
+
+// annotateNewPod records on a new pod the sizes of its PVCs, its image and its pull settings, so that later passes can
+// tell what has changed. The size of dataClaim is written last, because that PVC is newer than the scope's copy.
+func (r *Runner) annotateNewPod(
+	sc *scope.Scope,
+	replica string,
+	pod *corev1.Pod,
+	dataClaim *corev1.PersistentVolumeClaim,
+) {
+	for _, kind := range sc.Server.Mounted(replica) {
+		workload.NoteSize(pod, sc.Claim(replica, kind))
+	}
+
+	workload.NoteSize(pod, dataClaim)
+	pod.Annotations[v1alpha1.AnnotationImage] = sc.ServerFor(replica).Spec.Image
+	pod.Annotations[v1alpha1.AnnotationPullDigest] = r.pullDigest(sc)
+}
+
+// submitPod sends a new pod to the API server, and reports whether it was created. If the pod exists already or is
+// rejected, that is no error: submitPod asks for another pass, and records a rejection as a problem.
+func (r *Runner) submitPod(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica string,
+	pod *corev1.Pod,
+) (created bool, err error) {
+	err = r.Create(ctx, pod, client.FieldOwner(kube.FieldManager))
+	switch {
+	case apierrors.IsAlreadyExists(err):
+		sc.Requeue(scope.AfterWrite)
+		return false, nil
+	case kube.Rejected(err): // by an admission policy or a quota, or because of an invalid field
+		sc.AddProblem(scope.Problem{
+			Reason:  v1alpha1.ReasonInvalidSpec,
+			Replica: replica,
+			Message: "the API server rejects the pod: " + err.Error() + quotaRemedy(err),
+		})
+		sc.Requeue(scope.InputRecheck)
+
+		return false, nil
+	case err != nil:
+		return false, fmt.Errorf("create pod %s: %w", replica, err)
+	}
+
+	return true, nil
 }
 
 // recordAndUngate records a new pod on its data PVC, and then lets it be scheduled. If one of these writes fails, the

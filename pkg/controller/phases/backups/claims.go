@@ -19,13 +19,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// ensureArchive chooses the server's archive, records it in an annotation of each data PVC, and returns the record. A
-// new archive counts only once a PVC has it. Until then, and after a failed read, the result is the archive that the
-// instance managers already have if that can continue, and otherwise empty.
+// ensureArchive chooses the server's archive, records it in an annotation of each data PVC, and returns the record. If
+// the PVCs cannot be read, it returns the archive that the instance managers already have, with the error.
 func (r *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, archives history) (record, error) {
 	newID := archive.NewID(sc.Server.Name)
 	now := r.Clock.Now()
 
+	// Usually the cache shows that every PVC already records the archive in use.
 	claims, err := readClaims(ctx, r.Client, sc.Server)
 	if err == nil && len(claims) == len(sc.Server.Replicas) {
 		chosen := archives.withClaims(claims).chooseArchive(newID, now)
@@ -46,13 +46,26 @@ func (r *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, archive
 	archives = archives.withClaims(claims)
 	chosen := archives.chooseArchive(newID, now)
 
+	return r.recordChoice(ctx, sc, archives, claims, chosen)
+}
+
+// recordChoice writes the chosen archive to each data PVC that lacks it, and returns the archive to use. A new archive
+// is used, and announced in an event, only once a PVC records it. Until then the result is the record of the archive
+// that the instance managers have, or empty if no PVC has such a record.
+func (r *Reconciler) recordChoice(
+	ctx context.Context,
+	sc *scope.Scope,
+	archives history,
+	claims []*corev1.PersistentVolumeClaim,
+	chosen choice,
+) (record, error) {
 	var errs []error
 	for _, claim := range claimsWithoutRecord(claims, chosen.record) {
 		errs = append(errs, r.writeRecord(ctx, sc, claim, chosen.record))
 	}
 
-	err = errors.Join(errs...)
-	if chosen.whyNew == "" {
+	err := errors.Join(errs...)
+	if chosen.whyNew == "" { // the archive continues
 		return chosen.record, err
 	}
 

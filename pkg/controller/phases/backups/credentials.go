@@ -48,9 +48,9 @@ func (r *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, cred
 	return errNameTaken
 }
 
-// Deliver makes the kubelet hand a changed policy or changed credentials to the pods at once, and deletes credentials
-// that no policy needs. It changes an annotation of each pod, because that makes the kubelet refresh the pod's files.
-// It acts on what the cache shows: a change that has reached this process has also been sent to the kubelets.
+// Deliver makes changed backup settings and credentials reach the pods at once, instead of at the kubelet's next
+// periodic refresh. It also deletes the Secret with the credentials once no policy needs it. It reads the cache on
+// purpose: a change that the cache shows has also been sent to the kubelets.
 func (r *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 	delivered, err := readDeliveredConfig(ctx, r.Client, sc.Server)
 	if err != nil {
@@ -71,18 +71,7 @@ func (r *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 		return fmt.Errorf("read Secret %s: %w", key.Name, err)
 	}
 
-	for _, pod := range sc.Pods {
-		before := pod.DeepCopy()
-		if policy == nil && encryptionDigest == "" {
-			delete(pod.Annotations, v1alpha1.AnnotationBackupRevision)
-		} else {
-			// The Secret's version stands for its contents, of which a pod must not show even a hash.
-			revision := desired.DigestOf(policy) + encryptionDigest + secret.ResourceVersion
-			metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationBackupRevision, revision)
-		}
-
-		r.WriteMetadata(ctx, sc, "pod", before, pod)
-	}
+	r.annotateRevision(ctx, sc, policy, encryptionDigest, secret.ResourceVersion)
 
 	credentialsNeeded := isManaged(policy) || sc.Server.Spec.Backup.Managed()
 	if credentialsNeeded || !metav1.IsControlledBy(&secret, sc.Resource) {
@@ -95,4 +84,27 @@ func (r *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	return nil
+}
+
+// annotateRevision gives each pod an annotation that changes with the backup policy, the encryption settings and the
+// Secret with the credentials. A changed annotation makes the kubelet refresh the pod's mounted files at once. Pods
+// with neither a policy nor encryption lose the annotation.
+func (r *Reconciler) annotateRevision(
+	ctx context.Context,
+	sc *scope.Scope,
+	policy *backup.Policy,
+	encryptionDigest, secretVersion string,
+) {
+	for _, pod := range sc.Pods {
+		before := pod.DeepCopy()
+		if policy == nil && encryptionDigest == "" {
+			delete(pod.Annotations, v1alpha1.AnnotationBackupRevision)
+		} else {
+			// The Secret's version stands for its contents, of which a pod must not show even a hash.
+			revision := desired.DigestOf(policy) + encryptionDigest + secretVersion
+			metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationBackupRevision, revision)
+		}
+
+		r.WriteMetadata(ctx, sc, "pod", before, pod)
+	}
 }

@@ -81,12 +81,7 @@ func (f facts) healthReport() scope.BackupReport {
 	primaryIsDown := f.respondingPrimary() == nil && scope.HasStarted(f.server)
 	if isUnknown && wasUnhealthy && primaryIsDown {
 		condition = *oldCondition
-		report.Status = f.backupStatus(sums, nil, oldStatus.Backup)
-
-		if oldStatus.Backup != nil {
-			report.Status = cmp.Or(report.Status, &v1alpha1.BackupStatus{})
-			report.Status.Problems = oldStatus.Backup.Problems
-		}
+		report.Status = f.statusWithOldProblems(sums, oldStatus.Backup)
 	}
 
 	condition.Type = v1alpha1.ConditionBackupsHealthy
@@ -98,6 +93,18 @@ func (f facts) healthReport() scope.BackupReport {
 	}
 
 	return report
+}
+
+// statusWithOldProblems returns status.backup for a pass that cannot check the backups. It keeps the problems of
+// oldStatus, which may be nil.
+func (f facts) statusWithOldProblems(sums totals, oldStatus *v1alpha1.BackupStatus) *v1alpha1.BackupStatus {
+	status := f.backupStatus(sums, nil, oldStatus)
+	if oldStatus != nil {
+		status = cmp.Or(status, &v1alpha1.BackupStatus{})
+		status.Problems = oldStatus.Problems
+	}
+
+	return status
 }
 
 // backupsWanted reports whether the operator takes the backups, or is asked to.
@@ -176,67 +183,108 @@ func serverWideProblemSuffix(summary *backup.Summary) string {
 	return ""
 }
 
-// collectFindings returns all problems, the worst first.
+// collectFindings returns all problems of the backups, without duplicates and the worst first.
 func (f facts) collectFindings() []finding {
-	var found []finding
+	var all []finding
+	if f.Rejected != "" && !isManaged(f.Policy) { // spec.backup has a fault, and no earlier policy applies
+		all = append(all, finding{
+			reason: v1alpha1.ReasonBackupsFailing,
+			BackupProblem: v1alpha1.BackupProblem{
+				Reason:  v1alpha1.ReasonInvalidSpec,
+				Message: "no backups are taken",
+				Remedy:  f.Rejected,
+			},
+		})
+	}
 
-	add := func(reason string, problem v1alpha1.BackupProblem) {
-		candidate := finding{reason: reason, BackupProblem: problem}
+	for _, replica := range f.dataReplicas() {
+		all = append(all, f.replicaFindings(replica)...)
+	}
+
+	all = append(all, f.archiveFindings()...)
+
+	// Several replicas can report the same problem.
+	var found []finding
+	for _, candidate := range all {
 		if !slices.Contains(found, candidate) {
 			found = append(found, candidate)
 		}
 	}
-	if f.Rejected != "" && !isManaged(f.Policy) {
-		add(v1alpha1.ReasonBackupsFailing, v1alpha1.BackupProblem{
-			Reason:  v1alpha1.ReasonInvalidSpec,
-			Message: "no backups are taken",
-			Remedy:  f.Rejected,
-		})
-	}
 
+	slices.SortStableFunc(found, func(a, b finding) int { return a.precedenceRank() - b.precedenceRank() })
+
+	return found
+}
+
+// replicaFindings returns the backup problems of one replica: an instance manager that is too old for the policy, and
+// the problems in its summary. An old instance manager on the primary counts as failing backups.
+func (f facts) replicaFindings(replica *ag.Replica) []finding {
 	discardsLog := f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog
 	needsCurrentManager := f.backupsWanted() || discardsLog
 
-	for _, replica := range f.dataReplicas() {
-		if message, restart := f.describeOldManager(replica); message != "" && needsCurrentManager {
-			reason := v1alpha1.ReasonManagerTooOld
-			if replica.Name == f.Primary && f.backupsWanted() {
-				reason = v1alpha1.ReasonBackupsFailing
-			}
+	var found []finding
 
-			add(reason, v1alpha1.BackupProblem{Reason: v1alpha1.ReasonManagerTooOld, Message: message, Remedy: restart})
+	if message, restart := f.describeOldManager(replica); message != "" && needsCurrentManager {
+		reason := v1alpha1.ReasonManagerTooOld
+		if replica.Name == f.Primary && f.backupsWanted() {
+			reason = v1alpha1.ReasonBackupsFailing
 		}
 
-		if summary := f.summaryOf(replica); summary != nil {
-			for _, problem := range summary.Problems {
-				add(reasonOf(problem.Severity), v1alpha1.BackupProblem{
+		found = append(found, finding{
+			reason: reason,
+			BackupProblem: v1alpha1.BackupProblem{
+				Reason:  v1alpha1.ReasonManagerTooOld,
+				Message: message,
+				Remedy:  restart,
+			},
+		})
+	}
+
+	if summary := f.summaryOf(replica); summary != nil {
+		for _, problem := range summary.Problems {
+			found = append(found, finding{
+				reason: reasonOf(problem.Severity),
+				BackupProblem: v1alpha1.BackupProblem{
 					Database: problem.Database,
 					Reason:   problem.Reason,
 					Message:  problem.Message,
 					Remedy:   problem.Remedy,
-				})
-			}
+				},
+			})
 		}
 	}
 
+	return found
+}
+
+// archiveFindings returns the problems of the archive as a whole: another cluster has recently written to the previous
+// archive, or restore tests have not proven the backups.
+func (f facts) archiveFindings() []finding {
+	var found []finding
+
 	if isManaged(f.Policy) && f.now.Sub(f.ConflictAt) < conflictReportPeriod {
-		add(v1alpha1.ReasonBackupConflict, v1alpha1.BackupProblem{
-			Reason: v1alpha1.ReasonBackupConflict,
-			Message: "another cluster wrote to the previous archive, so archive " + f.Policy.Archive +
-				" was started at " + humanize.RFC3339(f.ConflictAt),
-			Remedy: "if this cluster is a clone, or has one, nothing is needed",
+		found = append(found, finding{
+			reason: v1alpha1.ReasonBackupConflict,
+			BackupProblem: v1alpha1.BackupProblem{
+				Reason: v1alpha1.ReasonBackupConflict,
+				Message: "another cluster wrote to the previous archive, so archive " + f.Policy.Archive +
+					" was started at " + humanize.RFC3339(f.ConflictAt),
+				Remedy: "if this cluster is a clone, or has one, nothing is needed",
+			},
 		})
 	}
 
 	if tests := f.server.Status().RestoreTest; isManaged(f.Policy) && tests != nil && tests.Unproven != "" {
-		add(v1alpha1.ReasonRestoreUnproven, v1alpha1.BackupProblem{
-			Reason:  v1alpha1.ReasonRestoreUnproven,
-			Message: tests.Unproven,
-			Remedy:  "remove the cause, and test again: " + advice.For(f.server.Namespace, f.server.Name).TestBackups(),
+		found = append(found, finding{
+			reason: v1alpha1.ReasonRestoreUnproven,
+			BackupProblem: v1alpha1.BackupProblem{
+				Reason:  v1alpha1.ReasonRestoreUnproven,
+				Message: tests.Unproven,
+				Remedy: "remove the cause, and test again: " +
+					advice.For(f.server.Namespace, f.server.Name).TestBackups(),
+			},
 		})
 	}
-
-	slices.SortStableFunc(found, func(a, b finding) int { return a.precedenceRank() - b.precedenceRank() })
 
 	return found
 }
@@ -278,6 +326,12 @@ func (f facts) healthyCondition(sums totals, findings []finding) metav1.Conditio
 		return newCondition(metav1.ConditionUnknown, v1alpha1.ReasonFirstBackupPending, f.missingFullBackupsText(sums))
 	}
 
+	return newCondition(metav1.ConditionTrue, v1alpha1.ReasonAsExpected, f.healthyMessage(sums))
+}
+
+// healthyMessage returns the message of the condition BackupsHealthy when it is true. It says what that means under the
+// current policy, and names the replicas that could not be checked.
+func (f facts) healthyMessage(sums totals) string {
 	var message string
 	switch {
 	case isManaged(f.Policy) && sums.databases == 0:
@@ -295,7 +349,7 @@ func (f facts) healthyCondition(sums totals, findings []finding) metav1.Conditio
 		message += "; databases outside the group are not checked on " + strings.Join(sums.uncheckedReplicas, ", ")
 	}
 
-	return newCondition(metav1.ConditionTrue, v1alpha1.ReasonAsExpected, message)
+	return message
 }
 
 // unprovenDatabasesSuffix returns the end of a message that names the databases which no restore test has proven, or ""
@@ -312,7 +366,9 @@ func unprovenDatabasesSuffix(tests *v1alpha1.RestoreTestStatus) string {
 		return ""
 	}
 
-	return "; not proven by a restore test: " + humanize.Some(names, 5)
+	const maxNames = 5
+
+	return "; not proven by a restore test: " + humanize.Some(names, maxNames)
 }
 
 func newCondition(status metav1.ConditionStatus, reason, message string) metav1.Condition {
@@ -330,7 +386,7 @@ func allProblems(findings []finding, omittedCount int) string {
 	var lines []string
 	for _, problem := range findings {
 		line := withRemedy(problem.Message, problem.Remedy)
-		if !strings.Contains(problem.Message, problem.Database) {
+		if !strings.Contains(problem.Message, problem.Database) { // name the database, unless the message does
 			line = problem.Database + ": " + line
 		}
 

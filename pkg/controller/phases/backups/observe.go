@@ -26,9 +26,8 @@ type View struct {
 // progress, and otherwise nil.
 func (v View) respondingPrimary() *ag.Replica {
 	for i := range v.Replicas {
-		if replica := &v.Replicas[i]; replica.Name == v.Primary &&
-			replica.Manager.Reach == ag.ReachOK &&
-			!v.RoleChanging {
+		replica := &v.Replicas[i]
+		if replica.Name == v.Primary && replica.Manager.Reach == ag.ReachOK && !v.RoleChanging {
 			return replica
 		}
 	}

@@ -91,8 +91,7 @@ func (p *progress) nextStep(f facts) (v1alpha1.LastRequestStatus, []taskCall) {
 func (p *progress) followTasks(f facts) (v1alpha1.LastRequestStatus, []taskCall) {
 	replicas := f.responsibleReplicas(p.request.Target)
 
-	named := p.namedTask()
-	if named != nil {
+	if p.namedTask() != nil {
 		replicas = replicas[:1] // one instance manager writes the name, when it has all backups
 	}
 
@@ -109,30 +108,42 @@ func (p *progress) followTasks(f facts) (v1alpha1.LastRequestStatus, []taskCall)
 		switch {
 		case answer.State == ag.TaskDone:
 			continue
-		case failed && answer.Error != nil && answer.Error.Kind == ag.ErrGuard:
+		case failed && answer.Error != nil && answer.Error.Kind == ag.ErrGuard: // a precondition does not hold
 			return p.finishRequest(f, v1alpha1.RequestRefused, v1alpha1.ReasonBackupFailed, failureCause(answer)), nil
 		case failed && (age < failureGracePeriod || replica.Pod.Terminating): // a role change may be the cause
 			inProgress = append(inProgress, replica.Name+": "+failureCause(answer))
 		case failed, answer.State == ag.TaskRefused && age >= refusalTimeout:
 			failures = append(failures, replica.Name+": "+failureCause(answer))
-		default:
+		default: // the task is new or running, or was refused only a moment ago
 			calls = append(calls, call)
 			inProgress = append(inProgress, replica.Name+": "+stepText(answer))
 		}
 	}
 
-	switch {
-	case len(inProgress) > 0:
+	// The request ends only when no task is in progress.
+	if len(inProgress) > 0 {
 		return p.newStatus(v1alpha1.RequestRunning, strings.Join(slices.Concat(inProgress, failures), "; ")), calls
-	case len(failures) > 0:
-		message := strings.Join(failures, "; ")
-		return p.finishRequest(f, v1alpha1.RequestFailed, v1alpha1.ReasonBackupFailed, message), nil
-	case named != nil:
-		message := namedBackupDoneText(named, p.request.Target, replicas[0].Name)
-		return p.finishRequest(f, v1alpha1.RequestDone, "", message), nil
 	}
 
-	return p.finishRequest(f, v1alpha1.RequestDone, "", f.doneText(p.request.Target)), nil
+	return p.finishAfterTasks(f, replicas, failures), nil
+}
+
+// finishAfterTasks ends a backup request whose tasks on the given replicas have all ended, and returns
+// its final status.
+// failures has one text for each task that has failed.
+func (p *progress) finishAfterTasks(f facts, replicas []*ag.Replica, failures []string) v1alpha1.LastRequestStatus {
+	if len(failures) > 0 {
+		return p.finishRequest(f, v1alpha1.RequestFailed, v1alpha1.ReasonBackupFailed, strings.Join(failures, "; "))
+	}
+
+	const noReason = ""
+
+	if named := p.namedTask(); named != nil {
+		message := namedBackupDoneText(named, p.request.Target, replicas[0].Name)
+		return p.finishRequest(f, v1alpha1.RequestDone, noReason, message)
+	}
+
+	return p.finishRequest(f, v1alpha1.RequestDone, noReason, f.doneText(p.request.Target))
 }
 
 // newStatus returns status.lastRequest for this backup request, with the given result and message.

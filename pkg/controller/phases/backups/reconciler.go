@@ -107,7 +107,9 @@ func (r *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 
 	spec := sc.Server.Spec.Backup
 	if !spec.Managed() && !sc.Paused {
-		return sc.UseBackup(scope.Backup{Policy: spec.Policy("")})
+		const noTimeZone = "" // the operator takes no backups, so there is no schedule
+
+		return sc.UseBackup(scope.Backup{Policy: spec.Policy(noTimeZone)})
 	}
 
 	// Read the policy that the instance managers have now. If the cache fails, ask the API server.
@@ -129,6 +131,13 @@ func (r *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 		return sc.UseBackup(r.unchangedFindings(ctx, sc, deliveredPolicy))
 	}
 
+	return sc.UseBackup(r.applySpec(ctx, sc, deliveredPolicy))
+}
+
+// applySpec turns spec.backup into the backup settings of this pass: the policy, its archive, and the recovery key that
+// the user has saved. If the spec has faults, it reports them and keeps deliveredPolicy, which the instance managers
+// already have.
+func (r *Reconciler) applySpec(ctx context.Context, sc *scope.Scope, deliveredPolicy *backup.Policy) scope.Backup {
 	findings := scope.Backup{}
 
 	policy, faults := r.preparePolicy(ctx, sc, deliveredPolicy)
@@ -148,14 +157,14 @@ func (r *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	// A user who puts a public key into the spec has its private half already.
-	findings.SavedKey = spec.RecoveryPublicKey
+	findings.SavedKey = sc.Server.Spec.Backup.RecoveryPublicKey
 	r.withState(sc.Server, func(state *serverState) {
 		if state.inputs.keySaved {
 			findings.SavedKey = state.inputs.publicKey
 		}
 	})
 
-	return sc.UseBackup(findings)
+	return findings
 }
 
 // unchangedFindings returns the backup settings for a resource that is paused or has a fatal problem, and so must not
@@ -265,7 +274,8 @@ func (r *Reconciler) readInputs(ctx context.Context, sc *scope.Scope, deliveredP
 	return reading
 }
 
-// withArchive adds the archive to the findings. The instance managers get no policy until a PVC records its archive.
+// withArchive chooses the archive for the backups, and returns the findings with that archive in their policy. As long
+// as no PVC records an archive, the result has no policy, so that no backups are taken.
 func (r *Reconciler) withArchive(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -303,7 +313,7 @@ func (r *Reconciler) withArchive(
 	findings.Earlier = current.Earlier
 	findings.ConflictAt = current.ConflictAt
 
-	// The source of a restore is listed in the status, but not in the policy.
+	// If the server was restored from another archive, the status lists that as an earlier one. The policy does not.
 	source := restoredFrom(sc.Server, policy)
 	if source != "" && !slices.Contains(current.Earlier, source) && len(current.Earlier) < maxEarlierArchives {
 		findings.Earlier = append(slices.Clip(current.Earlier), source)

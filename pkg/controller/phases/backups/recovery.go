@@ -40,31 +40,44 @@ func (r *Reconciler) ensureRecoveryKey(
 		return "", false, fmt.Errorf("cannot read Secret %s: %w", name, err)
 	}
 
+	public, err = r.createRecoveryKey(ctx, sc, deliveredKey)
+
+	return public, false, err // a new key has not been saved yet
+}
+
+// createRecoveryKey generates a recovery key, stores it in the Secret <name>-recovery, and returns its public half. An
+// event asks the user to save it. That event is a warning if there was a key before, which earlier backups still need.
+// deliveredKey is the public key that the instance managers have, or "".
+func (r *Reconciler) createRecoveryKey(ctx context.Context, sc *scope.Scope, deliveredKey string) (string, error) {
+	name := v1alpha1.RecoverySecretName(sc.Server.Name)
+
 	claims, err := readClaims(ctx, r.Live, sc.Server)
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
 
 	key, err := age.GenerateX25519Identity()
 	if err != nil {
-		return "", false, fmt.Errorf("cannot create a recovery key: %w", err)
+		return "", fmt.Errorf("cannot create a recovery key: %w", err)
 	}
 
-	public = key.Recipient().String()
+	public := key.Recipient().String()
 
 	newSecret := sc.Server.RecoverySecret(key.String(), public)
 	if err := r.Create(ctx, newSecret, client.FieldOwner(kube.FieldManager)); err != nil {
-		return "", false, fmt.Errorf("cannot create Secret %s: %w", name, err)
+		return "", fmt.Errorf("cannot create Secret %s: %w", name, err)
 	}
 
 	saveCommand := advice.For(sc.Server.Namespace, sc.Server.Name).RecoveryKey()
 
-	isFirstKey := deliveredKey == "" && len(history{}.withClaims(claims).ownRecords) == 0
+	hasArchive := len(history{}.withClaims(claims).ownRecords) > 0
+
+	isFirstKey := deliveredKey == "" && !hasArchive
 	if isFirstKey {
 		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventRecoveryKeyCreated, "Create",
 			"created the recovery key in Secret %s. Save it outside the cluster: %s", name, saveCommand)
 
-		return public, false, nil
+		return public, nil
 	}
 
 	r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventRecoveryKeyReplaced, "Create",
@@ -73,7 +86,7 @@ func (r *Reconciler) ensureRecoveryKey(
 			"passwords, jobs and certificates, and so for databases with TDE. Save the new key too: %s",
 		name, strings.TrimSpace(deliveredKey+" safe"), saveCommand)
 
-	return public, false, nil
+	return public, nil
 }
 
 // publicKeyOf returns the public half of the Secret's key. A user may put a saved key back as age-keygen prints it, or

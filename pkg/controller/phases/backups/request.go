@@ -16,9 +16,9 @@ import (
 // taskPollInterval is the time between two questions about a running task.
 const taskPollInterval = 2 * time.Second
 
-// advanceRequest returns the state of the backup request in the annotation, or nil if there is none to report. It sends
-// the tasks in the background and uses their answers in the next pass, because backups must never delay a failover,
-// not even if an instance manager hangs (B4).
+// advanceRequest advances the backup request in the resource's annotation, and returns its state for
+// status.lastRequest. It returns nil if there is no open backup request, or if a running failover still occupies that
+// field.
 func (r *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f facts) *v1alpha1.LastRequestStatus {
 	last := f.server.Status().LastRequest
 
@@ -38,6 +38,13 @@ func (r *Reconciler) advanceRequest(ctx context.Context, sc *scope.Scope, f fact
 		f.Rejected = "" // that fault was found in an earlier spec
 	}
 
+	return r.stepRequest(ctx, f, request)
+}
+
+// stepRequest returns the state of a backup request, from the answers to its tasks so far. It sends the next tasks in
+// the background, unless the previous ones are still being sent or this controller may no longer be the leader. Backups
+// must never delay a failover, not even if an instance manager hangs (B4).
+func (r *Reconciler) stepRequest(ctx context.Context, f facts, request *v1alpha1.Request) *v1alpha1.LastRequestStatus {
 	var result v1alpha1.LastRequestStatus
 	r.withState(f.server, func(state *serverState) {
 		if state.request == nil || state.request.request.ID != request.ID {

@@ -67,8 +67,8 @@ func (f facts) archiveEncryption() (_ backup.Encryption, known bool) {
 	return summary.Encryption, summary.Known
 }
 
-// judgeEncryption returns the condition Encrypted, and approves the primary's newest certificate if it is safe to use:
-// every data replica has it, and a copy exists outside the cluster.
+// judgeEncryption returns the condition Encrypted, with the other findings for status.encryption. The condition is true
+// once a certificate is approved, and everything that the spec names is encrypted with it.
 func (f facts) judgeEncryption() scope.Encryption {
 	found := scope.Encryption{
 		UserThumbprint: f.userCertificate.thumbprint,
@@ -85,23 +85,15 @@ func (f facts) judgeEncryption() scope.Encryption {
 	}
 
 	if archive, known := f.archiveEncryption(); known && f.server.ServerSpec().Backup.Encrypts() {
+		// Plain counts the databases whose newest full backup is not known to be encrypted.
 		found.AllBackups = archive.Certificate != "" && archive.Plain == 0
 	}
 
 	found.WroteUnencrypted = f.wroteUnencrypted()
 
-	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
-	needsApproval := newest.Thumbprint != f.policy.Certificate
+	var pending obstacle
 
-	pending := f.checkCertificateSource(newest)
-	if pending.reason == "" && needsApproval {
-		pending = cmp.Or(f.checkReplicasHaveCertificate(newest), f.checkCertificateSaved(newest))
-		if pending.reason == "" {
-			found.Approved = newest
-			pending = inProgress("the servers are about to use the certificate 0x%s", newest.Thumbprint)
-		}
-	}
-
+	found.Approved, pending = f.approveNewestCertificate()
 	if pending.reason != "" {
 		condition.Reason = pending.reason
 		condition.Message = pending.message + f.meanwhileSuffix()
@@ -125,6 +117,26 @@ func (f facts) judgeEncryption() scope.Encryption {
 	return found
 }
 
+// approveNewestCertificate decides whether the servers may begin to use the primary's newest certificate. They may once
+// every data replica has it, and a copy exists outside the cluster. approved is empty unless it is approved just now.
+// pending is empty only if the certificate is already in use and still acceptable.
+func (f facts) approveNewestCertificate() (approved ag.NewestCertificate, pending obstacle) {
+	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
+	alreadyInUse := newest.Thumbprint == f.policy.Certificate
+
+	pending = f.checkCertificateSource(newest)
+	if pending.reason != "" || alreadyInUse {
+		return ag.NewestCertificate{}, pending
+	}
+
+	pending = cmp.Or(f.checkReplicasHaveCertificate(newest), f.checkCertificateSaved(newest))
+	if pending.reason != "" {
+		return ag.NewestCertificate{}, pending
+	}
+
+	return newest, inProgress("the servers are about to use the certificate 0x%s", newest.Thumbprint)
+}
+
 // isWantedCertificate reports whether a certificate exists, is not being replaced, and is the one in the user's Secret
 // if the spec names one.
 func (f facts) isWantedCertificate(thumbprint string) bool {
@@ -135,8 +147,9 @@ func (f facts) isWantedCertificate(thumbprint string) bool {
 	return !f.policy.FromSecret || thumbprint == f.userCertificate.thumbprint
 }
 
-// checkCertificateSource checks that the primary's newest certificate is the wanted one, and that it can outlive the
-// cluster, in the backup store or in the user's hands. That must also hold after the certificate's first use.
+// checkCertificateSource returns an obstacle unless the primary's newest certificate is fit for use. It must be the one
+// that the spec asks for, be able to survive the loss of the cluster, and not expire soon if it encrypts backups. The
+// check also applies to a certificate that is already in use.
 func (f facts) checkCertificateSource(certificate ag.NewestCertificate) obstacle {
 	spec := f.server.ServerSpec()
 	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
@@ -146,7 +159,29 @@ func (f facts) checkCertificateSource(certificate ag.NewestCertificate) obstacle
 		}
 	}
 
-	switch managed := spec.Backup.Managed(); {
+	if pending := f.checkCopyOutsideCluster(); pending.reason != "" {
+		return pending
+	}
+
+	switch {
+	case report.Error != "":
+		return blockedBy("%s %s", f.primary.Name, report.Error)
+	case !f.isWantedCertificate(certificate.Thumbprint):
+		return inProgress("waiting for a new certificate on %s", f.primary.Name)
+	case spec.Backup.Encrypts() && certificate.Expires.Before(f.now.Add(minValidity)):
+		return blockedBy("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
+			"expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
+			certificate.Thumbprint, humanize.RFC3339(certificate.Expires))
+	}
+
+	return obstacle{}
+}
+
+// checkCopyOutsideCluster returns an obstacle if the certificate could not survive the loss of the cluster. It survives
+// if it comes from a usable Secret of the user, or is saved with the backups. With backups, the user must also have
+// saved the recovery key, which decrypts that copy.
+func (f facts) checkCopyOutsideCluster() obstacle {
+	switch managed := f.server.ServerSpec().Backup.Managed(); {
 	case f.userCertificate.fault != nil:
 		return blockedBy("cannot use Secret %s of spec.encryption.certificateSecretRef, "+
 			"which takes the two files of BACKUP CERTIFICATE and their password: %v",
@@ -164,14 +199,6 @@ func (f facts) checkCertificateSource(certificate ag.NewestCertificate) obstacle
 				"Store it elsewhere (%s), then run: %s",
 				f.adviceCommands().RecoveryKey(), f.adviceCommands().RecoveryKeySaved()),
 		}
-	case report.Error != "":
-		return blockedBy("%s %s", f.primary.Name, report.Error)
-	case !f.isWantedCertificate(certificate.Thumbprint):
-		return inProgress("waiting for a new certificate on %s", f.primary.Name)
-	case spec.Backup.Encrypts() && certificate.Expires.Before(f.now.Add(minValidity)):
-		return blockedBy("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
-			"expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
-			certificate.Thumbprint, humanize.RFC3339(certificate.Expires))
 	}
 
 	return obstacle{}

@@ -88,14 +88,7 @@ func (r *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag
 func (r *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f facts, epoch int64) secretReading {
 	name := sc.Server.Spec.EncryptionSecret()
 
-	r.mu.Lock()
-	// This drops the readings of deleted resources.
-	maps.DeleteFunc(r.readings, func(_ types.UID, old secretReading) bool {
-		return f.now.Sub(old.validUntil) > time.Hour
-	})
-	last := r.readings[sc.Server.UID]
-	r.mu.Unlock()
-
+	last := r.lastReading(sc.Server.UID, f.now)
 	if last.secretName == name && f.now.Before(last.validUntil) {
 		return last
 	}
@@ -105,7 +98,7 @@ func (r *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f
 	reading := secretReading{secretName: name, fault: err, validUntil: f.now.Add(scope.InputRecheck)}
 	if err == nil {
 		reading.thumbprint = certificate.Thumbprint()
-		certificate.Prove = true
+		certificate.Prove = true // the primary must verify the key, even if it has the certificate
 	}
 
 	hasCertificate := func(replica *ag.Replica) bool {
@@ -115,6 +108,7 @@ func (r *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f
 	switch {
 	case err != nil: // there is nothing to install
 	case version == last.acceptedVersion && slices.ContainsFunc(f.replicas, hasCertificate):
+		// This version of the Secret is already installed.
 		reading.acceptedVersion = version
 		reading.validUntil = f.now.Add(recheckInterval)
 	case f.primary == nil || f.primary.Manager.Keys == nil:
@@ -136,6 +130,26 @@ func (r *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f
 		}
 	}
 
+	r.storeReading(sc.Server.UID, reading)
+
+	return reading
+}
+
+// lastReading returns the last reading of a resource's certificate Secret, or the zero value. It also drops the
+// readings that expired more than an hour ago, such as those of deleted resources.
+func (r *Reconciler) lastReading(resource types.UID, now time.Time) secretReading {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	maps.DeleteFunc(r.readings, func(_ types.UID, reading secretReading) bool {
+		return now.Sub(reading.validUntil) > time.Hour
+	})
+
+	return r.readings[resource]
+}
+
+// storeReading remembers the reading of a resource's certificate Secret for later passes.
+func (r *Reconciler) storeReading(resource types.UID, reading secretReading) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -143,9 +157,7 @@ func (r *Reconciler) syncUserCertificate(ctx context.Context, sc *scope.Scope, f
 		r.readings = map[types.UID]secretReading{}
 	}
 
-	r.readings[sc.Server.UID] = reading
-
-	return reading
+	r.readings[resource] = reading
 }
 
 // readUserCertificate returns the certificate in the user's Secret, and a version that changes with that Secret.

@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Fill writes status.encryption and the condition Encrypted.
+// Fill writes status.encryption and the condition Encrypted from the findings of a pass. It removes both if the spec
+// asks for no encryption.
 func Fill(findings scope.Encryption, view server.View, now time.Time) {
 	fields := view.StatusFields()
 
@@ -29,6 +30,8 @@ func Fill(findings scope.Encryption, view server.View, now time.Time) {
 	status := *cmp.Or(*fields.Encryption, &v1alpha1.EncryptionStatus{})
 	fillCertificates(&status, findings, spec)
 
+	// Since is the time from which all backups are encrypted. It is cleared if that may no longer hold, and set again
+	// when the condition is true.
 	if findings.WroteUnencrypted || specMayAskForMore(findings, view) {
 		status.Since = nil
 	}
@@ -37,7 +40,7 @@ func Fill(findings scope.Encryption, view server.View, now time.Time) {
 	switch {
 	case view.Restoring():
 		condition = notChecked("encryption begins when the restore has ended")
-	case condition.Type == "":
+	case condition.Type == "": // this pass has not checked encryption
 		condition = notChecked("encryption is not checked while the server starts, changes its primary or is paused")
 	case condition.Status == metav1.ConditionTrue:
 		status.Since = cmp.Or(status.Since, new(metav1.NewTime(now).Rfc3339Copy()))
@@ -48,6 +51,7 @@ func Fill(findings scope.Encryption, view server.View, now time.Time) {
 		}
 	}
 
+	// Declared records what the spec asked for at that time, so that a later change of the spec is noticed.
 	status.Declared = ""
 	if status.Since != nil {
 		status.Declared = declarationDigest(spec)
@@ -57,6 +61,14 @@ func Fill(findings scope.Encryption, view server.View, now time.Time) {
 	if status == (v1alpha1.EncryptionStatus{}) {
 		*fields.Encryption = nil
 	}
+
+	setEncryptedCondition(view, condition, now)
+}
+
+// setEncryptedCondition writes the condition Encrypted to the status. A condition that is false does not
+// become unknown.
+func setEncryptedCondition(view server.View, condition metav1.Condition, now time.Time) {
+	fields := view.StatusFields()
 
 	wasFalse := meta.IsStatusConditionFalse(*fields.Conditions, v1alpha1.ConditionEncrypted)
 	if condition.Status == metav1.ConditionUnknown && wasFalse {

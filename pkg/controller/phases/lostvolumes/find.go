@@ -70,10 +70,16 @@ func (r *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 	anyCopyLeft := slices.ContainsFunc(replicas, replica.mayHaveCopy)
 	for _, current := range replicas {
 		lost := current.findLoss(r.Clock.Now())
-		r.annotateLoss(ctx, sc, current.databaseVolumes[0].claim, lost)
+		dataClaim := current.databaseVolumes[0].claim
+		r.annotateLoss(ctx, sc, dataClaim, lost)
+
+		startsEmpty := current.isBeingCreated()
+		if !startsEmpty && lost != nil {
+			startsEmpty = r.decideEmptyStart(sc, current, lost, anyCopyLeft)
+		}
 
 		switch {
-		case current.isBeingCreated(), lost != nil && r.decideEmptyStart(sc, current, lost, anyCopyLeft):
+		case startsEmpty:
 			sc.StartsEmpty = append(sc.StartsEmpty, current.name)
 		case lost != nil:
 			sc.Lost[current.name] = lost
@@ -141,20 +147,9 @@ func (r *Reconciler) readReplica(ctx context.Context, sc *scope.Scope, name stri
 	podNodeExists := result.pod != nil && r.cacheMayHaveNode(ctx, result.pod.Spec.NodeName)
 
 	for _, want := range sc.Server.Volumes(name) {
-		found := volume{kind: want.Kind, name: want.Kind.ClaimName(name), claim: &corev1.PersistentVolumeClaim{}}
-		switch err := r.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: found.name}, found.claim); {
-		case apierrors.IsNotFound(err):
-			found.claim = nil
-		case err != nil:
-			return result, fmt.Errorf("read PVC %s: %w", found.name, err)
-		}
-
-		found.loss = kubestore.ClaimLoss(found.claim)
-		if found.loss == ag.VolumePresent && !podNodeExists {
-			found.node = r.findGoneNode(ctx, found.claim)
-			if found.node != "" {
-				found.loss = ag.VolumeNodeGone
-			}
+		found, err := r.readVolume(ctx, sc, name, want.Kind, podNodeExists)
+		if err != nil {
+			return result, err
 		}
 
 		if found.kind == v1alpha1.VolumeData || found.kind == v1alpha1.VolumeLog {
@@ -167,6 +162,34 @@ func (r *Reconciler) readReplica(ctx context.Context, sc *scope.Scope, name stri
 	return result, nil
 }
 
+// readVolume reads the PVC of one of a replica's volumes, and determines whether that volume is lost. A volume also
+// counts as lost if it is local to a deleted node, which is impossible while the node of the replica's pod exists.
+func (r *Reconciler) readVolume(
+	ctx context.Context,
+	sc *scope.Scope,
+	replicaName string,
+	kind v1alpha1.VolumeKind,
+	podNodeExists bool,
+) (volume, error) {
+	found := volume{kind: kind, name: kind.ClaimName(replicaName), claim: &corev1.PersistentVolumeClaim{}}
+	switch err := r.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: found.name}, found.claim); {
+	case apierrors.IsNotFound(err):
+		found.claim = nil
+	case err != nil:
+		return volume{}, fmt.Errorf("read PVC %s: %w", found.name, err)
+	}
+
+	found.loss = kubestore.ClaimLoss(found.claim)
+	if found.loss == ag.VolumePresent && !podNodeExists {
+		found.node = r.findGoneNode(ctx, found.claim)
+		if found.node != "" {
+			found.loss = ag.VolumeNodeGone
+		}
+	}
+
+	return found, nil
+}
+
 // findLoss describes the first of the data and log volumes that is lost, with the PVCs of those two that still exist.
 // It returns nil if neither is lost.
 func (r replica) findLoss(now time.Time) *scope.LostVolume {
@@ -175,8 +198,10 @@ func (r replica) findLoss(now time.Time) *scope.LostVolume {
 		return nil
 	}
 
+	dataClaim := r.databaseVolumes[0].claim
+
 	lost := &scope.LostVolume{
-		LostVolume: r.databaseVolumes[i].describeLoss(r.databaseVolumes[0].claim, now),
+		LostVolume: r.databaseVolumes[i].describeLoss(dataClaim, now),
 		Pod:        r.pod,
 	}
 	for _, v := range r.databaseVolumes {

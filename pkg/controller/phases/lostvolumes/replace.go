@@ -118,18 +118,8 @@ func planStep(
 		}
 	case !primaryUp:
 		loss.Next = "The operator keeps what is left of its copy, because there is no primary"
-	case hold.Why == agops.LastCopy:
-		loss.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
-			"The group loses its databases when that pod stops. "+
-			"Back them up now, and add a replica: %s",
-			hold.Why, advice.For(group.Namespace, group.Name).Scale(len(group.Replicas())+1))
-	case hold.NeedsPerson && hasClaims:
-		loss.Next = fmt.Sprintf("The operator keeps its PVCs, because %s. If you need nothing on them: %s",
-			hold.Why, reinitCommand(group, replica))
-	case hold.NeedsPerson:
-		loss.Next = fmt.Sprintf("The operator keeps its pod, because %s. "+
-			"The replica loses its data when that pod stops. If that is acceptable: %s",
-			hold.Why, advice.On(group.Namespace, "pod", replica).Delete())
+	case hold.Why == agops.LastCopy || hold.NeedsPerson:
+		loss.Next = adviceForHold(group, replica, hold, hasClaims)
 	case nodeGone && !group.Spec.AutomaticReseed:
 		loss.Next = "If the node does not come back, make sure that its machine is off, and rebuild the replica: " +
 			reinitCommand(group, replica)
@@ -137,7 +127,7 @@ func planStep(
 		loss.Next = fmt.Sprintf("Unless the node is back, the operator rebuilds the replica at %s. "+
 			"If its machine is off, you can do that now: %s",
 			humanize.RFC3339(rebuildAt), reinitCommand(group, replica))
-	case hold.Why != "":
+	case hold.Why != "": // this hold ends without a person
 		loss.Next = "The operator waits with its replacement, because " + hold.Why
 	default:
 		loss.Blocked = false
@@ -151,6 +141,25 @@ func planStep(
 	}
 
 	return stepNone
+}
+
+// adviceForHold tells the user why the operator keeps the pod or the PVCs of a replica that has lost a volume, and
+// which command ends that. It is for a hold that only a person can resolve.
+func adviceForHold(group *v1alpha1.SQLServerAvailabilityGroup, replica string, hold agops.Hold, hasClaims bool) string {
+	switch {
+	case hold.Why == agops.LastCopy:
+		return fmt.Sprintf("The operator keeps its pod, because %s. "+
+			"The group loses its databases when that pod stops. "+
+			"Back them up now, and add a replica: %s",
+			hold.Why, advice.For(group.Namespace, group.Name).Scale(len(group.Replicas())+1))
+	case hasClaims:
+		return fmt.Sprintf("The operator keeps its PVCs, because %s. If you need nothing on them: %s",
+			hold.Why, reinitCommand(group, replica))
+	default:
+		return fmt.Sprintf("The operator keeps its pod, because %s. "+
+			"The replica loses its data when that pod stops. If that is acceptable: %s",
+			hold.Why, advice.On(group.Namespace, "pod", replica).Delete())
+	}
 }
 
 // holdForOutsideDatabase returns a reason to keep the volumes of a replica that has a database outside the group, which

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
@@ -50,13 +52,11 @@ func Decide(facts Facts) Decision {
 
 	podIsUnscheduled := facts.Pod != nil && facts.Pod.Spec.NodeName == ""
 	if podIsUnscheduled {
-		decision.Reschedule = facts.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(staleNodes, ",")
-		decision.RecheckAfter = scope.InputRecheck
-		decision.NeedsNode = len(staleNodes) > 0 && !decision.Reschedule && fitsNoNode(facts.Pod)
+		decision.decideOnUnscheduledPod(facts.Pod, staleNodes)
 	}
 
 	if !facts.Spec.Moves() {
-		decision.Record.Attachments = nil
+		decision.Record.Attachments = nil // only a move needs them
 		return decision
 	}
 
@@ -68,7 +68,7 @@ func Decide(facts Facts) Decision {
 	}
 
 	switch {
-	case facts.Pod != nil && !podIsUnscheduled:
+	case facts.Pod != nil && !podIsUnscheduled: // the pod has a node, which may be lost
 		decision.noteAttachments(facts)
 
 		decision.Obstacle = cmp.Or(decision.Obstacle, facts.WhyBlocked, facts.whyOutageIsWidespread())
@@ -86,6 +86,15 @@ func Decide(facts Facts) Decision {
 	decision.Recorded = len(decision.Record.Attachments) > 0
 
 	return decision
+}
+
+// decideOnUnscheduledPod decides for an instance's pod that has no node yet. staleNodes may still have the volumes
+// mounted, so the pod must avoid them. It is created again if it avoids another set of nodes. If it avoids the right
+// ones and fits nowhere else, a new node is needed.
+func (d *Decision) decideOnUnscheduledPod(pod *corev1.Pod, staleNodes []string) {
+	d.Reschedule = pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(staleNodes, ",")
+	d.RecheckAfter = scope.InputRecheck
+	d.NeedsNode = len(staleNodes) > 0 && !d.Reschedule && fitsNoNode(pod)
 }
 
 // whyNoTargetNode returns why the instance has no node to move to, or "".

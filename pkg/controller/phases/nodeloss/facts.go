@@ -23,12 +23,12 @@ type Facts struct {
 	WhyBlocked string
 	LastPod    workload.LastPod
 	Mounts     []workload.Mount
-	// Pod is the pod of Last. Placement is the spec of a new pod, for where it may run.
+	// Pod is the pod that LastPod records. Placement is the spec of a new pod, for where it may run.
 	Pod       *corev1.Pod
 	Placement corev1.PodSpec
 	Manager   ag.ManagerStatus
 	Volumes   []Volume
-	// Classes, Attachments and Nodes are uncached, and were read after Pod. They have each one that Last,
+	// Classes, Attachments and Nodes are uncached, and were read after Pod. They have each one that LastPod,
 	// Mounts or Volumes names.
 	Classes     map[string]*storagev1.StorageClass
 	Attachments map[string]*storagev1.VolumeAttachment
@@ -42,7 +42,8 @@ type Facts struct {
 // Volume is one of the instance's own volumes.
 type Volume struct {
 	Claim string
-	// PV is nil until the PVC is bound. Attachment names its VolumeAttachment to the node of Last, if it can have one.
+	// PV is nil until the PVC is bound. Attachment names its VolumeAttachment to the node of LastPod, if
+	// it can have one.
 	PV         *corev1.PersistentVolume
 	Attachment string
 }

@@ -44,8 +44,8 @@ type notReadyPeriod struct{ first, last time.Time }
 
 const maxObservationGap = 20 * time.Second
 
-// Run takes one step of a move, after the phases of a pass. It reads nothing for an instance whose spec.nodeLoss has
-// never had the action Move.
+// Run takes one step in moving a standalone instance away from a lost node. Call it after the phases of a pass. It
+// reads nothing for an instance whose spec.nodeLoss has never had the action Move.
 func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStatus) error {
 	instance := sc.Server.Instance
 
@@ -64,11 +64,13 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 		return nil
 	}
 
+	const platformUser = false // the user ID does not affect where a pod can run
+
 	facts := Facts{
 		Spec:      instance.Spec.NodeLoss,
 		LastPod:   last,
 		Manager:   manager,
-		Placement: sc.Server.BasePodSpec(false),
+		Placement: sc.Server.BasePodSpec(platformUser),
 	}
 	if facts.Mounts, err = workload.ParseMounts(claim); err != nil {
 		return err
@@ -92,6 +94,17 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 		return nil // the PVC does not record this pod yet; the pod's event triggers a pass that records it
 	}
 
+	return m.decideAndAct(ctx, sc, claim, facts)
+}
+
+// decideAndAct decides on the next step of an instance's move, and records it in the scope. Unless the instance is
+// paused, it carries that step out. A write that fails because an object has changed only causes another pass.
+func (m *Mover) decideAndAct(
+	ctx context.Context,
+	sc *scope.Scope,
+	claim *corev1.PersistentVolumeClaim,
+	facts Facts,
+) error {
 	decision := Decide(facts)
 	sc.NoteMove(decision.Move)
 	sc.Requeue(decision.RecheckAfter)
@@ -100,10 +113,10 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 		return nil
 	}
 
-	// A failure here must not delay the move.
+	// Placeholder pods make Karpenter add a node. A failure with them must not delay the move.
 	placeholderErr := m.syncPlaceholders(ctx, sc, facts, decision.NeedsNode)
 
-	err = m.applyDecision(ctx, sc, claim, facts, decision)
+	err := m.applyDecision(ctx, sc, claim, facts, decision)
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		sc.Requeue(scope.AfterWrite)
 		return placeholderErr
@@ -122,7 +135,8 @@ func (m *Mover) applyDecision(
 ) error {
 	pod := facts.Pod
 
-	// This deletion comes before the new records, which no longer show why it is needed.
+	// An unscheduled pod is deleted if the nodes to avoid have changed. That comes first, because the records that are
+	// written below no longer show the change.
 	if decision.Reschedule {
 		unchanged := client.Preconditions{UID: &pod.UID, ResourceVersion: &pod.ResourceVersion}
 		if err := m.Delete(ctx, pod, unchanged); err != nil {
@@ -146,6 +160,11 @@ func (m *Mover) applyDecision(
 		return nil
 	}
 
+	return m.forceDeletePod(ctx, sc, pod, facts.LastPod.Node)
+}
+
+// forceDeletePod deletes a pod without waiting for its lost node to confirm that it has stopped, and records an event.
+func (m *Mover) forceDeletePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, lostNode string) error {
 	alreadyForced := pod.DeletionGracePeriodSeconds != nil && *pod.DeletionGracePeriodSeconds == 0
 	if alreadyForced && len(pod.Finalizers) > 0 {
 		return nil // only its finalizers keep the pod
@@ -156,7 +175,7 @@ func (m *Mover) applyDecision(
 	}
 
 	m.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete",
-		"deleted pod %s by force, to move it from the lost node %s", pod.Name, facts.LastPod.Node)
+		"deleted pod %s by force, to move it from the lost node %s", pod.Name, lostNode)
 
 	return nil
 }

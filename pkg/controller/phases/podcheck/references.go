@@ -28,6 +28,7 @@ func listReferences(spec *v1alpha1.ServerSpec) []reference {
 	var refs []reference
 	field := "spec.envFrom"
 
+	// add appends a reference from the current value of field. items are the keys that the object must have.
 	add := func(kind, name string, optional *bool, items []corev1.KeyToPath) {
 		ref := reference{field: field, kind: kind, name: name, optional: optional != nil && *optional}
 		for _, item := range items {

@@ -26,8 +26,8 @@ var safeSysctls = []string{
 	"net.ipv4.tcp_keepalive_time", "net.ipv4.tcp_keepalive_intvl", "net.ipv4.tcp_keepalive_probes",
 }
 
-// CheckSpec returns the first reason why no pod must be created from the spec, or nil. It reads each object
-// that the pod options name.
+// CheckSpec returns the first reason why no pod must be created from the spec, or nil. It checks the sysctls, and each
+// Secret, ConfigMap and PVC that the spec puts into a pod.
 func CheckSpec(ctx context.Context, from client.Reader, server desired.Server) (*scope.Problem, error) {
 	if securityContext := server.Spec.PodSecurityContext; securityContext != nil {
 		for _, sysctl := range securityContext.Sysctls {
@@ -39,30 +39,40 @@ func CheckSpec(ctx context.Context, from client.Reader, server desired.Server) (
 	}
 
 	for _, ref := range listReferences(server.Spec) {
-		if len(validation.IsDNS1123Subdomain(ref.name)) > 0 {
-			// The name is not quoted: it may be a secret that was pasted into the wrong field.
-			return newProblem(v1alpha1.ReasonInvalidSpec, "%s does not have a valid name of a %s. Correct it",
-				ref.field, ref.kind), nil
-		}
-
-		object := map[string]client.Object{
-			kindSecret:    &corev1.Secret{},
-			kindConfigMap: &corev1.ConfigMap{},
-			kindClaim:     &corev1.PersistentVolumeClaim{},
-		}[ref.kind]
-		switch err := from.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: ref.name}, object); {
-		case apierrors.IsNotFound(err):
-			object = nil
-		case err != nil:
-			return nil, fmt.Errorf("read %s %s: %w", ref.kind, ref.name, err)
-		}
-
-		if problem := ref.checkObject(server, object); problem != nil {
-			return problem, nil
+		if problem, err := ref.readAndCheck(ctx, from, server); problem != nil || err != nil {
+			return problem, err
 		}
 	}
 
 	return nil, nil
+}
+
+// readAndCheck reads the Secret, ConfigMap or PVC that the spec refers to. It returns why a pod cannot use that object,
+// or nil.
+func (r reference) readAndCheck(
+	ctx context.Context,
+	from client.Reader,
+	server desired.Server,
+) (*scope.Problem, error) {
+	if len(validation.IsDNS1123Subdomain(r.name)) > 0 {
+		// The name is not quoted: it may be a secret that was pasted into the wrong field.
+		return newProblem(v1alpha1.ReasonInvalidSpec, "%s does not have a valid name of a %s. Correct it",
+			r.field, r.kind), nil
+	}
+
+	object := map[string]client.Object{
+		kindSecret:    &corev1.Secret{},
+		kindConfigMap: &corev1.ConfigMap{},
+		kindClaim:     &corev1.PersistentVolumeClaim{},
+	}[r.kind]
+	switch err := from.Get(ctx, client.ObjectKey{Namespace: server.Namespace, Name: r.name}, object); {
+	case apierrors.IsNotFound(err):
+		object = nil
+	case err != nil:
+		return nil, fmt.Errorf("read %s %s: %w", r.kind, r.name, err)
+	}
+
+	return r.checkObject(server, object), nil
 }
 
 // newProblem returns a problem from whose message anything that looks like a product key is removed.

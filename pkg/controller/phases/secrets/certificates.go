@@ -42,6 +42,7 @@ func (r *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 		return nil
 	}
 
+	// The anchors are the issuers that a client must trust to accept what the user has provided.
 	var anchors []byte
 	switch {
 	case userCert != nil:
@@ -62,6 +63,7 @@ func (r *Reconciler) EnsureCertificates(ctx context.Context, sc *scope.Scope) er
 		}
 	}
 
+	// Now that the certificates are renewed, anchors that no server needs any more can be dropped.
 	trusted, err := r.storeTrustAnchors(ctx, sc, anchors, authority)
 	if err != nil {
 		return err
@@ -82,37 +84,8 @@ func (r *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 	}
 
 	if secret == nil {
-		longName := certs.AuthorityPrefix + sc.Server.Namespace + "/" + sc.Server.Name
-		shortName := certs.AuthorityPrefix + sc.Server.Name
-
-		cert, key, err := certs.NewAuthority(certs.CommonName(longName, shortName), r.Clock.Now())
-		if err != nil {
+		if secret, err = r.createAuthority(ctx, sc); secret == nil {
 			return nil, err
-		}
-
-		secret = sc.Server.CASecret(cert, key)
-		// Running servers still present certificates from the lost authority. The operator must keep
-		// trusting it to connect.
-		published, err := r.publishedAuthorities(ctx, sc)
-		if err != nil {
-			return nil, err
-		}
-
-		if published != "" {
-			secret.Data[v1alpha1.TrustedKey] = []byte(published)
-		}
-
-		if created, err := r.createSecret(ctx, secret); !created {
-			sc.Requeue(time.Second)
-			return nil, err
-		}
-
-		if scope.HasStarted(sc.Server) {
-			r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
-				"Secret %s was missing, and was created again with a new certificate authority, "+
-					"which each server uses after its next restart. "+
-					"Restore the Secret before then, or let applications trust the new authority in ConfigMap %s",
-				name, v1alpha1.CAConfigMapName(sc.Server.Name))
 		}
 	}
 
@@ -127,6 +100,47 @@ func (r *Reconciler) ensureAuthority(ctx context.Context, sc *scope.Scope) (*cer
 	}
 
 	return r.extendAuthorityIfDue(ctx, sc, secret, authority)
+}
+
+// createAuthority generates a certificate authority, and returns the new Secret that holds it. If servers have run
+// before, their authority was lost, and an event warns of that. It returns nil without an error if the Secret turns out
+// to exist.
+func (r *Reconciler) createAuthority(ctx context.Context, sc *scope.Scope) (*corev1.Secret, error) {
+	name := v1alpha1.CASecretName(sc.Server.Name)
+	longName := certs.AuthorityPrefix + sc.Server.Namespace + "/" + sc.Server.Name
+	shortName := certs.AuthorityPrefix + sc.Server.Name
+
+	cert, key, err := certs.NewAuthority(certs.CommonName(longName, shortName), r.Clock.Now())
+	if err != nil {
+		return nil, err
+	}
+
+	secret := sc.Server.CASecret(cert, key)
+	// Running servers still present certificates from the lost authority. The operator must keep
+	// trusting it to connect.
+	published, err := r.publishedAuthorities(ctx, sc)
+	if err != nil {
+		return nil, err
+	}
+
+	if published != "" {
+		secret.Data[v1alpha1.TrustedKey] = []byte(published)
+	}
+
+	if created, err := r.createSecret(ctx, secret); !created {
+		sc.Requeue(time.Second)
+		return nil, err
+	}
+
+	if scope.HasStarted(sc.Server) {
+		r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
+			"Secret %s was missing, and was created again with a new certificate authority, "+
+				"which each server uses after its next restart. "+
+				"Restore the Secret before then, or let applications trust the new authority in ConfigMap %s",
+			name, v1alpha1.CAConfigMapName(sc.Server.Name))
+	}
+
+	return secret, nil
 }
 
 // ensureReplicaCertificates issues or renews the two certificates of a replica, one for SQL Server and one for the
@@ -145,11 +159,7 @@ func (r *Reconciler) ensureReplicaCertificates(
 		return err
 	}
 
-	var stored map[string][]byte
-	if secret != nil {
-		stored = secret.Data
-	}
-
+	stored := dataOf(secret)
 	now := r.Clock.Now()
 
 	rotationRequestedAt := sc.Server.Status().Certificates.Since()
@@ -171,10 +181,8 @@ func (r *Reconciler) ensureReplicaCertificates(
 
 	whyRenewServer := whyRenew(serverIssuer, tls.ServerCert, tls.ServerKey, serverLeaf, rotationRequestedAt, now)
 	switch {
-	case userCert != nil && bytes.Equal(userCert.Cert, tls.ServerCert) && bytes.Equal(userCert.Key, tls.ServerKey):
-		whyRenewServer = ""
 	case userCert != nil:
-		whyRenewServer = "Secret " + sc.Server.Spec.TLS.SecretName + " has another one"
+		whyRenewServer = whyCopyUserCertificate(sc, userCert, tls)
 	case userAuthority == nil && wantsUserCertificates(sc) && len(tls.ServerCert) > 0:
 		whyRenewServer = "" // the user's certificate or authority is unusable, so keep the current one
 	}
@@ -185,6 +193,7 @@ func (r *Reconciler) ensureReplicaCertificates(
 		return nil
 	}
 
+	// Replace only the certificates that need it.
 	switch {
 	case whyRenewServer != "" && userCert != nil:
 		tls.ServerCert = userCert.Cert
@@ -201,6 +210,31 @@ func (r *Reconciler) ensureReplicaCertificates(
 		}
 	}
 
+	why := firstNonEmpty(whyRenewServer, whyRenewManager, "the authority has changed")
+
+	return r.storeCertificates(ctx, sc, replica, secret, tls, why)
+}
+
+// whyCopyUserCertificate returns why the user's certificate must be copied into a replica's Secret, or "" if the
+// replica already has that certificate and its key.
+func whyCopyUserCertificate(sc *scope.Scope, userCert *certs.Own, tls desired.ReplicaTLS) string {
+	if bytes.Equal(userCert.Cert, tls.ServerCert) && bytes.Equal(userCert.Key, tls.ServerKey) {
+		return ""
+	}
+
+	return "Secret " + sc.Server.Spec.TLS.SecretName + " has another one"
+}
+
+// storeCertificates writes a replica's new certificates to its Secret, and records them in the scope. oldSecret is nil
+// for the first certificates. For a renewal, an event gives the cause.
+func (r *Reconciler) storeCertificates(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica string,
+	oldSecret *corev1.Secret,
+	tls desired.ReplicaTLS,
+	cause string,
+) error {
 	problemsBefore := len(sc.Problems)
 	if err := r.ApplyOrRefuse(ctx, sc, sc.Server.ReplicaTLSSecret(replica, tls)); err != nil {
 		return err
@@ -208,7 +242,7 @@ func (r *Reconciler) ensureReplicaCertificates(
 
 	if len(sc.Problems) > problemsBefore {
 		// The Secret has another owner and was not written, so its certificates stay in use.
-		sc.NoteSecret(replica, desired.ReadReplicaTLS(stored))
+		sc.NoteSecret(replica, desired.ReadReplicaTLS(dataOf(oldSecret)))
 		sc.NoteCertificate(replica, tls.ServerCert, tls.CA)
 
 		return nil
@@ -216,13 +250,22 @@ func (r *Reconciler) ensureReplicaCertificates(
 
 	sc.NoteSecret(replica, tls)
 
-	if secret != nil {
+	if oldSecret != nil {
 		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew",
 			"certificates of %s were renewed: %s",
-			replica, firstNonEmpty(whyRenewServer, whyRenewManager, "the authority has changed"))
+			replica, cause)
 	}
 
 	return nil
+}
+
+// dataOf returns the data of a Secret, or nil if secret is nil.
+func dataOf(secret *corev1.Secret) map[string][]byte {
+	if secret == nil {
+		return nil
+	}
+
+	return secret.Data
 }
 
 // wantedCertificates describes the certificates that a replica's SQL Server and its instance manager need.

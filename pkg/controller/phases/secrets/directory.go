@@ -50,7 +50,15 @@ func (r *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error
 		}
 	}
 
-	status := &report.Status
+	r.describeKeytab(sc, files, &report.Status)
+
+	return nil
+}
+
+// describeKeytab fills status with the key version and the service principals of the keytab that pods mount, and with
+// the principals that it lacks. It also puts the Active Directory domain into the scope. files is the data of the
+// operator's Secret with that keytab, or nil.
+func (r *Reconciler) describeKeytab(sc *scope.Scope, files map[string][]byte, status *v1alpha1.ActiveDirectoryStatus) {
 	if domain := directory.Parse(files[directory.FileDomain]); domain != nil {
 		sc.Server.Directory = domain
 		// The error is ignored, because the keytab was checked when it was copied.
@@ -62,8 +70,6 @@ func (r *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error
 	status.MissingServicePrincipals = slices.DeleteFunc(needed, func(principal string) bool {
 		return slices.Contains(status.ServicePrincipals, principal)
 	})
-
-	return nil
 }
 
 // copyKeytab checks the keytab in the user's Secret, and copies it to the operator's Secret, which it returns.

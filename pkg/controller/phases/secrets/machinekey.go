@@ -46,7 +46,7 @@ func (r *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 		return err
 	}
 
-	// The Secret also holds the password of a sysadmin login.
+	// The Secret also holds the password with which the instance managers log in inside the contained group.
 	switch {
 	case secret == nil && !sc.HasPassword: // no server has run yet, so no volume has a key
 		_, err = r.createSecret(ctx, sc.Server.MachineKeySecret(newMachineKey(), password))

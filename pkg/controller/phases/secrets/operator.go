@@ -36,9 +36,8 @@ type seenPassword struct {
 	password    string
 }
 
-// ensureOperatorSecret ensures that the Secret with the password of the operator's login exists. A deleted
-// Secret is recreated with the password that this process last read from it or, failing that, with a new
-// one, because a failover needs the login.
+// ensureOperatorSecret creates the Secret with the password of the operator's login if it is missing, and reports one
+// that cannot be used. It remembers the password, so that a deleted Secret can be restored.
 func (r *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.OperatorSecretName(sc.Server.Name)
 
@@ -70,12 +69,20 @@ func (r *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) 
 		return nil
 	}
 
+	return r.createOperatorSecret(ctx, sc, key)
+}
+
+// createOperatorSecret creates the Secret with the password of the operator's login. If the Secret was deleted and this
+// process remembers its password, that password is used again, so that the operator can log in at once. Otherwise a new
+// one is generated, because a failover needs the login.
+func (r *Reconciler) createOperatorSecret(ctx context.Context, sc *scope.Scope, key resourceKey) error {
 	stored, _ := r.operatorPasswords.Load(key)
 	seen, _ := stored.(seenPassword)
 
 	password := seen.password
 	recreatedWith := "its previous password. To change the password, edit the Secret"
 	if seen.resourceUID != sc.Server.UID { // this process has never seen the password of this resource
+		var err error
 		if password, err = NewPassword(); err != nil {
 			return err
 		}
@@ -88,7 +95,8 @@ func (r *Reconciler) ensureOperatorSecret(ctx context.Context, sc *scope.Scope) 
 	created, err := r.createSecret(ctx, sc.Server.OperatorSecret(password))
 	if created && scope.HasStarted(sc.Server) {
 		r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
-			"Secret %s was missing, and was created again with %s", name, recreatedWith)
+			"Secret %s was missing, and was created again with %s",
+			v1alpha1.OperatorSecretName(sc.Server.Name), recreatedWith)
 	}
 
 	return err

@@ -32,6 +32,12 @@ func passwordWeakness(password string) string {
 		return "it has more than 128 characters"
 	}
 
+	return characterWeakness(password)
+}
+
+// characterWeakness returns why SQL Server would refuse a password for the characters in it, or "". A password must
+// have no control character, and must mix at least three of uppercase letters, lowercase letters, digits and symbols.
+func characterWeakness(password string) string {
 	var upper, lower, digit, symbol bool
 	for _, char := range password {
 		switch {

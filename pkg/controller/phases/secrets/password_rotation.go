@@ -72,10 +72,9 @@ func whyRotationRefused(
 	case len(secret.Data[desired.KeyPassword]) == 0 || secret.Annotations[v1alpha1.AnnotationLogin] != "":
 		return "Secret " + secret.Name + " is not usable: see the condition Configured"
 	case isRotatingPassword(secret):
-		return "the previous rotation has not reached " +
-			strings.Join(
-				rotationProgress(secret, resource.Status().PasswordRotation, resource.Replicas).WaitingFor, ", ",
-			) +
+		rotation := rotationProgress(secret, resource.Status().PasswordRotation, resource.Replicas)
+
+		return "the previous rotation has not reached " + strings.Join(rotation.WaitingFor, ", ") +
 			": try again when every server runs and has the new password"
 	}
 

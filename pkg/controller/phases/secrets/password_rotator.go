@@ -40,8 +40,8 @@ type PasswordRotator struct {
 	HasPassword HasPasswordFunc
 }
 
-// Advance starts a requested rotation or continues one, and records the result in the scope. servers is what is known
-// of the replicas. Without a rotation, it reads only the cache.
+// Advance starts a requested rotation of the operator's password or continues one, and records the result in the scope.
+// servers is the observed state of the replicas. Without a rotation, it reads only the cache.
 func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Replica) error {
 	request := pendingRotation(sc)
 	lastStatus := sc.Server.Status().PasswordRotation
@@ -75,6 +75,18 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 		return nil
 	}
 
+	return r.continueRotation(ctx, sc, secret, lastStatus, servers)
+}
+
+// continueRotation records in the scope which servers still lack the new password of the operator's login. Once all
+// have it, it ends the rotation by removing the old password from the Secret.
+func (r *PasswordRotator) continueRotation(
+	ctx context.Context,
+	sc *scope.Scope,
+	secret *corev1.Secret,
+	lastStatus *v1alpha1.PasswordRotationStatus,
+	servers []ag.Replica,
+) error {
 	rotation := rotationProgress(secret, lastStatus, sc.Server.Replicas)
 	newPassword := textfile.SharedPassword(secret.Data[desired.KeyPassword])
 	rotation.WaitingFor = r.replicasWithoutPassword(ctx, sc, rotation.WaitingFor, servers, newPassword)
@@ -121,7 +133,7 @@ func (r *PasswordRotator) beginRotation(
 			" has a new password; status.passwordRotation lists the servers that do not have it yet",
 	}
 	if secret.Annotations[v1alpha1.AnnotationRotation] == request.ID {
-		return answer, nil
+		return answer, nil // an earlier pass has written the password for this request
 	}
 
 	if why := whyRotationRefused(sc.Server, request, secret, servers); why != "" {

@@ -46,7 +46,9 @@ func (r *Reconciler) publishAuthority(
 		return err
 	}
 
-	return r.ApplyOrReport(ctx, sc, sc.Server.CAConfigMap(bundle, store), false)
+	const neededByPods = false
+
+	return r.ApplyOrReport(ctx, sc, sc.Server.CAConfigMap(bundle, store), neededByPods)
 }
 
 // publishedAuthorities returns the certificates in the ConfigMap for clients, or "" if it does not exist.

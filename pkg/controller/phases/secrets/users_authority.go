@@ -53,19 +53,7 @@ func (r *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*s
 		return nil, nil
 	}
 
-	reportFault := func(reason, fault string) {
-		sc.Requeue(scope.InputRecheck)
-
-		sc.Expiries.AuthorityProblem = fmt.Sprintf("Secret %s in spec.tls.authoritySecretName %s", name, fault)
-		if scope.HasStarted(sc.Server) {
-			sc.AddProblem(scope.Problem{
-				Reason:  reason,
-				Message: "the servers keep their present certificates, because " + sc.Expiries.AuthorityProblem,
-			})
-		} else { // no server must begin with a certificate that its clients do not trust
-			sc.Refuse(reason, sc.Expiries.AuthorityProblem)
-		}
-	}
+	reportFault := func(reason, fault string) { reportUnusableAuthority(sc, name, reason, fault) }
 
 	secret, err := r.readUserSecret(ctx, namespace, name, reportFault)
 	if secret == nil {
@@ -93,9 +81,24 @@ func (r *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*s
 	return authority, nil
 }
 
-// readSigner returns the authority of a user's Secret, or why it cannot be used. Unless the Secret's owner lists more
-// names in an annotation, the authority signs only names in the namespace's domain. Short names are not among those,
-// because they can be public names: a Service "bank" in the namespace "dev" has the short name bank.dev.
+// reportUnusableAuthority records that the user's certificate authority in the named Secret cannot be used. Running
+// servers keep their certificates. Before the first start, the problem blocks the creation of pods.
+func reportUnusableAuthority(sc *scope.Scope, name, reason, fault string) {
+	sc.Requeue(scope.InputRecheck)
+
+	sc.Expiries.AuthorityProblem = fmt.Sprintf("Secret %s in spec.tls.authoritySecretName %s", name, fault)
+	if scope.HasStarted(sc.Server) {
+		sc.AddProblem(scope.Problem{
+			Reason:  reason,
+			Message: "the servers keep their present certificates, because " + sc.Expiries.AuthorityProblem,
+		})
+	} else { // no server must begin with a certificate that its clients do not trust
+		sc.Refuse(reason, sc.Expiries.AuthorityProblem)
+	}
+}
+
+// readSigner returns the certificate authority in a user's Secret. If it cannot be used, the result is nil, and why
+// completes a sentence that begins with the Secret's name.
 func (r *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *signer, why string) {
 	switch {
 	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy:
@@ -113,15 +116,9 @@ func (r *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *sign
 	}
 
 	namespaceDomain := secret.Namespace + ".svc"
-	namespacePattern := "*." + namespaceDomain
-	listed := strings.Fields(strings.ToLower(
-		strings.ReplaceAll(secret.Annotations[v1alpha1.AnnotationAllowedNames], ",", " "),
-	))
+	result := &signer{UsersAuthority: authority, allowedNames: r.namesAllowedByOwner(secret, namespaceDomain)}
 
-	result := &signer{
-		UsersAuthority: authority,
-		allowedNames:   append(listed, namespacePattern, namespacePattern+"."+r.ClusterDomain),
-	}
+	// The authority must sign the names of the Services and pods. Those in spec.tls.dnsNames are optional.
 	needed := slices.DeleteFunc(sc.Server.UserCertificateNames(), func(name string) bool {
 		return slices.Contains(sc.Server.Spec.TLS.DNSNames, name)
 	})
@@ -131,4 +128,15 @@ func (r *Reconciler) readSigner(sc *scope.Scope, secret *corev1.Secret) (_ *sign
 	}
 
 	return result, ""
+}
+
+// namesAllowedByOwner returns the DNS names and patterns that the authority in a user's Secret may sign: those in the
+// namespace's domain, and those that an annotation of the Secret lists. Short names are not allowed by default, because
+// they can be public names: a Service "bank" in the namespace "dev" has the short name bank.dev.
+func (r *Reconciler) namesAllowedByOwner(secret *corev1.Secret, namespaceDomain string) []string {
+	namespacePattern := "*." + namespaceDomain
+	annotation := secret.Annotations[v1alpha1.AnnotationAllowedNames]
+	listed := strings.Fields(strings.ToLower(strings.ReplaceAll(annotation, ",", " ")))
+
+	return append(listed, namespacePattern, namespacePattern+"."+r.ClusterDomain)
 }
