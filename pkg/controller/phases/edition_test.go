@@ -104,9 +104,12 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 		}
 
 		message := scope.ProblemText(sc.Problems)
-		if sc.Fatal != (c.want != "") ||
-			(c.want != "" && !strings.HasPrefix(message, c.want) && !strings.Contains(message, c.want)) {
-			t.Errorf("%s: refused %v, %s", name, sc.Fatal, message)
+		if wantRefusal := c.want != ""; sc.Fatal != wantRefusal {
+			t.Errorf("%s: refused: %v, want %v: %s", name, sc.Fatal, wantRefusal, message)
+		}
+
+		if !strings.Contains(message, c.want) {
+			t.Errorf("%s: the message lacks %q: %s", name, c.want, message)
 		}
 	}
 }

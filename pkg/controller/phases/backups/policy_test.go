@@ -47,10 +47,16 @@ func TestARecoveryKeyThatAUserPutsBackIsUsed(t *testing.T) {
 		}
 
 		got, err := publicKeyOf(secret)
-		if got != c.want ||
-			(err != nil) != (c.want == "") ||
-			(err != nil && strings.Contains(err.Error(), "AGE-SECRET")) {
-			t.Errorf("%s: %q, %v", name, got, err)
+		if got != c.want {
+			t.Errorf("%s: the public key is %q, want %q", name, got, c.want)
+		}
+
+		if wantError := c.want == ""; (err != nil) != wantError {
+			t.Errorf("%s: the error is %v, want one: %v", name, err, wantError)
+		}
+
+		if err != nil && strings.Contains(err.Error(), "AGE-SECRET") {
+			t.Errorf("%s: the error quotes the private key: %v", name, err)
 		}
 	}
 }

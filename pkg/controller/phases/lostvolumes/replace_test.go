@@ -18,9 +18,20 @@ func TestPlan_NeverAdvisesToDeleteTheLastCopy(t *testing.T) {
 	for _, remains := range [][]*corev1.PersistentVolumeClaim{nil, {{}}} {
 		lost := &scope.LostVolume{Pod: &corev1.Pod{}, Remains: remains}
 		next := planStep(g, "shop-0", lost, true, agops.Hold{Why: agops.LastCopy, NeedsPerson: true}, statustest.Now)
-		if next != stepNone || !lost.Blocked || !strings.Contains(lost.Next, "kubectl mssql scale shop --replicas 4") ||
-			strings.Contains(lost.Next, "delete pod") || strings.Contains(lost.Next, "reinit") {
-			t.Errorf("step %d: %+v", next, lost)
+		if next != stepNone {
+			t.Errorf("step %d is planned for the last copy: %+v", next, lost)
+		}
+
+		if !lost.Blocked {
+			t.Errorf("the replacement is not blocked: %+v", lost)
+		}
+
+		if !strings.Contains(lost.Next, "kubectl mssql scale shop --replicas 4") {
+			t.Errorf("the advice does not add a replica: %s", lost.Next)
+		}
+
+		if strings.Contains(lost.Next, "delete pod") || strings.Contains(lost.Next, "reinit") {
+			t.Errorf("the advice deletes the last copy: %s", lost.Next)
 		}
 	}
 }

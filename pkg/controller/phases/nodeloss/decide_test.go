@@ -111,8 +111,16 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 		c.change(&f)
 
 		d := Decide(f)
-		if !strings.Contains(d.Obstacle, c.obstacle) || (c.obstacle == "" && d.Obstacle != "") || d.Force {
-			t.Errorf("want %q, got %+v", c.obstacle, d)
+		if !strings.Contains(d.Obstacle, c.obstacle) {
+			t.Errorf("the obstacle is %q, want %q", d.Obstacle, c.obstacle)
+		}
+
+		if c.obstacle == "" && d.Obstacle != "" {
+			t.Errorf("the obstacle is %q, want none", d.Obstacle)
+		}
+
+		if d.Force {
+			t.Errorf("%q: the pod is deleted by force before its node is lost: %+v", c.obstacle, d)
 		}
 
 		f.LastPod = d.Record

@@ -85,11 +85,20 @@ func TestSpec_RefusesWhatIsMissingOrReserved(t *testing.T) {
 		}
 
 		p, err := CheckSpec(t.Context(), api, desired.For(g))
-		if err != nil ||
-			(p == nil) != (says == "") ||
-			(p != nil &&
-				(!strings.Contains(p.Message, says) || strings.Contains(strings.ToLower(p.Message), "bbbbb"))) {
-			t.Errorf("%s: got %+v, %v; want %q", spec, p, err, says)
+		if err != nil {
+			t.Errorf("%s: the check fails: %v", spec, err)
+		}
+
+		if (p == nil) != (says == "") {
+			t.Errorf("%s: the problem is %+v, want %q", spec, p, says)
+		}
+
+		if p != nil && !strings.Contains(p.Message, says) {
+			t.Errorf("%s: the message lacks %q: %s", spec, says, p.Message)
+		}
+
+		if p != nil && strings.Contains(strings.ToLower(p.Message), "bbbbb") {
+			t.Errorf("%s: the message quotes the product key: %s", spec, p.Message)
 		}
 	}
 }

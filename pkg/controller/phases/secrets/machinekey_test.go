@@ -68,13 +68,29 @@ func TestEnsureMachineKey(t *testing.T) {
 		complete := len(key) == 44 &&
 			bytes.HasPrefix(key, []byte("\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00")) &&
 			len(secret.Data["password"]) > 0
-		if err != nil ||
-			sc.Fatal != c.fatal ||
-			reason != c.reason ||
-			complete != c.complete ||
-			(c.key != nil && !bytes.Equal(key, c.key)) ||
-			len(secret.OwnerReferences) > 0 {
-			t.Errorf("%s: %v, pods are held back: %v, complete: %v, %+v", name, err, sc.Fatal, complete, sc.Problems)
+
+		if err != nil {
+			t.Errorf("%s: EnsureMachineKey fails: %v", name, err)
+		}
+
+		if sc.Fatal != c.fatal {
+			t.Errorf("%s: pods are held back: %v, want %v", name, sc.Fatal, c.fatal)
+		}
+
+		if reason != c.reason {
+			t.Errorf("%s: the reason is %q, want %q: %+v", name, reason, c.reason, sc.Problems)
+		}
+
+		if complete != c.complete {
+			t.Errorf("%s: the Secret is complete: %v, want %v", name, complete, c.complete)
+		}
+
+		if c.key != nil && !bytes.Equal(key, c.key) {
+			t.Errorf("%s: the existing key was changed", name)
+		}
+
+		if len(secret.OwnerReferences) > 0 {
+			t.Errorf("%s: the Secret has owners: %+v", name, secret.OwnerReferences)
 		}
 	}
 }

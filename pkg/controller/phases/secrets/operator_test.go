@@ -27,10 +27,19 @@ func TestTheSecretOfALoginDoesNotBecomeTheOperatorsOwn(t *testing.T) {
 	}).Build()
 
 	s, sc := &Reconciler{Client: &kube.Client{Client: c, Live: c}}, scope.New(desired.For(group), group)
-	if err := s.ensureOperatorSecret(t.Context(), sc); err != nil ||
-		!sc.Fatal ||
-		len(sc.Problems) != 1 ||
-		sc.Problems[0].Reason != v1alpha1.ReasonNameTaken {
-		t.Errorf("%v, pods are held back: %v, %+v", err, sc.Fatal, sc.Problems)
+	if err := s.ensureOperatorSecret(t.Context(), sc); err != nil {
+		t.Fatal(err)
+	}
+
+	if !sc.Fatal {
+		t.Error("pods are not held back")
+	}
+
+	if len(sc.Problems) != 1 {
+		t.Fatalf("want one problem, got %+v", sc.Problems)
+	}
+
+	if reason := sc.Problems[0].Reason; reason != v1alpha1.ReasonNameTaken {
+		t.Errorf("the reason is %q, want %q", reason, v1alpha1.ReasonNameTaken)
 	}
 }
