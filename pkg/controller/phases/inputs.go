@@ -13,13 +13,14 @@ import (
 
 // phaseInputs validates what admission cannot: annotations, combinations of settings, and the Secret of sa. Without it,
 // these faults would appear only as a pod that hangs or crashes repeatedly.
-func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
+func (r *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	if group := sc.Server.Group; group != nil {
-		checkGroup(group, sc)
-		checkReplicas(group, sc)
-		checkContained(group, sc)
+		reportInvalidGroupSettings(group, sc)
+		reportInvalidGroupAnnotations(group, sc)
+		reportIgnoredReplicaChanges(group, sc)
+		reportListedSystemDatabases(group, sc)
 
-		if err := s.refuseImpossibleGroup(ctx, group, sc); err != nil {
+		if err := r.refuseImpossibleGroup(ctx, group, sc); err != nil {
 			return err
 		}
 	} else if _, err := v1alpha1.ParseRequest(sc.Resource.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {
@@ -29,12 +30,12 @@ func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 		})
 	}
 
-	return s.Secrets.CheckSASecret(ctx, sc)
+	return r.Secrets.CheckSASecret(ctx, sc)
 }
 
-// checkGroup validates the annotations of a group, and those settings that the CRD's CEL rules cannot check because
-// they depend on defaults.
-func checkGroup(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
+// reportInvalidGroupSettings records a problem if a group's failover timing contradicts itself, or if its preferred
+// primary is not a replica. The CRD's validation rules cannot check these, because they depend on defaults.
+func reportInvalidGroupSettings(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if err := group.Spec.AutomaticFailover.Timing.Effective().Validate(); err != nil {
 		sc.Refuse(v1alpha1.ReasonInvalidSpec,
 			fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))
@@ -48,7 +49,11 @@ func checkGroup(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 				preferred, group.ReplicaNames()),
 		})
 	}
+}
 
+// reportInvalidGroupAnnotations records a problem if the list of fenced replicas or the request in a group's
+// annotations cannot be parsed, or if the request is of an unsupported kind.
+func reportInvalidGroupAnnotations(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if _, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced]); err != nil {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidAnnotation,

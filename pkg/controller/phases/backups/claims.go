@@ -19,46 +19,59 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// ensureArchive chooses the server's archive, records it in an annotation of each data PVC, and returns the record. A
-// new archive counts only once a PVC has it. Until then, and after a failed read, the result is the archive that the
-// instance managers already have if that can continue, and otherwise empty.
-func (k *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, known history) (record, error) {
+// ensureArchive chooses the server's archive, records it in an annotation of each data PVC, and returns the record. If
+// the PVCs cannot be read, it returns the archive that the instance managers already have, with the error.
+func (r *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, archives history) (record, error) {
 	newID := archive.NewID(sc.Server.Name)
-	now := k.Clock.Now()
+	now := r.Clock.Now()
 
-	claims, err := readClaims(ctx, k.Client, sc.Server)
+	// Usually the cache shows that every PVC already records the archive in use.
+	claims, err := readClaims(ctx, r.Client, sc.Server)
 	if err == nil && len(claims) == len(sc.Server.Replicas) {
-		chosen := known.withClaims(claims).chooseArchive(newID, now)
-		if chosen.Archive == known.deliveredArchive && len(claimsWithoutRecord(claims, chosen.record)) == 0 {
+		chosen := archives.withClaims(claims).chooseArchive(newID, now)
+		if chosen.Archive == archives.deliveredArchive && len(claimsWithoutRecord(claims, chosen.record)) == 0 {
 			return chosen.record, nil
 		}
 	}
 
 	// Something must change, and a stale cache must not decide that.
-	if claims, err = readClaims(ctx, k.Live, sc.Server); err != nil {
+	if claims, err = readClaims(ctx, r.Live, sc.Server); err != nil {
 		return record{
-			Archive:   known.deliveredArchive,
-			Recreated: known.deliveredRecreated,
-			Earlier:   known.earlierArchives(known.deliveredArchive, nil),
+			Archive:   archives.deliveredArchive,
+			Recreated: archives.deliveredRecreated,
+			Earlier:   archives.earlierArchives(archives.deliveredArchive, nil),
 		}, err
 	}
 
-	known = known.withClaims(claims)
-	chosen := known.chooseArchive(newID, now)
+	archives = archives.withClaims(claims)
+	chosen := archives.chooseArchive(newID, now)
 
+	return r.recordChoice(ctx, sc, archives, claims, chosen)
+}
+
+// recordChoice writes the chosen archive to each data PVC that lacks it, and returns the archive to use. A new archive
+// is used, and announced in an event, only once a PVC records it. Until then the result is the record of the archive
+// that the instance managers have, or empty if no PVC has such a record.
+func (r *Reconciler) recordChoice(
+	ctx context.Context,
+	sc *scope.Scope,
+	archives history,
+	claims []*corev1.PersistentVolumeClaim,
+	chosen choice,
+) (record, error) {
 	var errs []error
 	for _, claim := range claimsWithoutRecord(claims, chosen.record) {
-		errs = append(errs, k.writeRecord(ctx, sc, claim, chosen.record))
+		errs = append(errs, r.writeRecord(ctx, sc, claim, chosen.record))
 	}
 
-	err = errors.Join(errs...)
-	if chosen.whyNew == "" {
+	err := errors.Join(errs...)
+	if chosen.whyNew == "" { // the archive continues
 		return chosen.record, err
 	}
 
 	if !slices.ContainsFunc(claims, chosen.isRecordedOn) { // no write has succeeded
 		sc.Requeue(scope.AfterWrite)
-		delivered, _ := known.findRecord(known.deliveredArchive)
+		delivered, _ := archives.findRecord(archives.deliveredArchive)
 
 		return delivered, err
 	}
@@ -68,7 +81,7 @@ func (k *Reconciler) ensureArchive(ctx context.Context, sc *scope.Scope, known h
 		eventType = corev1.EventTypeWarning
 	}
 
-	k.Event(sc.Resource, eventType, v1alpha1.EventArchiveStarted, "Backup",
+	r.Event(sc.Resource, eventType, v1alpha1.EventArchiveStarted, "Backup",
 		"started archive %s, because %s; every database gets a full backup", chosen.Archive, chosen.whyNew)
 
 	return chosen.record, err
@@ -102,8 +115,9 @@ func readClaims(
 	return claims, nil
 }
 
-// writeRecord annotates a PVC if it has not changed since it was read. It updates claim only on success.
-func (k *Reconciler) writeRecord(
+// writeRecord stores the chosen archive in an annotation of a data PVC, and on success updates claim too. If the PVC
+// has changed or vanished since it was read, it asks for another pass and returns nil.
+func (r *Reconciler) writeRecord(
 	ctx context.Context,
 	sc *scope.Scope,
 	claim *corev1.PersistentVolumeClaim,
@@ -118,7 +132,7 @@ func (k *Reconciler) writeRecord(
 	annotated := claim.DeepCopy()
 	metav1.SetMetaDataAnnotation(&annotated.ObjectMeta, v1alpha1.AnnotationArchive, string(text))
 
-	err = k.Patch(
+	err = r.Patch(
 		ctx,
 		annotated,
 		client.MergeFromWithOptions(claim, client.MergeFromWithOptimisticLock{}),

@@ -16,9 +16,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// applyCredentials fills the Secret <name>-backup, unless that name belongs to a user's Secret.
-func (k *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, credentials backup.Credentials) error {
-	manifestKey, err := k.manifestKey(ctx, sc.Server)
+// applyCredentials writes the store's credentials and the manifest key into the Secret <name>-backup, which the pods
+// mount. It returns a [SpecError] if a user's Secret has that name.
+func (r *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, credentials backup.Credentials) error {
+	manifestKey, err := r.readOrCreateManifestKey(ctx, sc.Server)
 	if err != nil {
 		return err
 	}
@@ -40,18 +41,18 @@ func (k *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, cred
 		return errNameTaken
 	}
 
-	if owned, err := k.ApplyIfOwned(ctx, want); err != nil || owned {
+	if owned, err := r.ApplyIfOwned(ctx, want); err != nil || owned {
 		return err
 	}
 
 	return errNameTaken
 }
 
-// Deliver makes the kubelet hand a changed policy or changed credentials to the pods at once, and deletes credentials
-// that no policy needs. It changes an annotation of each pod, because that makes the kubelet refresh the pod's files.
-// It acts on what the cache shows: a change that has reached this process has also been sent to the kubelets.
-func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
-	delivered, err := readDeliveredConfig(ctx, k.Client, sc.Server)
+// Deliver makes changed backup settings and credentials reach the pods at once, instead of at the kubelet's next
+// periodic refresh. It also deletes the Secret with the credentials once no policy needs it. It reads the cache on
+// purpose: a change that the cache shows has also been sent to the kubelets.
+func (r *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
+	delivered, err := readDeliveredConfig(ctx, r.Client, sc.Server)
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
@@ -66,32 +67,44 @@ func (k *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 	var secret corev1.Secret
 
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.BackupSecretName(sc.Server.Name)}
-	if err := k.Get(ctx, key, &secret); client.IgnoreNotFound(err) != nil {
+	if err := r.Get(ctx, key, &secret); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read Secret %s: %w", key.Name, err)
 	}
 
-	for _, pod := range sc.Pods {
-		before := pod.DeepCopy()
-		if policy == nil && encryptionDigest == "" {
-			delete(pod.Annotations, v1alpha1.AnnotationBackupRevision)
-		} else {
-			// The Secret's version stands for its contents, of which a pod must not show even a hash.
-			revision := desired.DigestOf(policy) + encryptionDigest + secret.ResourceVersion
-			metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationBackupRevision, revision)
-		}
-
-		k.WriteMetadata(ctx, sc, "pod", before, pod)
-	}
+	r.annotateRevision(ctx, sc, policy, encryptionDigest, secret.ResourceVersion)
 
 	credentialsNeeded := isManaged(policy) || sc.Server.Spec.Backup.Managed()
 	if credentialsNeeded || !metav1.IsControlledBy(&secret, sc.Resource) {
 		return nil
 	}
 
-	err = k.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID})
+	err = r.Delete(ctx, &secret, client.Preconditions{UID: &secret.UID})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete Secret %s: %w", key.Name, err)
 	}
 
 	return nil
+}
+
+// annotateRevision gives each pod an annotation that changes with the backup policy, the encryption settings and the
+// Secret with the credentials. A changed annotation makes the kubelet refresh the pod's mounted files at once. Pods
+// with neither a policy nor encryption lose the annotation.
+func (r *Reconciler) annotateRevision(
+	ctx context.Context,
+	sc *scope.Scope,
+	policy *backup.Policy,
+	encryptionDigest, secretVersion string,
+) {
+	for _, pod := range sc.Pods {
+		before := pod.DeepCopy()
+		if policy == nil && encryptionDigest == "" {
+			delete(pod.Annotations, v1alpha1.AnnotationBackupRevision)
+		} else {
+			// The Secret's version stands for its contents, of which a pod must not show even a hash.
+			revision := desired.DigestOf(policy) + encryptionDigest + secretVersion
+			metav1.SetMetaDataAnnotation(&pod.ObjectMeta, v1alpha1.AnnotationBackupRevision, revision)
+		}
+
+		r.WriteMetadata(ctx, sc, "pod", before, pod)
+	}
 }

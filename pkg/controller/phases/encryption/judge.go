@@ -67,8 +67,8 @@ func (f facts) archiveEncryption() (_ backup.Encryption, known bool) {
 	return summary.Encryption, summary.Known
 }
 
-// judgeEncryption returns the condition Encrypted, and approves the primary's newest certificate if it is safe to use:
-// every data replica has it, and a copy exists outside the cluster.
+// judgeEncryption returns the condition Encrypted, with the other findings for status.encryption. The condition is true
+// once a certificate is approved, and everything that the spec names is encrypted with it.
 func (f facts) judgeEncryption() scope.Encryption {
 	found := scope.Encryption{
 		UserThumbprint: f.userCertificate.thumbprint,
@@ -85,23 +85,15 @@ func (f facts) judgeEncryption() scope.Encryption {
 	}
 
 	if archive, known := f.archiveEncryption(); known && f.server.ServerSpec().Backup.Encrypts() {
+		// Plain counts the databases whose newest full backup is not known to be encrypted.
 		found.AllBackups = archive.Certificate != "" && archive.Plain == 0
 	}
 
 	found.WroteUnencrypted = f.wroteUnencrypted()
 
-	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
-	needsApproval := newest.Thumbprint != f.policy.Certificate
+	var pending obstacle
 
-	pending := f.checkCertificateSource(newest)
-	if pending.reason == "" && needsApproval {
-		pending = cmp.Or(f.checkReplicasHaveCertificate(newest), f.checkCertificateSaved(newest))
-		if pending.reason == "" {
-			found.Approved = newest
-			pending = inProgress("the servers are about to use the certificate 0x%s", newest.Thumbprint)
-		}
-	}
-
+	found.Approved, pending = f.approveNewestCertificate()
 	if pending.reason != "" {
 		condition.Reason = pending.reason
 		condition.Message = pending.message + f.meanwhileSuffix()
@@ -125,6 +117,26 @@ func (f facts) judgeEncryption() scope.Encryption {
 	return found
 }
 
+// approveNewestCertificate decides whether the servers may begin to use the primary's newest certificate. They may once
+// every data replica has it, and a copy exists outside the cluster. approved is empty unless it is approved just now.
+// pending is empty only if the certificate is already in use and still acceptable.
+func (f facts) approveNewestCertificate() (approved ag.NewestCertificate, pending obstacle) {
+	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
+	alreadyInUse := newest.Thumbprint == f.policy.Certificate
+
+	pending = f.checkCertificateSource(newest)
+	if pending.reason != "" || alreadyInUse {
+		return ag.NewestCertificate{}, pending
+	}
+
+	pending = cmp.Or(f.checkReplicasHaveCertificate(newest), f.checkCertificateSaved(newest))
+	if pending.reason != "" {
+		return ag.NewestCertificate{}, pending
+	}
+
+	return newest, inProgress("the servers are about to use the certificate 0x%s", newest.Thumbprint)
+}
+
 // isWantedCertificate reports whether a certificate exists, is not being replaced, and is the one in the user's Secret
 // if the spec names one.
 func (f facts) isWantedCertificate(thumbprint string) bool {
@@ -135,9 +147,10 @@ func (f facts) isWantedCertificate(thumbprint string) bool {
 	return !f.policy.FromSecret || thumbprint == f.userCertificate.thumbprint
 }
 
-// checkCertificateSource checks that the primary's newest certificate is the wanted one, and that it can outlive the
-// cluster, in the backup store or in the user's hands. That must also hold after the certificate's first use.
-func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
+// checkCertificateSource returns an obstacle unless the primary's newest certificate is fit for use. It must be the one
+// that the spec asks for, be able to survive the loss of the cluster, and not expire soon if it encrypts backups. The
+// check also applies to a certificate that is already in use.
+func (f facts) checkCertificateSource(certificate ag.NewestCertificate) obstacle {
 	spec := f.server.ServerSpec()
 	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
 	for _, replica := range f.replicas {
@@ -146,11 +159,33 @@ func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
 		}
 	}
 
-	switch managed := spec.Backup.Managed(); {
+	if pending := f.checkCopyOutsideCluster(); pending.reason != "" {
+		return pending
+	}
+
+	switch {
+	case report.Error != "":
+		return blockedBy("%s %s", f.primary.Name, report.Error)
+	case !f.isWantedCertificate(certificate.Thumbprint):
+		return inProgress("waiting for a new certificate on %s", f.primary.Name)
+	case spec.Backup.Encrypts() && certificate.Expires.Before(f.now.Add(minValidity)):
+		return blockedBy("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
+			"expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
+			certificate.Thumbprint, humanize.RFC3339(certificate.Expires))
+	}
+
+	return obstacle{}
+}
+
+// checkCopyOutsideCluster returns an obstacle if the certificate could not survive the loss of the cluster. It survives
+// if it comes from a usable Secret of the user, or is saved with the backups. With backups, the user must also have
+// saved the recovery key, which decrypts that copy.
+func (f facts) checkCopyOutsideCluster() obstacle {
+	switch managed := f.server.ServerSpec().Backup.Managed(); {
 	case f.userCertificate.fault != nil:
 		return blockedBy("cannot use Secret %s of spec.encryption.certificateSecretRef, "+
 			"which takes the two files of BACKUP CERTIFICATE and their password: %v",
-			f.userCertificate.secret, f.userCertificate.fault)
+			f.userCertificate.secretName, f.userCertificate.fault)
 	case !managed && !f.policy.FromSecret:
 		return blockedBy("the certificate would exist only in this cluster. Set spec.backup.store, " +
 			"or bring a certificate in spec.encryption.certificateSecretRef")
@@ -164,28 +199,21 @@ func (f facts) checkCertificateSource(newest ag.NewestCertificate) obstacle {
 				"Store it elsewhere (%s), then run: %s",
 				f.adviceCommands().RecoveryKey(), f.adviceCommands().RecoveryKeySaved()),
 		}
-	case report.Error != "":
-		return blockedBy("%s %s", f.primary.Name, report.Error)
-	case !f.isWantedCertificate(newest.Thumbprint):
-		return inProgress("waiting for a new certificate on %s", f.primary.Name)
-	case spec.Backup.Encrypts() && newest.Expires.Before(f.now.Add(minValidity)):
-		return blockedBy("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an "+
-			"expired one. Put another into the Secret of spec.encryption.certificateSecretRef",
-			newest.Thumbprint, humanize.RFC3339(newest.Expires))
 	}
 
 	return obstacle{}
 }
 
-// checkReplicasHaveCertificate requires that all data replicas agree on the certificate, so that each can take over.
-func (f facts) checkReplicasHaveCertificate(newest ag.NewestCertificate) obstacle {
+// checkReplicasHaveCertificate returns an obstacle until every data replica responds and has the certificate as its
+// newest. Each needs it to take over as primary.
+func (f facts) checkReplicasHaveCertificate(certificate ag.NewestCertificate) obstacle {
 	var pending obstacle
 	for _, replica := range f.replicas {
 		switch keys := replica.Manager.Keys; {
 		case replica.Manager.Reach != ag.ReachOK:
 			return blockedBy("%s does not respond, and every data replica must have a certificate before its first "+
 				"use. Bring it back, or remove it", replica.Name)
-		case keys == nil || keys.Newest.Thumbprint != newest.Thumbprint:
+		case keys == nil || keys.Newest.Thumbprint != certificate.Thumbprint:
 			pending = inProgress("the certificate is being copied to %s; if that lasts, see the condition %s",
 				replica.Name, v1alpha1.ConditionEncryptionKeysInSync)
 		}
@@ -194,11 +222,12 @@ func (f facts) checkReplicasHaveCertificate(newest ag.NewestCertificate) obstacl
 	return pending
 }
 
-// checkCertificateSaved requires that the archive has the certificate, encrypted for the recovery key that was saved.
-func (f facts) checkCertificateSaved(newest ag.NewestCertificate) obstacle {
+// checkCertificateSaved returns an obstacle until the archive has a copy of the certificate that the user's saved
+// recovery key can decrypt. If the operator takes no backups, there is nothing to check.
+func (f facts) checkCertificateSaved(certificate ag.NewestCertificate) obstacle {
 	switch archive, _ := f.archiveEncryption(); {
 	case !f.server.ServerSpec().Backup.Managed(),
-		archive.Saved == newest.Thumbprint && archive.Recipient == f.backup.SavedKey:
+		archive.Saved == certificate.Thumbprint && archive.Recipient == f.backup.SavedKey:
 		return obstacle{}
 	case archive.Unsaved != "":
 		return blockedBy("cannot save the certificate in the backup store: %s", archive.Unsaved)
@@ -207,10 +236,11 @@ func (f facts) checkCertificateSaved(newest ag.NewestCertificate) obstacle {
 	return inProgress("the certificate is being saved in the backup store")
 }
 
-// meanwhileSuffix says what the wait for a certificate means for the backups.
+// meanwhileSuffix returns a sentence for the condition's message, which says what happens to backups while a new
+// certificate is not usable yet.
 func (f facts) meanwhileSuffix() string {
 	switch archive, _ := f.archiveEncryption(); {
-	case archive.Held:
+	case archive.Held: // backups are held back until they can be encrypted
 		return ". Until then NO BACKUPS are taken"
 	case archive.Certificate != "", f.policy.Certificate != "" && !f.server.ServerSpec().Backup.Encrypts():
 		return ". Until then the present certificate stays in use"
@@ -246,9 +276,9 @@ func (f facts) checkProgress() obstacle {
 	return f.checkBackupProgress()
 }
 
-// certificateUse returns status.encryption.certificateUse. It lets the plugin follow the rotation of the certificate
-// while the condition is false because of a blocked database without a key, which the rotation does not concern. It
-// returns "" if there is no such database, or if the rotation itself is blocked.
+// certificateUse returns status.encryption.certificateUse: whether a rotation of the certificate is partial or
+// complete. The plugin needs it when the condition Encrypted cannot tell, because an unencrypted database is blocked
+// and keeps it false. The result is "" if there is no such database, or if the rotation itself is blocked.
 func (f facts) certificateUse() string {
 	report := f.primary.Manager.Encryption
 	if report == nil || report.PolicyDigest != f.policy.Digest() || report.BlockedWithoutKey == 0 {
@@ -272,7 +302,7 @@ func (f facts) certificateUse() string {
 // certificate.
 func (f facts) checkBackupProgress() obstacle {
 	switch archive, known := f.archiveEncryption(); {
-	case !f.server.ServerSpec().Backup.Encrypts():
+	case !f.server.ServerSpec().Backup.Encrypts(): // the spec does not ask for encrypted backups
 	case !known || archive.Certificate != f.policy.Certificate:
 		return inProgress("%s has not begun to encrypt backups with the certificate 0x%s",
 			f.primary.Name, f.policy.Certificate)

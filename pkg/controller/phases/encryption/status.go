@@ -14,8 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Fill writes status.encryption and the condition Encrypted.
-func Fill(found scope.Encryption, view server.View, now time.Time) {
+// Fill writes status.encryption and the condition Encrypted from the findings of a pass. It removes both if the spec
+// asks for no encryption.
+func Fill(findings scope.Encryption, view server.View, now time.Time) {
 	fields := view.StatusFields()
 
 	spec := view.ServerSpec()
@@ -27,17 +28,19 @@ func Fill(found scope.Encryption, view server.View, now time.Time) {
 	}
 
 	status := *cmp.Or(*fields.Encryption, &v1alpha1.EncryptionStatus{})
-	fillCertificates(&status, found, spec)
+	fillCertificates(&status, findings, spec)
 
-	if found.WroteUnencrypted || mayDeclareMore(found, view) {
+	// Since is the time from which all backups are encrypted. It is cleared if that may no longer hold, and set again
+	// when the condition is true.
+	if findings.WroteUnencrypted || specMayAskForMore(findings, view) {
 		status.Since = nil
 	}
 
-	condition := found.Condition
+	condition := findings.Condition
 	switch {
 	case view.Restoring():
 		condition = notChecked("encryption begins when the restore has ended")
-	case condition.Type == "":
+	case condition.Type == "": // this pass has not checked encryption
 		condition = notChecked("encryption is not checked while the server starts, changes its primary or is paused")
 	case condition.Status == metav1.ConditionTrue:
 		status.Since = cmp.Or(status.Since, new(metav1.NewTime(now).Rfc3339Copy()))
@@ -48,6 +51,7 @@ func Fill(found scope.Encryption, view server.View, now time.Time) {
 		}
 	}
 
+	// Declared records what the spec asked for at that time, so that a later change of the spec is noticed.
 	status.Declared = ""
 	if status.Since != nil {
 		status.Declared = declarationDigest(spec)
@@ -57,6 +61,14 @@ func Fill(found scope.Encryption, view server.View, now time.Time) {
 	if status == (v1alpha1.EncryptionStatus{}) {
 		*fields.Encryption = nil
 	}
+
+	setEncryptedCondition(view, condition, now)
+}
+
+// setEncryptedCondition writes the condition Encrypted to the status. A condition that is false does not
+// become unknown.
+func setEncryptedCondition(view server.View, condition metav1.Condition, now time.Time) {
+	fields := view.StatusFields()
 
 	wasFalse := meta.IsStatusConditionFalse(*fields.Conditions, v1alpha1.ConditionEncrypted)
 	if condition.Status == metav1.ConditionUnknown && wasFalse {
@@ -71,20 +83,20 @@ func Fill(found scope.Encryption, view server.View, now time.Time) {
 
 // fillCertificates updates what the status says about the certificates. A certificate stays approved until another one
 // is, because a new primary must continue to use it while the old primary is down.
-func fillCertificates(status *v1alpha1.EncryptionStatus, found scope.Encryption, spec *v1alpha1.ServerSpec) {
-	if approved := found.Approved; approved.Thumbprint != "" {
+func fillCertificates(status *v1alpha1.EncryptionStatus, findings scope.Encryption, spec *v1alpha1.ServerSpec) {
+	if approved := findings.Approved; approved.Thumbprint != "" {
 		status.Certificate = approved.Thumbprint
 		status.Expires = new(metav1.NewTime(approved.Expires).Rfc3339Copy())
 	}
 
-	status.SecretCertificate = cmp.Or(found.UserThumbprint, status.SecretCertificate)
+	status.SecretCertificate = cmp.Or(findings.UserThumbprint, status.SecretCertificate)
 	if spec.EncryptionSecret() == "" {
 		status.SecretCertificate = ""
 	}
 
-	wasChecked := found.Condition.Type != "" && found.Condition.Status != metav1.ConditionUnknown
+	wasChecked := findings.Condition.Type != "" && findings.Condition.Status != metav1.ConditionUnknown
 	if wasChecked {
-		status.CertificateUse = found.CertificateUse
+		status.CertificateUse = findings.CertificateUse
 	}
 }
 

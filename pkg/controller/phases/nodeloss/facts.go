@@ -23,12 +23,12 @@ type Facts struct {
 	WhyBlocked string
 	LastPod    workload.LastPod
 	Mounts     []workload.Mount
-	// Pod is the pod of Last. Placement is the spec of a new pod, for where it may run.
+	// Pod is the pod that LastPod records. Placement is the spec of a new pod, for where it may run.
 	Pod       *corev1.Pod
 	Placement corev1.PodSpec
 	Manager   ag.ManagerStatus
 	Volumes   []Volume
-	// Classes, Attachments and Nodes are uncached, and were read after Pod. They have each one that Last,
+	// Classes, Attachments and Nodes are uncached, and were read after Pod. They have each one that LastPod,
 	// Mounts or Volumes names.
 	Classes     map[string]*storagev1.StorageClass
 	Attachments map[string]*storagev1.VolumeAttachment
@@ -42,13 +42,15 @@ type Facts struct {
 // Volume is one of the instance's own volumes.
 type Volume struct {
 	Claim string
-	// PV is nil until the PVC is bound. Attachment names its VolumeAttachment to the node of Last, if it can have one.
+	// PV is nil until the PVC is bound. Attachment names its VolumeAttachment to the node of LastPod, if
+	// it can have one.
 	PV         *corev1.PersistentVolume
 	Attachment string
 }
 
-// whyDetachProvesNothing returns why the detach of a volume of this StorageClass does not prove that the old server
-// cannot write, or "".
+// whyDetachProvesNothing returns "" if an administrator has confirmed that detaching a volume of this StorageClass
+// stops a node's writes to it. Otherwise it returns a message. Without that guarantee an instance must not move,
+// because its old server might still write.
 func (f Facts) whyDetachProvesNothing(className string) string {
 	switch class := f.Classes[className]; {
 	case class == nil:
@@ -87,13 +89,16 @@ func (f Facts) whyVolumeCannotMove(volume Volume) string {
 
 // isAttached reports whether a VolumeAttachment, which may be nil, is in effect. It requires the attacher's finalizer,
 // because without one the object can vanish without a call to the driver.
-func isAttached(a *storagev1.VolumeAttachment) bool {
-	return a != nil && a.Status.Attached && len(a.Finalizers) > 0 && a.DeletionTimestamp == nil
+func isAttached(attachment *storagev1.VolumeAttachment) bool {
+	return attachment != nil &&
+		attachment.Status.Attached &&
+		len(attachment.Finalizers) > 0 &&
+		attachment.DeletionTimestamp == nil
 }
 
-// staleNodes returns the nodes that a new pod must avoid, because the volumes may have been detached from them while
-// they were still mounted.
-func (f Facts) staleNodes() (nodes []string) {
+// nodesWithStaleMounts returns the nodes that a new pod must avoid, because the volumes may have been detached from
+// them while they were still mounted.
+func (f Facts) nodesWithStaleMounts() (nodes []string) {
 	for _, m := range f.Mounts {
 		if m.Stale(workload.ViewNode(f.Nodes[m.Node])) {
 			nodes = append(nodes, m.Node)
@@ -103,9 +108,9 @@ func (f Facts) staleNodes() (nodes []string) {
 	return nodes
 }
 
-// isUnmounted reports whether a mount has certainly ended: the node has rebooted, or the volumes were detached while it
-// was healthy. The node's volumesInUse cannot tell: a kubelet that restarts after a forced detach leaves the volume out
-// while it is still mounted.
+// isUnmounted reports whether a node has certainly unmounted the instance's volumes. That is so if it has rebooted, or
+// if the volumes were detached while it was healthy. The node's status.volumesInUse is not used, because it can omit a
+// mounted volume after a forced detach.
 func (f Facts) isUnmounted(mount workload.Mount) bool {
 	node := workload.ViewNode(f.Nodes[mount.Node])
 	if mount.Rebooted(node) {
@@ -127,7 +132,7 @@ func (f Facts) couldTakeOver(node corev1.Node) bool {
 
 	takesPods := !node.Spec.Unschedulable && workload.ViewNode(&node).Ready
 
-	return takesPods && node.Name != f.LastPod.Node && !slices.Contains(f.staleNodes(), node.Name)
+	return takesPods && node.Name != f.LastPod.Node && !slices.Contains(f.nodesWithStaleMounts(), node.Name)
 }
 
 // volumeAffinities returns the node affinity of each volume that has one.
