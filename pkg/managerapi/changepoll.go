@@ -15,16 +15,15 @@ import (
 // knows.
 const changeParameter = "change"
 
-// PollChanges waits until the manager's count of changes differs from change, its last reading of the server is stale,
-// or [ag.ChangePollHold] has passed. The deadline should be [ag.ChangePollTimeout]. Compare the response with
-// [ag.ChangePoll.Unchanged]. A manager that counts no changes responds at once, with Change 0.
+// PollChanges asks a manager whether anything has changed since its count of changes was knownCount. The manager holds
+// the response back until the count differs, its data is stale, or [ag.ChangePollHold] has passed. A manager that
+// counts no changes responds at once, with Change 0. The deadline of ctx should be [ag.ChangePollTimeout].
 //
-// A connection that fails is not replaced, because the caller must learn of the failure. Canceling a poll does not
-// close its connection.
-func (c *Client) PollChanges(ctx context.Context, peer Peer, change int64) (ag.ChangePoll, error) {
+// A failed poll is not repeated, because the caller must learn of the failure. A canceled poll keeps its connection.
+func (c *Client) PollChanges(ctx context.Context, peer Peer, knownCount int64) (ag.ChangePoll, error) {
 	var poll ag.ChangePoll
 	err := c.getJSON(ctx, peer, getRequest{
-		target:     PathStatus + "?" + changeParameter + "=" + strconv.FormatInt(change, 10),
+		target:     PathStatus + "?" + changeParameter + "=" + strconv.FormatInt(knownCount, 10),
 		isLongPoll: true,
 	}, &poll)
 
@@ -89,7 +88,8 @@ func (c *ChangeCounter) wakeWaiters() {
 	c.wakeUp = make(chan struct{})
 }
 
-// Measured records the time of the newest reading. Call it after Raise for that reading.
+// Measured records when SQL Server was last read, and wakes the waiting change polls. If that reading has found a
+// change, call Raise first.
 func (c *ChangeCounter) Measured(at time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -99,8 +99,8 @@ func (c *ChangeCounter) Measured(at time.Duration) {
 
 // Now returns the current count without waiting.
 func (c *ChangeCounter) Now() ag.ChangePoll {
-	g, _ := c.readState()
-	return g
+	poll, _ := c.readState()
+	return poll
 }
 
 // readState returns the current count, and a channel that is closed at the next change or reading.
@@ -111,16 +111,17 @@ func (c *ChangeCounter) readState() (_ ag.ChangePoll, wakeUp <-chan struct{}) {
 	return ag.ChangePoll{Nonce: c.nonce, Change: c.change, MeasuredAgo: c.now() - c.measuredAt}, c.wakeUp
 }
 
-// Wait blocks as [Handler.PollChanges] describes. A reading in the second half of ag.ChangePollHold also ends the wait,
-// so that responses are sent right after the readings, when the process is awake anyway.
-func (c *ChangeCounter) Wait(ctx context.Context, change int64) ag.ChangePoll {
+// Wait blocks until the count of changes differs from knownCount, and returns the current count. It also returns when
+// ctx ends, when the last reading of SQL Server is too old, or after ag.ChangePollHold. A new reading in the second
+// half of that time ends the wait early, because the process is awake then anyway.
+func (c *ChangeCounter) Wait(ctx context.Context, knownCount int64) ag.ChangePoll {
 	began := c.now()
 	for {
 		poll, wakeUp := c.readState()
 
 		waited := c.now() - began
 		remaining := min(ag.ChangePollHold-waited, ag.ChangePollMaxAge-poll.MeasuredAgo)
-		changed := poll.Change != change
+		changed := poll.Change != knownCount
 
 		measuredInSecondHalf := waited-poll.MeasuredAgo >= ag.ChangePollHold/2
 		isDue := remaining <= 0 || measuredInSecondHalf

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Client sends requests to instance managers. Every call needs a context with a deadline. Unless Kept is set, each call
+// Client sends requests to instance managers. Every call needs a context with a deadline. Unless Pool is set, each call
 // opens its own connection. That costs a handshake, but no call ever waits on a stale connection to a dead pod.
 type Client struct {
 	// Credentials identify the caller.
@@ -95,7 +95,7 @@ func (c *Client) Databases(ctx context.Context, peer Peer) (ag.DatabaseRecord, e
 	return record, err
 }
 
-// Database asks what the manager's server has under a name now.
+// Database asks which database the manager's SQL Server currently has under the name in the request.
 func (c *Client) Database(ctx context.Context, peer Peer, r DatabaseRequest) (ag.PeerDatabase, error) {
 	var d ag.PeerDatabase
 	err := c.callOnNewConn(ctx, peer, http.MethodPost, PathDatabase, r, &d)
@@ -117,6 +117,8 @@ func wrapRequestError(peer Peer, path string, err error) error {
 	return nil
 }
 
+// roundTrip opens a TLS connection to the manager, sends one JSON request, decodes the response, and closes the
+// connection. A nil body sends no content.
 func (c *Client) roundTrip(ctx context.Context, peer Peer, method, path string, body, into any) error {
 	var payload []byte
 	if body != nil {
@@ -186,6 +188,7 @@ func (c *Client) newDialer(peer Peer) func(context.Context, string, string) (net
 	}
 }
 
+// dialTLS connects to a manager and completes the TLS handshake, which verifies that the manager is the named replica.
 func (c *Client) dialTLS(ctx context.Context, network string, peer Peer) (*tls.Conn, error) {
 	cfg, err := clientConfig(c.Credentials, peer.Name)
 	if err != nil {

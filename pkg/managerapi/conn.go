@@ -24,6 +24,8 @@ const (
 	// minResponseTimeout is how long the client waits for a response on a kept connection before it tries a new one. On
 	// a slow network it waits as long as the connection's handshake took.
 	minResponseTimeout = 100 * time.Millisecond
+	// noTimeout makes a request wait for its response until its context ends.
+	noTimeout time.Duration = 0
 )
 
 // getRequest is a GET request. It changes nothing, so it can be repeated.
@@ -68,7 +70,7 @@ func (c *Client) getWithPool(ctx context.Context, peer Peer, request getRequest)
 	if kept := c.Pool.takeIdle(peer, material.Roots); kept != nil {
 		timeout := kept.responseTimeout
 		if request.isLongPoll {
-			timeout = 0
+			timeout = noTimeout
 		}
 
 		response, err := c.getOnConn(ctx, peer, kept, request, timeout)
@@ -85,10 +87,12 @@ func (c *Client) getWithPool(ctx context.Context, peer Peer, request getRequest)
 		return reply{}, err
 	}
 
-	return c.getOnConn(ctx, peer, newConn(fresh, material.Roots, began), request, 0)
+	return c.getOnConn(ctx, peer, newConn(fresh, material.Roots, began), request, noTimeout)
 }
 
-// getOnConn sends one request, and then keeps or closes the connection. See sendGet for timeout.
+// getOnConn sends one GET request on the connection, and waits at most timeout for the response to begin. After a
+// success, the connection returns to the pool. A canceled long poll keeps its connection too, once the response has
+// been read in the background. Any other failure closes all idle connections to the peer.
 func (c *Client) getOnConn(
 	ctx context.Context,
 	peer Peer,
@@ -117,14 +121,14 @@ func (c *Client) getOnConn(
 
 // drainAndKeep reads the response to a canceled change poll and keeps the connection, which saves the handshake for a
 // new one.
-func (k *ConnPool) drainAndKeep(peer Peer, connection *conn) {
+func (p *ConnPool) drainAndKeep(peer Peer, connection *conn) {
 	_ = connection.tls.SetDeadline(time.Now().Add(ag.ChangePollTimeout)) // if this fails, so does the read
 	if _, err := connection.readResponse(); err != nil {
 		connection.close()
 		return
 	}
 
-	k.putIdle(peer, connection)
+	p.putIdle(peer, connection)
 }
 
 // conn is a connection that carries one request after the other.
@@ -207,6 +211,7 @@ func (c *conn) sendGet(ctx context.Context, peer Peer, target string, timeout ti
 	return response, err
 }
 
+// readResponse reads one whole HTTP response, and notes whether the server wants the connection closed.
 func (c *conn) readResponse() (reply, error) {
 	resp, err := http.ReadResponse(c.reader, nil)
 	if err != nil {

@@ -89,6 +89,7 @@ func clientConfig(creds Credentials, peer string) (*tls.Config, error) {
 	}, nil
 }
 
+// verifyPeer checks that the server's certificate chains to the roots, and that its common name is the expected peer.
 func verifyPeer(state tls.ConnectionState, roots *x509.CertPool, peer string) error {
 	if len(state.PeerCertificates) == 0 {
 		return errors.New("the instance manager sent no certificate")

@@ -29,14 +29,14 @@ type ConnPool struct {
 
 // takeIdle removes and returns the most recently used connection to peer, or nil. It closes those that have expired or
 // were verified with other root certificates.
-func (k *ConnPool) takeIdle(peer Peer, roots *x509.CertPool) *conn {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (p *ConnPool) takeIdle(peer Peer, roots *x509.CertPool) *conn {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 
-	for list := k.idle[peer]; len(list) > 0; {
+	for list := p.idle[peer]; len(list) > 0; {
 		connection := list[len(list)-1]
 		list = slices.Delete(list, len(list)-1, len(list))
-		k.idle[peer] = list
+		p.idle[peer] = list
 
 		if connection.isUsable(time.Now()) && (connection.roots == roots || connection.roots.Equal(roots)) {
 			connection.roots = roots
@@ -50,58 +50,58 @@ func (k *ConnPool) takeIdle(peer Peer, roots *x509.CertPool) *conn {
 }
 
 // putIdle keeps a connection for reuse, or closes it if it cannot be reused or enough are kept.
-func (k *ConnPool) putIdle(peer Peer, connection *conn) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (p *ConnPool) putIdle(peer Peer, connection *conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 
-	if k.closed || connection.mustClose || len(k.idle[peer]) >= maxIdlePerPod {
+	if p.closed || connection.mustClose || len(p.idle[peer]) >= maxIdlePerPod {
 		connection.close()
 		return
 	}
 
-	if k.idle == nil {
-		k.idle = map[Peer][]*conn{}
+	if p.idle == nil {
+		p.idle = map[Peer][]*conn{}
 	}
 
 	connection.lastUsed = time.Now()
 
-	k.idle[peer] = append(k.idle[peer], connection)
-	if k.sweeper == nil {
-		k.sweeper = time.AfterFunc(maxIdleTime, k.closeExpired)
+	p.idle[peer] = append(p.idle[peer], connection)
+	if p.sweeper == nil {
+		p.sweeper = time.AfterFunc(maxIdleTime, p.closeExpired)
 	}
 }
 
-// closeIdle closes the idle connections to a manager. k may be nil.
-func (k *ConnPool) closeIdle(peer Peer) {
-	if k == nil {
+// closeIdle closes the idle connections to a manager. The pool may be nil.
+func (p *ConnPool) closeIdle(peer Peer) {
+	if p == nil {
 		return
 	}
 
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.closeIf(peer, func(*conn) bool { return true })
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.closeIf(peer, func(*conn) bool { return true })
 }
 
 // closeExpired closes the connections that are too old or were idle for too long, such as those to pods that are no
 // longer asked. It schedules itself again while any remain.
-func (k *ConnPool) closeExpired() {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (p *ConnPool) closeExpired() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 
 	now := time.Now()
-	for peer := range k.idle {
-		k.closeIf(peer, func(c *conn) bool { return !c.isUsable(now) })
+	for peer := range p.idle {
+		p.closeIf(peer, func(c *conn) bool { return !c.isUsable(now) })
 	}
 
-	k.sweeper = nil
-	if len(k.idle) > 0 {
-		k.sweeper = time.AfterFunc(maxIdleTime, k.closeExpired)
+	p.sweeper = nil
+	if len(p.idle) > 0 {
+		p.sweeper = time.AfterFunc(maxIdleTime, p.closeExpired)
 	}
 }
 
-// closeIf closes and removes the idle connections to peer that shouldClose selects. The caller must hold k.mu.
-func (k *ConnPool) closeIf(peer Peer, shouldClose func(*conn) bool) {
-	list := slices.DeleteFunc(k.idle[peer], func(c *conn) bool {
+// closeIf closes and removes the idle connections to peer that shouldClose selects. The caller must hold p.mu.
+func (p *ConnPool) closeIf(peer Peer, shouldClose func(*conn) bool) {
+	list := slices.DeleteFunc(p.idle[peer], func(c *conn) bool {
 		if !shouldClose(c) {
 			return false
 		}
@@ -111,24 +111,24 @@ func (k *ConnPool) closeIf(peer Peer, shouldClose func(*conn) bool) {
 		return true
 	})
 	if len(list) == 0 {
-		delete(k.idle, peer)
+		delete(p.idle, peer)
 		return
 	}
 
-	k.idle[peer] = list
+	p.idle[peer] = list
 }
 
 // Close closes the idle connections, and those in use when their calls end.
-func (k *ConnPool) Close() {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (p *ConnPool) Close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 
-	k.closed = true
-	for peer := range k.idle {
-		k.closeIf(peer, func(*conn) bool { return true })
+	p.closed = true
+	for peer := range p.idle {
+		p.closeIf(peer, func(*conn) bool { return true })
 	}
 
-	if k.sweeper != nil {
-		k.sweeper.Stop()
+	if p.sweeper != nil {
+		p.sweeper.Stop()
 	}
 }

@@ -72,32 +72,34 @@ type ObjectsClient struct {
 }
 
 // Close ends the connection.
-func (f *ObjectsClient) Close() {
-	if f.transport != nil {
-		f.transport.CloseIdleConnections()
-		f.transport = nil
+func (c *ObjectsClient) Close() {
+	if c.transport != nil {
+		c.transport.CloseIdleConnections()
+		c.transport = nil
 	}
 }
 
 // Objects returns the manager's list, or nil if request.Revision is still current. After an error the next call
 // connects again.
-func (f *ObjectsClient) Objects(ctx context.Context, peer Peer, request ObjectsRequest) (list []byte, err error) {
-	if f.transport == nil || f.peer != peer {
-		f.Close()
-		f.peer = peer
-		f.transport = &http.Transport{MaxIdleConns: 1, DialTLSContext: f.Client.newDialer(peer)}
+func (c *ObjectsClient) Objects(ctx context.Context, peer Peer, request ObjectsRequest) (list []byte, err error) {
+	if c.transport == nil || c.peer != peer {
+		c.Close()
+		c.peer = peer
+		c.transport = &http.Transport{MaxIdleConns: 1, DialTLSContext: c.Client.newDialer(peer)}
 	}
 
-	list, err = f.requestObjects(ctx, peer, request)
+	list, err = c.requestObjects(ctx, peer, request)
 	if err != nil {
-		f.Close()
+		c.Close()
 		return nil, fmt.Errorf("ask the manager of %s (%s): %w", peer.Name, PathObjects, err)
 	}
 
 	return list, nil
 }
 
-func (f *ObjectsClient) requestObjects(ctx context.Context, peer Peer, request ObjectsRequest) ([]byte, error) {
+// requestObjects sends one request for the list of server objects. It returns the list as JSON, or nil if the caller's
+// revision is still current.
+func (c *ObjectsClient) requestObjects(ctx context.Context, peer Peer, request ObjectsRequest) ([]byte, error) {
 	query := url.Values{"epoch": {strconv.FormatInt(request.Epoch, 10)}, "revision": {request.Revision}}
 	if request.Fresh {
 		query.Set("fresh", "true")
@@ -110,7 +112,7 @@ func (f *ObjectsClient) requestObjects(ctx context.Context, peer Peer, request O
 		return nil, err
 	}
 
-	resp, err := f.transport.RoundTrip(req)
+	resp, err := c.transport.RoundTrip(req)
 	if err != nil {
 		return nil, err
 	}

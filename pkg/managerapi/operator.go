@@ -12,16 +12,16 @@ import (
 // new pods. Release 0.1.0 does not send it.
 const levelHeader = "Kubectl-Mssql-Manager-Level"
 
-// recordOperatorLevel remembers, from the operator's latest request, which instance manager new pods get. After a
-// downgrade to release 0.1.0, that release's instance managers replace those of later releases.
+// recordOperatorLevel notes whether the operator that sent the request is so old that its instance managers know no
+// tasks. That is the case after a downgrade to release 0.1.0, which sends no level header. New pods then get such an
+// old manager.
 func (s *Server) recordOperatorLevel(r *http.Request) {
 	level, err := strconv.Atoi(r.Header.Get(levelHeader))
 	s.nextPodsAreOld.Store(err != nil || ag.Level(level) < ag.LevelTasks)
 }
 
-// refuseStepAside returns the answer that keeps a stopping replica synchronous when its next pod gets an old instance
-// manager. That manager would not know that the databases were suspended for the stop, so they would stay suspended
-// until a user resumes them.
+// refuseStepAside returns the refusal of a replica's request to step aside. It is used when the replica's next pod will
+// get an old instance manager. Stepping aside suspends the databases, and that manager would never resume them.
 func refuseStepAside(replica string) ag.TaskAnswer {
 	return ag.TaskAnswer{
 		State: ag.TaskRefused,

@@ -60,6 +60,8 @@ func ParsePlanQuery(values url.Values) (PlanQuery, error) {
 	return query, nil
 }
 
+// validateRestore returns an error if a task to restore or import one database lacks a required field or has an invalid
+// one.
 func validateRestore(task *ag.RestoreTask) error {
 	switch {
 	case task == nil || task.Identity == "":
@@ -88,6 +90,8 @@ func validateImport(task *ag.RestoreTask) error {
 	return nil
 }
 
+// validateRecover returns an error if a task to restore a whole server has an unknown step, or lacks a field that its
+// step needs.
 func validateRecover(task *ag.RecoverTask) error {
 	switch {
 	case task == nil:

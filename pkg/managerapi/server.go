@@ -162,7 +162,8 @@ func (s *Server) handleSeen(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// handleTask serves a task. The controller may request any task, and a replica only that it steps aside itself.
+// handleTask starts a task or reports its progress. The controller may send any task. A replica may send only the task
+// to step aside, and only for itself.
 func (s *Server) handleTask(w http.ResponseWriter, r *http.Request) {
 	caller := s.authorizeCaller(w, r)
 	if caller == "" {

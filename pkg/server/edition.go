@@ -19,7 +19,7 @@ func DescribeUnusedResources(spec *v1alpha1.ServerSpec, version string) string {
 
 	edition := ag.EditionOf(string(spec.Edition), version)
 	if edition.Name == "Enterprise" && spec.ProductKeySecretRef != nil {
-		return "" // the key can be one of EnterpriseCore
+		return "" // the product key may be for EnterpriseCore, whose limits differ
 	}
 
 	var texts []string

@@ -205,8 +205,8 @@ func hasStatus(status metav1.ConditionStatus, except []string) problemTest {
 	}
 }
 
-// isUnavailable reports whether the condition Available shows a problem. It leaves out starts and role changes, because
-// the condition Degraded reports those that follow a failure.
+// isUnavailable reports whether the condition Available shows a problem that needs attention. A normal start, restore
+// or role change is none. If a failure has caused the role change, the condition Degraded reports that instead.
 func isUnavailable(view View, condition *metav1.Condition) bool {
 	if slices.Contains([]v1alpha1.Phase{
 		v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver, v1alpha1.PhaseBlocked,
@@ -303,7 +303,8 @@ func (v View) HasForeignKeytab() bool {
 	})
 }
 
-// isRepeatedBy reports whether a condition only repeats the problem.
+// isRepeatedBy reports whether a condition says nothing beyond this problem, so that it need not be listed too. That is
+// so if the messages are equal, or if it is the condition Degraded with the same cause.
 func (p Problem) isRepeatedBy(condition *metav1.Condition) bool {
 	bothLackCandidate := p.Condition == v1alpha1.ConditionFailoverReady &&
 		condition.Reason == v1alpha1.ReasonNoSafeCandidate

@@ -9,14 +9,15 @@ import (
 // Request returns the request in the annotation of a server, a database or a login. It returns nil if there is none or
 // it cannot be parsed: the operator reports that, and such a request may be replaced.
 func Request(o metav1.Object) *v1alpha1.Request {
-	q, _ := v1alpha1.ParseRequest(o.GetAnnotations()[v1alpha1.AnnotationRequest])
-	return q
+	request, _ := v1alpha1.ParseRequest(o.GetAnnotations()[v1alpha1.AnnotationRequest])
+	return request
 }
 
-// Unanswered returns request, or nil if last is its final result.
-func Unanswered(request *v1alpha1.Request, last *v1alpha1.LastRequestStatus) *v1alpha1.Request {
-	isAboutRequest := request != nil && last != nil && last.ID == request.ID
-	if isAboutRequest && last.Result != v1alpha1.RequestRunning {
+// Unanswered returns the request if it still awaits its final result, and otherwise nil. lastResult is
+// status.lastRequest.
+func Unanswered(request *v1alpha1.Request, lastResult *v1alpha1.LastRequestStatus) *v1alpha1.Request {
+	isAboutRequest := request != nil && lastResult != nil && lastResult.ID == request.ID
+	if isAboutRequest && lastResult.Result != v1alpha1.RequestRunning {
 		return nil
 	}
 

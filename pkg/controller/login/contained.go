@@ -26,7 +26,7 @@ func whySystemDatabaseRefused(login *v1alpha1.SQLServerLogin, server declared.Se
 func connectionDatabase(server declared.Server, database string) string {
 	group := ag.Contained(server.Group.Contained())
 	switch name := strings.ToLower(database); {
-	case group == "":
+	case group == "": // not a contained group
 	case name == "msdb":
 		return group.MSDB()
 	case name == "", name == "master", name == "model", name == "tempdb":
@@ -36,7 +36,7 @@ func connectionDatabase(server declared.Server, database string) string {
 	return database
 }
 
-// describeDatabaseLocation says where a database of a login must be.
+// describeDatabaseLocation returns the end of the message "waiting for database X ...", which names the server.
 func describeDatabaseLocation(server declared.Server) string {
 	if server.Group.Contained() != "" {
 		return "in " + server.Key.Name + ": a login of a contained group can use only databases that have joined it"

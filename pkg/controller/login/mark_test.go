@@ -15,7 +15,7 @@ func TestMonitoring_KeepsAMarkInThePasswordAndReportsAProblem(t *testing.T) {
 
 	const password = "\ufeff" + toolsPassword
 
-	w := newWatched(t, "demo", secret("marked", map[string]string{"password": password + "\r\n"}))
+	w := newMonitoringWorld(t, "demo", secret("marked", map[string]string{"password": password + "\r\n"}))
 	w.declare("tools", "marked", "password")
 	w.says(metav1.ConditionTrue, "begins with a byte order mark")
 

@@ -26,8 +26,8 @@ func whyMetadataInvalid(connection v1alpha1.LoginConnection) string {
 	)
 	if len(errs) > 0 {
 		// The first in a fixed order, so that the status does not change from pass to pass.
-		return slices.MinFunc(errs, func(answer, b *field.Error) int {
-			return strings.Compare(answer.Error(), b.Error())
+		return slices.MinFunc(errs, func(a, b *field.Error) int {
+			return strings.Compare(a.Error(), b.Error())
 		}).Error()
 	}
 
@@ -43,20 +43,21 @@ func whyMetadataInvalid(connection v1alpha1.LoginConnection) string {
 	return ""
 }
 
-// whyNotSharable returns why the password in a user's Secret may not be published with the metadata of the spec, or "".
-// Labels and annotations can tell another program to copy the connection Secret elsewhere, so the author of a login
-// could otherwise read any Secret of the namespace.
-func whyNotSharable(login *v1alpha1.SQLServerLogin, password *corev1.Secret) string {
+// whyNotSharable returns why the password must not go into the connection Secret, or "". Labels and annotations in
+// spec.connection can make another program copy that Secret elsewhere. The author of a login could use this to read any
+// Secret of the namespace. So with such metadata, a user's Secret must carry a label that allows its use.
+func whyNotSharable(login *v1alpha1.SQLServerLogin, passwordSecret *corev1.Secret) string {
 	connection := login.Spec.Connection
 	if len(connection.Labels)+len(connection.Annotations) == 0 ||
-		passwordOrigin(login, password) == "" ||
-		password.Labels[v1alpha1.LabelUsable] == "true" {
+		passwordOrigin(login, passwordSecret) == "" ||
+		passwordSecret.Labels[v1alpha1.LabelUsable] == "true" {
 		return ""
 	}
 
 	return fmt.Sprintf("the labels and annotations in spec.connection can make other programs copy the password in "+
 		"Secret %s. To allow that: %s",
-		password.Name, advice.On(login.Namespace, "secret", password.Name).Label(v1alpha1.LabelUsable, "true"))
+		passwordSecret.Name,
+		advice.On(login.Namespace, "secret", passwordSecret.Name).Label(v1alpha1.LabelUsable, "true"))
 }
 
 // passwordOrigin returns the name of the user's Secret that the password in a Secret has come from, or "". A login

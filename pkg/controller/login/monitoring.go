@@ -36,19 +36,20 @@ type Monitoring struct {
 	Tasks tasks.Sender
 	Clock clock.PassiveClock
 
-	secrets secretWatch
+	userSecrets secretWatch
 }
 
 // SetupWithManager registers the reconciler.
 func (r *Monitoring) SetupWithManager(mgr ctrl.Manager) error {
 	return declared.ServerQueue(mgr, "monitoring-login", v1alpha1.ConditionMonitoringLoginReady).
-		WatchesRawSource(r.secrets.asSource(r.Live)).
+		WatchesRawSource(r.userSecrets.asSource(r.Live)).
 		Complete(leader.OnlyWhileLeading(r))
 }
 
-// Reconcile runs one pass over one server.
+// Reconcile applies spec.monitoringLogin of one group or instance, and writes the result into the condition
+// MonitoringLoginReady.
 func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	r.secrets.stopWatching(req.NamespacedName)
+	r.userSecrets.stopWatching(req.NamespacedName)
 
 	server, err := declared.FindServer(ctx, r.Client, req.NamespacedName)
 	if err != nil || server.Gone {
@@ -101,7 +102,8 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{RequeueAfter: delay}, client.IgnoreNotFound(err)
 }
 
-// monitoringBlocked returns the results of ensureLogin for a fault that a user must fix.
+// monitoringBlocked returns the condition for a monitoring login that a user must fix, the delay until the next pass,
+// and a nil error.
 func monitoringBlocked(format string, args ...any) (metav1.Condition, time.Duration, error) {
 	return declared.NotReady(
 		v1alpha1.ReasonMonitoringLoginBlocked, fmt.Sprintf(format, args...),
@@ -136,7 +138,7 @@ func (r *Monitoring) ensureLogin(
 		task = ag.LoginTask{Name: spec.Name, Password: ag.Password(textfile.SharedPassword(secret.Data[key]))}
 		version = secret.ResourceVersion
 		flaw = passwordflaw.InSecret(server.Key.Namespace, secret.Name, key, secret.Data[key])
-		r.secrets.watchSecret(client.ObjectKeyFromObject(server.Object()), seenSecret{
+		r.userSecrets.watchSecret(client.ObjectKeyFromObject(server.Object()), seenSecret{
 			name:    secret.Name,
 			version: version,
 		})

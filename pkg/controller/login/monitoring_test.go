@@ -23,28 +23,28 @@ import (
 
 const toolsPassword = "Tools;Passw0rd"
 
-// watched is a world with the Secret tools, and one of its servers.
-type watched struct {
+// monitoringWorld is a world with the Secret tools, and one of its servers.
+type monitoringWorld struct {
 	*world
 	r   *Monitoring
 	key client.ObjectKey
 }
 
-func newWatched(t *testing.T, name string, objects ...client.Object) *watched {
+func newMonitoringWorld(t *testing.T, name string, objects ...client.Object) *monitoringWorld {
 	t.Helper()
 	w := newWorld(t, append(objects, secret("tools", map[string]string{
 		"password": toolsPassword + "\n",
 		"dsn":      "sqlserver://" + toolsPassword,
 	}))...)
 
-	return &watched{
+	return &monitoringWorld{
 		world: w,
 		r:     &Monitoring{Client: w.Client, Live: w.Live, Tasks: w.m, Clock: w.Clock},
 		key:   client.ObjectKey{Namespace: "data", Name: name},
 	}
 }
 
-func (w *watched) view() resource.View {
+func (w *monitoringWorld) view() resource.View {
 	w.t.Helper()
 
 	s, err := declared.FindServer(w.t.Context(), w.Client, w.key)
@@ -55,7 +55,7 @@ func (w *watched) view() resource.View {
 	return s.View
 }
 
-func (w *watched) edit(change func(resource.View)) {
+func (w *monitoringWorld) edit(change func(resource.View)) {
 	w.t.Helper()
 	v := w.view()
 	change(v)
@@ -66,7 +66,7 @@ func (w *watched) edit(change func(resource.View)) {
 	}
 }
 
-func (w *watched) declare(name, secret, key string) {
+func (w *monitoringWorld) declare(name, secret, key string) {
 	w.t.Helper()
 	w.edit(func(v resource.View) {
 		v.ServerSpec().MonitoringLogin = &v1alpha1.MonitoringLoginSpec{
@@ -77,7 +77,7 @@ func (w *watched) declare(name, secret, key string) {
 }
 
 // says runs passes, and checks the condition. The status "" means that there is none.
-func (w *watched) says(status metav1.ConditionStatus, text string) {
+func (w *monitoringWorld) says(status metav1.ConditionStatus, text string) {
 	w.t.Helper()
 
 	for range 3 {
@@ -105,7 +105,7 @@ func TestMonitoring_FollowsTheSpecAndTheSecret(t *testing.T) {
 	t.Parallel()
 
 	for _, name := range []string{"demo", "single"} {
-		w := newWatched(t, name, secret("other", map[string]string{"word": "Other;Passw0rd"}))
+		w := newMonitoringWorld(t, name, secret("other", map[string]string{"word": "Other;Passw0rd"}))
 		if w.says("", ""); len(w.m.Asked) > 0 {
 			t.Errorf("a server without the field gets %+v", w.m.Asked)
 		}
@@ -144,24 +144,27 @@ func TestMonitoring_FollowsTheSpecAndTheSecret(t *testing.T) {
 func TestMonitoring_SaysWhatAPersonMustDo(t *testing.T) {
 	t.Parallel()
 
-	for text, change := range map[string]func(*watched){
-		"no Secret missing":       func(w *watched) { w.declare("watcher", "missing", "password") },
-		"with the key word":       func(w *watched) { w.declare("watcher", "tools", "word") },
-		"belongs to SQL Server":   func(w *watched) { w.declare("SA", "tools", "password") },
-		"belongs to the operator": func(w *watched) { w.pass("web"); w.declare("watcher", "web-connection", "uri") },
-		"web has the same password": func(w *watched) {
+	for text, change := range map[string]func(*monitoringWorld){
+		"no Secret missing":     func(w *monitoringWorld) { w.declare("watcher", "missing", "password") },
+		"with the key word":     func(w *monitoringWorld) { w.declare("watcher", "tools", "word") },
+		"belongs to SQL Server": func(w *monitoringWorld) { w.declare("SA", "tools", "password") },
+		"belongs to the operator": func(w *monitoringWorld) {
+			w.pass("web")
+			w.declare("watcher", "web-connection", "uri")
+		},
+		"web has the same password": func(w *monitoringWorld) {
 			w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Spec.PasswordSecretRef = ref("tools", "password") })
 			w.pass("web")
 			w.declare("watcher", "tools", "password")
 		},
-		"is Report": func(w *watched) {
+		"is Report": func(w *monitoringWorld) {
 			w.declare("watcher", "tools", "password")
 			w.edit(func(v resource.View) {
 				v.Group.Spec.ServerObjects = &v1alpha1.ServerObjectsSpec{Logins: v1alpha1.ServerObjectsReport}
 			})
 		},
 	} {
-		w := newWatched(t, "demo", login("web"))
+		w := newMonitoringWorld(t, "demo", login("web"))
 		change(w)
 
 		w.m.Asked = nil
@@ -170,7 +173,7 @@ func TestMonitoring_SaysWhatAPersonMustDo(t *testing.T) {
 		}
 	}
 
-	w := newWatched(t, "demo")
+	w := newMonitoringWorld(t, "demo")
 	w.declare("watcher", "tools", "password")
 	w.m.Answer = ag.TaskAnswer{
 		State: ag.TaskRefused,
@@ -209,7 +212,7 @@ func TestMonitoring_NoObjectNamesTheLoginOrItsSecret(t *testing.T) {
 		},
 	} {
 		for _, objectFirst := range []bool{false, true} {
-			w := newWatched(t, "demo", login("web", c.change))
+			w := newMonitoringWorld(t, "demo", login("web", c.change))
 			if objectFirst {
 				w.pass("web")
 			}
@@ -225,7 +228,7 @@ func TestMonitoring_NoObjectNamesTheLoginOrItsSecret(t *testing.T) {
 
 	usable := secret("scripts", map[string]string{"init.sql": "SELECT 1"})
 	usable.Labels = map[string]string{v1alpha1.LabelUsable: "true"}
-	w := newWatched(t, "single", usable)
+	w := newMonitoringWorld(t, "single", usable)
 	w.declare("watcher", "scripts", "password")
 
 	if data, why, err := declared.UsableSecret(
@@ -238,13 +241,13 @@ func TestMonitoring_NoObjectNamesTheLoginOrItsSecret(t *testing.T) {
 func TestMonitoring_WritesNothingAtRestAndNoticesANewPassword(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWatched(t, "demo")
+		w := newMonitoringWorld(t, "demo")
 		cost := &declaredtest.Meter{}
 		w.declare("watcher", "tools", "password")
 		w.r.Client, w.r.Live, w.r.Tasks = cost.Cached(w.Client), cost.Live(w.Client),
 			&declaredtest.Checker{Manager: w.m, Cost: cost}
 		wait, wake := declaredtest.Queue(t, w.r, "demo")
-		go w.r.secrets.run(t.Context(), w.r.Live, wake)
+		go w.r.userSecrets.run(t.Context(), w.r.Live, wake)
 		wait(time.Minute)
 		cost.Take()
 		wait(time.Hour)

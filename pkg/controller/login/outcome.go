@@ -135,7 +135,7 @@ func succeededOutcome(
 ) outcome {
 	result := outcome{taskResult: &taskResult, applied: true, requeueAfter: declared.IdleDelay}
 	switch {
-	case taskResult.LookedUp:
+	case taskResult.LookedUp: // only the SID of a Windows login was found; the next task creates the login
 		return outcome{
 			taskResult:   &taskResult,
 			ready:        declared.NotReady(v1alpha1.ReasonLoginInProgress, "in progress on "+server.Primary),
@@ -159,6 +159,7 @@ func succeededOutcome(
 	}
 
 	result.usable = true
+	// Only an older instance manager reports no rights.
 	if taskResult.Rights == nil && hasUnrevokedGrants(login) {
 		result.ready = declared.NotReady(v1alpha1.ReasonManagerOutdated,
 			fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
@@ -203,7 +204,8 @@ func isLoginSyncOff(server declared.Server) bool {
 		group.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport
 }
 
-// usableCondition returns the condition for a login that can be used. flaw is that of its password, or nil.
+// usableCondition returns a true condition Ready. If the password has a flaw, such as an invisible character, the
+// condition also warns of that.
 func usableCondition(message string, flaw *passwordflaw.Flaw) metav1.Condition {
 	if flaw == nil {
 		return declared.Ready(message)
@@ -230,8 +232,8 @@ func (o *outcome) shouldPublish(passwords passwordState) bool {
 	return true
 }
 
-// withRequestResult adds the result of a rotate request, if there is one. The request keeps running until the new
-// password is published or the login is refused.
+// withRequestResult returns the outcome with the state of the request to rotate the password, if there is one. The
+// request is done once the new password is in the connection Secret, and has failed if the login is refused.
 func (o outcome) withRequestResult(request *v1alpha1.Request, passwords passwordState) outcome {
 	switch {
 	case request == nil:

@@ -59,7 +59,7 @@ type Reconciler struct {
 	// NewPassword returns a random password that SQL Server accepts.
 	NewPassword func() (string, error)
 
-	secrets secretWatch
+	userSecrets secretWatch
 }
 
 func newList() client.ObjectList { return &v1alpha1.SQLServerLoginList{} }
@@ -68,7 +68,7 @@ func newList() client.ObjectList { return &v1alpha1.SQLServerLoginList{} }
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return declared.Queue(mgr, &v1alpha1.SQLServerLogin{}, newList).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(loginOfSecret)).
-		WatchesRawSource(r.secrets.asSource(r.Live)).
+		WatchesRawSource(r.userSecrets.asSource(r.Live)).
 		Complete(leader.OnlyWhileLeading(r))
 }
 
@@ -84,7 +84,7 @@ func loginOfSecret(_ context.Context, o client.Object) []reconcile.Request {
 
 // Reconcile runs one pass over one login.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	r.secrets.stopWatching(req.NamespacedName)
+	r.userSecrets.stopWatching(req.NamespacedName)
 
 	return declared.Reconcile(
 		ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, newList(), r.reconcileLogin, r.finalizeLogin,
@@ -98,7 +98,7 @@ func (r *Reconciler) reconcileLogin(
 	login *v1alpha1.SQLServerLogin,
 	server declared.Server,
 ) (time.Duration, error) {
-	if delay := r.Start.Delay(login, server); delay > 0 && r.secretsAgree(ctx, login) {
+	if delay := r.Start.Delay(login, server); delay > 0 && r.secretsHaveSamePassword(ctx, login) {
 		return delay, nil
 	}
 
@@ -148,7 +148,10 @@ func (r *Reconciler) ensureLogin(
 	}
 
 	if name, _, isGenerated := login.PasswordSecret(); !isGenerated {
-		r.secrets.watchSecret(client.ObjectKeyFromObject(login), seenSecret{name: name, version: passwords.version})
+		r.userSecrets.watchSecret(client.ObjectKeyFromObject(login), seenSecret{
+			name:    name,
+			version: passwords.secretVersion,
+		})
 	}
 
 	ready := storedReadyCondition(login)
@@ -181,7 +184,7 @@ func outcomeIfBlocked(
 	}
 
 	whyRefused := cmp.Or(
-		whyReserved(login),
+		whyLoginReserved(login),
 		whyDirectoryMissing(login, server),
 		whyMonitoringNameTaken(login, server),
 		whySystemDatabaseRefused(login, server),
@@ -212,7 +215,7 @@ func (r *Reconciler) applyLogin(
 	request *v1alpha1.Request,
 	passwords passwordState,
 ) (outcome, error) {
-	answer, taskErr := r.sendLoginTask(ctx, login, server, passwords.version, ag.LoginTask{
+	answer, taskErr := r.sendLoginTask(ctx, login, server, passwords.secretVersion, ag.LoginTask{
 		Name:              login.LoginName(),
 		Password:          passwords.wanted,
 		EarlierPasswords:  passwords.earlier,
@@ -270,13 +273,13 @@ func whyRequestInvalid(login *v1alpha1.SQLServerLogin, request *v1alpha1.Request
 	return ""
 }
 
-// sendLoginTask sends or polls a login task. version identifies the password, so that the result for one password
-// is never taken for that of another.
+// sendLoginTask sends a login task to the primary, or polls it if it was sent before. The version of the password
+// becomes part of the task's ID, so that a new password starts a new task.
 func (r *Reconciler) sendLoginTask(
 	ctx context.Context,
 	login *v1alpha1.SQLServerLogin,
 	server declared.Server,
-	version string,
+	passwordVersion string,
 	task ag.LoginTask,
 ) (ag.TaskAnswer, error) {
 	task.ObjectUID = string(login.UID)
@@ -285,11 +288,12 @@ func (r *Reconciler) sendLoginTask(
 	kind := ag.TaskLogin
 	if login.IsWindows() {
 		kind = ag.TaskWindowsLogin
-		version = version + "/" + task.SID
+		passwordVersion = passwordVersion + "/" + task.SID
+		// Until a task has succeeded, the login with this SID may not exist.
 		task.Unused = login.Status.AppliedGeneration == 0
 	}
 
-	return server.SendTask(ctx, r.Tasks, login, "/"+version, ag.Task{Kind: kind, Login: &task})
+	return server.SendTask(ctx, r.Tasks, login, "/"+passwordVersion, ag.Task{Kind: kind, Login: &task})
 }
 
 // finalizeLogin drops the login of a deleted object, if its server still exists, and then deletes its Secrets. If the
@@ -300,7 +304,7 @@ func (r *Reconciler) finalizeLogin(
 	server declared.Server,
 ) (time.Duration, error) {
 	switch {
-	case whyReserved(login) != "":
+	case whyLoginReserved(login) != "":
 		return 0, r.deleteSecrets(ctx, login)
 	case login.Status.SID == "":
 		// This object never had a login. If its connection Secret exists, applications use the login of an earlier
@@ -363,20 +367,22 @@ func (r *Reconciler) finalizeLogin(
 	return 0, r.deleteSecrets(ctx, login)
 }
 
+// recordLoginKept records a warning event that the login of a deleted object was not dropped.
 func (r *Reconciler) recordLoginKept(login *v1alpha1.SQLServerLogin, why string) {
 	r.Recorder.Eventf(login, nil, corev1.EventTypeWarning, eventKept, "Reconcile",
 		"did not drop login %s: %s. Its Secrets stay too, so that the object finds its login when it is applied again",
 		login.LoginName(), why)
 }
 
+// writeOutcome stores the outcome in the login's status, and returns the delay until the next pass.
 func (r *Reconciler) writeOutcome(
 	ctx context.Context,
 	login *v1alpha1.SQLServerLogin,
 	result outcome,
 ) (time.Duration, error) {
-	was := login.DeepCopy()
+	before := login.DeepCopy()
 	result.fillStatus(login, r.Clock.Now())
-	_, err := declared.WriteStatus(ctx, r.Client, was, login)
+	_, err := declared.WriteStatus(ctx, r.Client, before, login)
 
 	return result.requeueAfter, err
 }

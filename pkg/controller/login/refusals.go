@@ -15,8 +15,8 @@ import (
 // The author of a SQLServerLogin may have no rights on Secrets or on the server. The operator therefore refuses
 // everything that it can detect itself, because a pod may run an older instance manager that lacks these checks.
 
-// whyReserved returns why no object may manage this login, or "".
-func whyReserved(login *v1alpha1.SQLServerLogin) string {
+// whyLoginReserved returns why no object may manage this login, or "".
+func whyLoginReserved(login *v1alpha1.SQLServerLogin) string {
 	switch {
 	case login.Status.SID == ag.SIDOfSA:
 		return renamedSAMessage(login)
@@ -28,8 +28,7 @@ func whyReserved(login *v1alpha1.SQLServerLogin) string {
 	return ""
 }
 
-// whyMonitoringNameTaken returns a refusal if the login has the name of the server's monitoring login, or "". Unlike
-// an object with a reserved name, such an object can still drop the login that it has created.
+// whyMonitoringNameTaken returns a refusal if the login has the same name as the server's monitoring login, or "".
 func whyMonitoringNameTaken(login *v1alpha1.SQLServerLogin, server declared.Server) string {
 	if server.Gone ||
 		server.ServerSpec().MonitoringLogin == nil ||
@@ -58,18 +57,18 @@ func renamedSAMessage(login *v1alpha1.SQLServerLogin) string {
 
 // whySecretReserved returns why the spec must not use one of the Secrets that it names, or "".
 func (r *Reconciler) whySecretReserved(ctx context.Context, login *v1alpha1.SQLServerLogin) (string, error) {
-	used, err := declared.ReservedIn(ctx, r.Client, login.Namespace)
+	reservedSecrets, err := declared.ReservedIn(ctx, r.Client, login.Namespace)
 	if err != nil {
 		return "", err
 	}
 
 	name, key, _ := login.PasswordSecret()
-	if server := used.Owner(name, key); server != "" {
+	if server := reservedSecrets.Owner(name, key); server != "" {
 		return fmt.Sprintf("the key %s of Secret %s belongs to the server %s, and no login can use it. "+
 			"Name a Secret of your own in spec.passwordSecretRef", key, name, server), nil
 	}
 
-	if server := used.Owner(login.ConnectionSecretName(), ""); server != "" {
+	if server := reservedSecrets.Owner(login.ConnectionSecretName(), ""); server != "" {
 		return fmt.Sprintf(
 			"Secret %s belongs to the server %s. Create the object again with another connection.secretName",
 			login.ConnectionSecretName(), server,

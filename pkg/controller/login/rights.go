@@ -21,8 +21,8 @@ func taskDatabases(login *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 	return out
 }
 
-// recordedGrants returns the recorded grants of the operator. Release 0.2.0 kept no record, so the roles that it has
-// applied count as granted by the operator.
+// recordedGrants returns the roles that the operator has granted to the login, according to the status. Release 0.2.0
+// did not record them. If that release has applied the current spec, the roles in the spec count as granted.
 func recordedGrants(login *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	if login.Status.Rights == nil {
 		if login.Status.SID != "" && login.Status.AppliedGeneration == login.Generation {
@@ -49,8 +49,8 @@ func declaredGrants(login *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	return out
 }
 
-// rightsStatus returns status.rights after a task. An instance manager of release 0.2.0 reports no rights, and grants
-// everything that is declared.
+// rightsStatus converts the rights that an instance manager has reported into status.rights. A manager of release 0.2.0
+// reports none, but grants everything in the spec, so the spec's roles are added to the recorded ones.
 func rightsStatus(login *v1alpha1.SQLServerLogin, reported *ag.LoginRights) *v1alpha1.LoginRightsStatus {
 	if reported == nil {
 		reported = &ag.LoginRights{Granted: objectsync.JoinGrants(recordedGrants(login), declaredGrants(login))}

@@ -45,8 +45,8 @@ type passwordState struct {
 	flaw *passwordflaw.Flaw
 	// rotating is true if wanted is a new password from a rotate request.
 	rotating bool
-	// version is the resourceVersion of the Secret that holds wanted.
-	version string
+	// secretVersion is the resourceVersion of the Secret that holds wanted.
+	secretVersion string
 	// originSecret names the user's Secret that wanted has come from. It is empty for a generated password.
 	originSecret string
 	// copyTimedOut is true once the replicas have had loginCopyTimeout to copy the login.
@@ -73,7 +73,8 @@ func (p passwordState) publishedSID(login *v1alpha1.SQLServerLogin, server decla
 	return p.connection.Annotations[v1alpha1.AnnotationLoginSID]
 }
 
-// mustWaitFor reports whether publishing the password must wait for these replicas, which have not copied it yet.
+// mustWaitFor reports whether a new password must be kept from applications because the given replicas have not copied
+// it yet. The wait ends after a timeout.
 func (p passwordState) mustWaitFor(replicas []string) bool {
 	return len(replicas) > 0 && !p.isPublished() && !p.copyTimedOut
 }
@@ -118,7 +119,7 @@ func (r *Reconciler) loadPasswords(
 	}
 
 	if isGenerated {
-		if secret, err = r.beginRotation(ctx, login, secret, request); err != nil {
+		if secret, err = r.beginRotationIfRequested(ctx, login, secret, request); err != nil {
 			return passwords, nil, err
 		}
 
@@ -126,7 +127,7 @@ func (r *Reconciler) loadPasswords(
 	}
 
 	passwords.wanted = ag.Password(password)
-	passwords.version = secret.ResourceVersion
+	passwords.secretVersion = secret.ResourceVersion
 
 	if next := secret.Data[keyNext]; isGenerated && len(next) > 0 {
 		passwords.earlier = []ag.Password{passwords.wanted}
@@ -217,8 +218,8 @@ func (r *Reconciler) loadPasswordSecret(
 	return secret, nil, err
 }
 
-// checkPasswordSecret returns the condition Ready that refuses an existing Secret as the source of the login's
-// password, or nil. The password is published in the connection Secret, so it must not be something else's secret.
+// checkPasswordSecret returns a false condition Ready if the login must not take its password from this Secret, or nil.
+// Applications can read that password in the connection Secret, so it must not be a secret that serves another purpose.
 func checkPasswordSecret(login *v1alpha1.SQLServerLogin, secret *corev1.Secret) *metav1.Condition {
 	name, key, isGenerated := login.PasswordSecret()
 	switch {
@@ -245,9 +246,9 @@ func checkPasswordSecret(login *v1alpha1.SQLServerLogin, secret *corev1.Secret) 
 	return nil
 }
 
-// secretsAgree reports whether the cache has both Secrets of a login with the same password, and no rotation is in
-// progress. It is false for a password in a user's Secret, which the cache does not have.
-func (r *Reconciler) secretsAgree(ctx context.Context, login *v1alpha1.SQLServerLogin) bool {
+// secretsHaveSamePassword reports whether the cache has both Secrets of a login with the same password, and no rotation
+// is in progress. It is false for a password in a user's Secret, which the cache does not have.
+func (r *Reconciler) secretsHaveSamePassword(ctx context.Context, login *v1alpha1.SQLServerLogin) bool {
 	name, key, isGenerated := login.PasswordSecret()
 	if !isGenerated {
 		return false
@@ -283,10 +284,10 @@ func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {
 	return []byte(fresh), err
 }
 
-// beginRotation stores the new password for a rotate request in the Secret, once for each request, before
-// any server gets it.
-// It stores none until the object has a login.
-func (r *Reconciler) beginRotation(
+// beginRotationIfRequested generates a new password for a rotate request, and stores it beside the current one in the
+// Secret before any server gets it. It does so once for each request, and only if the login exists. It returns the
+// updated Secret.
+func (r *Reconciler) beginRotationIfRequested(
 	ctx context.Context,
 	login *v1alpha1.SQLServerLogin,
 	secret *corev1.Secret,
@@ -374,8 +375,8 @@ func (r *Reconciler) abandonRotation(ctx context.Context, passwords passwordStat
 	return r.endRotation(ctx, passwords.passwordSecret, passwords.passwordSecret.Data[keyPassword])
 }
 
-// endRotation makes password the current one in the password Secret, and removes the pending new password. If the
-// password changes, it no longer comes from a user's Secret.
+// endRotation stores the given password as the current one in the password Secret, and removes the pending one. A
+// changed password was generated, so the note that it came from a user's Secret is removed too.
 func (r *Reconciler) endRotation(ctx context.Context, secret *corev1.Secret, password []byte) error {
 	data := maps.Clone(secret.Data)
 	data[keyPassword] = password
@@ -418,8 +419,8 @@ func ownsSecret(login *v1alpha1.SQLServerLogin, secret *corev1.Secret) bool {
 		secret.Annotations[v1alpha1.AnnotationLogin] == login.Name
 }
 
-// ensureSecret creates a Secret with the data, or updates existing if that is not nil. setMetadata adds to the Secret's
-// labels and annotations.
+// ensureSecret creates or updates one of the login's Secrets. existing is the Secret as it was read, or nil if there is
+// none. setMetadata adds labels and annotations before the write.
 func (r *Reconciler) ensureSecret(
 	ctx context.Context,
 	login *v1alpha1.SQLServerLogin,
@@ -461,23 +462,23 @@ func (r *Reconciler) ensureSecret(
 	return secret, nil
 }
 
-// patchSecret gives the existing Secret the metadata of next and the data, and returns the result. It writes only if
-// something differs. The patch is conditional on the resourceVersion that was read.
+// patchSecret writes the data, and the metadata of the updated copy, to an existing Secret, and returns the result. It
+// writes only if something differs, and fails if the Secret has changed since it was read.
 func (r *Reconciler) patchSecret(
 	ctx context.Context,
-	existing, next *corev1.Secret,
+	existing, updated *corev1.Secret,
 	data map[string][]byte,
 ) (*corev1.Secret, error) {
-	next.Data = data
-	desired.KeepFromPruning(&next.ObjectMeta)
+	updated.Data = data
+	desired.KeepFromPruning(&updated.ObjectMeta)
 
-	if equality.Semantic.DeepEqual(existing, next) {
+	if equality.Semantic.DeepEqual(existing, updated) {
 		return existing, nil
 	}
 
 	err := r.Patch(
 		ctx,
-		next,
+		updated,
 		client.MergeFromWithOptions(existing, client.MergeFromWithOptimisticLock{}),
 		client.FieldOwner(declared.FieldOwner),
 	)
@@ -485,14 +486,14 @@ func (r *Reconciler) patchSecret(
 		return nil, fmt.Errorf("change Secret %s: %w", existing.Name, err)
 	}
 
-	return next, nil
+	return updated, nil
 }
 
 // deleteSecrets deletes the Secrets that the operator created for a login. They have no owner reference, because
 // Kubernetes could then delete them while the object is still waiting for its login to be dropped.
 func (r *Reconciler) deleteSecrets(ctx context.Context, login *v1alpha1.SQLServerLogin) error {
-	password, _, _ := login.PasswordSecret()
-	for _, name := range []string{login.ConnectionSecretName(), password} {
+	passwordSecretName, _, _ := login.PasswordSecret()
+	for _, name := range []string{login.ConnectionSecretName(), passwordSecretName} {
 		secret, err := r.readSecret(ctx, login, name)
 		if err != nil {
 			return err

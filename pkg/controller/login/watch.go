@@ -31,7 +31,7 @@ type secretWatch struct {
 type seenSecret struct{ name, version string }
 
 // watchSecret watches a Secret for a login, until the login's next pass.
-func (w *secretWatch) watchSecret(login client.ObjectKey, s seenSecret) {
+func (w *secretWatch) watchSecret(login client.ObjectKey, secret seenSecret) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
@@ -39,7 +39,7 @@ func (w *secretWatch) watchSecret(login client.ObjectKey, s seenSecret) {
 		w.seen = map[client.ObjectKey]seenSecret{}
 	}
 
-	w.seen[login] = s
+	w.seen[login] = secret
 }
 
 func (w *secretWatch) stopWatching(login client.ObjectKey) {
@@ -48,7 +48,8 @@ func (w *secretWatch) stopWatching(login client.ObjectKey) {
 	delete(w.seen, login)
 }
 
-// asSource runs the watch for a controller's queue.
+// asSource returns an event source for a controller. It polls the watched Secrets in the background, and queues each
+// login whose Secret has changed.
 func (w *secretWatch) asSource(live client.Reader) source.Source {
 	return source.Func(func(ctx context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		go w.run(ctx, live, q.Add)
@@ -65,6 +66,8 @@ func (w *secretWatch) run(ctx context.Context, live client.Reader, wake func(rec
 	})
 }
 
+// pollSecrets reads the metadata of each watched Secret once, and calls wake for the logins whose Secret has changed or
+// is gone.
 func (w *secretWatch) pollSecrets(ctx context.Context, live client.Reader, wake func(reconcile.Request)) {
 	w.mu.Lock()
 	all := maps.Clone(w.seen)

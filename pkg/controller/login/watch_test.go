@@ -34,7 +34,7 @@ func resting(
 		w.Client, w.Live, w.Tasks = cost.Cached(w.Client), cost.Live(w.Client),
 			&declaredtest.Checker{Manager: w.m, Cost: cost}
 		wait, wake := declaredtest.Queue(t, w, "web")
-		go w.secrets.run(t.Context(), w.Live, wake)
+		go w.userSecrets.run(t.Context(), w.Live, wake)
 		wait(10 * time.Second)
 		cost.Take()
 		test(w, cost, wait)
@@ -102,7 +102,7 @@ func TestRest_TheSecretOfADeletedLoginIsNotRead(t *testing.T) {
 	w := newWorld(t, login("web", withOwnSecret), secret("mine", map[string]string{"password": "First-1234"}))
 	cost := &declaredtest.Meter{}
 	poll := func() {
-		w.secrets.pollSecrets(t.Context(), cost.Live(w.Client), func(reconcile.Request) { t.Error("woken") })
+		w.userSecrets.pollSecrets(t.Context(), cost.Live(w.Client), func(reconcile.Request) { t.Error("woken") })
 	}
 	l := w.pass("web")
 	poll()

@@ -29,8 +29,8 @@ type limits struct {
 // the source has now, and known is what the status says. Databases that have failed go first, and then those whose last
 // proof is oldest.
 func chooseTestDatabases(
-	found []backup.Testable,
-	known []v1alpha1.ProvenDatabase,
+	sourceDatabases []backup.Testable,
+	storedProofs []v1alpha1.ProvenDatabase,
 	limit limits,
 ) ([]v1alpha1.TestedDatabase, []v1alpha1.ProvenDatabase) {
 	type candidate struct {
@@ -39,9 +39,9 @@ func chooseTestDatabases(
 		tieBreaker string
 	}
 
-	entries := byName(known)
-	candidates := make([]candidate, len(found))
-	for i, database := range found {
+	entries := byName(storedProofs)
+	candidates := make([]candidate, len(sourceDatabases))
+	for i, database := range sourceDatabases {
 		tieBreaker := sha256.Sum256([]byte(limit.seed + database.Name))
 		candidates[i] = candidate{Testable: database, entry: entries[database.Name], tieBreaker: string(tieBreaker[:])}
 
@@ -65,12 +65,12 @@ func chooseTestDatabases(
 	var chosen []v1alpha1.TestedDatabase
 
 	var proofs []v1alpha1.ProvenDatabase
-	room := limit.maxBytes
+	bytesLeft := limit.maxBytes
 	for _, c := range candidates {
 		proofs = append(proofs, c.entry)
-		if c.entry.Omitted == "" && c.Bytes <= room && len(chosen) < v1alpha1.MostTestedDatabases {
+		if c.entry.Omitted == "" && c.Bytes <= bytesLeft && len(chosen) < v1alpha1.MostTestedDatabases {
 			chosen = append(chosen, v1alpha1.TestedDatabase{Name: c.Name, Bytes: c.Bytes, Encrypted: c.Encrypted})
-			room -= c.Bytes
+			bytesLeft -= c.Bytes
 		}
 	}
 

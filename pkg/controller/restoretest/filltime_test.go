@@ -44,7 +44,7 @@ func TestTimedOut_AllowsForFillingTheFilesOfEncryptedDatabases(t *testing.T) {
 			},
 		}
 
-		if got := p.failIfTimedOut(); got != c.want {
+		if got := p.failTestIfTimedOut(); got != c.want {
 			t.Errorf("%s: timed out: %t", name, got)
 		}
 	}

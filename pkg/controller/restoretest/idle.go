@@ -11,9 +11,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// delayIfIdle returns the delay until the next pass if the cache shows that there is nothing to do or to write,
-// and otherwise 0. So a source costs no call to the API server between its tests. A cache that lacks the
-// start of a test still shows that test as due.
+// delayIfIdle checks, from the cache alone, whether a group or an instance has no restore test to run and no status to
+// write. If so, it frees the resource's test slot, updates the metrics, and returns the delay until the next pass. It
+// returns 0 if a full pass is needed.
+//
+// This saves calls to the API server between tests. A stale cache does no harm: it shows a test that has just begun as
+// still due.
 func (r *Reconciler) delayIfIdle(ctx context.Context, name client.ObjectKey, empty client.Object) time.Duration {
 	object, _ := empty.DeepCopyObject().(client.Object)
 	if r.Get(ctx, name, object) != nil || object.GetDeletionTimestamp() != nil {

@@ -36,7 +36,7 @@ func (s source) ownsInstance(instance *v1alpha1.SQLServerInstance) bool {
 // the databases can be restored. It omits what could route clients to the instance, such as the labels of the source's
 // pods, and the rules that keep the source's replicas apart.
 func (s source) buildInstance(run *v1alpha1.RestoreTestRun, priorityClass string) *v1alpha1.SQLServerInstance {
-	from := s.Spec.DeepCopy()
+	sourceSpec := s.Spec.DeepCopy()
 	label := map[string]string{v1alpha1.LabelRestoreTestOf: s.Name}
 	instance := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{
 		Name:            s.instanceName(),
@@ -48,45 +48,45 @@ func (s source) buildInstance(run *v1alpha1.RestoreTestRun, priorityClass string
 
 	instance.Spec.ServerSpec = v1alpha1.ServerSpec{
 		Image:             s.AcceptedImage(),
-		ImagePullPolicy:   from.ImagePullPolicy,
-		ImagePullSecrets:  from.ImagePullSecrets,
-		Edition:           from.Edition,
-		AcceptEula:        from.AcceptEula,
-		Resources:         from.Resources,
-		Timezone:          from.Timezone,
-		NodeSelector:      from.NodeSelector,
-		Tolerations:       from.Tolerations,
+		ImagePullPolicy:   sourceSpec.ImagePullPolicy,
+		ImagePullSecrets:  sourceSpec.ImagePullSecrets,
+		Edition:           sourceSpec.Edition,
+		AcceptEula:        sourceSpec.AcceptEula,
+		Resources:         sourceSpec.Resources,
+		Timezone:          sourceSpec.Timezone,
+		NodeSelector:      sourceSpec.NodeSelector,
+		Tolerations:       sourceSpec.Tolerations,
 		PriorityClassName: priorityClass,
 		PodLabels:         maps.Clone(label),
-		MSSQLConf:         withoutAgent(from.MSSQLConf),
-		AdditionalEnvVars: slices.DeleteFunc(from.AdditionalEnvVars, func(e corev1.EnvVar) bool {
+		MSSQLConf:         withoutAgent(sourceSpec.MSSQLConf),
+		AdditionalEnvVars: slices.DeleteFunc(sourceSpec.AdditionalEnvVars, func(e corev1.EnvVar) bool {
 			return e.Name == "MSSQL_AGENT_ENABLED"
 		}),
 		Storage: v1alpha1.StorageSpec{
 			DataVolumeSize:   volumeSize(run.Databases),
-			StorageClassName: from.Storage.StorageClassName,
+			StorageClassName: sourceSpec.Storage.StorageClassName,
 			ReclaimPolicy:    corev1.PersistentVolumeReclaimDelete,
 		},
 		RestoreFrom: &v1alpha1.ServerRestoreFrom{
-			Store:     *from.Backup.Store,
+			Store:     *sourceSpec.Backup.Store,
 			Archive:   s.backups.Archive,
 			Databases: databaseNames(run.Databases),
 			Jobs:      v1alpha1.JobsDisabled,
 		},
 	}
-	instance.Spec.PodSettings = podSettings(from.PodSettings, from.ActiveDirectory)
-	if len(from.EnvFrom) > 0 { // it may turn SQL Server Agent on
+	instance.Spec.PodSettings = podSettingsForTest(sourceSpec.PodSettings, sourceSpec.ActiveDirectory)
+	if len(sourceSpec.EnvFrom) > 0 { // it may turn SQL Server Agent on
 		instance.Spec.AdditionalEnvVars = append(instance.Spec.AdditionalEnvVars, corev1.EnvVar{
 			Name:  "MSSQL_AGENT_ENABLED",
 			Value: "false",
 		})
 	}
 
-	if use, has := from.PodLabels[labelAzureIdentity]; has {
+	if use, has := sourceSpec.PodLabels[labelAzureIdentity]; has {
 		instance.Spec.PodLabels[labelAzureIdentity] = use
 	}
 
-	instance.Spec.PodAnnotations = from.PodAnnotations
+	instance.Spec.PodAnnotations = sourceSpec.PodAnnotations
 	maps.DeleteFunc(instance.Spec.PodAnnotations, func(key, _ string) bool {
 		return key != desired.SafeToEvict && key != desired.DoNotDisrupt
 	})
@@ -99,8 +99,8 @@ func (s source) buildInstance(run *v1alpha1.RestoreTestRun, priorityClass string
 		instance.Spec.Storage.StorageClassName = &class
 	}
 
-	if from.Affinity != nil && from.Affinity.NodeAffinity != nil {
-		instance.Spec.Affinity = &corev1.Affinity{NodeAffinity: from.Affinity.NodeAffinity}
+	if sourceSpec.Affinity != nil && sourceSpec.Affinity.NodeAffinity != nil {
+		instance.Spec.Affinity = &corev1.Affinity{NodeAffinity: sourceSpec.Affinity.NodeAffinity}
 	}
 
 	// The key also brings back the passwords of logins, so only a test that needs certificates gets it.
@@ -113,10 +113,10 @@ func (s source) buildInstance(run *v1alpha1.RestoreTestRun, priorityClass string
 	return instance
 }
 
-// podSettings returns the source's settings without the volumes through which a test could change files
-// that the source uses, or keep them from being mounted: PVCs, and CSI volumes that can be written. It
-// also leaves out the Secret with the keytab. directory can be nil.
-func podSettings(settings v1alpha1.PodSettings, directory *v1alpha1.ActiveDirectorySpec) v1alpha1.PodSettings {
+// podSettingsForTest returns the source's pod settings without what a test must not get. It removes PVCs and writable
+// CSI volumes, because the test could change or block files that the source uses. It also removes every use of the
+// Secret with the Active Directory keytab. directory can be nil.
+func podSettingsForTest(settings v1alpha1.PodSettings, directory *v1alpha1.ActiveDirectorySpec) v1alpha1.PodSettings {
 	isKeytab := func(name string) bool { return directory != nil && name == directory.KeytabSecretRef.Name }
 	projectsKeytab := func(s corev1.VolumeProjection) bool { return s.Secret != nil && isKeytab(s.Secret.Name) }
 
@@ -180,8 +180,8 @@ func databaseNames(databases []v1alpha1.TestedDatabase) []string {
 	return out
 }
 
-// dependentObjects returns the objects that an instance of this name would take over, or be blocked by,
-// if they existed.
+// dependentObjects returns the PVC, the Secret of sa and the ServiceAccount that the operator would create for the
+// instance. A test checks that their names are free.
 func dependentObjects(
 	instance *v1alpha1.SQLServerInstance,
 ) (*corev1.PersistentVolumeClaim, *corev1.Secret, *corev1.ServiceAccount) {

@@ -32,9 +32,10 @@ type pass struct {
 	instance *v1alpha1.SQLServerInstance
 }
 
-// newPass begins a pass. stored is the stored status, or an empty one.
+// newPass returns a pass that works on a copy of the source's status.restoreTest. It also returns the original, or an
+// empty status if there is none, for comparison.
 func (r *Reconciler) newPass(s source) (p *pass, stored *v1alpha1.RestoreTestStatus) {
-	stored = cmp.Or(*s.status, &v1alpha1.RestoreTestStatus{})
+	stored = cmp.Or(*s.statusField, &v1alpha1.RestoreTestStatus{})
 
 	return &pass{
 		Reconciler: r,
@@ -47,7 +48,8 @@ func (r *Reconciler) newPass(s source) (p *pass, stored *v1alpha1.RestoreTestSta
 	}, stored
 }
 
-// updateUnproven sets the status field that says why the backups are unproven, and returns the period of the schedule.
+// updateUnproven sets status.restoreTest.unproven, which says why no recent test has shown that the backups can be
+// restored. It returns the longest time between two scheduled tests, or 0 without a schedule.
 func (p *pass) updateUnproven() (period time.Duration) {
 	if !p.schedule.slots.Never() {
 		period = p.cachedPeriod(p.source.policy.Schedule)
@@ -123,7 +125,7 @@ func (p *pass) updateStatus(ctx context.Context) (time.Duration, error) {
 // untilDue returns the delay until the next pass while no test runs, or 0 if a test is due. It first adjusts the status
 // to the current archive and schedule.
 func (p *pass) untilDue() time.Duration {
-	p.followPolicy()
+	p.adjustToArchiveAndSchedule()
 
 	p.Waiting = ""
 	next := p.schedule.nextSlot(p.RestoreTestStatus)
@@ -139,8 +141,9 @@ func (p *pass) untilDue() time.Duration {
 	return idlePollInterval
 }
 
-// followPolicy forgets the proofs of an earlier archive, and lets the schedule count from the first full backups.
-func (p *pass) followPolicy() {
+// adjustToArchiveAndSchedule prepares the status for the next test. If backups now go to another archive, it drops the
+// earlier results, which say nothing about that archive. It starts the schedule once the first full backups exist.
+func (p *pass) adjustToArchiveAndSchedule() {
 	if p.archiveChanged() {
 		*p.RestoreTestStatus = v1alpha1.RestoreTestStatus{Request: p.Request}
 	}
@@ -219,13 +222,13 @@ func (p *pass) waitOrSkip(why string) {
 	p.setMessage("%s", why)
 }
 
-// failIfTimedOut fails a test that has taken longer than the spec allows, and reports whether it did. If the spec sets
-// no limit, the default limit applies only to the time without progress.
-func (p *pass) failIfTimedOut() bool {
+// failTestIfTimedOut fails a test that has taken too long, and reports whether it did. A timeout in the spec limits the
+// whole test. The default timeout limits only the time without progress.
+func (p *pass) failTestIfTimedOut() bool {
 	since := cmp.Or(p.Current.ProgressAt, &p.Current.StartedAt)
 
 	format := "no progress for %s; last step: %s"
-	limit := p.testTimeout() + p.fillTime()
+	limit := p.testTimeout() + p.zeroFillTime()
 	if t := p.source.Spec.Backup.RestoreTest; t != nil && t.TimeoutSeconds > 0 {
 		limit = p.testTimeout()
 		since = &p.Current.StartedAt
@@ -241,9 +244,9 @@ func (p *pass) failIfTimedOut() bool {
 	return true
 }
 
-// fillTime returns how long the restores may show no progress because SQL Server fills the files of encrypted databases
-// with zeros.
-func (p *pass) fillTime() time.Duration {
+// zeroFillTime returns how long the restores may show no progress because SQL Server fills the files of encrypted
+// databases with zeros.
+func (p *pass) zeroFillTime() time.Duration {
 	if p.Current.Phase == v1alpha1.RestoreTestChecking {
 		return 0
 	}

@@ -44,8 +44,8 @@ type Reconciler struct {
 	PriorityClass string
 
 	mu sync.Mutex
-	// begun has the sources whose tests this process has begun, because the cache may not show those yet.
-	begun map[sourceKey]types.UID
+	// reservedSlots has the sources whose tests this process has begun, because the cache may not show those yet.
+	reservedSlots map[sourceKey]types.UID
 	// periods has the period of each schedule, by its text, because finding one takes longer than the
 	// rest of an idle pass.
 	periods map[string]time.Duration
@@ -91,9 +91,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return nil
 }
 
-// Pass takes the tests of one resource a step further, and returns the delay until the next pass. Unless
-// the resource is idle, it reads it into the empty object from the API server, because a stale status
-// must not delete or create an instance.
+// Pass advances the restore tests of one group or instance by one step, and returns the delay until the next pass.
+// object is an empty object of the resource's kind. Unless there is nothing to do, the resource is read from the API
+// server, because a stale status could delete or create a temporary instance by mistake.
 func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, object client.Object) (time.Duration, error) {
 	if delay := r.delayIfIdle(ctx, name, object); delay > 0 {
 		return delay, nil
@@ -111,7 +111,7 @@ func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, object cli
 	}
 
 	isGone := apierrors.IsNotFound(err) || object.GetDeletionTimestamp() != nil
-	hasNoTests := !source.hasManagedBackups() && *source.status == nil
+	hasNoTests := !source.hasManagedBackups() && *source.statusField == nil
 
 	if isGone || hasNoTests {
 		r.Metrics.ObserveRestoreTests(source.Kind, name, nil, 0)
@@ -152,7 +152,7 @@ func (r *Reconciler) writeStatus(
 
 	before, _ := object.DeepCopyObject().(client.Object)
 
-	status := sourceOf(object).status
+	status := sourceOf(object).statusField
 	*status = next.DeepCopy()
 	if equality.Semantic.DeepEqual(next, &v1alpha1.RestoreTestStatus{}) {
 		*status = nil
@@ -202,7 +202,7 @@ func (r *Reconciler) reserveTestSlot(ctx context.Context, s source) (bool, error
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	for _, uid := range r.begun {
+	for _, uid := range r.reservedSlots {
 		busy[uid] = true
 	}
 
@@ -212,11 +212,11 @@ func (r *Reconciler) reserveTestSlot(ctx context.Context, s source) (bool, error
 		return false, nil
 	}
 
-	if r.begun == nil {
-		r.begun = map[sourceKey]types.UID{}
+	if r.reservedSlots == nil {
+		r.reservedSlots = map[sourceKey]types.UID{}
 	}
 
-	r.begun[sourceKey{kind: s.Kind, name: types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}] = s.UID
+	r.reservedSlots[sourceKey{kind: s.Kind, name: types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}] = s.UID
 
 	return true, nil
 }
@@ -224,10 +224,11 @@ func (r *Reconciler) reserveTestSlot(ctx context.Context, s source) (bool, error
 func (r *Reconciler) releaseTestSlot(key sourceKey) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.begun, key)
+	delete(r.reservedSlots, key)
 }
 
-// cachedPeriod returns the period of the schedule with this text.
+// cachedPeriod returns the longest time between two tests of a cron schedule. It caches the result, which is slow to
+// compute.
 func (r *Reconciler) cachedPeriod(text string) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -253,18 +254,18 @@ func busySources(
 ) map[types.UID]bool {
 	busy := map[types.UID]bool{}
 
-	note := func(o metav1.Object, s *v1alpha1.RestoreTestStatus) {
+	addIfTesting := func(o metav1.Object, s *v1alpha1.RestoreTestStatus) {
 		if s != nil && s.Current != nil && o.GetDeletionTimestamp() == nil {
 			busy[o.GetUID()] = true
 		}
 	}
-	for n := range groups {
-		note(&groups[n], groups[n].Status.RestoreTest)
+	for i := range groups {
+		addIfTesting(&groups[i], groups[i].Status.RestoreTest)
 	}
 
-	for n := range instances {
-		instance := &instances[n]
-		note(instance, instance.Status.RestoreTest)
+	for i := range instances {
+		instance := &instances[i]
+		addIfTesting(instance, instance.Status.RestoreTest)
 
 		if instance.IsRestoreTest() &&
 			(instance.DeletionTimestamp == nil || now.Sub(instance.DeletionTimestamp.Time) < deletionGracePeriod) {

@@ -27,8 +27,9 @@ func newSchedule(text, zoneName string) schedule {
 	return schedule{slots: slots, zone: zone}
 }
 
-// nextSlot returns the first slot for which no test has begun, which can be in the past. It is zero if there is none.
-func (c schedule) nextSlot(status *v1alpha1.RestoreTestStatus) time.Time {
+// nextSlot returns when the next scheduled test is due, which can be in the past. It returns the zero time if none is
+// scheduled.
+func (s schedule) nextSlot(status *v1alpha1.RestoreTestStatus) time.Time {
 	if status.ScheduledSince == nil {
 		return time.Time{}
 	}
@@ -38,18 +39,18 @@ func (c schedule) nextSlot(status *v1alpha1.RestoreTestStatus) time.Time {
 		after = status.Last.CompletedAt.Time // slots during a test are not made up for
 	}
 
-	return cron.Next(c.slots, c.zone, after)
+	return cron.Next(s.slots, s.zone, after)
 }
 
 // longestInterval is the longest time between two slots, and at least an hour, because a test takes time itself. It is
 // 0 without slots. It does not depend on the date or on the zone, so that the alert's limit stays the same.
-func (c schedule) longestInterval() time.Duration {
+func (s schedule) longestInterval() time.Duration {
 	const samples = 200 // more than a week of hours
 
 	var longest time.Duration
-	at := cron.Next(c.slots, time.UTC, time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC))
+	at := cron.Next(s.slots, time.UTC, time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC))
 	for i := 0; i < samples && !at.IsZero(); i++ {
-		next := cron.Next(c.slots, time.UTC, at.Add(time.Hour-time.Second))
+		next := cron.Next(s.slots, time.UTC, at.Add(time.Hour-time.Second))
 		longest = max(longest, next.Sub(at))
 		at = next
 	}
@@ -57,9 +58,9 @@ func (c schedule) longestInterval() time.Duration {
 	return longest
 }
 
-// whyUnproven says why the backups count as unproven, or returns "". They do if a test has failed since the last
-// success, if none has succeeded for two periods, or if single databases are overdue. The text names times and not
-// ages, so that it does not change in each pass.
+// whyUnproven returns why restore tests have not shown that the backups work, or "". The reasons are a failed test, no
+// success for two periods of the schedule, or single databases that are overdue. The text names times and not ages, so
+// that it does not change in each pass.
 func whyUnproven(status *v1alpha1.RestoreTestStatus, period time.Duration, now time.Time) string {
 	if f := status.LastFailure; f != nil {
 		return "the restore test of " + humanize.RFC3339(f.StartedAt.Time) + " failed: " + f.Message

@@ -20,17 +20,18 @@ type source struct {
 	// primary receives the tasks, and epoch is that of its grant.
 	primary string
 	epoch   int64
-	// serving is false while the source starts, fails over or is down. observed is true if its status is
+	// acceptsWrites is false while the source starts, fails over or is down. observed is true if its status is
 	// that of its spec.
-	serving, observed bool
-	// status points into the resource.
-	status **v1alpha1.RestoreTestStatus
+	acceptsWrites, specObserved bool
+	// statusField points into the resource.
+	statusField **v1alpha1.RestoreTestStatus
 }
 
+// sourceOf collects what restore tests need to know from the spec and the status of a group or an instance.
 func sourceOf(object client.Object) source {
 	s := source{Server: desired.For(object), annotations: object.GetAnnotations()}
 	shown := s.Status()
-	s.status = s.StatusFields().RestoreTest
+	s.statusField = s.StatusFields().RestoreTest
 	s.conditions = shown.Conditions
 
 	if shown.Backup != nil {
@@ -38,14 +39,14 @@ func sourceOf(object client.Object) source {
 	}
 
 	s.primary, s.epoch = s.PrimaryAndEpoch()
-	s.observed = shown.ObservedGeneration == object.GetGeneration()
-	s.serving = shown.Phase == v1alpha1.PhaseRunning
+	s.specObserved = shown.ObservedGeneration == object.GetGeneration()
+	s.acceptsWrites = shown.Phase == v1alpha1.PhaseRunning
 
 	if s.Group != nil {
 		authority := s.Group.Status.Authority
 		hasOperation := authority != nil && authority.Operation != nil
 		isAvailable := shown.Phase == v1alpha1.PhaseHealthy || shown.Phase == v1alpha1.PhaseDegraded
-		s.serving = isAvailable && !hasOperation
+		s.acceptsWrites = isAvailable && !hasOperation
 	}
 
 	if s.hasManagedBackups() {
@@ -67,9 +68,9 @@ func (s source) whyNotReady() string {
 	switch {
 	case s.isPaused():
 		return "waiting until " + s.Name + " is resumed"
-	case !s.serving || s.primary == "":
+	case !s.acceptsWrites || s.primary == "":
 		return "waiting for " + s.Name + " to accept writes"
-	case !s.observed:
+	case !s.specObserved:
 		return "waiting for the operator to apply the spec"
 	case whySpecRejected(s.conditions) != "":
 		// The backups may still go to the store of an earlier spec.
@@ -91,7 +92,8 @@ func whySpecRejected(conditions []metav1.Condition) string {
 	return ""
 }
 
-// pendingRequest returns the value of the annotation that asks for a test, if no test has begun for it.
+// pendingRequest returns the value of the annotation with which a user asks for a test. It returns "" if there is none,
+// or if a test has already begun for this value.
 func (s source) pendingRequest(status *v1alpha1.RestoreTestStatus) string {
 	if asked := shortenText(s.annotations[v1alpha1.AnnotationRestoreTest]); asked != status.Request {
 		return asked

@@ -40,6 +40,7 @@ func (s state) setMessage(format string, args ...any) {
 	s.Current.Message = shortenText(fmt.Sprintf(format, args...))
 }
 
+// enterPhase moves the current test to a phase, and resets its progress and its record of errors.
 func (s state) enterPhase(phase v1alpha1.RestoreTestPhase, message string) {
 	s.Current.Phase = phase
 	s.Current.Message = message
@@ -61,15 +62,17 @@ func (s state) recordProgress(progress int64) {
 	}
 }
 
-// noteLastingError notes an error in the status, and reports whether the errors of this phase have lasted for
-// errorGracePeriod, so that the test must fail.
-func (s state) noteLastingError(why string) bool {
+// noteErrorAndCheckIfLasting writes an error into the test's message, and starts a timer at the first error. It returns
+// true once the errors have lasted for errorGracePeriod, so that the caller must fail the test.
+func (s state) noteErrorAndCheckIfLasting(why string) bool {
 	s.Current.TroubleSince = cmp.Or(s.Current.TroubleSince, &s.now)
 	s.setMessage("trying again: %s", why)
 
 	return s.now.Sub(s.Current.TroubleSince.Time) >= errorGracePeriod
 }
 
+// endTest turns the current test into the last result. A success also clears the last failure, whereas a skipped test
+// changes neither the last success nor the last failure.
 func (s state) endTest(outcome v1alpha1.RestoreTestOutcome, message string) {
 	s.Last = &v1alpha1.RestoreTestResult{
 		Result:      outcome,

@@ -39,7 +39,7 @@ func (p *pass) prepareTest(ctx context.Context) error {
 	}
 
 	switch {
-	case p.failIfTimedOut():
+	case p.failTestIfTimedOut():
 		return nil
 	case len(p.Current.Databases) == 0:
 		return p.chooseDatabases(ctx)
@@ -125,14 +125,14 @@ func (p *pass) markDatabases(ctx context.Context) {
 	switch {
 	case err != nil:
 		p.waitOrSkip(err.Error())
-	case answer.State == ag.TaskRunning:
+	case answer.State == ag.TaskRunning: // the next pass asks again
 	case answer.State == ag.TaskDone:
 		for i, d := range p.Current.Databases {
 			p.Current.Databases[i].Marked = slices.Contains(answer.Proofs, backup.Proof{Name: d.Name, Marked: true})
 		}
 
 		p.enterPhase(v1alpha1.RestoreTestStarting, "creating the temporary instance")
-	case p.noteLastingError(answer.Error.Error()):
+	case p.noteErrorAndCheckIfLasting(answer.Error.Error()):
 		p.failTest(answer.Error.Error())
 	default:
 		p.Current.Databases = nil // one may have been dropped or changed
@@ -174,7 +174,7 @@ func (p *pass) followInstance(ctx context.Context) error {
 	case pod.Spec.NodeName == "":
 		p.waitOrSkip(strings.TrimSuffix("waiting for a node for "+instance.ReplicaName()+": "+instance.Status.Reason,
 			": "))
-	case p.failIfTimedOut():
+	case p.failTestIfTimedOut(): // the test has ended
 	case p.Current.Phase == v1alpha1.RestoreTestChecking && instance.Status.Restore != nil:
 		p.checkDatabases(ctx)
 	default:
@@ -206,7 +206,7 @@ func (p *pass) followRestore(ctx context.Context, instance *v1alpha1.SQLServerIn
 	case restore.Reason == v1alpha1.ReasonRestoreIncomplete: // the other databases can still be proven
 		p.requestFileCheck(ctx)
 		p.enterPhase(v1alpha1.RestoreTestChecking, checking)
-	case isPermanentlyBlocked(restore) || p.noteLastingError(describeObstacle(restore)):
+	case isPermanentlyBlocked(restore) || p.noteErrorAndCheckIfLasting(describeObstacle(restore)):
 		p.requestFileCheck(ctx)
 		p.failTest("restore: " + describeObstacle(restore))
 	}
@@ -219,7 +219,8 @@ func isPermanentlyBlocked(restore *v1alpha1.ServerRestoreStatus) bool {
 		restore.Obstacle != string(backup.ObstacleStore)
 }
 
-// requestFileCheck has the source check its files now. If this fails, its own schedule finds what is missing.
+// requestFileCheck asks the source to check now that the files of its backups exist, because a restore has had trouble.
+// An error is ignored, because the source also checks them on a schedule.
 func (p *pass) requestFileCheck(ctx context.Context) {
 	_, _ = p.askSource(ctx, ag.ProofTask{Step: ag.ProofRecheck})
 }
@@ -240,8 +241,10 @@ func describeObstacle(restore *v1alpha1.ServerRestoreStatus) string {
 
 // checkDatabases has the temporary instance check the restored databases, and ends the test once there is a result.
 func (p *pass) checkDatabases(ctx context.Context) {
+	const noEpoch = 0 // only groups have epochs
+
 	answer, err := p.sendTask(
-		ctx, desired.For(p.instance), p.instance.ReplicaName(), 0, p.buildProofTask(ag.ProofCheck),
+		ctx, desired.For(p.instance), p.instance.ReplicaName(), noEpoch, p.buildProofTask(ag.ProofCheck),
 	)
 	switch {
 	case err != nil:
@@ -251,7 +254,7 @@ func (p *pass) checkDatabases(ctx context.Context) {
 	case answer.State == ag.TaskRunning && answer.Step != ag.StepBeginning:
 		p.recordProgress(answer.Advances)
 		p.setMessage("%s", answer.Step)
-	case answer.State != ag.TaskRunning && p.noteLastingError(answer.Error.Error()):
+	case answer.State != ag.TaskRunning && p.noteErrorAndCheckIfLasting(answer.Error.Error()):
 		p.failTest(answer.Error.Error())
 	}
 }
@@ -269,8 +272,8 @@ func (p *pass) askSource(ctx context.Context, task ag.ProofTask) (ag.TaskAnswer,
 	return p.sendTask(ctx, p.source.Server, p.source.primary, p.source.epoch, task)
 }
 
-// sendTask sends a task to a replica. The error is a sentence for the status. An answer that is neither
-// running nor done has an error.
+// sendTask sends a step of the test to a replica's instance manager, or polls that step. A returned error is worded for
+// the status. Otherwise the answer's Error is never nil, so callers can print it for any failed task.
 func (p *pass) sendTask(
 	ctx context.Context,
 	server desired.Server,

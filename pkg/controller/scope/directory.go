@@ -21,8 +21,8 @@ type DirectoryReport struct {
 	Fault string
 }
 
-// Fill updates status.activeDirectory and the condition DirectoryConfigured. r is nil if the pass has not
-// checked the keytab.
+// Fill updates status.activeDirectory and the condition DirectoryConfigured. It removes both if the spec has no Active
+// Directory. A nil report means that the pass has not checked the keytab, so both stay as they are.
 func (r *DirectoryReport) Fill(view server.View, now time.Time) {
 	fields := view.StatusFields()
 	if view.ServerSpec().ActiveDirectory == nil {
@@ -54,9 +54,9 @@ func (r *DirectoryReport) Fill(view server.View, now time.Time) {
 	meta.SetStatusCondition(fields.Conditions, condition)
 }
 
-// withoutLastKeytabs leaves out the replicas whose ready pods hold the last copies of a keytab, unless a person has
-// requested their restart. That applies while the spec asks for Active Directory but a new pod would get no keytab. If
-// it leaves no replica, it sets Waits.
+// withoutLastKeytabs filters the replicas that a rollout would restart. If a new pod would get no Active Directory
+// keytab, ready pods that still have one are left out, unless a person has requested their restart. If no replica
+// remains, it sets WhyRolloutWaits.
 func (s *Scope) withoutLastKeytabs(replicas []string) []string {
 	if s.Server.Spec.ActiveDirectory == nil || s.Server.Directory != nil {
 		return replicas

@@ -6,12 +6,12 @@ import (
 )
 
 // Disks returns the volumes that have a PVC, with what the instance managers of the replicas have measured on them.
-func (s *Scope) Disks(measured ag.Snapshot) []disks.Volume {
+func (s *Scope) Disks(snapshot ag.Snapshot) []disks.Volume {
 	var volumes []disks.Volume
 	for _, replica := range s.Server.Replicas {
 		for _, spec := range s.Server.Volumes(replica) {
 			volume := disks.Volume{Replica: replica, Spec: spec, Claim: s.Claim(replica, spec.Kind)}
-			if observed := measured.Find(replica); observed != nil {
+			if observed := snapshot.Find(replica); observed != nil {
 				volume.Use = disks.UseOf(observed.Manager, spec.Kind)
 				if archive := observed.Manager.Archive; archive != nil {
 					volume.Needed = archive.NeededSizes[string(spec.Kind)]

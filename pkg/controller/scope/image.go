@@ -85,9 +85,9 @@ func withImage(server desired.Server, image string) desired.Server {
 	return server
 }
 
-// replaceableDespiteImage returns the outdated replicas that the verdict on spec.image does not block. While the image
-// is not accepted, other changes wait too, so that no server restarts for half of a manifest. A pod is then replaced
-// only if it is not ready, must be remounted or has a restart request. If that leaves no replica, it sets Waits.
+// replaceableDespiteImage filters the replicas that a rollout would restart. While spec.image is not accepted, all
+// other changes wait too, so that no server restarts for half of a manifest. Only pods that are not ready, must be
+// remounted or have a restart request remain. If none does, it sets WhyRolloutWaits.
 func (s *Scope) replaceableDespiteImage(outdated []string) []string {
 	if !s.Image.BlocksRollout() {
 		return outdated

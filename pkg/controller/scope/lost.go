@@ -36,7 +36,7 @@ func (l *LostVolume) Message() string {
 		what = "the PersistentVolume of PVC " + l.Claim + " no longer exists"
 	case ag.VolumeNodeGone:
 		what = fmt.Sprintf("the volume of PVC %s was on node %s, which is gone", l.Claim, l.Node)
-	case ag.VolumePresent, ag.VolumeDeleted:
+	case ag.VolumePresent, ag.VolumeDeleted: // the default text
 	}
 
 	if l.Next == "" {
@@ -46,15 +46,16 @@ func (l *LostVolume) Message() string {
 	return what + ". " + l.Next
 }
 
-// MustNotCreateClaim reports whether a missing PVC of this kind must not be created now. Once a server has run, an
-// empty data or log volume needs the explicit finding that the replica may start empty.
+// MustNotCreateClaim reports whether a missing PVC must not be created, because an empty volume would take the place of
+// lost databases. That applies to the data and log volumes of a server that has run before, unless the replica is
+// listed in StartsEmpty.
 func (s *Scope) MustNotCreateClaim(replica string, kind v1alpha1.VolumeKind) bool {
 	holdsDatabases := kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog
 	return holdsDatabases && HasStarted(s.Server) && !slices.Contains(s.StartsEmpty, replica)
 }
 
 // withoutLostVolumes leaves out the replicas that have a lost volume, because deleting such a replica's pod would
-// complete the deletion of its PVC. If that leaves no replica, it sets Waits.
+// complete the deletion of its PVC. If that leaves no replica, it sets WhyRolloutWaits.
 func (s *Scope) withoutLostVolumes(replicas []string) []string {
 	intact := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool { return s.Lost[name] != nil })
 	if len(intact) == 0 && len(replicas) > 0 {

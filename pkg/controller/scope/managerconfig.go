@@ -25,7 +25,8 @@ func LoadGroupConfig(g *v1alpha1.SQLServerAvailabilityGroup, sc *Scope) error {
 	return useConfig(config.ForGroup(g, sc.Server.MemoryLimitMB()), sc)
 }
 
-// LoadInstanceConfig is LoadGroupConfig for a standalone instance.
+// LoadInstanceConfig builds the instance manager's configuration file for a standalone instance and stores it in the
+// scope. Invalid settings become problems in the scope.
 func LoadInstanceConfig(i *v1alpha1.SQLServerInstance, sc *Scope) error {
 	return useConfig(config.ForInstance(i, sc.Server.MemoryLimitMB()), sc)
 }

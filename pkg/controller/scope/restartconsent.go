@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// RefuseRestartThatLosesFiles refuses a restart request without allowDataLoss if a pod that it has yet to replace has
-// files of databases outside its volumes. managerOf returns the status of a replica's instance manager.
+// RefuseRestartThatLosesFiles refuses the restart request if it would destroy database files that are on no persistent
+// volume. It then cancels all pending restarts. A request with allowDataLoss is not refused. managerOf returns the
+// status of a replica's instance manager.
 func (s *Scope) RefuseRestartThatLosesFiles(managerOf func(replica string) ag.ManagerStatus) {
 	for _, replica := range s.PendingRestarts {
 		if s.MayLoseFiles(replica) || s.Pods[replica].DeletionTimestamp != nil {

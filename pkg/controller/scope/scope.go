@@ -84,7 +84,7 @@ func New(s desired.Server, obj server.Object) *Scope {
 	}
 }
 
-// Requeue asks for another pass after d at the latest.
+// Requeue asks for another pass after d at the latest, even if the group is idle. The shortest delay wins.
 func (s *Scope) Requeue(d time.Duration) {
 	s.Poll(d)
 
@@ -124,7 +124,7 @@ func (s *Scope) AddGrowing(name, progress string) {
 }
 
 // Replaceable returns the outdated replicas whose pods may be replaced now. If one of its checks leaves none, that
-// check sets Waits.
+// check sets WhyRolloutWaits.
 func (s *Scope) Replaceable() []string {
 	outdated := s.replaceableDespiteImage(s.Outdated)
 	outdated = s.withoutLastKeytabs(outdated)
@@ -209,15 +209,16 @@ func (s *Scope) ReplaceReason(replica string) string {
 	return "its settings changed"
 }
 
-// NoteLostPassword records that the Secret of sa no longer holds the password that the servers have.
-func (s *Scope) NoteLostPassword(reason, secret, what, remedy string) {
+// NoteLostPassword records that the Secret of sa no longer holds the servers' password, which makes rollouts wait.
+// fault continues the sentence "Secret X with the password of sa ...", and remedy says what to do.
+func (s *Scope) NoteLostPassword(reason, secret, fault, remedy string) {
 	s.LostSecret = secret
 	s.Requeue(InputRecheck)
 	s.AddProblem(Problem{
 		Reason: reason,
 		Message: fmt.Sprintf(
 			"Secret %s with the password of sa %s. SQL Server keeps its password and pods still start, "+
-				"but rollouts wait. %s", secret, what, remedy),
+				"but rollouts wait. %s", secret, fault, remedy),
 	})
 }
 

@@ -64,7 +64,7 @@ func mountsOf(pod *corev1.Pod) config.Mounts {
 }
 
 // ReplaceableWithoutFileLoss returns the replicas whose pods can be replaced without the loss of files,
-// or for which a person has accepted that loss. If there are none, it sets Waits. managerOf returns the
+// or for which a person has accepted that loss. If there are none, it sets WhyRolloutWaits. managerOf returns the
 // status of a replica's instance manager.
 func (s *Scope) ReplaceableWithoutFileLoss(
 	replicas []string,

@@ -47,8 +47,9 @@ func (s *Scope) NoteWindow(now time.Time) {
 	s.Window.Following = windows.At(s.Window.This.End)
 }
 
-// AwaitsWindow reports whether an outdated pod must stay until the restart window opens, and records why. expires is
-// when the certificate that its server presents expires, or zero if a restart would not bring a later one.
+// AwaitsWindow reports whether the restart of an outdated pod must wait for spec.restartWindow to open. If so, it
+// records a message for the status. expires is when the server's certificate expires, because an expiry can justify an
+// earlier restart. It is zero if a restart would bring no newer certificate.
 func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
 	window := &s.Window
 	if *window == (RestartWindow{}) || window.This.IsOpenAt(now) {
@@ -81,8 +82,9 @@ func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
 	return true
 }
 
-// isTooLateForCertificate reports whether the certificate could expire if its server waited for the window. An invalid
-// window never opens, so the limit is then RestartAhead. It is false if expires is zero.
+// isTooLateForCertificate reports whether a certificate would expire before the next restart window ends, so that the
+// restart cannot wait. If the window is invalid and never opens, it reports whether the certificate expires within
+// RestartAhead. A zero expiry means that no certificate needs a restart.
 func (w RestartWindow) isTooLateForCertificate(expires, now time.Time) bool {
 	if expires.IsZero() {
 		return false
@@ -98,8 +100,8 @@ func (w RestartWindow) isTooLateForCertificate(expires, now time.Time) bool {
 // RestartAhead is how long before the expiry of its TDS certificate a server restarts to serve the renewed one.
 const RestartAhead = 7 * 24 * time.Hour
 
-// WorkDeadline returns until when a rollout waits for running work, such as a backup. The wait began at since and may
-// last for limit.
+// WorkDeadline returns until when a rollout waits for running work, such as a backup. Normally that is the start of the
+// wait (since) plus the longest wait (limit).
 func (w RestartWindow) WorkDeadline(since, now time.Time, limit time.Duration) time.Time {
 	// Work can make a restart miss one window. In the next window the work has only until the middle, so that a backup
 	// on the same schedule cannot block a change forever.

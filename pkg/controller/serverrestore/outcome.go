@@ -29,7 +29,8 @@ func inProgressStatus(status *v1alpha1.ServerRestoreStatus, message string) *v1a
 	return status
 }
 
-// waitingStatus returns the status while a replica does not respond. Once the data is back, the status stays as it is.
+// waitingStatus returns the status of a restore that must wait, with the error as its message. In the phase Joining the
+// data is already back, so the status stays as it is.
 func (p pass) waitingStatus(why error) *v1alpha1.ServerRestoreStatus {
 	if p.status.Phase == v1alpha1.ServerRestoreJoining {
 		return p.status
@@ -60,7 +61,8 @@ func (p pass) skippedForDataStatus(replica string) *v1alpha1.ServerRestoreStatus
 	return p.skippedStatus("the volume of " + replica + " has data already, so spec.restoreFrom does nothing")
 }
 
-// statusFromReport converts the report of the first replica into a status.
+// statusFromReport returns status.restore for the progress that the first replica, which does the restore, has
+// reported. An obstacle takes precedence. Otherwise the reported stage decides the phase and the message.
 func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 	status := p.status
 

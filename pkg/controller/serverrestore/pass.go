@@ -66,8 +66,9 @@ func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	return p.advanceRestore(ctx)
 }
 
-// findReplicaWithData returns a replica after the first whose volume has data. If it finds none, it returns an error
-// unless each of them has confirmed that it is empty, because a replica that has not responded can hold the group.
+// findReplicaWithData asks all replicas but the first whether their volumes have data, and returns one that has. It
+// returns "" and no error only if all have confirmed that they are empty. A replica that has not responded may hold an
+// existing group, so it causes an error.
 func (p pass) findReplicaWithData(ctx context.Context) (string, error) {
 	var firstErr error
 	for _, replica := range p.server.Replicas[1:] {
@@ -103,7 +104,7 @@ func (p pass) advanceRestore(ctx context.Context) *v1alpha1.ServerRestoreStatus 
 		return p.statusFromReport(report)
 	}
 
-	notes, err := p.spreadCertificates(ctx, certificateTask(task, report))
+	notes, err := p.restoreCertificatesOnOthers(ctx, certificateTask(task, report))
 	report.Notes = append(notes, report.Notes...)
 
 	// The restore is not finished while a replica lacks the certificates.
@@ -153,9 +154,9 @@ func (p pass) missingInputsStatus(ctx context.Context, fault error) *v1alpha1.Se
 	return p.statusWithReason(v1alpha1.ReasonServerRestoreBlocked, fault.Error())
 }
 
-// spreadCertificates gives the other replicas the certificates, without which a database with TDE cannot
-// be copied to them.
-func (p pass) spreadCertificates(ctx context.Context, task ag.RecoverTask) (notes []string, unfinished error) {
+// restoreCertificatesOnOthers has each data replica but the first restore the certificates, without which it cannot get
+// a database with TDE. It returns notes for the status, and an error while any of these replicas has not finished.
+func (p pass) restoreCertificatesOnOthers(ctx context.Context, task ag.RecoverTask) (notes []string, unfinished error) {
 	for i, replica := range p.server.Replicas {
 		if i == 0 || p.server.Group.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly {
 			continue
@@ -241,7 +242,8 @@ func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 	return task, err
 }
 
-// readRecoveryKey reads the recovery key. Only text that is such a key leaves the operator.
+// readRecoveryKey reads the private recovery key from a user's Secret. It parses the key first, so that no other
+// content of a Secret is ever sent to a pod.
 func (p pass) readRecoveryKey(ctx context.Context, name string) (ag.Password, error) {
 	var secret corev1.Secret
 	create := advice.SecretFromFile(p.server.Namespace, name, v1alpha1.RecoveryKeyPrivate)

@@ -56,8 +56,9 @@ func standbyStatus(report *backup.StandbyReport) *v1alpha1.StandbyStatus {
 	}
 }
 
-// closedStandbyStatus returns the status of a standby that is not yet open to clients. Its message does not change with
-// each backup.
+// closedStandbyStatus returns the status of a standby that is not yet open to clients. The message says whether the
+// standby is opening, loading, falling behind or up to date. It names no single backup, so that each new one does not
+// cause a write.
 func (p pass) closedStandbyStatus(report backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 	standby := report.Standby
 	prefix := "standby of " + report.Archive

@@ -103,7 +103,8 @@ var rulesByKind = map[Kind]kindRules{
 	Cutover:        {loss: "the source stays closed for longer"},
 }
 
-// Guard says what happens to a change that meets running work.
+// Guard decides what happens when a change, such as a restart, is requested while work, such as a backup, is running.
+// The change proceeds, waits for the work, interrupts it, or is refused. The first matching case applies.
 func Guard(work Work, change Change) Verdict {
 	rules := rulesByKind[work.Kind]
 	bothRequests := work.Request && change.Request

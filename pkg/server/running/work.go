@@ -50,7 +50,8 @@ type Facts struct {
 	Unreachable string
 }
 
-// Now returns the running work in a stable order, the pending request first.
+// Now returns all work that is in progress on a server and its databases, such as rollouts, backups and restores. The
+// order is stable, and the pending request comes first.
 func Now(facts Facts) []Work {
 	all := slices.Concat(workOfRequest(facts.Server), workOfServer(facts.Server), workOfReplicas(facts))
 
@@ -150,8 +151,8 @@ func workOfServer(view server.View) (all []Work) {
 		all = append(all, Work{Kind: Restore, Message: "the server is being restored"})
 	}
 
-	if rollingChange := v1alpha1.Closed(view.Meta().Annotations); rollingChange != nil &&
-		rollingChange.Stage != v1alpha1.ClosureHandedOver {
+	if closure := v1alpha1.Closed(view.Meta().Annotations); closure != nil &&
+		closure.Stage != v1alpha1.ClosureHandedOver {
 		all = append(all, Work{Kind: Cutover, Message: "the server is closed for a cutover"})
 	}
 
@@ -225,13 +226,13 @@ func workOfReplicas(facts Facts) (all []Work) {
 }
 
 // workOfDatabase returns the replacement, import, restore or run of init scripts that is in progress for one
-// SQLServerDatabase. See [Facts] for awaited.
-func workOfDatabase(database *v1alpha1.SQLServerDatabase, primary string, awaited bool) []Work {
+// SQLServerDatabase. If wasSeenRunning is true, the work counts as active even while its server does not respond.
+func workOfDatabase(database *v1alpha1.SQLServerDatabase, primary string, wasSeenRunning bool) []Work {
 	status := &database.Status
 	reason := conditionOrZero(status.Conditions, v1alpha1.ConditionReady).Reason
 
-	serverUnreachable := awaited && reason == v1alpha1.ReasonServerUnavailable
-	// The work counts as idle unless the reason of the condition Ready is one of active.
+	serverUnreachable := wasSeenRunning && reason == v1alpha1.ReasonServerUnavailable
+	// The work counts as idle unless the reason of the condition Ready is one of activeReasons.
 	newWork := func(kind Kind, noun, id, replica string, activeReasons ...string) []Work {
 		text := fmt.Sprintf("%s of database %s is in progress on %s",
 			noun, database.DatabaseName(), cmp.Or(replica, "the primary"))

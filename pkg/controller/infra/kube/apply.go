@@ -25,21 +25,21 @@ var errNameTaken = errors.New("the name is already in use")
 // applyChanges brings an object into the desired state with server-side apply, and reports whether it had to write. An
 // unchanged object costs only a cache read. Changes by others to the operator's fields are reverted;
 // other fields are kept.
-func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, error) {
+func (c *Client) applyChanges(ctx context.Context, obj client.Object) (bool, error) {
 	want, _, err := desired.Applicable(obj)
 	if err != nil {
 		return false, err
 	}
 
 	what := fmt.Sprintf("%s %s", want.GetKind(), want.GetName())
-	live, err := s.newEmptyObject(obj)
+	live, err := c.newEmptyObject(obj)
 	if err != nil {
 		return false, fmt.Errorf("%s: %w", what, err)
 	}
 
-	err = s.Read(ctx, client.ObjectKeyFromObject(obj), live)
+	err = c.Read(ctx, client.ObjectKeyFromObject(obj), live)
 	switch {
-	case apierrors.IsNotFound(err):
+	case apierrors.IsNotFound(err): // the apply below creates it
 	case err != nil:
 		return false, fmt.Errorf("read %s: %w", what, err)
 	default:
@@ -47,32 +47,33 @@ func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, err
 			return false, fmt.Errorf("%s: %w", what, err)
 		}
 
-		if s.isUpToDate(want, live) {
+		if c.isUpToDate(want, live) {
 			return false, nil
 		}
 	}
 
 	result := want.DeepCopy()
 
-	err = s.Apply(
+	err = c.Apply(
 		ctx, client.ApplyConfigurationFromUnstructured(result), client.FieldOwner(FieldManager), client.ForceOwnership,
 	)
 	if err != nil {
 		return false, fmt.Errorf("apply %s: %w", what, err)
 	}
 
+	// Admission may have changed the object. Remember such a version, so that every pass does not apply it again.
 	if hasAllFields(want, result) {
-		s.appliedVersions.Delete(result.GetUID())
+		c.versionsThatStillDiffered.Delete(result.GetUID())
 	} else {
-		s.appliedVersions.Store(result.GetUID(), result.GetResourceVersion())
+		c.versionsThatStillDiffered.Store(result.GetUID(), result.GetResourceVersion())
 	}
 
 	return true, nil
 }
 
 // newEmptyObject returns an empty object of the same kind as obj, into which the live object can be read.
-func (s *Client) newEmptyObject(obj client.Object) (client.Object, error) {
-	o, err := s.Scheme.New(obj.GetObjectKind().GroupVersionKind())
+func (c *Client) newEmptyObject(obj client.Object) (client.Object, error) {
+	o, err := c.Scheme.New(obj.GetObjectKind().GroupVersionKind())
 	if err != nil {
 		return nil, err
 	}
@@ -89,23 +90,23 @@ func (s *Client) newEmptyObject(obj client.Object) (client.Object, error) {
 // of the same name is never taken over. An object that has no owner but has the resource's labels, as
 // after a restore from a backup, is adopted.
 func checkSameOwner(want, live client.Object) error {
-	wanted := metav1.GetControllerOf(want)
-	if wanted == nil {
+	wantedOwner := metav1.GetControllerOf(want)
+	if wantedOwner == nil {
 		return nil
 	}
 
-	have := metav1.GetControllerOf(live)
-	if have != nil && have.UID == wanted.UID {
+	liveOwner := metav1.GetControllerOf(live)
+	if liveOwner != nil && liveOwner.UID == wantedOwner.UID {
 		return nil
 	}
 
-	if have != nil {
-		return fmt.Errorf("%w by an object of %s %s", errNameTaken, have.Kind, have.Name)
+	if liveOwner != nil {
+		return fmt.Errorf("%w by an object of %s %s", errNameTaken, liveOwner.Kind, liveOwner.Name)
 	}
 
-	l := live.GetLabels()
-	if l[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
-		l[v1alpha1.LabelInstance] == want.GetLabels()[v1alpha1.LabelInstance] {
+	labels := live.GetLabels()
+	if labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy &&
+		labels[v1alpha1.LabelInstance] == want.GetLabels()[v1alpha1.LabelInstance] {
 		return nil
 	}
 
@@ -115,13 +116,13 @@ func checkSameOwner(want, live client.Object) error {
 // isUpToDate reports whether an apply would change nothing. An object can differ permanently from what
 // was applied, because admission has changed it or a user has extended one of its lists. Such an object
 // is applied once after each of its changes.
-func (s *Client) isUpToDate(want *unstructured.Unstructured, live client.Object) bool {
+func (c *Client) isUpToDate(want *unstructured.Unstructured, live client.Object) bool {
 	// The digest also detects fields that were removed from the spec.
 	if live.GetAnnotations()[v1alpha1.AnnotationApplied] != want.GetAnnotations()[v1alpha1.AnnotationApplied] {
 		return false
 	}
 
-	if version, ok := s.appliedVersions.Load(live.GetUID()); ok && version == live.GetResourceVersion() {
+	if version, ok := c.versionsThatStillDiffered.Load(live.GetUID()); ok && version == live.GetResourceVersion() {
 		return true
 	}
 
@@ -145,33 +146,36 @@ func hasAllFields(want *unstructured.Unstructured, live runtime.Object) bool {
 	return true
 }
 
-// isSubset reports whether the JSON value have contains want. Objects may have additional members, such as defaults.
-// Selectors and lists may not, because one more label or rule changes their meaning.
+// isSubset reports whether every part of the first JSON value is also in the second. The second value's objects may
+// have additional members, such as defaults. Its selectors and lists must match exactly, because one more label or rule
+// changes their meaning.
 func isSubset(want, have any) bool {
-	switch w := want.(type) {
+	switch wanted := want.(type) {
 	case nil:
 		return true
 	case map[string]any:
-		h, _ := have.(map[string]any)
-		for name, value := range w {
-			if !isSubset(value, h[name]) || (name == "selector" && !isSubset(h[name], value)) {
+		actual, _ := have.(map[string]any)
+		for name, value := range wanted {
+			if !isSubset(value, actual[name]) || (name == "selector" && !isSubset(actual[name], value)) {
 				return false
 			}
 		}
 
 		return true
 	case []any:
-		h, _ := have.([]any)
-		return slices.EqualFunc(w, h, isSubset)
+		actual, _ := have.([]any)
+		return slices.EqualFunc(wanted, actual, isSubset)
 	}
 
 	return want == have
 }
 
-// WriteMetadata patches the labels and annotations that differ between before and after, if the object has not changed
-// since it was read. If the resource is paused or the patch fails, after gets its old metadata back. A failure other
-// than a conflict or a missing object becomes a problem in the scope; it does not block the creation of pods.
-func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string, before, after client.Object) {
+// WriteMetadata stores changed labels and annotations. before is the object as it was read, and after is the changed
+// copy. The patch fails if the object has changed in the meantime.
+//
+// If the resource is paused or the patch fails, the copy is reset to the old labels and annotations. An unexpected
+// error is added to the scope as a problem, which does not block the creation of pods.
+func (c *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string, before, after client.Object) {
 	if equality.Semantic.DeepEqual(before.GetLabels(), after.GetLabels()) &&
 		equality.Semantic.DeepEqual(before.GetAnnotations(), after.GetAnnotations()) {
 		return
@@ -181,7 +185,7 @@ func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string
 	if !sc.Paused {
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 
-		err = s.Patch(ctx, after, patch, client.FieldOwner(FieldManager))
+		err = c.Patch(ctx, after, patch, client.FieldOwner(FieldManager))
 		if err == nil {
 			return
 		}
@@ -202,19 +206,21 @@ func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string
 
 // ApplyOrRefuse applies an object that pods need. If another owner has an object of that name, it records a problem
 // that blocks the creation of pods, and returns nil.
-func (s *Client) ApplyOrRefuse(ctx context.Context, sc *scope.Scope, obj client.Object) error {
-	return s.ApplyOrReport(ctx, sc, obj, true)
+func (c *Client) ApplyOrRefuse(ctx context.Context, sc *scope.Scope, obj client.Object) error {
+	const podsNeedIt = true
+
+	return c.ApplyOrReport(ctx, sc, obj, podsNeedIt)
 }
 
 // ApplyOrReport applies an object. If another owner has an object of that name, it records a problem and returns nil.
-// That problem blocks the creation of pods only if needed is true.
-func (s *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.Object, needed bool) error {
-	_, err := s.applyChanges(ctx, obj)
+// That problem blocks the creation of pods only if podsNeedIt is true.
+func (c *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.Object, podsNeedIt bool) error {
+	_, err := c.applyChanges(ctx, obj)
 	if !errors.Is(err, errNameTaken) {
 		return err
 	}
 
-	sc.Fatal = sc.Fatal || needed
+	sc.Fatal = sc.Fatal || podsNeedIt
 	sc.AddProblem(scope.Problem{
 		Reason:  v1alpha1.ReasonNameTaken,
 		Message: err.Error() + ". Delete that object, or choose another name",
@@ -225,8 +231,8 @@ func (s *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.
 }
 
 // ApplyIfOwned applies an object. It returns false, and changes nothing, if another owner has an object of that name.
-func (s *Client) ApplyIfOwned(ctx context.Context, obj client.Object) (bool, error) {
-	_, err := s.applyChanges(ctx, obj)
+func (c *Client) ApplyIfOwned(ctx context.Context, obj client.Object) (bool, error) {
+	_, err := c.applyChanges(ctx, obj)
 	if errors.Is(err, errNameTaken) {
 		return false, nil
 	}

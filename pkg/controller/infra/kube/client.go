@@ -41,23 +41,23 @@ type Client struct {
 
 	// definitions is nil until Register has run.
 	definitions *definitions
-	// appliedVersions maps the UID of an object that still differed from the desired state right after an apply to its
-	// resourceVersion at that time.
-	appliedVersions sync.Map
+	// versionsThatStillDiffered maps the UID of an object that still differed from the desired state right after an
+	// apply to its resourceVersion at that time.
+	versionsThatStillDiffered sync.Map
 }
 
 // Read gets an object from the cache, or from the API server if the cache lacks it. The cache holds only objects with
 // the operator's label.
-func (s *Client) Read(ctx context.Context, key client.ObjectKey, obj client.Object) error {
-	err := s.Get(ctx, key, obj)
+func (c *Client) Read(ctx context.Context, key client.ObjectKey, obj client.Object) error {
+	err := c.Get(ctx, key, obj)
 	if apierrors.IsNotFound(err) {
-		return s.Live.Get(ctx, key, obj)
+		return c.Live.Get(ctx, key, obj)
 	}
 
 	return err
 }
 
-// Start watches for deleted pods until ctx is done. It implements manager.Runnable.
+// Start records how each deleted pod has ended, until ctx is done. It implements manager.Runnable.
 func (w endsWatcher) Start(ctx context.Context) error {
 	informer, err := w.cache.GetInformer(ctx, &corev1.Pod{})
 	if err != nil {
@@ -103,14 +103,14 @@ func IgnoreCanceled(ctx context.Context, err error) error {
 
 // Register adds the background work of the client to the manager: it records how pods ended, and compares the CRDs with
 // this build. Call it once, before the reconcilers are set up.
-func (s *Client) Register(mgr ctrl.Manager) error {
+func (c *Client) Register(mgr ctrl.Manager) error {
 	if err := mgr.GetFieldIndexer().IndexField(
-		context.Background(), &corev1.Pod{}, nodeNameField, nodeName,
+		context.Background(), &corev1.Pod{}, nodeNameField, indexPodByNode,
 	); err != nil {
 		return fmt.Errorf("index the pods by node: %w", err)
 	}
 
-	if err := mgr.Add(endsWatcher{cache: mgr.GetCache(), ends: s.Ends}); err != nil {
+	if err := mgr.Add(endsWatcher{cache: mgr.GetCache(), ends: c.Ends}); err != nil {
 		return err
 	}
 
@@ -119,27 +119,27 @@ func (s *Client) Register(mgr ctrl.Manager) error {
 		return err
 	}
 
-	s.definitions = newDefinitions(read)
+	c.definitions = newDefinitions(read)
 
-	return mgr.Add(s.definitions)
+	return mgr.Add(c.definitions)
 }
 
-// MissingFields returns the fields of a kind that the installed CRD lacks. It waits for the first comparison; known is
-// false if no comparison has succeeded.
-func (s *Client) MissingFields(ctx context.Context, kind string) (fields []string, known bool) {
-	return s.definitions.missingFields(ctx, kind)
+// MissingFields returns the fields of a kind that this build has and the installed CRD lacks. It waits until the CRDs
+// have been checked once. known is false if no check has succeeded.
+func (c *Client) MissingFields(ctx context.Context, kind string) (fields []string, known bool) {
+	return c.definitions.missingFields(ctx, kind)
 }
 
 // RecordPod stores, in an annotation of the PVC, which pod uses the volume.
-func (s *Client) RecordPod(ctx context.Context, claim *corev1.PersistentVolumeClaim, l workload.LastPod) error {
+func (c *Client) RecordPod(ctx context.Context, claim *corev1.PersistentVolumeClaim, lastPod workload.LastPod) error {
 	before := claim.DeepCopy()
-	if err := workload.SetLastPod(claim, l); err != nil {
+	if err := workload.SetLastPod(claim, lastPod); err != nil {
 		return fmt.Errorf("record the pod of PVC %s: %w", claim.Name, err)
 	}
 
 	// The patch is conditional on the resourceVersion, so that a stale read never overwrites a newer record.
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	if err := s.Patch(ctx, claim, patch, client.FieldOwner(FieldManager)); err != nil {
+	if err := c.Patch(ctx, claim, patch, client.FieldOwner(FieldManager)); err != nil {
 		return fmt.Errorf("record the pod of PVC %s: %w", claim.Name, err)
 	}
 

@@ -93,8 +93,8 @@ func (d *definitions) compareSchemas(ctx context.Context) {
 	d.missing = missing
 }
 
-// MissingByKind returns, for each of the operator's kinds in an OpenAPI v3 document, the fields of this
-// build that the document lacks.
+// MissingByKind compares the API server's OpenAPI v3 document with the CRDs of this build. It returns, by kind, the
+// fields that the API server does not know.
 func MissingByKind(text []byte) (map[string][]string, error) {
 	var doc struct {
 		Components struct {
@@ -123,7 +123,8 @@ func MissingByKind(text []byte) (map[string][]string, error) {
 	return out, nil
 }
 
-// missingFields implements Client.MissingFields. The receiver may be nil.
+// missingFields returns the fields of a kind that the installed CRD lacks. It waits until the CRDs have been checked
+// once. known is false if no check has succeeded, or if the receiver is nil.
 func (d *definitions) missingFields(ctx context.Context, kind string) (fields []string, known bool) {
 	if d == nil {
 		return nil, false

@@ -10,9 +10,9 @@ import (
 )
 
 // Event records a Kubernetes event. Call it after the write that it reports has succeeded, so that it is recorded once.
-func (s *Client) Event(obj client.Object, kind, reason, action, format string, args ...any) {
+func (c *Client) Event(obj client.Object, kind, reason, action, format string, args ...any) {
 	note := fmt.Sprintf(format, args...)
-	s.Recorder.Eventf(obj, nil, kind, reason, withNoteHash(action, note), "%s", note)
+	c.Recorder.Eventf(obj, nil, kind, reason, withNoteHash(action, note), "%s", note)
 }
 
 // withNoteHash appends a hash of the note to an action. The recorder merges events that differ only in their notes, and
@@ -25,8 +25,8 @@ func withNoteHash(action, note string) string {
 }
 
 // Events records the events that package events has derived from a change of status.
-func (s *Client) Events(obj client.Object, list []events.Event) {
+func (c *Client) Events(obj client.Object, list []events.Event) {
 	for _, e := range list {
-		s.Event(obj, e.Kind, e.Reason, "Reconcile", "%s", events.Shorten(e.Note))
+		c.Event(obj, e.Kind, e.Reason, "Reconcile", "%s", events.Shorten(e.Note))
 	}
 }

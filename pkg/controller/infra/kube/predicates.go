@@ -9,23 +9,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
 
-// specOrAnnotations passes changes of a resource's spec or annotations, and the start of its deletion. It drops status
-// updates, so that the operator's own writes do not trigger a pass.
-func specOrAnnotations() predicate.Predicate {
+// specOrAnnotationsChanged passes changes of a resource's spec or annotations, and the start of its deletion. It drops
+// status updates, so that the operator's own writes do not trigger a pass.
+func specOrAnnotationsChanged() predicate.Predicate {
 	return predicate.Or(
 		predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, deletionStarted(),
 	)
 }
 
+// deletionStarted returns a predicate that passes only those updates which mark an object for deletion.
 func deletionStarted() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return (e.ObjectOld.GetDeletionTimestamp() == nil) != (e.ObjectNew.GetDeletionTimestamp() == nil)
 	}}
 }
 
-// nodeHealth passes the creation and deletion of a node, and updates that change its workload.NodeView or
+// nodeHealthChanged passes the creation and deletion of a node, and updates that change its workload.NodeView or
 // start or end a drain.
-func nodeHealth() predicate.Predicate {
+func nodeHealthChanged() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return true },
 		DeleteFunc: func(event.DeleteEvent) bool { return true },

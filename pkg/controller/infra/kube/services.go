@@ -10,9 +10,9 @@ import (
 )
 
 // PodsBehind returns the names of the pods in a Service's EndpointSlices. It reads from the API server.
-func (s *Client) PodsBehind(ctx context.Context, namespace, service string) ([]string, error) {
+func (c *Client) PodsBehind(ctx context.Context, namespace, service string) ([]string, error) {
 	var list discoveryv1.EndpointSliceList
-	if err := s.Live.List(ctx, &list, client.InNamespace(namespace), client.MatchingLabels{
+	if err := c.Live.List(ctx, &list, client.InNamespace(namespace), client.MatchingLabels{
 		discoveryv1.LabelServiceName: service,
 	}); err != nil {
 		return nil, err
@@ -31,9 +31,9 @@ func (s *Client) PodsBehind(ctx context.Context, namespace, service string) ([]s
 }
 
 // ReadService reads a Service, from the cache if it is there.
-func (s *Client) ReadService(ctx context.Context, namespace, name string) (*corev1.Service, error) {
+func (c *Client) ReadService(ctx context.Context, namespace, name string) (*corev1.Service, error) {
 	service := &corev1.Service{}
-	err := s.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, service)
+	err := c.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, service)
 
 	return service, err
 }

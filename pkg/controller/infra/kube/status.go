@@ -11,34 +11,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// PatchStatus reads a server from the API server into the empty object fresh, and lets fill update the
-// status of a copy. If that changes it, PatchStatus writes it without a lock, and records the events. So
-// no change is written or reported twice.
-func (s *Client) PatchStatus(
+// PatchStatus updates the status of a group or an instance, and records events for the change. It starts from the API
+// server's version, not from the cached one, so that no change is written or reported twice.
+//
+// fresh is an empty object to read into. updateStatus edits a copy of it, and eventsFor returns the events for that
+// copy. Nothing is written if the status is unchanged, or if the resource was deleted or recreated.
+func (c *Client) PatchStatus(
 	ctx context.Context,
 	cached, fresh client.Object,
-	fill func(next server.View),
-	changes func(next server.View) []events.Event,
+	updateStatus func(next server.View),
+	eventsFor func(next server.View) []events.Event,
 ) error {
-	if err := s.Live.Get(ctx, client.ObjectKeyFromObject(cached), fresh); err != nil ||
+	if err := c.Live.Get(ctx, client.ObjectKeyFromObject(cached), fresh); err != nil ||
 		fresh.GetUID() != cached.GetUID() {
 		return client.IgnoreNotFound(err)
 	}
 
 	next := server.Of(fresh).Copy()
-	fill(next)
+	updateStatus(next)
 
 	if equality.Semantic.DeepEqual(fresh, next.Object()) {
 		return nil
 	}
 
-	if err := s.Status().Patch(
+	if err := c.Status().Patch(
 		ctx, next.Object(), client.MergeFrom(fresh), client.FieldOwner(FieldManager),
 	); err != nil {
 		return client.IgnoreNotFound(fmt.Errorf("write the status: %w", err))
 	}
 
-	s.Events(next.Object(), changes(next))
+	c.Events(next.Object(), eventsFor(next))
 
 	return nil
 }

@@ -40,7 +40,7 @@ type podHandler struct {
 	ends *workload.Ends
 }
 
-// Delete implements handler.EventHandler.
+// Delete records how a deleted pod has ended, and then queues the pod's owner. It implements handler.EventHandler.
 func (h podHandler) Delete(
 	ctx context.Context,
 	e event.DeleteEvent,
@@ -66,25 +66,25 @@ func controllerOptions() controller.Options {
 
 // Watch returns a controller builder with the watches that groups and instances have in common. The
 // caller adds its own and completes it.
-func (s *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, component string) *builder.Builder {
+func (c *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, component string) *builder.Builder {
 	owner := handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), kind, handler.OnlyControllerOwner())
 
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(name).
-		For(kind, builder.WithPredicates(specOrAnnotations())).
+		For(kind, builder.WithPredicates(specOrAnnotationsChanged())).
 		Owns(&corev1.Service{}).
 		Owns(&corev1.Secret{}).
 		Owns(&corev1.ConfigMap{}).
 		Owns(&corev1.ServiceAccount{}).
 		Owns(&rbacv1.Role{}).
 		Owns(&rbacv1.RoleBinding{}).
-		Watches(&corev1.Pod{}, podHandler{EventHandler: owner, ends: s.Ends}).
+		Watches(&corev1.Pod{}, podHandler{EventHandler: owner, ends: c.Ends}).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(mapByLabels(component))).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(mapByLabels(component))).
 		Watches(
 			&corev1.Node{},
-			handler.EnqueueRequestsFromMapFunc(s.mapNodeToResources(component)),
-			builder.WithPredicates(nodeHealth()),
+			handler.EnqueueRequestsFromMapFunc(c.mapNodeToResources(component)),
+			builder.WithPredicates(nodeHealthChanged()),
 		).
 		WithOptions(controllerOptions())
 }
@@ -106,7 +106,8 @@ func mapByLabels(component string) handler.MapFunc {
 // nodeNameField is the cache's index of pods by their node.
 const nodeNameField = "spec.nodeName"
 
-func nodeName(o client.Object) []string {
+// indexPodByNode returns a pod's key in the cache's index of pods by node.
+func indexPodByNode(o client.Object) []string {
 	if pod, ok := o.(*corev1.Pod); ok {
 		return []string{pod.Spec.NodeName}
 	}
@@ -116,10 +117,10 @@ func nodeName(o client.Object) []string {
 
 // mapNodeToResources maps a node to the resources that have a pod on it. A resource whose pod is already deleted is not
 // found; it polls the node instead.
-func (s *Client) mapNodeToResources(component string) handler.MapFunc {
+func (c *Client) mapNodeToResources(component string) handler.MapFunc {
 	return func(ctx context.Context, o client.Object) []reconcile.Request {
 		var pods corev1.PodList
-		if err := s.List(ctx, &pods, client.MatchingFields{nodeNameField: o.GetName()}, client.UnsafeDisableDeepCopy,
+		if err := c.List(ctx, &pods, client.MatchingFields{nodeNameField: o.GetName()}, client.UnsafeDisableDeepCopy,
 			client.MatchingLabels{
 				v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 				v1alpha1.LabelComponent: component,

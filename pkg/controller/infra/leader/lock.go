@@ -58,12 +58,14 @@ func NewLock(stored resourcelock.Interface, clk clock.WithDelayedExecution, log 
 	return l
 }
 
-// Get implements resourcelock.Interface.
+// Get reads the leader Lease. If this process has been the leader and the Lease now names another holder, it marks the
+// lock as taken over. It implements resourcelock.Interface.
 func (l *Lock) Get(ctx context.Context) (record *resourcelock.LeaderElectionRecord, raw []byte, err error) {
 	l.callWithTimeout(ctx, &l.slowRead, func(ctx context.Context) { record, raw, err = l.Interface.Get(ctx) })
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
+	// heldCtx is set once this process has held the lock.
 	if err == nil && l.heldCtx != nil && record.HolderIdentity != l.Identity() {
 		l.markTakenOver()
 	}
@@ -123,9 +125,10 @@ func (l *Lock) callWithTimeout(ctx context.Context, wasSlow *bool, request func(
 	*wasSlow = l.clock.Since(began) > shortTimeout/2
 }
 
-// holdUntil records a renewal: no other controller can lead before until. It extends the life of heldCtx, or creates a
-// new context if the previous one has already expired.
-func (l *Lock) holdUntil(until time.Time) {
+// holdUntil records a renewal of the leader Lease: no other controller can lead before the deadline. The leader's work
+// runs under heldCtx, which a timer cancels at the deadline. If the previous timer has already fired, a new context
+// replaces the canceled one.
+func (l *Lock) holdUntil(deadline time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -133,15 +136,16 @@ func (l *Lock) holdUntil(until time.Time) {
 		l.heldCtx, l.cancelHeld = context.WithCancel(l.notTakenOver)
 	}
 
-	end := l.cancelHeld
-	l.heldUntil = until
-	l.expiry = l.clock.AfterFunc(until.Sub(l.clock.Now()), func() {
-		end()
-		l.log.Info("the leader Lease was not renewed in time: only failovers go on until the next renewal")
+	cancelHeld := l.cancelHeld
+	l.heldUntil = deadline
+	l.expiry = l.clock.AfterFunc(deadline.Sub(l.clock.Now()), func() {
+		cancelHeld()
+		l.log.Info("the leader Lease was not renewed in time: only failovers go on deadline the next renewal")
 	})
 }
 
-// heldContext returns a context that is canceled when another controller may lead, or nil if that is already so.
+// heldContext returns a context that lives as long as this process is certainly the only leader. It returns nil if the
+// last renewal has already run out.
 func (l *Lock) heldContext() context.Context {
 	l.mu.Lock()
 	defer l.mu.Unlock()

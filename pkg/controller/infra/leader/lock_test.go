@@ -15,18 +15,18 @@ import (
 
 type record = resourcelock.LeaderElectionRecord
 
-// stored is the lock on an API server whose writes take that long, in virtual time.
-type stored struct {
+// slowStoredLock is the lock on an API server whose writes take that long, in virtual time.
+type slowStoredLock struct {
 	resourcelock.Interface
 	record record
 	takes  time.Duration
 }
 
-func (s *stored) Identity() string { return "me" }
+func (s *slowStoredLock) Identity() string { return "me" }
 
-func (s *stored) Get(context.Context) (*record, []byte, error) { return &s.record, nil, nil }
+func (s *slowStoredLock) Get(context.Context) (*record, []byte, error) { return &s.record, nil, nil }
 
-func (s *stored) Update(ctx context.Context, r record) error {
+func (s *slowStoredLock) Update(ctx context.Context, r record) error {
 	select {
 	case <-ctx.Done():
 	case <-time.After(s.takes):
@@ -36,10 +36,10 @@ func (s *stored) Update(ctx context.Context, r record) error {
 	return ctx.Err()
 }
 
-func withLock(t *testing.T, test func(t *testing.T, s *stored, l *Lock, renew func() error)) {
+func withLock(t *testing.T, test func(t *testing.T, s *slowStoredLock, l *Lock, renew func() error)) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := &stored{}
+		s := &slowStoredLock{}
 		l := NewLock(s, clock.RealClock{}, logr.Discard())
 		test(t, s, l, func() error {
 			return l.Update(t.Context(), record{HolderIdentity: "me", LeaseDurationSeconds: 127})
@@ -48,7 +48,7 @@ func withLock(t *testing.T, test func(t *testing.T, s *stored, l *Lock, renew fu
 }
 
 func TestWorkEndsBeforeAnotherControllerCanLead(t *testing.T) {
-	withLock(t, func(t *testing.T, s *stored, l *Lock, renew func() error) {
+	withLock(t, func(t *testing.T, s *slowStoredLock, l *Lock, renew func() error) {
 		passes := 0
 
 		r := OnlyWhileLeading(reconcile.Func(func(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
@@ -79,7 +79,7 @@ func TestWorkEndsBeforeAnotherControllerCanLead(t *testing.T) {
 }
 
 func TestOnlyRequestsAfterASlowOneGetMoreTime(t *testing.T) {
-	withLock(t, func(t *testing.T, s *stored, l *Lock, renew func() error) {
+	withLock(t, func(t *testing.T, s *slowStoredLock, l *Lock, renew func() error) {
 		for i, step := range []struct {
 			seconds      int
 			stored, held bool
@@ -99,7 +99,7 @@ func TestOnlyRequestsAfterASlowOneGetMoreTime(t *testing.T) {
 }
 
 func TestALeaderThatSeesAnotherHolderEndsAndLeavesItTheLock(t *testing.T) {
-	withLock(t, func(t *testing.T, s *stored, l *Lock, renew func() error) {
+	withLock(t, func(t *testing.T, s *slowStoredLock, l *Lock, renew func() error) {
 		s.record.HolderIdentity = "earlier"
 
 		_, _, _ = l.Get(t.Context())
@@ -122,7 +122,7 @@ func TestALeaderThatSeesAnotherHolderEndsAndLeavesItTheLock(t *testing.T) {
 
 // After a lost answer, client-go sends the same record again. Candidates count only from a record that differs.
 func TestARepeatedRenewalStoresItsOwnTime(t *testing.T) {
-	withLock(t, func(t *testing.T, s *stored, _ *Lock, renew func() error) {
+	withLock(t, func(t *testing.T, s *slowStoredLock, _ *Lock, renew func() error) {
 		s.takes = 2 * time.Second
 		renew()
 

@@ -48,26 +48,26 @@ func (w *Watcher) wakeOverdue(ctx context.Context) {
 	}
 }
 
-// takeOverdueGroups returns the groups whose Lease is overdue and must be read now. It notes the time, so that a Lease
-// is read at most once in readInterval. limits has the time after which each group's renewal is overdue. pause is the
-// time until the next call.
-func (w *Watcher) takeOverdueGroups(limits map[ag.Key]time.Duration) (due []ag.Key, pause time.Duration) {
+// takeOverdueGroups returns the groups whose Lease was not renewed in time and must be read now, and the pause until
+// the next call. overdueAfter says for each group how long its Lease may stay unchanged. The returned groups are marked
+// as read, so that each Lease is read at most once in readInterval.
+func (w *Watcher) takeOverdueGroups(overdueAfter map[ag.Key]time.Duration) (due []ag.Key, pause time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	now := w.clock.Now()
 	pause = longestPause
-	for key, limit := range limits {
-		known := w.leases[key]
-		if known == nil {
+	for key, limit := range overdueAfter {
+		state := w.leases[key]
+		if state == nil {
 			continue
 		}
 
-		left := limit - now.Sub(known.changedAt)
-		pause = min(pause, left)
-		if left <= 0 && now.Sub(known.readAt) >= readInterval {
-			known.overdue = known.last
-			known.readAt = now
+		untilOverdue := limit - now.Sub(state.changedAt)
+		pause = min(pause, untilOverdue)
+		if untilOverdue <= 0 && now.Sub(state.readAt) >= readInterval {
+			state.recordWhenOverdue = state.newestRecord
+			state.readAt = now
 			due = append(due, key)
 		}
 	}
@@ -75,8 +75,9 @@ func (w *Watcher) takeOverdueGroups(limits map[ag.Key]time.Duration) (due []ag.K
 	return due, max(pause, shortestPause)
 }
 
-// confirmOverdue reads an overdue Lease, and wakes its group unless the watch has only missed renewals. A read that
-// fails wakes no group: while the API server is unavailable, every Lease is overdue, and no pass could act.
+// confirmOverdue checks a Lease that looks overdue by reading it from the API server. If the Lease was in fact renewed,
+// the watch is only late. Otherwise the group is woken for a pass. A failed read wakes no group: while the API server
+// is down, every Lease looks overdue, and no pass could act.
 func (w *Watcher) confirmOverdue(ctx context.Context, key ag.Key) error {
 	unchangedFor := w.unchangedFor(key)
 	name := client.ObjectKey{Namespace: key.Namespace, Name: v1alpha1.LeaseName(key.Name)}
@@ -97,6 +98,7 @@ func (w *Watcher) confirmOverdue(ctx context.Context, key ag.Key) error {
 	return nil
 }
 
+// unchangedFor returns the time since a group's Lease was last seen to change, or 0 for an unknown group.
 func (w *Watcher) unchangedFor(key ag.Key) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -108,7 +110,8 @@ func (w *Watcher) unchangedFor(key ag.Key) time.Duration {
 	return 0
 }
 
-// wasOnlyRenewed reports whether a Lease differs from the one that was overdue, and only by renewals.
+// wasOnlyRenewed reports whether a group's Lease has been renewed since it was found overdue, and nothing else in it
+// has changed.
 func (w *Watcher) wasOnlyRenewed(key ag.Key, live *coordinationv1.Lease) bool {
 	record, _ := kubestore.Decode(live, "")
 	w.mu.Lock()
@@ -116,6 +119,6 @@ func (w *Watcher) wasOnlyRenewed(key ag.Key, live *coordinationv1.Lease) bool {
 	l := w.leases[key]
 
 	return l != nil &&
-		kubestore.DiffersOnlyByRenewals(l.overdue, record) &&
-		record.RenewalStamp != l.overdue.RenewalStamp
+		kubestore.DiffersOnlyByRenewals(l.recordWhenOverdue, record) &&
+		record.RenewalStamp != l.recordWhenOverdue.RenewalStamp
 }

@@ -49,9 +49,9 @@ const (
 // reads the Leases that are not being renewed, as the passes do in the leader. The leader reads those of
 // the groups that get no passes.
 type Watcher struct {
-	cache   cache.Cache
-	witness Witness
-	clock   clock.Clock
+	cache  cache.Cache
+	engine Witness
+	clock  clock.Clock
 	// elected is closed when this process becomes the leader.
 	elected <-chan struct{}
 	alarm   Alarm
@@ -63,8 +63,8 @@ type Watcher struct {
 // lease is what the Watcher knows of one Lease.
 type lease struct {
 	decoder kubestore.Decoder
-	// last is the newest record, and overdue the one that was the newest at the time readAt.
-	last, overdue ag.Authority
+	// newestRecord is the newest record, and overdue the one that was the newest at the time readAt.
+	newestRecord, recordWhenOverdue ag.Authority
 	// changedAt is when it was last seen to change, and readAt when the leader last read it because a
 	// renewal was overdue.
 	changedAt, readAt time.Time
@@ -72,13 +72,15 @@ type lease struct {
 
 // New returns a Watcher, which does nothing until Start is called.
 func New(c cache.Cache, w Witness, clk clock.Clock, elected <-chan struct{}, alarm Alarm) *Watcher {
-	return &Watcher{cache: c, witness: w, clock: clk, elected: elected, alarm: alarm, leases: map[ag.Key]*lease{}}
+	return &Watcher{cache: c, engine: w, clock: clk, elected: elected, alarm: alarm, leases: map[ag.Key]*lease{}}
 }
 
 // NeedLeaderElection implements manager.LeaderElectionRunnable.
 func (*Watcher) NeedLeaderElection() bool { return false }
 
-// Start watches the Leases until ctx is done. It implements manager.Runnable.
+// Start passes all changes of the groups' Leases to the engine, until ctx is done. Before this process is the leader,
+// it also reads the Leases that are not being renewed. As the leader, it wakes idle groups whose Lease is overdue. It
+// implements manager.Runnable.
 func (w *Watcher) Start(ctx context.Context) error {
 	informer, err := w.cache.GetInformer(ctx, &coordinationv1.Lease{})
 	if err != nil {
@@ -144,8 +146,8 @@ func (w *Watcher) recordLease(o any) {
 		return // an invalid record proves nothing
 	}
 
-	w.witness.NoteLeaseEvent(record)
-	known.last = record
+	w.engine.NoteLeaseEvent(record)
+	known.newestRecord = record
 	known.changedAt = w.clock.Now()
 	w.leases[key] = known
 }
@@ -171,7 +173,7 @@ func (w *Watcher) forgetLease(o any) {
 	w.mu.Unlock()
 	// If the group still exists, forgetting it only restarts the engine's timers, which is safe.
 	if record, why := kubestore.Decode(object, ""); why == "" {
-		w.witness.Forget(record.AGUID)
+		w.engine.Forget(record.AGUID)
 	}
 }
 
@@ -202,7 +204,7 @@ func (w *Watcher) readUntilElected(ctx context.Context) {
 		case <-w.clock.After(readInterval):
 		}
 
-		readAll(ctx, w.unrenewedGroups(), w.witness.ReadRecord)
+		readAll(ctx, w.unrenewedGroups(), w.engine.ReadRecord)
 	}
 }
 

@@ -17,23 +17,23 @@ import (
 
 // Metrics holds the operator's collectors. A process has one.
 type Metrics struct {
-	phase     *ownedGauge
-	primary   *ownedGauge
-	ready     *prometheus.GaugeVec
-	safe      *prometheus.GaugeVec
-	blocked   *prometheus.GaugeVec
-	condition *ownedGauge
-	instance  *ownedGauge
-	failovers *prometheus.CounterVec
-	changed   *ownedGauge
-	pass      *prometheus.HistogramVec
-	action    *prometheus.HistogramVec
-	backups   *prometheus.GaugeVec
-	tested    *prometheus.GaugeVec
-	period    *prometheus.GaugeVec
-	expiries  *ownedGauge
-	unchecked *ownedGauge
-	fleet     fleet
+	phase             *ownedGauge
+	primary           *ownedGauge
+	readyReplicas     *prometheus.GaugeVec
+	safeTargets       *prometheus.GaugeVec
+	failoverBlocked   *prometheus.GaugeVec
+	condition         *ownedGauge
+	instanceCondition *ownedGauge
+	roleChanges       *prometheus.CounterVec
+	roleChangeTimes   *ownedGauge
+	passDuration      *prometheus.HistogramVec
+	actionDuration    *prometheus.HistogramVec
+	backupsFailing    *prometheus.GaugeVec
+	restoreTestTimes  *prometheus.GaugeVec
+	restoreTestPeriod *prometheus.GaugeVec
+	expiries          *ownedGauge
+	unchecked         *ownedGauge
+	fleet             fleet
 
 	mu             sync.Mutex
 	lastRoleChange map[types.NamespacedName]time.Time
@@ -51,45 +51,45 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 	m := &Metrics{
 		phase: newOwnedGauge(gauge("group_phase", "1 for the current phase of the availability group.",
 			with("phase"))),
-		primary: newOwnedGauge(gauge("group_primary", "1 for the replica that is the primary.", with("replica"))),
-		ready:   gauge("group_ready_replicas", "Replicas whose pod is ready.", group),
-		safe:    gauge("group_safe_targets", "Replicas that can be promoted now without data loss.", group),
-		blocked: gauge("group_failover_blocked", "1 while clients cannot write and no replica can be promoted.",
+		primary:       newOwnedGauge(gauge("group_primary", "1 for the replica that is the primary.", with("replica"))),
+		readyReplicas: gauge("group_ready_replicas", "Replicas whose pod is ready.", group),
+		safeTargets:   gauge("group_safe_targets", "Replicas that can be promoted now without data loss.", group),
+		failoverBlocked: gauge("group_failover_blocked", "1 while clients cannot write and no replica can be promoted.",
 			group),
 		condition: newOwnedGauge(gauge("group_condition",
 			"1 for a condition of the availability group that is True, 0 for one that is False; "+
 				"absent if it is unknown.", with("condition", "reason"))),
-		instance: newOwnedGauge(gauge("instance_condition",
+		instanceCondition: newOwnedGauge(gauge("instance_condition",
 			"1 for a condition of the standalone instance that is True, 0 for one that is False; "+
 				"absent if it is unknown.",
 			[]string{"namespace", "name", "condition", "reason"})),
-		backups: gauge("backups_failing",
+		backupsFailing: gauge("backups_failing",
 			"1 while the backups that the operator must take fail or cannot be checked, otherwise 0; "+
 				"absent if it takes none.",
 			[]string{"namespace", "name", "kind"}),
-		tested: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		restoreTestTimes: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "mssql_restore_test_timestamp_seconds",
 			Help: "When the newest restore test with this result ended.",
 		}, []string{
 			"namespace", "name", "kind", "result",
 		}),
-		period: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		restoreTestPeriod: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "mssql_restore_test_period_seconds",
 			Help: "Longest time between two scheduled restore tests; absent without a schedule.",
 		},
 			[]string{"namespace", "name", "kind"}),
-		failovers: prometheus.NewCounterVec(prometheus.CounterOpts{
+		roleChanges: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "role_changes_total",
 			Help: "Role changes seen by this process, by kind and result.",
 		}, with("kind", "result")),
-		changed: newOwnedGauge(gauge("role_change_timestamp_seconds",
+		roleChangeTimes: newOwnedGauge(gauge("role_change_timestamp_seconds",
 			"When the newest role change of this kind and result ended, as a Unix time.", with("kind", "result"))),
-		pass: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		passDuration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    prefix + "pass_duration_seconds",
 			Help:    "Duration of one reconciliation of an availability group.",
 			Buckets: prometheus.ExponentialBuckets(0.01, 2, 12),
 		}, group),
-		action: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		actionDuration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    prefix + "action_duration_seconds",
 			Help:    "Duration of one action on a server, by kind and result.",
 			Buckets: prometheus.ExponentialBuckets(0.01, 2, 12),
@@ -102,8 +102,10 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 		fleet:          newFleet(prefix),
 		lastRoleChange: map[types.NamespacedName]time.Time{},
 	}
-	for _, c := range append(m.fleet.collectors(), m.phase, m.primary, m.ready, m.safe, m.blocked, m.condition,
-		m.instance, m.backups, m.tested, m.period, m.expiries, m.unchecked, m.failovers, m.changed, m.pass, m.action) {
+	for _, c := range append(m.fleet.collectors(), m.phase, m.primary, m.readyReplicas, m.safeTargets,
+		m.failoverBlocked, m.condition,
+		m.instanceCondition, m.backupsFailing, m.restoreTestTimes, m.restoreTestPeriod, m.expiries, m.unchecked,
+		m.roleChanges, m.roleChangeTimes, m.passDuration, m.actionDuration) {
 		if err := registry.Register(c); err != nil {
 			return nil, err
 		}
@@ -136,19 +138,19 @@ func (m *Metrics) Observe(pass Pass) {
 		m.primary.setSeries(pass.Group, series{labels: []string{pass.Status.PrimaryReplica}, value: 1})
 	}
 
-	m.ready.WithLabelValues(ns, name).Set(float64(pass.Ready))
-	m.safe.WithLabelValues(ns, name).Set(float64(pass.SafeTargets))
+	m.readyReplicas.WithLabelValues(ns, name).Set(float64(pass.Ready))
+	m.safeTargets.WithLabelValues(ns, name).Set(float64(pass.SafeTargets))
 
 	blocked := 0.0
 	if meta.IsStatusConditionTrue(pass.Status.Conditions, v1alpha1.ConditionFailoverBlocked) {
 		blocked = 1
 	}
 
-	m.blocked.WithLabelValues(ns, name).Set(blocked)
+	m.failoverBlocked.WithLabelValues(ns, name).Set(blocked)
 	m.condition.setSeries(pass.Group, conditionSeries(pass.Status.Conditions)...)
 	m.ObserveCertificates(pass.Group, pass.Status.Certificates)
 	m.ObserveIntegrity(pass.Group, pass.Status.Integrity)
-	m.pass.WithLabelValues(ns, name).Observe(pass.Took.Seconds())
+	m.passDuration.WithLabelValues(ns, name).Observe(pass.Took.Seconds())
 
 	if pass.Report == nil {
 		return
@@ -162,7 +164,7 @@ func (m *Metrics) Observe(pass Pass) {
 			result = "failed"
 		}
 
-		m.action.WithLabelValues(actionName(outcome.Action), result).Observe(outcome.Took.Seconds())
+		m.actionDuration.WithLabelValues(actionName(outcome.Action), result).Observe(outcome.Took.Seconds())
 	}
 }
 
@@ -189,11 +191,12 @@ func (m *Metrics) ObserveInstance(key types.NamespacedName, conditions []metav1.
 		return
 	}
 
-	m.instance.setSeries(key, conditionSeries(conditions)...)
+	m.instanceCondition.setSeries(key, conditionSeries(conditions)...)
 }
 
-// countRoleChanges increments the counters for the history entries that are new since the last call. The first call for
-// a group only notes the existing entries.
+// countRoleChanges updates a group's metrics for failovers and switchovers from its history. It counts the entries that
+// have completed since the last call. The first call for a group counts nothing, because those entries are from before
+// this process watched the group.
 func (m *Metrics) countRoleChanges(key types.NamespacedName, history []ag.RoleChange) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -206,7 +209,7 @@ func (m *Metrics) countRoleChanges(key types.NamespacedName, history []ag.RoleCh
 		}
 
 		if known && change.CompletedAt.After(last) {
-			m.failovers.WithLabelValues(key.Namespace, key.Name, change.Kind, change.Result).Inc()
+			m.roleChanges.WithLabelValues(key.Namespace, key.Name, change.Kind, change.Result).Inc()
 		}
 	}
 
@@ -214,7 +217,7 @@ func (m *Metrics) countRoleChanges(key types.NamespacedName, history []ag.RoleCh
 		m.startCounters(key)
 	}
 
-	m.changed.setSeries(key, newestChanges(history)...)
+	m.roleChangeTimes.setSeries(key, newestChanges(history)...)
 	m.lastRoleChange[key] = newest
 }
 
@@ -224,14 +227,14 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 		return
 	}
 
-	for _, v := range []*ownedGauge{m.phase, m.primary, m.condition, m.changed, m.unchecked} {
+	for _, v := range []*ownedGauge{m.phase, m.primary, m.condition, m.roleChangeTimes, m.unchecked} {
 		v.setSeries(key)
 	}
 
-	m.failovers.DeletePartialMatch(prometheus.Labels{"namespace": key.Namespace, "group": key.Name})
+	m.roleChanges.DeletePartialMatch(prometheus.Labels{"namespace": key.Namespace, "group": key.Name})
 
 	for _, v := range []*prometheus.MetricVec{
-		m.ready.MetricVec, m.safe.MetricVec, m.blocked.MetricVec, m.pass.MetricVec,
+		m.readyReplicas.MetricVec, m.safeTargets.MetricVec, m.failoverBlocked.MetricVec, m.passDuration.MetricVec,
 	} {
 		v.DeleteLabelValues(key.Namespace, key.Name)
 	}

@@ -36,14 +36,14 @@ func (m *Metrics) ObserveRestoreTests(
 	for _, result := range []v1alpha1.RestoreTestOutcome{
 		v1alpha1.RestoreTestSucceeded, v1alpha1.RestoreTestFailed, v1alpha1.RestoreTestSkipped,
 	} {
-		setOrDelete(m.tested, ended[result], key.Namespace, key.Name, kind, string(result))
+		setOrDelete(m.restoreTestTimes, ended[result], key.Namespace, key.Name, kind, string(result))
 	}
 
-	setOrDelete(m.period, period.Seconds(), key.Namespace, key.Name, kind)
+	setOrDelete(m.restoreTestPeriod, period.Seconds(), key.Namespace, key.Name, kind)
 }
 
-// ObserveIntegrity updates the metric for the unchecked databases of a group or an instance. nil removes it. The empty
-// name stands for those that are unknown.
+// ObserveIntegrity sets one series for each database whose integrity has not been checked recently. If the status
+// cannot name those databases, it adds a series with an empty name. A nil status removes all series.
 func (m *Metrics) ObserveIntegrity(key types.NamespacedName, status *v1alpha1.IntegrityStatus) {
 	if m == nil {
 		return
@@ -61,6 +61,7 @@ func (m *Metrics) ObserveIntegrity(key types.NamespacedName, status *v1alpha1.In
 	m.unchecked.setSeries(key, all...)
 }
 
+// setOrDelete sets a series of the gauge, or deletes the series if the value is 0.
 func setOrDelete(gauge *prometheus.GaugeVec, value float64, labels ...string) {
 	if value == 0 {
 		gauge.DeleteLabelValues(labels...)

@@ -8,10 +8,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// startCounters exports 0 for a group's role changes. Prometheus sees no increase in a series that begins with 1.
+// startCounters creates a group's counters of role changes with the value 0. Otherwise the first role change would
+// create its counter at 1, and Prometheus would see no increase.
 func (m *Metrics) startCounters(key types.NamespacedName) {
 	for _, kind := range []string{ag.ChangePlanned, ag.ChangeAutomatic, ag.ChangeManual, ag.ChangeForced} {
-		m.failovers.WithLabelValues(key.Namespace, key.Name, kind, ag.ChangeDone)
+		m.roleChanges.WithLabelValues(key.Namespace, key.Name, kind, ag.ChangeDone)
 	}
 }
 

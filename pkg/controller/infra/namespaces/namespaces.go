@@ -48,9 +48,11 @@ func (w Watch) Served(ctx context.Context) []string {
 
 var errNoRights = errors.New("the operator may not list availability groups there")
 
-// WaitForChange blocks until the usable namespaces differ from served, and returns true. It returns false when
-// ctx is done. Two consecutive checks must agree, because an API server that has just started can refuse
-// what it allows a moment later.
+// WaitForChange polls until the operator gains or loses its rights in a watched namespace, and returns true. served
+// lists the namespaces in which it has them now. It returns false when ctx is done.
+//
+// A change must show in two polls in a row, because an API server that has just started can refuse what it allows a
+// moment later. Each poll also removes the finalizers that would block the deletion of an unusable namespace.
 func (w Watch) WaitForChange(ctx context.Context, served []string) bool {
 	differed := false
 
@@ -74,15 +76,15 @@ func (w Watch) WaitForChange(ctx context.Context, served []string) bool {
 	}) == nil
 }
 
-// usableNamespaces returns the namespaces in which the operator may list groups. If the API server gives no clear
-// result for a namespace, it counts as usable only if it is in previous.
-func (w Watch) usableNamespaces(ctx context.Context, previous []string) []string {
+// usableNamespaces returns the watched namespaces in which the operator may list groups. After an error other than
+// Forbidden, a namespace keeps its earlier state, which usableBefore gives.
+func (w Watch) usableNamespaces(ctx context.Context, usableBefore []string) []string {
 	return slices.DeleteFunc(slices.Clone(w.Names), func(name string) bool {
 		err := w.Client.List(
 			ctx, newMetadataList("SQLServerAvailabilityGroup"), client.InNamespace(name), client.Limit(1),
 		)
 
-		return apierrors.IsForbidden(err) || (err != nil && !slices.Contains(previous, name))
+		return apierrors.IsForbidden(err) || (err != nil && !slices.Contains(usableBefore, name))
 	})
 }
 
@@ -102,6 +104,7 @@ func (w Watch) removeFinalizers(ctx context.Context, name string) error {
 	)
 }
 
+// removeFinalizersOfKind removes a finalizer from all objects of one kind in the namespace that are being deleted.
 func (w Watch) removeFinalizersOfKind(ctx context.Context, namespace, kind, finalizer string) error {
 	all := newMetadataList(kind)
 	if err := w.Client.List(ctx, all, client.InNamespace(namespace)); err != nil {

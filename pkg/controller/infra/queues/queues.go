@@ -13,7 +13,7 @@ import (
 // The controllers of a process ask for their queues within gatherFor, and the queues' timers start within startFor.
 const gatherFor, startFor = 50 * time.Millisecond, 10 * time.Millisecond
 
-var queuesStart = sync.OnceValue(func() time.Time { return time.Now().Add(gatherFor) })
+var commonStartTime = sync.OnceValue(func() time.Time { return time.Now().Add(gatherFor) })
 
 // New returns the usual work queue of controller-runtime. It sleeps briefly, so that the queues of all controllers are
 // created at the same moment. Each queue updates its metrics twice a second, and timers that fire at different moments
@@ -22,9 +22,9 @@ func New(
 	name string,
 	limiter workqueue.TypedRateLimiter[reconcile.Request],
 ) workqueue.TypedRateLimitingInterface[reconcile.Request] {
-	time.Sleep(time.Until(queuesStart()))
+	time.Sleep(time.Until(commonStartTime()))
 	q := priorityqueue.New(name, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = limiter })
-	time.Sleep(time.Until(queuesStart().Add(startFor))) // the caller's work would delay the other timers
+	time.Sleep(time.Until(commonStartTime().Add(startFor))) // the caller's work would delay the other timers
 
 	return q
 }

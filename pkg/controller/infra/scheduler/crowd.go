@@ -12,52 +12,51 @@ const maxStatusDeferral = 5 * time.Second
 
 // outage is a group that has lost its primary.
 type outage struct {
-	// since is when it was lost, or when its status was last written.
-	since time.Time
-	// reported is true once a status was written during the promotion.
-	reported bool
+	// deferredSince is when it was lost, or when its status was last written.
+	deferredSince time.Time
+	// promotionReported is true once a status was written during the promotion.
+	promotionReported bool
 }
 
-// DefersStatus reports whether a pass must leave the write of the group's status to a later pass.
+// DefersStatus reports whether a pass must skip writing the group's status, to spare the API server. That happens only
+// while many groups fail over at once, as after the loss of a zone.
 //
-// When a zone is lost, the API server is the bottleneck, and status writes are its largest cost. So while more than
-// maxActiveTurns groups have lost their primaries, each writes its status only once its server is being promoted, when
-// it must wait anyway, or after maxStatusDeferral. A switchover, a block and the end of a failover are never deferred,
-// nor is the engine's memory.
-func (p *Scheduler) DefersStatus(key ag.Key, report *agops.Report, now time.Time) bool {
-	if p == nil {
+// Such a group writes its status when its promotion begins, because it must then wait anyway, and otherwise once in
+// maxStatusDeferral. A switchover, a block, the end of a failover and the engine's memory are never deferred.
+func (s *Scheduler) DefersStatus(key ag.Key, report *agops.Report, now time.Time) bool {
+	if s == nil {
 		return false
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
 	if report == nil || !isFailingOver(report) {
-		delete(p.outages, key)
+		delete(s.outages, key)
 		return false
 	}
 
-	if p.outages == nil {
-		p.outages = map[ag.Key]*outage{}
+	if s.outages == nil {
+		s.outages = map[ag.Key]*outage{}
 	}
 
-	if p.outages[key] == nil {
-		p.outages[key] = &outage{since: now}
+	if s.outages[key] == nil {
+		s.outages[key] = &outage{deferredSince: now}
 	}
 
-	current := p.outages[key]
+	current := s.outages[key]
 	op := report.Authority.Operation
 
 	promoting := op != nil && op.Phase == ag.PhasePromoting
-	isMassFailover := len(p.outages) > maxActiveTurns
-	isFirstPromotionReport := promoting && !current.reported
+	isMassFailover := len(s.outages) > maxActiveTurns
+	isFirstPromotionReport := promoting && !current.promotionReported
 
-	if isMassFailover && now.Sub(current.since) < maxStatusDeferral && !isFirstPromotionReport {
+	if isMassFailover && now.Sub(current.deferredSince) < maxStatusDeferral && !isFirstPromotionReport {
 		return true
 	}
 
-	current.since = now
-	current.reported = current.reported || promoting
+	current.deferredSince = now
+	current.promotionReported = current.promotionReported || promoting
 
 	return false
 }

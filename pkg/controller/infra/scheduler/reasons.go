@@ -54,40 +54,41 @@ func (p Pass) whyNotIdle() string {
 	return ""
 }
 
-// idleDuration returns how long the group stays idle, which is at most limit. changed is when the spec or an annotation
-// last changed.
+// idleDuration returns how long an idle group waits for its next pass, which is at most limit. lastChange is when its
+// spec or an annotation last changed.
 //
-// A group stays idle only for as long as nothing about it has changed before. The effects of a change, such as a first
-// backup or a setting that the kubelet has yet to deliver, therefore reach the status soon, although no event announces
-// them.
-func (p Pass) idleDuration(limit time.Duration, changed time.Time) time.Duration {
+// A group that changed a minute ago waits at most a minute. So the late effects of a change, such as a first backup,
+// reach the status soon, although no event announces them. Failing backups and filling volumes shorten the wait too.
+func (p Pass) idleDuration(limit time.Duration, lastChange time.Time) time.Duration {
 	for _, c := range p.Group.Status.Conditions {
-		if c.LastTransitionTime.After(changed) {
-			changed = c.LastTransitionTime.Time
+		if c.LastTransitionTime.After(lastChange) {
+			lastChange = c.LastTransitionTime.Time
 		}
 	}
 
-	limits := []time.Duration{limit, max(p.Now.Sub(changed), activeInterval), p.Scope.RequeueDeadline}
+	limits := []time.Duration{limit, max(p.Now.Sub(lastChange), activeInterval), p.Scope.RequeueDeadline}
 	if failing := p.Backups.Failing; failing != nil && *failing { // a person may be correcting the store's Secret
 		limits = append(limits, p.Scope.RequeueAfter)
 	}
 
-	grows := slices.ContainsFunc(p.Scope.Server.Replicas, func(replica string) bool {
+	volumesCanGrow := slices.ContainsFunc(p.Scope.Server.Replicas, func(replica string) bool {
 		return slices.ContainsFunc(p.Scope.Server.Volumes(replica), func(v v1alpha1.Volume) bool {
 			return v.MaxSize != nil
 		})
 	})
 	for i := range p.Report.Snapshot.Replicas {
-		if again := disks.RecheckInterval(p.Report.Snapshot.Replicas[i].Manager, grows); again < time.Minute {
-			limits = append(limits, again)
+		if diskRecheck := disks.RecheckInterval(
+			p.Report.Snapshot.Replicas[i].Manager, volumesCanGrow,
+		); diskRecheck < time.Minute {
+			limits = append(limits, diskRecheck)
 		}
 	}
 
 	return slices.Min(slices.DeleteFunc(limits, func(d time.Duration) bool { return d <= 0 }))
 }
 
-// leaseOverdue is the time after which a renewal of a group's Lease is overdue, or 0 if nothing renews it.
-func leaseOverdue(g *v1alpha1.SQLServerAvailabilityGroup) time.Duration {
+// leaseOverdueAfter is the time after which a renewal of a group's Lease is overdue, or 0 if nothing renews it.
+func leaseOverdueAfter(g *v1alpha1.SQLServerAvailabilityGroup) time.Duration {
 	if g.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		return 0
 	}
@@ -95,7 +96,8 @@ func leaseOverdue(g *v1alpha1.SQLServerAvailabilityGroup) time.Duration {
 	return idle.LeaseOverdue(g.Spec.AutomaticFailover.Timing.Effective().Renew)
 }
 
-// isUrgent reports whether clients may be waiting for the next pass, or soon will be.
+// isUrgent reports whether the group's next pass must skip the queue, because clients may be waiting for it. That is so
+// during a role change, while the primary is cut off or its node is drained, and while writes may be blocked.
 func (p Pass) isUrgent() bool {
 	if p.Report == nil {
 		return false
@@ -111,15 +113,15 @@ func (p Pass) isUrgent() bool {
 	return mayBlockWrites && !p.isPrimaryOnlySlow()
 }
 
-// isPrimaryOnlySlow reports whether the primary has missed the deadline of the pass, but its Lease is not long overdue.
-// On an overloaded machine, that is true of many healthy groups.
+// isPrimaryOnlySlow reports whether the primary has timed out in this pass but is probably alive. It counts as alive
+// unless the renewal of its Lease is long overdue. On an overloaded machine, many healthy primaries time out.
 func (p Pass) isPrimaryOnlySlow() bool {
 	primary := p.Report.Snapshot.Find(p.Report.Authority.Holder.Replica)
 	if primary == nil || primary.Local.Reach != ag.ReachTimeout {
 		return false
 	}
 
-	overdueAfter := leaseOverdue(p.Group)
+	overdueAfter := leaseOverdueAfter(p.Group)
 	watch := &p.Report.Decision.Watch
 	unchangedFor := watch.Reads.Last - watch.RenewalSeenAt
 

@@ -84,15 +84,15 @@ func keyOf(g *v1alpha1.SQLServerAvailabilityGroup) ag.Key {
 }
 
 // Start connects the Scheduler to the work queue of the groups. It implements source.Source.
-func (p *Scheduler) Start(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+func (s *Scheduler) Start(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 	queue, ok := q.(priorityqueue.PriorityQueue[reconcile.Request])
 	if !ok {
 		return errors.New("the work queue of the groups has no priorities")
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.queue = queue
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.queue = queue
 
 	return nil
 }
@@ -104,43 +104,43 @@ func (*Scheduler) String() string { return "wakes of resting groups" }
 //
 // If the cause is an unreachable replica, the pass waits for its turn, because an overload also makes replicas respond
 // late.
-func (p *Scheduler) Wake(key ag.Key, cause idle.Cause) {
-	p.wakeGroup(key, cause, func(*groupState) bool { return cause != idle.Unreachable })
+func (s *Scheduler) Wake(key ag.Key, cause idle.Cause) {
+	s.wakeGroup(key, cause, func(*groupState) bool { return cause != idle.Unreachable })
 }
 
-// WakeOverdue is Wake for a group whose Lease has not been renewed for that long. The pass waits for its turn until the
-// Lease is long overdue.
-func (p *Scheduler) WakeOverdue(key ag.Key, since time.Duration) {
-	p.wakeGroup(key, causeLeaseOverdue, func(state *groupState) bool {
-		return since >= longOverdueFactor*state.leaseOverdueAfter
+// WakeOverdue starts a pass over a group whose Lease has not been renewed in time. The pass skips the wait for a turn
+// only if the renewal is long overdue.
+func (s *Scheduler) WakeOverdue(key ag.Key, unrenewedFor time.Duration) {
+	s.wakeGroup(key, causeLeaseOverdue, func(state *groupState) bool {
+		return unrenewedFor >= longOverdueFactor*state.leaseOverdueAfter
 	})
 }
 
 // wakeGroup ends a group's idle time and queues it. isUrgent says whether the pass may skip the wait for a turn. It is
 // called with the lock held.
-func (p *Scheduler) wakeGroup(key ag.Key, cause idle.Cause, isUrgent func(*groupState) bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+func (s *Scheduler) wakeGroup(key ag.Key, cause idle.Cause, isUrgent func(*groupState) bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	if state := p.groups[key]; state != nil {
+	if state := s.groups[key]; state != nil {
 		state.urgent = state.urgent || isUrgent(state)
-		p.setGroupFlags(state, state.watched, false)
+		s.setGroupFlags(state, state.watched, false) // no longer idle
 	}
 
-	p.Metrics.CountWake(string(cause))
-	p.enqueue(key, priorityUrgent)
+	s.Metrics.CountWake(string(cause))
+	s.enqueue(key, priorityUrgent)
 }
 
-// GroupsWithoutPasses returns the groups that get no passes at present, each with the time after which a renewal
-// of its Lease is overdue.
-func (p *Scheduler) GroupsWithoutPasses() map[ag.Key]time.Duration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+// GroupsWithoutPasses returns the groups that are idle or wait for their turn. No pass watches their Leases, so the
+// caller must. The value for each group is how long its Lease may go without a renewal.
+func (s *Scheduler) GroupsWithoutPasses() map[ag.Key]time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	out := make(map[ag.Key]time.Duration, p.idleGroups)
-	for key, state := range p.groups {
+	out := make(map[ag.Key]time.Duration, s.idleGroups)
+	for key, state := range s.groups {
 		switch {
-		case state.leaseOverdueAfter == 0:
+		case state.leaseOverdueAfter == 0: // nothing renews this Lease
 		case state.idle:
 			out[key] = state.leaseOverdueAfter
 		case state.waiting:
@@ -152,33 +152,33 @@ func (p *Scheduler) GroupsWithoutPasses() map[ag.Key]time.Duration {
 }
 
 // MayBeIdle reports whether a group is idle, or may become idle after a pass that has already begun.
-func (p *Scheduler) MayBeIdle(key ag.Key) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+func (s *Scheduler) MayBeIdle(key ag.Key) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	return p.groups[key] != nil && p.groups[key].mayBeIdle
+	return s.groups[key] != nil && s.groups[key].mayBeIdle
 }
 
 // ScheduleNextPass must follow every pass. It decides whether the group is now idle, and returns the delay and the
 // priority of the next pass. The delay is activeDelay unless the group is idle.
-func (p *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay time.Duration) ctrl.Result {
-	if p == nil {
+func (s *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay time.Duration) ctrl.Result {
+	if s == nil {
 		return ctrl.Result{RequeueAfter: activeDelay}
 	}
 
 	key := keyOf(pass.Group)
 
 	// A change poll can fail at once. The lock makes its wake wait until the group has been recorded as idle.
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	verdict := idle.Verdict{Why: pass.whyNotIdle()}
 
-	state := p.stateOf(key)
+	state := s.stateOf(key)
 	state.mayBeIdle = verdict.Why == ""
 	if state.mayBeIdle {
-		verdict = p.IdleWatcher.Passed(pass.Report)
+		verdict = s.IdleWatcher.Passed(pass.Report)
 	} else {
-		p.IdleWatcher.Stop(key)
+		s.IdleWatcher.Stop(key)
 	}
 
 	if state.wasEdited(pass.Group) {
@@ -187,8 +187,8 @@ func (p *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay
 
 	state.generation = pass.Group.Generation
 	state.annotations = pass.Group.Annotations
-	p.setGroupFlags(state, pass.Report != nil, verdict.For > 0)
-	p.Metrics.CountPass()
+	s.setGroupFlags(state, pass.Report != nil, verdict.For > 0)
+	s.Metrics.CountPass()
 
 	switch {
 	case verdict.For > 0:
@@ -204,40 +204,40 @@ func (p *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay
 }
 
 // Forget stops the change polls of a deleted group, and drops its state.
-func (p *Scheduler) Forget(key ag.Key) {
-	if p == nil {
+func (s *Scheduler) Forget(key ag.Key) {
+	if s == nil {
 		return
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.IdleWatcher.Stop(key)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.IdleWatcher.Stop(key)
 
-	if state := p.groups[key]; state != nil {
-		p.setGroupFlags(state, false, false)
-		delete(p.groups, key)
+	if state := s.groups[key]; state != nil {
+		s.setGroupFlags(state, false, false) // neither watched nor idle
+		delete(s.groups, key)
 	}
 
-	p.turnQueue.removeGroup(key)
-	delete(p.outages, key)
+	s.turnQueue.removeGroup(key)
+	delete(s.outages, key)
 }
 
 // stateOf returns the state of a group, which it creates if needed. The caller must hold the lock.
-func (p *Scheduler) stateOf(key ag.Key) *groupState {
-	if p.groups == nil {
-		p.groups = map[ag.Key]*groupState{}
+func (s *Scheduler) stateOf(key ag.Key) *groupState {
+	if s.groups == nil {
+		s.groups = map[ag.Key]*groupState{}
 	}
 
-	if p.groups[key] == nil {
-		p.groups[key] = &groupState{}
+	if s.groups[key] == nil {
+		s.groups[key] = &groupState{}
 	}
 
-	return p.groups[key]
+	return s.groups[key]
 }
 
 // setGroupFlags sets whether a group is watched and idle, and updates the metrics that count such groups. The caller
 // must hold the lock.
-func (p *Scheduler) setGroupFlags(state *groupState, isWatched, isIdle bool) {
+func (s *Scheduler) setGroupFlags(state *groupState, isWatched, isIdle bool) {
 	count := func(is bool) int {
 		if is {
 			return 1
@@ -245,17 +245,17 @@ func (p *Scheduler) setGroupFlags(state *groupState, isWatched, isIdle bool) {
 
 		return 0
 	}
-	p.watchedGroups += count(isWatched) - count(state.watched)
-	p.idleGroups += count(isIdle) - count(state.idle)
+	s.watchedGroups += count(isWatched) - count(state.watched)
+	s.idleGroups += count(isIdle) - count(state.idle)
 	state.watched = isWatched
 	state.idle = isIdle
-	p.Metrics.ShowGroups(p.watchedGroups, p.idleGroups)
+	s.Metrics.ShowGroups(s.watchedGroups, s.idleGroups)
 }
 
 // enqueue adds a group to the work queue. The caller must hold the lock.
-func (p *Scheduler) enqueue(key ag.Key, priority int) {
-	if p.queue != nil { // before Start, no group has had a pass
-		p.queue.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{
+func (s *Scheduler) enqueue(key ag.Key, priority int) {
+	if s.queue != nil { // before Start, no group has had a pass
+		s.queue.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{
 			NamespacedName: types.NamespacedName(key),
 		})
 	}

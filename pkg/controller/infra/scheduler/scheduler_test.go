@@ -31,16 +31,16 @@ import (
 type world struct {
 	*Scheduler
 	registry *prometheus.Registry
-	glancing bool
+	polling  bool
 	queued   []string
 }
 
 func (w *world) Passed(*agops.Report) idle.Verdict {
-	w.glancing = true
+	w.polling = true
 	return idle.Verdict{For: time.Minute}
 }
 
-func (w *world) Stop(ag.Key) { w.glancing = false }
+func (w *world) Stop(ag.Key) { w.polling = false }
 
 // recorder is a queue that only lists what is added.
 type recorder struct {
@@ -231,10 +231,10 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 		got := w.ScheduleNextPass(t.Context(), p, awake)
 		if rests := c.priority == priorityRoutine; got.RequeueAfter != c.after ||
 			*got.Priority != c.priority ||
-			w.glancing != rests ||
+			w.polling != rests ||
 			(len(w.GroupsWithoutPasses()) == 1) != rests {
 			t.Errorf("%s: after %s with priority %d, glances %v, Leases %v; want %s and %d",
-				name, got.RequeueAfter, *got.Priority, w.glancing, w.GroupsWithoutPasses(), c.after, c.priority)
+				name, got.RequeueAfter, *got.Priority, w.polling, w.GroupsWithoutPasses(), c.after, c.priority)
 		}
 	}
 }
@@ -278,8 +278,8 @@ func TestWakeAndForget_EndTheRest(t *testing.T) {
 	w.ScheduleNextPass(t.Context(), healthy(), time.Second)
 	w.Forget(shop)
 
-	if got := w.shown(t); got != [3]float64{} || len(w.GroupsWithoutPasses()) > 0 || w.glancing {
-		t.Errorf("deleted: watched and resting %v, Leases %v, glances %v", got, w.GroupsWithoutPasses(), w.glancing)
+	if got := w.shown(t); got != [3]float64{} || len(w.GroupsWithoutPasses()) > 0 || w.polling {
+		t.Errorf("deleted: watched and resting %v, Leases %v, glances %v", got, w.GroupsWithoutPasses(), w.polling)
 	}
 }
 

@@ -31,82 +31,84 @@ type turnQueue struct {
 }
 
 // addWaiting puts a group at the end of the queue, unless it already waits or has a turn.
-func (l *turnQueue) addWaiting(key ag.Key) {
-	if !l.hasTurn(key) && !slices.Contains(l.waiting, key) {
-		l.waiting = append(l.waiting, key)
+func (q *turnQueue) addWaiting(key ag.Key) {
+	if !q.hasTurn(key) && !slices.Contains(q.waiting, key) {
+		q.waiting = append(q.waiting, key)
 	}
 }
 
-func (l *turnQueue) hasTurn(key ag.Key) bool {
-	_, has := l.turns[key]
+func (q *turnQueue) hasTurn(key ag.Key) bool {
+	_, has := q.turns[key]
 	return has
 }
 
-// longestWait returns the time until a waiting group has its turn at the latest, unless maxTurns are taken.
-func (l *turnQueue) longestWait(key ag.Key) time.Duration {
-	return time.Duration(1+slices.Index(l.waiting, key)/maxActiveTurns) * activeTurnDuration
+// longestWait estimates how long a waiting group must wait at most. The queue advances by maxActiveTurns groups in each
+// activeTurnDuration, unless the limit of maxTurns holds it up.
+func (q *turnQueue) longestWait(key ag.Key) time.Duration {
+	return time.Duration(1+slices.Index(q.waiting, key)/maxActiveTurns) * activeTurnDuration
 }
 
 // removeGroup takes a group out of the queue, and ends its turn.
-func (l *turnQueue) removeGroup(key ag.Key) {
-	l.waiting = slices.DeleteFunc(l.waiting, func(k ag.Key) bool { return k == key })
-	delete(l.turns, key)
+func (q *turnQueue) removeGroup(key ag.Key) {
+	q.waiting = slices.DeleteFunc(q.waiting, func(k ag.Key) bool { return k == key })
+	delete(q.turns, key)
 }
 
-// grantTurns gives out the turns that are free, and returns the groups that got one.
-func (l *turnQueue) grantTurns(now time.Time) []ag.Key {
-	if l.turns == nil {
-		l.turns = map[ag.Key]time.Time{}
+// grantTurns lets the first waiting groups start a pass, and returns them. At most maxActiveTurns recent turns, and
+// maxTurns of any age, may be in progress.
+func (q *turnQueue) grantTurns(now time.Time) []ag.Key {
+	if q.turns == nil {
+		q.turns = map[ag.Key]time.Time{}
 	}
 
 	free := maxActiveTurns
-	for _, began := range l.turns {
+	for _, began := range q.turns {
 		if now.Sub(began) < activeTurnDuration {
 			free--
 		}
 	}
 
-	n := min(max(free, 0), maxTurns-len(l.turns), len(l.waiting))
+	n := min(max(free, 0), maxTurns-len(q.turns), len(q.waiting))
 
-	next := slices.Clone(l.waiting[:n])
-	l.waiting = l.waiting[n:]
+	next := slices.Clone(q.waiting[:n])
+	q.waiting = q.waiting[n:]
 	for _, key := range next {
-		l.turns[key] = now
+		q.turns[key] = now
 	}
 
 	return next
 }
 
-// Admit must precede every pass. If it returns a result, the group must wait for its turn, and the caller returns that
-// result. Otherwise the caller runs the pass, and then calls [Scheduler.Done].
+// Admit decides whether a group may have its pass now. It limits the concurrent passes, so that an overload does not
+// cause more load. If it returns nil, the caller runs the pass and then calls [Scheduler.Done]. Otherwise the group
+// waits for its turn, and the caller returns the result.
 //
-// A group does not wait if it is urgent, which means that clients or a user may be waiting for it. isUrgent says
-// whether Kubernetes shows that. The Scheduler itself knows it from the last pass, from a changed spec or annotation,
-// from a change poll that has found a change, and from a Lease that is long overdue.
-func (p *Scheduler) Admit(group *v1alpha1.SQLServerAvailabilityGroup, isUrgent bool, now time.Time) *ctrl.Result {
-	if p == nil {
+// An urgent group never waits. A group is urgent if the caller says so, if its last pass or a wake has marked it, or if
+// its spec or annotations were edited.
+func (s *Scheduler) Admit(group *v1alpha1.SQLServerAvailabilityGroup, isUrgent bool, now time.Time) *ctrl.Result {
+	if s == nil {
 		return nil
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	key := keyOf(group)
-	state := p.stateOf(key)
-	state.leaseOverdueAfter = leaseOverdue(group)
+	state := s.stateOf(key)
+	state.leaseOverdueAfter = leaseOverdueAfter(group)
 
 	isUrgent = isUrgent || state.urgent || state.wasEdited(group)
 	if isUrgent {
-		p.turnQueue.removeGroup(key)
+		s.turnQueue.removeGroup(key)
 	} else {
-		p.turnQueue.addWaiting(key)
+		s.turnQueue.addWaiting(key)
 	}
 
-	p.enqueueNextTurns(now, key)
+	s.enqueueNextTurns(now, key)
 
-	state.waiting = !isUrgent && !p.turnQueue.hasTurn(key)
+	state.waiting = !isUrgent && !s.turnQueue.hasTurn(key)
 	if state.waiting {
 		// Done queues the group when its turn comes. Nothing else notices that a turn has ended by time.
-		return &ctrl.Result{RequeueAfter: p.turnQueue.longestWait(key), Priority: new(priorityUsual)}
+		return &ctrl.Result{RequeueAfter: s.turnQueue.longestWait(key), Priority: new(priorityUsual)}
 	}
 
 	state.urgent = false
@@ -115,33 +117,33 @@ func (p *Scheduler) Admit(group *v1alpha1.SQLServerAvailabilityGroup, isUrgent b
 }
 
 // Done gives the turn of a group to the next one that waits.
-func (p *Scheduler) Done(key ag.Key, now time.Time) {
-	if p == nil {
+func (s *Scheduler) Done(key ag.Key, now time.Time) {
+	if s == nil {
 		return
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.turnQueue.removeGroup(key)
-	p.enqueueNextTurns(now, key)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.turnQueue.removeGroup(key)
+	s.enqueueNextTurns(now, key)
 }
 
 // GroupsWait reports whether any group waits for its turn.
-func (p *Scheduler) GroupsWait() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+func (s *Scheduler) GroupsWait() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 
-	return len(p.turnQueue.waiting) > 0
+	return len(s.turnQueue.waiting) > 0
 }
 
-// enqueueNextTurns gives out the free turns, and adds those groups to the work queue. It skips the group caller,
-// because a worker is already handling that one.
-func (p *Scheduler) enqueueNextTurns(now time.Time, caller ag.Key) {
-	for _, key := range p.turnQueue.grantTurns(now) {
-		if key != caller {
-			p.enqueue(key, priorityUsual)
+// enqueueNextTurns gives the free turns to waiting groups, and adds those to the work queue. It does not add
+// currentGroup, which a worker is already handling.
+func (s *Scheduler) enqueueNextTurns(now time.Time, currentGroup ag.Key) {
+	for _, key := range s.turnQueue.grantTurns(now) {
+		if key != currentGroup {
+			s.enqueue(key, priorityUsual)
 		}
 	}
 
-	p.Metrics.ShowWaiting(len(p.turnQueue.waiting))
+	s.Metrics.ShowWaiting(len(s.turnQueue.waiting))
 }
