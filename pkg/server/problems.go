@@ -271,17 +271,23 @@ func (v View) Problems() []Problem {
 	}
 
 	if v.HasForeignKeytab() {
-		names := strings.Join((*v.StatusFields().ActiveDirectory).ServicePrincipals, ", ")
-		text := "the keytab has " + names + ", and no name of a Service of this server or of tls.dnsNames. " +
-			"Check that it is the right keytab, or add a name that clients use to tls.dnsNames"
-		problems = append(problems, Problem{
-			Reason:  "ServicePrincipalMissing",
-			Message: text,
-			Topic:   "service principal names",
-		})
+		problems = append(problems, v.foreignKeytabProblem())
 	}
 
 	return append(problems, v.findDifferentBuilds()...)
+}
+
+// foreignKeytabProblem returns the problem of a keytab whose service principal names are all for other servers.
+func (v View) foreignKeytabProblem() Problem {
+	names := strings.Join((*v.StatusFields().ActiveDirectory).ServicePrincipals, ", ")
+	text := "the keytab has " + names + ", and no name of a Service of this server or of tls.dnsNames. " +
+		"Check that it is the right keytab, or add a name that clients use to tls.dnsNames"
+
+	return Problem{
+		Reason:  "ServicePrincipalMissing",
+		Message: text,
+		Topic:   "service principal names",
+	}
 }
 
 // HasForeignKeytab reports whether the keytab has service principal names, and none of them is for a host name of this
@@ -290,6 +296,7 @@ func (v View) HasForeignKeytab() bool {
 	names := cmp.Or(*v.StatusFields().ActiveDirectory, &v1alpha1.ActiveDirectoryStatus{}).ServicePrincipals
 
 	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool {
+		// For MSSQLSvc/demo-rw.data.svc:1433, host is demo-rw.data.svc and service is demo-rw.
 		host, _, _ := strings.Cut(strings.TrimPrefix(name, directory.Service), ":")
 		service, _, _ := strings.Cut(host, ".")
 

@@ -51,9 +51,19 @@ func connectionSecretData(
 		data["database"] = []byte(target.Database)
 	}
 
+	if err := addEndpoints(data, target, login.Namespace, server); err != nil {
+		return nil, err
+	}
+
+	return data, nil
+}
+
+// addEndpoints adds the host, the port and the connection strings of a server to the data of a connection Secret. A
+// group with a read-only listener gets a second set, whose keys begin with "ro-".
+func addEndpoints(data map[string][]byte, target connstr.Target, namespace string, server declared.Server) error {
 	// addEndpoint adds the address of a Service and its connection strings, under keys that begin with prefix.
 	addEndpoint := func(prefix, service string, port int32) error {
-		target.Host = service + "." + login.Namespace + ".svc"
+		target.Host = service + "." + namespace + ".svc"
 
 		target.Port = cmp.Or(port, v1alpha1.PortTDS)
 
@@ -77,18 +87,18 @@ func connectionSecretData(
 		return nil
 	}
 	if i := server.Instance; i != nil {
-		return data, addEndpoint("", i.ServiceName(), i.Spec.Service.Port)
+		return addEndpoint("", i.ServiceName(), i.Spec.Service.Port)
 	}
 
 	if err := addEndpoint("", server.Group.ListenerName(), server.Group.Spec.Listener.Port); err != nil {
-		return nil, err
+		return err
 	}
 
 	if !server.Group.ReadOnlyListenerEnabled() {
-		return data, nil
+		return nil
 	}
 
 	target.ReadOnly = true
 
-	return data, addEndpoint("ro-", server.Group.ReadOnlyListenerName(), server.Group.Spec.ReadOnlyListener.Port)
+	return addEndpoint("ro-", server.Group.ReadOnlyListenerName(), server.Group.Spec.ReadOnlyListener.Port)
 }

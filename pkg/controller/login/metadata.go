@@ -86,6 +86,7 @@ func setPasswordOrigin(objectMeta *metav1.ObjectMeta, name string) {
 // applyDeclaredMetadata gives the connection Secret the labels and annotations of the spec, and removes those that the
 // spec had before. Two annotations record their keys, so that what others have set stays.
 func applyDeclaredMetadata(objectMeta *metav1.ObjectMeta, connection v1alpha1.LoginConnection) {
+	// Remove what the previous spec has declared.
 	for key := range strings.SplitSeq(objectMeta.Annotations[v1alpha1.AnnotationDeclaredLabels], ",") {
 		delete(objectMeta.Labels, key)
 	}
@@ -94,6 +95,7 @@ func applyDeclaredMetadata(objectMeta *metav1.ObjectMeta, connection v1alpha1.Lo
 		delete(objectMeta.Annotations, key)
 	}
 
+	// set adds the entries, and lists their keys in the annotation with the name record.
 	set := func(record string, entries map[string]string, put func(objectMeta *metav1.ObjectMeta, key, value string)) {
 		delete(objectMeta.Annotations, record)
 

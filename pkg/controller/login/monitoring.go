@@ -64,12 +64,25 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	ready := declared.ReadyUnknown(v1alpha1.ReasonLoginInProgress,
 		"the operator has not checked the monitoring login yet")
 	delay := taskPollInterval
+	// The condition is the only record that a login may exist. So the first pass for a new spec only writes the
+	// condition, and the next one sends the task.
 	if stored != nil && stored.ObservedGeneration == server.Meta().Generation {
 		if ready, delay, err = r.ensureLogin(ctx, server, *stored); err != nil {
 			return ctrl.Result{}, err
 		}
 	}
 
+	return r.writeCondition(ctx, server, ready, delay)
+}
+
+// writeCondition stores ready as the server's condition MonitoringLoginReady, or removes that condition if ready is
+// empty. It asks for the next pass after delay, or sooner if the write has met a conflict.
+func (r *Monitoring) writeCondition(
+	ctx context.Context,
+	server declared.Server,
+	ready metav1.Condition,
+	delay time.Duration,
+) (ctrl.Result, error) {
 	next := server.Copy()
 	now := r.Clock.Now()
 
@@ -89,7 +102,7 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 	next.SetProblemCondition(now)
 	// The patch replaces all conditions, so it must not undo what the server's own reconciler has just written.
-	err = r.Status().Patch(
+	err := r.Status().Patch(
 		ctx,
 		next.Object(),
 		client.MergeFromWithOptions(server.Object(), client.MergeFromWithOptimisticLock{}),
@@ -118,6 +131,7 @@ func (r *Monitoring) ensureLogin(
 	stored metav1.Condition,
 ) (metav1.Condition, time.Duration, error) {
 	spec := server.ServerSpec().MonitoringLogin
+	// Without spec.monitoringLogin, the task drops the login.
 	version := ""
 	task := ag.LoginTask{Delete: true}
 
@@ -144,15 +158,60 @@ func (r *Monitoring) ensureLogin(
 		})
 	}
 
-	unavailable := func(why string) (metav1.Condition, time.Duration, error) {
-		return declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable,
-			"cannot check the monitoring login: "+why), declared.RetryDelay, nil
-	}
 	if server.Why != "" {
-		return unavailable(server.Why)
+		return monitoringUnavailable(server.Why)
 	}
 
-	answer, err := tasks.Send(ctx, r.Tasks, tasks.Target{
+	answer, err := r.sendTask(ctx, server, task, version)
+	switch {
+	case tasks.IsManagerTooOld(answer, err):
+		return monitoringBlocked("%s%s runs an older instance manager. To update it: %s",
+			failurePrefix, server.Primary,
+			advice.For(server.Key.Namespace, server.Key.Name).RestartReplica(server.Primary))
+	case err != nil:
+		return monitoringUnavailable("the instance manager of " + server.Primary + " does not respond")
+	case answer.Error != nil && (answer.Error.Kind == ag.ErrPerson || answer.Error.Kind == ag.ErrMsg):
+		_, message := ag.SplitPersonError(answer.Error.Message)
+		return monitoringBlocked("%s%s", failurePrefix, message)
+	case answer.Error != nil:
+		return monitoringUnavailable(answer.Error.Message)
+	case answer.State != ag.TaskDone || answer.Login == nil: // every check starts as a running task
+		return stored, taskPollInterval, nil
+	case len(answer.Login.ReplicasBehind) > 0:
+		return declared.ReadyUnknown(v1alpha1.ReasonLoginInProgress,
+			"waiting for "+strings.Join(answer.Login.ReplicasBehind, ", ")+
+				" to copy the monitoring login"), databaseWaitInterval, nil
+	case spec == nil: // the login was dropped
+		return metav1.Condition{}, 0, nil
+	}
+
+	ready, delay := monitoringUsable(spec.Name, answer.Login.ReplicasNotSyncing, flaw)
+
+	return ready, delay, nil
+}
+
+// monitoringUsable returns the condition for a monitoring login that works, and the delay until the next pass. The
+// message names the replicas that do not have the login yet, and a flaw of the password, if there is one.
+func monitoringUsable(name string, unreachable []string, flaw *passwordflaw.Flaw) (metav1.Condition, time.Duration) {
+	message := "monitoring tools can log in as " + name
+	delay := declared.IdleDelay
+	if len(unreachable) > 0 {
+		message += "; " + strings.Join(unreachable, ", ") + " does not respond, and gets the login later"
+		delay = declared.UserActionDelay
+	}
+
+	return usableCondition(message, flaw), delay
+}
+
+// sendTask sends the task for the monitoring login to the primary, or polls it. A new spec, epoch or version of the
+// password's Secret gives the task a new ID, and so starts it again.
+func (r *Monitoring) sendTask(
+	ctx context.Context,
+	server declared.Server,
+	task ag.LoginTask,
+	version string,
+) (ag.TaskAnswer, error) {
+	return tasks.Send(ctx, r.Tasks, tasks.Target{
 		Key:     server.Key,
 		Replica: server.Primary,
 		Pod:     server.Pod,
@@ -163,36 +222,13 @@ func (r *Monitoring) ensureLogin(
 		Epoch: server.Epoch,
 		Login: &task,
 	})
-	switch {
-	case tasks.IsManagerTooOld(answer, err):
-		return monitoringBlocked("%s%s runs an older instance manager. To update it: %s",
-			failurePrefix, server.Primary,
-			advice.For(server.Key.Namespace, server.Key.Name).RestartReplica(server.Primary))
-	case err != nil:
-		return unavailable("the instance manager of " + server.Primary + " does not respond")
-	case answer.Error != nil && (answer.Error.Kind == ag.ErrPerson || answer.Error.Kind == ag.ErrMsg):
-		_, message := ag.SplitPersonError(answer.Error.Message)
-		return monitoringBlocked("%s%s", failurePrefix, message)
-	case answer.Error != nil:
-		return unavailable(answer.Error.Message)
-	case answer.State != ag.TaskDone || answer.Login == nil: // every check starts as a running task
-		return stored, taskPollInterval, nil
-	case len(answer.Login.ReplicasBehind) > 0:
-		return declared.ReadyUnknown(v1alpha1.ReasonLoginInProgress,
-			"waiting for "+strings.Join(answer.Login.ReplicasBehind, ", ")+
-				" to copy the monitoring login"), databaseWaitInterval, nil
-	case spec == nil:
-		return metav1.Condition{}, 0, nil
-	}
+}
 
-	message := "monitoring tools can log in as " + spec.Name
-	delay := declared.IdleDelay
-	if unreachable := answer.Login.ReplicasNotSyncing; len(unreachable) > 0 {
-		message += "; " + strings.Join(unreachable, ", ") + " does not respond, and gets the login later"
-		delay = declared.UserActionDelay
-	}
-
-	return usableCondition(message, flaw), delay, nil
+// monitoringUnavailable returns the condition for a monitoring login that cannot be checked now, the delay until the
+// next attempt, and a nil error.
+func monitoringUnavailable(why string) (metav1.Condition, time.Duration, error) {
+	return declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable,
+		"cannot check the monitoring login: "+why), declared.RetryDelay, nil
 }
 
 // readPasswordSecret returns the Secret with the password, or why the spec cannot be applied.
@@ -215,32 +251,45 @@ func (r *Monitoring) readPasswordSecret(
 		return nil, "", fmt.Errorf("list the operator's Secrets: %w", err)
 	}
 
+	return secret, whyMonitoringRefused(server, spec, secret, operatorSecrets.Items), nil
+}
+
+// whyMonitoringRefused returns why the monitoring login cannot have its name, or the password in the user's Secret, or
+// "". operatorSecrets are the Secrets that the operator has created in the namespace.
+func whyMonitoringRefused(
+	server declared.Server,
+	spec *v1alpha1.MonitoringLoginSpec,
+	secret *corev1.Secret,
+	operatorSecrets []corev1.Secret,
+) string {
+	ref := spec.PasswordSecretRef
 	password := textfile.SharedPassword(secret.Data[ref.Key])
 	// A login object may have named the Secret before the server did. Its author then has the password.
-	copied := slices.IndexFunc(operatorSecrets.Items, func(other corev1.Secret) bool {
+	copied := slices.IndexFunc(operatorSecrets, func(other corev1.Secret) bool {
 		return other.Annotations[v1alpha1.AnnotationLogin] != "" && string(other.Data[keyPassword]) == password
 	})
 
 	switch {
 	case objectsync.ReservedLogin(spec.Name):
-		why = "the name " + spec.Name + " belongs to SQL Server or to the operator. Choose another one"
+		return "the name " + spec.Name + " belongs to SQL Server or to the operator. Choose another one"
 	case isLoginSyncOff(server):
-		why = "no secondary gets the login while serverObjects.logins is Report. Set that to Sync"
+		return "no secondary gets the login while serverObjects.logins is Report. Set that to Sync"
 	case len(password) == 0:
-		why = fmt.Sprintf("there is no Secret %s with the key %s. Create it with the password", ref.Name, ref.Key)
+		return fmt.Sprintf("there is no Secret %s with the key %s. Create it with the password", ref.Name, ref.Key)
 	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy,
 		secret.Labels[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority,
 		declared.IsRecoveryKey(secret.Data[ref.Key]):
-		why = "Secret " + ref.Name +
+		return "Secret " + ref.Name +
 			" belongs to the operator, or holds a certificate authority or a recovery key. Name another one"
 	case !isText(password):
 		flaw := passwordflaw.InSecret(server.Key.Namespace, ref.Name, ref.Key, secret.Data[ref.Key])
-		why = fmt.Sprintf("the password in Secret %s is not text: it %s. "+
+
+		return fmt.Sprintf("the password in Secret %s is not text: it %s. "+
 			"The login gets the password when you correct the Secret. %s", ref.Name, flaw.Cause, flaw.Remedy())
 	case copied >= 0:
-		why = fmt.Sprintf("the SQLServerLogin %s has the same password. Put a new one into Secret %s",
-			operatorSecrets.Items[copied].Annotations[v1alpha1.AnnotationLogin], ref.Name)
+		return fmt.Sprintf("the SQLServerLogin %s has the same password. Put a new one into Secret %s",
+			operatorSecrets[copied].Annotations[v1alpha1.AnnotationLogin], ref.Name)
 	}
 
-	return secret, why, nil
+	return ""
 }

@@ -88,6 +88,12 @@ func loginTaskOutcome(
 		}
 	}
 
+	return failedOutcome(answer, login, server)
+}
+
+// failedOutcome returns the outcome of a login task that has ended with an error. An error that a person must fix gets
+// a remedy, and a longer delay until the next attempt.
+func failedOutcome(answer ag.TaskAnswer, login *v1alpha1.SQLServerLogin, server declared.Server) outcome {
 	result := outcome{taskResult: answer.Login, requeueAfter: declared.RetryDelay}
 	reason, message := ag.SplitPersonError(answer.Error.Message)
 	switch {
@@ -126,7 +132,8 @@ func remedyFor(reason string, login *v1alpha1.SQLServerLogin, server declared.Se
 	return ""
 }
 
-// succeededOutcome returns the outcome of a task that has succeeded on the primary.
+// succeededOutcome returns the outcome of a task that has succeeded on the primary. The login is usable
+// once its databases exist and the responding replicas have copied it.
 func succeededOutcome(
 	taskResult ag.LoginResult,
 	login *v1alpha1.SQLServerLogin,
@@ -171,6 +178,14 @@ func succeededOutcome(
 		return result
 	}
 
+	message := describeUsableLogin(taskResult, login, server)
+	result.ready = usableCondition(message, passwords.flaw)
+
+	return result
+}
+
+// describeUsableLogin returns the message for a login that works. It says so if some replicas do not have the login.
+func describeUsableLogin(taskResult ag.LoginResult, login *v1alpha1.SQLServerLogin, server declared.Server) string {
 	message := fmt.Sprintf("login %s can be used on %s", login.LoginName(), server.Key.Name)
 	if len(taskResult.ReplicasNotSyncing) > 0 {
 		dataReplicas := 0
@@ -190,9 +205,7 @@ func succeededOutcome(
 			login.LoginName(), server.Primary, server.Key.Name)
 	}
 
-	result.ready = usableCondition(message, passwords.flaw)
-
-	return result
+	return message
 }
 
 // isLoginSyncOff reports whether the server is a group that does not copy logins to its secondaries.

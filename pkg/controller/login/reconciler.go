@@ -147,6 +147,7 @@ func (r *Reconciler) ensureLogin(
 		return refusal.withRequestResult(request, passwords), nil
 	}
 
+	// No event announces a change of a user's Secret, so poll it.
 	if name, _, isGenerated := login.PasswordSecret(); !isGenerated {
 		r.userSecrets.watchSecret(client.ObjectKeyFromObject(login), seenSecret{
 			name:    name,
@@ -154,6 +155,7 @@ func (r *Reconciler) ensureLogin(
 		})
 	}
 
+	// The wait for the replicas to copy the login is timed from when the condition Ready became false.
 	ready := storedReadyCondition(login)
 	isInProgress := ready.Status == metav1.ConditionFalse && ready.Reason == v1alpha1.ReasonLoginInProgress
 	passwords.copyTimedOut = isInProgress && r.Clock.Since(ready.LastTransitionTime.Time) >= loginCopyTimeout
@@ -196,7 +198,7 @@ func outcomeIfBlocked(
 	case server.Older != "":
 		conflict := fmt.Sprintf("the object %s is older and declares login %s too", server.Older, login.LoginName())
 		return refuse(v1alpha1.ReasonConflict, conflict), true
-	case server.Why != "":
+	case server.Why != "": // the primary cannot take a task now
 		return outcome{
 			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: declared.RetryDelay,
@@ -215,21 +217,8 @@ func (r *Reconciler) applyLogin(
 	request *v1alpha1.Request,
 	passwords passwordState,
 ) (outcome, error) {
-	answer, taskErr := r.sendLoginTask(ctx, login, server, passwords.secretVersion, ag.LoginTask{
-		Name:              login.LoginName(),
-		Password:          passwords.wanted,
-		EarlierPasswords:  passwords.earlier,
-		SID:               login.Status.SID,
-		PasswordRequested: passwords.rotating,
-		Unused: passwords.passwordSecret == nil &&
-			passwords.connection == nil &&
-			login.Status.Binding == nil,
-		AddMissingRoles:  login.Status.AppliedGeneration != login.Generation,
-		Databases:        taskDatabases(login),
-		EarlierSID:       passwords.publishedSID(login, server),
-		Granted:          recordedGrants(login),
-		RevokeUndeclared: login.Spec.Rights == v1alpha1.RightsExact,
-	})
+	task := buildLoginTask(login, server, passwords)
+	answer, taskErr := r.sendLoginTask(ctx, login, server, passwords.secretVersion, task)
 	if answer.Login != nil && answer.Login.SID == ag.SIDOfSA {
 		// An older instance manager has adopted sa under this name. Once its SID is in the status, later
 		// passes send no task.
@@ -254,6 +243,25 @@ func (r *Reconciler) applyLogin(
 	}
 
 	return result.withRequestResult(request, passwords), err
+}
+
+// buildLoginTask returns the task that makes the login on the server match the spec and have the wanted password.
+func buildLoginTask(login *v1alpha1.SQLServerLogin, server declared.Server, passwords passwordState) ag.LoginTask {
+	return ag.LoginTask{
+		Name:              login.LoginName(),
+		Password:          passwords.wanted,
+		EarlierPasswords:  passwords.earlier,
+		SID:               login.Status.SID,
+		PasswordRequested: passwords.rotating,
+		Unused: passwords.passwordSecret == nil &&
+			passwords.connection == nil &&
+			login.Status.Binding == nil,
+		AddMissingRoles:  login.Status.AppliedGeneration != login.Generation,
+		Databases:        taskDatabases(login),
+		EarlierSID:       passwords.publishedSID(login, server),
+		Granted:          recordedGrants(login),
+		RevokeUndeclared: login.Spec.Rights == v1alpha1.RightsExact,
+	}
 }
 
 // whyRequestInvalid returns why a request is invalid for this login, or "".
@@ -306,23 +314,12 @@ func (r *Reconciler) finalizeLogin(
 	switch {
 	case whyLoginReserved(login) != "":
 		return 0, r.deleteSecrets(ctx, login)
-	case login.Status.SID == "":
-		// This object never had a login. If its connection Secret exists, applications use the login of an earlier
-		// object, so keep the Secrets.
-		connection, err := r.readSecret(ctx, login, login.ConnectionSecretName())
-		if err != nil {
-			return 0, err
-		}
-
-		if connection != nil && ownsSecret(login, connection) {
-			return 0, nil
-		}
-
-		return 0, r.deleteSecrets(ctx, login)
+	case login.Status.SID == "": // the object never had a login
+		return 0, r.deleteUnusedSecrets(ctx, login)
 	case server.Gone:
 		r.recordLoginKept(login, server.Why+", and the login stays on its volumes")
 		return 0, nil
-	case server.Why != "":
+	case server.Why != "": // the primary cannot take a task now
 		return r.writeOutcome(ctx, login, outcome{
 			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: declared.RetryDelay,
@@ -340,31 +337,58 @@ func (r *Reconciler) finalizeLogin(
 		return r.writeOutcome(ctx, login, loginTaskOutcome(answer, err, login, server, passwordState{}))
 	}
 
-	var left []string
-	switch {
-	case answer.Login != nil && answer.Login.WhyKept != "":
+	if answer.Login != nil && answer.Login.WhyKept != "" {
 		r.recordLoginKept(login, answer.Login.WhyKept)
 		return 0, nil
-	case answer.Login != nil:
-		left = answer.Login.Differences
+	}
+
+	r.recordLoginDropped(login, server, answer.Login)
+
+	return 0, r.deleteSecrets(ctx, login)
+}
+
+// deleteUnusedSecrets deletes the Secrets of an object that never had a login. If the connection Secret exists,
+// applications use the login of an earlier object of the same name, so both Secrets stay.
+func (r *Reconciler) deleteUnusedSecrets(ctx context.Context, login *v1alpha1.SQLServerLogin) error {
+	connection, err := r.readSecret(ctx, login, login.ConnectionSecretName())
+	if err != nil {
+		return err
+	}
+
+	if connection != nil && ownsSecret(login, connection) {
+		return nil
+	}
+
+	return r.deleteSecrets(ctx, login)
+}
+
+// recordLoginDropped records an event for a login that was dropped. The event is a warning if something of the login
+// remains in its databases. result is nil if an older instance manager has run the task.
+func (r *Reconciler) recordLoginDropped(
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
+	result *ag.LoginResult,
+) {
+	var leftovers []string
+	switch {
+	case result != nil:
+		leftovers = result.Differences
 	case len(login.Spec.Databases) > 0:
-		left = []string{
+		leftovers = []string{
 			"its users stay in their databases with their roles, because " + server.Primary +
 				" runs an older instance manager",
 		}
 	}
 
-	if len(left) == 0 {
+	if len(leftovers) == 0 {
 		r.Recorder.Eventf(login, nil, corev1.EventTypeNormal, eventDropped, "Reconcile", "dropped login %s on %s",
 			login.LoginName(), server.Key.Name)
 	} else {
 		// The API server refuses an event of more than 1 KiB.
 		r.Recorder.Eventf(login, nil, corev1.EventTypeWarning, eventDropped, "Reconcile",
 			"dropped login %s on %s; %.600s",
-			login.LoginName(), server.Key.Name, strings.Join(left, "; "))
+			login.LoginName(), server.Key.Name, strings.Join(leftovers, "; "))
 	}
-
-	return 0, r.deleteSecrets(ctx, login)
 }
 
 // recordLoginKept records a warning event that the login of a deleted object was not dropped.

@@ -29,6 +29,7 @@ func whyLoginReserved(login *v1alpha1.SQLServerLogin) string {
 }
 
 // whyMonitoringNameTaken returns a refusal if the login has the same name as the server's monitoring login, or "".
+// It is separate from the check for reserved names, because such an object may still drop a login that it has created.
 func whyMonitoringNameTaken(login *v1alpha1.SQLServerLogin, server declared.Server) string {
 	if server.Gone ||
 		server.ServerSpec().MonitoringLogin == nil ||

@@ -126,26 +126,32 @@ func (r *Reconciler) loadPasswords(
 		passwords.passwordSecret = secret
 	}
 
-	passwords.wanted = ag.Password(password)
-	passwords.secretVersion = secret.ResourceVersion
+	return passwords.withWanted(ag.Password(password), secret, isGenerated), nil, nil
+}
+
+// withWanted returns the state with the password that the login must get, and those that it may still have. The wanted
+// password is the current one from the Secret, unless the Secret is generated and holds a newer one from a rotation.
+func (p passwordState) withWanted(current ag.Password, secret *corev1.Secret, isGenerated bool) passwordState {
+	p.wanted = current
+	p.secretVersion = secret.ResourceVersion
 
 	if next := secret.Data[keyNext]; isGenerated && len(next) > 0 {
-		passwords.earlier = []ag.Password{passwords.wanted}
-		passwords.wanted = ag.Password(next)
-		passwords.rotating = true
-		passwords.originSecret = ""
-		passwords.flaw = nil
+		p.earlier = []ag.Password{p.wanted}
+		p.wanted = ag.Password(next)
+		p.rotating = true
+		p.originSecret = ""
+		p.flaw = nil
 	}
 
-	if passwords.connection != nil {
+	if p.connection != nil {
 		// The login may still have the password that applications use now.
-		inUse := ag.Password(passwords.connection.Data[keyPassword])
-		if inUse != "" && inUse != passwords.wanted && !slices.Contains(passwords.earlier, inUse) {
-			passwords.earlier = append(passwords.earlier, inUse)
+		inUse := ag.Password(p.connection.Data[keyPassword])
+		if inUse != "" && inUse != p.wanted && !slices.Contains(p.earlier, inUse) {
+			p.earlier = append(p.earlier, inUse)
 		}
 	}
 
-	return passwords, nil, nil
+	return p
 }
 
 // newProblem returns a False condition Ready with a formatted message.
@@ -314,7 +320,8 @@ func hasRotationBegun(secret *corev1.Secret, request *v1alpha1.Request) bool {
 }
 
 // publishConnection writes the password and the connection details to the connection Secret. After a rotation, it then
-// makes the new password the current one in the password Secret.
+// makes the new password the current one in the password Secret. It sets result.published, or, if the server has no CA
+// certificate yet, puts that into result.ready and writes nothing.
 func (r *Reconciler) publishConnection(
 	ctx context.Context,
 	login *v1alpha1.SQLServerLogin,

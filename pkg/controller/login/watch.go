@@ -59,8 +59,10 @@ func (w *secretWatch) asSource(live client.Reader) source.Source {
 
 // run calls wake for each login whose Secret has changed or is gone, until ctx ends.
 func (w *secretWatch) run(ctx context.Context, live client.Reader, wake func(reconcile.Request)) {
+	const pollAtOnce = false
+
 	// The only possible error is that ctx has ended.
-	_ = wait.PollUntilContextCancel(ctx, secretPollInterval, false, func(ctx context.Context) (bool, error) {
+	_ = wait.PollUntilContextCancel(ctx, secretPollInterval, pollAtOnce, func(ctx context.Context) (bool, error) {
 		w.pollSecrets(ctx, live, wake)
 		return false, nil
 	})

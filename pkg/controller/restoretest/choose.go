@@ -25,20 +25,46 @@ type limits struct {
 	now  metav1.Time
 }
 
-// chooseTestDatabases returns the databases of the next test, and the new status.restoreTest.databases. found is what
-// the source has now, and known is what the status says. Databases that have failed go first, and then those whose last
-// proof is oldest.
+// candidate is a database that a test could take, with its entry for the status.
+type candidate struct {
+	backup.Testable
+	entry      v1alpha1.ProvenDatabase
+	tieBreaker string
+}
+
+// chooseTestDatabases picks the databases for the next restore test. It takes those that need a test most, as far as
+// they fit into the size limit. It also returns the updated list for status.restoreTest.databases.
 func chooseTestDatabases(
 	sourceDatabases []backup.Testable,
 	storedProofs []v1alpha1.ProvenDatabase,
 	limit limits,
 ) ([]v1alpha1.TestedDatabase, []v1alpha1.ProvenDatabase) {
-	type candidate struct {
-		backup.Testable
-		entry      v1alpha1.ProvenDatabase
-		tieBreaker string
+	candidates := rankCandidates(sourceDatabases, storedProofs, limit)
+
+	var chosen []v1alpha1.TestedDatabase
+
+	var proofs []v1alpha1.ProvenDatabase
+	bytesLeft := limit.maxBytes
+	for _, c := range candidates {
+		proofs = append(proofs, c.entry)
+		if c.entry.Omitted == "" && c.Bytes <= bytesLeft && len(chosen) < v1alpha1.MostTestedDatabases {
+			chosen = append(chosen, v1alpha1.TestedDatabase{Name: c.Name, Bytes: c.Bytes, Encrypted: c.Encrypted})
+			bytesLeft -= c.Bytes
+		}
 	}
 
+	slices.SortFunc(chosen, func(a, b v1alpha1.TestedDatabase) int { return strings.Compare(a.Name, b.Name) })
+
+	return chosen, trimProofs(proofs)
+}
+
+// rankCandidates returns the source's databases in the order in which they need a test: those that have failed first,
+// and then those whose last successful test is oldest. Each gets an updated entry for the status.
+func rankCandidates(
+	sourceDatabases []backup.Testable,
+	storedProofs []v1alpha1.ProvenDatabase,
+	limit limits,
+) []candidate {
 	entries := byName(storedProofs)
 	candidates := make([]candidate, len(sourceDatabases))
 	for i, database := range sourceDatabases {
@@ -62,21 +88,8 @@ func chooseTestDatabases(
 			strings.Compare(a.tieBreaker, b.tieBreaker),
 		)
 	})
-	var chosen []v1alpha1.TestedDatabase
 
-	var proofs []v1alpha1.ProvenDatabase
-	bytesLeft := limit.maxBytes
-	for _, c := range candidates {
-		proofs = append(proofs, c.entry)
-		if c.entry.Omitted == "" && c.Bytes <= bytesLeft && len(chosen) < v1alpha1.MostTestedDatabases {
-			chosen = append(chosen, v1alpha1.TestedDatabase{Name: c.Name, Bytes: c.Bytes, Encrypted: c.Encrypted})
-			bytesLeft -= c.Bytes
-		}
-	}
-
-	slices.SortFunc(chosen, func(a, b v1alpha1.TestedDatabase) int { return strings.Compare(a.Name, b.Name) })
-
-	return chosen, trimProofs(proofs)
+	return candidates
 }
 
 // whyOmitted says why no test can take a database, or returns "".

@@ -74,22 +74,7 @@ func (s source) buildInstance(run *v1alpha1.RestoreTestRun, priorityClass string
 			Jobs:      v1alpha1.JobsDisabled,
 		},
 	}
-	instance.Spec.PodSettings = podSettingsForTest(sourceSpec.PodSettings, sourceSpec.ActiveDirectory)
-	if len(sourceSpec.EnvFrom) > 0 { // it may turn SQL Server Agent on
-		instance.Spec.AdditionalEnvVars = append(instance.Spec.AdditionalEnvVars, corev1.EnvVar{
-			Name:  "MSSQL_AGENT_ENABLED",
-			Value: "false",
-		})
-	}
-
-	if use, has := sourceSpec.PodLabels[labelAzureIdentity]; has {
-		instance.Spec.PodLabels[labelAzureIdentity] = use
-	}
-
-	instance.Spec.PodAnnotations = sourceSpec.PodAnnotations
-	maps.DeleteFunc(instance.Spec.PodAnnotations, func(key, _ string) bool {
-		return key != desired.SafeToEvict && key != desired.DoNotDisrupt
-	})
+	copyPodSettings(&instance.Spec.ServerSpec, sourceSpec)
 
 	if name := s.policy.ServiceAccountName; name != "" {
 		instance.Annotations[desired.AnnotationTestAccount] = name
@@ -111,6 +96,28 @@ func (s source) buildInstance(run *v1alpha1.RestoreTestRun, priorityClass string
 	}
 
 	return instance
+}
+
+// copyPodSettings gives the spec of a temporary instance those pod settings of the source that are safe for a test: the
+// volumes that are not shared, the label for a cloud identity, and the annotations against eviction. It changes
+// sourceSpec, which must be a copy.
+func copyPodSettings(spec, sourceSpec *v1alpha1.ServerSpec) {
+	spec.PodSettings = podSettingsForTest(sourceSpec.PodSettings, sourceSpec.ActiveDirectory)
+	if len(sourceSpec.EnvFrom) > 0 { // it may turn SQL Server Agent on
+		spec.AdditionalEnvVars = append(spec.AdditionalEnvVars, corev1.EnvVar{
+			Name:  "MSSQL_AGENT_ENABLED",
+			Value: "false",
+		})
+	}
+
+	if use, has := sourceSpec.PodLabels[labelAzureIdentity]; has {
+		spec.PodLabels[labelAzureIdentity] = use
+	}
+
+	spec.PodAnnotations = sourceSpec.PodAnnotations
+	maps.DeleteFunc(spec.PodAnnotations, func(key, _ string) bool {
+		return key != desired.SafeToEvict && key != desired.DoNotDisrupt
+	})
 }
 
 // podSettingsForTest returns the source's pod settings without what a test must not get. It removes PVCs and writable

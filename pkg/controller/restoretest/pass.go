@@ -129,8 +129,11 @@ func (p *pass) untilDue() time.Duration {
 
 	p.Waiting = ""
 	next := p.schedule.nextSlot(p.RestoreTestStatus)
+	isRequested := p.source.pendingRequest(p.RestoreTestStatus) != ""
+	isScheduledNow := !next.IsZero() && !next.After(p.now.Time)
+
 	switch {
-	case p.source.pendingRequest(p.RestoreTestStatus) != "", !next.IsZero() && !next.After(p.now.Time):
+	case isRequested, isScheduledNow:
 		return 0
 	case !next.IsZero():
 		return min(idlePollInterval, next.Sub(p.now.Time))

@@ -74,21 +74,23 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 					testPollInterval, waitPollInterval,
 				),
 			}).
-			Complete(leader.OnlyWhileLeading(reconcile.Func(func(
-				ctx context.Context,
-				req ctrl.Request,
-			) (ctrl.Result, error) {
-				empty, _ := kind.DeepCopyObject().(client.Object)
-				delay, err := r.Pass(ctx, req.NamespacedName, empty)
-
-				return ctrl.Result{RequeueAfter: delay}, kube.IgnoreCanceled(ctx, err)
-			})))
+			Complete(leader.OnlyWhileLeading(r.reconcilerFor(kind)))
 		if err != nil {
 			return err
 		}
 	}
 
 	return nil
+}
+
+// reconcilerFor returns a reconciler that runs one pass over the restore tests of a resource of the given kind.
+func (r *Reconciler) reconcilerFor(kind client.Object) reconcile.Func {
+	return func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+		empty, _ := kind.DeepCopyObject().(client.Object)
+		delay, err := r.Pass(ctx, req.NamespacedName, empty)
+
+		return ctrl.Result{RequeueAfter: delay}, kube.IgnoreCanceled(ctx, err)
+	}
 }
 
 // Pass advances the restore tests of one group or instance by one step, and returns the delay until the next pass.
@@ -152,6 +154,7 @@ func (r *Reconciler) writeStatus(
 
 	before, _ := object.DeepCopyObject().(client.Object)
 
+	// This points into object, so the assignments change what is patched. An empty status is removed.
 	status := sourceOf(object).statusField
 	*status = next.DeepCopy()
 	if equality.Semantic.DeepEqual(next, &v1alpha1.RestoreTestStatus{}) {
@@ -167,6 +170,13 @@ func (r *Reconciler) writeStatus(
 		return err
 	}
 
+	r.recordTestEvent(object, stored, next)
+
+	return nil
+}
+
+// recordTestEvent records an event if a test has begun or ended between the stored status and the next one.
+func (r *Reconciler) recordTestEvent(object client.Object, stored, next *v1alpha1.RestoreTestStatus) {
 	const action = "RestoreTest"
 	switch {
 	case (stored.Current == nil) == (next.Current == nil): // no test has begun or ended
@@ -183,8 +193,6 @@ func (r *Reconciler) writeStatus(
 		r.Event(object, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action, "the restore test failed: %s",
 			next.Last.Message)
 	}
-
-	return nil
 }
 
 // reserveTestSlot counts a test of the source as running and returns true, unless maxConcurrentTests
@@ -202,6 +210,7 @@ func (r *Reconciler) reserveTestSlot(ctx context.Context, s source) (bool, error
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
+	// Add the tests that this process has begun, which the cache may not show yet.
 	for _, uid := range r.reservedSlots {
 		busy[uid] = true
 	}

@@ -98,17 +98,7 @@ func (s state) failTest(why string) { s.endTest(v1alpha1.RestoreTestFailed, why)
 // concludeTest ends the test with the results of the checks, and updates each database's proof. A database is proven
 // only if the temporary instance has reported on it without a failure.
 func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerRestoreStatus) {
-	failures := map[string]string{}
-	for _, p := range proofs {
-		failures[p.Name] = p.Failure
-	}
-
-	for _, database := range restore.Databases {
-		if database.State == string(backup.DatabaseFailed) {
-			failures[database.Name] = "restore: " + database.Message
-		}
-	}
-
+	failures := failuresByDatabase(proofs, restore)
 	entries := byName(s.Proofs())
 
 	var failed, unmarked []string
@@ -145,6 +135,12 @@ func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerResto
 		return
 	}
 
+	s.succeedTest(restore, bytes, unmarked)
+}
+
+// succeedTest ends the test as a success, and records how fast the bytes were restored. unmarked names the databases
+// into which the source could not write the test's marker.
+func (s state) succeedTest(restore *v1alpha1.ServerRestoreStatus, bytes int64, unmarked []string) {
 	if restore.StartedAt != nil && restore.CompletedAt != nil {
 		s.Rate = &v1alpha1.RestoreRate{
 			Bytes:   bytes,
@@ -159,6 +155,23 @@ func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerResto
 
 	s.endTest(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s",
 		tested, humanize.Size(bytes), labeledNames("; without a marker: ", unmarked)))
+}
+
+// failuresByDatabase returns why the restore or the check of each database has failed. A database that has passed its
+// check maps to "", and one without any result is missing.
+func failuresByDatabase(proofs []backup.Proof, restore *v1alpha1.ServerRestoreStatus) map[string]string {
+	failures := map[string]string{}
+	for _, p := range proofs {
+		failures[p.Name] = p.Failure
+	}
+
+	for _, database := range restore.Databases {
+		if database.State == string(backup.DatabaseFailed) {
+			failures[database.Name] = "restore: " + database.Message
+		}
+	}
+
+	return failures
 }
 
 // labeledNames returns the first names after a label, or "" if there are none.

@@ -88,16 +88,9 @@ func (p *pass) chooseDatabases(ctx context.Context) error {
 		return nil
 	}
 
-	limit := limits{maxBytes: p.source.policy.MaxSize.Value(), seed: p.Current.ID, now: p.now}
-	if p.source.Spec.Backup.RecoveryPublicKey == "" {
-		var key corev1.Secret
-
-		name := client.ObjectKey{Namespace: p.source.Namespace, Name: v1alpha1.RecoverySecretName(p.source.Name)}
-		if err := p.Read(ctx, name, &key); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("read the Secret of the recovery key: %w", err)
-		}
-
-		limit.hasKey = len(key.Data[v1alpha1.RecoveryKeyPrivate]) > 0
+	limit, err := p.loadLimits(ctx)
+	if err != nil {
+		return err
 	}
 
 	p.Current.TotalDatabases = int32(max(answer.TotalDatabases, len(answer.Testable)))
@@ -116,6 +109,24 @@ func (p *pass) chooseDatabases(ctx context.Context) error {
 	}
 
 	return nil
+}
+
+// loadLimits returns what restricts the choice of databases for this test: the size limit, and whether the cluster has
+// the private recovery key that encrypted databases need.
+func (p *pass) loadLimits(ctx context.Context) (limits, error) {
+	limit := limits{maxBytes: p.source.policy.MaxSize.Value(), seed: p.Current.ID, now: p.now}
+	if p.source.Spec.Backup.RecoveryPublicKey == "" {
+		var key corev1.Secret
+
+		name := client.ObjectKey{Namespace: p.source.Namespace, Name: v1alpha1.RecoverySecretName(p.source.Name)}
+		if err := p.Read(ctx, name, &key); client.IgnoreNotFound(err) != nil {
+			return limit, fmt.Errorf("read the Secret of the recovery key: %w", err)
+		}
+
+		limit.hasKey = len(key.Data[v1alpha1.RecoveryKeyPrivate]) > 0
+	}
+
+	return limit, nil
 }
 
 // markDatabases has the source write the test's marker into the chosen databases. The check later looks for the marker

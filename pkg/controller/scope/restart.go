@@ -32,6 +32,29 @@ func RestartRefusal(request *v1alpha1.Request, group *v1alpha1.SQLServerAvailabi
 		return &Problem{Reason: ag.ReasonUnknownReplica, Message: fmt.Sprintf("there is no replica %s", request.Target)}
 	}
 
+	if refusal := refusalForFence(request, group); refusal != nil {
+		return refusal
+	}
+
+	// The expected primary is checked only until the restart has begun, because the restart itself moves the primary.
+	if last := group.Status.LastRequest; last != nil && last.ID == request.ID {
+		return nil
+	}
+
+	primary := group.Status.PrimaryReplica
+	if request.ExpectedPrimary != "" && primary != "" && primary != request.ExpectedPrimary {
+		return &Problem{
+			Reason:  ag.ReasonStaleView,
+			Message: fmt.Sprintf("the primary is %s, not %s", primary, request.ExpectedPrimary),
+		}
+	}
+
+	return nil
+}
+
+// refusalForFence returns why a fenced replica prevents the requested restart, or nil. A fenced replica cannot be
+// restarted itself, and it also prevents a restart of the whole group.
+func refusalForFence(request *v1alpha1.Request, group *v1alpha1.SQLServerAvailabilityGroup) *Problem {
 	fenced, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return &Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error()}
@@ -50,19 +73,6 @@ func RestartRefusal(request *v1alpha1.Request, group *v1alpha1.SQLServerAvailabi
 				Reason:  v1alpha1.ReasonReplicaFenced,
 				Message: fence.Replica + " is fenced, and the others cannot be restarted one at a time without it",
 			}
-		}
-	}
-
-	// The expected primary is checked only until the restart has begun, because the restart itself moves the primary.
-	if last := group.Status.LastRequest; last != nil && last.ID == request.ID {
-		return nil
-	}
-
-	primary := group.Status.PrimaryReplica
-	if request.ExpectedPrimary != "" && primary != "" && primary != request.ExpectedPrimary {
-		return &Problem{
-			Reason:  ag.ReasonStaleView,
-			Message: fmt.Sprintf("the primary is %s, not %s", primary, request.ExpectedPrimary),
 		}
 	}
 

@@ -53,7 +53,25 @@ func restoreCommand(source desired.Server) string {
 		addFlag(volume.Kind.SizeFlag(), volume.Size.String())
 	}
 
-	store := source.Spec.Backup.Store
+	addStoreFlags(source.Spec.Backup, addFlag)
+
+	backups := source.Status().Backup
+	if backups != nil && backups.Archive != "" && backups.LastFullTime != nil {
+		addFlag("restore-archive", backups.Archive)
+	} else {
+		addFlag("restore-server", source.Name)
+	}
+
+	if source.Spec.Backup.RecoveryPublicKey == "" {
+		addFlag("recovery-key-secret", v1alpha1.RecoverySecretName(source.Name))
+	}
+
+	return command.String()
+}
+
+// addStoreFlags calls addFlag for each flag that tells a restore where the backup store is and how to access it.
+func addStoreFlags(spec *v1alpha1.BackupSpec, addFlag func(name, value string)) {
+	store := spec.Store
 	switch {
 	case store.S3 != nil:
 		addFlag("restore-from", joinURLPrefix("s3://"+store.S3.Bucket, store.S3.Prefix))
@@ -72,19 +90,6 @@ func restoreCommand(source desired.Server) string {
 	if ca != nil {
 		addFlag("restore-ca-configmap", ca.Name+"/"+ca.Key)
 	}
-
-	backups := source.Status().Backup
-	if backups != nil && backups.Archive != "" && backups.LastFullTime != nil {
-		addFlag("restore-archive", backups.Archive)
-	} else {
-		addFlag("restore-server", source.Name)
-	}
-
-	if source.Spec.Backup.RecoveryPublicKey == "" {
-		addFlag("recovery-key-secret", v1alpha1.RecoverySecretName(source.Name))
-	}
-
-	return command.String()
 }
 
 // nameForRestored returns a name of at most maxLength characters that resembles sourceName but differs from it.

@@ -88,18 +88,7 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 			p.firstReplica(), p.removeFieldCommand(),
 		))
 	case backup.RecoveryEmpty:
-		if status.Phase == v1alpha1.ServerRestoreJoining {
-			status.Notes = append(
-				[]string{
-					"the volume of " + p.firstReplica() + " was replaced before all databases had joined the group",
-				},
-				status.Notes[:min(len(status.Notes), maxNotes-1)]...,
-			)
-
-			return p.restoredStatus(v1alpha1.ServerRestoreDone)
-		}
-
-		return p.skippedStatus("spec.restoreFrom was removed before anything was restored")
+		return p.emptyVolumeStatus()
 	case backup.RecoveryIncomplete:
 		return p.statusWithReason(v1alpha1.ReasonRestoreIncomplete, fmt.Sprintf(
 			"%d of %s restored, but not %s. To try again: %s. To continue without them: %s",
@@ -116,10 +105,28 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 
 		return inProgressStatus(status, cmp.Or(report.Step, fmt.Sprintf("restoring %s from archive %s to %s",
 			humanize.Count(status.TotalDatabases, "database"), status.Archive, status.RestoredTo)))
-	case backup.RecoveryPlanning:
+	case backup.RecoveryPlanning: // the status says what the replica is doing
 	}
 
 	return p.waitingStatus(errors.New(report.Step))
+}
+
+// emptyVolumeStatus returns the final status when the first replica reports an empty volume. In the phase Joining, the
+// volume was replaced after the restore. In any other phase, the restore was called off before it restored anything.
+func (p pass) emptyVolumeStatus() *v1alpha1.ServerRestoreStatus {
+	status := p.status
+	if status.Phase == v1alpha1.ServerRestoreJoining {
+		status.Notes = append(
+			[]string{
+				"the volume of " + p.firstReplica() + " was replaced before all databases had joined the group",
+			},
+			status.Notes[:min(len(status.Notes), maxNotes-1)]...,
+		)
+
+		return p.restoredStatus(v1alpha1.ServerRestoreDone)
+	}
+
+	return p.skippedStatus("spec.restoreFrom was removed before anything was restored")
 }
 
 // recordProgress copies the first replica's progress into the status. A pending restore now counts as running.

@@ -45,6 +45,7 @@ func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 		return p.skippedStatus("the group exists already, so spec.restoreFrom does nothing")
 	}
 
+	// The data is back, or a user has removed the field to end the restore with what it has.
 	if p.server.Spec.RestoreFrom == nil || p.status.Phase == v1alpha1.ServerRestoreJoining {
 		report, err := p.sendTask(ctx, p.firstReplica(), ag.RecoverTask{Step: ag.RecoverFinish})
 		if err != nil {
@@ -204,17 +205,8 @@ func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 		task.Cutover = p.requestedCutover()
 	}
 
-	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
-		task.From.Backup = name
-		task.From.At = backup.NoMoment()
-	} else if from.PointInTime != "" {
-		var err error
-		if task.From.At, err = time.Parse(time.RFC3339, from.PointInTime); err != nil || task.From.At.IsZero() {
-			return task, backups.SpecError(fmt.Sprintf(
-				"spec.restoreFrom.pointInTime must be a time such as 2026-12-17T14:00:00Z, got %q. %s",
-				from.PointInTime, p.howToCorrect(),
-			))
-		}
+	if err := p.setPointInTime(&task.From); err != nil {
+		return task, err
 	}
 
 	source, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.restoreFrom.store", &from.Store)
@@ -240,6 +232,26 @@ func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 	}
 
 	return task, err
+}
+
+// setPointInTime copies spec.restoreFrom.pointInTime into the recovery. That field is empty, the name of a backup, or a
+// time. Anything else is a [backups.SpecError].
+func (p pass) setPointInTime(recovery *backup.Recovery) error {
+	from := p.server.Spec.RestoreFrom
+	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
+		recovery.Backup = name
+		recovery.At = backup.NoMoment()
+	} else if from.PointInTime != "" {
+		var err error
+		if recovery.At, err = time.Parse(time.RFC3339, from.PointInTime); err != nil || recovery.At.IsZero() {
+			return backups.SpecError(fmt.Sprintf(
+				"spec.restoreFrom.pointInTime must be a time such as 2026-12-17T14:00:00Z, got %q. %s",
+				from.PointInTime, p.howToCorrect(),
+			))
+		}
+	}
+
+	return nil
 }
 
 // readRecoveryKey reads the private recovery key from a user's Secret. It parses the key first, so that no other

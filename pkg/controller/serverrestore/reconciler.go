@@ -51,21 +51,23 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 				ReconciliationTimeout:   kube.PassTimeout,
 				NewQueue:                queues.New,
 			}).
-			Complete(leader.OnlyWhileLeading(reconcile.Func(func(
-				ctx context.Context,
-				req ctrl.Request,
-			) (ctrl.Result, error) {
-				empty, _ := kind.DeepCopyObject().(client.Object)
-				delay, err := r.Pass(ctx, req.NamespacedName, empty)
-
-				return ctrl.Result{RequeueAfter: delay}, err
-			})))
+			Complete(leader.OnlyWhileLeading(r.reconcilerFor(kind)))
 		if err != nil {
 			return err
 		}
 	}
 
 	return nil
+}
+
+// reconcilerFor returns a reconciler that runs one pass over the restore of a resource of the given kind.
+func (r *Reconciler) reconcilerFor(kind client.Object) reconcile.Func {
+	return func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+		empty, _ := kind.DeepCopyObject().(client.Object)
+		delay, err := r.Pass(ctx, req.NamespacedName, empty)
+
+		return ctrl.Result{RequeueAfter: delay}, err
+	}
 }
 
 func hasUnfinishedRestore(object client.Object) bool {
@@ -82,7 +84,7 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object clie
 	before, _ := object.DeepCopyObject().(client.Object)
 	server := desired.For(object)
 
-	status := server.StatusFields().Restore
+	status := server.StatusFields().Restore // points into object, which is patched below
 	stored := *status
 	if stored == nil {
 		// The status comes before any task, so that a removal of the field cannot open a server that is being restored.
@@ -95,13 +97,7 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object clie
 	}
 
 	next := *status
-	delay := blockedPollInterval
-	if next.Reason == v1alpha1.ReasonRestoringServer ||
-		next.Reason == v1alpha1.ReasonCuttingOver ||
-		hasRecentCutoverRequest(object, next, r.Clock.Now()) {
-		delay = progressPollInterval
-	}
-
+	delay := r.delayUntilNextPass(object, next)
 	if equality.Semantic.DeepEqual(stored, next) {
 		return delay, nil
 	}
@@ -124,4 +120,15 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object clie
 	}
 
 	return delay, nil
+}
+
+// delayUntilNextPass returns a short delay while a restore or a cutover makes progress or a user waits for one, and
+// otherwise a longer one.
+func (r *Reconciler) delayUntilNextPass(object client.Object, status *v1alpha1.ServerRestoreStatus) time.Duration {
+	isProgressing := status.Reason == v1alpha1.ReasonRestoringServer || status.Reason == v1alpha1.ReasonCuttingOver
+	if isProgressing || hasRecentCutoverRequest(object, status, r.Clock.Now()) {
+		return progressPollInterval
+	}
+
+	return blockedPollInterval
 }

@@ -75,6 +75,7 @@ func workOfRequest(view server.View) []Work {
 		return nil
 	}
 
+	// A request that the operator has not begun counts as idle, so that nothing waits for it.
 	work := Work{Kind: OtherRequest, ID: request.ID, Request: true, Idle: view.Answer(request.ID) == nil}
 	target := "of " + cmp.Or(request.Target, "all replicas")
 	switch request.Kind {
@@ -118,15 +119,7 @@ func workOfServer(view server.View) (all []Work) {
 		})
 	}
 
-	switch rollingChange := conditionOrZero(status.Conditions, v1alpha1.ConditionRollingChange); {
-	case !v1alpha1.RollingOut(rollingChange): // nothing to add
-	case rollingChange.Reason == v1alpha1.ReasonRestartScheduled:
-		all = append(all, Work{Kind: Rollout, Message: rollingChange.Message, Idle: true})
-	case rollingChange.Reason == v1alpha1.ReasonScalingInProgress, rollingChange.Reason == v1alpha1.ReasonScalingWaits:
-		all = append(all, Work{Kind: Scaling, Message: "replicas are being added or removed"})
-	default:
-		all = append(all, Work{Kind: Rollout, Message: "a rollout is in progress"})
-	}
+	all = append(all, workOfRollout(status.Conditions)...)
 
 	if name := ReplicaBeingReplaced(view); name != "" {
 		all = append(all, Work{
@@ -159,6 +152,20 @@ func workOfServer(view server.View) (all []Work) {
 	return all
 }
 
+// workOfRollout returns the rollout or the scaling that the condition RollingChange shows, or nil.
+func workOfRollout(conditions []metav1.Condition) []Work {
+	switch rollingChange := conditionOrZero(conditions, v1alpha1.ConditionRollingChange); {
+	case !v1alpha1.RollingOut(rollingChange):
+		return nil
+	case rollingChange.Reason == v1alpha1.ReasonRestartScheduled:
+		return []Work{{Kind: Rollout, Message: rollingChange.Message, Idle: true}}
+	case rollingChange.Reason == v1alpha1.ReasonScalingInProgress, rollingChange.Reason == v1alpha1.ReasonScalingWaits:
+		return []Work{{Kind: Scaling, Message: "replicas are being added or removed"}}
+	}
+
+	return []Work{{Kind: Rollout, Message: "a rollout is in progress"}}
+}
+
 // workOfReplicas returns the work that runs on single replicas, such as an upgrade, seeding or a backup.
 func workOfReplicas(facts Facts) (all []Work) {
 	states := map[string]string{}
@@ -169,57 +176,66 @@ func workOfReplicas(facts Facts) (all []Work) {
 	}
 
 	for _, name := range facts.Server.ReplicaNames() {
-		if states[name] == "upgrading" || slices.Contains(facts.Upgrading, name) {
-			all = append(all, Work{
-				Kind:    Upgrade,
-				Replica: name,
-				Message: "SQL Server on " + name + " is running its upgrade scripts",
-			})
-		}
+		all = append(all, workOfReplica(facts, name, states[name])...)
+	}
 
-		if name == facts.Recovering {
-			all = append(all, Work{
-				Kind:    Recovery,
-				Replica: name,
-				Message: "SQL Server on " + name + " is recovering a database",
-			})
-		}
+	return all
+}
 
-		if states[name] == "seeding" {
-			all = append(all, Work{
-				Kind:    Seeding,
-				Replica: name,
-				Message: name + " is being seeded",
-				Idle: meta.IsStatusConditionTrue(
-					facts.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked,
-				),
-			})
-		}
+// workOfReplica returns the upgrade, recovery, seeding, upload or backup that runs on the named replica. state is the
+// replica's state in the group's status, or "" for an instance.
+func workOfReplica(facts Facts, name, state string) (all []Work) {
+	if state == "upgrading" || slices.Contains(facts.Upgrading, name) {
+		all = append(all, Work{
+			Kind:    Upgrade,
+			Replica: name,
+			Message: "SQL Server on " + name + " is running its upgrade scripts",
+		})
+	}
 
-		if facts.Awaited && name == facts.Unreachable {
-			all = append(all, Work{
-				Kind:    Backup,
-				Replica: name,
-				Message: "the instance manager of " + name + " does not respond, and its work may still be in progress",
-			})
-		}
+	if name == facts.Recovering {
+		all = append(all, Work{
+			Kind:    Recovery,
+			Replica: name,
+			Message: "SQL Server on " + name + " is recovering a database",
+		})
+	}
 
-		if facts.Uploading[name] {
-			all = append(all, Work{
-				Kind:    Import,
-				Replica: name,
-				Message: "files for an import are being sent to " + name,
-			})
-		}
+	if state == "seeding" {
+		all = append(all, Work{
+			Kind:    Seeding,
+			Replica: name,
+			Message: name + " is being seeded",
+			Idle: meta.IsStatusConditionTrue(
+				facts.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked,
+			),
+		})
+	}
 
-		if backups := facts.Backups[name]; backups != nil && backups.Running != nil {
-			all = append(all, Work{
-				Kind:    Backup,
-				Replica: name,
-				Message: "a backup of database " + backups.Running.Database + " is in progress on " + name,
-				Idle:    !backups.NextTry.IsZero(),
-			})
-		}
+	// Work that was seen earlier does not count as ended only because its instance manager stops responding.
+	if facts.Awaited && name == facts.Unreachable {
+		all = append(all, Work{
+			Kind:    Backup,
+			Replica: name,
+			Message: "the instance manager of " + name + " does not respond, and its work may still be in progress",
+		})
+	}
+
+	if facts.Uploading[name] {
+		all = append(all, Work{
+			Kind:    Import,
+			Replica: name,
+			Message: "files for an import are being sent to " + name,
+		})
+	}
+
+	if backups := facts.Backups[name]; backups != nil && backups.Running != nil {
+		all = append(all, Work{
+			Kind:    Backup,
+			Replica: name,
+			Message: "a backup of database " + backups.Running.Database + " is in progress on " + name,
+			Idle:    !backups.NextTry.IsZero(),
+		})
 	}
 
 	return all

@@ -53,10 +53,11 @@ func PublishedSchema(cfg *rest.Config, h *http.Client) (func(ctx context.Context
 	}
 
 	return func(ctx context.Context) ([]byte, error) {
-		return d.RESTClient().Get().AbsPath(
-			"/openapi/v3/apis", v1alpha1.GroupVersion.Group, v1alpha1.GroupVersion.Version,
-		).
-			SetHeader("Accept", "application/json").Do(ctx).Raw()
+		request := d.RESTClient().Get().
+			AbsPath("/openapi/v3/apis", v1alpha1.GroupVersion.Group, v1alpha1.GroupVersion.Version).
+			SetHeader("Accept", "application/json")
+
+		return request.Do(ctx).Raw()
 	}, nil
 }
 

@@ -102,16 +102,21 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 		fleet:          newFleet(prefix),
 		lastRoleChange: map[types.NamespacedName]time.Time{},
 	}
-	for _, c := range append(m.fleet.collectors(), m.phase, m.primary, m.readyReplicas, m.safeTargets,
-		m.failoverBlocked, m.condition,
-		m.instanceCondition, m.backupsFailing, m.restoreTestTimes, m.restoreTestPeriod, m.expiries, m.unchecked,
-		m.roleChanges, m.roleChangeTimes, m.passDuration, m.actionDuration) {
+	for _, c := range m.collectors() {
 		if err := registry.Register(c); err != nil {
 			return nil, err
 		}
 	}
 
 	return m, nil
+}
+
+// collectors returns all collectors, for registration.
+func (m *Metrics) collectors() []prometheus.Collector {
+	return append(m.fleet.collectors(),
+		m.phase, m.primary, m.readyReplicas, m.safeTargets, m.failoverBlocked, m.condition, m.instanceCondition,
+		m.backupsFailing, m.restoreTestTimes, m.restoreTestPeriod, m.expiries, m.unchecked, m.roleChanges,
+		m.roleChangeTimes, m.passDuration, m.actionDuration)
 }
 
 // Pass is what one pass over a group has found.
@@ -133,7 +138,7 @@ func (m *Metrics) Observe(pass Pass) {
 	m.phase.setSeries(pass.Group, series{labels: []string{string(pass.Status.Phase)}, value: 1})
 
 	if pass.Status.PrimaryReplica == "" {
-		m.primary.setSeries(pass.Group)
+		m.primary.setSeries(pass.Group) // removes the series
 	} else {
 		m.primary.setSeries(pass.Group, series{labels: []string{pass.Status.PrimaryReplica}, value: 1})
 	}
@@ -158,7 +163,12 @@ func (m *Metrics) Observe(pass Pass) {
 
 	m.countRoleChanges(pass.Group, pass.Report.Memory.History)
 
-	for _, outcome := range pass.Report.Outcomes {
+	m.observeActions(pass.Report)
+}
+
+// observeActions records how long each action of a pass took, and whether it failed.
+func (m *Metrics) observeActions(report *agops.Report) {
+	for _, outcome := range report.Outcomes {
 		result := "done"
 		if outcome.Err != nil {
 			result = "failed"
@@ -228,6 +238,7 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 	}
 
 	for _, v := range []*ownedGauge{m.phase, m.primary, m.condition, m.roleChangeTimes, m.unchecked} {
+		// Setting no series removes the existing ones.
 		v.setSeries(key)
 	}
 

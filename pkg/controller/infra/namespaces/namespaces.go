@@ -56,24 +56,34 @@ var errNoRights = errors.New("the operator may not list availability groups ther
 func (w Watch) WaitForChange(ctx context.Context, served []string) bool {
 	differed := false
 
-	return wait.PollUntilContextCancel(ctx, w.Every, false, func(ctx context.Context) (bool, error) {
+	hasChanged := func(ctx context.Context) (bool, error) {
 		usable := w.usableNamespaces(ctx, served)
-		for _, name := range w.Names {
-			if slices.Contains(usable, name) {
-				continue
-			}
-
-			if err := w.removeFinalizers(ctx, name); err != nil && ctx.Err() == nil {
-				w.Log.Error(err, "cannot remove the finalizers of databases and logins in a namespace that is left out",
-					"namespace", name)
-			}
-		}
+		w.unblockDeletions(ctx, usable)
 
 		differedBefore := differed
 		differed = !slices.Equal(usable, served)
 
 		return differedBefore && differed, nil
-	}) == nil
+	}
+
+	const pollAtOnce = false
+
+	return wait.PollUntilContextCancel(ctx, w.Every, pollAtOnce, hasChanged) == nil
+}
+
+// unblockDeletions removes the operator's finalizers in each watched namespace that is no longer usable and is being
+// deleted. It only logs errors, because the next poll tries again.
+func (w Watch) unblockDeletions(ctx context.Context, usable []string) {
+	for _, name := range w.Names {
+		if slices.Contains(usable, name) {
+			continue
+		}
+
+		if err := w.removeFinalizers(ctx, name); err != nil && ctx.Err() == nil {
+			w.Log.Error(err, "cannot remove the finalizers of databases and logins in a namespace that is left out",
+				"namespace", name)
+		}
+	}
 }
 
 // usableNamespaces returns the watched namespaces in which the operator may list groups. After an error other than

@@ -71,6 +71,15 @@ func (p Pass) idleDuration(limit time.Duration, lastChange time.Time) time.Durat
 		limits = append(limits, p.Scope.RequeueAfter)
 	}
 
+	limits = append(limits, p.urgentDiskRechecks()...)
+
+	// A limit of 0 means that there is none.
+	return slices.Min(slices.DeleteFunc(limits, func(d time.Duration) bool { return d <= 0 }))
+}
+
+// urgentDiskRechecks returns, for each replica whose volumes must be checked again within a minute, the time until that
+// check.
+func (p Pass) urgentDiskRechecks() (delays []time.Duration) {
 	volumesCanGrow := slices.ContainsFunc(p.Scope.Server.Replicas, func(replica string) bool {
 		return slices.ContainsFunc(p.Scope.Server.Volumes(replica), func(v v1alpha1.Volume) bool {
 			return v.MaxSize != nil
@@ -80,11 +89,11 @@ func (p Pass) idleDuration(limit time.Duration, lastChange time.Time) time.Durat
 		if diskRecheck := disks.RecheckInterval(
 			p.Report.Snapshot.Replicas[i].Manager, volumesCanGrow,
 		); diskRecheck < time.Minute {
-			limits = append(limits, diskRecheck)
+			delays = append(delays, diskRecheck)
 		}
 	}
 
-	return slices.Min(slices.DeleteFunc(limits, func(d time.Duration) bool { return d <= 0 }))
+	return delays
 }
 
 // leaseOverdueAfter is the time after which a renewal of a group's Lease is overdue, or 0 if nothing renews it.

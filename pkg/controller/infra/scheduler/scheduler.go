@@ -171,6 +171,8 @@ func (s *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay
 	// A change poll can fail at once. The lock makes its wake wait until the group has been recorded as idle.
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
+	// The operator's own work keeps a group active. If there is none, the IdleWatcher decides.
 	verdict := idle.Verdict{Why: pass.whyNotIdle()}
 
 	state := s.stateOf(key)
@@ -181,17 +183,20 @@ func (s *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay
 		s.IdleWatcher.Stop(key)
 	}
 
+	// Remember the spec and the annotations, to detect the next edit.
 	if state.wasEdited(pass.Group) {
 		state.editedAt = pass.Now
 	}
 
 	state.generation = pass.Group.Generation
 	state.annotations = pass.Group.Annotations
-	s.setGroupFlags(state, pass.Report != nil, verdict.For > 0)
+	isWatched := pass.Report != nil
+	isIdle := verdict.For > 0
+	s.setGroupFlags(state, isWatched, isIdle)
 	s.Metrics.CountPass()
 
 	switch {
-	case verdict.For > 0:
+	case isIdle:
 		return ctrl.Result{RequeueAfter: pass.idleDuration(verdict.For, state.editedAt), Priority: new(priorityRoutine)}
 	case pass.isUrgent():
 		state.urgent = true
