@@ -24,11 +24,20 @@ func TestLegible_AProblemOfEachDatabaseFitsAnyRelease(t *testing.T) {
 		t.Errorf("%d bytes, %v", len(text), err)
 	}
 
-	if p := told.Objects.Problem; !strings.HasPrefix(p, long[:1000]) ||
-		!utf8.ValidString(p) ||
-		told.Objects.Logins != 3 ||
-		told.Nonce != "n" {
-		t.Errorf("what is told: %+v", told.Objects)
+	if !strings.HasPrefix(told.Objects.Problem, long[:1000]) {
+		t.Errorf("the problem has lost its beginning: %q", told.Objects.Problem)
+	}
+
+	if !utf8.ValidString(told.Objects.Problem) {
+		t.Error("the problem was cut inside a character")
+	}
+
+	if told.Objects.Logins != 3 {
+		t.Errorf("%d logins, want 3", told.Objects.Logins)
+	}
+
+	if told.Nonce != "n" {
+		t.Errorf("the nonce is %q, want n", told.Nonce)
 	}
 
 	if own.Objects.Problem != long {
@@ -54,12 +63,22 @@ func TestLegible_ProblemsOfBackupsFitAnyRelease(t *testing.T) {
 	}
 
 	told := truncateStatus(own).Archive
+
 	text, err := json.Marshal(told)
-	if n := len(told.Problems); err != nil ||
-		len(text) > 20<<10 ||
-		n == 0 ||
-		n+told.MoreProblems != backup.MaxProblems+5 {
-		t.Errorf("%d bytes with %d problems and %d more, %v", len(text), n, told.MoreProblems, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if len(text) > 20<<10 {
+		t.Errorf("%d bytes, want at most 20 KiB", len(text))
+	}
+
+	if len(told.Problems) == 0 {
+		t.Error("no problem remains")
+	}
+
+	if total := len(told.Problems) + told.MoreProblems; total != backup.MaxProblems+5 {
+		t.Errorf("%d problems are listed or counted, want %d", total, backup.MaxProblems+5)
 	}
 
 	if len(own.Archive.Problems) != backup.MaxProblems {

@@ -540,8 +540,20 @@ func TestBackupFacts_AreForTheGroupOnly(t *testing.T) {
 
 	peer := serve(t, a)
 	facts, err := (&managerapi.Client{Credentials: a.material("ag-1")}).BackupFacts(t.Context(), peer)
-	if err != nil || len(facts.Foreign) != 1 || facts.Foreign[0].Name != "orders" || facts.Foreign[0].Count != 3 {
-		t.Errorf("a replica: %+v, %v", facts, err)
+	if err != nil {
+		t.Fatalf("a replica is refused: %v", err)
+	}
+
+	if len(facts.Foreign) != 1 {
+		t.Fatalf("want the foreign backups of one database: %+v", facts)
+	}
+
+	if facts.Foreign[0].Name != "orders" {
+		t.Errorf("the backups are of %q, want orders", facts.Foreign[0].Name)
+	}
+
+	if facts.Foreign[0].Count != 3 {
+		t.Errorf("%d backups, want 3", facts.Foreign[0].Count)
 	}
 
 	files, err := (&managerapi.Client{Credentials: a.material("ag-1")}).StrayFiles(t.Context(), peer)

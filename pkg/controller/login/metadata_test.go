@@ -53,11 +53,20 @@ func TestConnectionMetadata_FollowsTheSpecAndLeavesWhatOthersSet(t *testing.T) {
 	connection = secret("web-connection", nil)
 	get(connection)
 
-	if c := connection; c.Labels["team"] != "sales" ||
-		c.Labels["tier"] != "" ||
-		c.Labels["theirs"] != "x" ||
-		c.Annotations["example.com/copy-to"] != "" {
-		t.Errorf("after the change it has %v and %v", c.Labels, c.Annotations)
+	if connection.Labels["team"] != "sales" {
+		t.Errorf("the declared label is wrong: %v", connection.Labels)
+	}
+
+	if connection.Labels["tier"] != "" {
+		t.Errorf("the removed label remains: %v", connection.Labels)
+	}
+
+	if connection.Labels["theirs"] != "x" {
+		t.Errorf("the label of another program is lost: %v", connection.Labels)
+	}
+
+	if connection.Annotations["example.com/copy-to"] != "" {
+		t.Errorf("the removed annotation remains: %v", connection.Annotations)
 	}
 
 	version := connection.ResourceVersion

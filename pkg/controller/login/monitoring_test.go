@@ -93,11 +93,20 @@ func (w *monitoringWorld) says(status metav1.ConditionStatus, text string) {
 	}
 
 	isProblem := status == "False" || c.Reason == "InvisibleCharacter"
-	if c.Status != status ||
-		!strings.Contains(c.Message, text) ||
-		strings.Contains(c.Message, toolsPassword) ||
-		meta.IsStatusConditionTrue(all, v1alpha1.ConditionProblemFound) != isProblem {
-		w.t.Errorf("want %q with %q: %+v", status, text, all)
+	if c.Status != status {
+		w.t.Errorf("want status %q: %+v", status, all)
+	}
+
+	if !strings.Contains(c.Message, text) {
+		w.t.Errorf("want a message with %q: %+v", text, all)
+	}
+
+	if strings.Contains(c.Message, toolsPassword) {
+		w.t.Errorf("the message shows the password: %+v", all)
+	}
+
+	if meta.IsStatusConditionTrue(all, v1alpha1.ConditionProblemFound) != isProblem {
+		w.t.Errorf("want ProblemFound to be %v: %+v", isProblem, all)
 	}
 }
 

@@ -177,12 +177,21 @@ func TestRotation_SurvivesAKillAtEveryStep(t *testing.T) {
 			w.wants(l, "True", "AsExpected", "")
 
 			published, own := w.read("web-connection")["password"], w.read("web-password")
-			if s.password == before ||
-				published != string(s.password) ||
-				own["password"] != published ||
-				len(own) != 1 {
-				t.Fatalf("seed %d, password %d: the login has %q after %q, applications %q, the Secret %q",
-					seed, n, string(s.password), string(before), published, own)
+
+			if s.password == before {
+				t.Fatalf("seed %d, password %d: the login still has %q", seed, n, string(before))
+			}
+
+			if published != string(s.password) {
+				t.Fatalf("seed %d, password %d: applications have %q, the login %q", seed, n, published, string(s.password))
+			}
+
+			if own["password"] != published {
+				t.Fatalf("seed %d, password %d: the Secret has %q, applications %q", seed, n, own, published)
+			}
+
+			if len(own) != 1 {
+				t.Fatalf("seed %d, password %d: the Secret has other keys: %q", seed, n, own)
 			}
 
 			if l.Status.LastRequest != nil && l.Status.LastRequest.Result != v1alpha1.RequestDone {

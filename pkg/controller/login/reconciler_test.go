@@ -156,12 +156,25 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 		}
 	}
 
-	if got := w.last(); got.Password != "Randomx" ||
-		got.Name != "web" ||
-		got.SID != sid ||
-		got.Databases[0].Name != "orders" ||
-		got.AddMissingRoles {
-		t.Errorf("asked for %+v", got)
+	task := w.last()
+	if task.Password != "Randomx" {
+		t.Errorf("the task has the wrong password: %+v", task)
+	}
+
+	if task.Name != "web" {
+		t.Errorf("the task is for login %q, want web", task.Name)
+	}
+
+	if task.SID != sid {
+		t.Errorf("the task has SID %q, want %q", task.SID, sid)
+	}
+
+	if task.Databases[0].Name != "orders" {
+		t.Errorf("the task has the databases %+v, want orders", task.Databases)
+	}
+
+	if task.AddMissingRoles {
+		t.Error("the task adds missing roles")
 	}
 
 	w.m.Answer = has(ag.LoginResult{ReplicasNotSyncing: []string{"demo-2"}})
@@ -187,11 +200,20 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 		}
 	}
 
-	if len(got) != 21 ||
-		!strings.HasPrefix(got["uri"], "sqlserver://web:Randomx@demo-rw.data.svc:1433?database=orders&") ||
-		!strings.Contains(got["ro-odbc"], "ReadOnly") ||
-		l.Status.Binding.Name != "web-connection" {
-		t.Errorf("%d keys, binding %+v", len(got), l.Status.Binding)
+	if len(got) != 21 {
+		t.Errorf("%d keys, want 21", len(got))
+	}
+
+	if !strings.HasPrefix(got["uri"], "sqlserver://web:Randomx@demo-rw.data.svc:1433?database=orders&") {
+		t.Errorf("uri is %q", got["uri"])
+	}
+
+	if !strings.Contains(got["ro-odbc"], "ReadOnly") {
+		t.Errorf("ro-odbc is not read-only: %q", got["ro-odbc"])
+	}
+
+	if l.Status.Binding.Name != "web-connection" {
+		t.Errorf("the binding is %+v, want web-connection", l.Status.Binding)
 	}
 
 	// At rest nothing is written, also while the primary's manager is asked again.

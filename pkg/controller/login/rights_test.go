@@ -21,11 +21,22 @@ func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 			Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader", "db_owner"}}},
 		},
 	})
-	if s := w.pass("web").Status.Rights; !s.Known ||
-		len(s.Databases[0].Roles) != 2 ||
-		w.last().RevokeUndeclared ||
-		w.m.Asked[0].Login.Granted != nil {
-		t.Errorf("status %+v, first task %+v", s, w.m.Asked[0].Login)
+
+	rights := w.pass("web").Status.Rights
+	if !rights.Known {
+		t.Fatalf("the rights are not known: %+v", rights)
+	}
+
+	if len(rights.Databases[0].Roles) != 2 {
+		t.Errorf("want two roles: %+v", rights)
+	}
+
+	if w.last().RevokeUndeclared {
+		t.Error("the task revokes undeclared roles")
+	}
+
+	if w.m.Asked[0].Login.Granted != nil {
+		t.Errorf("the first task has recorded grants: %+v", w.m.Asked[0].Login)
 	}
 
 	w.change("web", func(l *v1alpha1.SQLServerLogin) {

@@ -65,12 +65,24 @@ func TestRotation_UnderLoad(t *testing.T) {
 		}
 
 		own := w.read("web-password")
-		if got := w.pass("web").Status.LastRequest; got.Result != v1alpha1.RequestDone ||
-			!logsIn() ||
-			string(s.password) == first ||
-			own["password"] != string(s.password) ||
-			len(own) != 1 {
-			t.Errorf("killed at moment %d: %+v, the login has %q, the Secret %q", moment, got, string(s.password), own)
+		if got := w.pass("web").Status.LastRequest; got.Result != v1alpha1.RequestDone {
+			t.Errorf("killed at moment %d: the request is not done: %+v", moment, got)
+		}
+
+		if !logsIn() {
+			t.Errorf("killed at moment %d: applications cannot log in", moment)
+		}
+
+		if string(s.password) == first {
+			t.Errorf("killed at moment %d: the login still has its first password", moment)
+		}
+
+		if own["password"] != string(s.password) {
+			t.Errorf("killed at moment %d: the login has %q, the Secret %q", moment, string(s.password), own)
+		}
+
+		if len(own) != 1 {
+			t.Errorf("killed at moment %d: the Secret has other keys: %q", moment, own)
 		}
 
 		if refused > 2 {
@@ -107,11 +119,21 @@ func TestReconcile_ANewPasswordIsPublishedWhenAllHaveIt(t *testing.T) {
 
 	l = w.pass("web")
 	own := w.read("web-password")
-	if l.Status.LastRequest.Result != v1alpha1.RequestDone ||
-		w.read("web-connection")["password"] != "Randomxx" ||
-		own["password"] != "Randomxx" ||
-		len(own) != 1 {
-		t.Errorf("afterwards: %+v, Secret %q", l.Status.LastRequest, own)
+
+	if l.Status.LastRequest.Result != v1alpha1.RequestDone {
+		t.Errorf("the request is not done: %+v", l.Status.LastRequest)
+	}
+
+	if published := w.read("web-connection")["password"]; published != "Randomxx" {
+		t.Errorf("applications have %q, want the new password", published)
+	}
+
+	if own["password"] != "Randomxx" {
+		t.Errorf("the Secret lacks the new password: %q", own)
+	}
+
+	if len(own) != 1 {
+		t.Errorf("the Secret has other keys: %q", own)
 	}
 
 	// An operator that was killed before it could answer does not begin again.

@@ -40,11 +40,22 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 	w.joinDomain()
 
 	w.m.Answer = has(ag.LoginResult{LookedUp: true, Rights: &ag.LoginRights{}})
-	if l := w.pass("ann"); l.Status.SID != sid ||
-		l.Status.AppliedGeneration != 0 ||
-		len(l.Status.Rights.Granted) > 0 ||
-		w.read("ann-connection") != nil {
-		t.Fatalf("%+v", l.Status)
+
+	lookedUp := w.pass("ann").Status
+	if lookedUp.SID != sid {
+		t.Fatalf("the SID is %q, want %q", lookedUp.SID, sid)
+	}
+
+	if lookedUp.AppliedGeneration != 0 {
+		t.Fatalf("a lookup counts as applied: %+v", lookedUp)
+	}
+
+	if len(lookedUp.Rights.Granted) > 0 {
+		t.Fatalf("a lookup has recorded grants: %+v", lookedUp.Rights)
+	}
+
+	if w.read("ann-connection") != nil {
+		t.Fatal("the connection Secret exists before the login")
 	}
 
 	first := w.m.Asked[0]
@@ -52,12 +63,25 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 	w.m.Answer = has(ag.LoginResult{})
 	w.wants(w.pass("ann"), metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "can be used")
 
-	if task := w.m.Asked[asked]; task.Kind != ag.TaskWindowsLogin ||
-		task.ID == first.ID ||
-		task.Login.SID != sid ||
-		!task.Login.Unused ||
-		task.Login.Password != "" {
-		t.Errorf("%+v", task.Login)
+	second := w.m.Asked[asked]
+	if second.Kind != ag.TaskWindowsLogin {
+		t.Fatalf("the second task has the kind %s", second.Kind)
+	}
+
+	if second.ID == first.ID {
+		t.Error("the second task has the ID of the first")
+	}
+
+	if second.Login.SID != sid {
+		t.Errorf("the second task has SID %q, want %q", second.Login.SID, sid)
+	}
+
+	if !second.Login.Unused {
+		t.Error("the second task does not mark the login as unused")
+	}
+
+	if second.Login.Password != "" {
+		t.Error("the task for a Windows login has a password")
 	}
 
 	connection := w.read("ann-connection")

@@ -191,8 +191,20 @@ func (w *world) restoredAll() {
 func (w *world) wantEnd(s *v1alpha1.RestoreTestStatus, result v1alpha1.RestoreTestOutcome, says string) {
 	w.t.Helper()
 
-	if s.Current != nil || s.Last == nil || s.Last.Result != result || !strings.Contains(s.Last.Message, says) {
-		w.t.Fatalf("want %s with %q; current %+v, last %+v", result, says, s.Current, s.Last)
+	if s.Current != nil {
+		w.t.Fatalf("the test is still running: %+v", s.Current)
+	}
+
+	if s.Last == nil {
+		w.t.Fatal("no test has ended")
+	}
+
+	if s.Last.Result != result {
+		w.t.Fatalf("want %s: %+v", result, s.Last)
+	}
+
+	if !strings.Contains(s.Last.Message, says) {
+		w.t.Fatalf("want a message with %q: %+v", says, s.Last)
 	}
 
 	if i := w.instance(); i.IsRestoreTest() || (result == v1alpha1.RestoreTestFailed) != (s.Unproven != "") {
@@ -237,12 +249,25 @@ func TestPass_RunsOnScheduleAndCleansUp(t *testing.T) {
 
 	at := w.gauge("mssql_restore_test_timestamp_seconds")
 	period := w.gauge("mssql_restore_test_period_seconds")
-	if s.Databases[0].ProvenAt == nil ||
-		len(w.events.Events) != 2 ||
-		len(at) != 1 ||
-		at[0] != float64(w.clock.Now().Unix()) ||
-		period[0] != week.Seconds() {
-		t.Errorf("%+v, %d events, metrics %v %v", s.Databases, len(w.events.Events), at, period)
+
+	if s.Databases[0].ProvenAt == nil {
+		t.Errorf("the database is not proven: %+v", s.Databases)
+	}
+
+	if len(w.events.Events) != 2 {
+		t.Errorf("%d events, want 2", len(w.events.Events))
+	}
+
+	if len(at) != 1 {
+		t.Fatalf("the timestamps are %v, want one", at)
+	}
+
+	if at[0] != float64(w.clock.Now().Unix()) {
+		t.Errorf("the timestamp is %v, want the current time", at[0])
+	}
+
+	if period[0] != week.Seconds() {
+		t.Errorf("the period is %v, want a week", period[0])
 	}
 
 	version = w.group("demo").ResourceVersion
@@ -259,11 +284,20 @@ func TestPass_RunsOnScheduleAndCleansUp(t *testing.T) {
 	w.after(week)
 	w.edit(func(g *sqlGroup) { g.Spec.Backup = nil })
 
-	if w.instance() == nil ||
-		w.after(0) != nil ||
-		w.instance() != nil ||
-		len(w.gauge("mssql_restore_test_timestamp_seconds")) > 0 {
-		t.Error("the removal of the policy has left something behind")
+	if w.instance() == nil {
+		t.Fatal("there is no temporary instance to remove")
+	}
+
+	if w.after(0) != nil {
+		t.Error("the status remains after the removal of the policy")
+	}
+
+	if w.instance() != nil {
+		t.Error("the temporary instance remains after the removal of the policy")
+	}
+
+	if len(w.gauge("mssql_restore_test_timestamp_seconds")) > 0 {
+		t.Error("the metric remains after the removal of the policy")
 	}
 }
 

@@ -33,12 +33,25 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 		sc.NoteManager(name, managers[name])
 	}
 
-	if p := sc.Problems; len(p) != 3 ||
-		p[0].Reason != v1alpha1.ReasonFilesOutsideVolumes ||
-		!strings.Contains(p[1].Message, "/tmp/a.mdf") ||
-		p[0].Replica != "demo-1" ||
-		!strings.Contains(p[0].Message, "/tmp/logs") {
-		t.Errorf("%+v", p)
+	problems := sc.Problems
+	if len(problems) != 3 {
+		t.Fatalf("want 3 problems: %+v", problems)
+	}
+
+	if problems[0].Reason != v1alpha1.ReasonFilesOutsideVolumes {
+		t.Errorf("the first problem has the wrong reason: %+v", problems[0])
+	}
+
+	if problems[0].Replica != "demo-1" {
+		t.Errorf("the first problem is not about demo-1: %+v", problems[0])
+	}
+
+	if !strings.Contains(problems[0].Message, "/tmp/logs") {
+		t.Errorf("the first problem does not name the directory: %+v", problems[0])
+	}
+
+	if !strings.Contains(problems[1].Message, "/tmp/a.mdf") {
+		t.Errorf("the second problem does not name the file: %+v", problems[1])
 	}
 
 	of := func(name string) ag.ManagerStatus { return managers[name] }

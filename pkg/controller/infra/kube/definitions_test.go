@@ -85,11 +85,20 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 
 	text = published(t, "properties", "status", "properties", "conditions")
 	c := now()
-	if c == nil ||
-		c.Status != metav1.ConditionTrue ||
-		c.Reason != v1alpha1.ReasonDefinitionOutdated ||
-		!strings.Contains(c.Message, "status.conditions") {
-		t.Fatalf("the older definition is not told: %+v", c)
+	if c == nil {
+		t.Fatal("the older definition gives no condition")
+	}
+
+	if c.Status != metav1.ConditionTrue {
+		t.Fatalf("the condition is not true: %+v", c)
+	}
+
+	if c.Reason != v1alpha1.ReasonDefinitionOutdated {
+		t.Fatalf("the condition has the wrong reason: %+v", c)
+	}
+
+	if !strings.Contains(c.Message, "status.conditions") {
+		t.Fatalf("the message does not name the missing field: %+v", c)
 	}
 
 	failure = errors.New("forbidden")

@@ -65,9 +65,20 @@ func TestWorkEndsBeforeAnotherControllerCanLead(t *testing.T) {
 			sent := time.Now()
 			for range 2 { // canceled, then skipped
 				result, err := r.Reconcile(l.Context(), reconcile.Request{})
-				if err != nil || result.RequeueAfter == 0 || passes != term || time.Since(sent) != 6*time.Second {
-					t.Fatalf("term %d: %d passes, ended after %s with %+v, %v",
-						term, passes, time.Since(sent), result, err)
+				if err != nil {
+					t.Fatalf("term %d: %v", term, err)
+				}
+
+				if result.RequeueAfter == 0 {
+					t.Fatalf("term %d: the pass is not repeated", term)
+				}
+
+				if passes != term {
+					t.Fatalf("term %d: %d passes, want one for each term", term, passes)
+				}
+
+				if time.Since(sent) != 6*time.Second {
+					t.Fatalf("term %d: ended after %s, want 6s", term, time.Since(sent))
 				}
 			}
 		}

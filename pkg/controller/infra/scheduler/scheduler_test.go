@@ -229,12 +229,21 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 		c.change(&p)
 
 		got := w.ScheduleNextPass(t.Context(), p, awake)
-		if rests := c.priority == priorityRoutine; got.RequeueAfter != c.after ||
-			*got.Priority != c.priority ||
-			w.polling != rests ||
-			(len(w.GroupsWithoutPasses()) == 1) != rests {
-			t.Errorf("%s: after %s with priority %d, glances %v, Leases %v; want %s and %d",
-				name, got.RequeueAfter, *got.Priority, w.polling, w.GroupsWithoutPasses(), c.after, c.priority)
+		if got.RequeueAfter != c.after {
+			t.Errorf("%s: next pass after %s, want %s", name, got.RequeueAfter, c.after)
+		}
+
+		if *got.Priority != c.priority {
+			t.Errorf("%s: priority %d, want %d", name, *got.Priority, c.priority)
+		}
+
+		wantIdle := c.priority == priorityRoutine
+		if w.polling != wantIdle {
+			t.Errorf("%s: change polls run: %v, want %v", name, w.polling, wantIdle)
+		}
+
+		if (len(w.GroupsWithoutPasses()) == 1) != wantIdle {
+			t.Errorf("%s: groups without passes %v, want idle: %v", name, w.GroupsWithoutPasses(), wantIdle)
 		}
 	}
 }
