@@ -20,7 +20,7 @@ type source struct {
 	// primary receives the tasks, and epoch is that of its grant.
 	primary string
 	epoch   int64
-	// acceptsWrites is false while the source starts, fails over or is down. observed is true if its status is
+	// acceptsWrites is false while the source starts, fails over or is down. specObserved is true if its status is
 	// that of its spec.
 	acceptsWrites, specObserved bool
 	// statusField points into the resource.

@@ -63,7 +63,7 @@ type Watcher struct {
 // lease is what the Watcher knows of one Lease.
 type lease struct {
 	decoder kubestore.Decoder
-	// newestRecord is the newest record, and overdue the one that was the newest at the time readAt.
+	// newestRecord is the newest record, and recordWhenOverdue the one that was the newest at readAt.
 	newestRecord, recordWhenOverdue ag.Authority
 	// changedAt is when it was last seen to change, and readAt when the leader last read it because a
 	// renewal was overdue.
