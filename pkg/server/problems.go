@@ -205,8 +205,8 @@ func hasStatus(status metav1.ConditionStatus, except []string) problemTest {
 	}
 }
 
-// isUnavailable reports whether the condition Available shows a problem. It leaves out starts and role changes, because
-// the condition Degraded reports those that follow a failure.
+// isUnavailable reports whether the condition Available shows a problem that needs attention. A normal start, restore
+// or role change is none. If a failure has caused the role change, the condition Degraded reports that instead.
 func isUnavailable(view View, condition *metav1.Condition) bool {
 	if slices.Contains([]v1alpha1.Phase{
 		v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver, v1alpha1.PhaseBlocked,
@@ -271,17 +271,23 @@ func (v View) Problems() []Problem {
 	}
 
 	if v.HasForeignKeytab() {
-		names := strings.Join((*v.StatusFields().ActiveDirectory).ServicePrincipals, ", ")
-		text := "the keytab has " + names + ", and no name of a Service of this server or of tls.dnsNames. " +
-			"Check that it is the right keytab, or add a name that clients use to tls.dnsNames"
-		problems = append(problems, Problem{
-			Reason:  "ServicePrincipalMissing",
-			Message: text,
-			Topic:   "service principal names",
-		})
+		problems = append(problems, v.foreignKeytabProblem())
 	}
 
 	return append(problems, v.findDifferentBuilds()...)
+}
+
+// foreignKeytabProblem returns the problem of a keytab whose service principal names are all for other servers.
+func (v View) foreignKeytabProblem() Problem {
+	names := strings.Join((*v.StatusFields().ActiveDirectory).ServicePrincipals, ", ")
+	text := "the keytab has " + names + ", and no name of a Service of this server or of tls.dnsNames. " +
+		"Check that it is the right keytab, or add a name that clients use to tls.dnsNames"
+
+	return Problem{
+		Reason:  "ServicePrincipalMissing",
+		Message: text,
+		Topic:   "service principal names",
+	}
 }
 
 // HasForeignKeytab reports whether the keytab has service principal names, and none of them is for a host name of this
@@ -290,6 +296,7 @@ func (v View) HasForeignKeytab() bool {
 	names := cmp.Or(*v.StatusFields().ActiveDirectory, &v1alpha1.ActiveDirectoryStatus{}).ServicePrincipals
 
 	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool {
+		// For MSSQLSvc/demo-rw.data.svc:1433, host is demo-rw.data.svc and service is demo-rw.
 		host, _, _ := strings.Cut(strings.TrimPrefix(name, directory.Service), ":")
 		service, _, _ := strings.Cut(host, ".")
 
@@ -303,7 +310,8 @@ func (v View) HasForeignKeytab() bool {
 	})
 }
 
-// isRepeatedBy reports whether a condition only repeats the problem.
+// isRepeatedBy reports whether a condition says nothing beyond this problem, so that it need not be listed too. That is
+// so if the messages are equal, or if it is the condition Degraded with the same cause.
 func (p Problem) isRepeatedBy(condition *metav1.Condition) bool {
 	bothLackCandidate := p.Condition == v1alpha1.ConditionFailoverReady &&
 		condition.Reason == v1alpha1.ReasonNoSafeCandidate

@@ -88,6 +88,12 @@ func loginTaskOutcome(
 		}
 	}
 
+	return failedOutcome(answer, login, server)
+}
+
+// failedOutcome returns the outcome of a login task that has ended with an error. An error that a person must fix gets
+// a remedy, and a longer delay until the next attempt.
+func failedOutcome(answer ag.TaskAnswer, login *v1alpha1.SQLServerLogin, server declared.Server) outcome {
 	result := outcome{taskResult: answer.Login, requeueAfter: declared.RetryDelay}
 	reason, message := ag.SplitPersonError(answer.Error.Message)
 	switch {
@@ -126,7 +132,8 @@ func remedyFor(reason string, login *v1alpha1.SQLServerLogin, server declared.Se
 	return ""
 }
 
-// succeededOutcome returns the outcome of a task that has succeeded on the primary.
+// succeededOutcome returns the outcome of a task that has succeeded on the primary. The login is usable
+// once its databases exist and the responding replicas have copied it.
 func succeededOutcome(
 	taskResult ag.LoginResult,
 	login *v1alpha1.SQLServerLogin,
@@ -135,7 +142,7 @@ func succeededOutcome(
 ) outcome {
 	result := outcome{taskResult: &taskResult, applied: true, requeueAfter: declared.IdleDelay}
 	switch {
-	case taskResult.LookedUp:
+	case taskResult.LookedUp: // only the SID of a Windows login was found; the next task creates the login
 		return outcome{
 			taskResult:   &taskResult,
 			ready:        declared.NotReady(v1alpha1.ReasonLoginInProgress, "in progress on "+server.Primary),
@@ -159,6 +166,7 @@ func succeededOutcome(
 	}
 
 	result.usable = true
+	// Only an older instance manager reports no rights.
 	if taskResult.Rights == nil && hasUnrevokedGrants(login) {
 		result.ready = declared.NotReady(v1alpha1.ReasonManagerOutdated,
 			fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
@@ -170,6 +178,14 @@ func succeededOutcome(
 		return result
 	}
 
+	message := describeUsableLogin(taskResult, login, server)
+	result.ready = usableCondition(message, passwords.flaw)
+
+	return result
+}
+
+// describeUsableLogin returns the message for a login that works. It says so if some replicas do not have the login.
+func describeUsableLogin(taskResult ag.LoginResult, login *v1alpha1.SQLServerLogin, server declared.Server) string {
 	message := fmt.Sprintf("login %s can be used on %s", login.LoginName(), server.Key.Name)
 	if len(taskResult.ReplicasNotSyncing) > 0 {
 		dataReplicas := 0
@@ -189,9 +205,7 @@ func succeededOutcome(
 			login.LoginName(), server.Primary, server.Key.Name)
 	}
 
-	result.ready = usableCondition(message, passwords.flaw)
-
-	return result
+	return message
 }
 
 // isLoginSyncOff reports whether the server is a group that does not copy logins to its secondaries.
@@ -203,7 +217,8 @@ func isLoginSyncOff(server declared.Server) bool {
 		group.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport
 }
 
-// usableCondition returns the condition for a login that can be used. flaw is that of its password, or nil.
+// usableCondition returns a true condition Ready. If the password has a flaw, such as an invisible character, the
+// condition also warns of that.
 func usableCondition(message string, flaw *passwordflaw.Flaw) metav1.Condition {
 	if flaw == nil {
 		return declared.Ready(message)
@@ -230,8 +245,8 @@ func (o *outcome) shouldPublish(passwords passwordState) bool {
 	return true
 }
 
-// withRequestResult adds the result of a rotate request, if there is one. The request keeps running until the new
-// password is published or the login is refused.
+// withRequestResult returns the outcome with the state of the request to rotate the password, if there is one. The
+// request is done once the new password is in the connection Secret, and has failed if the login is refused.
 func (o outcome) withRequestResult(request *v1alpha1.Request, passwords passwordState) outcome {
 	switch {
 	case request == nil:

@@ -59,7 +59,7 @@ type Reconciler struct {
 	// NewPassword returns a random password that SQL Server accepts.
 	NewPassword func() (string, error)
 
-	secrets secretWatch
+	userSecrets secretWatch
 }
 
 func newList() client.ObjectList { return &v1alpha1.SQLServerLoginList{} }
@@ -68,7 +68,7 @@ func newList() client.ObjectList { return &v1alpha1.SQLServerLoginList{} }
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return declared.Queue(mgr, &v1alpha1.SQLServerLogin{}, newList).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(loginOfSecret)).
-		WatchesRawSource(r.secrets.asSource(r.Live)).
+		WatchesRawSource(r.userSecrets.asSource(r.Live)).
 		Complete(leader.OnlyWhileLeading(r))
 }
 
@@ -84,7 +84,7 @@ func loginOfSecret(_ context.Context, o client.Object) []reconcile.Request {
 
 // Reconcile runs one pass over one login.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	r.secrets.stopWatching(req.NamespacedName)
+	r.userSecrets.stopWatching(req.NamespacedName)
 
 	return declared.Reconcile(
 		ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, newList(), r.reconcileLogin, r.finalizeLogin,
@@ -98,7 +98,7 @@ func (r *Reconciler) reconcileLogin(
 	login *v1alpha1.SQLServerLogin,
 	server declared.Server,
 ) (time.Duration, error) {
-	if delay := r.Start.Delay(login, server); delay > 0 && r.secretsAgree(ctx, login) {
+	if delay := r.Start.Delay(login, server); delay > 0 && r.secretsHaveSamePassword(ctx, login) {
 		return delay, nil
 	}
 
@@ -147,10 +147,15 @@ func (r *Reconciler) ensureLogin(
 		return refusal.withRequestResult(request, passwords), nil
 	}
 
+	// No event announces a change of a user's Secret, so poll it.
 	if name, _, isGenerated := login.PasswordSecret(); !isGenerated {
-		r.secrets.watchSecret(client.ObjectKeyFromObject(login), seenSecret{name: name, version: passwords.version})
+		r.userSecrets.watchSecret(client.ObjectKeyFromObject(login), seenSecret{
+			name:    name,
+			version: passwords.secretVersion,
+		})
 	}
 
+	// The wait for the replicas to copy the login is timed from when the condition Ready became false.
 	ready := storedReadyCondition(login)
 	isInProgress := ready.Status == metav1.ConditionFalse && ready.Reason == v1alpha1.ReasonLoginInProgress
 	passwords.copyTimedOut = isInProgress && r.Clock.Since(ready.LastTransitionTime.Time) >= loginCopyTimeout
@@ -181,7 +186,7 @@ func outcomeIfBlocked(
 	}
 
 	whyRefused := cmp.Or(
-		whyReserved(login),
+		whyLoginReserved(login),
 		whyDirectoryMissing(login, server),
 		whyMonitoringNameTaken(login, server),
 		whySystemDatabaseRefused(login, server),
@@ -193,7 +198,7 @@ func outcomeIfBlocked(
 	case server.Older != "":
 		conflict := fmt.Sprintf("the object %s is older and declares login %s too", server.Older, login.LoginName())
 		return refuse(v1alpha1.ReasonConflict, conflict), true
-	case server.Why != "":
+	case server.Why != "": // the primary cannot take a task now
 		return outcome{
 			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: declared.RetryDelay,
@@ -212,21 +217,8 @@ func (r *Reconciler) applyLogin(
 	request *v1alpha1.Request,
 	passwords passwordState,
 ) (outcome, error) {
-	answer, taskErr := r.sendLoginTask(ctx, login, server, passwords.version, ag.LoginTask{
-		Name:              login.LoginName(),
-		Password:          passwords.wanted,
-		EarlierPasswords:  passwords.earlier,
-		SID:               login.Status.SID,
-		PasswordRequested: passwords.rotating,
-		Unused: passwords.passwordSecret == nil &&
-			passwords.connection == nil &&
-			login.Status.Binding == nil,
-		AddMissingRoles:  login.Status.AppliedGeneration != login.Generation,
-		Databases:        taskDatabases(login),
-		EarlierSID:       passwords.publishedSID(login, server),
-		Granted:          recordedGrants(login),
-		RevokeUndeclared: login.Spec.Rights == v1alpha1.RightsExact,
-	})
+	task := buildLoginTask(login, server, passwords)
+	answer, taskErr := r.sendLoginTask(ctx, login, server, passwords.secretVersion, task)
 	if answer.Login != nil && answer.Login.SID == ag.SIDOfSA {
 		// An older instance manager has adopted sa under this name. Once its SID is in the status, later
 		// passes send no task.
@@ -253,6 +245,25 @@ func (r *Reconciler) applyLogin(
 	return result.withRequestResult(request, passwords), err
 }
 
+// buildLoginTask returns the task that makes the login on the server match the spec and have the wanted password.
+func buildLoginTask(login *v1alpha1.SQLServerLogin, server declared.Server, passwords passwordState) ag.LoginTask {
+	return ag.LoginTask{
+		Name:              login.LoginName(),
+		Password:          passwords.wanted,
+		EarlierPasswords:  passwords.earlier,
+		SID:               login.Status.SID,
+		PasswordRequested: passwords.rotating,
+		Unused: passwords.passwordSecret == nil &&
+			passwords.connection == nil &&
+			login.Status.Binding == nil,
+		AddMissingRoles:  login.Status.AppliedGeneration != login.Generation,
+		Databases:        taskDatabases(login),
+		EarlierSID:       passwords.publishedSID(login, server),
+		Granted:          recordedGrants(login),
+		RevokeUndeclared: login.Spec.Rights == v1alpha1.RightsExact,
+	}
+}
+
 // whyRequestInvalid returns why a request is invalid for this login, or "".
 func whyRequestInvalid(login *v1alpha1.SQLServerLogin, request *v1alpha1.Request) string {
 	secret, _, isGenerated := login.PasswordSecret()
@@ -270,13 +281,13 @@ func whyRequestInvalid(login *v1alpha1.SQLServerLogin, request *v1alpha1.Request
 	return ""
 }
 
-// sendLoginTask sends or polls a login task. version identifies the password, so that the result for one password
-// is never taken for that of another.
+// sendLoginTask sends a login task to the primary, or polls it if it was sent before. The version of the password
+// becomes part of the task's ID, so that a new password starts a new task.
 func (r *Reconciler) sendLoginTask(
 	ctx context.Context,
 	login *v1alpha1.SQLServerLogin,
 	server declared.Server,
-	version string,
+	passwordVersion string,
 	task ag.LoginTask,
 ) (ag.TaskAnswer, error) {
 	task.ObjectUID = string(login.UID)
@@ -285,11 +296,12 @@ func (r *Reconciler) sendLoginTask(
 	kind := ag.TaskLogin
 	if login.IsWindows() {
 		kind = ag.TaskWindowsLogin
-		version = version + "/" + task.SID
+		passwordVersion = passwordVersion + "/" + task.SID
+		// Until a task has succeeded, the login with this SID may not exist.
 		task.Unused = login.Status.AppliedGeneration == 0
 	}
 
-	return server.SendTask(ctx, r.Tasks, login, "/"+version, ag.Task{Kind: kind, Login: &task})
+	return server.SendTask(ctx, r.Tasks, login, "/"+passwordVersion, ag.Task{Kind: kind, Login: &task})
 }
 
 // finalizeLogin drops the login of a deleted object, if its server still exists, and then deletes its Secrets. If the
@@ -300,25 +312,14 @@ func (r *Reconciler) finalizeLogin(
 	server declared.Server,
 ) (time.Duration, error) {
 	switch {
-	case whyReserved(login) != "":
+	case whyLoginReserved(login) != "":
 		return 0, r.deleteSecrets(ctx, login)
-	case login.Status.SID == "":
-		// This object never had a login. If its connection Secret exists, applications use the login of an earlier
-		// object, so keep the Secrets.
-		connection, err := r.readSecret(ctx, login, login.ConnectionSecretName())
-		if err != nil {
-			return 0, err
-		}
-
-		if connection != nil && ownsSecret(login, connection) {
-			return 0, nil
-		}
-
-		return 0, r.deleteSecrets(ctx, login)
+	case login.Status.SID == "": // the object never had a login
+		return 0, r.deleteUnusedSecrets(ctx, login)
 	case server.Gone:
 		r.recordLoginKept(login, server.Why+", and the login stays on its volumes")
 		return 0, nil
-	case server.Why != "":
+	case server.Why != "": // the primary cannot take a task now
 		return r.writeOutcome(ctx, login, outcome{
 			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
 			requeueAfter: declared.RetryDelay,
@@ -336,47 +337,76 @@ func (r *Reconciler) finalizeLogin(
 		return r.writeOutcome(ctx, login, loginTaskOutcome(answer, err, login, server, passwordState{}))
 	}
 
-	var left []string
-	switch {
-	case answer.Login != nil && answer.Login.WhyKept != "":
+	if answer.Login != nil && answer.Login.WhyKept != "" {
 		r.recordLoginKept(login, answer.Login.WhyKept)
 		return 0, nil
-	case answer.Login != nil:
-		left = answer.Login.Differences
+	}
+
+	r.recordLoginDropped(login, server, answer.Login)
+
+	return 0, r.deleteSecrets(ctx, login)
+}
+
+// deleteUnusedSecrets deletes the Secrets of an object that never had a login. If the connection Secret exists,
+// applications use the login of an earlier object of the same name, so both Secrets stay.
+func (r *Reconciler) deleteUnusedSecrets(ctx context.Context, login *v1alpha1.SQLServerLogin) error {
+	connection, err := r.readSecret(ctx, login, login.ConnectionSecretName())
+	if err != nil {
+		return err
+	}
+
+	if connection != nil && ownsSecret(login, connection) {
+		return nil
+	}
+
+	return r.deleteSecrets(ctx, login)
+}
+
+// recordLoginDropped records an event for a login that was dropped. The event is a warning if something of the login
+// remains in its databases. result is nil if an older instance manager has run the task.
+func (r *Reconciler) recordLoginDropped(
+	login *v1alpha1.SQLServerLogin,
+	server declared.Server,
+	result *ag.LoginResult,
+) {
+	var leftovers []string
+	switch {
+	case result != nil:
+		leftovers = result.Differences
 	case len(login.Spec.Databases) > 0:
-		left = []string{
+		leftovers = []string{
 			"its users stay in their databases with their roles, because " + server.Primary +
 				" runs an older instance manager",
 		}
 	}
 
-	if len(left) == 0 {
+	if len(leftovers) == 0 {
 		r.Recorder.Eventf(login, nil, corev1.EventTypeNormal, eventDropped, "Reconcile", "dropped login %s on %s",
 			login.LoginName(), server.Key.Name)
 	} else {
 		// The API server refuses an event of more than 1 KiB.
 		r.Recorder.Eventf(login, nil, corev1.EventTypeWarning, eventDropped, "Reconcile",
 			"dropped login %s on %s; %.600s",
-			login.LoginName(), server.Key.Name, strings.Join(left, "; "))
+			login.LoginName(), server.Key.Name, strings.Join(leftovers, "; "))
 	}
-
-	return 0, r.deleteSecrets(ctx, login)
 }
 
+// recordLoginKept records a warning event that the login of a deleted object was not dropped.
 func (r *Reconciler) recordLoginKept(login *v1alpha1.SQLServerLogin, why string) {
 	r.Recorder.Eventf(login, nil, corev1.EventTypeWarning, eventKept, "Reconcile",
 		"did not drop login %s: %s. Its Secrets stay too, so that the object finds its login when it is applied again",
 		login.LoginName(), why)
 }
 
+// writeOutcome stores the outcome in the login's status, and returns the delay until the next pass.
 func (r *Reconciler) writeOutcome(
 	ctx context.Context,
 	login *v1alpha1.SQLServerLogin,
 	result outcome,
 ) (time.Duration, error) {
-	was := login.DeepCopy()
+	before := login.DeepCopy()
 	result.fillStatus(login, r.Clock.Now())
-	_, err := declared.WriteStatus(ctx, r.Client, was, login)
+	_, err := declared.WriteStatus(ctx, r.Client, before, login)
 
 	return result.requeueAfter, err
 }

@@ -40,6 +40,7 @@ func (s state) setMessage(format string, args ...any) {
 	s.Current.Message = shortenText(fmt.Sprintf(format, args...))
 }
 
+// enterPhase moves the current test to a phase, and resets its progress and its record of errors.
 func (s state) enterPhase(phase v1alpha1.RestoreTestPhase, message string) {
 	s.Current.Phase = phase
 	s.Current.Message = message
@@ -61,15 +62,17 @@ func (s state) recordProgress(progress int64) {
 	}
 }
 
-// noteLastingError notes an error in the status, and reports whether the errors of this phase have lasted for
-// errorGracePeriod, so that the test must fail.
-func (s state) noteLastingError(why string) bool {
+// noteErrorAndCheckIfLasting writes an error into the test's message, and starts a timer at the first error. It returns
+// true once the errors have lasted for errorGracePeriod, so that the caller must fail the test.
+func (s state) noteErrorAndCheckIfLasting(why string) bool {
 	s.Current.TroubleSince = cmp.Or(s.Current.TroubleSince, &s.now)
 	s.setMessage("trying again: %s", why)
 
 	return s.now.Sub(s.Current.TroubleSince.Time) >= errorGracePeriod
 }
 
+// endTest turns the current test into the last result. A success also clears the last failure, whereas a skipped test
+// changes neither the last success nor the last failure.
 func (s state) endTest(outcome v1alpha1.RestoreTestOutcome, message string) {
 	s.Last = &v1alpha1.RestoreTestResult{
 		Result:      outcome,
@@ -95,17 +98,7 @@ func (s state) failTest(why string) { s.endTest(v1alpha1.RestoreTestFailed, why)
 // concludeTest ends the test with the results of the checks, and updates each database's proof. A database is proven
 // only if the temporary instance has reported on it without a failure.
 func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerRestoreStatus) {
-	failures := map[string]string{}
-	for _, p := range proofs {
-		failures[p.Name] = p.Failure
-	}
-
-	for _, database := range restore.Databases {
-		if database.State == string(backup.DatabaseFailed) {
-			failures[database.Name] = "restore: " + database.Message
-		}
-	}
-
+	failures := failuresByDatabase(proofs, restore)
 	entries := byName(s.Proofs())
 
 	var failed, unmarked []string
@@ -142,6 +135,12 @@ func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerResto
 		return
 	}
 
+	s.succeedTest(restore, bytes, unmarked)
+}
+
+// succeedTest ends the test as a success, and records how fast the bytes were restored. unmarked names the databases
+// into which the source could not write the test's marker.
+func (s state) succeedTest(restore *v1alpha1.ServerRestoreStatus, bytes int64, unmarked []string) {
 	if restore.StartedAt != nil && restore.CompletedAt != nil {
 		s.Rate = &v1alpha1.RestoreRate{
 			Bytes:   bytes,
@@ -156,6 +155,23 @@ func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerResto
 
 	s.endTest(v1alpha1.RestoreTestSucceeded, fmt.Sprintf("restored and checked %s (%s)%s",
 		tested, humanize.Size(bytes), labeledNames("; without a marker: ", unmarked)))
+}
+
+// failuresByDatabase returns why the restore or the check of each database has failed. A database that has passed its
+// check maps to "", and one without any result is missing.
+func failuresByDatabase(proofs []backup.Proof, restore *v1alpha1.ServerRestoreStatus) map[string]string {
+	failures := map[string]string{}
+	for _, p := range proofs {
+		failures[p.Name] = p.Failure
+	}
+
+	for _, database := range restore.Databases {
+		if database.State == string(backup.DatabaseFailed) {
+			failures[database.Name] = "restore: " + database.Message
+		}
+	}
+
+	return failures
 }
 
 // labeledNames returns the first names after a label, or "" if there are none.

@@ -29,7 +29,8 @@ func inProgressStatus(status *v1alpha1.ServerRestoreStatus, message string) *v1a
 	return status
 }
 
-// waitingStatus returns the status while a replica does not respond. Once the data is back, the status stays as it is.
+// waitingStatus returns the status of a restore that must wait, with the error as its message. In the phase Joining the
+// data is already back, so the status stays as it is.
 func (p pass) waitingStatus(why error) *v1alpha1.ServerRestoreStatus {
 	if p.status.Phase == v1alpha1.ServerRestoreJoining {
 		return p.status
@@ -60,7 +61,8 @@ func (p pass) skippedForDataStatus(replica string) *v1alpha1.ServerRestoreStatus
 	return p.skippedStatus("the volume of " + replica + " has data already, so spec.restoreFrom does nothing")
 }
 
-// statusFromReport converts the report of the first replica into a status.
+// statusFromReport returns status.restore for the progress that the first replica, which does the restore, has
+// reported. An obstacle takes precedence. Otherwise the reported stage decides the phase and the message.
 func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 	status := p.status
 
@@ -86,18 +88,7 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 			p.firstReplica(), p.removeFieldCommand(),
 		))
 	case backup.RecoveryEmpty:
-		if status.Phase == v1alpha1.ServerRestoreJoining {
-			status.Notes = append(
-				[]string{
-					"the volume of " + p.firstReplica() + " was replaced before all databases had joined the group",
-				},
-				status.Notes[:min(len(status.Notes), maxNotes-1)]...,
-			)
-
-			return p.restoredStatus(v1alpha1.ServerRestoreDone)
-		}
-
-		return p.skippedStatus("spec.restoreFrom was removed before anything was restored")
+		return p.emptyVolumeStatus()
 	case backup.RecoveryIncomplete:
 		return p.statusWithReason(v1alpha1.ReasonRestoreIncomplete, fmt.Sprintf(
 			"%d of %s restored, but not %s. To try again: %s. To continue without them: %s",
@@ -114,10 +105,28 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 
 		return inProgressStatus(status, cmp.Or(report.Step, fmt.Sprintf("restoring %s from archive %s to %s",
 			humanize.Count(status.TotalDatabases, "database"), status.Archive, status.RestoredTo)))
-	case backup.RecoveryPlanning:
+	case backup.RecoveryPlanning: // the status says what the replica is doing
 	}
 
 	return p.waitingStatus(errors.New(report.Step))
+}
+
+// emptyVolumeStatus returns the final status when the first replica reports an empty volume. In the phase Joining, the
+// volume was replaced after the restore. In any other phase, the restore was called off before it restored anything.
+func (p pass) emptyVolumeStatus() *v1alpha1.ServerRestoreStatus {
+	status := p.status
+	if status.Phase == v1alpha1.ServerRestoreJoining {
+		status.Notes = append(
+			[]string{
+				"the volume of " + p.firstReplica() + " was replaced before all databases had joined the group",
+			},
+			status.Notes[:min(len(status.Notes), maxNotes-1)]...,
+		)
+
+		return p.restoredStatus(v1alpha1.ServerRestoreDone)
+	}
+
+	return p.skippedStatus("spec.restoreFrom was removed before anything was restored")
 }
 
 // recordProgress copies the first replica's progress into the status. A pending restore now counts as running.

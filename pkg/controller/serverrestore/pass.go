@@ -45,6 +45,7 @@ func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 		return p.skippedStatus("the group exists already, so spec.restoreFrom does nothing")
 	}
 
+	// The data is back, or a user has removed the field to end the restore with what it has.
 	if p.server.Spec.RestoreFrom == nil || p.status.Phase == v1alpha1.ServerRestoreJoining {
 		report, err := p.sendTask(ctx, p.firstReplica(), ag.RecoverTask{Step: ag.RecoverFinish})
 		if err != nil {
@@ -66,8 +67,9 @@ func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	return p.advanceRestore(ctx)
 }
 
-// findReplicaWithData returns a replica after the first whose volume has data. If it finds none, it returns an error
-// unless each of them has confirmed that it is empty, because a replica that has not responded can hold the group.
+// findReplicaWithData asks all replicas but the first whether their volumes have data, and returns one that has. It
+// returns "" and no error only if all have confirmed that they are empty. A replica that has not responded may hold an
+// existing group, so it causes an error.
 func (p pass) findReplicaWithData(ctx context.Context) (string, error) {
 	var firstErr error
 	for _, replica := range p.server.Replicas[1:] {
@@ -103,7 +105,7 @@ func (p pass) advanceRestore(ctx context.Context) *v1alpha1.ServerRestoreStatus 
 		return p.statusFromReport(report)
 	}
 
-	notes, err := p.spreadCertificates(ctx, certificateTask(task, report))
+	notes, err := p.restoreCertificatesOnOthers(ctx, certificateTask(task, report))
 	report.Notes = append(notes, report.Notes...)
 
 	// The restore is not finished while a replica lacks the certificates.
@@ -153,9 +155,9 @@ func (p pass) missingInputsStatus(ctx context.Context, fault error) *v1alpha1.Se
 	return p.statusWithReason(v1alpha1.ReasonServerRestoreBlocked, fault.Error())
 }
 
-// spreadCertificates gives the other replicas the certificates, without which a database with TDE cannot
-// be copied to them.
-func (p pass) spreadCertificates(ctx context.Context, task ag.RecoverTask) (notes []string, unfinished error) {
+// restoreCertificatesOnOthers has each data replica but the first restore the certificates, without which it cannot get
+// a database with TDE. It returns notes for the status, and an error while any of these replicas has not finished.
+func (p pass) restoreCertificatesOnOthers(ctx context.Context, task ag.RecoverTask) (notes []string, unfinished error) {
 	for i, replica := range p.server.Replicas {
 		if i == 0 || p.server.Group.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly {
 			continue
@@ -203,17 +205,8 @@ func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 		task.Cutover = p.requestedCutover()
 	}
 
-	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
-		task.From.Backup = name
-		task.From.At = backup.NoMoment()
-	} else if from.PointInTime != "" {
-		var err error
-		if task.From.At, err = time.Parse(time.RFC3339, from.PointInTime); err != nil || task.From.At.IsZero() {
-			return task, backups.SpecError(fmt.Sprintf(
-				"spec.restoreFrom.pointInTime must be a time such as 2026-12-17T14:00:00Z, got %q. %s",
-				from.PointInTime, p.howToCorrect(),
-			))
-		}
+	if err := p.setPointInTime(&task.From); err != nil {
+		return task, err
 	}
 
 	source, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.restoreFrom.store", &from.Store)
@@ -241,7 +234,28 @@ func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 	return task, err
 }
 
-// readRecoveryKey reads the recovery key. Only text that is such a key leaves the operator.
+// setPointInTime copies spec.restoreFrom.pointInTime into the recovery. That field is empty, the name of a backup, or a
+// time. Anything else is a [backups.SpecError].
+func (p pass) setPointInTime(recovery *backup.Recovery) error {
+	from := p.server.Spec.RestoreFrom
+	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
+		recovery.Backup = name
+		recovery.At = backup.NoMoment()
+	} else if from.PointInTime != "" {
+		var err error
+		if recovery.At, err = time.Parse(time.RFC3339, from.PointInTime); err != nil || recovery.At.IsZero() {
+			return backups.SpecError(fmt.Sprintf(
+				"spec.restoreFrom.pointInTime must be a time such as 2026-12-17T14:00:00Z, got %q. %s",
+				from.PointInTime, p.howToCorrect(),
+			))
+		}
+	}
+
+	return nil
+}
+
+// readRecoveryKey reads the private recovery key from a user's Secret. It parses the key first, so that no other
+// content of a Secret is ever sent to a pod.
 func (p pass) readRecoveryKey(ctx context.Context, name string) (ag.Password, error) {
 	var secret corev1.Secret
 	create := advice.SecretFromFile(p.server.Namespace, name, v1alpha1.RecoveryKeyPrivate)

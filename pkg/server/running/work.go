@@ -50,7 +50,8 @@ type Facts struct {
 	Unreachable string
 }
 
-// Now returns the running work in a stable order, the pending request first.
+// Now returns all work that is in progress on a server and its databases, such as rollouts, backups and restores. The
+// order is stable, and the pending request comes first.
 func Now(facts Facts) []Work {
 	all := slices.Concat(workOfRequest(facts.Server), workOfServer(facts.Server), workOfReplicas(facts))
 
@@ -74,6 +75,7 @@ func workOfRequest(view server.View) []Work {
 		return nil
 	}
 
+	// A request that the operator has not begun counts as idle, so that nothing waits for it.
 	work := Work{Kind: OtherRequest, ID: request.ID, Request: true, Idle: view.Answer(request.ID) == nil}
 	target := "of " + cmp.Or(request.Target, "all replicas")
 	switch request.Kind {
@@ -117,15 +119,7 @@ func workOfServer(view server.View) (all []Work) {
 		})
 	}
 
-	switch rollingChange := conditionOrZero(status.Conditions, v1alpha1.ConditionRollingChange); {
-	case !v1alpha1.RollingOut(rollingChange): // nothing to add
-	case rollingChange.Reason == v1alpha1.ReasonRestartScheduled:
-		all = append(all, Work{Kind: Rollout, Message: rollingChange.Message, Idle: true})
-	case rollingChange.Reason == v1alpha1.ReasonScalingInProgress, rollingChange.Reason == v1alpha1.ReasonScalingWaits:
-		all = append(all, Work{Kind: Scaling, Message: "replicas are being added or removed"})
-	default:
-		all = append(all, Work{Kind: Rollout, Message: "a rollout is in progress"})
-	}
+	all = append(all, workOfRollout(status.Conditions)...)
 
 	if name := ReplicaBeingReplaced(view); name != "" {
 		all = append(all, Work{
@@ -150,12 +144,26 @@ func workOfServer(view server.View) (all []Work) {
 		all = append(all, Work{Kind: Restore, Message: "the server is being restored"})
 	}
 
-	if rollingChange := v1alpha1.Closed(view.Meta().Annotations); rollingChange != nil &&
-		rollingChange.Stage != v1alpha1.ClosureHandedOver {
+	if closure := v1alpha1.Closed(view.Meta().Annotations); closure != nil &&
+		closure.Stage != v1alpha1.ClosureHandedOver {
 		all = append(all, Work{Kind: Cutover, Message: "the server is closed for a cutover"})
 	}
 
 	return all
+}
+
+// workOfRollout returns the rollout or the scaling that the condition RollingChange shows, or nil.
+func workOfRollout(conditions []metav1.Condition) []Work {
+	switch rollingChange := conditionOrZero(conditions, v1alpha1.ConditionRollingChange); {
+	case !v1alpha1.RollingOut(rollingChange):
+		return nil
+	case rollingChange.Reason == v1alpha1.ReasonRestartScheduled:
+		return []Work{{Kind: Rollout, Message: rollingChange.Message, Idle: true}}
+	case rollingChange.Reason == v1alpha1.ReasonScalingInProgress, rollingChange.Reason == v1alpha1.ReasonScalingWaits:
+		return []Work{{Kind: Scaling, Message: "replicas are being added or removed"}}
+	}
+
+	return []Work{{Kind: Rollout, Message: "a rollout is in progress"}}
 }
 
 // workOfReplicas returns the work that runs on single replicas, such as an upgrade, seeding or a backup.
@@ -168,70 +176,79 @@ func workOfReplicas(facts Facts) (all []Work) {
 	}
 
 	for _, name := range facts.Server.ReplicaNames() {
-		if states[name] == "upgrading" || slices.Contains(facts.Upgrading, name) {
-			all = append(all, Work{
-				Kind:    Upgrade,
-				Replica: name,
-				Message: "SQL Server on " + name + " is running its upgrade scripts",
-			})
-		}
+		all = append(all, workOfReplica(facts, name, states[name])...)
+	}
 
-		if name == facts.Recovering {
-			all = append(all, Work{
-				Kind:    Recovery,
-				Replica: name,
-				Message: "SQL Server on " + name + " is recovering a database",
-			})
-		}
+	return all
+}
 
-		if states[name] == "seeding" {
-			all = append(all, Work{
-				Kind:    Seeding,
-				Replica: name,
-				Message: name + " is being seeded",
-				Idle: meta.IsStatusConditionTrue(
-					facts.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked,
-				),
-			})
-		}
+// workOfReplica returns the upgrade, recovery, seeding, upload or backup that runs on the named replica. state is the
+// replica's state in the group's status, or "" for an instance.
+func workOfReplica(facts Facts, name, state string) (all []Work) {
+	if state == "upgrading" || slices.Contains(facts.Upgrading, name) {
+		all = append(all, Work{
+			Kind:    Upgrade,
+			Replica: name,
+			Message: "SQL Server on " + name + " is running its upgrade scripts",
+		})
+	}
 
-		if facts.Awaited && name == facts.Unreachable {
-			all = append(all, Work{
-				Kind:    Backup,
-				Replica: name,
-				Message: "the instance manager of " + name + " does not respond, and its work may still be in progress",
-			})
-		}
+	if name == facts.Recovering {
+		all = append(all, Work{
+			Kind:    Recovery,
+			Replica: name,
+			Message: "SQL Server on " + name + " is recovering a database",
+		})
+	}
 
-		if facts.Uploading[name] {
-			all = append(all, Work{
-				Kind:    Import,
-				Replica: name,
-				Message: "files for an import are being sent to " + name,
-			})
-		}
+	if state == "seeding" {
+		all = append(all, Work{
+			Kind:    Seeding,
+			Replica: name,
+			Message: name + " is being seeded",
+			Idle: meta.IsStatusConditionTrue(
+				facts.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked,
+			),
+		})
+	}
 
-		if backups := facts.Backups[name]; backups != nil && backups.Running != nil {
-			all = append(all, Work{
-				Kind:    Backup,
-				Replica: name,
-				Message: "a backup of database " + backups.Running.Database + " is in progress on " + name,
-				Idle:    !backups.NextTry.IsZero(),
-			})
-		}
+	// Work that was seen earlier does not count as ended only because its instance manager stops responding.
+	if facts.Awaited && name == facts.Unreachable {
+		all = append(all, Work{
+			Kind:    Backup,
+			Replica: name,
+			Message: "the instance manager of " + name + " does not respond, and its work may still be in progress",
+		})
+	}
+
+	if facts.Uploading[name] {
+		all = append(all, Work{
+			Kind:    Import,
+			Replica: name,
+			Message: "files for an import are being sent to " + name,
+		})
+	}
+
+	if backups := facts.Backups[name]; backups != nil && backups.Running != nil {
+		all = append(all, Work{
+			Kind:    Backup,
+			Replica: name,
+			Message: "a backup of database " + backups.Running.Database + " is in progress on " + name,
+			Idle:    !backups.NextTry.IsZero(),
+		})
 	}
 
 	return all
 }
 
 // workOfDatabase returns the replacement, import, restore or run of init scripts that is in progress for one
-// SQLServerDatabase. See [Facts] for awaited.
-func workOfDatabase(database *v1alpha1.SQLServerDatabase, primary string, awaited bool) []Work {
+// SQLServerDatabase. If wasSeenRunning is true, the work counts as active even while its server does not respond.
+func workOfDatabase(database *v1alpha1.SQLServerDatabase, primary string, wasSeenRunning bool) []Work {
 	status := &database.Status
 	reason := conditionOrZero(status.Conditions, v1alpha1.ConditionReady).Reason
 
-	serverUnreachable := awaited && reason == v1alpha1.ReasonServerUnavailable
-	// The work counts as idle unless the reason of the condition Ready is one of active.
+	serverUnreachable := wasSeenRunning && reason == v1alpha1.ReasonServerUnavailable
+	// The work counts as idle unless the reason of the condition Ready is one of activeReasons.
 	newWork := func(kind Kind, noun, id, replica string, activeReasons ...string) []Work {
 		text := fmt.Sprintf("%s of database %s is in progress on %s",
 			noun, database.DatabaseName(), cmp.Or(replica, "the primary"))
