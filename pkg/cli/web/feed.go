@@ -39,8 +39,8 @@ type frame struct {
 	answer answer
 	// failure is why the last look failed, or "".
 	failure string
-	// next is closed when there is a newer frame.
-	next chan struct{}
+	// replaced is closed when there is a newer frame.
+	replaced chan struct{}
 }
 
 // feed produces the frames of one address for all of its tabs.
@@ -80,6 +80,8 @@ func (f *feed) pollPage(ctx context.Context, page Page, target Target) {
 	}
 }
 
+// renderOnce reads the cluster once by calling look, with a timeout. It returns the page's content, and the function
+// that replies to queries from the page's script.
 func renderOnce(ctx context.Context, look Look) (picture, answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
@@ -94,7 +96,8 @@ func renderOnce(ctx context.Context, look Look) (picture, answer, error) {
 	return picture{HTML: html, Summary: view.Summary}, view.Answer, err
 }
 
-// publishFrame stores the result of a look and wakes the tabs. After an error the last picture stays.
+// publishFrame stores a newly rendered page, and wakes the browser tabs that wait for an update. If rendering has
+// failed, it keeps the previous content and stores the reason.
 func (f *feed) publishFrame(rendered picture, answerFunc answer, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -108,14 +111,15 @@ func (f *feed) publishFrame(rendered picture, answerFunc answer, err error) {
 		f.frame.failure = ""
 	}
 
-	close(f.frame.next)
-	f.frame.next = make(chan struct{})
+	close(f.frame.replaced)
+	f.frame.replaced = make(chan struct{})
 }
 
 // wallClockNow returns the time without a monotonic reading, because that clock stands still while a laptop sleeps.
 func wallClockNow() time.Time { return clock.RealClock{}.Now().Round(0) }
 
-// describeFailure says why a look failed, and what to do.
+// describeFailure turns an error from reading the cluster into the message that the dashboard shows, with advice if
+// there is any.
 func describeFailure(err error) string {
 	const notResponding = "The API server is not responding, and the dashboard keeps trying: "
 	var exitErr *exit.Error
@@ -143,8 +147,9 @@ type feeds struct {
 	byPath map[string]*feed
 }
 
-// joinFeed returns the feed of a page, and starts it for the first tab. The tab must call leave. The feed
-// also ends with ctx.
+// joinFeed subscribes a browser tab to the feed that renders a page periodically. All tabs of a page share one feed,
+// which the first tab starts. The caller must call leave. The feed stops shortly after the last tab has left, or when
+// ctx ends.
 func (fs *feeds) joinFeed(ctx context.Context, page Page, target Target) (joined *feed, leave func()) {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
@@ -153,7 +158,7 @@ func (fs *feeds) joinFeed(ctx context.Context, page Page, target Target) (joined
 	joined = fs.byPath[path]
 	if joined == nil {
 		ctx, stop := context.WithCancel(ctx)
-		joined = &feed{frame: frame{next: make(chan struct{})}, stop: stop}
+		joined = &feed{frame: frame{replaced: make(chan struct{})}, stop: stop}
 		fs.byPath[path] = joined
 		go joined.pollPage(ctx, page, target)
 	}

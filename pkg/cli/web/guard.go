@@ -16,20 +16,24 @@ const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 
 // guard admits only the browser of the user who started the server.
 type guard struct {
 	port string
-	// token is in the printed address. ticket is in the address that is passed to the browser's process, where other
-	// users of the machine can read it, so it works only once. Both are exchanged for session, the value of the cookie.
-	token, ticket, session string
-	ticketUsed             atomic.Bool
+	// token is in the printed address. oneTimeToken is in the address that is passed to the browser's
+	// process, where other users of the machine can read it, so it works only once. Both are exchanged
+	// for session, the value of the cookie.
+	token, oneTimeToken, session string
+	oneTimeTokenUsed             atomic.Bool
 }
 
 func newGuard(port int) *guard {
-	return &guard{port: strconv.Itoa(port), token: rand.Text(), ticket: rand.Text(), session: rand.Text()}
+	return &guard{port: strconv.Itoa(port), token: rand.Text(), oneTimeToken: rand.Text(), session: rand.Text()}
 }
 
-// cookieName has the port in its name, so that two dashboards do not overwrite each other's session.
+// cookieName returns the name of the session cookie. It includes the port, so that two dashboards do not overwrite each
+// other's session.
 func (g *guard) cookieName() string { return "kubectl-mssql-" + g.port }
 
-// admitRequest reports whether a request may be served. Otherwise it has written the response.
+// admitRequest sets the security headers, and reports whether a request may be served. It admits only a GET for the
+// local address that has the session cookie. A request with a valid token gets that cookie and a redirect. If the
+// result is false, the response is already written.
 func (g *guard) admitRequest(w http.ResponseWriter, r *http.Request) bool {
 	for name, value := range map[string]string{
 		"Content-Security-Policy":      contentSecurityPolicy,
@@ -70,10 +74,11 @@ func (g *guard) admitRequest(w http.ResponseWriter, r *http.Request) bool {
 	return false
 }
 
-// redeemToken reports whether a token grants a session. It uses up the ticket if the token is the ticket.
+// redeemToken reports whether a token from a URL grants a session. The printed token always does, and the one-time
+// token only at its first use.
 func (g *guard) redeemToken(token string) bool {
 	return equalInConstantTime(token, g.token) ||
-		(equalInConstantTime(token, g.ticket) && g.ticketUsed.CompareAndSwap(false, true))
+		(equalInConstantTime(token, g.oneTimeToken) && g.oneTimeTokenUsed.CompareAndSwap(false, true))
 }
 
 func (g *guard) hasSession(r *http.Request) bool {

@@ -39,7 +39,7 @@ func joinScripts(pages ...Page) string {
 	return strings.Join(all, "\n")
 }
 
-// HTML returns the body, followed by what could not be read.
+// HTML renders the view's body, followed by the list of sources that could not be read.
 func (v View) HTML() (template.HTML, error) { return content.Render(v) }
 
 // document is the data of layout.html.
@@ -55,6 +55,8 @@ type link struct {
 	Current     bool
 }
 
+// renderDocument returns the complete HTML document of a page: the layout around the current content. The page of a
+// group or an instance also gets links to its other pages.
 func (s *Server) renderDocument(page Page, target Target, current frame) (template.HTML, error) {
 	data := document{
 		Root:    Root,

@@ -72,17 +72,17 @@ var parts string
 // Template renders the body of a page.
 type Template struct{ parsed func() *template.Template }
 
-// MustParse returns a page's template. It is parsed at its first use, which panics if it is invalid: instance managers
-// are the same program, and would keep it in memory. The template may call those of parts.html, its own functions, and
-// size (bytes), seconds (int64), age (a duration) and utc (a time).
-func MustParse(text string, own template.FuncMap) Template {
+// MustParse returns a page's template, which can use the templates of parts.html and the functions size, seconds, age
+// and utc. The text is parsed at the first use, and panics then if it is invalid. Parsing at startup would waste memory
+// in the instance managers, which are the same program.
+func MustParse(text string, pageFuncs template.FuncMap) Template {
 	return Template{sync.OnceValue(func() *template.Template {
 		t := template.New("page").Funcs(template.FuncMap{
 			"size":    humanize.Size,
 			"seconds": humanize.Seconds,
 			"age":     humanize.Age,
 			"utc":     humanize.RFC3339,
-		}).Funcs(own)
+		}).Funcs(pageFuncs)
 
 		return template.Must(template.Must(t.Parse(parts)).Parse(text))
 	})}

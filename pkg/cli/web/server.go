@@ -67,7 +67,9 @@ func NewServer(ctx context.Context, site Site, port int) *Server {
 func (s *Server) Address(path string) string { return s.addressWithToken(path, s.guard.token) }
 
 // AddressOnce is Address with a token that works only once, for the arguments of a process.
-func (s *Server) AddressOnce(path string) string { return s.addressWithToken(path, s.guard.ticket) }
+func (s *Server) AddressOnce(path string) string {
+	return s.addressWithToken(path, s.guard.oneTimeToken)
+}
 
 func (s *Server) addressWithToken(path, token string) string {
 	return "http://127.0.0.1:" + s.guard.port + path + "?token=" + token
@@ -105,6 +107,8 @@ func (s *Server) newTarget(namespace, name string) Target {
 	return Target{Namespace: namespace, Name: name, Self: s.site.Self.In(namespace)}
 }
 
+// serveGroupPage serves the page of a group or an instance that the URL names. It responds with 404 to an unknown page,
+// an invalid name, or a namespace that this dashboard does not show.
 func (s *Server) serveGroupPage(w http.ResponseWriter, r *http.Request) {
 	target := s.newTarget(r.PathValue("namespace"), r.PathValue("name"))
 	pageIndex := slices.IndexFunc(s.site.Pages, func(p Page) bool { return p.Slug == r.PathValue("slug") })
@@ -126,7 +130,8 @@ func (s *Server) notFound(w http.ResponseWriter, _ *http.Request) {
 		http.StatusNotFound)
 }
 
-// servePage responds with the document of a page or, with the parameter "stream", with its updates.
+// servePage responds with the HTML document of a page. With the URL parameter "stream" it sends the page's updates
+// instead, and with "ask" the reply to a query from the page's script.
 func (s *Server) servePage(w http.ResponseWriter, r *http.Request, page Page, target Target) {
 	pageFeed, leave := s.feeds.joinFeed(s.ctx, page, target)
 	defer leave()
@@ -142,7 +147,7 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request, page Page, ta
 		defer cancel()
 
 		select {
-		case <-current.next:
+		case <-current.replaced:
 		case <-waitCtx.Done():
 		}
 	}

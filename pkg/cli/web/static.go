@@ -17,8 +17,8 @@ type Section struct {
 	View         View
 }
 
-// Static renders views that were taken at a time as one file, which needs neither a script nor another file.
-func Static(t Target, at time.Time, sections ...Section) (template.HTML, error) {
+// Static renders the views of several pages as one self-contained HTML file, which needs no script and no server.
+func Static(target Target, takenAt time.Time, sections ...Section) (template.HTML, error) {
 	var pages []Page
 	for _, s := range sections {
 		pages = append(pages, Page{Style: s.Style})
@@ -29,5 +29,5 @@ func Static(t Target, at time.Time, sections ...Section) (template.HTML, error) 
 		At       time.Time
 		Style    template.CSS
 		Sections []Section
-	}{Target: t, At: at, Style: template.CSS(Stylesheet(pages...)), Sections: sections})
+	}{Target: target, At: takenAt, Style: template.CSS(Stylesheet(pages...)), Sections: sections})
 }

@@ -27,7 +27,9 @@ type freshness struct {
 	Trouble string `json:"trouble"`
 }
 
-// streamFrames sends the frames of a feed until ctx ends. A slow tab skips frames, so nothing queues up for it.
+// streamFrames sends a page's updates to one browser tab as server-sent events, until ctx ends. The event "page" has
+// the HTML, and is sent only if that has changed. The event "state" tells how old the HTML is. A slow tab skips
+// updates, so nothing queues up.
 func streamFrames(ctx context.Context, w http.ResponseWriter, pageFeed *feed, interval time.Duration) {
 	w.Header().Set("Content-Type", "text/event-stream")
 
@@ -57,7 +59,7 @@ func streamFrames(ctx context.Context, w http.ResponseWriter, pageFeed *feed, in
 		select {
 		case <-ctx.Done():
 			return
-		case <-current.next:
+		case <-current.replaced:
 		}
 	}
 }

@@ -5,10 +5,10 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 // Collector returns a copy of a collector that reads the target's namespace, and whose commands name it.
 // It reads no Secret.
 func (t Target) Collector(c *status.Collector) *status.Collector {
-	own := *c
-	own.Namespace = t.Namespace
-	own.Self = t.Self
-	own.NoSecrets = true
+	scoped := *c
+	scoped.Namespace = t.Namespace
+	scoped.Self = t.Self
+	scoped.NoSecrets = true
 
-	return &own
+	return &scoped
 }

@@ -24,7 +24,8 @@ type follower struct {
 	progress *change.Progress
 }
 
-// followRestore waits until the database is restored and has joined the group if it is to, or until the user must act.
+// followRestore prints the progress of a restore. It returns when the database is restored and ready, or when the user
+// must act.
 func (r *restore) followRestore(ctx context.Context, database *v1alpha1.SQLServerDatabase) error {
 	r.request.Object = database.Name
 	r.request.Spec = database.Spec
@@ -104,8 +105,8 @@ func (f *follower) checkProgress(ctx context.Context, database *v1alpha1.SQLServ
 
 func indentLines(text string) string { return joinIndented(strings.Split(text, "\n")...) }
 
-// showProgress draws a bar on a terminal. Elsewhere it prints a line for each quarter, and for what keeps
-// the restore waiting.
+// showProgress prints how far a running restore is. A terminal gets a progress bar, and other output gets a line for
+// every 25 percent. Without an estimate of the time left, it prints only the current step.
 func (f *follower) showProgress(database *v1alpha1.SQLServerDatabase) {
 	restoreStatus := database.Status.Restore
 	percent := min(max(database.Status.ProgressPercent, 0), 100)
@@ -137,8 +138,8 @@ func (r *restore) shouldPrintStep(step string, percent int32) bool {
 	return r.Streams.StderrTTY || r.lastProgressKey != last
 }
 
-// followJoin prints the state of a database whose restore has finished, and reports whether the command can stop
-// waiting for the database to join the group.
+// followJoin handles a database whose restore has finished, but which may still have to join the group. It prints the
+// state, drops old copies that block the join if the user agrees, and reports whether the command is done.
 func (f *follower) followJoin(
 	ctx context.Context,
 	database *v1alpha1.SQLServerDatabase,
@@ -146,8 +147,9 @@ func (f *follower) followJoin(
 ) (done bool, err error) {
 	restoreStatus := database.Status.Restore
 	name := backups.Printable(database.DatabaseName())
-	at, _ := time.Parse(time.RFC3339, restoreStatus.RestoredTo)
-	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s", name, restoreStatus.Replica, f.formatLocalTime(at))
+	restoredTo, _ := time.Parse(time.RFC3339, restoreStatus.RestoredTo)
+	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s",
+		name, restoreStatus.Replica, f.formatLocalTime(restoredTo))
 	f.progress.Done("%s", f.result.Message)
 
 	for _, text := range restoreStatus.Notes {

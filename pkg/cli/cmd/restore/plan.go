@@ -92,7 +92,8 @@ func (r *restore) describeRestore(
 	return userPlan
 }
 
-// describeSource adds which backups are restored, and what that needs.
+// describeSource adds the lines that every restore's plan has: warnings about the time zone and the clock, the
+// restorable time ranges, the backups that are used, and the space and time needed.
 func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan) {
 	now := r.Factory.Clock().Now()
 	if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
@@ -127,8 +128,9 @@ func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan)
 	userPlan.Add("duration", "about %s; this is an estimate", humanize.Seconds(plan.EstimatedSeconds))
 }
 
-// describeTDE warns if the database has TDE or is to get it, and may have had none at the restored moment. outsideGroup
-// is true if the result is a copy or is outside the group, so that the operator does not encrypt it.
+// describeTDE warns in the plan that the restored database may be unencrypted, because a restore to a time before TDE
+// was turned on has no TDE. outsideGroup is true if the result stays outside the group, where the operator does not
+// encrypt it again.
 func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, outsideGroup bool) {
 	spec := r.ServerSpec()
 	status := r.Status().Encryption
@@ -138,7 +140,8 @@ func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, ou
 	hasCertificate := r.Group != nil &&
 		slices.ContainsFunc(cmp.Or(r.Group.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates, isForDatabase)
 
-	// With encrypted backups, Since can be earlier than TDE, and so proves nothing.
+	// No warning is needed if encryption began before the restored moment. With encrypted backups that time proves
+	// nothing, because it can be earlier than TDE.
 	if wantsTDE && !spec.Backup.Encrypts() {
 		hadTDE := status != nil && status.Since != nil && plan.Until.After(status.Since.Time)
 		if hadTDE {
@@ -159,6 +162,8 @@ func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, ou
 	}
 }
 
+// describeOutcome says what the user has after the restore: a copy for inspection, or a regular database that is backed
+// up.
 func (r *restore) describeOutcome(plan backup.RestorePlan, database *v1alpha1.SQLServerDatabase) string {
 	name := backups.Printable(database.DatabaseName())
 	switch {
@@ -230,8 +235,8 @@ func (r *restore) describeBackupChain(plan backup.RestorePlan) string {
 	return text
 }
 
-// refuseAmbiguousTime refuses an --at that means another moment in the server's zone, unless the user
-// reads the plan first.
+// refuseAmbiguousTime returns an error if --at has no offset and means different moments in the user's and the server's
+// time zone. It accepts such a time if the user will see the plan first, because the plan warns of the difference.
 func (r *restore) refuseAmbiguousTime(plan backup.RestorePlan) error {
 	inServerZone := r.moment.InOtherZone(plan.Zone)
 	if inServerZone.IsZero() || r.Dry() {

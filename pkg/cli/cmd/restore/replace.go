@@ -24,7 +24,8 @@ import (
 // seedingRate, in bytes a second, is that of a link of 1 Gbit/s.
 const seedingRate = 125_000_000
 
-// replaceLive puts the restored database in the place of the live one.
+// replaceLive carries out --replace, which puts the restored database in the place of the live one. It checks the plan,
+// asks for confirmation and sends the request. If a replacement is already pending, it follows that one.
 func (r *restore) replaceLive(ctx context.Context) error {
 	database := r.findObject(func(database *v1alpha1.SQLServerDatabase) bool {
 		return strings.EqualFold(database.DatabaseName(), r.database)
@@ -37,9 +38,10 @@ func (r *restore) replaceLive(ctx context.Context) error {
 		return err
 	}
 
-	names := ag.ReplaceTask{Source: backup.Source{Database: r.database}, At: r.Now().Time}
+	// The task only supplies the names for the restored database before the swap, and for the old one after it.
+	task := ag.ReplaceTask{Source: backup.Source{Database: r.database}, At: r.Now().Time}
 
-	plan, err := r.fetchPlan(ctx, names.StagedName())
+	plan, err := r.fetchPlan(ctx, task.StagedName())
 	if err != nil {
 		return err
 	}
@@ -57,7 +59,7 @@ func (r *restore) replaceLive(ctx context.Context) error {
 		return err
 	}
 
-	userPlan := r.describeReplacement(plan, names, database)
+	userPlan := r.describeReplacement(plan, task, database)
 	if err := r.refuseAmbiguousTime(plan); err != nil {
 		return err
 	}
@@ -68,10 +70,11 @@ func (r *restore) replaceLive(ctx context.Context) error {
 
 	r.result.Plan = userPlan.Lines
 
-	return r.sendReplaceRequest(ctx, database, plan, names.At)
+	return r.sendReplaceRequest(ctx, database, plan, task.At)
 }
 
-// pendingReplacement returns the ID of an object's request of the kind restore, if that has no result yet.
+// pendingReplacement returns the ID of the database's replacement (restore --replace) if one is running, or is
+// requested and has no answer from the operator yet. database may be nil.
 func pendingReplacement(database *v1alpha1.SQLServerDatabase) (id string, pending bool) {
 	if database == nil {
 		return "", false
@@ -95,7 +98,7 @@ func pendingReplacement(database *v1alpha1.SQLServerDatabase) (id string, pendin
 
 // resumeReplacement follows the replacement that an earlier run of this command has requested, and refuses any other.
 func (r *restore) resumeReplacement(ctx context.Context, database *v1alpha1.SQLServerDatabase, id string) error {
-	if database.Annotations[annotationAt] != r.at || r.Dry() {
+	if database.Annotations[annotationTypedAt] != r.at || r.Dry() {
 		return exit.Errorf(exit.Conflict, "to cancel it before its swap: "+r.cancelReplacementCommand(database),
 			"cannot replace %s: the replacement %s has not ended", r.database, id)
 	}
@@ -129,7 +132,7 @@ func (r *restore) checkReplaceable(plan backup.RestorePlan) error {
 // declares the live database yet.
 func (r *restore) describeReplacement(
 	plan backup.RestorePlan,
-	names ag.ReplaceTask,
+	task ag.ReplaceTask,
 	database *v1alpha1.SQLServerDatabase,
 ) *change.Plan {
 	name := backups.Printable(r.database)
@@ -148,12 +151,12 @@ func (r *restore) describeReplacement(
 	}
 
 	userPlan.Add("kept", "the present database stays on %s as %s, read-only and without backups, until you drop it",
-		plan.Replica, backups.Printable(names.KeptName()))
+		plan.Replica, backups.Printable(task.KeptName()))
 	r.describeSource(userPlan, plan)
 	r.describeTDE(userPlan, plan, r.Group != nil && !plan.Replaces.InGroup)
 	userPlan.Detail("before",
 		"it is restored and backed up as %s; until the swap, a failure or a cancellation changes nothing",
-		backups.Printable(names.StagedName()))
+		backups.Printable(task.StagedName()))
 	userPlan.Add("swap", "all sessions in %s are closed, and their open transactions are rolled back", name)
 
 	if plan.Replaces.InGroup {
@@ -171,13 +174,13 @@ func (r *restore) describeReplacement(
 	return userPlan
 }
 
-// sendReplaceRequest writes the request into the SQLServerDatabase, which it creates if there is none,
-// and follows the replacement.
+// sendReplaceRequest asks the operator to replace the live database, and follows the replacement. The request is an
+// annotation on the SQLServerDatabase, so that object is created first if database is nil.
 func (r *restore) sendReplaceRequest(
 	ctx context.Context,
 	database *v1alpha1.SQLServerDatabase,
 	plan backup.RestorePlan,
-	at time.Time,
+	requestedAt time.Time,
 ) (err error) {
 	id := change.NewID("restore")
 
@@ -191,7 +194,7 @@ func (r *restore) sendReplaceRequest(
 		ID:     id,
 		Kind:   v1alpha1.RequestRestore,
 		Reason: r.Reason,
-		At:     &metav1.Time{Time: at},
+		At:     &metav1.Time{Time: requestedAt},
 		By:     r.WhoAmI(ctx),
 		Replace: v1alpha1.ReplaceRequest{
 			ObjectUID:    string(database.UID),
@@ -213,7 +216,7 @@ func (r *restore) sendReplaceRequest(
 
 			next := current.DeepCopy()
 			metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationRequest, replaceRequest.String())
-			metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationAt, r.at)
+			metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationTypedAt, r.at)
 
 			if err := r.PatchObject(ctx, next, current); exit.Of(err) != exit.Conflict {
 				return err == nil, err

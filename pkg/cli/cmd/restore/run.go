@@ -25,9 +25,9 @@ import (
 )
 
 const (
-	// annotationAt holds --at as it was typed, so that the same command finds its restore again although
+	// annotationTypedAt holds --at as it was typed, so that the same command finds its restore again although
 	// "10m ago" has moved.
-	annotationAt = v1alpha1.Group + "/restore-at"
+	annotationTypedAt = v1alpha1.Group + "/restore-at"
 	// annotationReason holds --reason.
 	annotationReason = v1alpha1.Group + "/restore-reason"
 )
@@ -59,6 +59,8 @@ type restore struct {
 	objects []v1alpha1.SQLServerDatabase
 }
 
+// run checks the flags, reads the server and its SQLServerDatabases, and runs the restore. If the server spells the
+// database's name differently than the user did, it runs the restore again with the server's spelling.
 func (o *options) run(ctx context.Context, result *change.Result) error {
 	if o.database == "" {
 		return exit.Errorf(exit.Usage, "see what can be restored: "+o.Command("backup list", o.Name),
@@ -76,7 +78,7 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 
 	at.Backup = o.backup
 	if at.Backup != "" {
-		o.at = at.PointInTime() // for annotationAt
+		o.at = at.PointInTime() // for annotationTypedAt
 	}
 
 	r := &restore{options: o, result: result, moment: at}
@@ -84,7 +86,7 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if err := r.runRestore(ctx); !errors.Is(err, errRespelled) {
+	if err := r.runRestore(ctx); !errors.Is(err, errNameCorrected) {
 		return err
 	}
 
@@ -92,21 +94,21 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 	return r.runRestore(ctx)
 }
 
-// errRespelled says that the database's name was corrected, so that all that follows from it must be done again.
-var errRespelled = errors.New("the server spells the name of the database in another way")
+// errNameCorrected says that the database's name was corrected, so that all that follows from it must be done again.
+var errNameCorrected = errors.New("the server spells the name of the database in another way")
 
-// runRestore follows the restore that an earlier run of the same command has started, or else plans and
-// starts a new one.
+// runRestore carries out the command. It is safe to repeat: if an earlier run has started or finished the same restore,
+// it follows that restore and starts no other.
 func (r *restore) runRestore(ctx context.Context) error {
 	if r.replace {
 		return r.replaceLive(ctx)
 	}
 
-	dry := r.Dry()
+	isDryRun := r.Dry()
 	isSameAndRunning := func(database *v1alpha1.SQLServerDatabase) bool {
 		return isRestoreInProgress(database) && r.hasSameRestore(database)
 	}
-	if database := r.findObject(isSameAndRunning); database != nil && !dry {
+	if database := r.findObject(isSameAndRunning); database != nil && !isDryRun {
 		return r.followRestore(ctx, database)
 	}
 
@@ -122,7 +124,7 @@ func (r *restore) runRestore(ctx context.Context) error {
 	isSameAndDone := func(database *v1alpha1.SQLServerDatabase) bool {
 		return r.isAlreadyRestored(database, name, plan)
 	}
-	if database := r.findObject(isSameAndDone); database != nil && !dry {
+	if database := r.findObject(isSameAndDone); database != nil && !isDryRun {
 		return r.followRestore(ctx, database)
 	}
 
@@ -180,7 +182,8 @@ func isRestoreInProgress(database *v1alpha1.SQLServerDatabase) bool {
 	return (database.RestoreAsked() || database.Restoring()) && !blocked
 }
 
-// hasSameRestore reports whether an object has the restore that this call asks for.
+// hasSameRestore reports whether a SQLServerDatabase asks for the same restore as this call: the same source, new name
+// and point in time.
 func (r *restore) hasSameRestore(database *v1alpha1.SQLServerDatabase) bool {
 	from := database.Spec.RestoreFrom
 
@@ -201,32 +204,37 @@ func (r *restore) hasSameRestore(database *v1alpha1.SQLServerDatabase) bool {
 	// A relative time, such as "10m ago" or "latest", means another moment in each run, so compare it as it was typed.
 	isRelative := strings.HasSuffix(r.at, " ago") || slices.Contains([]string{"", "latest", "now"}, r.at)
 
-	return isRelative && database.Annotations[annotationAt] == cmp.Or(r.at, "latest")
+	return isRelative && database.Annotations[annotationTypedAt] == cmp.Or(r.at, "latest")
 }
 
-// isAlreadyRestored reports whether an earlier run of this command has restored a database that still exists: the one
-// that this run would create, or a dropped one that is on its way back into the group.
-func (r *restore) isAlreadyRestored(database *v1alpha1.SQLServerDatabase, name string, plan backup.RestorePlan) bool {
+// isAlreadyRestored reports whether an earlier run of this command has finished the same restore, and the result still
+// exists. The command then reports that result and restores nothing.
+func (r *restore) isAlreadyRestored(
+	database *v1alpha1.SQLServerDatabase,
+	restoredName string,
+	plan backup.RestorePlan,
+) bool {
 	if !r.hasSameRestore(database) || database.RestoreAsked() || database.Status.Restore.Phase != v1alpha1.RestoreDone {
 		return false
 	}
 
-	if database.DatabaseName() == name {
+	// If the plan finds the name taken, the database that was restored under it still exists.
+	if database.DatabaseName() == restoredName {
 		return slices.ContainsFunc(plan.Obstacles, func(o backup.Obstacle) bool {
 			return o.Reason == backup.ObstacleName
 		})
 	}
 
+	// A dropped database was restored under its own name, and has yet to join the group.
 	ready := change.ReadyOf(database)
-
 	isJoining := ready != nil && (ready.Reason == v1alpha1.ReasonJoining || ag.NeedsPerson(ready.Reason))
 
 	return database.DatabaseName() == r.database && plan.Live && isJoining
 }
 
-// chooseNameAndPlan returns the name of the restored database, and the primary's plan for the restore.
-// Without --new-name, a dropped database gets its own name back, and a copy of a live one gets the
-// backup's name or the time as a suffix.
+// chooseNameAndPlan returns the name of the restored database, and the primary's plan for the restore. The name is
+// --new-name if that is set. Otherwise a dropped database gets its own name back, and a copy of a live database gets a
+// suffix, as in orders_20261217_140000.
 func (r *restore) chooseNameAndPlan(ctx context.Context) (string, backup.RestorePlan, error) {
 	now := r.Factory.Clock().Now()
 	suffix := cmp.Or(
@@ -246,11 +254,11 @@ func (r *restore) chooseNameAndPlan(ctx context.Context) (string, backup.Restore
 	return name, plan, err
 }
 
-// fetchPlan returns the primary's plan for a restore under this name, and binds the request to the plan's moment, so
-// that the restore does not end earlier than the plan says. If the server spells the database's name differently, it
-// corrects r.database and returns errRespelled.
-func (r *restore) fetchPlan(ctx context.Context, name string) (backup.RestorePlan, error) {
-	plan, err := r.askManager(ctx, name)
+// fetchPlan returns the primary's plan for restoring the database as restoredName. It also records the time that the
+// plan reaches, so that the restore cannot end earlier than the user was told. If the server spells the source
+// database's name differently, it corrects r.database and returns errNameCorrected.
+func (r *restore) fetchPlan(ctx context.Context, restoredName string) (backup.RestorePlan, error) {
+	plan, err := r.requestPlanFromPrimary(ctx, restoredName)
 	r.notBefore = ""
 
 	switch {
@@ -258,22 +266,24 @@ func (r *restore) fetchPlan(ctx context.Context, name string) (backup.RestorePla
 		return plan, err
 	case plan.Database != r.database && plan.Binding:
 		r.database = plan.Database
-		err = errRespelled
+		err = errNameCorrected
 	case plan.Until.IsZero() || plan.Until.Equal(r.moment.At):
 		// The plan has no moment, or the request already names it.
 	case plan.Binding:
+		// The instance manager supports notBefore, the earliest time at which the restore may end.
 		r.notBefore = backups.Exact(plan.Until.UTC())
 	case plan.LogFirst && r.moment.At.IsZero():
-		// An instance manager of 0.3.0 is exact only about a moment that is named.
+		// An instance manager of 0.3.0 lacks notBefore, so name the present moment and plan again.
 		r.moment.At = plan.Now.Truncate(time.Millisecond)
-		return r.askManager(ctx, name)
+		return r.requestPlanFromPrimary(ctx, restoredName)
 	}
 
 	return plan, err
 }
 
-// askManager requests the restore plan from the primary's instance manager.
-func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePlan, error) {
+// requestPlanFromPrimary asks the primary's instance manager how it would restore the database as restoredName. Nothing
+// is restored yet.
+func (r *restore) requestPlanFromPrimary(ctx context.Context, restoredName string) (backup.RestorePlan, error) {
 	if r.Group != nil && r.Group.Status.PrimaryReplica == "" {
 		return backup.RestorePlan{}, exit.Errorf(exit.Refused, r.Command("status", r.Name),
 			"cannot restore on %s: it has no primary now", r.Name)
@@ -297,10 +307,10 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 		Database: r.database,
 		At:       r.moment.At,
 		Backup:   r.backup,
-		Name:     name,
+		Name:     restoredName,
 	})
 	if err == nil && plan.Backup != r.backup {
-		err = cluster.ErrOldManager
+		err = cluster.ErrOldManager // it has ignored the name of the backup
 	}
 
 	code := exit.Unexpected
@@ -338,8 +348,8 @@ func (r *restore) startRestore(ctx context.Context, name string, plan backup.Res
 	}
 
 	r.request.Object = desired.Name
-
 	r.request.Spec = desired.Spec
+
 	userPlan := r.describeRestore(plan, desired, existing != nil)
 	if len(plan.Leftovers) > 0 && desired.Spec.JoinMode != v1alpha1.JoinManual {
 		r.planLeftovers(ctx, userPlan, name, plan.Leftovers)
@@ -394,16 +404,16 @@ func (r *restore) refuseBusyObject(database *v1alpha1.SQLServerDatabase) error {
 	return nil
 }
 
-// desiredObject returns the SQLServerDatabase that asks for this restore, based on the existing one unless that is nil.
-// An existing object keeps its joinMode.
+// desiredObject returns the SQLServerDatabase that asks for this restore. That is a changed copy of the existing
+// object, or a new object if existing is nil.
 func (r *restore) desiredObject(
 	ctx context.Context,
 	existing *v1alpha1.SQLServerDatabase,
-	name string,
+	restoredName string,
 ) (*v1alpha1.SQLServerDatabase, error) {
 	database := existing.DeepCopy()
 	if existing == nil {
-		objectName, specName, err := declared.NewName(ctx, &r.Call, &v1alpha1.SQLServerDatabaseList{}, name)
+		objectName, specName, err := declared.NewName(ctx, &r.Call, &v1alpha1.SQLServerDatabaseList{}, restoredName)
 		if err != nil {
 			return nil, err
 		}
@@ -415,7 +425,8 @@ func (r *restore) desiredObject(
 				Name:      specName,
 			},
 		}
-		if name != r.database {
+		// A copy under another name is for inspection, and stays out of the group.
+		if restoredName != r.database {
 			database.Spec.JoinMode = v1alpha1.JoinManual
 		}
 	}
@@ -427,14 +438,14 @@ func (r *restore) desiredObject(
 
 // setRestoreFrom writes this call's restore into the spec, and its --at and --reason into the annotations.
 func (r *restore) setRestoreFrom(database *v1alpha1.SQLServerDatabase) {
-	database.Spec.ImportFrom = nil // it has ended, and excludes restoreFrom
+	database.Spec.ImportFrom = nil // an earlier import has ended, and the spec cannot have both
 	database.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{
 		Database:    r.database,
 		PointInTime: r.moment.PointInTime(),
 		NotBefore:   r.notBefore,
 		Archive:     r.archive,
 	}
-	metav1.SetMetaDataAnnotation(&database.ObjectMeta, annotationAt, cmp.Or(r.at, "latest"))
+	metav1.SetMetaDataAnnotation(&database.ObjectMeta, annotationTypedAt, cmp.Or(r.at, "latest"))
 
 	delete(database.Annotations, annotationReason)
 
@@ -443,8 +454,8 @@ func (r *restore) setRestoreFrom(database *v1alpha1.SQLServerDatabase) {
 	}
 }
 
-// writeObject creates the SQLServerDatabase, or changes the existing one and updates desired to what was written.
-// Because restoreFrom is immutable, an earlier one is removed first, and the operator must have seen that.
+// writeObject sends the restore to the API server. It creates the desired SQLServerDatabase if existing is nil, and
+// otherwise changes the existing one.
 func (r *restore) writeObject(ctx context.Context, existing, desired *v1alpha1.SQLServerDatabase) error {
 	switch {
 	case existing == nil:

@@ -47,6 +47,8 @@ The certificate authority stays. If the command is interrupted, the rotation con
 	return cmd
 }
 
+// run asks the operator to rotate the certificates, and follows the rotation. If a rotation is already pending, it
+// follows that one and requests no other.
 func (o *certificateOptions) run(ctx context.Context, result *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
@@ -93,6 +95,7 @@ func (o *certificateOptions) confirmAndSend(ctx context.Context, result *change.
 	return o.Submit(ctx, result, o.buildPlan(), "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotateCertificates})
 }
 
+// buildPlan returns the plan that the user confirms, with the effect of the rotation on downtime and on clients.
 func (o *certificateOptions) buildPlan() *change.Plan {
 	plan := &change.Plan{
 		Title: fmt.Sprintf("Rotate the certificates of %s/%s", o.Namespace, o.Name),
@@ -123,7 +126,8 @@ func (o *certificateOptions) planClients(plan *change.Plan, tls *v1alpha1.TLSSpe
 	plan.Add("clients", "get the new server certificate after the next restart; the CA stays")
 }
 
-// planEndpoints says in which order the endpoints change, and what writers and failovers notice of that.
+// planEndpoints adds to the plan in which order the replicas' endpoints get their new certificates, and how the
+// reconnects affect commits and failover.
 func planEndpoints(plan *change.Plan, group *v1alpha1.SQLServerAvailabilityGroup) {
 	order := group.ReplicaNames()
 	primary := group.Status.PrimaryReplica

@@ -95,10 +95,10 @@ func (o *options) checkCanRotateEncryption(certificate string) error {
 		return exit.Errorf(exit.Refused, hint, "cannot replace the certificate of %s: %s", o.Name, why)
 	}
 
-	encrypted := backups.Encrypted(o.View)
+	condition := backups.Encrypted(o.View)
 	watchHint := "to watch: " + o.Command("status", o.Name, "-w")
 	spec := o.ServerSpec()
-	replaced := o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]
+	lastAskedToReplace := o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]
 
 	switch {
 	case !spec.Encrypts():
@@ -107,17 +107,17 @@ func (o *options) checkCanRotateEncryption(certificate string) error {
 	case spec.EncryptionSecret() != "":
 		return refuse("put a new certificate into Secret "+spec.EncryptionSecret()+": the operator then changes to it",
 			"spec.encryption.certificateSecretRef names your own")
-	case encrypted.Type == "" && o.Status().ObservedGeneration >= o.Meta().Generation:
+	case condition.Type == "" && o.Status().ObservedGeneration >= o.Meta().Generation:
 		return backups.CannotEncrypt(o.Factory.Program())
 	case certificate == "":
 		return refuse(watchHint,
-			"none is in use yet; "+cmp.Or(encrypted.Message, "the operator has not processed the spec"))
-	case encrypted.Reason == v1alpha1.ReasonRecoveryKeyNotSaved:
+			"none is in use yet; "+cmp.Or(condition.Message, "the operator has not processed the spec"))
+	case condition.Reason == v1alpha1.ReasonRecoveryKeyNotSaved:
 		return refuse("save it:"+backups.SaveKeyCommands(o.Factory.Program(), o.Name),
 			"the recovery key is not saved outside the cluster")
 	// The last rotation is not finished. The user may only want to watch it again, so start no other.
-	case encrypted.Reason == v1alpha1.ReasonEncrypting && replaced != "" && replaced != certificate:
-		return refuse(watchHint, "the new certificate 0x"+certificate+" is still being applied; "+encrypted.Message)
+	case condition.Reason == v1alpha1.ReasonEncrypting && lastAskedToReplace != "" && lastAskedToReplace != certificate:
+		return refuse(watchHint, "the new certificate 0x"+certificate+" is still being applied; "+condition.Message)
 	}
 
 	return nil

@@ -53,11 +53,11 @@ func (o *options) rotateOperatorPassword(ctx context.Context, result *change.Res
 
 	if request == nil {
 		progress.Warn("a rotation is already in progress: following it instead of starting another")
-	} else if err := o.awaitAnswer(ctx, progress, result, request); err != nil {
+	} else if err := o.waitForNewSecret(ctx, progress, result, request); err != nil {
 		return err
 	}
 
-	return o.awaitServers(ctx, progress, result)
+	return o.waitForServers(ctx, progress, result)
 }
 
 // requestOperatorPassword shows the plan and writes the request. It returns nil without an error after a dry run.
@@ -80,8 +80,8 @@ func (o *options) requestOperatorPassword(ctx context.Context, result *change.Re
 	return o.Submit(ctx, result, plan, "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotatePassword})
 }
 
-// awaitAnswer waits until the operator has written the new password into the Secret.
-func (o *options) awaitAnswer(
+// waitForNewSecret waits until the operator has written the new password into the Secret.
+func (o *options) waitForNewSecret(
 	ctx context.Context,
 	progress *change.Progress,
 	result *change.Result,
@@ -106,8 +106,8 @@ func (o *options) awaitAnswer(
 	})
 }
 
-// awaitServers waits until every server has the new password. Other requests, such as a failover, can run meanwhile.
-func (o *options) awaitServers(ctx context.Context, progress *change.Progress, result *change.Result) error {
+// waitForServers waits until every server has the new password. Other requests, such as a failover, can run meanwhile.
+func (o *options) waitForServers(ctx context.Context, progress *change.Progress, result *change.Result) error {
 	return o.FollowServer(ctx, progress, func(s server.View) (bool, error) {
 		rotation := s.Status().PasswordRotation
 		if rotation == nil {

@@ -150,20 +150,21 @@ func (o *options) requestLoginPassword(
 	})
 }
 
-// followLoginRotation waits for the operator's answer.
+// followLoginRotation prints the progress of a request for a login's new password, until the operator has finished or
+// refused it. With --wait=false it returns as soon as the operator has accepted the request.
 func (o *options) followLoginRotation(
 	ctx context.Context,
 	result *change.Result,
 	login *v1alpha1.SQLServerLogin,
-	id string,
+	requestID string,
 ) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
-	progress.Done("requested %s", id)
+	progress.Done("requested %s", requestID)
 
 	return change.FollowObject(ctx, &o.Call, progress, login, func(current *v1alpha1.SQLServerLogin) (bool, error) {
 		answer := current.Status.LastRequest
-		if answer == nil || answer.ID != id {
+		if answer == nil || answer.ID != requestID {
 			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
@@ -174,7 +175,7 @@ func (o *options) followLoginRotation(
 
 		if answer.Result != v1alpha1.RequestRunning {
 			// Set the ID only now. An interrupted wait would suggest canceling that ID, which works for groups only.
-			result.RequestID = id
+			result.RequestID = requestID
 		}
 
 		switch {

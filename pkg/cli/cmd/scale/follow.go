@@ -12,19 +12,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// whyScalingPending returns what the scaling is waiting for, or "" if it is complete. A removal does not
-// wait for replicas that stay.
+// whyScalingPending returns what the scaling is waiting for, or "" if it is complete. A removal is complete when the
+// leaving replicas are gone. Any other scaling is complete when every replica has caught up.
 func whyScalingPending(group *v1alpha1.SQLServerAvailabilityGroup, isRemoval bool) string {
 	rollingChange := change.Condition(group, v1alpha1.ConditionRollingChange)
 
-	scaling := rollingChange.Status == metav1.ConditionTrue &&
+	operatorIsScaling := rollingChange.Status == metav1.ConditionTrue &&
 		(rollingChange.Reason == v1alpha1.ReasonScalingInProgress ||
 			rollingChange.Reason == v1alpha1.ReasonScalingWaits)
 	names := group.ReplicaNames()
 	switch {
-	case len(names) > len(group.Spec.Replicas) && !scaling:
+	case len(names) > len(group.Spec.Replicas) && !operatorIsScaling:
 		return "waiting for the operator to remove " + names[len(names)-1]
-	case scaling && (isRemoval || len(names) > len(group.Spec.Replicas)):
+	case operatorIsScaling && (isRemoval || len(names) > len(group.Spec.Replicas)):
 		return rollingChange.Message
 	case isRemoval:
 		return ""
@@ -60,17 +60,17 @@ func isCaughtUp(replica *v1alpha1.ReplicaStatus) bool {
 	return change.IsSynchronized(&current)
 }
 
-// followScaling waits until the replicas that leave are gone, or the new ones are synchronized. before is the
-// group as the user saw it.
+// followScaling prints the progress of the scaling until the leaving replicas are gone, or the new ones have caught up.
+// It fails if another change sets a different number of replicas meanwhile.
 func (o *Options) followScaling(
 	ctx context.Context,
 	result *change.Result,
-	before *v1alpha1.SQLServerAvailabilityGroup,
+	groupBefore *v1alpha1.SQLServerAvailabilityGroup,
 ) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 	progress.Done("%s requested", humanize.Count(o.Replicas, "replica"))
-	isRemoval := o.Replicas < len(before.Replicas())
+	isRemoval := o.Replicas < len(groupBefore.Replicas())
 
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		if n := len(group.Spec.Replicas); n != o.Replicas {
@@ -90,7 +90,7 @@ func (o *Options) followScaling(
 			return true, nil
 		}
 
-		printChanges(progress, before, group)
+		printChanges(progress, groupBefore, group)
 
 		if why := whyScalingPending(group, isRemoval); why != "" {
 			progress.Step("%s", why)

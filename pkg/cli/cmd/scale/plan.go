@@ -40,8 +40,8 @@ func (o *Options) scaleCommand(replicas int) string {
 	return o.Command("scale", o.Name, "--replicas", strconv.Itoa(replicas))
 }
 
-// planUp returns the plan for adding replicas.
-func (o *Options) planUp() *change.Plan {
+// planAddition returns the plan for adding replicas.
+func (o *Options) planAddition() *change.Plan {
 	group := o.Group
 	plan := o.newPlan()
 
@@ -57,7 +57,7 @@ func (o *Options) planUp() *change.Plan {
 	}
 
 	plan.Add("new", "%s: %s, each with a pod and %s; a volume that was kept from a removal is used again",
-		strings.Join(newNames, ", "), mode, newVolumes(group))
+		strings.Join(newNames, ", "), mode, describeNewVolumes(group))
 	plan.Add("effect",
 		"every database is seeded from the primary, one replica at a time; clients keep writing, "+
 			"and the primary cannot truncate its transaction log until the new replicas have caught up")
@@ -79,8 +79,8 @@ func (o *Options) planUp() *change.Plan {
 	return plan
 }
 
-// planKeep returns the plan for keeping replicas that the group has and the spec no longer lists.
-func (o *Options) planKeep() *change.Plan {
+// planKeepingReplicas returns the plan for keeping replicas that the group has and the spec no longer lists.
+func (o *Options) planKeepingReplicas() *change.Plan {
 	group := o.Group
 	plan := &change.Plan{
 		Title: fmt.Sprintf("Keep %s/%s at %s", group.Namespace, group.Name, humanize.Count(o.Replicas, "replica")),
@@ -94,8 +94,9 @@ func (o *Options) planKeep() *change.Plan {
 	return plan
 }
 
-// planDown returns the plan for removing replicas, and records whether it mentions a loss of files.
-func (o *Options) planDown(ctx context.Context) *change.Plan {
+// planRemoval returns the plan for removing replicas: which ones leave, the downtime, what can be lost, and what delays
+// the removal. It sets o.losesFiles if the plan warns that files outside the volumes are lost.
+func (o *Options) planRemoval(ctx context.Context) *change.Plan {
 	group := o.Group
 	plan := o.newPlan()
 	leaving := o.leavingReplicas()
@@ -117,13 +118,13 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 	}
 
 	o.addRedundancy(plan)
-	o.addAbandonedHistories(plan)
+	o.addReplicasWithLostCommits(plan)
 
 	o.addOutsideDatabases(plan, leaving)
 
 	if slices.Contains(leaving, group.Spec.PreferredPrimary) {
 		plan.Add("spec", "preferredPrimary is %s, and is removed from the spec", group.Spec.PreferredPrimary)
-	} else if preferred := o.preferredThatLeave(group); len(preferred) > 0 {
+	} else if preferred := o.leavingPreferredPrimaries(group); len(preferred) > 0 {
 		plan.Add("spec", "preferredPrimaries loses %s", humanize.Names(preferred))
 	}
 
@@ -151,8 +152,9 @@ func (o *Options) addOutsideDatabases(plan *change.Plan, leaving []string) {
 	}
 }
 
-// addAbandonedHistories names the replicas whose removal the operator holds up after a forced failover.
-func (o *Options) addAbandonedHistories(plan *change.Plan) {
+// addReplicasWithLostCommits adds a line to the plan for each leaving replica that may have commits that a forced
+// failover has lost. The operator removes such a replica only after the user has rebuilt it.
+func (o *Options) addReplicasWithLostCommits(plan *change.Plan) {
 	authority := o.Group.Status.Authority
 	if authority == nil {
 		return
@@ -184,9 +186,11 @@ func describeLeavingReplica(group *v1alpha1.SQLServerAvailabilityGroup, name str
 		name += " (" + state + ")"
 	}
 
-	return name + "; " + retainedVolumes(group, replica)
+	return name + "; " + describeRetainedVolumes(group, replica)
 }
 
+// describeDowntime says what downtime a removal causes. There is none unless the primary leaves, which takes a
+// switchover.
 func (o *Options) describeDowntime() string {
 	group := o.Group
 	primary := o.Group.Status.PrimaryReplica
@@ -208,8 +212,8 @@ func failsOverAutomatically(r v1alpha1.AGReplicaSpec) bool {
 	return isSynchronous(r) && r.FailoverMode != v1alpha1.FailoverManual
 }
 
-// addRedundancy says what the remaining replicas can survive. The loss of the last replica that can take over needs the
-// typed name.
+// addRedundancy adds to the plan how a removal weakens failover, the quorum and writes. If no replica is left that can
+// take over without data loss, the user must confirm by typing the group's name.
 func (o *Options) addRedundancy(plan *change.Plan) {
 	group := o.Group
 	before := group.Replicas()

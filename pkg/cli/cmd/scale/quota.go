@@ -15,9 +15,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// addQuota warns in the plan if a ResourceQuota has no room for the new replicas. It does not refuse, because replicas
-// that cannot start only wait and harm nothing.
-func (o *Options) addQuota(ctx context.Context, plan *change.Plan) error {
+// addQuotaWarning warns in the plan if a ResourceQuota has no room for the new replicas. It does not refuse, because
+// replicas that cannot start only wait and harm nothing.
+func (o *Options) addQuotaWarning(ctx context.Context, plan *change.Plan) error {
 	var claims corev1.PersistentVolumeClaimList
 
 	ofGroup := client.MatchingLabels{v1alpha1.LabelInstance: o.Name}
@@ -55,7 +55,7 @@ func (o *Options) quotaDemand(claims []corev1.PersistentVolumeClaim) change.Dema
 			demand.Add(quantity, "limits."+name)
 		}
 
-		for _, volume := range grownVolumes(group) {
+		for _, volume := range volumesOfNewReplica(group) {
 			claimName := volume.Kind.ClaimName(group.ReplicaName(i))
 			if slices.ContainsFunc(claims, func(c corev1.PersistentVolumeClaim) bool { return c.Name == claimName }) {
 				continue

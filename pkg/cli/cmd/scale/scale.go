@@ -70,6 +70,7 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.Do(ctx, &change.Result{}, o.run)
 }
 
+// run checks that the group can be scaled to --replicas, and then adds, keeps or removes replicas.
 func (o *Options) run(ctx context.Context, result *change.Result) error {
 	if o.Replicas < 1 || o.Replicas > scaling.MaxReplicas {
 		return exit.Errorf(exit.Usage, fmt.Sprintf("use --replicas with 1 to %d", scaling.MaxReplicas),
@@ -94,15 +95,16 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	switch {
 	case o.Replicas == len(group.Spec.Replicas) && o.needsConsentForFiles():
 		// The removal has begun, and the operator waits for the consent to lose files.
-		return o.confirmAndApply(ctx, result, o.planDown(ctx), map[string]any{
+		return o.confirmAndApply(ctx, result, o.planRemoval(ctx), map[string]any{
 			"replicas": o.Replicas,
 			"removed":  o.leavingReplicas(),
 		})
 	case o.Replicas == len(group.Spec.Replicas) && (o.Replicas == currentCount || group.Leaves(o.Replicas)):
+		// The spec has this number, and the group has it too or is being reduced to it.
 		return o.reportAlreadyScaled(ctx, result)
 	case o.Replicas > currentCount:
-		plan := o.planUp()
-		if err := o.addQuota(ctx, plan); err != nil {
+		plan := o.planAddition()
+		if err := o.addQuotaWarning(ctx, plan); err != nil {
 			return err
 		}
 
@@ -111,7 +113,8 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 			"added":    o.addedReplicas(group),
 		})
 	case o.Replicas == currentCount:
-		return o.confirmAndApply(ctx, result, o.planKeep(), map[string]any{"replicas": o.Replicas})
+		// The spec lists fewer replicas than the group still has, and the user wants to keep them.
+		return o.confirmAndApply(ctx, result, o.planKeepingReplicas(), map[string]any{"replicas": o.Replicas})
 	}
 
 	if err := o.checkRemoval(ctx); err != nil {
@@ -122,7 +125,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	return o.confirmAndApply(ctx, result, o.planDown(ctx), map[string]any{
+	return o.confirmAndApply(ctx, result, o.planRemoval(ctx), map[string]any{
 		"replicas": o.Replicas,
 		"removed":  o.leavingReplicas(),
 	})
@@ -211,24 +214,27 @@ func (o *Options) confirmAndApply(
 	return o.followScaling(ctx, result, before)
 }
 
-// editSpec sets spec.replicas, and for a removal writes the user's consent into an annotation in the same write. The
-// consent names the generation that the write produces, which is known because the patch has an optimistic lock.
+// editSpec changes the group in place to the requested number of replicas. For a removal it also drops the leaving
+// replicas from the preferred primaries, and records the user's consent in an annotation.
 func (o *Options) editSpec(group *v1alpha1.SQLServerAvailabilityGroup, user string) error {
 	consent := v1alpha1.ScaleDownConsent{Replicas: o.Replicas, UID: group.UID, Generation: group.Generation, By: user}
 
 	consent.AllowDataLoss = o.losesFiles
 
 	removes := o.Replicas < len(group.Replicas())
-	preferred := o.preferredThatLeave(group)
-	if len(preferred) > 0 || o.Replicas != len(group.Spec.Replicas) {
+	leavingPreferred := o.leavingPreferredPrimaries(group)
+
+	// The consent is valid for one generation of the group. A change of the spec produces the next one, because the
+	// patch has an optimistic lock.
+	if len(leavingPreferred) > 0 || o.Replicas != len(group.Spec.Replicas) {
 		consent.Generation++
 	}
 
-	if len(preferred) > 0 {
+	if len(leavingPreferred) > 0 {
 		group.Spec.PreferredPrimary = ""
 		group.Spec.PreferredPrimaries = slices.DeleteFunc(slices.Clone(group.Spec.PreferredPrimaries),
 			func(name string) bool {
-				return slices.Contains(preferred, name)
+				return slices.Contains(leavingPreferred, name)
 			})
 	}
 
@@ -244,8 +250,8 @@ func (o *Options) editSpec(group *v1alpha1.SQLServerAvailabilityGroup, user stri
 	return err
 }
 
-// preferredThatLeave returns the preferred primaries among the replicas that are removed.
-func (o *Options) preferredThatLeave(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+// leavingPreferredPrimaries returns the preferred primaries among the replicas that are removed.
+func (o *Options) leavingPreferredPrimaries(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 	preferred, _ := group.Spec.Preference()
 
 	return slices.DeleteFunc(slices.Clone(preferred), func(name string) bool {

@@ -7,8 +7,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// mayRemoveOnlyCopy reports whether a replica can leave with a database that no other one has. The operator holds a
-// removal up for such a database, unless that is ignored or its server does not respond.
+// mayRemoveOnlyCopy reports whether the removal might take away the only copy of a database. The operator normally
+// delays a removal to prevent that. It cannot for ignored databases, or for a leaving replica that is unreachable.
 func (o *Options) mayRemoveOnlyCopy() bool {
 	isUnreachable := func(replica string) bool {
 		status := change.StatusOf(o.Group, replica)
@@ -19,7 +19,8 @@ func (o *Options) mayRemoveOnlyCopy() bool {
 	return len(o.Group.Spec.IgnoredDatabases) > 0 || slices.ContainsFunc(o.leavingReplicas(), isUnreachable)
 }
 
-// needsConsentForFiles reports whether a removal that has begun can be waiting for the consent to lose files.
+// needsConsentForFiles reports whether a removal in progress may be waiting for the user to accept the loss of database
+// files that are outside the volumes.
 func (o *Options) needsConsentForFiles() bool {
 	if !o.Group.Leaves(o.Replicas) || o.Group.MayLoseFiles(o.Replicas) {
 		return false

@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// grownVolumes returns the volumes of a new replica. Each is as large as the largest of its kind, which
+// volumesOfNewReplica returns the volumes of a new replica. Each is as large as the largest of its kind, which
 // may have grown beyond the spec.
-func grownVolumes(group *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.Volume {
+func volumesOfNewReplica(group *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.Volume {
 	volumes := group.Spec.Storage.AllVolumes()
 	for volumeIndex := range volumes {
 		volume := &volumes[volumeIndex]
@@ -26,10 +26,10 @@ func grownVolumes(group *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.Volume 
 	return volumes
 }
 
-// newVolumes describes the volumes of a new replica.
-func newVolumes(group *v1alpha1.SQLServerAvailabilityGroup) string {
+// describeNewVolumes describes the volumes of a new replica.
+func describeNewVolumes(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	var texts []string
-	volumes := grownVolumes(group)
+	volumes := volumesOfNewReplica(group)
 	for _, volume := range volumes {
 		if len(volumes) == 1 {
 			return "a volume of " + volume.Size.String()
@@ -41,8 +41,8 @@ func newVolumes(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	return "volumes for " + humanize.Names(texts)
 }
 
-// retainedVolumes describes the volumes of a replica that is removed.
-func retainedVolumes(group *v1alpha1.SQLServerAvailabilityGroup, replica *v1alpha1.ReplicaStatus) string {
+// describeRetainedVolumes describes the volumes of a replica that is removed.
+func describeRetainedVolumes(group *v1alpha1.SQLServerAvailabilityGroup, replica *v1alpha1.ReplicaStatus) string {
 	var texts []string
 	volumes := group.VolumesOf(replica.Name)
 	for _, volume := range volumes {

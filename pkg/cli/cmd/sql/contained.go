@@ -11,8 +11,8 @@ import (
 // msgCannotOpenDatabase is SQL Server's error for a login that names a database that cannot be opened.
 const msgCannotOpenDatabase = 4060
 
-// loginDatabase returns the database to name in the login request, or "" for the master database of the server.
-// That database decides whether the session is inside a contained group.
+// loginDatabase returns the database to name at login, or "" for none. A session is inside a contained group only if
+// its login names a database of that group. So "" means a session with the server itself.
 func (o *Options) loginDatabase() string {
 	if o.contained == "" || o.Outside {
 		return ""

@@ -64,10 +64,11 @@ func (o *Options) runInteractive(ctx context.Context, conn mssql.Streamer, pod s
 	return err
 }
 
-// keepTab completes a line with the tab itself: pasted text has tabs, and words would run together without them.
+// keepTab is the line editor's handler of the Tab key. It inserts a tab at the cursor, because the editor would
+// otherwise drop the tabs of pasted text, and words would run together.
 func keepTab(line string, pos int) (head string, completions []string, tail string) {
-	r := []rune(line)
-	return string(r[:pos]), []string{"\t"}, string(r[pos:])
+	runes := []rune(line)
+	return string(runes[:pos]), []string{"\t"}, string(runes[pos:])
 }
 
 // historyFile returns the path in MSSQL_HISTORY, or else a path in the user's state directory. It returns "" if
@@ -269,8 +270,8 @@ func (o *Options) runClientCommand(
 	return true, false
 }
 
-// includeFile runs the command ":r FILE" in line. It appends the file to the lines in batch, runs everything up to the
-// last GO, and leaves the remaining lines in batch.
+// includeFile runs the command ":r FILE" in line. batch has the lines that were typed before it. They and the file run
+// up to the last GO, and the lines after that GO replace the content of batch.
 func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line string, batch *[]string) {
 	files := input.New(ctx, o.Encoding)
 	defer files.Close()
@@ -279,7 +280,7 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	reader.ExitQueries = false
 	warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return reader.At().String() })
 
-	complete, remainder, err := reader.ReadPartial(typedInputName, strings.Join(append(*batch, line), "\n"))
+	completeBatches, remainder, err := reader.ReadPartial(typedInputName, strings.Join(append(*batch, line), "\n"))
 	if err != nil {
 		o.printError(err)
 		return
@@ -288,10 +289,10 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	*batch = nil
 	o.printWarnings(*warnings)
 
-	for i, next := range complete {
-		err := o.runInteractiveBatch(ctx, conn, next, reader.Places(i))
+	for i, completeBatch := range completeBatches {
+		err := o.runInteractiveBatch(ctx, conn, completeBatch, reader.Places(i))
 
-		ignoreError := next.GoOn && isBatchError(err) // The file has ":on error ignore".
+		ignoreError := completeBatch.GoOn && isBatchError(err) // The file has ":on error ignore".
 		if err != nil && !ignoreError {
 			return
 		}

@@ -19,8 +19,8 @@ import (
 // PasswordVariable is where scripts put the password. It replaces that of sa, too.
 const PasswordVariable = "MSSQL_PASSWORD"
 
-// loginFailureHint returns advice for a login that failed with err, or "". The usual cause is that a user has disabled
-// sa, renamed it, or given it a password that is not in the Secret saSecret.
+// loginFailureHint returns advice for a login that failed with err, or "" if there is none. saSecret is the name of the
+// Secret with the password of sa.
 func (o *Options) loginFailureHint(saSecret string, err error) string {
 	loginErr := mssql.AsError(err)
 	if loginErr.Has(msgCannotOpenDefaultDatabase) {
@@ -35,7 +35,7 @@ func (o *Options) loginFailureHint(saSecret string, err error) string {
 	}
 
 	if hint := o.containedLoginHint(loginErr); hint != "" {
-		// For sa, the hints below fit better, unless a contained group has refused the password in the Secret.
+		// For sa the later hints fit better, unless a contained group has refused the password from the Secret.
 		if !isSA || (insideContainedGroup && o.Getenv(PasswordVariable) == "") {
 			return hint
 		}
@@ -45,6 +45,7 @@ func (o *Options) loginFailureHint(saSecret string, err error) string {
 		return ""
 	}
 
+	// The server has refused sa. A user may have disabled or renamed it, or changed its password.
 	useOtherLogin := "use another login: " + o.Factory.Program().Command("sql", o.Name, "--login", "NAME")
 	if !loginErr.Has(msgLoginFailed) {
 		return useOtherLogin

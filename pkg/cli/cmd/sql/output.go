@@ -28,6 +28,7 @@ type resultWriter interface {
 	Close() error
 }
 
+// newWriter returns the writer that prints query results in this format. Text is the default.
 func newWriter(outputFormat format, streams *iostreams.IOStreams) resultWriter {
 	notices := noticePrinter{streams: streams}
 
@@ -113,6 +114,7 @@ func (c *csvWriter) Columns(columns []mssql.Column) error {
 
 func (c *csvWriter) Row(row []any) error { return c.writeLine(row) }
 
+// writeLine writes one row as a line of CSV. NULL becomes an empty field.
 func (c *csvWriter) writeLine(row []any) error {
 	for i, value := range row {
 		if i > 0 {
@@ -125,7 +127,7 @@ func (c *csvWriter) writeLine(row []any) error {
 			continue
 		}
 
-		cell := c.checkFormula(formatValue(value, c.columns[i]), i)
+		cell := c.escapeOrWarnOfFormula(formatValue(value, c.columns[i]), i)
 		if _, err := c.out.WriteString(csvCell(cell)); err != nil {
 			return err
 		}
@@ -233,18 +235,19 @@ func uniqueColumnNames(cols []mssql.Column) []string {
 	return out
 }
 
+// Row writes one row as a JSON object. It builds the text itself, because a map would lose the order of the columns.
 func (j *jsonWriter) Row(row []any) error {
-	var b strings.Builder
+	var object strings.Builder
 	if j.rows > 0 {
-		b.WriteByte(',')
+		object.WriteByte(',')
 	}
 
 	j.rows++
-	b.WriteString("\n{")
+	object.WriteString("\n{")
 
-	for i, v := range row {
+	for i, cell := range row {
 		if i > 0 {
-			b.WriteByte(',')
+			object.WriteByte(',')
 		}
 
 		name, err := json.Marshal(j.names[i])
@@ -252,22 +255,23 @@ func (j *jsonWriter) Row(row []any) error {
 			return err
 		}
 
-		value, err := json.Marshal(jsonValue(v, j.columns[i]))
+		value, err := json.Marshal(jsonValue(cell, j.columns[i]))
 		if err != nil {
 			return fmt.Errorf("column %s: %w", j.names[i], err)
 		}
 
-		b.Write(name)
-		b.WriteByte(':')
-		b.Write(value)
+		object.Write(name)
+		object.WriteByte(':')
+		object.Write(value)
 	}
 
-	b.WriteByte('}')
-	_, err := io.WriteString(j.out, b.String())
+	object.WriteByte('}')
+	_, err := io.WriteString(j.out, object.String())
 
 	return err
 }
 
+// End closes the list of rows and the object of the current result set.
 func (j *jsonWriter) End() error {
 	j.inResultSet = false
 	_, err := j.out.WriteString("]}")

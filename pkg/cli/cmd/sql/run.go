@@ -16,10 +16,10 @@ import (
 // stopState is the message state with which a script stops itself, regardless of the severity and of ":on error".
 const stopState = 127
 
-// runScript is the second pass over a script, after checkScript. It sends the batches in order and stops at the first
-// failure, unless the script says ":on error ignore".
-func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, s *script) error {
-	if err := s.files.Seal(); err != nil {
+// runScript sends the batches of a checked script in order, and prints their results. It stops at the first failure,
+// unless the script says ":on error ignore".
+func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, checked *script) error {
+	if err := checked.files.Seal(); err != nil {
 		return o.asUsageError(err)
 	}
 
@@ -35,6 +35,7 @@ func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, s *script)
 			}
 
 			sendErr = o.sendBatch(ctx, conn, batch, places, results)
+			// GoOn means ":on error ignore", which does not apply to the query of ":exit".
 			if batch.GoOn && !batch.Exit && isBatchError(sendErr) {
 				ignoredFailures++
 				sendErr = nil
@@ -45,20 +46,20 @@ func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, s *script)
 			}
 		}
 
-		s.lastLineRun = places.Last()
+		checked.lastLineRun = places.Last()
 
 		return nil
 	}
 
-	err := newScriptReader(s.files, &o.variables).ForEachBatch(runBatch, s.sources...)
+	err := newScriptReader(checked.files, &o.variables).ForEachBatch(runBatch, checked.sources...)
 
 	// The error of a batch already names its place. After any other error, the user must learn how far the script ran.
 	stoppedBetweenBatches := err != nil && sendErr == nil
 	if stoppedBetweenBatches {
 		if ctx.Err() != nil {
-			err = exit.Errorf(exit.Interrupted, "", "interrupted; %s", s.describeProgress())
+			err = exit.Errorf(exit.Interrupted, "", "interrupted; %s", checked.describeProgress())
 		} else {
-			err = exit.With(exit.Unexpected, s.describeProgress(), err)
+			err = exit.With(exit.Unexpected, checked.describeProgress(), err)
 		}
 	}
 
@@ -82,8 +83,8 @@ func (s *script) describeProgress() string {
 	return fmt.Sprintf("the script has run up to and including %s", s.lastLineRun)
 }
 
-// sendBatch sends a batch once, and turns the outcome into an error with an exit code. The writer prints the server's
-// errors among the results; the returned error names only the last one. For a typed batch, places is empty.
+// sendBatch sends a batch once, within --timeout, and passes its results to the writer. A failure becomes an error with
+// an exit code and a hint. places says where the batch is in its script, and is empty for a typed batch.
 func (o *Options) sendBatch(
 	ctx context.Context,
 	conn mssql.Streamer,
@@ -91,7 +92,7 @@ func (o *Options) sendBatch(
 	places sqlcmd.Places,
 	results resultWriter,
 ) error {
-	parent := ctx
+	callerCtx := ctx
 	if o.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
@@ -107,7 +108,7 @@ func (o *Options) sendBatch(
 
 	err := conn.Stream(ctx, batch.Text, watcher)
 	switch {
-	case err != nil && parent.Err() != nil:
+	case err != nil && callerCtx.Err() != nil:
 		return exit.Errorf(exit.Interrupted, earlierBatchesHint(places),
 			"interrupted%s; what the batch has committed is kept", inBatchSuffix(places))
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
@@ -127,7 +128,7 @@ func (o *Options) sendBatch(
 		})
 	case err != nil:
 		return fmt.Errorf("%w%s", err, inBatchSuffix(places))
-	case batch.Exit:
+	case batch.Exit: // The batch is the query of ":exit(query)".
 		return watcher.exitQueryResult()
 	}
 
@@ -136,12 +137,12 @@ func (o *Options) sendBatch(
 
 // placeSuffix returns the end of a message that names a line of a script, such as " at FILE:LINE", or "" if the
 // place is unknown.
-func placeSuffix(words string, p sqlcmd.Place) string {
-	if p.Line == 0 {
+func placeSuffix(prefix string, place sqlcmd.Place) string {
+	if place.Line == 0 {
 		return ""
 	}
 
-	return " " + words + " " + p.String()
+	return " " + prefix + " " + place.String()
 }
 
 func inBatchSuffix(at sqlcmd.Places) string {
@@ -167,11 +168,13 @@ type batchWatcher struct {
 	firstRow []any
 }
 
+// Columns begins a new result set, and forgets the first row of the previous one.
 func (w *batchWatcher) Columns(c []mssql.Column) error {
 	w.firstRow = nil
 	return w.resultWriter.Columns(c)
 }
 
+// Row passes a row on, and remembers it if it is the first of its result set.
 func (w *batchWatcher) Row(row []any) error {
 	if w.firstRow == nil {
 		w.firstRow = row
@@ -181,19 +184,19 @@ func (w *batchWatcher) Row(row []any) error {
 }
 
 // Notice records errors and a request to stop, and adds the place in the script to the text of an error.
-func (w *batchWatcher) Notice(n mssql.Notice) error {
-	if n.State == stopState && w.stopNotice == nil {
-		w.stopNotice = new(n)
+func (w *batchWatcher) Notice(notice mssql.Notice) error {
+	if notice.State == stopState && w.stopNotice == nil {
+		w.stopNotice = new(notice)
 	}
 
-	if n.Class > maxInfoSeverity {
-		w.lastError = n
-		if place := w.describePlace(n); place != "" {
-			n.Text += " (" + place[1:] + ")"
+	if notice.Class > maxInfoSeverity {
+		w.lastError = notice
+		if place := w.describePlace(notice); place != "" {
+			notice.Text += " (" + place[1:] + ")"
 		}
 	}
 
-	return w.resultWriter.Notice(n)
+	return w.resultWriter.Notice(notice)
 }
 
 // describePlace returns the place in the script that a message refers to, as the end of a sentence. For a message from

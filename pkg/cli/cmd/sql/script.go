@@ -114,9 +114,9 @@ func (o *Options) inputPaths() (paths []string) {
 // checkScript is the first pass over a script. It reads all sources with a copy of the variables and sends nothing,
 // so that a script with a mistake is refused before any part of it runs.
 func (o *Options) checkScript(s *script) error {
-	r := newScriptReader(s.files, o.variables.Clone())
-	warnings := o.collectUnexpandedWarnings(r.Variables, func() string { return r.At().String() })
-	if err := r.ForEachBatch(nil, s.sources...); err != nil {
+	reader := newScriptReader(s.files, o.variables.Clone())
+	warnings := o.collectUnexpandedWarnings(reader.Variables, func() string { return reader.At().String() })
+	if err := reader.ForEachBatch(nil, s.sources...); err != nil {
 		return err
 	}
 

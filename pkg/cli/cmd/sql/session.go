@@ -22,8 +22,8 @@ const endSessionTimeout = 10 * time.Second
 // because that choice decides whether the session is inside the group.
 func (o *Options) usesDefaultDatabase() bool { return o.Database == "" && o.contained == "" }
 
-// useDatabase changes to the database of -d. Without -d, a session inside a contained group changes to the default
-// database of its login, as any other session has done at the login.
+// useDatabase switches the session to the database of -d. Without -d, it switches a session inside a contained group to
+// the login's default database. Other sessions are in that database from the start.
 func (o *Options) useDatabase(ctx context.Context, conn mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
@@ -53,12 +53,12 @@ func (o *Options) useDatabase(ctx context.Context, conn mssql.Conn) error {
 	return nil
 }
 
-// endSession checks for an open transaction, releases the session and returns the result of the command.
-// That is runErr, the result of the session's work, except that a script that leaves a transaction open fails.
-// For an interactive session, s is nil.
-func (o *Options) endSession(ctx context.Context, conn mssql.Conn, s *script, runErr error) error {
-	if _, lost := errors.AsType[*connectionLostError](runErr); lost {
-		return runErr
+// endSession releases the session, and returns the command's final error, which is normally sessionErr. An open
+// transaction is rolled back: that fails a script that has otherwise succeeded, and else prints a warning. ranScript is
+// nil for an interactive session.
+func (o *Options) endSession(ctx context.Context, conn mssql.Conn, ranScript *script, sessionErr error) error {
+	if _, lost := errors.AsType[*connectionLostError](sessionErr); lost {
+		return sessionErr
 	}
 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), endSessionTimeout)
@@ -67,21 +67,22 @@ func (o *Options) endSession(ctx context.Context, conn mssql.Conn, s *script, ru
 	row, err := mssql.FirstRow(conn.Query(ctx, tsql.OpenTransactions))
 	if err != nil {
 		o.printWarning("cannot check for an open transaction, which the server rolls back: %v", err)
-		return runErr
+		return sessionErr
 	}
 
 	_ = conn.Exec(ctx, tsql.ReleaseSession) // Closing the connection does the same, only later.
 
 	switch {
 	case row == nil || row.Int("open_transactions") == 0:
-	case runErr == nil && s != nil:
+		// No transaction is open.
+	case sessionErr == nil && ranScript != nil:
 		return exit.Errorf(exit.Unexpected, "add COMMIT, or ROLLBACK if the changes are not meant to stay",
-			"a transaction is still open after %s: its changes are rolled back", s.lastLineRun)
+			"a transaction is still open after %s: its changes are rolled back", ranScript.lastLineRun)
 	default:
 		o.printWarning("a transaction is still open: its changes are rolled back")
 	}
 
-	return runErr
+	return sessionErr
 }
 
 func (o *Options) printWarning(format string, args ...any) {

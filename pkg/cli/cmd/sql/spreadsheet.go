@@ -22,9 +22,10 @@ func isFormula(cell string) bool {
 	return beginsWithOperator && !signedNumber.MatchString(cell)
 }
 
-// checkFormula returns the text to write for a cell. With --for-spreadsheet it puts an apostrophe before a formula, so
-// that a spreadsheet shows it as text. Otherwise it leaves the cell unchanged and warns about the first formula.
-func (c *csvWriter) checkFormula(cell string, column int) string {
+// escapeOrWarnOfFormula returns the text to write for a cell. With --for-spreadsheet it puts an
+// apostrophe before a formula, so that a spreadsheet shows it as text. Otherwise it leaves the cell
+// unchanged and warns about the first formula.
+func (c *csvWriter) escapeOrWarnOfFormula(cell string, column int) string {
 	// In many languages, spreadsheets begin a new cell after each semicolon.
 	parts := strings.Split(cell, ";")
 	if !isFormula(cell) && !slices.ContainsFunc(parts, isFormula) {

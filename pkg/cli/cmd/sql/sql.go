@@ -288,7 +288,7 @@ func portOrDefault(p int32) int32 {
 // openConnection opens a tunnel to the server and logs in. It returns the connection, the name of the pod, and a
 // function that closes the connection and the tunnel.
 func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(), error) {
-	c, err := o.Factory.Client()
+	kube, err := o.Factory.Client()
 	if err != nil {
 		return nil, "", nil, err
 	}
@@ -303,12 +303,12 @@ func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(
 		return nil, "", nil, err
 	}
 
-	server, err := o.findTarget(ctx, c, namespace)
+	server, err := o.findTarget(ctx, kube, namespace)
 	if err != nil {
 		return nil, "", nil, err
 	}
 
-	password, err := o.readPassword(ctx, c, namespace, server.saSecret, server.saSecretKey)
+	password, err := o.readPassword(ctx, kube, namespace, server.saSecret, server.saSecretKey)
 	if err != nil {
 		return nil, "", nil, err
 	}

@@ -28,12 +28,13 @@ type textWriter struct {
 	rowCount     int
 }
 
-func (t *textWriter) Columns(c []mssql.Column) error {
+// Columns begins a new result set, after writing the rows that are still buffered from the previous one.
+func (t *textWriter) Columns(columns []mssql.Column) error {
 	if err := t.writeIncompleteResult(); err != nil {
 		return err
 	}
 
-	t.columns = c
+	t.columns = columns
 	t.bufferedRows = nil
 	t.widths = nil
 	t.rowCount = 0
@@ -41,6 +42,7 @@ func (t *textWriter) Columns(c []mssql.Column) error {
 	return nil
 }
 
+// Row writes a row. The first rows are only buffered, until there are enough to choose the column widths.
 func (t *textWriter) Row(row []any) error {
 	t.rowCount++
 	if t.widths != nil {
@@ -60,21 +62,21 @@ func (t *textWriter) Row(row []any) error {
 func (t *textWriter) writeHeaderAndBufferedRows() error {
 	t.widths = make([]int, len(t.columns))
 
-	head := make([]any, len(t.columns))
-	rule := make([]any, len(t.columns))
-	for i, c := range t.columns {
-		t.widths[i] = utf8.RuneCountInString(formatCell(c.Name, c))
-		head[i] = c.Name
+	header := make([]any, len(t.columns))
+	dashes := make([]any, len(t.columns))
+	for i, column := range t.columns {
+		t.widths[i] = utf8.RuneCountInString(formatCell(column.Name, column))
+		header[i] = column.Name
 		for _, row := range t.bufferedRows {
-			if n := utf8.RuneCountInString(formatCell(row[i], c)); n <= maxColumnWidth {
+			if n := utf8.RuneCountInString(formatCell(row[i], column)); n <= maxColumnWidth {
 				t.widths[i] = max(t.widths[i], n)
 			}
 		}
 
-		rule[i] = strings.Repeat("-", max(t.widths[i], 1))
+		dashes[i] = strings.Repeat("-", max(t.widths[i], 1))
 	}
 
-	for _, row := range append([][]any{head, rule}, t.bufferedRows...) {
+	for _, row := range append([][]any{header, dashes}, t.bufferedRows...) {
 		if err := t.writeLine(row); err != nil {
 			return err
 		}
@@ -102,19 +104,20 @@ func formatCell(v any, c mssql.Column) string {
 	return iostreams.EscapeLine(breaksAsSpaces.Replace(formatValue(v, c)))
 }
 
+// writeLine writes one row, and pads each cell but the last to the width of its column.
 func (t *textWriter) writeLine(row []any) error {
-	for i, v := range row {
-		cell := formatCell(v, t.columns[i])
-		fill := ""
+	for i, value := range row {
+		cell := formatCell(value, t.columns[i])
+		padding := ""
 		if i < len(row)-1 {
-			fill = strings.Repeat(" ", max(t.widths[i]-utf8.RuneCountInString(cell), 0)) + "  "
+			padding = strings.Repeat(" ", max(t.widths[i]-utf8.RuneCountInString(cell), 0)) + "  "
 		}
 
-		if v == nil { // Dimming tells NULL from the text "NULL".
+		if value == nil { // Dimming tells NULL from the text "NULL".
 			cell = iostreams.Paint(t.streams.ColorOut(), iostreams.StyleDim, cell)
 		}
 
-		if _, err := t.out.WriteString(cell + fill); err != nil {
+		if _, err := t.out.WriteString(cell + padding); err != nil {
 			return err
 		}
 	}
@@ -122,6 +125,7 @@ func (t *textWriter) writeLine(row []any) error {
 	return t.out.WriteByte('\n')
 }
 
+// End finishes a result set. It writes the header and the rows if they are still buffered, and then the row count.
 func (t *textWriter) End() error {
 	if t.widths == nil {
 		if err := t.writeHeaderAndBufferedRows(); err != nil {

@@ -15,7 +15,8 @@ const (
 	variablesOff  = "off"
 )
 
-// defineVariables applies --variables and -v.
+// defineVariables sets up the script variables. --variables decides whether $(Name) is replaced and whether the
+// environment supplies values, and each -v defines one variable.
 func (o *Options) defineVariables() error {
 	switch o.Variables {
 	case variablesAuto:
@@ -30,8 +31,8 @@ func (o *Options) defineVariables() error {
 		return exit.Errorf(exit.Usage, "", "--variables must be auto, on or off, got %q", o.Variables)
 	}
 
-	for _, v := range o.Define {
-		if err := o.variables.Parse(v); err != nil {
+	for _, definition := range o.Define {
+		if err := o.variables.Parse(definition); err != nil {
 			return exit.With(exit.Usage, "", fmt.Errorf("--variable: %w", err))
 		}
 	}
@@ -59,16 +60,18 @@ func (o *Options) isInEnvironment(name string) bool {
 	return ok
 }
 
-// collectUnexpandedWarnings makes v record one warning for each $(Name) that stays plain text although sqlcmd would
-// take it from the environment. The returned list grows while v expands text; at returns the current place.
-func (o *Options) collectUnexpandedWarnings(v *sqlcmd.Variables, at func() string) *[]string {
+// collectUnexpandedWarnings installs a hook that records a warning when a $(Name) stays plain text although the
+// environment has that variable. Microsoft's sqlcmd would insert the value, so the user may expect that. The returned
+// list fills later, while text is expanded.
+func (o *Options) collectUnexpandedWarnings(variables *sqlcmd.Variables, currentPlace func() string) *[]string {
 	var warnings []string
 	warned := map[string]bool{}
-	v.Kept = func(name string) {
+	variables.Kept = func(name string) {
 		if !warned[name] && o.isInEnvironment(name) {
 			warned[name] = true
 			warnings = append(warnings, fmt.Sprintf("%s: $(%s) is sent as text although the environment has that "+
-				"variable; --variables=on inserts its value, and --variables=off hides this warning", at(), name))
+				"variable; --variables=on inserts its value, and --variables=off hides this warning",
+				currentPlace(), name))
 		}
 	}
 

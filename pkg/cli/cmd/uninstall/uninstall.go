@@ -89,7 +89,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	if all := slices.Concat(resources.servers, resources.declared); o.DeleteCRDs && len(all) > 0 {
+	if all := slices.Concat(resources.servers, resources.databasesAndLogins); o.DeleteCRDs && len(all) > 0 {
 		return exit.Errorf(exit.Refused, "delete them first, or leave out --delete-crds",
 			"cannot remove the CRDs: they are in use by %s", strings.Join(all, ", "))
 	}
@@ -133,8 +133,9 @@ func (o *Options) Run(ctx context.Context) error {
 	return nil
 }
 
-// findObjectsToRemove returns what earlier installations have left, and then the objects of the last one in the reverse
-// order of installation. The CRDs are included only if the user has asked for that and no other operator uses them.
+// findObjectsToRemove returns the operator's objects in the order in which they are deleted. Leftovers of earlier
+// installations come first. It refuses an operator that another tool manages, and --delete-crds if another operator
+// uses the CRDs.
 func (o *Options) findObjectsToRemove(ctx context.Context, kube client.Client) ([]*unstructured.Unstructured, error) {
 	installed, err := installation.Get(ctx, kube, o.Namespace)
 	if err != nil {
@@ -146,20 +147,20 @@ func (o *Options) findObjectsToRemove(ctx context.Context, kube client.Client) (
 			"the operator in namespace %s is managed by %s", o.Namespace, installed.Owner)
 	}
 
-	render := manifests.Default()
+	renderOptions := manifests.Default()
 	if installed != nil && installed.Settings != nil {
-		render = installed.Settings.Options
-		render.Patches = nil // Only the names and namespaces of the objects matter here.
+		renderOptions = installed.Settings.Options
+		renderOptions.Patches = nil // Only the names and namespaces of the objects matter here.
 	} else if installed != nil {
-		render.WatchNamespaces = installed.WatchNamespaces()
+		renderOptions.WatchNamespaces = installed.WatchNamespaces()
 	}
 
-	render.Namespace = o.Namespace
+	renderOptions.Namespace = o.Namespace
 	if len(o.WatchNamespaces) > 0 {
-		render.WatchNamespaces = o.WatchNamespaces
+		renderOptions.WatchNamespaces = o.WatchNamespaces
 	}
 
-	objects, err := manifests.Render(render)
+	objects, err := manifests.Render(renderOptions)
 	if err != nil {
 		return nil, err
 	}
@@ -300,21 +301,21 @@ func (o *Options) askForConfirmation() error {
 type customResources struct {
 	// servers are the groups and instances.
 	servers []string
-	// declared are the databases and logins.
-	declared []string
+	// databasesAndLogins are the databases and logins.
+	databasesAndLogins []string
 	// withFinalizer are the objects with a finalizer that only the operator removes.
 	withFinalizer []string
 	// backedUp are the servers whose backups the operator manages.
 	backedUp []string
 }
 
-// policyOf returns the backup policy of a group or an instance, and nil for any other object.
-func policyOf(o runtime.Object) *v1alpha1.BackupSpec {
-	switch x := o.(type) {
+// backupPolicyOf returns the backup policy of a group or an instance, and nil for any other object.
+func backupPolicyOf(object runtime.Object) *v1alpha1.BackupSpec {
+	switch server := object.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		return x.Spec.Backup
+		return server.Spec.Backup
 	case *v1alpha1.SQLServerInstance:
-		return x.Spec.Backup
+		return server.Spec.Backup
 	}
 
 	return nil
@@ -323,24 +324,34 @@ func policyOf(o runtime.Object) *v1alpha1.BackupSpec {
 // listCustomResources returns the groups, instances, databases and logins of all namespaces.
 func listCustomResources(ctx context.Context, kube client.Client) (found customResources, err error) {
 	kinds := []struct {
-		short, what string
-		list        client.ObjectList
-		names       *[]string
+		shortName, plural string
+		list              client.ObjectList
+		names             *[]string
 	}{
 		{
-			short: "sqlag",
-			what:  "availability groups",
-			list:  &v1alpha1.SQLServerAvailabilityGroupList{},
-			names: &found.servers,
+			shortName: "sqlag",
+			plural:    "availability groups",
+			list:      &v1alpha1.SQLServerAvailabilityGroupList{},
+			names:     &found.servers,
 		},
-		{short: "sqli", what: "instances", list: &v1alpha1.SQLServerInstanceList{}, names: &found.servers},
-		{short: "sqldb", what: "databases", list: &v1alpha1.SQLServerDatabaseList{}, names: &found.declared},
-		{short: "sqllogin", what: "logins", list: &v1alpha1.SQLServerLoginList{}, names: &found.declared},
+		{shortName: "sqli", plural: "instances", list: &v1alpha1.SQLServerInstanceList{}, names: &found.servers},
+		{
+			shortName: "sqldb",
+			plural:    "databases",
+			list:      &v1alpha1.SQLServerDatabaseList{},
+			names:     &found.databasesAndLogins,
+		},
+		{
+			shortName: "sqllogin",
+			plural:    "logins",
+			list:      &v1alpha1.SQLServerLoginList{},
+			names:     &found.databasesAndLogins,
+		},
 	}
 
 	for _, kind := range kinds {
 		if err := kube.List(ctx, kind.list); err != nil && !manifests.IsNoSuchKind(err) {
-			return found, fmt.Errorf("list %s: %w", kind.what, err)
+			return found, fmt.Errorf("list %s: %w", kind.plural, err)
 		}
 
 		err := meta.EachListItem(kind.list, func(item runtime.Object) error {
@@ -349,9 +360,9 @@ func listCustomResources(ctx context.Context, kube client.Client) (found customR
 				return err
 			}
 
-			name := kind.short + "/" + object.GetNamespace() + "/" + object.GetName()
+			name := kind.shortName + "/" + object.GetNamespace() + "/" + object.GetName()
 			*kind.names = append(*kind.names, name)
-			if policyOf(item).Managed() {
+			if backupPolicyOf(item).Managed() {
 				found.backedUp = append(found.backedUp, name)
 			}
 
@@ -364,7 +375,7 @@ func listCustomResources(ctx context.Context, kube client.Client) (found customR
 			return nil
 		})
 		if err != nil {
-			return found, fmt.Errorf("read the list of %s: %w", kind.what, err)
+			return found, fmt.Errorf("read the list of %s: %w", kind.plural, err)
 		}
 	}
 

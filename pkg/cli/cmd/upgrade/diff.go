@@ -66,7 +66,8 @@ func diffLines(before, after []string) []diffLine {
 	return diff
 }
 
-// diffBySubsequence compares two texts by their longest common subsequence.
+// diffBySubsequence returns the lines of both texts, each marked as unchanged, removed or added. The unchanged lines
+// are the texts' longest common subsequence. Texts that are too large to compare are shown as replaced entirely.
 func diffBySubsequence(before, after []string) []diffLine {
 	var diff []diffLine
 	if len(before)*len(after) > maxTableCells {
@@ -95,6 +96,7 @@ func diffBySubsequence(before, after []string) []diffLine {
 		}
 	}
 
+	// Walk through both texts, and at each difference skip the line that keeps the common subsequence longest.
 	i := 0
 	j := 0
 	for i < len(before) || j < len(after) {
@@ -153,6 +155,8 @@ func countLines(lines []diffLine) (oldCount, newCount int) {
 	return oldCount, newCount
 }
 
+// writeTo writes the hunk in the unified format: a header with its line ranges in the old and the new text, and then
+// its lines.
 func (h hunk) writeTo(out *strings.Builder, diff []diffLine) {
 	oldSkipped, newSkipped := countLines(diff[:h.from])
 	oldCount, newCount := countLines(diff[h.from:h.to])

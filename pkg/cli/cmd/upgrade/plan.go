@@ -77,11 +77,11 @@ func compareOnServer(
 }
 
 // compareObjects returns an object's YAML before and after the upgrade. live is nil if the object does not exist yet.
-func compareObjects(u, live, after *unstructured.Unstructured) (change, error) {
-	compared := change{object: u, result: manifests.Created}
+func compareObjects(object, live, after *unstructured.Unstructured) (change, error) {
+	compared := change{object: object, result: manifests.Created}
 	text, err := yaml.Marshal(after.Object)
 	if err != nil {
-		return compared, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
+		return compared, fmt.Errorf("write %s: %w", manifests.Describe(object), err)
 	}
 
 	compared.after = string(text)
@@ -90,7 +90,7 @@ func compareObjects(u, live, after *unstructured.Unstructured) (change, error) {
 	}
 
 	if text, err = yaml.Marshal(manifests.WithoutServerFields(live).Object); err != nil {
-		return compared, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
+		return compared, fmt.Errorf("write %s: %w", manifests.Describe(object), err)
 	}
 
 	compared.before = string(text)

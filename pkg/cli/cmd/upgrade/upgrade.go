@@ -191,6 +191,7 @@ func (o *Options) planAndUpgrade(ctx context.Context) error {
 		return o.showDiff(ctx, kube, objects, leftovers)
 	}
 
+	// A pinned image names one build, so keeping it keeps the version.
 	if next.Image == installed.Image && manifests.IsPinned(next.Image) {
 		newVersion = installed.Version
 	}
@@ -198,7 +199,8 @@ func (o *Options) planAndUpgrade(ctx context.Context) error {
 	return o.applyUpgrade(ctx, kube, installed, next, newVersion, objects, leftovers)
 }
 
-// nextOptions returns the options to apply, and the version that they bring.
+// nextOptions returns the options for the upgraded installation, and the operator version that they install. They are
+// the options of the last installation, with the next image and the user's flags applied.
 func (o *Options) nextOptions(installed *installation.Installation) (manifests.Options, string, error) {
 	if installed.Settings == nil {
 		fmt.Fprintln(o.Streams.ErrOut, installed.UnknownOptions())
@@ -215,6 +217,7 @@ func (o *Options) nextOptions(installed *installation.Installation) (manifests.O
 	}
 
 	newVersion := manifests.ImageVersion(options.Image)
+	// An image whose tag is no version, or that names one build, is kept unless the user gives another.
 	if keepsImage && options.Image == image {
 		noticeFormat := "the tag of image %s is not a version: the image is kept; use --image for another one\n"
 		if manifests.IsPinned(image) {
@@ -292,6 +295,7 @@ func (o *Options) showDiff(
 // exitDifferences is the exit code if the upgrade would change something. The program diff uses the same code.
 const exitDifferences exit.Code = 1
 
+// colorDiff colors the lines of a unified diff, if standard output has colors.
 func (o *Options) colorDiff(text string) string {
 	if !o.Streams.ColorOut() {
 		return text

@@ -9,7 +9,8 @@ import (
 // Axis is a span of time from left to right. Its labels are in the zone of Until.
 type Axis struct{ From, Until time.Time }
 
-// Share returns the place of a time, from 0 at the left to 1 at the right. Times outside the axis are at its ends.
+// Share returns the position of a time on the axis, from 0 at the left to 1 at the right. A time outside the axis gets
+// the nearer end.
 func (a Axis) Share(t time.Time) float64 {
 	return min(max(float64(t.Sub(a.From))/float64(max(a.Until.Sub(a.From), 1)), 0), 1)
 }
@@ -42,8 +43,9 @@ func (a Axis) Ticks(maxTicks int) (ticks []Tick) {
 	step := a.tickInterval(maxTicks)
 	year, month, firstDay := a.From.In(a.Until.Location()).Date()
 	// Counting on the wall clock keeps the ticks round when the clocks change.
-	for wall := time.Duration(0); len(ticks) < maxTicks; wall += step {
-		tick := time.Date(year, month, firstDay+int(wall/day), 0, 0, int(wall%day/time.Second), 0, a.Until.Location())
+	for sinceMidnight := time.Duration(0); len(ticks) < maxTicks; sinceMidnight += step {
+		tick := time.Date(year, month, firstDay+int(sinceMidnight/day), 0, 0, int(sinceMidnight%day/time.Second), 0,
+			a.Until.Location())
 		if !tick.Before(a.Until) {
 			break
 		}

@@ -39,7 +39,8 @@ type primaryPeriod struct {
 	since   *time.Time
 }
 
-// newLanes takes the changes newest first. It returns nil if none has been completed.
+// newLanes returns the time line that shows which replica was the primary when. changes must be sorted newest first. It
+// returns nil if there is no change that was not aborted.
 func newLanes(replicas []string, changes []change, primary string, now time.Time) *lanes {
 	timeline := &lanes{Replicas: slices.Clone(replicas)}
 	for _, roleChange := range slices.Backward(changes) {

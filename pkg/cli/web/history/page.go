@@ -27,16 +27,16 @@ var script string
 // lists the events of the whole namespace.
 const maxEventsAge = 15 * time.Second
 
-// Page returns the page.
-func Page(c *status.Collector) web.Page {
+// Page returns the dashboard's History page, which refreshes every two seconds.
+func Page(collector *status.Collector) web.Page {
 	return web.Page{
 		Slug:   "history",
 		Title:  "History",
 		Every:  2 * time.Second,
 		Style:  Style,
 		Script: script,
-		Open: func(_ context.Context, t web.Target) web.Look {
-			return (&reader{collector: t.Collector(c), target: t}).readView
+		Open: func(_ context.Context, target web.Target) web.Look {
+			return (&reader{collector: target.Collector(collector), target: target}).readView
 		},
 	}
 }
@@ -53,6 +53,8 @@ type reader struct {
 	version  string
 }
 
+// readView reads the group or instance, and renders the History page. Listing events is costly, so it reuses them until
+// the resource changes or maxEventsAge has passed.
 func (r *reader) readView(ctx context.Context) (web.View, error) {
 	group, instance, err := r.collector.Resource(ctx, r.target.Name)
 	if err != nil {

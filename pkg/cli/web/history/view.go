@@ -66,7 +66,8 @@ type event struct {
 	When string
 }
 
-// View renders the page, with times in the zone of now.
+// View renders the History page: the newest events and, for a group, its role changes and outages. Times are in the
+// zone of now.
 func View(facts Facts, target web.Target, now time.Time) (web.View, error) {
 	pageData := data{
 		Instance:      facts.Group == nil,
@@ -103,6 +104,8 @@ func View(facts Facts, target web.Target, now time.Time) (web.View, error) {
 	return web.View{Body: body}, err
 }
 
+// newChange prepares a recorded role change for display. A forced failover is shown as an error, and an automatic or
+// aborted change as a warning.
 func newChange(recorded rolechanges.Change, zone *time.Location) change {
 	shown := change{
 		Change: recorded,
@@ -129,8 +132,8 @@ func newChange(recorded rolechanges.Change, zone *time.Location) change {
 	return shown
 }
 
-// phasesOf gives each step the time until the next one that differs.
-// The last one lasts until the change is complete, if that is known.
+// phasesOf turns the steps of a role change into the bars of a time line. Repeated steps are merged. Each step lasts
+// until the next one, and the last step until the change is complete.
 func phasesOf(roleChange rolechanges.Change) (phases []phase) {
 	if len(roleChange.Steps) == 0 {
 		return nil
@@ -141,28 +144,28 @@ func phasesOf(roleChange rolechanges.Change) (phases []phase) {
 	})
 
 	tookSeconds := *cmp.Or(roleChange.TookSeconds, new(0.0))
-	end := max(tookSeconds, roleChange.Steps[len(roleChange.Steps)-1].AfterSeconds)
+	totalSeconds := max(tookSeconds, roleChange.Steps[len(roleChange.Steps)-1].AfterSeconds)
 	for i, step := range roleChange.Steps {
-		until := end
-		known := roleChange.TookSeconds != nil
+		stepEnd := totalSeconds
+		endIsKnown := roleChange.TookSeconds != nil
 		if i+1 < len(roleChange.Steps) {
-			until = max(roleChange.Steps[i+1].AfterSeconds, step.AfterSeconds)
-			known = true
+			stepEnd = max(roleChange.Steps[i+1].AfterSeconds, step.AfterSeconds)
+			endIsKnown = true
 		}
 
 		const minWidth = 0.015
 
-		width := max((until-step.AfterSeconds)/max(end, 1), minWidth)
+		width := max((stepEnd-step.AfterSeconds)/max(totalSeconds, 1), minWidth)
 		current := phase{
 			What:  step.What,
 			After: "+" + humanize.Seconds(int64(step.AfterSeconds)),
 			Took:  "?",
-			X:     chart.Percent(min(step.AfterSeconds/max(end, 1), 1-width)),
+			X:     chart.Percent(min(step.AfterSeconds/max(totalSeconds, 1), 1-width)),
 			Width: chart.Percent(width),
 		}
-		if took := int64(until - step.AfterSeconds); known && took == 0 {
+		if took := int64(stepEnd - step.AfterSeconds); endIsKnown && took == 0 {
 			current.Took = "<1s" // the status has whole seconds
-		} else if known {
+		} else if endIsKnown {
 			current.Took = humanize.Seconds(took)
 		}
 

@@ -30,7 +30,8 @@ const scrapeInterval = 10 * time.Second
 // does not empty the plots.
 const maxRecordings = 16
 
-// Page returns the page.
+// Page returns the dashboard's Server page, which plots the instance managers' metrics. The points of recently viewed
+// servers are kept, so that a visit to another page does not empty the plots.
 func Page(collector *status.Collector) web.Page {
 	recordings := lru.New(maxRecordings)
 
@@ -64,13 +65,14 @@ func Page(collector *status.Collector) web.Page {
 	}
 }
 
-// scrapeAll asks the instance managers in parallel. unseen says what is missing, and why.
+// scrapeAll reads the metrics of the pods' instance managers in parallel. It returns the metrics by pod, and messages
+// that say which are missing and why.
 func scrapeAll(
 	ctx context.Context,
 	managers *cluster.Managers,
 	namespace string,
 	pods []string,
-) (scrapes map[string]scrape, unseen []string) {
+) (scrapes map[string]scrape, readFailures []string) {
 	results := make([]scrape, len(pods))
 
 	errs := make([]error, len(pods))
@@ -91,16 +93,16 @@ func scrapeAll(
 	for i, pod := range pods {
 		switch err := errs[i]; {
 		case errors.Is(err, cluster.ErrManagersForbidden):
-			unseen = append(unseen, fmt.Sprintf("Metrics: %s in namespace %s", err, namespace))
+			readFailures = append(readFailures, fmt.Sprintf("Metrics: %s in namespace %s", err, namespace))
 		case err != nil:
-			unseen = append(unseen, pod+": "+status.ShortError(err))
+			readFailures = append(readFailures, pod+": "+status.ShortError(err))
 		default:
 			scrapes[pod] = results[i]
 			if len(results[i][batchRequests]) == 0 {
-				unseen = append(unseen, pod+": no statistics of SQL Server; "+results[i].whyNoStatistics())
+				readFailures = append(readFailures, pod+": no statistics of SQL Server; "+results[i].whyNoStatistics())
 			}
 		}
 	}
 
-	return scrapes, slices.Compact(unseen)
+	return scrapes, slices.Compact(readFailures)
 }

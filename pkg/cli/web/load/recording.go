@@ -26,8 +26,8 @@ type point struct {
 
 // counter is the last reading of a replica's batch requests, and the rate that led to it.
 type counter struct {
-	readAt, value, starts, rate float64
-	rateKnown                   bool
+	readAt, value, serverStarts, rate float64
+	rateKnown                         bool
 }
 
 // recording holds the points of one group or instance. It is safe for concurrent use.
@@ -37,7 +37,8 @@ type recording struct {
 	counters map[string]counter
 }
 
-// addScrapes records the scrapes of the replicas that have responded, and returns all points, oldest first.
+// addScrapes records one point for the plots from the metrics of the replicas that have responded, and returns all
+// points, oldest first. It drops the points that are too old, or too close to the new one.
 func (r *recording) addScrapes(now time.Time, scrapes map[string]scrape) []point {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -86,15 +87,16 @@ func primaryOf(scrapes map[string]scrape) (primary string) {
 	return primary
 }
 
-// withReading computes the rate from the instance manager's own times, because several scrapes see the same reading.
-// After a restart of SQL Server, which resets its counters, the rate is unknown until the second reading.
+// withReading returns the counter of batch requests after a new scrape, with the rate per second since the previous
+// reading. It uses the instance manager's timestamps, because several scrapes can see the same reading. After a restart
+// of SQL Server, which resets the counter, the rate is unknown.
 func (c counter) withReading(metrics scrape) counter {
 	next := counter{
-		readAt: metrics[readAt].sumValues(),
-		value:  metrics[batchRequests].sumValues(),
-		starts: metrics[starts].sumValues(),
+		readAt:       metrics[readAt].sumValues(),
+		value:        metrics[batchRequests].sumValues(),
+		serverStarts: metrics[starts].sumValues(),
 	}
-	wasReset := next.value < c.value || next.starts != c.starts
+	wasReset := next.value < c.value || next.serverStarts != c.serverStarts
 
 	switch elapsed := next.readAt - c.readAt; {
 	case elapsed == 0:
@@ -126,15 +128,15 @@ func (p point) addReplicaValues(pod string, metrics scrape) {
 	}
 }
 
-// addSecondaryValues adds what the primary knows about each secondary. A value that is missing for one database, as the
-// lag of a suspended one is, makes the replica's value unknown instead of too low.
+// addSecondaryValues adds each secondary's lag, send queue and redo queue from the primary's metrics. It leaves a value
+// out if any database lacks it, as a suspended one lacks the lag, because the value would be too low.
 func (p point) addSecondaryValues(primary string, metrics scrape) {
-	databases := map[string]int{}
-	for _, c := range metrics[synchronized] {
-		databases[c.labelValue("target")]++
+	databaseCounts := map[string]int{}
+	for _, copyState := range metrics[synchronized] {
+		databaseCounts[copyState.labelValue("target")]++
 	}
 
-	delete(databases, primary)
+	delete(databaseCounts, primary)
 
 	combiners := map[string]func(series) float64{
 		lag:       series.maxValue,
@@ -142,10 +144,10 @@ func (p point) addSecondaryValues(primary string, metrics scrape) {
 		redoQueue: series.sumValues,
 	}
 
-	for target, count := range databases {
+	for secondary, count := range databaseCounts {
 		for metric, combine := range combiners {
-			if samples := metrics[metric].withLabel("target", target); len(samples) >= count {
-				p.values[lineKey{metric: metric, replica: target}] = combine(samples)
+			if samples := metrics[metric].withLabel("target", secondary); len(samples) >= count {
+				p.values[lineKey{metric: metric, replica: secondary}] = combine(samples)
 			}
 		}
 	}

@@ -41,6 +41,7 @@ type plotKind struct {
 	onlySecondaries bool
 }
 
+// formatNumber rounds to a whole number, but keeps one decimal of a fraction below 10.
 func formatNumber(v float64) string {
 	if v < 10 && v != math.Round(v) {
 		return fmt.Sprintf("%.1f", v)
@@ -136,17 +137,23 @@ type transactionLog struct {
 	Used, Size     int64
 }
 
-func newData(points []point, pods []string, scrapes map[string]scrape, unseen []string, now time.Time) data {
-	pageData := data{Since: humanize.Stamp(points[0].at, now.Location()), Zone: humanize.Zone(now), Unseen: unseen}
+// newData returns the data of the Server page: a plot for each metric, and the primary's largest transaction logs. It
+// leaves out plots that do not apply, such as the lag of a single server. points must not be empty.
+func newData(points []point, pods []string, scrapes map[string]scrape, readFailures []string, now time.Time) data {
+	pageData := data{
+		Since:  humanize.Stamp(points[0].at, now.Location()),
+		Zone:   humanize.Zone(now),
+		Unseen: readFailures,
+	}
 	axis := chart.Axis{From: now.Add(-max(now.Round(0).Sub(points[0].at), minAxisLength)), Until: now}
 
 	pageData.Ticks = axis.Ticks(4)
 	primary := primaryOf(scrapes)
 	for _, kind := range plotKinds {
-		drawn, measured := kind.drawPlot(points, axis, pods, primary)
+		drawn, hasPoints := kind.drawPlot(points, axis, pods, primary)
 
 		lacksSecondaries := kind.onlySecondaries && len(pods) == 1
-		lacksVolume := kind.volume != "" && kind.volume != "data" && !measured
+		lacksVolume := kind.volume != "" && kind.volume != "data" && !hasPoints
 		if !lacksSecondaries && !lacksVolume {
 			pageData.Plots = append(pageData.Plots, drawn)
 		}
@@ -162,9 +169,15 @@ func newData(points []point, pods []string, scrapes map[string]scrape, unseen []
 	return pageData
 }
 
-// drawPlot draws a line for each replica, all to the same scale. measured is false if none has a point.
-func (k plotKind) drawPlot(points []point, axis chart.Axis, pods []string, primary string) (drawn plot, measured bool) {
-	top := k.minTop
+// drawPlot draws one metric with a line for each replica, all to the same scale. hasPoints is false if no replica has a
+// value.
+func (k plotKind) drawPlot(
+	points []point,
+	axis chart.Axis,
+	pods []string,
+	primary string,
+) (drawn plot, hasPoints bool) {
+	scaleTop := k.minTop
 	peaks := map[string]float64{}
 	for _, pod := range pods {
 		for _, recorded := range points {
@@ -173,17 +186,17 @@ func (k plotKind) drawPlot(points []point, axis chart.Axis, pods []string, prima
 			}
 		}
 
-		for top < peaks[pod] {
-			top *= 2
+		for scaleTop < peaks[pod] {
+			scaleTop *= 2
 		}
 	}
 
-	drawn = plot{ID: k.metric + k.volume, Title: k.title, Top: k.format(top)}
+	drawn = plot{ID: k.metric + k.volume, Title: k.title, Top: k.format(scaleTop)}
 	for _, pod := range pods {
 		podLine := line{Replica: pod, Primary: pod == primary, Now: "unknown"}
 
 		key := lineKey{metric: k.metric, replica: pod, volume: k.volume}
-		podLine.Path, podLine.Area = svgPaths(points, key, axis, top)
+		podLine.Path, podLine.Area = svgPaths(points, key, axis, scaleTop)
 		if peak, ok := peaks[pod]; ok {
 			podLine.Peak = k.format(peak)
 		}
@@ -194,11 +207,11 @@ func (k plotKind) drawPlot(points []point, axis chart.Axis, pods []string, prima
 		case ok:
 			podLine.Now = k.format(value)
 			podLine.Known = true
-			podLine.Dot, _ = svgPaths(newest, key, axis, top)
+			podLine.Dot, _ = svgPaths(newest, key, axis, scaleTop)
 		case k.onlySecondaries && podLine.Primary:
 			podLine.Now = "–"
 		case k.metric == batchRequests && hasStatistics:
-			podLine.Now = "measuring"
+			podLine.Now = "measuring" // a rate needs two readings
 		}
 
 		drawn.Lines = append(drawn.Lines, podLine)
@@ -207,8 +220,9 @@ func (k plotKind) drawPlot(points []point, axis chart.Axis, pods []string, prima
 	return drawn, len(peaks) > 0
 }
 
-// svgPaths returns a line and the area below it. Both break where a value is missing, or where no scrape was taken.
-func svgPaths(points []point, key lineKey, axis chart.Axis, top float64) (line, area string) {
+// svgPaths returns the SVG paths of one plotted line and of the area below it. scaleTop is the value at the top of the
+// plot. Both paths have a gap where a value is missing, or where two points are too far apart in time.
+func svgPaths(points []point, key lineKey, axis chart.Axis, scaleTop float64) (line, area string) {
 	var linePath, areaPath, segment strings.Builder
 	var firstX, x int
 
@@ -238,7 +252,7 @@ func svgPaths(points []point, key lineKey, axis chart.Axis, top float64) (line, 
 			firstX = x
 		}
 
-		fmt.Fprintf(&segment, "%d %.0f ", x, height*(1-max(value, 0)/top))
+		fmt.Fprintf(&segment, "%d %.0f ", x, height*(1-max(value, 0)/scaleTop))
 	}
 
 	endSegment()
@@ -246,6 +260,8 @@ func svgPaths(points []point, key lineKey, axis chart.Axis, top float64) (line, 
 	return linePath.String(), areaPath.String()
 }
 
+// largestLogs returns the maxLogs transaction logs with the most bytes in use, each with its size and what its reuse
+// waits for.
 func largestLogs(metrics scrape) (logs []transactionLog) {
 	byUse := slices.SortedFunc(slices.Values(metrics[logUsed]), func(a, b sample) int {
 		return cmp.Or(cmp.Compare(b.value, a.value), cmp.Compare(a.labelValue("database"), b.labelValue("database")))

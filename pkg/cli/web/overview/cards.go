@@ -19,6 +19,8 @@ type restorable struct {
 	Details      []string
 }
 
+// newRestorable returns the card that says to which times the databases can be restored. Its color follows the state of
+// the backups.
 func newRestorable(state status.Backups, now time.Time) restorable {
 	card := restorable{Tone: toneUnknown, Answer: cmp.Or(backups.Restorable(state, now), "not taken by the operator")}
 	switch {
@@ -50,6 +52,8 @@ type problem struct {
 	Remedy string
 }
 
+// newProblems prepares the status's problems for display. The general entry about backups gets the text and the remedy
+// of the worst backup problem, and a count of the others.
 func newProblems(list []status.Problem, backupStatus status.Backups, now time.Time) (problems []problem) {
 	for _, reported := range list {
 		shown := problem{Problem: reported}
@@ -75,6 +79,7 @@ type volume struct {
 	Replica, Detail string
 }
 
+// newVolumes prepares the volumes for display, each with its use, its size and, if known, the time until it is full.
 func newVolumes(list []status.Volume) (volumes []volume) {
 	for _, reported := range list {
 		shown := volume{
@@ -104,6 +109,8 @@ type seedingRow struct {
 	Percent int
 }
 
+// newSeedings returns the seeding progress of each replica, with a row for each unfinished database, up to
+// maxDatabases.
 func newSeedings(doc *status.Document) (all []seeding) {
 	for _, reported := range doc.Seeding {
 		shown := seeding{Seeding: reported}
@@ -119,6 +126,8 @@ func newSeedings(doc *status.Document) (all []seeding) {
 	return all
 }
 
+// newSeedingRow returns the table row for the seeding of one database, with as much as is known of its progress, rate
+// and time left.
 func newSeedingRow(db status.SeedingStatus) seedingRow {
 	row := seedingRow{Database: db.Database, State: db.State, Percent: -1}
 	if share, known := db.Share(); known {
@@ -150,6 +159,8 @@ func newSeedingRow(db status.SeedingStatus) seedingRow {
 // fact is one row of the card Details.
 type fact struct{ Label, Text string }
 
+// groupFacts returns the rows of the card Details for a group: its name, primary, health, running activities and
+// versions.
 func groupFacts(doc *status.Document, now time.Time) []fact {
 	facts := []fact{{Label: "Availability group", Text: doc.Group}}
 	if doc.PrimarySince != nil {
@@ -170,6 +181,7 @@ func groupFacts(doc *status.Document, now time.Time) []fact {
 	)
 }
 
+// instanceFacts returns the rows of the card Details for an instance: its pod's age, running activities and versions.
 func instanceFacts(doc *status.InstanceDocument, now time.Time) []fact {
 	var facts []fact
 	if doc.Since != nil {
@@ -186,6 +198,7 @@ func nonEmptyFacts(lists ...[]fact) []fact {
 	return slices.DeleteFunc(slices.Concat(lists...), func(f fact) bool { return f.Text == "" })
 }
 
+// activityFacts returns a row of the card Details for a drain, an unfinished restore, and each import.
 func activityFacts(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, imports []status.Import) (facts []fact) {
 	if drain != nil {
 		facts = append(facts, fact{Label: "Drain", Text: drain.Message})

@@ -68,6 +68,8 @@ type fleet struct {
 	rendered map[string]template.HTML
 }
 
+// openFleet sets up the page that lists all groups and instances. The page refreshes often, so it reads them from
+// copies in memory that watches keep current.
 func openFleet(ctx context.Context, base *status.Collector, openWatch watcher, target web.Target) *fleet {
 	collector := target.Collector(base)
 	clk := base.Source.Clock()
@@ -94,6 +96,8 @@ type fleetData struct {
 	Create string
 }
 
+// readView reads all groups and instances, and renders the Fleet page with a row for each. Lag and restorable times
+// come from samples of the primaries' instance managers.
 func (f *fleet) readView(ctx context.Context) (web.View, error) {
 	doc, err := f.collector.List(ctx, f.target.Namespace == "")
 	if err != nil {
@@ -119,8 +123,8 @@ func (f *fleet) readView(ctx context.Context) (web.View, error) {
 		return web.View{}, err
 	}
 
-	data := countRows(rows)
-	data.Sampled = sampledWithin(samples, now)
+	data := sortAndCountRows(rows)
+	data.Sampled = formatOldestSampleAge(samples, now)
 	data.Zone = humanize.Zone(now)
 	data.Create = f.target.Self.Command("create ag", "--help")
 	body, err := fleetPage.Render(data)
@@ -128,7 +132,8 @@ func (f *fleet) readView(ctx context.Context) (web.View, error) {
 	return web.View{Body: body, Summary: data.tabSummary(), Unseen: f.describeUnreadSources(doc.Errors, samples)}, err
 }
 
-// renderRows sets the HTML of each row. It reuses the last look's HTML for a row whose cells are unchanged.
+// renderRows sets the HTML of each row. Rendering is costly, so a row whose cells are unchanged since the last refresh
+// reuses its HTML.
 func (f *fleet) renderRows(rows []fleetRow) (err error) {
 	rendered := make(map[string]template.HTML, len(rows))
 	for i := range rows {
@@ -150,18 +155,19 @@ func (f *fleet) renderRows(rows []fleetRow) (err error) {
 	return nil
 }
 
-func (f *fleet) objectOf(r status.ListRow) runtime.Object {
-	key := client.ObjectKey{Namespace: r.Namespace, Name: r.Name}
-	if r.Type == "AG" {
+// objectOf returns the group or instance of a row from memory, or nil.
+func (f *fleet) objectOf(row status.ListRow) runtime.Object {
+	key := client.ObjectKey{Namespace: row.Namespace, Name: row.Name}
+	if row.Type == "AG" {
 		return f.mirrors.groups.getObject(key)
 	}
 
 	return f.mirrors.instances.getObject(key)
 }
 
-// countRows counts the rows by level, and sorts them in place. Among the healthy rows, it moves those
-// with a full volume to the top.
-func countRows(rows []fleetRow) fleetData {
+// sortAndCountRows returns the data of the Fleet page: the rows, their counts by health, and their namespaces. It sorts
+// the rows in place, so that those that need attention come first.
+func sortAndCountRows(rows []fleetRow) fleetData {
 	data := fleetData{Rows: rows}
 	namespaces := map[string]bool{}
 	for _, row := range rows {
@@ -186,6 +192,7 @@ func countRows(rows []fleetRow) fleetData {
 	return data
 }
 
+// tabSummary returns the worst state in the fleet as a short text for the title of the browser tab.
 func (d fleetData) tabSummary() string {
 	switch {
 	case d.Bad > 0:
@@ -201,8 +208,8 @@ func (d fleetData) tabSummary() string {
 	return ""
 }
 
-// sampledWithin formats the age of the oldest sample. It rounds up, so that the text rarely changes.
-func sampledWithin(samples map[client.ObjectKey]sample, now time.Time) string {
+// formatOldestSampleAge formats the age of the oldest sample. It rounds up, so that the text rarely changes.
+func formatOldestSampleAge(samples map[client.ObjectKey]sample, now time.Time) string {
 	var oldest time.Duration
 	for _, s := range samples {
 		if s.err == nil {
@@ -213,6 +220,8 @@ func sampledWithin(samples map[client.ObjectKey]sample, now time.Time) string {
 	return humanize.Age(oldest.Truncate(15*time.Second) + 15*time.Second)
 }
 
+// describeUnreadSources returns a message for each kind of data that the Fleet page lacks: failed reads, a failed watch
+// of the groups, and instance managers that are forbidden or unreachable.
 func (f *fleet) describeUnreadSources(
 	errs []status.ReadError,
 	samples map[client.ObjectKey]sample,
@@ -229,10 +238,10 @@ func (f *fleet) describeUnreadSources(
 
 	forbidden := map[string]bool{}
 	unreachable := map[string]bool{}
-	for pod, s := range samples {
-		if errors.Is(s.err, cluster.ErrManagersForbidden) {
+	for pod, sampled := range samples {
+		if errors.Is(sampled.err, cluster.ErrManagersForbidden) {
 			forbidden[pod.Namespace] = true
-		} else if s.err != nil {
+		} else if sampled.err != nil {
 			unreachable[pod.String()] = true
 		}
 	}

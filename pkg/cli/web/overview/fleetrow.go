@@ -50,6 +50,8 @@ func (f fullness) Tone() string {
 	return toneUnknown
 }
 
+// newFleetRow returns the Fleet page's row for a group or an instance. The lag and the restorable time stay empty until
+// showSample fills them.
 func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 	row := fleetRow{
 		source: source{pod: client.ObjectKey{Namespace: item.Namespace}, object: object},
@@ -90,14 +92,14 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 	return row
 }
 
-// declaredMode returns the backup mode of a policy, or "" without a policy. The operator then acts as with External,
-// but the spec does not say that other software takes backups.
-func declaredMode(b *v1alpha1.BackupSpec) v1alpha1.BackupMode {
-	if b == nil {
+// declaredMode returns the mode of a backup policy, or "" if there is no policy. The default mode External would
+// wrongly suggest that other software takes the backups.
+func declaredMode(policy *v1alpha1.BackupSpec) v1alpha1.BackupMode {
+	if policy == nil {
 		return ""
 	}
 
-	return b.Effective().Mode
+	return policy.Effective().Mode
 }
 
 // keepFullest replaces f with the fullest of a replica's volumes, if that is fuller or f is still unknown.
@@ -119,7 +121,8 @@ func (f *fullness) keepFullest(data *v1alpha1.VolumeStatus, others []v1alpha1.Na
 	}
 }
 
-// showSample fills the cells that come from a sample, which is zero if there is none yet.
+// showSample fills the cells Lag and Restorable from the latest sample of the row's primary. The sample is the zero
+// value if there is none yet.
 func (r *fleetRow) showSample(sampled sample, now time.Time) {
 	switch {
 	case r.noSecondary:

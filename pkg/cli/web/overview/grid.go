@@ -27,12 +27,14 @@ type grid struct {
 type gridRow struct {
 	Name  string
 	Cells []gridCell
-	// behind counts the copies that are not synchronized.
-	behind int
+	// unsynchronizedCopies counts the copies that are not synchronized.
+	unsynchronizedCopies int
 }
 
 type gridCell struct{ Tone, State, Detail string }
 
+// newGrid returns the table that shows the state of each database on each replica. It has at most maxDatabases rows,
+// and none while the group has no primary to compare with.
 func newGrid(doc *status.Document, target web.Target) *grid {
 	table := &grid{
 		Summary: fmt.Sprintf("%d of %d synchronized", doc.DatabasesInStep, doc.DatabasesTotal),
@@ -62,41 +64,49 @@ func newGrid(doc *status.Document, target web.Target) *grid {
 	for _, db := range doc.Databases { // sorted by name
 		if len(table.Rows) == 0 || table.Rows[len(table.Rows)-1].Name != db.Name {
 			unknown := slices.Repeat([]gridCell{{Tone: toneUnknown, State: "not reported"}}, len(table.Replicas))
-			table.Rows = append(table.Rows, gridRow{Name: db.Name, Cells: unknown, behind: len(table.Replicas)})
+			table.Rows = append(table.Rows, gridRow{
+				Name:                 db.Name,
+				Cells:                unknown,
+				unsynchronizedCopies: len(table.Replicas),
+			})
 		}
 
 		row := &table.Rows[len(table.Rows)-1]
 		if i := slices.Index(table.Replicas, db.Replica); i >= 0 {
 			row.Cells[i] = newGridCell(db, seeding[[2]string{db.Replica, db.Name}])
 			if row.Cells[i].Tone == toneOK {
-				row.behind--
+				row.unsynchronizedCopies--
 			}
 		}
 	}
 
 	// Databases with any copy that is behind come first. Both parts stay sorted by name.
-	slices.SortStableFunc(table.Rows, func(a, b gridRow) int { return min(b.behind, 1) - min(a.behind, 1) })
+	slices.SortStableFunc(table.Rows, func(a, b gridRow) int {
+		return min(b.unsynchronizedCopies, 1) - min(a.unsynchronizedCopies, 1)
+	})
 	table.More = max(0, len(table.Rows)-maxDatabases)
 	table.Rows = table.Rows[:len(table.Rows)-table.More]
 
 	return table
 }
 
-func newGridCell(db status.Database, seeding bool) gridCell {
-	if seeding {
+// newGridCell returns the table cell for one database on one replica: its synchronization state, with its queues and
+// lag as details.
+func newGridCell(db status.Database, isSeeding bool) gridCell {
+	if isSeeding {
 		return gridCell{Tone: toneBusy, State: "seeding"}
 	}
 
 	cell := gridCell{Tone: toneWarning, State: strings.ToLower(cmp.Or(db.Sync, db.State, "unknown"))}
-	var parts []string
+	var details []string
 	if db.State != "" && db.State != "ONLINE" && db.Sync != "" {
-		parts = append(parts, strings.ToLower(db.State))
+		details = append(details, strings.ToLower(db.State))
 	} else if db.InStep {
 		cell.Tone = toneOK
 	}
 
 	if db.Message != "" {
-		parts = append(parts, db.Message)
+		details = append(details, db.Message)
 	}
 
 	measures := []struct {
@@ -110,11 +120,11 @@ func newGridCell(db status.Database, seeding bool) gridCell {
 	}
 	for _, measure := range measures {
 		if measure.value != nil && *measure.value > 0 {
-			parts = append(parts, measure.label+measure.print(*measure.value))
+			details = append(details, measure.label+measure.print(*measure.value))
 		}
 	}
 
-	cell.Detail = strings.Join(parts, " · ")
+	cell.Detail = strings.Join(details, " · ")
 
 	return cell
 }

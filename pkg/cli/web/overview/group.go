@@ -35,7 +35,8 @@ var (
 	})
 )
 
-// Group is the first page of a group or an instance.
+// Group returns the Overview page of a group or an instance. Every second it reads the status and the zones of the
+// replicas' nodes.
 func Group(base *status.Collector) web.Page {
 	return web.Page{
 		Title: "Overview",
@@ -48,16 +49,16 @@ func Group(base *status.Collector) web.Page {
 			collector.Asker = newFailFastAsker(ctx, collector.Asker, clk)
 
 			return func(ctx context.Context) (web.View, error) {
-				seen, err := collector.Look(ctx, target.Name)
+				snapshot, err := collector.Look(ctx, target.Name)
 				if err != nil {
 					return web.View{}, err
 				}
 
-				data := newGroupData(seen, target, clk.Now())
+				data := newGroupData(snapshot, target, clk.Now())
 				if err := data.Topology.readZones(ctx, collector.Client); apierrors.IsForbidden(err) {
-					data.unseen = append(data.unseen, "zones: you are not allowed to list nodes")
+					data.readFailures = append(data.readFailures, "zones: you are not allowed to list nodes")
 				} else if err != nil {
-					data.unseen = append(data.unseen, "zones: "+status.ShortError(err))
+					data.readFailures = append(data.readFailures, "zones: "+status.ShortError(err))
 				}
 
 				return data.renderView()
@@ -66,25 +67,27 @@ func Group(base *status.Collector) web.Page {
 	}
 }
 
-// GroupView renders the Group page from what was seen at a time. It draws no zones, because the status has none.
-func GroupView(seen status.Snapshot, t web.Target, now time.Time) (web.View, error) {
-	return newGroupData(seen, t, now).renderView()
+// GroupView renders the Overview page from a status that was read earlier. It draws no zones, because the status has
+// none.
+func GroupView(snapshot status.Snapshot, target web.Target, now time.Time) (web.View, error) {
+	return newGroupData(snapshot, target, now).renderView()
 }
 
+// readZones sets the zone of each scheduled replica from the label of its node.
 func (t *topology) readZones(ctx context.Context, c client.Reader) error {
 	for i := range t.Replicas {
-		r := &t.Replicas[i]
-		if r.Node == "" {
+		replica := &t.Replicas[i]
+		if replica.Node == "" {
 			continue
 		}
 
-		var nodes corev1.NodeList // the role view may list nodes, but not get them
-		if err := c.List(ctx, &nodes, client.MatchingFields{"metadata.name": r.Node}); err != nil {
+		var nodes corev1.NodeList // the RBAC role for viewers may list nodes, but not get them
+		if err := c.List(ctx, &nodes, client.MatchingFields{"metadata.name": replica.Node}); err != nil {
 			return err
 		}
 
-		for _, n := range nodes.Items {
-			r.zone = n.Labels[corev1.LabelTopologyZone]
+		for _, node := range nodes.Items {
+			replica.zone = node.Labels[corev1.LabelTopologyZone]
 		}
 	}
 
@@ -108,12 +111,13 @@ type groupData struct {
 	Volumes   []volume
 	Facts     []fact
 
-	unseen []string
+	readFailures []string
 }
 
-func newGroupData(seen status.Snapshot, target web.Target, now time.Time) *groupData {
-	data := &groupData{Target: target, Phase: seen.Phase()}
-	if doc := seen.Group; doc != nil {
+// newGroupData converts the status of a group or an instance into the data of the Overview page.
+func newGroupData(snapshot status.Snapshot, target web.Target, now time.Time) *groupData {
+	data := &groupData{Target: target, Phase: snapshot.Phase()}
+	if doc := snapshot.Group; doc != nil {
 		data.Primary = doc.Primary
 		data.Verdict = doc.Verdict(now, true)
 		data.Topology = groupTopology(doc)
@@ -127,7 +131,7 @@ func newGroupData(seen status.Snapshot, target web.Target, now time.Time) *group
 		return data
 	}
 
-	doc := seen.Instance
+	doc := snapshot.Instance
 	data.Verdict = doc.Verdict(true)
 	data.Topology = instanceTopology(doc)
 	data.Takeover = instanceTakeover()
@@ -138,30 +142,31 @@ func newGroupData(seen status.Snapshot, target web.Target, now time.Time) *group
 }
 
 // setCommonFields sets what groups and instances have in common.
-func (p *groupData) setCommonFields(
+func (d *groupData) setCommonFields(
 	backupStatus status.Backups,
 	problems []status.Problem,
 	volumes []status.Volume,
 	errs []status.ReadError,
 	now time.Time,
 ) {
-	p.Level = p.Verdict.Level
-	p.Restorable = newRestorable(backupStatus, now)
-	p.Problems = newProblems(problems, backupStatus, now)
-	p.Volumes = newVolumes(volumes)
+	d.Level = d.Verdict.Level
+	d.Restorable = newRestorable(backupStatus, now)
+	d.Problems = newProblems(problems, backupStatus, now)
+	d.Volumes = newVolumes(volumes)
 
 	for _, e := range errs {
-		if !slices.Contains(p.unseen, e.Message) {
-			p.unseen = append(p.unseen, e.Message)
+		if !slices.Contains(d.readFailures, e.Message) {
+			d.readFailures = append(d.readFailures, e.Message)
 		}
 	}
 }
 
-func (p *groupData) renderView() (web.View, error) {
-	body, err := groupPage.Render(p)
-	sign := map[status.Level]string{status.LevelOK: "✔", status.LevelWarn: "!", status.LevelBad: "✖"}[p.Level]
+// renderView renders the Overview page, with a summary such as "✔ Healthy" for the title of the browser tab.
+func (d *groupData) renderView() (web.View, error) {
+	body, err := groupPage.Render(d)
+	sign := map[status.Level]string{status.LevelOK: "✔", status.LevelWarn: "!", status.LevelBad: "✖"}[d.Level]
 
-	return web.View{Body: body, Unseen: p.unseen, Summary: fmt.Sprintf("%s %s", sign, p.Verdict.Word)}, err
+	return web.View{Body: body, Unseen: d.readFailures, Summary: fmt.Sprintf("%s %s", sign, d.Verdict.Word)}, err
 }
 
 // Tones are the classes of app.css for a state. The first three are also the values of status.Level.

@@ -155,7 +155,7 @@ func TestDrawings_HaveRoomForEverything(t *testing.T) {
 	area := func(r rect) image.Rectangle { return image.Rect(r.X, r.Y, r.right(), r.bottom()) }
 	for n := 1; n <= 9; n++ {
 		for nodes := 1; nodes <= n; nodes++ {
-			top := topology{Services: []service{{to: []string{"0"}}, {}}}
+			top := topology{Services: []service{{routesTo: []string{"0"}}, {}}}
 			for i := range n {
 				r := replica{
 					Name:    fmt.Sprint(i),

@@ -30,9 +30,9 @@ type failFastAsker struct {
 // requestState is the state of the requests to one instance manager.
 type requestState struct {
 	// pending is nil unless a request is on its way.
-	pending chan cluster.Answer
-	failure error
-	at      time.Time
+	pending    chan cluster.Answer
+	failure    error
+	answeredAt time.Time
 }
 
 func newFailFastAsker(ctx context.Context, asker cluster.Asker, clk clock.PassiveClock) *failFastAsker {
@@ -50,13 +50,16 @@ func (a *failFastAsker) stateOf(pod string) *requestState {
 	return a.pods[pod]
 }
 
-// Report implements cluster.Asker. It must not be called twice at once for the same pod.
+// Report returns the report of a pod's instance manager. If the last request to the pod has failed, it waits only
+// briefly and then repeats that failure, so that a dead node does not slow the page down. It must not be called
+// concurrently for the same pod.
 func (a *failFastAsker) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
 	state := a.stateOf(pod)
-	if errors.Is(state.failure, cluster.ErrManagersForbidden) && a.clock.Since(state.at) < forbiddenCacheTime {
+	if errors.Is(state.failure, cluster.ErrManagersForbidden) && a.clock.Since(state.answeredAt) < forbiddenCacheTime {
 		return managerapi.Report{}, state.failure
 	}
 
+	// The request runs in the background and can outlive this call. A later call then receives its response.
 	if state.pending == nil {
 		pending := make(chan cluster.Answer, 1)
 		state.pending = pending
@@ -73,7 +76,7 @@ func (a *failFastAsker) Report(ctx context.Context, namespace, pod string) (mana
 	case answer := <-state.pending:
 		state.pending = nil
 		state.failure = answer.Err
-		state.at = a.clock.Now()
+		state.answeredAt = a.clock.Now()
 
 		return answer.Report, answer.Err
 	case <-ctx.Done():

@@ -10,13 +10,13 @@ import (
 const (
 	boxWidth, boxHeight         = 220, 92
 	serviceWidth, serviceHeight = 220, 48
-	// caption is the room for the name at the top of a frame, pad that at its other sides, and gap that
+	// captionHeight is the room for the name at the top of a frame, pad that at its other sides, and gap that
 	// between two frames.
-	caption, pad, gap = 24, 10, 12
+	captionHeight, pad, gap = 24, 10, 12
 	// labelHeight is the room for the label of a link.
 	labelHeight = 36
-	// bend is the radius of the corners of arrows.
-	bend = 10
+	// cornerRadius is the radius of the corners of arrows.
+	cornerRadius = 10
 )
 
 type rect struct{ X, Y, W, H int }
@@ -43,7 +43,8 @@ type frame struct {
 	Kind, Name string
 }
 
-// Room is the number of characters of the name that fit before the arrows to the first box.
+// Room returns how many characters of the frame's name fit. The name must end before the arrows that lead to the first
+// box.
 func (f frame) Room() int { return (min(f.W, boxWidth+2*pad) - 60) * 10 / 64 }
 
 type box struct {
@@ -58,7 +59,7 @@ type placedService struct {
 	service
 }
 
-// Room is the number of characters that fit in a line.
+// Room returns how many characters fit in one line of the Service's box.
 func (s placedService) Room() int { return (s.W - 24) * 10 / 72 }
 
 // arrow is a path that ends at X and Y, in the direction Angle. A broken one has a cross there instead of a head.
@@ -84,7 +85,8 @@ func (t topology) Size() string {
 	return "many"
 }
 
-// replicasByZoneAndNode returns the replicas by zone and node, in the order of their first replicas.
+// replicasByZoneAndNode groups the replicas by zone, and within each zone by node. A replica without a node forms a
+// group of its own.
 func (t topology) replicasByZoneAndNode() (zones [][][]replica) {
 	for _, zone := range groupBy(t.Replicas, func(r replica) string { return r.zone }) {
 		zones = append(zones, groupBy(zone, func(r replica) string { return cmp.Or(r.Node, "/"+r.Name) }))
@@ -93,6 +95,7 @@ func (t topology) replicasByZoneAndNode() (zones [][][]replica) {
 	return zones
 }
 
+// groupBy splits the replicas into groups with the same key. The groups are in the order of their first replicas.
 func groupBy(all []replica, key func(replica) string) (groups [][]replica) {
 	for _, r := range all {
 		if i := slices.IndexFunc(groups, func(g []replica) bool { return key(g[0]) == key(r) }); i >= 0 {
@@ -108,7 +111,7 @@ func groupBy(all []replica, key func(replica) string) (groups [][]replica) {
 // zoneMargins returns the room that the frames of zones take: none if no zone is known.
 func (t topology) zoneMargins() (top, side int) {
 	if slices.ContainsFunc(t.Replicas, func(r replica) bool { return r.zone != "" }) {
-		return caption, pad
+		return captionHeight, pad
 	}
 
 	return 0, 0
@@ -129,43 +132,44 @@ func (d *drawing) primaryBox() (box, bool) {
 	return d.Boxes[i], true
 }
 
-// addRoutes adds an arrow from each Service to each of its replicas. i is the index of the Service.
-func (d *drawing) addRoutes(draw func(i int, s placedService, b box) arrow) {
-	for i, s := range d.Services {
-		for _, b := range d.Boxes {
-			if slices.Contains(s.to, b.Name) {
-				a := draw(i, s, b)
-				a.Class = "route " + s.Tone
-				d.Arrows = append(d.Arrows, a)
+// addRoutes adds an arrow from each Service to each replica that it routes to. draw computes the arrow's path.
+func (d *drawing) addRoutes(draw func(serviceIndex int, service placedService, target box) arrow) {
+	for serviceIndex, service := range d.Services {
+		for _, target := range d.Boxes {
+			if slices.Contains(service.routesTo, target.Name) {
+				route := draw(serviceIndex, service, target)
+				route.Class = "route " + service.Tone
+				d.Arrows = append(d.Arrows, route)
 			}
 		}
 	}
 }
 
-// addLinks adds an arrow from the primary to each secondary. The healthy links come last, so they
-// cover the common part.
-func (d *drawing) addLinks(draw func(primary, b box) arrow) {
+// addLinks adds an arrow from the primary to each secondary. draw computes the arrow's path. The arrows overlap near
+// the primary, so the healthy ones are added last and lie on top.
+func (d *drawing) addLinks(draw func(primary, secondary box) arrow) {
 	primary, hasPrimary := d.primaryBox()
 	for _, healthy := range []bool{false, true} {
-		for _, b := range d.Boxes {
-			if l := b.Link; hasPrimary && l != nil && (l.Tone == toneOK) == healthy {
-				linkArrow := draw(primary, b)
-				linkArrow.Class = "link " + l.Mode + " " + l.Tone
-				linkArrow.Broken = l.Broken
+		for _, secondary := range d.Boxes {
+			if link := secondary.Link; hasPrimary && link != nil && (link.Tone == toneOK) == healthy {
+				linkArrow := draw(primary, secondary)
+				linkArrow.Class = "link " + link.Mode + " " + link.Tone
+				linkArrow.Broken = link.Broken
 				d.Arrows = append(d.Arrows, linkArrow)
 			}
 		}
 	}
 }
 
-// drawWide draws the Services above the replicas, and the links below them.
+// drawWide lays out the topology for a wide screen. The replicas stand side by side, with the Services above them and
+// the replication links below them.
 func (t topology) drawWide() drawing {
 	const top = serviceHeight + 56
 	result := drawing{Class: "wide", Text: t.Text()}
 	zoneTop, zoneSide := t.zoneMargins()
 	nodeTop := top + zoneTop
 
-	nodeHeight := caption + boxHeight + pad
+	nodeHeight := captionHeight + boxHeight + pad
 	x := 1
 	for _, zone := range t.replicasByZoneAndNode() {
 		zoneX := x
@@ -180,7 +184,7 @@ func (t topology) drawWide() drawing {
 
 			for _, r := range node {
 				result.Boxes = append(result.Boxes, box{
-					rect:    rect{X: x + pad, Y: nodeTop + caption, W: boxWidth, H: boxHeight},
+					rect:    rect{X: x + pad, Y: nodeTop + captionHeight, W: boxWidth, H: boxHeight},
 					replica: r,
 					LabelX:  x + pad + 46,
 					LabelY:  nodeTop + nodeHeight + zoneSide + 20,
@@ -200,7 +204,7 @@ func (t topology) drawWide() drawing {
 		})
 	}
 
-	slices.Reverse(result.Frames) // zones lie below their nodes
+	slices.Reverse(result.Frames) // zones are painted first, so that they lie behind their nodes
 	framesBottom := nodeTop + nodeHeight + zoneSide
 	servicesWidth := len(t.Services)*(serviceWidth+4*gap) - 4*gap
 	result.W = x - gap + 1
@@ -215,16 +219,16 @@ func (t topology) drawWide() drawing {
 	}
 
 	result.addRoutes(func(i int, s placedService, b box) arrow {
-		to := b.right() - 32 + 16*i
-		return arrow{Path: elbowDown(s.midX(), s.bottom(), s.bottom()+20+14*i, to, b.Y-6), X: to, Y: b.Y, Angle: 90}
+		endX := b.right() - 32 + 16*i
+		return arrow{Path: elbowDown(s.midX(), s.bottom(), s.bottom()+20+14*i, endX, b.Y-6), X: endX, Y: b.Y, Angle: 90}
 	})
 
 	if len(t.Replicas) > 1 {
 		linkRailY := framesBottom + labelHeight + 18
 		result.H = linkRailY + 4
-		result.addLinks(func(p, b box) arrow {
+		result.addLinks(func(primary, b box) arrow {
 			return arrow{
-				Path:  detourDown(p.X+32, p.bottom(), linkRailY, b.X+32, b.bottom()+8),
+				Path:  detourDown(primary.X+32, primary.bottom(), linkRailY, b.X+32, b.bottom()+8),
 				X:     b.X + 32,
 				Y:     b.bottom(),
 				Angle: -90,
@@ -245,7 +249,8 @@ func (d *drawing) widenTo(width int) {
 	}
 }
 
-// drawTall draws the routes of the Services on the left of the replicas, and the links on their right.
+// drawTall lays out the topology for a narrow screen, with the Services and the replicas in one column. The Services'
+// routes run on the left, and the replication links on the right.
 func (t topology) drawTall() drawing {
 	const left, width = 30, 340
 	result := drawing{Class: "tall", Text: t.Text(), W: width}
@@ -269,7 +274,7 @@ func (t topology) drawTall() drawing {
 		y += zoneTop
 		for _, node := range zone {
 			nodeY := y
-			y += caption
+			y += captionHeight
 			for _, r := range node {
 				result.Boxes = append(result.Boxes, box{
 					rect:    rect{X: nodeX + pad, Y: y, W: nodeWidth - 2*pad, H: boxHeight},
@@ -294,12 +299,12 @@ func (t topology) drawTall() drawing {
 	slices.Reverse(result.Frames)
 	result.H = y - gap + 1
 	result.addRoutes(func(i int, s placedService, b box) arrow {
-		to := b.midY() + 8*(1-2*i)
-		return arrow{Path: detourAside(s.X, s.midY(), 3+12*i, b.X-6, to), X: b.X, Y: to}
+		endY := b.midY() + 8*(1-2*i)
+		return arrow{Path: detourAside(s.X, s.midY(), 3+12*i, b.X-6, endY), X: b.X, Y: endY}
 	})
-	result.addLinks(func(p, b box) arrow {
+	result.addLinks(func(primary, b box) arrow {
 		return arrow{
-			Path:  detourAside(p.right(), p.midY(), width-3, b.right()+8, b.midY()),
+			Path:  detourAside(primary.right(), primary.midY(), width-3, b.right()+8, b.midY()),
 			X:     b.right(),
 			Y:     b.midY(),
 			Angle: 180,
@@ -309,28 +314,29 @@ func (t topology) drawTall() drawing {
 	return result
 }
 
-// elbowDown returns an SVG path that leads down to the height mid, across, and further down.
-func elbowDown(x1, y1, mid, x2, y2 int) string {
-	bendX := max(-bend, min(bend, (x2-x1)/2))
+// elbowDown returns an SVG path with rounded corners from (x1, y1) down to turnY, across to x2, and down to y2.
+func elbowDown(x1, y1, turnY, x2, y2 int) string {
+	bendX := max(-cornerRadius, min(cornerRadius, (x2-x1)/2))
 	bendY := max(bendX, -bendX)
 
 	return fmt.Sprintf("M%d %dV%dq0 %d %d %dH%dq%d 0 %d %dV%d",
-		x1, y1, mid-bendY, bendY, bendX, bendY, x2-bendX, bendX, bendX, bendY, y2)
+		x1, y1, turnY-bendY, bendY, bendX, bendY, x2-bendX, bendX, bendX, bendY, y2)
 }
 
-// detourDown returns an SVG path that leads down to the height low, across, and up again.
-func detourDown(x1, y1, low, x2, y2 int) string {
-	bendX := bend * cmp.Compare(x2, x1)
+// detourDown returns a U-shaped SVG path with rounded corners from (x1, y1) down to turnY, across to x2, and up to y2.
+func detourDown(x1, y1, turnY, x2, y2 int) string {
+	bendX := cornerRadius * cmp.Compare(x2, x1)
 
 	return fmt.Sprintf("M%d %dV%dq0 %d %d %dH%dq%d 0 %d %dV%d",
-		x1, y1, low-bend, bend, bendX, bend, x2-bendX, bendX, bendX, -bend, y2)
+		x1, y1, turnY-cornerRadius, cornerRadius, bendX, cornerRadius, x2-bendX, bendX, bendX, -cornerRadius, y2)
 }
 
-// detourAside returns an SVG path that leads sideways to a rail, along it, and back.
-func detourAside(x1, y1, rail, x2, y2 int) string {
-	out := bend * cmp.Compare(rail, x1)
-	along := bend * cmp.Compare(y2, y1)
+// detourAside returns an SVG path with rounded corners from (x1, y1) sideways to turnX, up or down to y2, and back to
+// x2.
+func detourAside(x1, y1, turnX, x2, y2 int) string {
+	bendX := cornerRadius * cmp.Compare(turnX, x1)
+	bendY := cornerRadius * cmp.Compare(y2, y1)
 
 	return fmt.Sprintf("M%d %dH%dq%d 0 %d %dV%dq0 %d %d %dH%d",
-		x1, y1, rail-out, out, out, along, y2-along, along, -out, along, x2)
+		x1, y1, turnX-bendX, bendX, bendX, bendY, y2-bendY, bendY, -bendX, bendY, x2)
 }

@@ -29,16 +29,20 @@ const (
 // watcher opens a watch, as client.WithWatch does.
 type watcher func(context.Context, client.ObjectList, ...client.ListOption) (watch.Interface, error)
 
-func newWatcher(config *rest.Config, like client.Client) (watcher, error) {
+// newWatcher returns a function that opens watches, with the scheme and the REST mapper of the template client.
+func newWatcher(config *rest.Config, template client.Client) (watcher, error) {
 	config = rest.CopyConfig(config)
-	config.Timeout = 0 // see maxWatchDuration
+	config.Timeout = 0 // no timeout for requests, because maxWatchDuration limits each watch
 
-	c, err := client.NewWithWatch(config, client.Options{Scheme: like.Scheme(), Mapper: like.RESTMapper()})
+	watchClient, err := client.NewWithWatch(config, client.Options{
+		Scheme: template.Scheme(),
+		Mapper: template.RESTMapper(),
+	})
 	if err != nil {
 		return nil, err
 	}
 
-	return c.Watch, nil
+	return watchClient.Watch, nil
 }
 
 // mirrors is a client that lists groups and instances from memory. The caller must not change them, and must always
@@ -53,7 +57,7 @@ func newMirrors(ctx context.Context, c client.Client, w watcher, clk clock.Passi
 	return mirrors{Client: c, groups: one(), instances: one()}
 }
 
-// List implements client.Reader.
+// List serves lists of groups and instances from memory, and passes any other list on to the client.
 func (c mirrors) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	switch list.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroupList:
@@ -82,8 +86,8 @@ type mirror struct {
 
 // listing is one list with the changes that its watch has reported since.
 type listing struct {
-	listed time.Time
-	stop   context.CancelFunc
+	listedAt time.Time
+	stop     context.CancelFunc
 
 	mu       sync.Mutex
 	objects  map[client.ObjectKey]runtime.Object
@@ -124,7 +128,8 @@ func (m *mirror) isUsable() bool {
 	defer current.mu.Unlock()
 
 	return current.watching ||
-		(m.watchErr != nil && m.clock.Since(current.listed) < time.Duration(len(current.objects))*relistPausePerObject)
+		(m.watchErr != nil &&
+			m.clock.Since(current.listedAt) < time.Duration(len(current.objects))*relistPausePerObject)
 }
 
 func (m *mirror) dropListing() {
@@ -134,7 +139,8 @@ func (m *mirror) dropListing() {
 	}
 }
 
-// loadListing lists the objects, and watches them if it may.
+// loadListing lists the objects from the API server, keeps them in memory, and starts a watch that keeps them current.
+// A watch that cannot be opened is no error: it is recorded, and not tried again for forbiddenCacheTime.
 func (m *mirror) loadListing(ctx context.Context, into client.ObjectList, opts []client.ListOption) error {
 	m.dropListing()
 
@@ -144,7 +150,7 @@ func (m *mirror) loadListing(ctx context.Context, into client.ObjectList, opts [
 
 	watchCtx, stop := context.WithTimeout(m.ctx, maxWatchDuration)
 
-	loaded := &listing{listed: m.clock.Now(), stop: stop, objects: map[client.ObjectKey]runtime.Object{}}
+	loaded := &listing{listedAt: m.clock.Now(), stop: stop, objects: map[client.ObjectKey]runtime.Object{}}
 	m.current = loaded
 	if err := meta.EachListItemWithAlloc(into, func(o runtime.Object) error {
 		loaded.applyEvent(watch.Added, o)
@@ -154,7 +160,7 @@ func (m *mirror) loadListing(ctx context.Context, into client.ObjectList, opts [
 	}
 
 	if m.watchErr == nil || m.clock.Since(m.watchTriedAt) >= forbiddenCacheTime {
-		defer context.AfterFunc(ctx, stop)() // ctx limits only the opening
+		defer context.AfterFunc(ctx, stop)() // the end of ctx cancels the watch only until this function returns
 		m.watchErr = m.startWatch(watchCtx, into, opts)
 		m.watchTriedAt = m.clock.Now()
 	}
@@ -177,15 +183,17 @@ func (m *mirror) startWatch(ctx context.Context, list client.ObjectList, opts []
 	return nil
 }
 
+// followWatch applies the events of a watch to the objects in memory, until the watch fails or ctx ends. It then marks
+// the listing as no longer watched.
 func (l *listing) followWatch(ctx context.Context, w watch.Interface) {
 	defer context.AfterFunc(ctx, w.Stop)()
 
-	for e := range w.ResultChan() {
-		if e.Type == watch.Error {
+	for event := range w.ResultChan() {
+		if event.Type == watch.Error {
 			break
 		}
 
-		l.applyEvent(e.Type, e.Object)
+		l.applyEvent(event.Type, event.Object)
 	}
 
 	w.Stop()
@@ -194,6 +202,7 @@ func (l *listing) followWatch(ctx context.Context, w watch.Interface) {
 	l.watching = false
 }
 
+// applyEvent stores or deletes an object in memory, as a watch event says. It drops the managed fields to save memory.
 func (l *listing) applyEvent(event watch.EventType, object runtime.Object) {
 	o, ok := object.(client.Object)
 	if !ok || event == watch.Bookmark {

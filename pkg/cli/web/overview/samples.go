@@ -49,30 +49,30 @@ type sampler struct {
 	asker cluster.Asker
 	clock clock.PassiveClock
 
-	mu      sync.Mutex
-	samples map[client.ObjectKey]sample
-	asking  map[client.ObjectKey]bool
-	// refused has, for each namespace, when the user was last refused there.
-	refused map[string]time.Time
+	mu       sync.Mutex
+	samples  map[client.ObjectKey]sample
+	inFlight map[client.ObjectKey]bool
+	// forbiddenAt has, for each namespace, when the user was last refused there.
+	forbiddenAt map[string]time.Time
 }
 
 func newSampler(ctx context.Context, asker cluster.Asker, clk clock.PassiveClock) *sampler {
 	return &sampler{
-		ctx:     ctx,
-		asker:   asker,
-		clock:   clk,
-		asking:  map[client.ObjectKey]bool{},
-		refused: map[string]time.Time{},
+		ctx:         ctx,
+		asker:       asker,
+		clock:       clk,
+		inFlight:    map[client.ObjectKey]bool{},
+		forbiddenAt: map[string]time.Time{},
 	}
 }
 
-// refreshSamples asks those sources whose samples are the oldest, waits briefly, and returns the samples of the
-// sources that have one.
-func (s *sampler) refreshSamples(ctx context.Context, sources []source) map[client.ObjectKey]sample {
+// refreshSamples asks the primaries with the oldest samples for new ones, in parallel, and returns the latest sample of
+// each pod. It waits only briefly. A slower response is stored when it arrives, and a later call returns it.
+func (s *sampler) refreshSamples(ctx context.Context, primaries []source) map[client.ObjectKey]sample {
 	ctx, cancel := context.WithTimeout(ctx, optionalDataTimeout)
 	defer cancel()
 
-	due := s.claimDueSources(sources)
+	due := s.claimDueSources(primaries)
 	done := make(chan struct{}, len(due))
 	for _, primary := range due {
 		go func() {
@@ -94,18 +94,18 @@ func (s *sampler) refreshSamples(ctx context.Context, sources []source) map[clie
 	return maps.Clone(s.samples)
 }
 
-// claimDueSources returns the sources to ask now, oldest sample first, and marks them as being asked.
-// It also forgets the samples of pods that are no longer primary.
-func (s *sampler) claimDueSources(sources []source) (due []source) {
+// claimDueSources returns the primaries to ask for a new sample now, and marks them as in flight. The oldest samples
+// come first, up to the limit of concurrent requests. It also forgets the samples of pods that are no longer primary.
+func (s *sampler) claimDueSources(primaries []source) (due []source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.clock.Now()
 	kept := map[client.ObjectKey]sample{}
-	maps.DeleteFunc(s.refused, func(_ string, at time.Time) bool { return now.Sub(at) >= forbiddenCacheTime })
+	maps.DeleteFunc(s.forbiddenAt, func(_ string, at time.Time) bool { return now.Sub(at) >= forbiddenCacheTime })
 
-	for _, primary := range sources {
+	for _, primary := range primaries {
 		last, sampled := s.samples[primary.pod]
-		if at, refused := s.refused[primary.pod.Namespace]; refused {
+		if at, refused := s.forbiddenAt[primary.pod.Namespace]; refused {
 			kept[primary.pod] = sample{at: at, err: cluster.ErrManagersForbidden}
 			continue
 		}
@@ -114,24 +114,28 @@ func (s *sampler) claimDueSources(sources []source) (due []source) {
 			kept[primary.pod] = last
 		}
 
-		if !s.asking[primary.pod] && now.Sub(last.at) >= minSampleInterval {
+		if !s.inFlight[primary.pod] && now.Sub(last.at) >= minSampleInterval {
 			due = append(due, primary)
 		}
 	}
 
 	s.samples = kept
+
+	// The head start makes the sample of a server in trouble count as older.
 	slices.SortStableFunc(due, func(a, b source) int {
 		return kept[a.pod].at.Add(-a.headStart).Compare(kept[b.pod].at.Add(-b.headStart))
 	})
 
-	due = due[:min(len(due), maxConcurrentSamples-len(s.asking))]
+	due = due[:min(len(due), maxConcurrentSamples-len(s.inFlight))]
 	for _, primary := range due {
-		s.asking[primary.pod] = true
+		s.inFlight[primary.pod] = true
 	}
 
 	return due
 }
 
+// takeSample asks a primary's instance manager for its report, and stores the lag and the backup state, or the error.
+// If access is forbidden, it records that for the whole namespace.
 func (s *sampler) takeSample(primary source) {
 	answer := cluster.AskManagers(s.ctx, s.asker, primary.pod.Namespace, []string{primary.pod.Name})[primary.pod.Name]
 	taken := sample{at: s.clock.Now(), err: answer.Err}
@@ -141,14 +145,16 @@ func (s *sampler) takeSample(primary source) {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.asking, primary.pod)
+	delete(s.inFlight, primary.pod)
 
 	s.samples[primary.pod] = taken
 	if errors.Is(answer.Err, cluster.ErrManagersForbidden) {
-		s.refused[primary.pod.Namespace] = taken.at
+		s.forbiddenAt[primary.pod.Namespace] = taken.at
 	}
 }
 
+// fillFromReports computes the state of the backups, and for a group also the greatest lag, from the instance managers'
+// reports.
 func (s *sample) fillFromReports(object runtime.Object, reports map[string]managerapi.Report) {
 	switch server := object.(type) {
 	case *v1alpha1.SQLServerInstance:
@@ -168,6 +174,7 @@ func greatestLag(replicas []status.ReplicaRow) (lag *int64) {
 	for _, r := range replicas {
 		switch {
 		case r.NotApplicable:
+			// Lag does not apply to this replica.
 		case r.Lag == nil:
 			return nil
 		case lag == nil || *r.Lag > *lag:

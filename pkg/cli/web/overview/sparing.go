@@ -40,7 +40,7 @@ func newCachingClient(c client.Client, clk clock.PassiveClock) *cachingClient {
 	return &cachingClient{Client: c, clock: clk, cache: map[string]cachedResponse{}}
 }
 
-// Get implements client.Reader.
+// Get reads an object. Only a Forbidden error is cached, and never the object.
 func (c *cachingClient) Get(
 	ctx context.Context,
 	key client.ObjectKey,
@@ -50,7 +50,7 @@ func (c *cachingClient) Get(
 	return c.readThroughCache(key.String(), obj, 0, func() error { return c.Client.Get(ctx, key, obj, opts...) })
 }
 
-// List implements client.Reader.
+// List lists objects. Lists of nodes, databases and logins are cached for a short time, because they change slowly.
 func (c *cachingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	var cacheTime time.Duration
 	switch list.(type) {
@@ -65,15 +65,15 @@ func (c *cachingClient) List(ctx context.Context, list client.ObjectList, opts .
 	})
 }
 
-// readThroughCache fills into from an earlier answer to the same request, or calls read. It keeps a success for
-// cacheTime, and a missing permission for forbiddenCacheTime.
+// readThroughCache fills result from the cached response to the same request, or else calls read, which fills it. A
+// success is cached for cacheTime, or not at all if that is 0. A Forbidden error is cached for forbiddenCacheTime.
 func (c *cachingClient) readThroughCache(
 	request string,
-	into runtime.Object,
+	result runtime.Object,
 	cacheTime time.Duration,
 	read func() error,
 ) error {
-	request = fmt.Sprintf("%T %s", into, request)
+	request = fmt.Sprintf("%T %s", result, request)
 	now := c.clock.Now()
 	c.mu.Lock()
 	for key, cached := range c.cache {
@@ -86,7 +86,7 @@ func (c *cachingClient) readThroughCache(
 	c.mu.Unlock()
 
 	if ok {
-		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(cached.value).Elem())
+		reflect.ValueOf(result).Elem().Set(reflect.ValueOf(cached.value).Elem())
 		return cached.err
 	}
 
@@ -100,7 +100,7 @@ func (c *cachingClient) readThroughCache(
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.cache[request] = cachedResponse{value: into.DeepCopyObject(), err: err, until: now.Add(cacheTime)}
+	c.cache[request] = cachedResponse{value: result.DeepCopyObject(), err: err, until: now.Add(cacheTime)}
 
 	return err
 }

@@ -41,6 +41,8 @@ func instanceTakeover() takeover {
 	}
 }
 
+// groupTakeover returns the card about failover. It describes the switchover or failover that is in progress or
+// blocked. If there is none, it says what would happen if the primary failed now.
 func groupTakeover(doc *status.Document, target web.Target) takeover {
 	card := takeover{
 		Title:     titleIfPrimaryFails,
@@ -92,8 +94,9 @@ func describePromotion(replica string) string {
 	return replica + " is to become the primary"
 }
 
-// describeFailoverReadiness puts the condition FailoverReady into words. Only an armed failover and a status that is
-// trusted give an all-clear.
+// describeFailoverReadiness says in a few words what happens if the primary fails now, and returns the color for that
+// text. It promises a takeover only if automatic failover is armed, the status is not in doubt, and the condition
+// FailoverReady is true.
 func describeFailoverReadiness(doc *status.Document) (tone, answer string) {
 	ready := metav1.ConditionUnknown
 	for _, c := range doc.Conditions {
@@ -120,9 +123,11 @@ func describeFailoverReadiness(doc *status.Document) (tone, answer string) {
 	return toneOK, doc.Elected + " takes over without data loss"
 }
 
+// secondaryCandidates lists the secondaries, each with the data that its promotion would lose and, unless that is none,
+// why it would be refused.
 func secondaryCandidates(doc *status.Document) (candidates []candidate) {
 	for _, row := range doc.Replicas {
-		if row.IfPromoted == "-" {
+		if row.IfPromoted == "-" { // promotion does not apply to this replica
 			continue
 		}
 
@@ -137,6 +142,8 @@ func secondaryCandidates(doc *status.Document) (candidates []candidate) {
 	return candidates
 }
 
+// refusedCandidates lists the replicas that the operator refuses to promote, each with the reason and the data that its
+// promotion would lose.
 func refusedCandidates(doc *status.Document) (candidates []candidate) {
 	for _, refusal := range doc.Refusals {
 		refused := candidate{Name: refusal.Replica, Why: refusal.Text()}
@@ -152,10 +159,12 @@ func refusedCandidates(doc *status.Document) (candidates []candidate) {
 	return candidates
 }
 
+// takeoverNotes returns the notes of the failover card: the operator's findings, and what it is waiting for.
 func takeoverNotes(doc *status.Document) (notes []string) {
 	for _, finding := range doc.Findings {
 		switch {
-		case v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked && doc.Operation == nil: // the refusals repeat them
+		case v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked && doc.Operation == nil:
+			// The card of a blocked failover already shows the findings, as the reasons for refusing each replica.
 		case finding.Replica == "" || strings.Contains(finding.Message, finding.Replica):
 			notes = append(notes, finding.Text())
 		default:
@@ -170,7 +179,7 @@ func takeoverNotes(doc *status.Document) (notes []string) {
 	return notes
 }
 
-// lossTone returns the tone of a value of ReplicaRow.IfPromoted.
+// lossTone returns the color for a text that says what data the promotion of a replica would lose.
 func lossTone(loss string) string {
 	switch {
 	case loss == ag.IfPromotedNoLoss:

@@ -45,9 +45,11 @@ type link struct {
 // service is a Service with the replicas that it routes to.
 type service struct {
 	Name, Purpose, Tone string
-	to                  []string
+	routesTo            []string
 }
 
+// groupTopology returns what the drawing of a group shows: its replicas, its Service for writes, and its Service for
+// reads if it has one.
 func groupTopology(doc *status.Document) (result topology) {
 	for _, row := range doc.Replicas {
 		result.Replicas = append(result.Replicas, newReplica(doc, row))
@@ -58,7 +60,7 @@ func groupTopology(doc *status.Document) (result topology) {
 		writers = []string{doc.Primary}
 	}
 
-	write := service{Name: doc.WriteEndpoint, Purpose: doc.WritesText(true), Tone: writesTone(doc), to: writers}
+	write := service{Name: doc.WriteEndpoint, Purpose: doc.WritesText(true), Tone: writesTone(doc), routesTo: writers}
 	if v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseStandby {
 		write.Purpose = "closed: a standby"
 		write.Tone = toneUnknown
@@ -69,12 +71,12 @@ func groupTopology(doc *status.Document) (result topology) {
 		return result
 	}
 
-	read := service{Name: doc.ReadEndpoint, Purpose: "reads", Tone: toneUnknown, to: doc.ReadsLeadTo}
-	if read.to == nil && doc.Primary != "" && doc.Writable {
-		read.to = doc.Readers()
+	read := service{Name: doc.ReadEndpoint, Purpose: "reads", Tone: toneUnknown, routesTo: doc.ReadsLeadTo}
+	if read.routesTo == nil && doc.Primary != "" && doc.Writable {
+		read.routesTo = doc.Readers()
 	}
 
-	if doc.ReadsLeadTo != nil && len(read.to) == 0 {
+	if doc.ReadsLeadTo != nil && len(read.routesTo) == 0 {
 		read.Purpose = "reads: routes to no pod"
 	}
 
@@ -83,6 +85,8 @@ func groupTopology(doc *status.Document) (result topology) {
 	return result
 }
 
+// writesTone returns the color of the Service for writes. It is the error color only if writes are known to be down and
+// the group is in trouble.
 func writesTone(doc *status.Document) string {
 	inTrouble := doc.WritesDownSeconds != nil || doc.Level == status.LevelBad || doc.Operation != nil
 
@@ -98,6 +102,8 @@ func writesTone(doc *status.Document) string {
 	return toneUnknown
 }
 
+// newReplica returns the box of one replica in the drawing, with its state, icon and version. A secondary also gets the
+// arrow from the primary.
 func newReplica(doc *status.Document, row status.ReplicaRow) replica {
 	shown := replica{
 		Name:    row.Name,
@@ -131,8 +137,9 @@ func newReplica(doc *status.Document, row status.ReplicaRow) replica {
 	return shown
 }
 
-// toneAndIcon returns the tone and the icon for the state of a replica. A state of a later release is a warning.
-func toneAndIcon(state, mode string) (tone, look string) {
+// toneAndIcon returns the color and the icon for the state of a replica. The icon "" is the default one. An unknown
+// state, which a later release may report, gets the warning color.
+func toneAndIcon(state, mode string) (tone, icon string) {
 	switch firstWord(state) {
 	case "online", "synchronized", "running":
 		return toneOK, ""
@@ -159,11 +166,10 @@ func toneAndIcon(state, mode string) (tone, look string) {
 	return toneWarning, ""
 }
 
-// seededPercent returns the progress of the transfers that are running, in percent of their bytes. The state
-// counts the databases.
-func seededPercent(s status.Seeding) int {
+// seededPercent returns how much of the unfinished databases has been seeded, in percent of their bytes.
+func seededPercent(seeding status.Seeding) int {
 	var doneBytes, totalBytes float64
-	for _, db := range s.Databases {
+	for _, db := range seeding.Databases {
 		if share, _ := db.Share(); db.State != "done" && db.Size != nil {
 			doneBytes = doneBytes + share*float64(*db.Size)
 			totalBytes = totalBytes + float64(*db.Size)
@@ -173,6 +179,8 @@ func seededPercent(s status.Seeding) int {
 	return int(100 * doneBytes / max(totalBytes, 1))
 }
 
+// newLink returns the arrow from the primary to a secondary, labeled with the availability mode, the lag and the
+// queues.
 func newLink(row status.ReplicaRow, secondary replica) *link {
 	result := &link{Mode: row.Mode, Tone: secondary.Tone, Lag: "configuration only"}
 	result.Broken = secondary.Tone == toneError ||
@@ -187,7 +195,7 @@ func newLink(row status.ReplicaRow, secondary replica) *link {
 		return result
 	}
 
-	measured := func(v *int64, format func(int64) string) string {
+	formatIfKnown := func(v *int64, format func(int64) string) string {
 		if v == nil {
 			return "?"
 		}
@@ -195,9 +203,9 @@ func newLink(row status.ReplicaRow, secondary replica) *link {
 		return format(*v)
 	}
 
-	result.Lag = row.Mode + " · lag " + measured(row.Lag, humanize.Seconds)
-	result.Queues = "send " + measured(row.SendQueue, humanize.Size) + " · redo " +
-		measured(row.RedoQueue, humanize.Size)
+	result.Lag = row.Mode + " · lag " + formatIfKnown(row.Lag, humanize.Seconds)
+	result.Queues = "send " + formatIfKnown(row.SendQueue, humanize.Size) + " · redo " +
+		formatIfKnown(row.RedoQueue, humanize.Size)
 	if row.MeasuredAgo != nil && *row.MeasuredAgo > 10 {
 		result.Lag += " · " + humanize.Seconds(int64(*row.MeasuredAgo)) + " old"
 	}
@@ -205,6 +213,8 @@ func newLink(row status.ReplicaRow, secondary replica) *link {
 	return result
 }
 
+// instanceTopology returns what the drawing of a standalone instance shows: one server, and one Service that routes to
+// it while it is available.
 func instanceTopology(doc *status.InstanceDocument) topology {
 	instance := replica{
 		Name:    doc.Name + "-0",
@@ -224,11 +234,11 @@ func instanceTopology(doc *status.InstanceDocument) topology {
 	switch {
 	case doc.FullVolume != "":
 		endpoint.Purpose = status.WritesMayFail(doc.FullVolume)
-		endpoint.to = []string{instance.Name}
+		endpoint.routesTo = []string{instance.Name}
 	case doc.Writable, v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseRunning && doc.Ready:
 		endpoint.Purpose = "writes OK"
 		endpoint.Tone = toneOK
-		endpoint.to = []string{instance.Name}
+		endpoint.routesTo = []string{instance.Name}
 	case doc.Level == status.LevelOK:
 		endpoint.Tone = toneUnknown
 	}
@@ -255,7 +265,9 @@ func (r replica) Text() string {
 
 // Text describes the Service in full.
 func (s service) Text() string {
-	return fmt.Sprintf("%s: %s, routes to %s", s.Name, s.Purpose, cmp.Or(strings.Join(s.to, ", "), "no known pod"))
+	return fmt.Sprintf(
+		"%s: %s, routes to %s", s.Name, s.Purpose, cmp.Or(strings.Join(s.routesTo, ", "), "no known pod"),
+	)
 }
 
 // Text describes the drawing for a screen reader.

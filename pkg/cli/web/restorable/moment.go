@@ -48,7 +48,8 @@ type surroundings struct {
 	containing, before, after, hole *backup.Window
 }
 
-// findSurroundings returns the window or the hole that contains a moment, and the nearest windows on both sides.
+// findSurroundings returns the restorable time range (window) or the hole that contains a moment, and the nearest
+// windows before and after it.
 func findSurroundings(timelines []backup.DatabaseTimeline, at time.Time) (around surroundings) {
 	for _, timeline := range timelines {
 		for _, window := range timeline.WindowsOfName() {
@@ -56,6 +57,7 @@ func findSurroundings(timelines []backup.DatabaseTimeline, at time.Time) (around
 			case !at.Before(window.From) && !at.After(window.Until):
 				around.containing = &window
 			case window.Abandoned:
+				// A window that a forced failover has abandoned is not offered as the nearest one.
 			case window.Until.Before(at) && (around.before == nil || window.Until.After(around.before.Until)):
 				around.before = &window
 			case window.From.After(at) && (around.after == nil || window.From.Before(around.after.From)):

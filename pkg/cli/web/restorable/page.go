@@ -26,27 +26,27 @@ var (
 )
 
 // A request for the timeline can make an instance manager list its whole archive, and stores charge for
-// that. So the page asks again after listingPause only if the backups have changed or the last request
-// has failed, and otherwise after listingAge.
+// that. So the page asks again after minListingInterval only if the backups have changed or the last request
+// has failed, and otherwise after maxListingAge.
 const (
-	listingPause = 15 * time.Second
-	listingAge   = 5 * time.Minute
-	// listingShare keeps the listings of a large archive to one part in so many of the time.
-	listingShare = 10
+	minListingInterval = 15 * time.Second
+	maxListingAge      = 5 * time.Minute
+	// listingPauseFactor times the duration of a listing must pass before the next, which spares large archives.
+	listingPauseFactor = 10
 	// listingWait is how long a look waits for the answer. A later one is shown by the next look.
 	listingWait = time.Second
 )
 
-// Page returns the page.
-func Page(c *status.Collector) web.Page {
+// Page returns the dashboard's Backups page, which refreshes every five seconds.
+func Page(collector *status.Collector) web.Page {
 	return web.Page{
 		Slug:   "backups",
 		Title:  "Backups",
 		Every:  5 * time.Second,
 		Style:  style,
 		Script: script,
-		Open: func(ctx context.Context, t web.Target) web.Look {
-			r := &reader{pageCtx: ctx, collector: t.Collector(c), target: t}
+		Open: func(ctx context.Context, target web.Target) web.Look {
+			r := &reader{pageCtx: ctx, collector: target.Collector(collector), target: target}
 			return r.readView
 		},
 	}
@@ -55,9 +55,9 @@ func Page(c *status.Collector) web.Page {
 // listing is the last timeline of an archive, and why no newer one could be read.
 type listing struct {
 	backup.Listing
-	// at is when the timeline arrived, or zero if none has.
-	at  time.Time
-	err error
+	// receivedAt is when the timeline arrived, or zero if none has.
+	receivedAt time.Time
+	err        error
 	// earlier names the archives to which the server no longer writes, newest first, and earlierCommand
 	// lists the first.
 	earlier        []string
@@ -72,15 +72,17 @@ type reader struct {
 	target    web.Target
 
 	listing listing
-	// askedAt is when the last request began, and askedFor describes the backups then. answer is nil
+	// requestedAt is when the last request began, and stateAtRequest describes the backups then. pendingListing is nil
 	// unless it is underway.
-	askedAt  time.Time
-	askedFor string
-	answer   chan listing
+	requestedAt    time.Time
+	stateAtRequest string
+	pendingListing chan listing
 }
 
+// readView reads the state of the backups, refreshes the listing of the archive if that is due, and renders the Backups
+// page without the system databases.
 func (r *reader) readView(ctx context.Context) (web.View, error) {
-	seen, err := r.collector.Look(ctx, r.target.Name)
+	snapshot, err := r.collector.Look(ctx, r.target.Name)
 	if err != nil {
 		return web.View{}, err
 	}
@@ -88,17 +90,17 @@ func (r *reader) readView(ctx context.Context) (web.View, error) {
 	var backupStatus status.Backups
 
 	var contained ag.Contained
-	var unseen []status.ReadError
-	if group := seen.Group; group != nil {
+	var readErrors []status.ReadError
+	if group := snapshot.Group; group != nil {
 		backupStatus = group.Backups
 		contained = ag.ContainedIf(group.Contained, group.Group)
-		unseen = group.Errors
+		readErrors = group.Errors
 	} else {
-		backupStatus = seen.Instance.Backups
+		backupStatus = snapshot.Instance.Backups
 	}
 
 	if backupStatus.Mode == v1alpha1.BackupManaged {
-		r.refreshListing(ctx, backupStatus, unseen)
+		r.refreshListing(ctx, backupStatus, readErrors)
 	}
 
 	shown := r.listing
@@ -109,27 +111,29 @@ func (r *reader) readView(ctx context.Context) (web.View, error) {
 	return renderView(backupStatus, shown, r.target, r.collector.Source.Clock().Now)
 }
 
-// refreshListing starts a request for the timeline if one is due, and waits briefly for the one that is underway.
-func (r *reader) refreshListing(ctx context.Context, backupStatus status.Backups, unseen []status.ReadError) {
+// refreshListing updates r.listing, the list of restorable times in the archive. Listing is slow and stores charge for
+// it, so a request starts only when one is due, and runs in the background. A later call picks up a response that takes
+// too long.
+func (r *reader) refreshListing(ctx context.Context, backupStatus status.Backups, readErrors []status.ReadError) {
 	clock := r.collector.Source.Clock()
 	state := fmt.Sprint(backupStatus.Archive, backupStatus.State, backupStatus.Databases, backupStatus.Waiting,
 		backupStatus.From, backupStatus.Until, backupStatus.LastFull)
 
-	age := clock.Since(r.askedAt)
-	took := max(0, r.listing.at.Sub(r.askedAt))
-	changedOrFailed := state != r.askedFor || r.listing.err != nil
-	due := age >= listingAge || (age >= listingPause && changedOrFailed)
-	withinShare := age >= listingShare*took
+	sinceRequest := clock.Since(r.requestedAt)
+	lastDuration := max(0, r.listing.receivedAt.Sub(r.requestedAt))
+	changedOrFailed := state != r.stateAtRequest || r.listing.err != nil
+	due := sinceRequest >= maxListingAge || (sinceRequest >= minListingInterval && changedOrFailed)
+	hasPausedEnough := sinceRequest >= listingPauseFactor*lastDuration
 
-	if r.answer == nil && withinShare && due {
+	if r.pendingListing == nil && hasPausedEnough && due {
 		answer := make(chan listing, 1)
-		r.askedAt = clock.Now()
-		r.askedFor = state
-		r.answer = answer
-		go func() { answer <- r.fetchListing(unseen) }()
+		r.requestedAt = clock.Now()
+		r.stateAtRequest = state
+		r.pendingListing = answer
+		go func() { answer <- r.fetchListing(readErrors) }()
 	}
 
-	if r.answer == nil {
+	if r.pendingListing == nil {
 		return
 	}
 
@@ -137,21 +141,23 @@ func (r *reader) refreshListing(ctx context.Context, backupStatus status.Backups
 	defer cancel()
 
 	select {
-	case fetched := <-r.answer:
+	case fetched := <-r.pendingListing:
 		// After a failure the page keeps the last timeline of the same archive.
 		if fetched.err != nil && r.listing.Archive == backupStatus.Archive {
 			fetched.Timeline = r.listing.Timeline
-			fetched.at = r.listing.at
+			fetched.receivedAt = r.listing.receivedAt
 		}
 
 		r.listing = fetched
-		r.answer = nil
+		r.pendingListing = nil
 	case <-ctx.Done():
 	}
 }
 
-func (r *reader) fetchListing(unseen []status.ReadError) (fetched listing) {
-	ctx, cancel := context.WithTimeout(r.pageCtx, listingAge)
+// fetchListing asks an instance manager for the restorable times in the archive, and adds the names of earlier
+// archives. A failure is returned in the field err.
+func (r *reader) fetchListing(readErrors []status.ReadError) (fetched listing) {
+	ctx, cancel := context.WithTimeout(r.pageCtx, maxListingAge)
 	defer cancel()
 
 	server, err := backups.Read(ctx, r.collector, r.target.Name)
@@ -164,11 +170,11 @@ func (r *reader) fetchListing(unseen []status.ReadError) (fetched listing) {
 		fetched.earlierCommand = backups.ListCommand(r.target.Self, store, fetched.earlier[0])
 	}
 
-	server.Pods = respondingFirst(server.Pods, unseen)
+	server.Pods = respondingFirst(server.Pods, readErrors)
 
 	fetched.Listing, fetched.err = server.Timeline(ctx, r.collector.Managers, r.target.Self, "")
 	if fetched.err == nil {
-		fetched.at = r.collector.Source.Clock().Now()
+		fetched.receivedAt = r.collector.Source.Clock().Now()
 	}
 
 	return fetched
@@ -176,10 +182,10 @@ func (r *reader) fetchListing(unseen []status.ReadError) (fetched listing) {
 
 // respondingFirst moves the pods whose instance manager has just failed to the end. A request to a dead
 // node takes minutes.
-func respondingFirst(pods []string, unseen []status.ReadError) []string {
+func respondingFirst(pods []string, readErrors []status.ReadError) []string {
 	var responding, failed []string
 	for _, pod := range pods {
-		if slices.ContainsFunc(unseen, func(u status.ReadError) bool { return u.Source == "manager/"+pod }) {
+		if slices.ContainsFunc(readErrors, func(u status.ReadError) bool { return u.Source == "manager/"+pod }) {
 			failed = append(failed, pod)
 		} else {
 			responding = append(responding, pod)

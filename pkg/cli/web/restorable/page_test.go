@@ -59,7 +59,7 @@ func open(t *testing.T) (*clitest.API, func(after time.Duration) string) {
 				t.Fatal(err)
 			}
 
-			if r.answer == nil {
+			if r.pendingListing == nil {
 				return string(v.Body)
 			}
 		}
@@ -78,7 +78,7 @@ func TestLook_ListsTheArchiveSeldomAndKeepsTheLastListing(t *testing.T) {
 
 	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, "damaged")
 
-	if body := look(listingAge - time.Second); strings.Contains(body, "no-listing") {
+	if body := look(maxListingAge - time.Second); strings.Contains(body, "no-listing") {
 		t.Error("the archive was listed again although nothing has changed")
 	}
 
@@ -90,7 +90,7 @@ func TestLook_ListsTheArchiveSeldomAndKeepsTheLastListing(t *testing.T) {
 
 	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, "{}")
 
-	if body := look(listingPause); !strings.Contains(body, "has no backups") {
+	if body := look(minListingInterval); !strings.Contains(body, "has no backups") {
 		t.Errorf("a failed listing is not repeated: %s", body)
 	}
 }

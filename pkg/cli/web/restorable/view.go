@@ -73,7 +73,8 @@ var verdicts = map[status.BackupState]struct{ level, title string }{
 	status.BackupsNotManaged: {level: "unknown", title: "The operator takes no backups"},
 }
 
-// renderView renders the page, with times in the zone of the clock.
+// renderView renders the Backups page from the status of the backups and the listing of the archive. The view also
+// answers the page's question how to restore to a chosen moment.
 func renderView(
 	backupStatus status.Backups,
 	listed listing,
@@ -122,6 +123,8 @@ func renderView(
 	}, err
 }
 
+// drawListing fills the page's chart from the listing of the archive: the time axis, and a row for each database up to
+// maxRows. If the listing has failed, it also records why.
 func (d *data) drawListing(listed listing, now time.Time) {
 	d.Earlier = listed.earlier
 	d.EarlierCommand = listed.earlierCommand
@@ -132,11 +135,11 @@ func (d *data) drawListing(listed listing, now time.Time) {
 		}
 	}
 
-	if listed.at.IsZero() {
+	if listed.receivedAt.IsZero() {
 		return
 	}
 
-	d.Listed = humanize.Stamp(listed.at, now.Location())
+	d.Listed = humanize.Stamp(listed.receivedAt, now.Location())
 
 	axis := axisOf(listed.Databases, now)
 	d.From = axis.From.UnixMilli()
@@ -160,10 +163,10 @@ func (d *data) drawListing(listed listing, now time.Time) {
 	d.Hidden = len(listed.Databases) - len(d.Rows)
 }
 
-// axisOf spans from shortly before the oldest window until now.
-func axisOf(all []backup.DatabaseTimeline, now time.Time) chart.Axis {
+// axisOf returns a time axis from shortly before the oldest restorable time until now. It is at least a minute long.
+func axisOf(databases []backup.DatabaseTimeline, now time.Time) chart.Axis {
 	from := now.Add(-time.Minute)
-	for _, d := range all {
+	for _, d := range databases {
 		if len(d.Windows) > 0 && d.Windows[0].From.Before(from) {
 			from = d.Windows[0].From
 		}
@@ -172,6 +175,8 @@ func axisOf(all []backup.DatabaseTimeline, now time.Time) chart.Axis {
 	return chart.Axis{From: from.Add(-now.Sub(from) / 50), Until: now}
 }
 
+// newRow returns one database's row of the chart: its restorable time ranges, holes and full backups, and the same as
+// lines of text.
 func newRow(database backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 	zone := now.Location()
 

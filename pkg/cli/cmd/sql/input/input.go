@@ -33,20 +33,21 @@ type Files struct {
 type file struct {
 	open func() (io.ReadCloser, error)
 	// info is nil for a copy of a stream.
-	info fs.FileInfo
-	sums []uint64
+	info        fs.FileInfo
+	blockHashes []uint64
 }
 
-// New returns an empty set of files, which have the named encoding unless their mark says otherwise. The
-// caller closes it.
+// New returns an empty set of files. encoding applies to the files that have no byte order mark. The caller must close
+// the set.
 func New(ctx context.Context, encoding string) *Files {
 	return &Files{ctx: ctx, encoding: encoding, files: map[string]*file{}}
 }
 
-// Open returns a file by its path. A pipe is read to its end at once.
+// Open returns the file at path as a source of script lines that can be read twice. A pipe cannot be read twice, so it
+// is copied at once. After Seal, only files that were opened before are accepted.
 func (f *Files) Open(path string) (sqlcmd.Source, error) {
 	if known := f.files[path]; known != nil {
-		return f.source(path, known), nil
+		return f.newSource(path, known), nil
 	}
 
 	if f.sealed {
@@ -61,7 +62,7 @@ func (f *Files) Open(path string) (sqlcmd.Source, error) {
 	case err != nil:
 		err = fmt.Errorf("read the script: %w", err)
 	case !info.Mode().IsRegular():
-		opened, err = f.copyOf(path, open)
+		opened, err = f.copyStream(path, open)
 	}
 
 	if err != nil {
@@ -70,24 +71,25 @@ func (f *Files) Open(path string) (sqlcmd.Source, error) {
 
 	f.files[path] = opened
 
-	return f.source(path, opened), nil
+	return f.newSource(path, opened), nil
 }
 
-// Keep reads a stream to its end, and returns it as a file.
-func (f *Files) Keep(name string, r io.Reader) (sqlcmd.Source, error) {
-	kept, err := f.copyOf(name, func() (io.ReadCloser, error) { return io.NopCloser(r), nil })
+// Keep copies a stream, such as standard input, and returns the copy as a source of script lines that can be read
+// twice.
+func (f *Files) Keep(name string, stream io.Reader) (sqlcmd.Source, error) {
+	kept, err := f.copyStream(name, func() (io.ReadCloser, error) { return io.NopCloser(stream), nil })
 	if err != nil {
 		return sqlcmd.Source{}, err
 	}
 
-	return f.source(name, kept), nil
+	return f.newSource(name, kept), nil
 }
 
-// Include finds the file of :r as sqlcmd does, from the working directory, or else beside the script that names it.
-// Scripts from Windows have backslashes.
-func (f *Files) Include(name, from string) (sqlcmd.Source, error) {
-	for _, n := range []string{name, strings.ReplaceAll(name, `\`, "/")} {
-		for _, path := range []string{n, filepath.Join(filepath.Dir(from), n)} {
+// Include opens the file that a script includes with ":r name". It looks in the working directory, as sqlcmd does, and
+// then beside the script. It also tries the name with slashes, because scripts from Windows have backslashes.
+func (f *Files) Include(name, scriptPath string) (sqlcmd.Source, error) {
+	for _, spelling := range []string{name, strings.ReplaceAll(name, `\`, "/")} {
+		for _, path := range []string{spelling, filepath.Join(filepath.Dir(scriptPath), spelling)} {
 			if _, err := os.Stat(path); err == nil {
 				return f.Open(filepath.Clean(path))
 			}
@@ -97,12 +99,15 @@ func (f *Files) Include(name, from string) (sqlcmd.Source, error) {
 	return sqlcmd.Source{}, fmt.Errorf("file %s is neither in the working directory nor beside the script", name)
 }
 
-// Seal ends the first reading. It refuses files that have visibly changed since; other changes are found while reading.
+// Seal is called between the check of a script and its run. It forbids opening further files, and returns ErrChanged if
+// a file's size or modification time has changed since it was opened.
 func (f *Files) Seal() error {
 	f.sealed = true
 	for path, file := range f.files {
-		if was := file.info; was != nil {
-			if is, err := os.Stat(path); err != nil || is.Size() != was.Size() || !is.ModTime().Equal(was.ModTime()) {
+		if atOpen := file.info; atOpen != nil {
+			if now, err := os.Stat(path); err != nil ||
+				now.Size() != atOpen.Size() ||
+				!now.ModTime().Equal(atOpen.ModTime()) {
 				return fmt.Errorf("cannot read %s: %w", path, ErrChanged)
 			}
 		}
@@ -118,19 +123,21 @@ func (f *Files) Close() {
 	}
 }
 
-func (f *Files) source(name string, file *file) sqlcmd.Source {
+// newSource returns the lines of a file as a script source. Each iteration opens the file again, and fails if the
+// content differs from an earlier iteration.
+func (f *Files) newSource(name string, file *file) sqlcmd.Source {
 	return sqlcmd.Source{
 		Path: name,
 		Lines: func(yield func(string, error) bool) {
-			r, err := file.open()
+			content, err := file.open()
 			if err != nil {
 				yield("", fmt.Errorf("read the script: %w", err))
 				return
 			}
-			defer r.Close()
+			defer content.Close()
 			textfile.Lines(name, &verifier{
 				ctx:   f.ctx,
-				from:  r,
+				from:  content,
 				file:  file,
 				block: make([]byte, blockSize),
 			}, f.encoding)(yield)
@@ -142,33 +149,37 @@ const blockSize = 64 << 10
 
 var seed = maphash.MakeSeed()
 
-// verifier notes the sum of each block of a file, and delivers a block that it has seen before only with the same sum.
+// verifier records the hash of each block of a file, and fails if a block has another hash at a later reading.
 // The last block is short or empty, so a file that has grown differs too.
 type verifier struct {
-	ctx         context.Context
-	from        io.Reader
-	file        *file
-	block, rest []byte
-	blocks      int
-	err         error
+	ctx           context.Context
+	from          io.Reader
+	file          *file
+	block, unread []byte
+	blockIndex    int
+	err           error
 }
 
+// Read implements io.Reader. It returns the remainder of the current block, and reads and verifies the next block when
+// that is used up.
 func (v *verifier) Read(p []byte) (int, error) {
-	if len(v.rest) == 0 && v.err == nil {
-		v.rest, v.err = v.next()
+	if len(v.unread) == 0 && v.err == nil {
+		v.unread, v.err = v.readVerifiedBlock()
 	}
 
-	if len(v.rest) == 0 {
+	if len(v.unread) == 0 {
 		return 0, v.err
 	}
 
-	n := copy(p, v.rest)
-	v.rest = v.rest[n:]
+	n := copy(p, v.unread)
+	v.unread = v.unread[n:]
 
 	return n, nil
 }
 
-func (v *verifier) next() ([]byte, error) {
+// readVerifiedBlock returns the next block of the file, with io.EOF if it is the last. The first reading of a block
+// records its hash. A later reading returns ErrChanged if the hash differs.
+func (v *verifier) readVerifiedBlock() ([]byte, error) {
 	if err := v.ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -182,16 +193,16 @@ func (v *verifier) next() ([]byte, error) {
 		return nil, err
 	}
 
-	sum := maphash.Bytes(seed, v.block[:n])
-	if v.blocks == len(v.file.sums) {
-		v.file.sums = append(v.file.sums, sum)
+	hash := maphash.Bytes(seed, v.block[:n])
+	if v.blockIndex == len(v.file.blockHashes) {
+		v.file.blockHashes = append(v.file.blockHashes, hash)
 	}
 
-	if v.file.sums[v.blocks] != sum {
+	if v.file.blockHashes[v.blockIndex] != hash {
 		return nil, ErrChanged
 	}
 
-	v.blocks++
+	v.blockIndex++
 
 	return v.block[:n], err
 }

@@ -67,7 +67,7 @@ func TestFiles_DeliverNothingThatWasNotChecked(t *testing.T) {
 func TestKeep_LeavesNoFileBehind(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("TMPDIR", dir)
-	want := strings.Repeat(strings.Repeat("x", 999)+"\n", inMemory/900)
+	want := strings.Repeat(strings.Repeat("x", 999)+"\n", maxBytesInMemory/900)
 	files := New(t.Context(), "")
 	defer files.Close()
 
