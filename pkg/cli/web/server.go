@@ -141,16 +141,7 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request, page Page, ta
 		return
 	}
 
-	// A new feed has no frame yet, so the request waits briefly for the first.
-	if current := pageFeed.currentFrame(); current.renderedAt.IsZero() && current.failure == "" {
-		waitCtx, cancel := context.WithTimeout(r.Context(), firstFrameTimeout)
-		defer cancel()
-
-		select {
-		case <-current.replaced:
-		case <-waitCtx.Done():
-		}
-	}
+	pageFeed.waitForFirstFrame(r.Context())
 
 	if r.URL.Query().Has("ask") {
 		pageFeed.currentFrame().answer.serveAnswer(w, r)
@@ -165,4 +156,17 @@ func (s *Server) servePage(w http.ResponseWriter, r *http.Request, page Page, ta
 
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	_, _ = io.WriteString(w, string(html)) // a write fails only if the tab was closed
+}
+
+// waitForFirstFrame waits until a new feed has rendered its page once, or has failed to, but at most firstFrameTimeout.
+func (f *feed) waitForFirstFrame(ctx context.Context) {
+	if current := f.currentFrame(); current.renderedAt.IsZero() && current.failure == "" {
+		waitCtx, cancel := context.WithTimeout(ctx, firstFrameTimeout)
+		defer cancel()
+
+		select {
+		case <-current.replaced:
+		case <-waitCtx.Done():
+		}
+	}
 }

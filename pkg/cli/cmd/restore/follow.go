@@ -46,12 +46,14 @@ func (r *restore) followRestore(ctx context.Context, database *v1alpha1.SQLServe
 			return f.checkProgress(ctx, database)
 		})
 
+	// If the wait was interrupted or has timed out, the operator continues, so say how to follow or cancel.
 	exitErr, isExitErr := errors.AsType[*exit.Error](err)
 	if isExitErr && r.result.Result == change.ResultRunning && isRestoreInProgress(database) {
 		exitErr.Hint = joinIndented("the restore continues; to follow it, run the same command again",
 			"to cancel it: "+r.cancelCommand(database))
 	}
 
+	// This call has changed nothing if the restore had finished before and no old copy was dropped.
 	if finishedEarlier && r.leftovers.droppedAt.IsZero() && r.result.Result == change.ResultDone {
 		r.result.Result = change.ResultAlreadySo
 	}
@@ -70,6 +72,8 @@ func (f *follower) checkProgress(ctx context.Context, database *v1alpha1.SQLServ
 	}
 
 	f.result.Reason = ready.Reason
+
+	// Until the operator has accepted this restore, the status may describe an earlier one.
 	if !database.RestoreAsked() {
 		f.request.Status = database.Status.Restore
 	}
@@ -147,14 +151,7 @@ func (f *follower) followJoin(
 ) (done bool, err error) {
 	restoreStatus := database.Status.Restore
 	name := backups.Printable(database.DatabaseName())
-	restoredTo, _ := time.Parse(time.RFC3339, restoreStatus.RestoredTo)
-	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s",
-		name, restoreStatus.Replica, f.formatLocalTime(restoredTo))
-	f.progress.Done("%s", f.result.Message)
-
-	for _, text := range restoreStatus.Notes {
-		f.progress.Warn("%s", backups.Printable(text))
-	}
+	f.printRestored(name, restoreStatus)
 
 	if ready.Reason == v1alpha1.ReasonCopyInTheWay {
 		cleared, err := f.dropBlockingCopies(ctx, database)
@@ -188,19 +185,38 @@ func (f *follower) followJoin(
 		return false, nil
 	}
 
+	f.reportSuccess(database, ready)
+
+	return true, nil
+}
+
+// printRestored prints on which replica and to which time the named database was restored, and the operator's notes as
+// warnings.
+func (f *follower) printRestored(name string, restoreStatus *v1alpha1.DatabaseRestoreStatus) {
+	restoredTo, _ := time.Parse(time.RFC3339, restoreStatus.RestoredTo)
+	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s",
+		name, restoreStatus.Replica, f.formatLocalTime(restoredTo))
+	f.progress.Done("%s", f.result.Message)
+
+	for _, text := range restoreStatus.Notes {
+		f.progress.Warn("%s", backups.Printable(text))
+	}
+}
+
+// reportSuccess ends the output of a successful restore. It warns of differences between the database and its spec,
+// records the result, and prints the commands to use next.
+func (f *follower) reportSuccess(database *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
 	for _, text := range database.Status.Differences {
 		f.progress.Warn("%s", text)
 	}
 
-	if !restoreStatus.Beside && ready.Status == metav1.ConditionTrue {
+	if !database.Status.Restore.Beside && ready.Status == metav1.ConditionTrue {
 		f.progress.Done("%s", ready.Message)
 	}
 
 	f.progress.Stop()
 	f.result.Result = change.ResultDone
 	f.printNextSteps(database)
-
-	return true, nil
 }
 
 // printNextSteps prints the commands that query the restored database, and those that keep or drop a copy.
@@ -213,7 +229,7 @@ func (f *follower) printNextSteps(database *v1alpha1.SQLServerDatabase) {
 
 	name := database.DatabaseName()
 	printCommand := func(label, command string) { fmt.Fprintf(f.Streams.Out, "  %-9s %s\n", label, command) }
-	if !restoreStatus.Beside {
+	if !restoreStatus.Beside { // Beside means a copy for inspection, outside the group.
 		printCommand("query it", f.Command("sql", f.Name, "-d", name))
 		return
 	}

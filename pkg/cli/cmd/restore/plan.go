@@ -96,14 +96,7 @@ func (r *restore) describeRestore(
 // restorable time ranges, the backups that are used, and the space and time needed.
 func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan) {
 	now := r.Factory.Clock().Now()
-	if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
-		userPlan.Add("zone",
-			"that is %s on the server, whose zone is %s. If you meant %s on the server's clock, which is %s here, "+
-				"answer no and use --at %s",
-			humanize.Stamp(r.moment.At, inServerZone.Location()), plan.Zone,
-			humanize.Stamp(inServerZone, inServerZone.Location()),
-			humanize.Stamp(inServerZone, now.Location()), backups.Exact(inServerZone))
-	}
+	r.addZoneWarning(userPlan, plan, now.Location())
 
 	if skew := now.Sub(plan.Now).Abs(); skew >= minReportedClockSkew && strings.HasSuffix(r.at, " ago") {
 		userPlan.Add("clock", "this machine's clock and that of %s are %s apart; --at was counted from this machine's",
@@ -126,6 +119,19 @@ func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan)
 	userPlan.Detail("space", "%s on %s, which has %s free",
 		humanize.Size(plan.DatabaseBytes), plan.Replica, humanize.Size(plan.FreeBytes))
 	userPlan.Add("duration", "about %s; this is an estimate", humanize.Seconds(plan.EstimatedSeconds))
+}
+
+// addZoneWarning warns in the plan if --at has no offset, and would mean another moment in the server's time zone than
+// in the user's.
+func (r *restore) addZoneWarning(userPlan *change.Plan, plan backup.RestorePlan, userZone *time.Location) {
+	if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
+		userPlan.Add("zone",
+			"that is %s on the server, whose zone is %s. If you meant %s on the server's clock, which is %s here, "+
+				"answer no and use --at %s",
+			humanize.Stamp(r.moment.At, inServerZone.Location()), plan.Zone,
+			humanize.Stamp(inServerZone, inServerZone.Location()),
+			humanize.Stamp(inServerZone, userZone), backups.Exact(inServerZone))
+	}
 }
 
 // describeTDE warns in the plan that the restored database may be unencrypted, because a restore to a time before TDE
@@ -277,21 +283,7 @@ func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 					obstacle.Remedy, advice.OtherName, advice.OtherName+" with --new-name", 1,
 				)))
 		case backup.ObstacleTime:
-			if obstacle.RenamedTo != "" {
-				remedies = append(remedies, "under its later name: "+r.commandFor(obstacle.RenamedTo, r.moment.At))
-			}
-
-			if !obstacle.Before.IsZero() {
-				remedies = append(remedies, "the nearest earlier moment: "+r.commandAt(obstacle.Before.In(zone)))
-			}
-
-			if !obstacle.After.IsZero() {
-				remedies = append(remedies, "the nearest later moment: "+r.commandAt(obstacle.After.In(zone)))
-			}
-
-			if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
-				remedies = append(remedies, "if you meant the server's zone, "+plan.Zone+": "+r.commandAt(inServerZone))
-			}
+			remedies = append(remedies, r.suggestOtherMoments(obstacle, plan, zone)...)
 
 			lines = append(lines, r.windowLines(plan)...)
 
@@ -306,6 +298,29 @@ func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 	r.result.Reason = string(plan.Obstacles[0].Reason)
 
 	return exit.Errorf(code, joinIndented(remedies...), "%s", joinIndented(append(lines, "nothing was changed")...))
+}
+
+// suggestOtherMoments returns commands to try when the requested moment cannot be restored: with the database's later
+// name, at the nearest restorable moments, or with the time read in the server's zone.
+func (r *restore) suggestOtherMoments(obstacle backup.Obstacle, plan backup.RestorePlan, zone *time.Location) []string {
+	var remedies []string
+	if obstacle.RenamedTo != "" {
+		remedies = append(remedies, "under its later name: "+r.commandFor(obstacle.RenamedTo, r.moment.At))
+	}
+
+	if !obstacle.Before.IsZero() {
+		remedies = append(remedies, "the nearest earlier moment: "+r.commandAt(obstacle.Before.In(zone)))
+	}
+
+	if !obstacle.After.IsZero() {
+		remedies = append(remedies, "the nearest later moment: "+r.commandAt(obstacle.After.In(zone)))
+	}
+
+	if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
+		remedies = append(remedies, "if you meant the server's zone, "+plan.Zone+": "+r.commandAt(inServerZone))
+	}
+
+	return remedies
 }
 
 // joinIndented joins lines so that each stands below the first one of an error or a hint.

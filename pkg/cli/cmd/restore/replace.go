@@ -206,8 +206,22 @@ func (r *restore) sendReplaceRequest(
 		},
 	}
 
+	if err := r.writeRequestAnnotation(ctx, database, replaceRequest); err != nil {
+		return err
+	}
+
+	return r.followReplacement(ctx, database, id)
+}
+
+// writeRequestAnnotation writes the request for a replacement into the SQLServerDatabase, and tries again after a write
+// conflict. It fails if another replacement is pending.
+func (r *restore) writeRequestAnnotation(
+	ctx context.Context,
+	database *v1alpha1.SQLServerDatabase,
+	replaceRequest v1alpha1.Request,
+) error {
 	progress := r.StartProgress(&change.Result{})
-	err = change.FollowObject(ctx, &r.Call, progress, database,
+	err := change.FollowObject(ctx, &r.Call, progress, database,
 		func(current *v1alpha1.SQLServerDatabase) (bool, error) {
 			if other, pending := pendingReplacement(current); pending {
 				return false, exit.Errorf(exit.Conflict, "",
@@ -218,19 +232,16 @@ func (r *restore) sendReplaceRequest(
 			metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationRequest, replaceRequest.String())
 			metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationTypedAt, r.at)
 
-			if err := r.PatchObject(ctx, next, current); exit.Of(err) != exit.Conflict {
-				return err == nil, err
+			err := r.PatchObject(ctx, next, current)
+			if exit.Of(err) == exit.Conflict {
+				return false, nil // the operator has changed the object meanwhile
 			}
 
-			return false, nil // the operator has written the status
+			return err == nil, err
 		})
 	progress.Stop()
 
-	if err != nil {
-		return err
-	}
-
-	return r.followReplacement(ctx, database, id)
+	return err
 }
 
 // createObjectForLiveDatabase creates a SQLServerDatabase that declares the live database as it is: one
@@ -269,22 +280,13 @@ func (r *restore) followReplacement(ctx context.Context, database *v1alpha1.SQLS
 	err := change.FollowObject(ctx, &r.Call, progress, database,
 		func(current *v1alpha1.SQLServerDatabase) (bool, error) {
 			last := current.Status.LastRequest
-			ready := change.ReadyOf(current)
 			switch {
 			case last == nil || last.ID != id:
 				progress.Step("waiting for the operator to start the replacement")
 			case last.Result != v1alpha1.RequestRunning:
 				return true, r.reportReplacement(progress, current, last)
-			case current.Status.ProgressPercent > 0:
-				if r.shouldPrintStep(current.Status.Step, current.Status.ProgressPercent) {
-					progress.Step(
-						"%s (%d %%)", r.addClusterFlags(current.Status.Step), current.Status.ProgressPercent/10*10,
-					)
-				}
-			case current.Status.Step != "":
-				progress.Step("%s", r.addClusterFlags(current.Status.Step))
-			case ready != nil:
-				progress.Step("%s", ready.Message)
+			default:
+				r.showReplacementStep(progress, current)
 			}
 
 			if !r.Wait {
@@ -293,12 +295,32 @@ func (r *restore) followReplacement(ctx context.Context, database *v1alpha1.SQLS
 
 			return !r.Wait, nil
 		})
+
+	// If the wait was interrupted or has timed out, the operator continues, so say how to follow or cancel.
 	if exitErr, isExitErr := errors.AsType[*exit.Error](err); isExitErr && r.result.Result == change.ResultRunning {
 		exitErr.Hint = joinIndented("the replacement continues; to follow it, run the same command again",
 			"to cancel it before its swap: "+r.cancelReplacementCommand(database))
 	}
 
 	return err
+}
+
+// showReplacementStep prints the current step of a running replacement, with its percentage rounded down to tens.
+// Without a step, it prints the message of the condition Ready.
+func (r *restore) showReplacementStep(progress *change.Progress, current *v1alpha1.SQLServerDatabase) {
+	ready := change.ReadyOf(current)
+	switch {
+	case current.Status.ProgressPercent > 0:
+		if r.shouldPrintStep(current.Status.Step, current.Status.ProgressPercent) {
+			progress.Step(
+				"%s (%d %%)", r.addClusterFlags(current.Status.Step), current.Status.ProgressPercent/10*10,
+			)
+		}
+	case current.Status.Step != "":
+		progress.Step("%s", r.addClusterFlags(current.Status.Step))
+	case ready != nil:
+		progress.Step("%s", ready.Message)
+	}
 }
 
 // reportReplacement records and prints the outcome of a replacement that has ended. It returns an error unless the
@@ -309,8 +331,8 @@ func (r *restore) reportReplacement(
 	last *v1alpha1.LastRequestStatus,
 ) error {
 	r.result.Reason = last.Reason
-
 	r.result.Message = last.Message
+
 	replacement := database.Status.Replacement
 	switch {
 	case last.Result == v1alpha1.RequestFailed:
@@ -333,6 +355,14 @@ func (r *restore) reportReplacement(
 
 	progress.Stop()
 
+	r.printCommandsForOldDatabase(replacement)
+
+	return nil
+}
+
+// printCommandsForOldDatabase prints the commands that query and drop the old database, which a replacement keeps under
+// another name.
+func (r *restore) printCommandsForOldDatabase(replacement *v1alpha1.DatabaseReplacementStatus) {
 	if r.Output.Text() && replacement.KeptAs != "" {
 		serverArgs := []string{r.Name}
 		if r.Group != nil {
@@ -344,6 +374,4 @@ func (r *restore) reportReplacement(
 		fmt.Fprintf(r.Streams.Out, "  drop the old one   %s\n",
 			r.Command("sql", append(serverArgs, "-Q", "DROP DATABASE "+tsql.Ident(replacement.KeptAs))...))
 	}
-
-	return nil
 }

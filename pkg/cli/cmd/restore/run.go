@@ -313,11 +313,18 @@ func (r *restore) requestPlanFromPrimary(ctx context.Context, restoredName strin
 		err = cluster.ErrOldManager // it has ignored the name of the backup
 	}
 
+	if err == nil || ctx.Err() != nil {
+		return plan, ctx.Err()
+	}
+
+	return plan, r.explainPlanFailure(pod, err)
+}
+
+// explainPlanFailure adds an exit code and a hint to the error of a request for a restore plan.
+func (r *restore) explainPlanFailure(pod string, err error) error {
 	code := exit.Unexpected
 	hint := r.Command("status", r.Name)
 	switch {
-	case err == nil || ctx.Err() != nil:
-		return plan, ctx.Err()
 	case errors.Is(err, cluster.ErrManagersForbidden):
 		code = exit.Forbidden
 		hint = "ask an administrator for get on pods/proxy in namespace " + r.Namespace
@@ -326,7 +333,7 @@ func (r *restore) requestPlanFromPrimary(ctx context.Context, restoredName strin
 		hint = "to update it: " + r.Command("restart", r.Name)
 	}
 
-	return plan, exit.With(code, hint, fmt.Errorf("cannot plan the restore on %s: %w", pod, err))
+	return exit.With(code, hint, fmt.Errorf("cannot plan the restore on %s: %w", pod, err))
 }
 
 // startRestore shows the plan, asks for confirmation, writes the SQLServerDatabase and follows its restore.
@@ -350,22 +357,16 @@ func (r *restore) startRestore(ctx context.Context, name string, plan backup.Res
 	r.request.Object = desired.Name
 	r.request.Spec = desired.Spec
 
-	userPlan := r.describeRestore(plan, desired, existing != nil)
-	if len(plan.Leftovers) > 0 && desired.Spec.JoinMode != v1alpha1.JoinManual {
-		r.planLeftovers(ctx, userPlan, name, plan.Leftovers)
-	}
-
-	if existing != nil {
-		if err := r.PlanSpec(userPlan, existing, desired); err != nil {
-			return err
-		}
+	userPlan, err := r.buildUserPlan(ctx, name, plan, existing, desired)
+	if err != nil {
+		return err
 	}
 
 	if err := r.refuseAmbiguousTime(plan); err != nil {
 		return err
 	}
 
-	applied, err := r.Apply(r.result, userPlan, "", func() error {
+	write := func() error {
 		if !r.Dry() {
 			r.result.Plan = userPlan.Lines
 		} else if existing != nil && existing.Spec.RestoreFrom != nil {
@@ -373,12 +374,34 @@ func (r *restore) startRestore(ctx context.Context, name string, plan backup.Res
 		}
 
 		return r.writeObject(ctx, existing, desired)
-	})
-	if !applied {
+	}
+	if applied, err := r.Apply(r.result, userPlan, "", write); !applied {
 		return err
 	}
 
 	return r.followRestore(ctx, desired)
+}
+
+// buildUserPlan returns the plan that the user confirms: the restore, the old copies on the secondaries if the database
+// is to join the group, and the change to the existing SQLServerDatabase, which may be nil.
+func (r *restore) buildUserPlan(
+	ctx context.Context,
+	name string,
+	plan backup.RestorePlan,
+	existing, desired *v1alpha1.SQLServerDatabase,
+) (*change.Plan, error) {
+	userPlan := r.describeRestore(plan, desired, existing != nil)
+	if len(plan.Leftovers) > 0 && desired.Spec.JoinMode != v1alpha1.JoinManual {
+		r.planLeftovers(ctx, userPlan, name, plan.Leftovers)
+	}
+
+	if existing != nil {
+		if err := r.PlanSpec(userPlan, existing, desired); err != nil {
+			return nil, err
+		}
+	}
+
+	return userPlan, nil
 }
 
 // refuseBusyObject returns an error if the SQLServerDatabase, which may be nil, cannot take another restore now.
@@ -393,7 +416,8 @@ func (r *restore) refuseBusyObject(database *v1alpha1.SQLServerDatabase) error {
 		return exit.Errorf(exit.Conflict, "use another --new-name, or wait for it",
 			"cannot restore to %s: its object %s has an import that has not ended",
 			database.DatabaseName(), database.Name)
-	// Without restoreFrom, an object that has never had a database would create an empty database.
+	// A restore that has not begun counts too, if there is no database yet. Another restore would remove restoreFrom
+	// first, and the operator would then create an empty database.
 	case isRestoreInProgress(database),
 		database.Spec.RestoreFrom != nil && database.Status.Restore == nil && !database.Status.Found:
 		return exit.Errorf(exit.Conflict, "use another --new-name, or cancel that one: "+r.cancelCommand(database),
@@ -464,6 +488,13 @@ func (r *restore) writeObject(ctx context.Context, existing, desired *v1alpha1.S
 		return r.PatchObject(ctx, desired, existing)
 	}
 
+	return r.updateExistingObject(ctx, existing, desired)
+}
+
+// updateExistingObject writes this call's restore into an existing SQLServerDatabase, and overwrites *desired with what
+// it has written. spec.restoreFrom is immutable, so an earlier value is removed first, and the new one is set only
+// after the operator has closed the earlier restore.
+func (r *restore) updateExistingObject(ctx context.Context, existing, desired *v1alpha1.SQLServerDatabase) error {
 	progress := r.StartProgress(&change.Result{})
 	defer progress.Stop()
 
@@ -486,7 +517,7 @@ func (r *restore) writeObject(ctx context.Context, existing, desired *v1alpha1.S
 			}
 
 			if err = r.PatchObject(ctx, next, current); exit.Of(err) == exit.Conflict {
-				return false, nil // the operator has written the status
+				return false, nil // the operator has changed the object meanwhile, so try again
 			}
 
 			*desired = *next

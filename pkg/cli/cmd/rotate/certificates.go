@@ -146,6 +146,17 @@ func planEndpoints(plan *change.Plan, group *v1alpha1.SQLServerAvailabilityGroup
 
 	plan.Add("order", "%s: one reconnect each", strings.Join(order, ", "))
 
+	planReconnectDowntime(plan, group)
+
+	if group.Status.Phase != v1alpha1.PhaseHealthy {
+		plan.Add("start", "when every replica follows the primary; the group is %s now",
+			cmp.Or(group.Status.Phase, v1alpha1.PhasePending))
+	}
+}
+
+// planReconnectDowntime adds to the plan how commits and failover are affected while the replicas reconnect, one at a
+// time, with their new certificates.
+func planReconnectDowntime(plan *change.Plan, group *v1alpha1.SQLServerAvailabilityGroup) {
 	synchronousCount := 0
 	for _, replica := range group.Replicas() {
 		if cmp.Or(replica.AvailabilityMode, v1alpha1.SynchronousCommit) == v1alpha1.SynchronousCommit {
@@ -171,11 +182,6 @@ func planEndpoints(plan *change.Plan, group *v1alpha1.SQLServerAvailabilityGroup
 		if synchronousCount == 2 {
 			plan.Add("failover", "not possible for some seconds while the only synchronous secondary reconnects")
 		}
-	}
-
-	if group.Status.Phase != v1alpha1.PhaseHealthy {
-		plan.Add("start", "when every replica follows the primary; the group is %s now",
-			cmp.Or(group.Status.Phase, v1alpha1.PhasePending))
 	}
 }
 

@@ -58,6 +58,29 @@ func (o *options) rotateEncryption(ctx context.Context, result *change.Result) e
 		return err
 	}
 
+	plan := o.planEncryptionRotation(oldCertificate)
+
+	result.Plan = plan.Lines
+
+	result.Target = oldCertificate
+	write := func() error {
+		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, oldCertificate)
+	}
+
+	dryRunText := v1alpha1.AnnotationReplaceCertificate + ": " + oldCertificate
+	if applied, err := o.Apply(result, plan, dryRunText, write); !applied {
+		return err
+	}
+
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("asked for a successor of the certificate 0x%s", oldCertificate)
+
+	return backups.FollowEncryption(ctx, &o.Call, progress, result, oldCertificate, messageBefore)
+}
+
+// planEncryptionRotation returns the plan that the user confirms before the certificate for encryption is replaced.
+func (o *options) planEncryptionRotation(oldCertificate string) *change.Plan {
 	plan := &change.Plan{
 		Title: fmt.Sprintf("Replace the certificate for encryption of %s/%s", o.Namespace, o.Name),
 		Level: change.Reversible,
@@ -69,23 +92,8 @@ func (o *options) rotateEncryption(ctx context.Context, result *change.Result) e
 		oldCertificate)
 	plan.Add("backups", "with a backup store, each database that used the old certificate gets a full backup")
 	plan.Add("downtime", "none; no pod restarts")
-	result.Plan = plan.Lines
 
-	result.Target = oldCertificate
-	write := func() error {
-		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, oldCertificate)
-	}
-	if applied, err := o.Apply(
-		result, plan, v1alpha1.AnnotationReplaceCertificate+": "+oldCertificate, write,
-	); !applied {
-		return err
-	}
-
-	progress := o.StartProgress(result)
-	defer progress.Stop()
-	progress.Done("asked for a successor of the certificate 0x%s", oldCertificate)
-
-	return backups.FollowEncryption(ctx, &o.Call, progress, result, oldCertificate, messageBefore)
+	return plan
 }
 
 // checkCanRotateEncryption returns an error if the certificate in use cannot be replaced now. certificate is its
@@ -108,6 +116,7 @@ func (o *options) checkCanRotateEncryption(certificate string) error {
 		return refuse("put a new certificate into Secret "+spec.EncryptionSecret()+": the operator then changes to it",
 			"spec.encryption.certificateSecretRef names your own")
 	case condition.Type == "" && o.Status().ObservedGeneration >= o.Meta().Generation:
+		// The operator has processed the spec without setting the condition, so it is too old to encrypt.
 		return backups.CannotEncrypt(o.Factory.Program())
 	case certificate == "":
 		return refuse(watchHint,

@@ -20,17 +20,26 @@ func whyScalingPending(group *v1alpha1.SQLServerAvailabilityGroup, isRemoval boo
 	operatorIsScaling := rollingChange.Status == metav1.ConditionTrue &&
 		(rollingChange.Reason == v1alpha1.ReasonScalingInProgress ||
 			rollingChange.Reason == v1alpha1.ReasonScalingWaits)
+
 	names := group.ReplicaNames()
+	hasLeavingReplicas := len(names) > len(group.Spec.Replicas) // the spec no longer lists them
+
 	switch {
-	case len(names) > len(group.Spec.Replicas) && !operatorIsScaling:
+	case hasLeavingReplicas && !operatorIsScaling:
 		return "waiting for the operator to remove " + names[len(names)-1]
-	case operatorIsScaling && (isRemoval || len(names) > len(group.Spec.Replicas)):
+	case operatorIsScaling && (isRemoval || hasLeavingReplicas):
 		return rollingChange.Message
 	case isRemoval:
 		return ""
 	}
 
-	for _, name := range names {
+	return whyNotAllCaughtUp(group)
+}
+
+// whyNotAllCaughtUp describes what the first replica that has not caught up is waiting for. It returns "" if all have
+// caught up.
+func whyNotAllCaughtUp(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	for _, name := range group.ReplicaNames() {
 		replica := change.StatusOf(group, name)
 		switch {
 		case isCaughtUp(replica):

@@ -109,7 +109,8 @@ func (o *Options) planRemoval(ctx context.Context) *change.Plan {
 
 	isLeaving := func(name string) bool { return slices.Contains(leaving, name) }
 	if primary := group.Status.PrimaryReplica; isLeaving(primary) {
-		o.AddOutage(ctx, plan, slices.DeleteFunc(change.EffectOfRemoving(group, primary).Successors, isLeaving)...)
+		stayingSuccessors := slices.DeleteFunc(change.EffectOfRemoving(group, primary).Successors, isLeaving)
+		o.AddOutage(ctx, plan, stayingSuccessors...)
 	}
 
 	o.losesFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(plan, "removal")
@@ -213,7 +214,7 @@ func failsOverAutomatically(r v1alpha1.AGReplicaSpec) bool {
 }
 
 // addRedundancy adds to the plan how a removal weakens failover, the quorum and writes. If no replica is left that can
-// take over without data loss, the user must confirm by typing the group's name.
+// take over without data loss, it raises the plan's level, so that the user must type the group's name.
 func (o *Options) addRedundancy(plan *change.Plan) {
 	group := o.Group
 	before := group.Replicas()
@@ -246,11 +247,17 @@ func (o *Options) addRedundancy(plan *change.Plan) {
 		plan.Add("quorum", "2 of 2 voters: configuration changes need both")
 	}
 
+	if !synchronousUnchanged {
+		addEffectOnWrites(plan, group, synchronousAfter)
+	}
+}
+
+// addEffectOnWrites warns in the plan if, with only synchronousAfter synchronous replicas left, commits wait for no
+// secondary, or need every secondary.
+func addEffectOnWrites(plan *change.Plan, group *v1alpha1.SQLServerAvailabilityGroup, synchronousAfter int) {
 	durabilityRequired := group.Spec.Durability == v1alpha1.DurabilityRequired
 	requiredSecondaries := group.Spec.RequiredSynchronizedSecondariesToCommit
 	switch {
-	case synchronousUnchanged:
-		// Commits wait for the same replicas as before.
 	case requiredSecondaries == nil && durabilityRequired && synchronousAfter == 1:
 		plan.Add("writes", "commits no longer wait for a secondary, although durability is Required")
 	case requiredSecondaries == nil && durabilityRequired && synchronousAfter == 2,

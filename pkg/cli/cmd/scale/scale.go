@@ -103,20 +103,32 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		// The spec has this number, and the group has it too or is being reduced to it.
 		return o.reportAlreadyScaled(ctx, result)
 	case o.Replicas > currentCount:
-		plan := o.planAddition()
-		if err := o.addQuotaWarning(ctx, plan); err != nil {
-			return err
-		}
-
-		return o.confirmAndApply(ctx, result, plan, map[string]any{
-			"replicas": o.Replicas,
-			"added":    o.addedReplicas(group),
-		})
+		return o.addReplicas(ctx, result)
 	case o.Replicas == currentCount:
 		// The spec lists fewer replicas than the group still has, and the user wants to keep them.
 		return o.confirmAndApply(ctx, result, o.planKeepingReplicas(), map[string]any{"replicas": o.Replicas})
 	}
 
+	return o.removeReplicas(ctx, result)
+}
+
+// addReplicas shows the plan for the new replicas, with a warning if a quota has no room for them. It then asks for
+// confirmation, changes the spec and follows the scaling.
+func (o *Options) addReplicas(ctx context.Context, result *change.Result) error {
+	plan := o.planAddition()
+	if err := o.addQuotaWarning(ctx, plan); err != nil {
+		return err
+	}
+
+	return o.confirmAndApply(ctx, result, plan, map[string]any{
+		"replicas": o.Replicas,
+		"added":    o.addedReplicas(o.Group),
+	})
+}
+
+// removeReplicas checks that the removal is possible and does not conflict with another change in progress. It then
+// asks for confirmation, changes the spec and follows the removal.
+func (o *Options) removeReplicas(ctx context.Context, result *change.Result) error {
 	if err := o.checkRemoval(ctx); err != nil {
 		return err
 	}
@@ -178,6 +190,7 @@ func (o *Options) confirmAndApply(
 	plan *change.Plan,
 	request map[string]any,
 ) error {
+	// This edit of a copy only serves the plan, so its consent names no user.
 	desired := o.Group.DeepCopy()
 	if err := o.editSpec(desired, ""); err != nil {
 		return err
@@ -198,6 +211,7 @@ func (o *Options) confirmAndApply(
 	}
 
 	applied, err := o.Apply(result, plan, dryRunText, func() error {
+		// Only a removal records who has consented.
 		user := ""
 		if o.Replicas < len(before.Replicas()) {
 			user = o.WhoAmI(ctx)
@@ -270,7 +284,8 @@ func (o *Options) reportAlreadyScaled(ctx context.Context, result *change.Result
 
 	fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Streams.Mark(iostreams.MarkOK), result.Message)
 
-	if o.Dry() || whyScalingPending(o.Group, false) == "" {
+	const isRemoval = false // this also waits for every replica to catch up
+	if o.Dry() || whyScalingPending(o.Group, isRemoval) == "" {
 		return nil
 	}
 

@@ -139,7 +139,7 @@ func (o *Options) readAndRunLines(ctx context.Context, editor lineReader, conn m
 
 		line, err := editor.Prompt(prompt)
 		switch {
-		case errors.Is(err, liner.ErrPromptAborted):
+		case errors.Is(err, liner.ErrPromptAborted): // Ctrl-C discards the batch.
 			batch = nil
 			continue
 		case errors.Is(err, io.EOF):
@@ -155,8 +155,7 @@ func (o *Options) readAndRunLines(ctx context.Context, editor lineReader, conn m
 		}
 
 		// Within a string or a comment, a line that looks like a command is plain text.
-		state := stateAfter(batch)
-		if state.InCode() {
+		if stateAfter(batch).InCode() {
 			handled, quit := o.runClientCommand(ctx, conn, trimmed, &batch)
 			if quit {
 				return nil
@@ -167,31 +166,43 @@ func (o *Options) readAndRunLines(ctx context.Context, editor lineReader, conn m
 			}
 		}
 
-		comments, count, err := state.ParseGoLine(line)
-		if err != nil {
-			o.printError(err)
-			continue
-		}
-
-		isGoLine := count > 0
-		if isGoLine && comments != "" {
-			batch = append(batch, comments)
-		}
-
-		if count == 0 {
-			batch = append(batch, line)
-			if !endsWithCompleteStatement(batch) {
-				continue
-			}
-
-			count = 1
-		}
-
-		o.runTypedBatch(ctx, conn, strings.Join(batch, "\n"), count)
-		batch = nil
+		batch = o.addLineAndRunIfComplete(ctx, conn, batch, line)
 	}
 
 	return o.connectionLost
+}
+
+// addLineAndRunIfComplete adds a typed line to the batch. It runs the batch if the line is GO, or ends a complete
+// statement with a semicolon. It returns the lines that still wait to be run.
+func (o *Options) addLineAndRunIfComplete(
+	ctx context.Context,
+	conn mssql.Streamer,
+	batch []string,
+	line string,
+) []string {
+	comments, count, err := stateAfter(batch).ParseGoLine(line)
+	if err != nil {
+		o.printError(err)
+		return batch
+	}
+
+	isGoLine := count > 0
+	if isGoLine && comments != "" {
+		batch = append(batch, comments)
+	}
+
+	if !isGoLine {
+		batch = append(batch, line)
+		if !endsWithCompleteStatement(batch) {
+			return batch
+		}
+
+		count = 1
+	}
+
+	o.runTypedBatch(ctx, conn, strings.Join(batch, "\n"), count)
+
+	return nil
 }
 
 // endsWithCompleteStatement reports whether the last line of a batch ends with a semicolon that is outside strings,
@@ -243,10 +254,12 @@ func (o *Options) runClientCommand(
 	batch *[]string,
 ) (handled, quit bool) {
 	word := strings.ToLower(line)
+	isQuitCommand := word == ":q" || word == ":quit" || word == ":exit"
+	// Within a batch, a word without a colon may be part of the T-SQL.
+	isQuitWord := len(*batch) == 0 && slices.Contains([]string{"exit", "quit", "exit;", "quit;"}, word)
+
 	switch {
-	case word == ":q" || word == ":quit" || word == ":exit":
-		return true, true
-	case len(*batch) == 0 && slices.Contains([]string{"exit", "quit", "exit;", "quit;"}, word):
+	case isQuitCommand || isQuitWord:
 		return true, true
 	case word == ":help" || word == ":h" || word == ":?":
 		fmt.Fprint(o.Streams.ErrOut, interactiveHelp)
@@ -305,8 +318,8 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	}
 }
 
-// runInteractiveBatch sends a batch as often as its GO says, and prints the results and the error. Ctrl-C cancels only
-// this batch. A lost connection is not printed, but stored in o.connectionLost, which ends the session.
+// runInteractiveBatch sends a batch as often as its GO says, and prints the results and any error. Ctrl-C cancels only
+// this batch, and not the session.
 func (o *Options) runInteractiveBatch(
 	ctx context.Context,
 	conn mssql.Streamer,
@@ -327,10 +340,18 @@ func (o *Options) runInteractiveBatch(
 	}
 
 	err = errors.Join(err, results.Close())
+	if err != nil {
+		o.reportBatchFailure(err, places)
+	}
 
+	return err
+}
+
+// reportBatchFailure tells the user of an interactive session why a batch has failed. A lost connection is not printed,
+// but stored in o.connectionLost, which ends the session.
+func (o *Options) reportBatchFailure(err error, places sqlcmd.Places) {
 	var lost *connectionLostError
 	switch {
-	case err == nil:
 	case errors.As(err, &lost):
 		o.connectionLost = err
 	case exit.Of(err) == exit.Interrupted:
@@ -342,8 +363,6 @@ func (o *Options) runInteractiveBatch(
 			fmt.Fprintf(o.Streams.ErrOut, "hint:  %s explain %s\n", o.program, number)
 		}
 	}
-
-	return err
 }
 
 func (o *Options) printError(err error) {

@@ -191,17 +191,7 @@ func (j *jsonWriter) Columns(columns []mssql.Column) error {
 	j.columns = columns
 	j.names = uniqueColumnNames(columns)
 
-	type column struct {
-		Name string `json:"name"`
-		Type string `json:"type"`
-	}
-
-	header := make([]column, 0, len(columns))
-	for i, c := range columns {
-		header = append(header, column{Name: j.names[i], Type: strings.ToLower(c.Type)})
-	}
-
-	encoded, err := json.Marshal(header)
+	encoded, err := encodeColumnList(j.names, columns)
 	if err != nil {
 		return err
 	}
@@ -210,6 +200,22 @@ func (j *jsonWriter) Columns(columns []mssql.Column) error {
 	_, err = fmt.Fprintf(j.out, `{"columns":%s,"rows":[`, encoded)
 
 	return err
+}
+
+// encodeColumnList returns a JSON array with the name and the SQL type of each column. names has the unique name of
+// each.
+func encodeColumnList(names []string, columns []mssql.Column) ([]byte, error) {
+	type column struct {
+		Name string `json:"name"`
+		Type string `json:"type"`
+	}
+
+	header := make([]column, 0, len(columns))
+	for i, c := range columns {
+		header = append(header, column{Name: names[i], Type: strings.ToLower(c.Type)})
+	}
+
+	return json.Marshal(header)
 }
 
 // uniqueColumnNames returns a distinct JSON key for each column. A column without a name is named after its position,

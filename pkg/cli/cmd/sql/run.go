@@ -56,11 +56,7 @@ func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, checked *s
 	// The error of a batch already names its place. After any other error, the user must learn how far the script ran.
 	stoppedBetweenBatches := err != nil && sendErr == nil
 	if stoppedBetweenBatches {
-		if ctx.Err() != nil {
-			err = exit.Errorf(exit.Interrupted, "", "interrupted; %s", checked.describeProgress())
-		} else {
-			err = exit.With(exit.Unexpected, checked.describeProgress(), err)
-		}
+		err = checked.explainStop(ctx, err)
 	}
 
 	if closeErr := results.Close(); closeErr != nil && err == nil {
@@ -72,6 +68,16 @@ func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, checked *s
 	}
 
 	return err
+}
+
+// explainStop returns the error for a script that was interrupted, or has failed, between two batches. The error says
+// how far the script has run.
+func (s *script) explainStop(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return exit.Errorf(exit.Interrupted, "", "interrupted; %s", s.describeProgress())
+	}
+
+	return exit.With(exit.Unexpected, s.describeProgress(), err)
 }
 
 // describeProgress says where a script that stopped between two batches can be resumed.
@@ -114,13 +120,13 @@ func (o *Options) sendBatch(
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return exit.With(exit.Timeout, "the batch may have been executed; use a longer --timeout",
 			fmt.Errorf("%w%s", err, inBatchSuffix(places)))
-	case err != nil && mssql.AsError(err).Kind == ag.ErrTimeout:
+	case err != nil && mssql.AsError(err).Kind == ag.ErrTimeout: // The server has stopped responding.
 		return exit.With(exit.Unexpected, "check what the batch has changed before you run it again",
 			&connectionLostError{cause: err, at: places.First()})
 	case watcher.stopNotice != nil:
 		return exit.Errorf(exit.Unexpected, "", "the script stopped itself with Msg %d, State %d%s",
 			watcher.stopNotice.Number, stopState, watcher.describePlace(*watcher.stopNotice))
-	case err != nil && mssql.AsError(err).Kind == ag.ErrMsg:
+	case err != nil && mssql.AsError(err).Kind == ag.ErrMsg: // The server has rejected the batch.
 		return exit.With(exit.Unexpected, o.outsideOnlyHint(batch.Text), &batchError{
 			number: mssql.AsError(err).Number,
 			place:  watcher.describePlace(watcher.lastError),
@@ -192,7 +198,7 @@ func (w *batchWatcher) Notice(notice mssql.Notice) error {
 	if notice.Class > maxInfoSeverity {
 		w.lastError = notice
 		if place := w.describePlace(notice); place != "" {
-			notice.Text += " (" + place[1:] + ")"
+			notice.Text += " (" + strings.TrimPrefix(place, " ") + ")"
 		}
 	}
 

@@ -71,6 +71,12 @@ func (o *Options) openSources(s *script) error {
 		s.sources = append(s.sources, sqlcmd.Text(name, text))
 	}
 
+	return o.openInputFiles(s)
+}
+
+// openInputFiles adds the input files to the sources of the script. The path "-" means standard input, which can be
+// read only once.
+func (o *Options) openInputFiles(s *script) error {
 	paths := o.inputPaths()
 	for i, path := range paths {
 		var source sqlcmd.Source

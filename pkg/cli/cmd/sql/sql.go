@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -285,8 +286,8 @@ func portOrDefault(p int32) int32 {
 	return p
 }
 
-// openConnection opens a tunnel to the server and logs in. It returns the connection, the name of the pod, and a
-// function that closes the connection and the tunnel.
+// openConnection finds the server and the password, and logs in. It returns the connection, the name of the pod, and a
+// function that closes the connection.
 func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(), error) {
 	kube, err := o.Factory.Client()
 	if err != nil {
@@ -313,12 +314,29 @@ func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(
 		return nil, "", nil, err
 	}
 
+	conn, closeAll, err := o.dialThroughTunnel(ctx, config, namespace, server, password)
+	if err != nil {
+		return nil, "", nil, err
+	}
+
+	return conn, server.pod, closeAll, nil
+}
+
+// dialThroughTunnel opens a tunnel to the server's pod through the API server, and logs in within loginTimeout. It
+// returns the connection, and a function that closes both the connection and the tunnel.
+func (o *Options) dialThroughTunnel(
+	ctx context.Context,
+	config *rest.Config,
+	namespace string,
+	server target,
+	password string,
+) (mssql.Conn, func(), error) {
 	dialCtx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 
 	tunnel, err := cluster.OpenTunnel(dialCtx, config, namespace, server.pod, server.port)
 	if err != nil {
-		return nil, "", nil, err
+		return nil, nil, err
 	}
 
 	// The tunnel ends on the pod's own loopback and is authenticated by the API server
@@ -335,13 +353,13 @@ func (o *Options) openConnection(ctx context.Context) (mssql.Conn, string, func(
 	if err != nil {
 		tunnel.Close()
 
-		return nil, "", nil, exit.With(
+		return nil, nil, exit.With(
 			exit.Of(err), o.loginFailureHint(server.saSecret, err),
 			fmt.Errorf("log in to %s as %s: %w", server.pod, o.Login, err),
 		)
 	}
 
-	return conn, server.pod, func() {
+	return conn, func() {
 		_ = conn.Close() // the session ends with its tunnel in any case
 		tunnel.Close()
 	}, nil

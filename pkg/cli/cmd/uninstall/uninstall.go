@@ -109,6 +109,17 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
+	return o.removeOperator(ctx, kube, targets, resources.servers)
+}
+
+// removeOperator deletes the operator's objects, waits up to goneTimeout until they are gone, and names the servers
+// that keep running.
+func (o *Options) removeOperator(
+	ctx context.Context,
+	kube client.Client,
+	targets []*unstructured.Unstructured,
+	servers []string,
+) error {
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer progress.Stop()
 	progress.Step("removing the operator")
@@ -128,7 +139,7 @@ func (o *Options) Run(ctx context.Context) error {
 			manifests.Describe(remaining))
 	}
 
-	progress.Done("operator removed; %s", describeKeptServers(resources.servers))
+	progress.Done("operator removed; %s", describeKeptServers(servers))
 
 	return nil
 }
@@ -147,20 +158,7 @@ func (o *Options) findObjectsToRemove(ctx context.Context, kube client.Client) (
 			"the operator in namespace %s is managed by %s", o.Namespace, installed.Owner)
 	}
 
-	renderOptions := manifests.Default()
-	if installed != nil && installed.Settings != nil {
-		renderOptions = installed.Settings.Options
-		renderOptions.Patches = nil // Only the names and namespaces of the objects matter here.
-	} else if installed != nil {
-		renderOptions.WatchNamespaces = installed.WatchNamespaces()
-	}
-
-	renderOptions.Namespace = o.Namespace
-	if len(o.WatchNamespaces) > 0 {
-		renderOptions.WatchNamespaces = o.WatchNamespaces
-	}
-
-	objects, err := manifests.Render(renderOptions)
+	objects, err := o.renderInstalledObjects(installed)
 	if err != nil {
 		return nil, err
 	}
@@ -185,6 +183,25 @@ func (o *Options) findObjectsToRemove(ctx context.Context, kube client.Client) (
 	}
 
 	return append(leftovers, o.orderForRemoval(objects)...), nil
+}
+
+// renderInstalledObjects renders the operator's manifests with the options of the installation, to learn the names of
+// its objects. It uses the default options if installed is nil.
+func (o *Options) renderInstalledObjects(installed *installation.Installation) ([]*unstructured.Unstructured, error) {
+	renderOptions := manifests.Default()
+	if installed != nil && installed.Settings != nil {
+		renderOptions = installed.Settings.Options
+		renderOptions.Patches = nil // Only the names and namespaces of the objects matter here.
+	} else if installed != nil {
+		renderOptions.WatchNamespaces = installed.WatchNamespaces()
+	}
+
+	renderOptions.Namespace = o.Namespace
+	if len(o.WatchNamespaces) > 0 {
+		renderOptions.WatchNamespaces = o.WatchNamespaces
+	}
+
+	return manifests.Render(renderOptions)
 }
 
 // refuseSharedCRDs returns an error if an operator in another namespace uses the CRDs too.

@@ -82,19 +82,8 @@ func diffBySubsequence(before, after []string) []diffLine {
 		return diff
 	}
 
-	// common[i*width+j] is the length of the longest common subsequence of the old lines from i and the
-	// new ones from j.
 	width := len(after) + 1
-	common := make([]int32, (len(before)+1)*width)
-	for i := len(before) - 1; i >= 0; i-- {
-		for j := len(after) - 1; j >= 0; j-- {
-			if before[i] == after[j] {
-				common[i*width+j] = common[(i+1)*width+j+1] + 1
-			} else {
-				common[i*width+j] = max(common[(i+1)*width+j], common[i*width+j+1])
-			}
-		}
-	}
+	common := commonSubsequenceLengths(before, after)
 
 	// Walk through both texts, and at each difference skip the line that keeps the common subsequence longest.
 	i := 0
@@ -115,6 +104,24 @@ func diffBySubsequence(before, after []string) []diffLine {
 	}
 
 	return diff
+}
+
+// commonSubsequenceLengths returns a table with len(after)+1 columns, as one slice. The cell in row i and column j is
+// the length of the longest common subsequence of before[i:] and after[j:].
+func commonSubsequenceLengths(before, after []string) []int32 {
+	width := len(after) + 1
+	common := make([]int32, (len(before)+1)*width)
+	for i := len(before) - 1; i >= 0; i-- {
+		for j := len(after) - 1; j >= 0; j-- {
+			if before[i] == after[j] {
+				common[i*width+j] = common[(i+1)*width+j+1] + 1
+			} else {
+				common[i*width+j] = max(common[(i+1)*width+j], common[i*width+j+1])
+			}
+		}
+	}
+
+	return common
 }
 
 // hunk is a range of a diff's lines that is printed together, from inclusive and to exclusive.

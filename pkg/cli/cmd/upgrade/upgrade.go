@@ -127,21 +127,9 @@ func (o *Options) planAndUpgrade(ctx context.Context) error {
 		return err
 	}
 
-	installed, err := installation.Get(ctx, kube, o.Namespace)
+	installed, err := o.findInstallation(ctx, kube)
 	if err != nil {
-		return installation.Explain(err)
-	}
-
-	if installed == nil {
-		return exit.Errorf(exit.NotFound,
-			o.Factory.Program().Install()+"; if the operator is in another namespace, add -n",
-			"no operator is installed in namespace %s", o.Namespace)
-	}
-
-	if !o.ForceConflicts {
-		if err := installation.RefuseForeign(installed); err != nil {
-			return err
-		}
+		return err
 	}
 
 	next, newVersion, err := o.nextOptions(installed)
@@ -149,29 +137,9 @@ func (o *Options) planAndUpgrade(ctx context.Context) error {
 		return err
 	}
 
-	if err := installation.RefuseDowngrade(installed, newVersion, o.Factory.Program()); err != nil {
-		return err
-	}
-
-	if err := installation.RefuseOperatorWithoutVolumes(ctx, kube, next); err != nil {
-		return err
-	}
-
-	if err := installation.RefuseOlderCRDs(ctx, kube, o.Namespace); err != nil {
-		return err
-	}
-
-	objects, err := manifests.Render(next)
+	objects, err := o.checkAndRender(ctx, kube, installed, next, newVersion)
 	if err != nil {
-		return exit.With(exit.Usage, "", err)
-	}
-
-	if err := installation.RequireMonitoringKinds(kube, next); err != nil {
 		return err
-	}
-
-	if err := checkStoredVersions(ctx, kube, objects); err != nil {
-		return installation.Explain(err)
 	}
 
 	leftovers, skipped, err := o.findLeftovers(ctx, kube, objects)
@@ -197,6 +165,66 @@ func (o *Options) planAndUpgrade(ctx context.Context) error {
 	}
 
 	return o.applyUpgrade(ctx, kube, installed, next, newVersion, objects, leftovers)
+}
+
+// findInstallation returns the operator to upgrade. It fails if the namespace has none, or if another tool manages it
+// and --force-conflicts is not set.
+func (o *Options) findInstallation(ctx context.Context, kube client.Client) (*installation.Installation, error) {
+	installed, err := installation.Get(ctx, kube, o.Namespace)
+	if err != nil {
+		return nil, installation.Explain(err)
+	}
+
+	if installed == nil {
+		return nil, exit.Errorf(exit.NotFound,
+			o.Factory.Program().Install()+"; if the operator is in another namespace, add -n",
+			"no operator is installed in namespace %s", o.Namespace)
+	}
+
+	if !o.ForceConflicts {
+		if err := installation.RefuseForeign(installed); err != nil {
+			return nil, err
+		}
+	}
+
+	return installed, nil
+}
+
+// checkAndRender returns the manifests for the next options. It refuses an upgrade that is unsafe or cannot work, such
+// as a downgrade, or new CRDs that lack a version in which objects are stored.
+func (o *Options) checkAndRender(
+	ctx context.Context,
+	kube client.Client,
+	installed *installation.Installation,
+	next manifests.Options,
+	newVersion string,
+) ([]*unstructured.Unstructured, error) {
+	if err := installation.RefuseDowngrade(installed, newVersion, o.Factory.Program()); err != nil {
+		return nil, err
+	}
+
+	if err := installation.RefuseOperatorWithoutVolumes(ctx, kube, next); err != nil {
+		return nil, err
+	}
+
+	if err := installation.RefuseOlderCRDs(ctx, kube, o.Namespace); err != nil {
+		return nil, err
+	}
+
+	objects, err := manifests.Render(next)
+	if err != nil {
+		return nil, exit.With(exit.Usage, "", err)
+	}
+
+	if err := installation.RequireMonitoringKinds(kube, next); err != nil {
+		return nil, err
+	}
+
+	if err := checkStoredVersions(ctx, kube, objects); err != nil {
+		return nil, installation.Explain(err)
+	}
+
+	return objects, nil
 }
 
 // nextOptions returns the options for the upgraded installation, and the operator version that they install. They are
@@ -331,11 +359,6 @@ func (o *Options) applyUpgrade(
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer progress.Stop()
 
-	oldVersion := installed.Version
-	if oldVersion == "" {
-		oldVersion = "an unknown version"
-	}
-
 	changed := 0
 
 	_, err := manifests.Apply(ctx, kube, objects, manifests.ApplyOptions{
@@ -389,9 +412,22 @@ func (o *Options) applyUpgrade(
 		return nil
 	}
 
+	o.reportUpgrade(progress, installed, newVersion)
+
+	return nil
+}
+
+// reportUpgrade prints the result of an upgrade that has changed objects. If the operator's version has changed, it
+// also says how to update the instance managers.
+func (o *Options) reportUpgrade(progress *ui.Progress, installed *installation.Installation, newVersion string) {
+	oldVersion := installed.Version
+	if oldVersion == "" {
+		oldVersion = "an unknown version"
+	}
+
 	if newVersion == installed.Version {
 		progress.Done("operator in namespace %s updated; its version is still %s", o.Namespace, oldVersion)
-		return nil
+		return
 	}
 
 	progress.Done("operator in namespace %s upgraded: %s -> %s", o.Namespace, oldVersion, newVersion)
@@ -403,6 +439,4 @@ func (o *Options) applyUpgrade(
 				"Next\n  %s\n  %s\n", program.CommandWithoutNamespace("check"),
 			program.CommandWithoutNamespace("restart", "NAME"))
 	}
-
-	return nil
 }

@@ -142,10 +142,16 @@ func writeVersions(streams *iostreams.IOStreams, output string, versions *check.
 		return fmt.Errorf("write the version: %w", err)
 	}
 
-	if clientOnly {
-		return nil
+	if !clientOnly {
+		printClusterWarnings(streams, versions)
 	}
 
+	return nil
+}
+
+// printClusterWarnings says on standard error what could not be read, whether no operator is installed, and which
+// operator's version does not fit the plugin's.
+func printClusterWarnings(streams *iostreams.IOStreams, versions *check.Versions) {
 	for _, message := range versions.Errors {
 		fmt.Fprintf(streams.ErrOut, "unavailable %s\n", message)
 	}
@@ -161,8 +167,6 @@ func writeVersions(streams *iostreams.IOStreams, output string, versions *check.
 				operator.Skew)
 		}
 	}
-
-	return nil
 }
 
 // formatVersions returns the text output, with one line for each component.

@@ -50,7 +50,8 @@ func (a Axis) Ticks(maxTicks int) (ticks []Tick) {
 			break
 		}
 
-		if share := a.Share(tick); share > 0.08 && share < 0.92 {
+		const firstShare, lastShare = 0.08, 0.92 // labels fit only between these positions
+		if share := a.Share(tick); share > firstShare && share < lastShare {
 			ticks = append(ticks, Tick{X: Percent(share), Label: formatTick(tick, step)})
 		}
 	}

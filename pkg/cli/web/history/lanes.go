@@ -48,6 +48,7 @@ func newLanes(replicas []string, changes []change, primary string, now time.Time
 			continue
 		}
 
+		// The oldest change also tells which replica was the primary before it.
 		if len(timeline.Terms) == 0 && roleChange.From != "" {
 			timeline.Terms = append(timeline.Terms, primaryPeriod{replica: roleChange.From})
 		}
@@ -65,30 +66,35 @@ func newLanes(replicas []string, changes []change, primary string, now time.Time
 
 	for i := range timeline.Terms {
 		timeline.placePeriod(i)
-
-		period := &timeline.Terms[i]
-		var until *time.Time
-		if i+1 < len(timeline.Terms) {
-			until = timeline.Terms[i+1].Change.Started
-		} else if period.replica == primary {
-			period.Current = true
-			until = &now
-		}
-
-		if period.since == nil {
-			continue
-		}
-
-		period.When = humanize.Stamp(*cmp.Or(period.Change.Started, period.since), now.Location())
-		if until != nil {
-			period.Length = humanize.Age(until.Sub(*period.since))
-		}
+		timeline.labelPeriod(i, primary, now)
 	}
 
 	timeline.Bottom = len(timeline.Replicas) * laneHeight
 	timeline.Height = timeline.Bottom + labelsHeight
 
 	return timeline
+}
+
+// labelPeriod sets the texts for the start and the length of the period with index i, if they are known. A period ends
+// when the next change starts. The last one lasts until now if its replica is still the primary.
+func (l *lanes) labelPeriod(i int, primary string, now time.Time) {
+	period := &l.Terms[i]
+	var until *time.Time
+	if i+1 < len(l.Terms) {
+		until = l.Terms[i+1].Change.Started
+	} else if period.replica == primary {
+		period.Current = true
+		until = &now
+	}
+
+	if period.since == nil {
+		return
+	}
+
+	period.When = humanize.Stamp(*cmp.Or(period.Change.Started, period.since), now.Location())
+	if until != nil {
+		period.Length = humanize.Age(until.Sub(*period.since))
+	}
 }
 
 // placePeriod sets the position of the period with index i. A replica that has left the group gets a row too.

@@ -81,27 +81,32 @@ func View(facts Facts, target web.Target, now time.Time) (web.View, error) {
 	}
 
 	if facts.Group != nil {
-		history := rolechanges.Build(facts.Group)
-		for _, c := range history.Items {
-			pageData.Changes = append(pageData.Changes, newChange(c, now.Location()))
-		}
-
-		for _, o := range history.Outages {
-			end := *cmp.Or(o.Ended, &now)
-			pageData.Outages = append(pageData.Outages, outage{
-				When:    humanize.Stamp(o.Started, now.Location()),
-				Length:  humanize.Age(end.Sub(o.Started)),
-				Cause:   o.Cause,
-				Ongoing: o.Ended == nil,
-			})
-		}
-
-		pageData.Lanes = newLanes(facts.Group.ReplicaNames(), pageData.Changes, history.Primary, now)
+		pageData.addGroupHistory(facts.Group, now)
 	}
 
 	body, err := page.Render(pageData)
 
 	return web.View{Body: body}, err
+}
+
+// addGroupHistory adds a group's role changes, its outages, and the time line of its primaries to the page.
+func (d *data) addGroupHistory(group *v1alpha1.SQLServerAvailabilityGroup, now time.Time) {
+	history := rolechanges.Build(group)
+	for _, c := range history.Items {
+		d.Changes = append(d.Changes, newChange(c, now.Location()))
+	}
+
+	for _, o := range history.Outages {
+		end := *cmp.Or(o.Ended, &now)
+		d.Outages = append(d.Outages, outage{
+			When:    humanize.Stamp(o.Started, now.Location()),
+			Length:  humanize.Age(end.Sub(o.Started)),
+			Cause:   o.Cause,
+			Ongoing: o.Ended == nil,
+		})
+	}
+
+	d.Lanes = newLanes(group.ReplicaNames(), d.Changes, history.Primary, now)
 }
 
 // newChange prepares a recorded role change for display. A forced failover is shown as an error, and an automatic or
@@ -153,7 +158,7 @@ func phasesOf(roleChange rolechanges.Change) (phases []phase) {
 			endIsKnown = true
 		}
 
-		const minWidth = 0.015
+		const minWidth = 0.015 // a share of the time line, so that even an instant step is visible
 
 		width := max((stepEnd-step.AfterSeconds)/max(totalSeconds, 1), minWidth)
 		current := phase{

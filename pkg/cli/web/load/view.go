@@ -193,31 +193,39 @@ func (k plotKind) drawPlot(
 
 	drawn = plot{ID: k.metric + k.volume, Title: k.title, Top: k.format(scaleTop)}
 	for _, pod := range pods {
-		podLine := line{Replica: pod, Primary: pod == primary, Now: "unknown"}
-
-		key := lineKey{metric: k.metric, replica: pod, volume: k.volume}
-		podLine.Path, podLine.Area = svgPaths(points, key, axis, scaleTop)
+		podLine := k.drawLine(points, axis, pod, primary, scaleTop)
 		if peak, ok := peaks[pod]; ok {
 			podLine.Peak = k.format(peak)
-		}
-
-		newest := points[len(points)-1:]
-		_, hasStatistics := newest[0].values[lineKey{metric: connections, replica: pod}]
-		switch value, ok := newest[0].values[key]; {
-		case ok:
-			podLine.Now = k.format(value)
-			podLine.Known = true
-			podLine.Dot, _ = svgPaths(newest, key, axis, scaleTop)
-		case k.onlySecondaries && podLine.Primary:
-			podLine.Now = "–"
-		case k.metric == batchRequests && hasStatistics:
-			podLine.Now = "measuring" // a rate needs two readings
 		}
 
 		drawn.Lines = append(drawn.Lines, podLine)
 	}
 
 	return drawn, len(peaks) > 0
+}
+
+// drawLine draws one replica's line of a plot, and labels it with the newest value, or with a word for why there is
+// none. scaleTop is the value at the top of the plot.
+func (k plotKind) drawLine(points []point, axis chart.Axis, pod, primary string, scaleTop float64) line {
+	podLine := line{Replica: pod, Primary: pod == primary, Now: "unknown"}
+
+	key := lineKey{metric: k.metric, replica: pod, volume: k.volume}
+	podLine.Path, podLine.Area = svgPaths(points, key, axis, scaleTop)
+
+	newest := points[len(points)-1:]
+	_, hasStatistics := newest[0].values[lineKey{metric: connections, replica: pod}]
+	switch value, ok := newest[0].values[key]; {
+	case ok:
+		podLine.Now = k.format(value)
+		podLine.Known = true
+		podLine.Dot, _ = svgPaths(newest, key, axis, scaleTop)
+	case k.onlySecondaries && podLine.Primary:
+		podLine.Now = "–"
+	case k.metric == batchRequests && hasStatistics:
+		podLine.Now = "measuring" // a rate needs two readings
+	}
+
+	return podLine
 }
 
 // svgPaths returns the SVG paths of one plotted line and of the area below it. scaleTop is the value at the top of the

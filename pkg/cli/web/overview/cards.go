@@ -170,7 +170,9 @@ func groupFacts(doc *status.Document, now time.Time) []fact {
 		})
 	}
 
-	facts = append(facts, fact{Label: "Health", Text: doc.HealthText(now, true)})
+	const includeCleanResult = true
+
+	facts = append(facts, fact{Label: "Health", Text: doc.HealthText(now, includeCleanResult)})
 	for _, s := range doc.SharedNodes {
 		facts = append(facts, fact{Label: "Nodes", Text: s.Message})
 	}

@@ -236,6 +236,12 @@ func (f *fleet) describeUnreadSources(
 				status.ShortError(groups.watchErr))
 	}
 
+	return append(messages, describeFailedSamples(samples)...)
+}
+
+// describeFailedSamples returns up to two messages about missing samples: one names the namespaces in which the user
+// may not ask the instance managers, and one the pods that have not responded.
+func describeFailedSamples(samples map[client.ObjectKey]sample) (messages []string) {
 	forbidden := map[string]bool{}
 	unreachable := map[string]bool{}
 	for pod, sampled := range samples {

@@ -133,25 +133,31 @@ func (r *fleetRow) showSample(sampled sample, now time.Time) {
 		r.Lag = humanize.Seconds(*sampled.lag)
 	}
 
+	r.Restorable = r.describeRestorable(sampled, now)
+}
+
+// describeRestorable returns the text of the cell Restorable: the latest moment to which the databases can be restored,
+// or why there is none.
+func (r *fleetRow) describeRestorable(sampled sample, now time.Time) string {
 	switch {
 	case r.backupMode == "":
-		r.Restorable = "not set up"
+		return "not set up"
 	case r.backupMode == v1alpha1.BackupDiscardLog:
-		r.Restorable = "no backups"
+		return "no backups"
 	case r.backupMode == v1alpha1.BackupExternal:
-		r.Restorable = "external backups"
+		return "external backups"
 	case sampled.backups.Until != nil &&
 		sampled.backups.From != nil &&
 		sampled.backups.From.After(*sampled.backups.Until):
-		r.Restorable = "no common moment yet"
+		return "no common moment yet"
 	case sampled.backups.Until != nil:
-		r.Restorable = backups.LastMoment(sampled.backups, now)
+		return backups.LastMoment(sampled.backups, now)
 	case sampled.backups.State == status.BackupsWaiting:
-		r.Restorable = "not yet"
+		return "not yet"
 	case sampled.backups.State == status.BackupsHealthy:
-		r.Restorable = "–"
+		return "–"
 	default:
-		r.Restorable = "?"
+		return "?"
 	}
 }
 

@@ -49,36 +49,12 @@ func newGrid(doc *status.Document, target web.Target) *grid {
 	}
 
 	for _, r := range doc.Replicas {
-		if r.Mode != "config" {
+		if r.Mode != "config" { // a witness has no databases
 			table.Replicas = append(table.Replicas, r.Name)
 		}
 	}
 
-	seeding := map[[2]string]bool{}
-	for _, s := range doc.Seeding {
-		for _, db := range s.Databases {
-			seeding[[2]string{s.Replica, db.Database}] = db.State != "done" && db.State != "failed"
-		}
-	}
-
-	for _, db := range doc.Databases { // sorted by name
-		if len(table.Rows) == 0 || table.Rows[len(table.Rows)-1].Name != db.Name {
-			unknown := slices.Repeat([]gridCell{{Tone: toneUnknown, State: "not reported"}}, len(table.Replicas))
-			table.Rows = append(table.Rows, gridRow{
-				Name:                 db.Name,
-				Cells:                unknown,
-				unsynchronizedCopies: len(table.Replicas),
-			})
-		}
-
-		row := &table.Rows[len(table.Rows)-1]
-		if i := slices.Index(table.Replicas, db.Replica); i >= 0 {
-			row.Cells[i] = newGridCell(db, seeding[[2]string{db.Replica, db.Name}])
-			if row.Cells[i].Tone == toneOK {
-				row.unsynchronizedCopies--
-			}
-		}
-	}
+	table.addRows(doc)
 
 	// Databases with any copy that is behind come first. Both parts stay sorted by name.
 	slices.SortStableFunc(table.Rows, func(a, b gridRow) int {
@@ -88,6 +64,39 @@ func newGrid(doc *status.Document, target web.Target) *grid {
 	table.Rows = table.Rows[:len(table.Rows)-table.More]
 
 	return table
+}
+
+// addRows adds a row for each database, with a cell for each replica of the table. A copy that the status lacks is
+// shown as "not reported", and counts as not synchronized.
+func (g *grid) addRows(doc *status.Document) {
+	type copyKey struct{ replica, database string }
+
+	isSeeding := map[copyKey]bool{}
+	for _, s := range doc.Seeding {
+		for _, db := range s.Databases {
+			isSeeding[copyKey{replica: s.Replica, database: db.Database}] = db.State != "done" && db.State != "failed"
+		}
+	}
+
+	// doc.Databases has an entry for each copy, sorted by name, so a new name begins a new row.
+	for _, db := range doc.Databases {
+		if len(g.Rows) == 0 || g.Rows[len(g.Rows)-1].Name != db.Name {
+			unknown := slices.Repeat([]gridCell{{Tone: toneUnknown, State: "not reported"}}, len(g.Replicas))
+			g.Rows = append(g.Rows, gridRow{
+				Name:                 db.Name,
+				Cells:                unknown,
+				unsynchronizedCopies: len(g.Replicas),
+			})
+		}
+
+		row := &g.Rows[len(g.Rows)-1]
+		if i := slices.Index(g.Replicas, db.Replica); i >= 0 {
+			row.Cells[i] = newGridCell(db, isSeeding[copyKey{replica: db.Replica, database: db.Name}])
+			if row.Cells[i].Tone == toneOK {
+				row.unsynchronizedCopies--
+			}
+		}
+	}
 }
 
 // newGridCell returns the table cell for one database on one replica: its synchronization state, with its queues and
@@ -101,7 +110,7 @@ func newGridCell(db status.Database, isSeeding bool) gridCell {
 	var details []string
 	if db.State != "" && db.State != "ONLINE" && db.Sync != "" {
 		details = append(details, strings.ToLower(db.State))
-	} else if db.InStep {
+	} else if db.InStep { // the copy is as synchronized as its mode requires
 		cell.Tone = toneOK
 	}
 

@@ -119,7 +119,7 @@ func newGroupData(snapshot status.Snapshot, target web.Target, now time.Time) *g
 	data := &groupData{Target: target, Phase: snapshot.Phase()}
 	if doc := snapshot.Group; doc != nil {
 		data.Primary = doc.Primary
-		data.Verdict = doc.Verdict(now, true)
+		data.Verdict = doc.Verdict(now, longWording)
 		data.Topology = groupTopology(doc)
 		data.Takeover = groupTakeover(doc, target)
 		data.Recoveries = doc.Recoveries[:min(len(doc.Recoveries), maxDatabases)]
@@ -132,7 +132,7 @@ func newGroupData(snapshot status.Snapshot, target web.Target, now time.Time) *g
 	}
 
 	doc := snapshot.Instance
-	data.Verdict = doc.Verdict(true)
+	data.Verdict = doc.Verdict(longWording)
 	data.Topology = instanceTopology(doc)
 	data.Takeover = instanceTakeover()
 	data.Facts = instanceFacts(doc, now)
@@ -168,6 +168,9 @@ func (d *groupData) renderView() (web.View, error) {
 
 	return web.View{Body: body, Unseen: d.readFailures, Summary: fmt.Sprintf("%s %s", sign, d.Verdict.Word)}, err
 }
+
+// longWording selects the texts that the command status prints on a wide terminal.
+const longWording = true
 
 // Tones are the classes of app.css for a state. The first three are also the values of status.Level.
 const (

@@ -45,7 +45,14 @@ type frame struct {
 
 // Room returns how many characters of the frame's name fit. The name must end before the arrows that lead to the first
 // box.
-func (f frame) Room() int { return (min(f.W, boxWidth+2*pad) - 60) * 10 / 64 }
+func (f frame) Room() int {
+	const (
+		reservedWidth        = 60
+		widthOfTenCharacters = 64
+	)
+
+	return (min(f.W, boxWidth+2*pad) - reservedWidth) * 10 / widthOfTenCharacters
+}
 
 type box struct {
 	rect
@@ -60,7 +67,14 @@ type placedService struct {
 }
 
 // Room returns how many characters fit in one line of the Service's box.
-func (s placedService) Room() int { return (s.W - 24) * 10 / 72 }
+func (s placedService) Room() int {
+	const (
+		margins              = 24
+		widthOfTenCharacters = 72
+	)
+
+	return (s.W - margins) * 10 / widthOfTenCharacters
+}
 
 // arrow is a path that ends at X and Y, in the direction Angle. A broken one has a cross there instead of a head.
 type arrow struct {
@@ -166,50 +180,11 @@ func (d *drawing) addLinks(draw func(primary, secondary box) arrow) {
 func (t topology) drawWide() drawing {
 	const top = serviceHeight + 56
 	result := drawing{Class: "wide", Text: t.Text()}
-	zoneTop, zoneSide := t.zoneMargins()
-	nodeTop := top + zoneTop
-
-	nodeHeight := captionHeight + boxHeight + pad
-	x := 1
-	for _, zone := range t.replicasByZoneAndNode() {
-		zoneX := x
-		x += zoneSide
-		for _, node := range zone {
-			result.addFrame("node", node[0].Node, rect{
-				X: x,
-				Y: nodeTop,
-				W: pad + len(node)*(boxWidth+pad),
-				H: nodeHeight,
-			})
-
-			for _, r := range node {
-				result.Boxes = append(result.Boxes, box{
-					rect:    rect{X: x + pad, Y: nodeTop + captionHeight, W: boxWidth, H: boxHeight},
-					replica: r,
-					LabelX:  x + pad + 46,
-					LabelY:  nodeTop + nodeHeight + zoneSide + 20,
-				})
-				x += boxWidth + pad
-			}
-
-			x += pad + gap
-		}
-
-		x += zoneSide
-		result.addFrame("zone", zone[0][0].zone, rect{
-			X: zoneX,
-			Y: top,
-			W: x - gap - zoneX,
-			H: zoneTop + nodeHeight + zoneSide,
-		})
-	}
-
-	slices.Reverse(result.Frames) // zones are painted first, so that they lie behind their nodes
-	framesBottom := nodeTop + nodeHeight + zoneSide
-	servicesWidth := len(t.Services)*(serviceWidth+4*gap) - 4*gap
-	result.W = x - gap + 1
-
+	framesBottom := result.placeReplicasInRow(t, top)
 	result.H = framesBottom + 2
+
+	// The Services are centered above the replicas.
+	servicesWidth := len(t.Services)*(serviceWidth+4*gap) - 4*gap
 	left := (result.W - servicesWidth) / 2
 	for i, s := range t.Services {
 		result.Services = append(result.Services, placedService{
@@ -218,6 +193,7 @@ func (t topology) drawWide() drawing {
 		})
 	}
 
+	// Each Service's arrows turn at their own height and end at their own point, so that they do not overlap.
 	result.addRoutes(func(i int, s placedService, b box) arrow {
 		endX := b.right() - 32 + 16*i
 		return arrow{Path: elbowDown(s.midX(), s.bottom(), s.bottom()+20+14*i, endX, b.Y-6), X: endX, Y: b.Y, Angle: 90}
@@ -241,6 +217,53 @@ func (t topology) drawWide() drawing {
 	return result
 }
 
+// placeReplicasInRow adds the boxes of the replicas from left to right, inside frames for their nodes and zones that
+// begin at the height top. It sets the drawing's width, and returns the lower edge of the frames.
+func (d *drawing) placeReplicasInRow(t topology, top int) (framesBottom int) {
+	zoneTop, zoneSide := t.zoneMargins()
+	nodeTop := top + zoneTop
+
+	nodeHeight := captionHeight + boxHeight + pad
+	x := 1
+	for _, zone := range t.replicasByZoneAndNode() {
+		zoneX := x
+		x += zoneSide
+		for _, node := range zone {
+			d.addFrame("node", node[0].Node, rect{
+				X: x,
+				Y: nodeTop,
+				W: pad + len(node)*(boxWidth+pad),
+				H: nodeHeight,
+			})
+
+			for _, r := range node {
+				d.Boxes = append(d.Boxes, box{
+					rect:    rect{X: x + pad, Y: nodeTop + captionHeight, W: boxWidth, H: boxHeight},
+					replica: r,
+					LabelX:  x + pad + 46,
+					LabelY:  nodeTop + nodeHeight + zoneSide + 20,
+				})
+				x += boxWidth + pad
+			}
+
+			x += pad + gap
+		}
+
+		x += zoneSide
+		d.addFrame("zone", zone[0][0].zone, rect{
+			X: zoneX,
+			Y: top,
+			W: x - gap - zoneX,
+			H: zoneTop + nodeHeight + zoneSide,
+		})
+	}
+
+	slices.Reverse(d.Frames) // zones are painted first, so that they lie behind their nodes
+	d.W = x - gap + 1
+
+	return nodeTop + nodeHeight + zoneSide
+}
+
 // widenTo makes room on both sides for Services that are wider than the replicas.
 func (d *drawing) widenTo(width int) {
 	if width > d.W {
@@ -255,7 +278,6 @@ func (t topology) drawTall() drawing {
 	const left, width = 30, 340
 	result := drawing{Class: "tall", Text: t.Text(), W: width}
 
-	zoneTop, zoneSide := t.zoneMargins()
 	y := 1
 	for _, s := range t.Services {
 		result.Services = append(result.Services, placedService{
@@ -265,39 +287,9 @@ func (t topology) drawTall() drawing {
 		y += serviceHeight + gap
 	}
 
-	outer := rect{X: left, W: width - 2*left + 8}
+	result.placeReplicasInColumn(t, rect{X: left, Y: y, W: width - 2*left + 8})
 
-	nodeX := outer.X + zoneSide
-	nodeWidth := outer.W - 2*zoneSide
-	for _, zone := range t.replicasByZoneAndNode() {
-		zoneY := y
-		y += zoneTop
-		for _, node := range zone {
-			nodeY := y
-			y += captionHeight
-			for _, r := range node {
-				result.Boxes = append(result.Boxes, box{
-					rect:    rect{X: nodeX + pad, Y: y, W: nodeWidth - 2*pad, H: boxHeight},
-					replica: r,
-					LabelX:  nodeX + pad + 4,
-					LabelY:  y + boxHeight + 17,
-				})
-				y += boxHeight + pad
-				if len(t.Replicas) > 1 {
-					y += labelHeight - 4
-				}
-			}
-
-			result.addFrame("node", node[0].Node, rect{X: nodeX, Y: nodeY, W: nodeWidth, H: y - nodeY})
-			y += gap
-		}
-
-		y += zoneSide
-		result.addFrame("zone", zone[0][0].zone, rect{X: outer.X, Y: zoneY, W: outer.W, H: y - gap - zoneY})
-	}
-
-	slices.Reverse(result.Frames)
-	result.H = y - gap + 1
+	// Each Service's arrows have their own track and end point, so that they do not overlap.
 	result.addRoutes(func(i int, s placedService, b box) arrow {
 		endY := b.midY() + 8*(1-2*i)
 		return arrow{Path: detourAside(s.X, s.midY(), 3+12*i, b.X-6, endY), X: b.X, Y: endY}
@@ -312,6 +304,45 @@ func (t topology) drawTall() drawing {
 	})
 
 	return result
+}
+
+// placeReplicasInColumn adds the boxes of the replicas from top to bottom, inside frames for their nodes and zones.
+// outer gives the top left corner and the width of the column. It sets the drawing's height.
+func (d *drawing) placeReplicasInColumn(t topology, outer rect) {
+	zoneTop, zoneSide := t.zoneMargins()
+	y := outer.Y
+
+	nodeX := outer.X + zoneSide
+	nodeWidth := outer.W - 2*zoneSide
+	for _, zone := range t.replicasByZoneAndNode() {
+		zoneY := y
+		y += zoneTop
+		for _, node := range zone {
+			nodeY := y
+			y += captionHeight
+			for _, r := range node {
+				d.Boxes = append(d.Boxes, box{
+					rect:    rect{X: nodeX + pad, Y: y, W: nodeWidth - 2*pad, H: boxHeight},
+					replica: r,
+					LabelX:  nodeX + pad + 4,
+					LabelY:  y + boxHeight + 17,
+				})
+				y += boxHeight + pad
+				if len(t.Replicas) > 1 {
+					y += labelHeight - 4
+				}
+			}
+
+			d.addFrame("node", node[0].Node, rect{X: nodeX, Y: nodeY, W: nodeWidth, H: y - nodeY})
+			y += gap
+		}
+
+		y += zoneSide
+		d.addFrame("zone", zone[0][0].zone, rect{X: outer.X, Y: zoneY, W: outer.W, H: y - gap - zoneY})
+	}
+
+	slices.Reverse(d.Frames) // zones are painted first, so that they lie behind their nodes
+	d.H = y - gap + 1
 }
 
 // elbowDown returns an SVG path with rounded corners from (x1, y1) down to turnY, across to x2, and down to y2.

@@ -47,7 +47,11 @@ func (c *cachingClient) Get(
 	obj client.Object,
 	opts ...client.GetOption,
 ) error {
-	return c.readThroughCache(key.String(), obj, 0, func() error { return c.Client.Get(ctx, key, obj, opts...) })
+	const doNotCacheSuccess = 0
+
+	return c.readThroughCache(key.String(), obj, doNotCacheSuccess, func() error {
+		return c.Client.Get(ctx, key, obj, opts...)
+	})
 }
 
 // List lists objects. Lists of nodes, databases and logins are cached for a short time, because they change slowly.
@@ -75,17 +79,10 @@ func (c *cachingClient) readThroughCache(
 ) error {
 	request = fmt.Sprintf("%T %s", result, request)
 	now := c.clock.Now()
-	c.mu.Lock()
-	for key, cached := range c.cache {
-		if !now.Before(cached.until) {
-			delete(c.cache, key)
-		}
-	}
-
-	cached, ok := c.cache[request]
-	c.mu.Unlock()
+	cached, ok := c.lookUp(request, now)
 
 	if ok {
+		// This is *result = *cached.value for a type that is known only at run time.
 		reflect.ValueOf(result).Elem().Set(reflect.ValueOf(cached.value).Elem())
 		return cached.err
 	}
@@ -103,4 +100,19 @@ func (c *cachingClient) readThroughCache(
 	c.cache[request] = cachedResponse{value: result.DeepCopyObject(), err: err, until: now.Add(cacheTime)}
 
 	return err
+}
+
+// lookUp returns the cached response to a request, if there is one. It first drops all responses that have expired.
+func (c *cachingClient) lookUp(request string, now time.Time) (cachedResponse, bool) {
+	c.mu.Lock()
+	for key, cached := range c.cache {
+		if !now.Before(cached.until) {
+			delete(c.cache, key)
+		}
+	}
+
+	cached, ok := c.cache[request]
+	c.mu.Unlock()
+
+	return cached, ok
 }

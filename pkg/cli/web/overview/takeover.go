@@ -71,19 +71,29 @@ func groupTakeover(doc *status.Document, target web.Target) takeover {
 		card.Tone, card.Answer = describeFailoverReadiness(doc)
 
 		card.Outage = doc.Outage
-		card.Detail = "Automatic failover: " + doc.AutomaticText(true)
+		card.Detail = "Automatic failover: " + doc.AutomaticText(longWording)
 		card.Candidates = secondaryCandidates(doc)
 
-		mayLoseData := func(c candidate) bool { return c.Loss != ag.IfPromotedNoLoss }
-		if safe := slices.DeleteFunc(slices.Clone(card.Candidates), mayLoseData); len(safe) > 0 {
-			// The command names the elected replica if that is safe, and otherwise the first safe one.
-			elected := slices.IndexFunc(safe, func(c candidate) bool { return c.Name == doc.Elected })
-			to := safe[max(0, elected)]
-			card.Switchover = target.Self.Command("failover", doc.Name, "--to", to.Name)
-		}
+		card.Switchover = suggestSwitchover(doc, target, card.Candidates)
+
 	}
 
 	return card
+}
+
+// suggestSwitchover returns the command for a switchover to a candidate that would lose no data, or "" if there is
+// none.
+func suggestSwitchover(doc *status.Document, target web.Target, candidates []candidate) string {
+	mayLoseData := func(c candidate) bool { return c.Loss != ag.IfPromotedNoLoss }
+	if safe := slices.DeleteFunc(slices.Clone(candidates), mayLoseData); len(safe) > 0 {
+		// The command names the elected replica if that is safe, and otherwise the first safe one.
+		elected := slices.IndexFunc(safe, func(c candidate) bool { return c.Name == doc.Elected })
+		to := safe[max(0, elected)]
+
+		return target.Self.Command("failover", doc.Name, "--to", to.Name)
+	}
+
+	return ""
 }
 
 func describePromotion(replica string) string {

@@ -55,22 +55,41 @@ func groupTopology(doc *status.Document) (result topology) {
 		result.Replicas = append(result.Replicas, newReplica(doc, row))
 	}
 
+	result.Services = []service{writeService(doc)}
+	if doc.ReadEndpoint == "" {
+		return result
+	}
+
+	result.Services = append(result.Services, readService(doc))
+
+	return result
+}
+
+// writeService returns the group's Service for writes, with the replicas that it routes to. If the status does not say
+// where it routes, the primary of a writable group is assumed.
+func writeService(doc *status.Document) service {
 	writers := doc.WritesLeadTo
 	if writers == nil && doc.Writable {
 		writers = []string{doc.Primary}
 	}
 
-	write := service{Name: doc.WriteEndpoint, Purpose: doc.WritesText(true), Tone: writesTone(doc), routesTo: writers}
+	write := service{
+		Name:     doc.WriteEndpoint,
+		Purpose:  doc.WritesText(longWording),
+		Tone:     writesTone(doc),
+		routesTo: writers,
+	}
 	if v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseStandby {
 		write.Purpose = "closed: a standby"
 		write.Tone = toneUnknown
 	}
 
-	result.Services = []service{write}
-	if doc.ReadEndpoint == "" {
-		return result
-	}
+	return write
+}
 
+// readService returns the group's Service for reads, with the replicas that it routes to. If the status does not say
+// where it routes, the readable replicas of a writable group are assumed.
+func readService(doc *status.Document) service {
 	read := service{Name: doc.ReadEndpoint, Purpose: "reads", Tone: toneUnknown, routesTo: doc.ReadsLeadTo}
 	if read.routesTo == nil && doc.Primary != "" && doc.Writable {
 		read.routesTo = doc.Readers()
@@ -80,9 +99,7 @@ func groupTopology(doc *status.Document) (result topology) {
 		read.Purpose = "reads: routes to no pod"
 	}
 
-	result.Services = append(result.Services, read)
-
-	return result
+	return read
 }
 
 // writesTone returns the color of the Service for writes. It is the error color only if writes are known to be down and
@@ -186,7 +203,7 @@ func newLink(row status.ReplicaRow, secondary replica) *link {
 	result.Broken = secondary.Tone == toneError ||
 		secondary.Tone == toneWarning ||
 		slices.Contains([]string{"starting", "stopping"}, secondary.State)
-	if row.Mode == "config" {
+	if row.Mode == "config" { // a witness receives no data
 		return result
 	}
 
@@ -206,7 +223,9 @@ func newLink(row status.ReplicaRow, secondary replica) *link {
 	result.Lag = row.Mode + " · lag " + formatIfKnown(row.Lag, humanize.Seconds)
 	result.Queues = "send " + formatIfKnown(row.SendQueue, humanize.Size) + " · redo " +
 		formatIfKnown(row.RedoQueue, humanize.Size)
-	if row.MeasuredAgo != nil && *row.MeasuredAgo > 10 {
+
+	const maxFreshSeconds = 10
+	if row.MeasuredAgo != nil && *row.MeasuredAgo > maxFreshSeconds {
 		result.Lag += " · " + humanize.Seconds(int64(*row.MeasuredAgo)) + " old"
 	}
 

@@ -126,6 +126,8 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 
 	at := typed.At
 	zone := now.Location()
+
+	// Without a typed time, take the present if it can be restored, and else the end of the newest window.
 	if at.IsZero() {
 		around := findSurroundings(ofDatabase, now)
 		at = now.Truncate(time.Second)
@@ -134,7 +136,22 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 		}
 	}
 
-	around := findSurroundings(ofDatabase, at)
+	result, at := judgeMoment(ofDatabase, at, now)
+
+	result.At = newMoment(at, zone)
+	if result.Level != "error" {
+		result.Command = backups.RestoreCommand(target.Self, target.Name, database, at.In(zone))
+	}
+
+	return result
+}
+
+// judgeMoment says whether a database can be restored to a moment, and if not, why. It also returns the moment that a
+// restore would reach. That is earlier than the chosen one if the preceding backup has no log backups after it.
+func judgeMoment(timelines []backup.DatabaseTimeline, at, now time.Time) (advice, time.Time) {
+	zone := now.Location()
+
+	around := findSurroundings(timelines, at)
 	result := advice{
 		Level:  "error",
 		Before: newMoment(windowEnd(around.before), zone),
@@ -149,7 +166,7 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 			"The restored database has commits that the live one has lost."
 	case around.containing != nil:
 		result = advice{Level: "ok", Says: "This moment can be restored."}
-	case slices.ContainsFunc(ofDatabase, func(d backup.DatabaseTimeline) bool { return at.Before(d.ListedFrom) }):
+	case slices.ContainsFunc(timelines, func(d backup.DatabaseTimeline) bool { return at.Before(d.ListedFrom) }):
 		result.Level = "warning"
 		result.Says = "The backups of this moment are not listed here. The command checks them before it restores."
 	case around.hole != nil:
@@ -174,10 +191,5 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 		result.Says = "This moment cannot be restored: no backup in the store covers it."
 	}
 
-	result.At = newMoment(at, zone)
-	if result.Level != "error" {
-		result.Command = backups.RestoreCommand(target.Self, target.Name, database, at.In(zone))
-	}
-
-	return result
+	return result, at
 }

@@ -137,13 +137,18 @@ func (r *reader) refreshListing(ctx context.Context, backupStatus status.Backups
 		return
 	}
 
+	r.receiveListing(ctx, backupStatus.Archive)
+}
+
+// receiveListing waits up to listingWait for the pending request, and stores its result in r.listing.
+func (r *reader) receiveListing(ctx context.Context, currentArchive string) {
 	ctx, cancel := context.WithTimeout(ctx, listingWait)
 	defer cancel()
 
 	select {
 	case fetched := <-r.pendingListing:
 		// After a failure the page keeps the last timeline of the same archive.
-		if fetched.err != nil && r.listing.Archive == backupStatus.Archive {
+		if fetched.err != nil && r.listing.Archive == currentArchive {
 			fetched.Timeline = r.listing.Timeline
 			fetched.receivedAt = r.listing.receivedAt
 		}

@@ -172,7 +172,9 @@ func axisOf(databases []backup.DatabaseTimeline, now time.Time) chart.Axis {
 		}
 	}
 
-	return chart.Axis{From: from.Add(-now.Sub(from) / 50), Until: now}
+	margin := now.Sub(from) / 50 // two percent of the axis
+
+	return chart.Axis{From: from.Add(-margin), Until: now}
 }
 
 // newRow returns one database's row of the chart: its restorable time ranges, holes and full backups, and the same as
@@ -186,30 +188,7 @@ func newRow(database backup.DatabaseTimeline, axis chart.Axis, now time.Time) ro
 		Replica: database.Replica,
 		Size:    humanize.Size(database.Bytes),
 	}
-	place := func(window backup.Window, title string) span {
-		const minWidth = 0.004 // a hole shows however short it is
-		width := max(axis.Share(window.Until)-axis.Share(window.From), minWidth)
-
-		return span{X: chart.Percent(min(axis.Share(window.From), 1-width)), Width: chart.Percent(width), Title: title}
-	}
-	for _, window := range database.Windows {
-		switch when := backups.WindowText(window, zone); {
-		case window.Abandoned:
-			drawn.Abandoned = append(drawn.Abandoned, place(window, "abandoned "+when))
-			continue
-		case window.From.Equal(window.Until):
-			drawn.Singles = append(drawn.Singles, place(window, "restorable "+when))
-		default:
-			drawn.Windows = append(drawn.Windows, place(window, "restorable "+when))
-		}
-
-		drawn.Newest = backups.WindowEnd(window, zone)
-	}
-
-	for _, hole := range backups.Holes(database.Windows, database.LastLog) {
-		drawn.Holes = append(drawn.Holes,
-			place(hole, "hole of "+backups.HoleLength(hole)+" after "+humanize.Stamp(hole.From, zone)))
-	}
+	drawn.addWindowsAndHoles(database, axis, zone)
 
 	fulls := database.Fulls
 	if len(fulls) == 0 && !database.LastFull.IsZero() {
@@ -227,12 +206,42 @@ func newRow(database backup.DatabaseTimeline, axis chart.Axis, now time.Time) ro
 		}, drawn.Lines[more:]...)
 	}
 
+	// The listing leaves out the backups before ListedFrom.
 	if !database.ListedFrom.IsZero() {
 		drawn.Size = "more than " + drawn.Size
 		drawn.Lines = slices.Insert(drawn.Lines, 0, backups.DescribeUnlisted(database.ListedFrom, zone))
 	}
 
 	return drawn
+}
+
+// addWindowsAndHoles adds a bar to the row for each of the database's restorable time ranges (windows), and for each
+// hole between them. It also records the end of the newest window that is not abandoned.
+func (r *row) addWindowsAndHoles(database backup.DatabaseTimeline, axis chart.Axis, zone *time.Location) {
+	place := func(window backup.Window, title string) span {
+		const minWidth = 0.004 // a hole shows however short it is
+		width := max(axis.Share(window.Until)-axis.Share(window.From), minWidth)
+
+		return span{X: chart.Percent(min(axis.Share(window.From), 1-width)), Width: chart.Percent(width), Title: title}
+	}
+	for _, window := range database.Windows {
+		switch when := backups.WindowText(window, zone); {
+		case window.Abandoned:
+			r.Abandoned = append(r.Abandoned, place(window, "abandoned "+when))
+			continue
+		case window.From.Equal(window.Until):
+			r.Singles = append(r.Singles, place(window, "restorable "+when))
+		default:
+			r.Windows = append(r.Windows, place(window, "restorable "+when))
+		}
+
+		r.Newest = backups.WindowEnd(window, zone)
+	}
+
+	for _, hole := range backups.Holes(database.Windows, database.LastLog) {
+		r.Holes = append(r.Holes,
+			place(hole, "hole of "+backups.HoleLength(hole)+" after "+humanize.Stamp(hole.From, zone)))
+	}
 }
 
 // addTestResult adds to the row when a restore test last proved its database, or why the test failed.
