@@ -174,11 +174,21 @@ func TestServer_ExchangesTheTokenForACookie(t *testing.T) {
 	t.Parallel()
 
 	f := newFixture(t)
-	if c := f.cookie; !c.HttpOnly ||
-		c.Path != Root ||
-		!strings.HasSuffix(c.Name, "8080") ||
-		strings.Contains(f.Address(Root), c.Value) {
-		t.Errorf("the cookie is %v", c)
+
+	if !f.cookie.HttpOnly {
+		t.Errorf("the cookie is not HttpOnly: %v", f.cookie)
+	}
+
+	if f.cookie.Path != Root {
+		t.Errorf("the cookie has the path %q, want %q", f.cookie.Path, Root)
+	}
+
+	if !strings.HasSuffix(f.cookie.Name, "8080") {
+		t.Errorf("the cookie's name %q does not end with the port", f.cookie.Name)
+	}
+
+	if strings.Contains(f.Address(Root), f.cookie.Value) {
+		t.Errorf("the printed address contains the value of the cookie %v", f.cookie)
 	}
 
 	if w := f.do(

@@ -20,7 +20,7 @@ import (
 // servers is a world with simulated servers: the primary, which has orders outside the group, and a secondary with the
 // copy that this has left.
 type servers struct {
-	world
+	groupFixture
 	replicas []simserver.Replica
 }
 
@@ -33,7 +33,7 @@ func newServers(t *testing.T) servers {
 
 	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
 	s := servers{
-		world: newWorld(t, func(p *backup.RestorePlan) {
+		groupFixture: newGroupFixture(t, func(p *backup.RestorePlan) {
 			p.Live = false
 			p.Leftovers = []string{"demo-0"}
 		}),

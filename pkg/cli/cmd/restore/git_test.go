@@ -12,7 +12,7 @@ import (
 
 func TestRestore_NamesTheOwnerOfTheObject(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(p *backup.RestorePlan) { p.Live = false })
+	w := newGroupFixture(t, func(p *backup.RestorePlan) { p.Live = false })
 	w.Add(t, &v1alpha1.SQLServerDatabase{
 		TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
 		ObjectMeta: metav1.ObjectMeta{

@@ -12,7 +12,7 @@ import (
 )
 
 // replacer answers each request at once.
-func (w world) replacer(result, message string) {
+func (w groupFixture) replacer(result, message string) {
 	w.React(func(_ string, u *unstructured.Unstructured) {
 		var d v1alpha1.SQLServerDatabase
 		q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest])
@@ -35,7 +35,7 @@ func inGroup(p *backup.RestorePlan) { p.Replaces = &backup.LiveDatabase{GUID: "G
 
 func TestReplace_NeedsTheNameOfTheDatabase(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, inGroup)
+	w := newGroupFixture(t, inGroup)
 	w.replacer(v1alpha1.RequestDone, "replaced database orders")
 	const args = "--replace --at " + at
 	w.run(exit.NotConfirmed, args+" --yes", "lost every commit in orders after",
@@ -55,11 +55,22 @@ func TestReplace_NeedsTheNameOfTheDatabase(t *testing.T) {
 		PointInTime:  at,
 		Archive:      "demo-k3v9x2",
 	}
-	if q, _ := v1alpha1.ParseRequest(d.Annotations[v1alpha1.AnnotationRequest]); q.Kind != v1alpha1.RequestRestore ||
-		q.Replace != want ||
-		d.UID == "" ||
-		d.Spec.RestoreFrom != nil {
-		t.Errorf("request %+v, spec %+v", q, d.Spec)
+
+	sent, _ := v1alpha1.ParseRequest(d.Annotations[v1alpha1.AnnotationRequest])
+	if sent.Kind != v1alpha1.RequestRestore {
+		t.Errorf("the request has the kind %q, want a restore", sent.Kind)
+	}
+
+	if sent.Replace != want {
+		t.Errorf("the request asks for %+v, want %+v", sent.Replace, want)
+	}
+
+	if d.UID == "" {
+		t.Errorf("the object %s has no UID", d.Name)
+	}
+
+	if d.Spec.RestoreFrom != nil {
+		t.Errorf("the spec has restoreFrom: %+v", d.Spec.RestoreFrom)
 	}
 
 	w.replacer(v1alpha1.RequestFailed, "x.trn is damaged")
@@ -68,7 +79,7 @@ func TestReplace_NeedsTheNameOfTheDatabase(t *testing.T) {
 
 func TestReplace_TheSameCommandFollowsIt(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, inGroup)
+	w := newGroupFixture(t, inGroup)
 	w.replacer(v1alpha1.RequestRunning, "")
 	w.run(exit.OK, "--replace --at 10m~ago --confirm=orders --wait=false")
 	w.run(exit.OK, "--replace --at 10m~ago --wait=false")
@@ -79,7 +90,7 @@ func TestReplace_TheSameCommandFollowsIt(t *testing.T) {
 
 func TestReplace_NeedsADatabaseThatIsOnline(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, nil)
+	w := newGroupFixture(t, nil)
 	w.run(exit.Refused, "--replace --confirm=orders", "not online")
 	w.plan(func(p *backup.RestorePlan) { p.Live = false })
 	w.run(exit.NotFound, "--replace --confirm=orders", "without --replace")
@@ -88,7 +99,7 @@ func TestReplace_NeedsADatabaseThatIsOnline(t *testing.T) {
 
 func TestANamedBackupIsRestoredByItsName(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, inGroup)
+	w := newGroupFixture(t, inGroup)
 	w.run(exit.Incompatible, "--backup pre-2 --yes", "older than this plugin")
 	w.run(exit.Usage, "--backup= --yes")
 	w.run(exit.Usage, "--backup pre-2 --at "+at)
@@ -106,7 +117,7 @@ func TestANamedBackupIsRestoredByItsName(t *testing.T) {
 		t.Errorf("%+v", from)
 	}
 
-	w = newWorld(t, named)
+	w = newGroupFixture(t, named)
 	w.replacer(v1alpha1.RequestRunning, "")
 	w.run(exit.OK, "--backup pre-2 --replace --confirm=orders --wait=false")
 	w.run(exit.Conflict, "--backup pre-3 --replace --confirm=orders --wait=false")

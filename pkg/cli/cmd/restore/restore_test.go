@@ -21,15 +21,15 @@ import (
 
 const at = "2026-12-17T14:00:00Z"
 
-type world struct {
+type groupFixture struct {
 	*clitest.API
 	t *testing.T
 }
 
-// newWorld has the group demo, whose primary answers with a plan.
-func newWorld(t *testing.T, change func(*backup.RestorePlan)) world {
+// newGroupFixture has the group demo, whose primary answers with a plan.
+func newGroupFixture(t *testing.T, change func(*backup.RestorePlan)) groupFixture {
 	t.Helper()
-	w := world{API: clitest.Start(t), t: t}
+	w := groupFixture{API: clitest.Start(t), t: t}
 	g := &v1alpha1.SQLServerAvailabilityGroup{
 		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"},
@@ -43,7 +43,7 @@ func newWorld(t *testing.T, change func(*backup.RestorePlan)) world {
 	return w
 }
 
-func (w world) plan(change func(*backup.RestorePlan)) {
+func (w groupFixture) plan(change func(*backup.RestorePlan)) {
 	until := time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)
 
 	p := backup.RestorePlan{
@@ -71,7 +71,7 @@ func (w world) plan(change func(*backup.RestorePlan)) {
 }
 
 // operator ends each restore at once, in a phase and with a condition.
-func (w world) operator(phase v1alpha1.RestorePhase, reason, message string) {
+func (w groupFixture) operator(phase v1alpha1.RestorePhase, reason, message string) {
 	w.React(func(_ string, u *unstructured.Unstructured) {
 		var d v1alpha1.SQLServerDatabase
 		if u.GetKind() != "SQLServerDatabase" ||
@@ -107,12 +107,12 @@ func (w world) operator(phase v1alpha1.RestorePhase, reason, message string) {
 	})
 }
 
-func (w world) run(want exit.Code, args string, texts ...string) string {
+func (w groupFixture) run(want exit.Code, args string, texts ...string) string {
 	w.t.Helper()
 	return w.command(want, "restore demo --database orders "+args, texts...)
 }
 
-func (w world) command(want exit.Code, args string, texts ...string) string {
+func (w groupFixture) command(want exit.Code, args string, texts ...string) string {
 	w.t.Helper()
 	s, _, out, errOut := iostreams.Test()
 	s.ASCII = true
@@ -137,7 +137,7 @@ func (w world) command(want exit.Code, args string, texts ...string) string {
 	return out.String()
 }
 
-func (w world) object(name string) (d v1alpha1.SQLServerDatabase) {
+func (w groupFixture) object(name string) (d v1alpha1.SQLServerDatabase) {
 	w.t.Helper()
 
 	u := w.Get("sqlserverdatabases", "prod", name)
@@ -148,7 +148,7 @@ func (w world) object(name string) (d v1alpha1.SQLServerDatabase) {
 	return d
 }
 
-func (w world) wrote(n int) {
+func (w groupFixture) wrote(n int) {
 	w.t.Helper()
 
 	if got := w.Writes(); len(got) != n {
@@ -158,7 +158,9 @@ func (w world) wrote(n int) {
 
 func TestRestore_BesideTheLiveOne(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(p *backup.RestorePlan) { p.Notes = []string{"this restore follows the abandoned branch"} })
+	w := newGroupFixture(t, func(p *backup.RestorePlan) {
+		p.Notes = []string{"this restore follows the abandoned branch"}
+	})
 	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonAsExpected, "")
 	const args = "--at " + at + " --new-name orders_1400"
 	w.run(exit.NotConfirmed, args+" -v", "orders_1400 to look at: on demo-1 only",
@@ -181,7 +183,7 @@ func TestRestore_BesideTheLiveOne(t *testing.T) {
 
 func TestRestore_TheSameCommandFollowsIt(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, nil)
+	w := newGroupFixture(t, nil)
 	w.operator(v1alpha1.RestoreRunning, v1alpha1.ReasonRestoring, "")
 	const args = "--at 10m~ago --new-name copy --wait=false"
 	w.run(exit.OK, args+" --yes", "42%", "about 1m15s left")
@@ -193,7 +195,7 @@ func TestRestore_TheSameCommandFollowsIt(t *testing.T) {
 
 func TestRestore_ADroppedOneComesBackThroughItsObject(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(p *backup.RestorePlan) {
+	w := newGroupFixture(t, func(p *backup.RestorePlan) {
 		p.Live = false
 		p.Leftovers = []string{"demo-0"}
 	})
@@ -227,7 +229,7 @@ func TestRestore_ADroppedOneComesBackThroughItsObject(t *testing.T) {
 
 func TestRestore_TheWindowIncludesTheLogBackupThatIsTakenFirst(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(p *backup.RestorePlan) {
+	w := newGroupFixture(t, func(p *backup.RestorePlan) {
 		p.LogFirst = true
 		p.Windows = []backup.Window{{From: p.Full, Until: p.Full}}
 	})
@@ -237,14 +239,14 @@ func TestRestore_TheWindowIncludesTheLogBackupThatIsTakenFirst(t *testing.T) {
 
 func TestRestore_AFailureIsNamed(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, nil)
+	w := newGroupFixture(t, nil)
 	w.operator(v1alpha1.RestoreFailed, v1alpha1.ReasonRestoreFailed, "x.trn is damaged")
 	w.run(exit.Unexpected, "--yes", "x.trn is damaged", "no other database was changed")
 }
 
 func TestRestore_IsRefusedBeforeAnythingIsCreated(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, nil)
+	w := newGroupFixture(t, nil)
 	w.run(exit.NotConfirmed, "--at 2026-12-17~14:00 --yes",
 		"in the server's zone: kubectl mssql restore demo --database orders --at 2026-12-17T14:00:00+13:45")
 	w.run(exit.OK, "--at 2026-12-17~14:00 --dry-run", "whose zone is Pacific/Chatham", "nothing was changed")
@@ -285,7 +287,7 @@ func TestRestore_ThePlannedMomentBinds(t *testing.T) {
 
 	const now = "2026-12-17T15:00:00Z"
 	for binding, want := range map[bool][2]string{true: {"", now}, false: {now, ""}} {
-		w := newWorld(t, func(p *backup.RestorePlan) {
+		w := newGroupFixture(t, func(p *backup.RestorePlan) {
 			inGroup(p)
 			p.LogFirst = true
 			p.Until = p.Now
@@ -307,7 +309,7 @@ func TestRestore_ThePlannedMomentBinds(t *testing.T) {
 
 func TestRestore_UsesTheNamesOfTheServer(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(p *backup.RestorePlan) {
+	w := newGroupFixture(t, func(p *backup.RestorePlan) {
 		p.Database = "Orders"
 		p.Binding = true
 		p.Live = false

@@ -16,13 +16,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// typist gives lines; ^C stands for Ctrl-C.
-type typist struct {
+// scriptedLineReader gives lines; ^C stands for Ctrl-C.
+type scriptedLineReader struct {
 	lines   []string
 	history []string
 }
 
-func (l *typist) Prompt(string) (string, error) {
+func (l *scriptedLineReader) Prompt(string) (string, error) {
 	if len(l.lines) == 0 {
 		return "", io.EOF
 	}
@@ -37,7 +37,7 @@ func (l *typist) Prompt(string) (string, error) {
 	return line, nil
 }
 
-func (l *typist) AppendHistory(s string) { l.history = append(l.history, s) }
+func (l *scriptedLineReader) AppendHistory(s string) { l.history = append(l.history, s) }
 
 // recorder is a server that remembers the batches; one that begins with FAIL fails in its last line, DROP is refused,
 // STOP has state 127, and LOSE ends the connection.
@@ -140,7 +140,7 @@ func TestLoop_SendsBatchesAsPeopleTypeThem(t *testing.T) {
 		r := &recorder{}
 		if err := o.readAndRunLines(
 			t.Context(),
-			&typist{lines: strings.Split(tc.typed, "\n")},
+			&scriptedLineReader{lines: strings.Split(tc.typed, "\n")},
 			r,
 			"demo-0",
 		); err != nil {
@@ -158,7 +158,7 @@ func TestLoop_KeepsNoPasswordInTheHistory(t *testing.T) {
 	s, _, _, _ := iostreams.Test()
 
 	o := &Options{Output: "text", Streams: s}
-	typed := &typist{
+	typed := &scriptedLineReader{
 		lines: []string{"CREATE LOGIN a WITH PASSWORD = 'x';", "select 1;", "alter login a with password='y';"},
 	}
 	if err := o.readAndRunLines(t.Context(), typed, &recorder{}, "demo-0"); err != nil {
@@ -193,7 +193,7 @@ func TestLoop_EndsWithItsConnection(t *testing.T) {
 		r := &recorder{}
 
 		err := (&Options{Output: "text", Streams: s}).readAndRunLines(
-			t.Context(), &typist{lines: []string{typed, "SELECT 2;"}}, r, "demo-0",
+			t.Context(), &scriptedLineReader{lines: []string{typed, "SELECT 2;"}}, r, "demo-0",
 		)
 		if err == nil || !strings.Contains(err.Error(), "unknown whether the batch") {
 			t.Errorf("%s: %v", typed, err)
@@ -210,7 +210,7 @@ func TestLoop_PointsToExplainForAnErrorThatItKnows(t *testing.T) {
 	s, _, _, errOut := iostreams.Test()
 
 	o := &Options{program: "kubectl mssql", Output: "text", Streams: s}
-	if err := o.readAndRunLines(t.Context(), &typist{
+	if err := o.readAndRunLines(t.Context(), &scriptedLineReader{
 		lines: []string{"FAIL here;", "DROP DATABASE orders;"},
 	}, &recorder{}, "demo-0"); err != nil {
 		t.Fatal(err)

@@ -130,19 +130,38 @@ func TestUninstall_NamesWhatCannotBeDeletedWithoutTheOperator(t *testing.T) {
 	a.Add(t, l)
 
 	err, _ := call(t, a, "--delete-crds", "--yes", "--confirm", manifests.DefaultNamespace)
-	if exit.Of(err) != exit.Refused ||
-		!strings.Contains(err.Error(), "sqldb/prod/orders") ||
-		!strings.Contains(err.Error(), "sqllogin/prod/web") ||
-		len(a.Writes()) > 0 {
-		t.Errorf("with --delete-crds: %v, wrote %v", err, a.Writes())
+	if exit.Of(err) != exit.Refused {
+		t.Fatalf("--delete-crds is not refused: %v", err)
+	}
+
+	if !strings.Contains(err.Error(), "sqldb/prod/orders") {
+		t.Errorf("the refusal does not name the database: %v", err)
+	}
+
+	if !strings.Contains(err.Error(), "sqllogin/prod/web") {
+		t.Errorf("the refusal does not name the login: %v", err)
+	}
+
+	if len(a.Writes()) > 0 {
+		t.Errorf("the refused command wrote %v", a.Writes())
 	}
 
 	err, text := call(t, a, "--yes")
-	if err != nil ||
-		!strings.Contains(text, "sqldb/prod/orders: cannot be deleted") ||
-		strings.Contains(text, "sqllogin/prod/web") ||
-		strings.Contains(text, "orders keep running") {
-		t.Errorf("%v\n%s", err, text)
+
+	if err != nil {
+		t.Errorf("uninstall failed: %v\n%s", err, text)
+	}
+
+	if !strings.Contains(text, "sqldb/prod/orders: cannot be deleted") {
+		t.Errorf("the plan does not say that the database cannot be deleted:\n%s", text)
+	}
+
+	if strings.Contains(text, "sqllogin/prod/web") {
+		t.Errorf("the plan names the login:\n%s", text)
+	}
+
+	if strings.Contains(text, "orders keep running") {
+		t.Errorf("the database is listed as a server:\n%s", text)
 	}
 }
 

@@ -30,11 +30,21 @@ func TestUpgrade_OfAPinnedImageSaysThatTheVersionStays(t *testing.T) {
 		}
 	})
 	r := call(t, a)
-	if r.err != nil ||
-		!strings.Contains(r.errOut, "names one build") ||
-		!strings.Contains(r.errOut, "its version is still 0.1.0") ||
-		strings.Contains(r.errOut, "-> "+version.Get().Version) {
-		t.Errorf("%v\n%s", r.err, r.errOut)
+
+	if r.err != nil {
+		t.Errorf("upgrade failed: %v\n%s", r.err, r.errOut)
+	}
+
+	if !strings.Contains(r.errOut, "names one build") {
+		t.Errorf("the pinned image is not mentioned:\n%s", r.errOut)
+	}
+
+	if !strings.Contains(r.errOut, "its version is still 0.1.0") {
+		t.Errorf("the kept version is not reported:\n%s", r.errOut)
+	}
+
+	if strings.Contains(r.errOut, "-> "+version.Get().Version) {
+		t.Errorf("a new version is reported:\n%s", r.errOut)
 	}
 
 	r = call(t, a, "--image", manifests.Repository+":"+version.Get().Version+digest)

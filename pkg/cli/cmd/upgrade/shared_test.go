@@ -74,9 +74,16 @@ func TestUpgrade_RefusesAnOperatorThatKnowsOnlyDataVolumes(t *testing.T) {
 		}
 
 		r := call(t, a, strings.Fields(args)...)
-		if r.code != code ||
-			(code == exit.Refused && (!strings.HasSuffix(r.err.Error(), ": shop/ledger") || len(a.Writes()) > 0)) {
-			t.Errorf("%s: exit code %d, %v", args, r.code, r.err)
+		if r.code != code {
+			t.Fatalf("%s: exit code %d, want %d: %v", args, r.code, code, r.err)
+		}
+
+		if code == exit.Refused && !strings.HasSuffix(r.err.Error(), ": shop/ledger") {
+			t.Errorf("%s: the refusal does not end with the server: %v", args, r.err)
+		}
+
+		if code == exit.Refused && len(a.Writes()) > 0 {
+			t.Errorf("%s: the refused command wrote %v", args, a.Writes())
 		}
 	}
 }

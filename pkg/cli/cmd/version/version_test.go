@@ -54,11 +54,21 @@ func TestVersion_NeverFailsWithoutACluster(t *testing.T) {
 
 		var doc check.Versions
 		out, _ = call(t, path, "-o", "json")
-		if err := json.Unmarshal([]byte(out), &doc); err != nil ||
-			len(doc.Errors) == 0 ||
-			doc.Operators == nil ||
-			doc.Servers == nil {
-			t.Errorf("%s: %v\n%s", name, err, out)
+
+		if err := json.Unmarshal([]byte(out), &doc); err != nil {
+			t.Errorf("%s: invalid JSON: %v\n%s", name, err, out)
+		}
+
+		if len(doc.Errors) == 0 {
+			t.Errorf("%s: no error is listed:\n%s", name, out)
+		}
+
+		if doc.Operators == nil {
+			t.Errorf("%s: operators is not a list:\n%s", name, out)
+		}
+
+		if doc.Servers == nil {
+			t.Errorf("%s: servers is not a list:\n%s", name, out)
 		}
 	}
 

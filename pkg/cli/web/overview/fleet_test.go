@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
 )
 
-func fleetOf(t *testing.T, w *world) web.Look {
+func fleetOf(t *testing.T, w *fakeCluster) web.Look {
 	return openFleet(t.Context(), w.collector(), w.watch, target("")).readView
 }
 
@@ -27,7 +27,7 @@ func blocked(g *v1alpha1.SQLServerAvailabilityGroup) {
 func TestFleet_PutsTheWorstFirst(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(4)
+		w := newFakeCluster(4)
 		w.lag = 7
 		w.change(3, blocked)
 		w.change(2, func(g *v1alpha1.SQLServerAvailabilityGroup) {
@@ -46,7 +46,7 @@ func TestFleet_PutsTheWorstFirst(t *testing.T) {
 func TestFleet_FollowsAWatch_AndFailsWhileTheAPIServerDoes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(3)
+		w := newFakeCluster(3)
 		look := fleetOf(t, w)
 		read(t, look)
 		w.change(1, blocked)
@@ -80,7 +80,7 @@ func TestFleet_FollowsAWatch_AndFailsWhileTheAPIServerDoes(t *testing.T) {
 func TestFleet_WorksWithFewRights(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(30)
+		w := newFakeCluster(30)
 		w.fail("watch", errForbidden)
 		w.fail("reports", cluster.ErrManagersForbidden)
 		look := fleetOf(t, w)
@@ -99,7 +99,7 @@ func TestFleet_WorksWithFewRights(t *testing.T) {
 func TestFleet_AsksThePrimariesInTurn(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(4 * maxConcurrentSamples)
+		w := newFakeCluster(4 * maxConcurrentSamples)
 		look := fleetOf(t, w)
 		for i := 1; i <= 4; i++ {
 			if n := strings.Count(read(t, look), "1999-03-04"); n != i*maxConcurrentSamples || w.count("reports") != n {
@@ -123,7 +123,7 @@ func TestFleet_ClaimsNoExternalBackupsThatNobodyDeclared(t *testing.T) {
 		"no backups":       {Mode: v1alpha1.BackupDiscardLog},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(1)
+			w := newFakeCluster(1)
 			w.change(0, func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Backup = spec })
 			expect(t, read(t, fleetOf(t, w)), "20% data "+want)
 		})
@@ -133,7 +133,7 @@ func TestFleet_ClaimsNoExternalBackupsThatNobodyDeclared(t *testing.T) {
 func TestFleet_NamesTheProblemsOfAHealthyGroup(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(1)
+		w := newFakeCluster(1)
 		w.change(0, func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{
 				Name:   "old",

@@ -15,14 +15,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func openGroup(t *testing.T, w *world) web.Look {
+func openGroup(t *testing.T, w *fakeCluster) web.Look {
 	return Group(w.collector()).Open(t.Context(), target("g000"))
 }
 
 func TestGroup_AnswersTheThreeQuestions(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		expect(t, read(t, openGroup(t, newWorld(1))), "g000-rw:1433: writes OK, routes to g000-0",
+		expect(t, read(t, openGroup(t, newFakeCluster(1))), "g000-rw:1433: writes OK, routes to g000-0",
 			"zone of-node1", "g000-2 takes over without data loss",
 			"kubectl mssql failover g000 --to g000-2 -n prod", "restorable to 1999-03-04T12:00:00")
 	})
@@ -41,7 +41,7 @@ func TestGroup_PromisesATakeoverOnlyIfTheOperatorDoes(t *testing.T) {
 			},
 			"A secondary takes": func(g *group) { g.Status.Elected = "" },
 		} {
-			w := newWorld(1)
+			w := newFakeCluster(1)
 			w.change(0, edit)
 			expect(t, read(t, openGroup(t, w)), "If the primary fails now "+want)
 		}
@@ -52,7 +52,7 @@ func TestGroup_KeepsNamesText(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const name = `"><img src=x onerror=alert(1)>`
-		w := newWorld(1)
+		w := newFakeCluster(1)
 		w.database = name
 		w.change(0, func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.Phase = v1alpha1.PhaseDegraded
@@ -75,7 +75,7 @@ func TestGroup_KeepsNamesText(t *testing.T) {
 func TestGroup_IsNotSlowedByADeadNode(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(1)
+		w := newFakeCluster(1)
 		w.fail("g000-0", errHangs)
 		look := openGroup(t, w)
 		read(t, look)
@@ -103,7 +103,7 @@ func TestGroup_IsNotSlowedByADeadNode(t *testing.T) {
 func TestGroup_DoesNotRepeatRefusedRequests(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(1)
+		w := newFakeCluster(1)
 		w.fail("nodes", errForbidden)
 		w.fail("reports", cluster.ErrManagersForbidden)
 
@@ -140,12 +140,21 @@ func TestGrid_ShowsWhatIsBehindAmongManyDatabases(t *testing.T) {
 		})
 	}
 
-	if g := newGrid(d, target("g")); g.Rows[0].Name != "db177" ||
-		len(g.Rows)+g.More != 200 ||
-		g.More == 0 ||
-		len(g.Replicas) != 1 {
-		t.Errorf("the grid starts with %s, and has %d rows, %d more, and the columns %v",
-			g.Rows[0].Name, len(g.Rows), g.More, g.Replicas)
+	g := newGrid(d, target("g"))
+	if g.Rows[0].Name != "db177" {
+		t.Errorf("the grid starts with %s, want db177", g.Rows[0].Name)
+	}
+
+	if len(g.Rows)+g.More != 200 {
+		t.Errorf("the grid has %d rows and %d more, want 200 in all", len(g.Rows), g.More)
+	}
+
+	if g.More == 0 {
+		t.Errorf("the grid leaves out none of its %d rows", len(g.Rows))
+	}
+
+	if len(g.Replicas) != 1 {
+		t.Errorf("the grid has the columns %v, want one", g.Replicas)
 	}
 }
 
@@ -201,7 +210,7 @@ func TestDrawings_HaveRoomForEverything(t *testing.T) {
 func TestGroup_EstimatesTheOutageAndShowsRecoveries(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(1)
+		w := newFakeCluster(1)
 		w.backlog = &ag.Backlog{
 			Open: &ag.OpenTransactions{Database: "orders", LogBytes: 2000 << 20},
 			Work: []ag.Work{{

@@ -34,7 +34,7 @@ func (c pageCounter) Write(p []byte) (int, error) {
 // It is not parallel, because it measures the whole process.
 func TestOpenPages_DoNotGrow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(3)
+		w := newFakeCluster(3)
 		w.fail("g000-1", errHangs)
 		c := w.collector()
 		fleet := Fleet(c)

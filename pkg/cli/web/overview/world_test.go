@@ -29,8 +29,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// world is an API server and instance managers without a network, so that tests can use virtual time.
-type world struct {
+// fakeCluster is an API server and instance managers without a network, so that tests can use virtual time.
+type fakeCluster struct {
 	client.Client
 
 	mu       sync.Mutex
@@ -50,8 +50,8 @@ var (
 	errHangs = errors.New("hangs")
 )
 
-func newWorld(groups int) *world {
-	w := &world{database: "orders", failures: map[string]error{}, calls: map[string]int{}}
+func newFakeCluster(groups int) *fakeCluster {
+	w := &fakeCluster{database: "orders", failures: map[string]error{}, calls: map[string]int{}}
 	for i := range groups {
 		w.groups = append(w.groups, healthy(fmt.Sprintf("g%03d", i)))
 	}
@@ -91,7 +91,7 @@ func healthy(name string) (g v1alpha1.SQLServerAvailabilityGroup) {
 	return g
 }
 
-func (w *world) collector() *status.Collector {
+func (w *fakeCluster) collector() *status.Collector {
 	return &status.Collector{Client: w, Asker: w, Source: clockOnly{}}
 }
 
@@ -103,26 +103,26 @@ type clockOnly struct{ status.Source }
 
 func (clockOnly) Clock() clock.WithTicker { return clock.RealClock{} }
 
-func (w *world) do(change func()) {
+func (w *fakeCluster) do(change func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	change()
 }
 
-func (w *world) fail(request string, err error) { w.do(func() { w.failures[request] = err }) }
+func (w *fakeCluster) fail(request string, err error) { w.do(func() { w.failures[request] = err }) }
 
-func (w *world) count(request string) (n int) {
+func (w *fakeCluster) count(request string) (n int) {
 	w.do(func() { n = w.calls[request] })
 	return n
 }
 
-func (w *world) call(request string) (err error) {
+func (w *fakeCluster) call(request string) (err error) {
 	w.do(func() { w.calls[request]++; err = w.failures[request] })
 	return err
 }
 
 // change edits a group, and tells the watch.
-func (w *world) change(i int, edit func(*v1alpha1.SQLServerAvailabilityGroup)) {
+func (w *fakeCluster) change(i int, edit func(*v1alpha1.SQLServerAvailabilityGroup)) {
 	w.do(func() {
 		g := w.groups[i].DeepCopy()
 		edit(g)
@@ -134,7 +134,7 @@ func (w *world) change(i int, edit func(*v1alpha1.SQLServerAvailabilityGroup)) {
 	})
 }
 
-func (w *world) Get(_ context.Context, _ client.ObjectKey, obj client.Object, _ ...client.GetOption) error {
+func (w *fakeCluster) Get(_ context.Context, _ client.ObjectKey, obj client.Object, _ ...client.GetOption) error {
 	g, ok := obj.(*v1alpha1.SQLServerAvailabilityGroup)
 	if !ok {
 		return apierrors.NewNotFound(schema.GroupResource{}, "")
@@ -145,7 +145,7 @@ func (w *world) Get(_ context.Context, _ client.ObjectKey, obj client.Object, _ 
 	return w.call("get")
 }
 
-func (w *world) List(_ context.Context, list client.ObjectList, opts ...client.ListOption) error {
+func (w *fakeCluster) List(_ context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	o := (&client.ListOptions{}).ApplyOptions(opts)
 	switch l := list.(type) {
 	case *corev1.NodeList:
@@ -168,7 +168,11 @@ func (w *world) List(_ context.Context, list client.ObjectList, opts ...client.L
 	return nil
 }
 
-func (w *world) watch(_ context.Context, list client.ObjectList, _ ...client.ListOption) (watch.Interface, error) {
+func (w *fakeCluster) watch(
+	_ context.Context,
+	list client.ObjectList,
+	_ ...client.ListOption,
+) (watch.Interface, error) {
 	opened := watch.NewRaceFreeFake()
 	if _, groups := list.(*v1alpha1.SQLServerAvailabilityGroupList); !groups {
 		return opened, nil
@@ -179,7 +183,7 @@ func (w *world) watch(_ context.Context, list client.ObjectList, _ ...client.Lis
 	return opened, w.call("watch")
 }
 
-func (w *world) Report(ctx context.Context, _, pod string) (managerapi.Report, error) {
+func (w *fakeCluster) Report(ctx context.Context, _, pod string) (managerapi.Report, error) {
 	if err := errors.Join(w.call("reports"), w.call(pod)); errors.Is(err, errHangs) {
 		<-ctx.Done()
 		return managerapi.Report{}, ctx.Err()

@@ -164,13 +164,25 @@ func TestAdvise(t *testing.T) {
 
 			return strings.TrimSuffix(strings.TrimPrefix(m.Text, "2026-12-17T"), "+01:00")
 		}
-		if a.Level != c.level ||
-			!strings.Contains(a.Says, c.says) ||
-			a.Command != command ||
-			clock(a.Before) != c.before ||
-			clock(a.After) != c.after {
-			t.Errorf("%s at %q: %s, %q, command %q, nearest %q and %q; want %+v",
-				c.database, c.text, a.Level, a.Says, a.Command, clock(a.Before), clock(a.After), c)
+
+		if a.Level != c.level {
+			t.Errorf("%s at %q: level %q, want %q", c.database, c.text, a.Level, c.level)
+		}
+
+		if !strings.Contains(a.Says, c.says) {
+			t.Errorf("%s at %q: text %q, want %q", c.database, c.text, a.Says, c.says)
+		}
+
+		if a.Command != command {
+			t.Errorf("%s at %q: command %q, want %q", c.database, c.text, a.Command, command)
+		}
+
+		if clock(a.Before) != c.before {
+			t.Errorf("%s at %q: earlier moment %q, want %q", c.database, c.text, clock(a.Before), c.before)
+		}
+
+		if clock(a.After) != c.after {
+			t.Errorf("%s at %q: later moment %q, want %q", c.database, c.text, clock(a.After), c.after)
 		}
 	}
 }
