@@ -59,10 +59,9 @@ func (o *options) rotateEncryption(ctx context.Context, result *change.Result) e
 	}
 
 	plan := o.planEncryptionRotation(oldCertificate)
-
 	result.Plan = plan.Lines
-
 	result.Target = oldCertificate
+
 	write := func() error {
 		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, oldCertificate)
 	}

@@ -79,9 +79,8 @@ func (c *cachingClient) readThroughCache(
 ) error {
 	request = fmt.Sprintf("%T %s", result, request)
 	now := c.clock.Now()
-	cached, ok := c.lookUp(request, now)
 
-	if ok {
+	if cached, ok := c.lookUp(request, now); ok {
 		// This is *result = *cached.value for a type that is known only at run time.
 		reflect.ValueOf(result).Elem().Set(reflect.ValueOf(cached.value).Elem())
 		return cached.err

@@ -73,9 +73,7 @@ func groupTakeover(doc *status.Document, target web.Target) takeover {
 		card.Outage = doc.Outage
 		card.Detail = "Automatic failover: " + doc.AutomaticText(longWording)
 		card.Candidates = secondaryCandidates(doc)
-
 		card.Switchover = suggestSwitchover(doc, target, card.Candidates)
-
 	}
 
 	return card
