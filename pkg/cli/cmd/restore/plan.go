@@ -92,17 +92,11 @@ func (r *restore) describeRestore(
 	return userPlan
 }
 
-// describeSource adds which backups are restored, and what that needs.
+// describeSource adds the lines that every restore's plan has: warnings about the time zone and the clock, the
+// restorable time ranges, the backups that are used, and the space and time needed.
 func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan) {
 	now := r.Factory.Clock().Now()
-	if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
-		userPlan.Add("zone",
-			"that is %s on the server, whose zone is %s. If you meant %s on the server's clock, which is %s here, "+
-				"answer no and use --at %s",
-			humanize.Stamp(r.moment.At, inServerZone.Location()), plan.Zone,
-			humanize.Stamp(inServerZone, inServerZone.Location()),
-			humanize.Stamp(inServerZone, now.Location()), backups.Exact(inServerZone))
-	}
+	r.addZoneWarning(userPlan, plan, now.Location())
 
 	if skew := now.Sub(plan.Now).Abs(); skew >= minReportedClockSkew && strings.HasSuffix(r.at, " ago") {
 		userPlan.Add("clock", "this machine's clock and that of %s are %s apart; --at was counted from this machine's",
@@ -127,8 +121,22 @@ func (r *restore) describeSource(userPlan *change.Plan, plan backup.RestorePlan)
 	userPlan.Add("duration", "about %s; this is an estimate", humanize.Seconds(plan.EstimatedSeconds))
 }
 
-// describeTDE warns if the database has TDE or is to get it, and may have had none at the restored moment. outsideGroup
-// is true if the result is a copy or is outside the group, so that the operator does not encrypt it.
+// addZoneWarning warns in the plan if --at has no offset, and would mean another moment in the server's time zone than
+// in the user's.
+func (r *restore) addZoneWarning(userPlan *change.Plan, plan backup.RestorePlan, userZone *time.Location) {
+	if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
+		userPlan.Add("zone",
+			"that is %s on the server, whose zone is %s. If you meant %s on the server's clock, which is %s here, "+
+				"answer no and use --at %s",
+			humanize.Stamp(r.moment.At, inServerZone.Location()), plan.Zone,
+			humanize.Stamp(inServerZone, inServerZone.Location()),
+			humanize.Stamp(inServerZone, userZone), backups.Exact(inServerZone))
+	}
+}
+
+// describeTDE warns in the plan that the restored database may be unencrypted, because a restore to a time before TDE
+// was turned on has no TDE. outsideGroup is true if the result stays outside the group, where the operator does not
+// encrypt it again.
 func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, outsideGroup bool) {
 	spec := r.ServerSpec()
 	status := r.Status().Encryption
@@ -138,7 +146,8 @@ func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, ou
 	hasCertificate := r.Group != nil &&
 		slices.ContainsFunc(cmp.Or(r.Group.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates, isForDatabase)
 
-	// With encrypted backups, Since can be earlier than TDE, and so proves nothing.
+	// No warning is needed if encryption began before the restored moment. With encrypted backups that time proves
+	// nothing, because it can be earlier than TDE.
 	if wantsTDE && !spec.Backup.Encrypts() {
 		hadTDE := status != nil && status.Since != nil && plan.Until.After(status.Since.Time)
 		if hadTDE {
@@ -159,6 +168,8 @@ func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, ou
 	}
 }
 
+// describeOutcome says what the user has after the restore: a copy for inspection, or a regular database that is backed
+// up.
 func (r *restore) describeOutcome(plan backup.RestorePlan, database *v1alpha1.SQLServerDatabase) string {
 	name := backups.Printable(database.DatabaseName())
 	switch {
@@ -230,8 +241,8 @@ func (r *restore) describeBackupChain(plan backup.RestorePlan) string {
 	return text
 }
 
-// refuseAmbiguousTime refuses an --at that means another moment in the server's zone, unless the user
-// reads the plan first.
+// refuseAmbiguousTime returns an error if --at has no offset and means different moments in the user's and the server's
+// time zone. It accepts such a time if the user will see the plan first, because the plan warns of the difference.
 func (r *restore) refuseAmbiguousTime(plan backup.RestorePlan) error {
 	inServerZone := r.moment.InOtherZone(plan.Zone)
 	if inServerZone.IsZero() || r.Dry() {
@@ -272,21 +283,7 @@ func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 					obstacle.Remedy, advice.OtherName, advice.OtherName+" with --new-name", 1,
 				)))
 		case backup.ObstacleTime:
-			if obstacle.RenamedTo != "" {
-				remedies = append(remedies, "under its later name: "+r.commandFor(obstacle.RenamedTo, r.moment.At))
-			}
-
-			if !obstacle.Before.IsZero() {
-				remedies = append(remedies, "the nearest earlier moment: "+r.commandAt(obstacle.Before.In(zone)))
-			}
-
-			if !obstacle.After.IsZero() {
-				remedies = append(remedies, "the nearest later moment: "+r.commandAt(obstacle.After.In(zone)))
-			}
-
-			if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
-				remedies = append(remedies, "if you meant the server's zone, "+plan.Zone+": "+r.commandAt(inServerZone))
-			}
+			remedies = append(remedies, r.suggestOtherMoments(obstacle, plan, zone)...)
 
 			lines = append(lines, r.windowLines(plan)...)
 
@@ -301,6 +298,29 @@ func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 	r.result.Reason = string(plan.Obstacles[0].Reason)
 
 	return exit.Errorf(code, joinIndented(remedies...), "%s", joinIndented(append(lines, "nothing was changed")...))
+}
+
+// suggestOtherMoments returns commands to try when the requested moment cannot be restored: with the database's later
+// name, at the nearest restorable moments, or with the time read in the server's zone.
+func (r *restore) suggestOtherMoments(obstacle backup.Obstacle, plan backup.RestorePlan, zone *time.Location) []string {
+	var remedies []string
+	if obstacle.RenamedTo != "" {
+		remedies = append(remedies, "under its later name: "+r.commandFor(obstacle.RenamedTo, r.moment.At))
+	}
+
+	if !obstacle.Before.IsZero() {
+		remedies = append(remedies, "the nearest earlier moment: "+r.commandAt(obstacle.Before.In(zone)))
+	}
+
+	if !obstacle.After.IsZero() {
+		remedies = append(remedies, "the nearest later moment: "+r.commandAt(obstacle.After.In(zone)))
+	}
+
+	if inServerZone := r.moment.InOtherZone(plan.Zone); !inServerZone.IsZero() {
+		remedies = append(remedies, "if you meant the server's zone, "+plan.Zone+": "+r.commandAt(inServerZone))
+	}
+
+	return remedies
 }
 
 // joinIndented joins lines so that each stands below the first one of an error or a hint.

@@ -58,6 +58,28 @@ func (o *options) rotateEncryption(ctx context.Context, result *change.Result) e
 		return err
 	}
 
+	plan := o.planEncryptionRotation(oldCertificate)
+	result.Plan = plan.Lines
+	result.Target = oldCertificate
+
+	write := func() error {
+		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, oldCertificate)
+	}
+
+	dryRunText := v1alpha1.AnnotationReplaceCertificate + ": " + oldCertificate
+	if applied, err := o.Apply(result, plan, dryRunText, write); !applied {
+		return err
+	}
+
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("asked for a successor of the certificate 0x%s", oldCertificate)
+
+	return backups.FollowEncryption(ctx, &o.Call, progress, result, oldCertificate, messageBefore)
+}
+
+// planEncryptionRotation returns the plan that the user confirms before the certificate for encryption is replaced.
+func (o *options) planEncryptionRotation(oldCertificate string) *change.Plan {
 	plan := &change.Plan{
 		Title: fmt.Sprintf("Replace the certificate for encryption of %s/%s", o.Namespace, o.Name),
 		Level: change.Reversible,
@@ -69,23 +91,8 @@ func (o *options) rotateEncryption(ctx context.Context, result *change.Result) e
 		oldCertificate)
 	plan.Add("backups", "with a backup store, each database that used the old certificate gets a full backup")
 	plan.Add("downtime", "none; no pod restarts")
-	result.Plan = plan.Lines
 
-	result.Target = oldCertificate
-	write := func() error {
-		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, oldCertificate)
-	}
-	if applied, err := o.Apply(
-		result, plan, v1alpha1.AnnotationReplaceCertificate+": "+oldCertificate, write,
-	); !applied {
-		return err
-	}
-
-	progress := o.StartProgress(result)
-	defer progress.Stop()
-	progress.Done("asked for a successor of the certificate 0x%s", oldCertificate)
-
-	return backups.FollowEncryption(ctx, &o.Call, progress, result, oldCertificate, messageBefore)
+	return plan
 }
 
 // checkCanRotateEncryption returns an error if the certificate in use cannot be replaced now. certificate is its
@@ -95,10 +102,10 @@ func (o *options) checkCanRotateEncryption(certificate string) error {
 		return exit.Errorf(exit.Refused, hint, "cannot replace the certificate of %s: %s", o.Name, why)
 	}
 
-	encrypted := backups.Encrypted(o.View)
+	condition := backups.Encrypted(o.View)
 	watchHint := "to watch: " + o.Command("status", o.Name, "-w")
 	spec := o.ServerSpec()
-	replaced := o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]
+	lastAskedToReplace := o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]
 
 	switch {
 	case !spec.Encrypts():
@@ -107,17 +114,18 @@ func (o *options) checkCanRotateEncryption(certificate string) error {
 	case spec.EncryptionSecret() != "":
 		return refuse("put a new certificate into Secret "+spec.EncryptionSecret()+": the operator then changes to it",
 			"spec.encryption.certificateSecretRef names your own")
-	case encrypted.Type == "" && o.Status().ObservedGeneration >= o.Meta().Generation:
+	case condition.Type == "" && o.Status().ObservedGeneration >= o.Meta().Generation:
+		// The operator has processed the spec without setting the condition, so it is too old to encrypt.
 		return backups.CannotEncrypt(o.Factory.Program())
 	case certificate == "":
 		return refuse(watchHint,
-			"none is in use yet; "+cmp.Or(encrypted.Message, "the operator has not processed the spec"))
-	case encrypted.Reason == v1alpha1.ReasonRecoveryKeyNotSaved:
+			"none is in use yet; "+cmp.Or(condition.Message, "the operator has not processed the spec"))
+	case condition.Reason == v1alpha1.ReasonRecoveryKeyNotSaved:
 		return refuse("save it:"+backups.SaveKeyCommands(o.Factory.Program(), o.Name),
 			"the recovery key is not saved outside the cluster")
 	// The last rotation is not finished. The user may only want to watch it again, so start no other.
-	case encrypted.Reason == v1alpha1.ReasonEncrypting && replaced != "" && replaced != certificate:
-		return refuse(watchHint, "the new certificate 0x"+certificate+" is still being applied; "+encrypted.Message)
+	case condition.Reason == v1alpha1.ReasonEncrypting && lastAskedToReplace != "" && lastAskedToReplace != certificate:
+		return refuse(watchHint, "the new certificate 0x"+certificate+" is still being applied; "+condition.Message)
 	}
 
 	return nil

@@ -64,10 +64,11 @@ func (o *Options) runInteractive(ctx context.Context, conn mssql.Streamer, pod s
 	return err
 }
 
-// keepTab completes a line with the tab itself: pasted text has tabs, and words would run together without them.
+// keepTab is the line editor's handler of the Tab key. It inserts a tab at the cursor, because the editor would
+// otherwise drop the tabs of pasted text, and words would run together.
 func keepTab(line string, pos int) (head string, completions []string, tail string) {
-	r := []rune(line)
-	return string(r[:pos]), []string{"\t"}, string(r[pos:])
+	runes := []rune(line)
+	return string(runes[:pos]), []string{"\t"}, string(runes[pos:])
 }
 
 // historyFile returns the path in MSSQL_HISTORY, or else a path in the user's state directory. It returns "" if
@@ -138,7 +139,7 @@ func (o *Options) readAndRunLines(ctx context.Context, editor lineReader, conn m
 
 		line, err := editor.Prompt(prompt)
 		switch {
-		case errors.Is(err, liner.ErrPromptAborted):
+		case errors.Is(err, liner.ErrPromptAborted): // Ctrl-C discards the batch.
 			batch = nil
 			continue
 		case errors.Is(err, io.EOF):
@@ -154,8 +155,7 @@ func (o *Options) readAndRunLines(ctx context.Context, editor lineReader, conn m
 		}
 
 		// Within a string or a comment, a line that looks like a command is plain text.
-		state := stateAfter(batch)
-		if state.InCode() {
+		if stateAfter(batch).InCode() {
 			handled, quit := o.runClientCommand(ctx, conn, trimmed, &batch)
 			if quit {
 				return nil
@@ -166,31 +166,43 @@ func (o *Options) readAndRunLines(ctx context.Context, editor lineReader, conn m
 			}
 		}
 
-		comments, count, err := state.ParseGoLine(line)
-		if err != nil {
-			o.printError(err)
-			continue
-		}
-
-		isGoLine := count > 0
-		if isGoLine && comments != "" {
-			batch = append(batch, comments)
-		}
-
-		if count == 0 {
-			batch = append(batch, line)
-			if !endsWithCompleteStatement(batch) {
-				continue
-			}
-
-			count = 1
-		}
-
-		o.runTypedBatch(ctx, conn, strings.Join(batch, "\n"), count)
-		batch = nil
+		batch = o.addLineAndRunIfComplete(ctx, conn, batch, line)
 	}
 
 	return o.connectionLost
+}
+
+// addLineAndRunIfComplete adds a typed line to the batch. It runs the batch if the line is GO, or ends a complete
+// statement with a semicolon. It returns the lines that still wait to be run.
+func (o *Options) addLineAndRunIfComplete(
+	ctx context.Context,
+	conn mssql.Streamer,
+	batch []string,
+	line string,
+) []string {
+	comments, count, err := stateAfter(batch).ParseGoLine(line)
+	if err != nil {
+		o.printError(err)
+		return batch
+	}
+
+	isGoLine := count > 0
+	if isGoLine && comments != "" {
+		batch = append(batch, comments)
+	}
+
+	if !isGoLine {
+		batch = append(batch, line)
+		if !endsWithCompleteStatement(batch) {
+			return batch
+		}
+
+		count = 1
+	}
+
+	o.runTypedBatch(ctx, conn, strings.Join(batch, "\n"), count)
+
+	return nil
 }
 
 // endsWithCompleteStatement reports whether the last line of a batch ends with a semicolon that is outside strings,
@@ -242,10 +254,12 @@ func (o *Options) runClientCommand(
 	batch *[]string,
 ) (handled, quit bool) {
 	word := strings.ToLower(line)
+	isQuitCommand := word == ":q" || word == ":quit" || word == ":exit"
+	// Within a batch, a word without a colon may be part of the T-SQL.
+	isQuitWord := len(*batch) == 0 && slices.Contains([]string{"exit", "quit", "exit;", "quit;"}, word)
+
 	switch {
-	case word == ":q" || word == ":quit" || word == ":exit":
-		return true, true
-	case len(*batch) == 0 && slices.Contains([]string{"exit", "quit", "exit;", "quit;"}, word):
+	case isQuitCommand || isQuitWord:
 		return true, true
 	case word == ":help" || word == ":h" || word == ":?":
 		fmt.Fprint(o.Streams.ErrOut, interactiveHelp)
@@ -269,8 +283,8 @@ func (o *Options) runClientCommand(
 	return true, false
 }
 
-// includeFile runs the command ":r FILE" in line. It appends the file to the lines in batch, runs everything up to the
-// last GO, and leaves the remaining lines in batch.
+// includeFile runs the command ":r FILE" in line. batch has the lines that were typed before it. They and the file run
+// up to the last GO, and the lines after that GO replace the content of batch.
 func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line string, batch *[]string) {
 	files := input.New(ctx, o.Encoding)
 	defer files.Close()
@@ -279,7 +293,7 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	reader.ExitQueries = false
 	warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return reader.At().String() })
 
-	complete, remainder, err := reader.ReadPartial(typedInputName, strings.Join(append(*batch, line), "\n"))
+	completeBatches, remainder, err := reader.ReadPartial(typedInputName, strings.Join(append(*batch, line), "\n"))
 	if err != nil {
 		o.printError(err)
 		return
@@ -288,10 +302,10 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	*batch = nil
 	o.printWarnings(*warnings)
 
-	for i, next := range complete {
-		err := o.runInteractiveBatch(ctx, conn, next, reader.Places(i))
+	for i, completeBatch := range completeBatches {
+		err := o.runInteractiveBatch(ctx, conn, completeBatch, reader.Places(i))
 
-		ignoreError := next.GoOn && isBatchError(err) // The file has ":on error ignore".
+		ignoreError := completeBatch.GoOn && isBatchError(err) // The file has ":on error ignore".
 		if err != nil && !ignoreError {
 			return
 		}
@@ -304,8 +318,8 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	}
 }
 
-// runInteractiveBatch sends a batch as often as its GO says, and prints the results and the error. Ctrl-C cancels only
-// this batch. A lost connection is not printed, but stored in o.connectionLost, which ends the session.
+// runInteractiveBatch sends a batch as often as its GO says, and prints the results and any error. Ctrl-C cancels only
+// this batch, and not the session.
 func (o *Options) runInteractiveBatch(
 	ctx context.Context,
 	conn mssql.Streamer,
@@ -326,10 +340,18 @@ func (o *Options) runInteractiveBatch(
 	}
 
 	err = errors.Join(err, results.Close())
+	if err != nil {
+		o.reportBatchFailure(err, places)
+	}
 
+	return err
+}
+
+// reportBatchFailure tells the user of an interactive session why a batch has failed. A lost connection is not printed,
+// but stored in o.connectionLost, which ends the session.
+func (o *Options) reportBatchFailure(err error, places sqlcmd.Places) {
 	var lost *connectionLostError
 	switch {
-	case err == nil:
 	case errors.As(err, &lost):
 		o.connectionLost = err
 	case exit.Of(err) == exit.Interrupted:
@@ -341,8 +363,6 @@ func (o *Options) runInteractiveBatch(
 			fmt.Fprintf(o.Streams.ErrOut, "hint:  %s explain %s\n", o.program, number)
 		}
 	}
-
-	return err
 }
 
 func (o *Options) printError(err error) {

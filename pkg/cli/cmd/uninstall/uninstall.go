@@ -89,7 +89,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	if all := slices.Concat(resources.servers, resources.declared); o.DeleteCRDs && len(all) > 0 {
+	if all := slices.Concat(resources.servers, resources.databasesAndLogins); o.DeleteCRDs && len(all) > 0 {
 		return exit.Errorf(exit.Refused, "delete them first, or leave out --delete-crds",
 			"cannot remove the CRDs: they are in use by %s", strings.Join(all, ", "))
 	}
@@ -109,6 +109,17 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
+	return o.removeOperator(ctx, kube, targets, resources.servers)
+}
+
+// removeOperator deletes the operator's objects, waits up to goneTimeout until they are gone, and names the servers
+// that keep running.
+func (o *Options) removeOperator(
+	ctx context.Context,
+	kube client.Client,
+	targets []*unstructured.Unstructured,
+	servers []string,
+) error {
 	progress := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer progress.Stop()
 	progress.Step("removing the operator")
@@ -128,13 +139,14 @@ func (o *Options) Run(ctx context.Context) error {
 			manifests.Describe(remaining))
 	}
 
-	progress.Done("operator removed; %s", describeKeptServers(resources.servers))
+	progress.Done("operator removed; %s", describeKeptServers(servers))
 
 	return nil
 }
 
-// findObjectsToRemove returns what earlier installations have left, and then the objects of the last one in the reverse
-// order of installation. The CRDs are included only if the user has asked for that and no other operator uses them.
+// findObjectsToRemove returns the operator's objects in the order in which they are deleted. Leftovers of earlier
+// installations come first. It refuses an operator that another tool manages, and --delete-crds if another operator
+// uses the CRDs.
 func (o *Options) findObjectsToRemove(ctx context.Context, kube client.Client) ([]*unstructured.Unstructured, error) {
 	installed, err := installation.Get(ctx, kube, o.Namespace)
 	if err != nil {
@@ -146,20 +158,7 @@ func (o *Options) findObjectsToRemove(ctx context.Context, kube client.Client) (
 			"the operator in namespace %s is managed by %s", o.Namespace, installed.Owner)
 	}
 
-	render := manifests.Default()
-	if installed != nil && installed.Settings != nil {
-		render = installed.Settings.Options
-		render.Patches = nil // Only the names and namespaces of the objects matter here.
-	} else if installed != nil {
-		render.WatchNamespaces = installed.WatchNamespaces()
-	}
-
-	render.Namespace = o.Namespace
-	if len(o.WatchNamespaces) > 0 {
-		render.WatchNamespaces = o.WatchNamespaces
-	}
-
-	objects, err := manifests.Render(render)
+	objects, err := o.renderInstalledObjects(installed)
 	if err != nil {
 		return nil, err
 	}
@@ -184,6 +183,25 @@ func (o *Options) findObjectsToRemove(ctx context.Context, kube client.Client) (
 	}
 
 	return append(leftovers, o.orderForRemoval(objects)...), nil
+}
+
+// renderInstalledObjects renders the operator's manifests with the options of the installation, to learn the names of
+// its objects. It uses the default options if installed is nil.
+func (o *Options) renderInstalledObjects(installed *installation.Installation) ([]*unstructured.Unstructured, error) {
+	renderOptions := manifests.Default()
+	if installed != nil && installed.Settings != nil {
+		renderOptions = installed.Settings.Options
+		renderOptions.Patches = nil // Only the names and namespaces of the objects matter here.
+	} else if installed != nil {
+		renderOptions.WatchNamespaces = installed.WatchNamespaces()
+	}
+
+	renderOptions.Namespace = o.Namespace
+	if len(o.WatchNamespaces) > 0 {
+		renderOptions.WatchNamespaces = o.WatchNamespaces
+	}
+
+	return manifests.Render(renderOptions)
 }
 
 // refuseSharedCRDs returns an error if an operator in another namespace uses the CRDs too.
@@ -300,21 +318,21 @@ func (o *Options) askForConfirmation() error {
 type customResources struct {
 	// servers are the groups and instances.
 	servers []string
-	// declared are the databases and logins.
-	declared []string
+	// databasesAndLogins are the databases and logins.
+	databasesAndLogins []string
 	// withFinalizer are the objects with a finalizer that only the operator removes.
 	withFinalizer []string
 	// backedUp are the servers whose backups the operator manages.
 	backedUp []string
 }
 
-// policyOf returns the backup policy of a group or an instance, and nil for any other object.
-func policyOf(o runtime.Object) *v1alpha1.BackupSpec {
-	switch x := o.(type) {
+// backupPolicyOf returns the backup policy of a group or an instance, and nil for any other object.
+func backupPolicyOf(object runtime.Object) *v1alpha1.BackupSpec {
+	switch server := object.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		return x.Spec.Backup
+		return server.Spec.Backup
 	case *v1alpha1.SQLServerInstance:
-		return x.Spec.Backup
+		return server.Spec.Backup
 	}
 
 	return nil
@@ -323,24 +341,34 @@ func policyOf(o runtime.Object) *v1alpha1.BackupSpec {
 // listCustomResources returns the groups, instances, databases and logins of all namespaces.
 func listCustomResources(ctx context.Context, kube client.Client) (found customResources, err error) {
 	kinds := []struct {
-		short, what string
-		list        client.ObjectList
-		names       *[]string
+		shortName, plural string
+		list              client.ObjectList
+		names             *[]string
 	}{
 		{
-			short: "sqlag",
-			what:  "availability groups",
-			list:  &v1alpha1.SQLServerAvailabilityGroupList{},
-			names: &found.servers,
+			shortName: "sqlag",
+			plural:    "availability groups",
+			list:      &v1alpha1.SQLServerAvailabilityGroupList{},
+			names:     &found.servers,
 		},
-		{short: "sqli", what: "instances", list: &v1alpha1.SQLServerInstanceList{}, names: &found.servers},
-		{short: "sqldb", what: "databases", list: &v1alpha1.SQLServerDatabaseList{}, names: &found.declared},
-		{short: "sqllogin", what: "logins", list: &v1alpha1.SQLServerLoginList{}, names: &found.declared},
+		{shortName: "sqli", plural: "instances", list: &v1alpha1.SQLServerInstanceList{}, names: &found.servers},
+		{
+			shortName: "sqldb",
+			plural:    "databases",
+			list:      &v1alpha1.SQLServerDatabaseList{},
+			names:     &found.databasesAndLogins,
+		},
+		{
+			shortName: "sqllogin",
+			plural:    "logins",
+			list:      &v1alpha1.SQLServerLoginList{},
+			names:     &found.databasesAndLogins,
+		},
 	}
 
 	for _, kind := range kinds {
 		if err := kube.List(ctx, kind.list); err != nil && !manifests.IsNoSuchKind(err) {
-			return found, fmt.Errorf("list %s: %w", kind.what, err)
+			return found, fmt.Errorf("list %s: %w", kind.plural, err)
 		}
 
 		err := meta.EachListItem(kind.list, func(item runtime.Object) error {
@@ -349,9 +377,9 @@ func listCustomResources(ctx context.Context, kube client.Client) (found customR
 				return err
 			}
 
-			name := kind.short + "/" + object.GetNamespace() + "/" + object.GetName()
+			name := kind.shortName + "/" + object.GetNamespace() + "/" + object.GetName()
 			*kind.names = append(*kind.names, name)
-			if policyOf(item).Managed() {
+			if backupPolicyOf(item).Managed() {
 				found.backedUp = append(found.backedUp, name)
 			}
 
@@ -364,7 +392,7 @@ func listCustomResources(ctx context.Context, kube client.Client) (found customR
 			return nil
 		})
 		if err != nil {
-			return found, fmt.Errorf("read the list of %s: %w", kind.what, err)
+			return found, fmt.Errorf("read the list of %s: %w", kind.plural, err)
 		}
 	}
 

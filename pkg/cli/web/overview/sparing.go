@@ -40,17 +40,21 @@ func newCachingClient(c client.Client, clk clock.PassiveClock) *cachingClient {
 	return &cachingClient{Client: c, clock: clk, cache: map[string]cachedResponse{}}
 }
 
-// Get implements client.Reader.
+// Get reads an object. Only a Forbidden error is cached, and never the object.
 func (c *cachingClient) Get(
 	ctx context.Context,
 	key client.ObjectKey,
 	obj client.Object,
 	opts ...client.GetOption,
 ) error {
-	return c.readThroughCache(key.String(), obj, 0, func() error { return c.Client.Get(ctx, key, obj, opts...) })
+	const doNotCacheSuccess = 0
+
+	return c.readThroughCache(key.String(), obj, doNotCacheSuccess, func() error {
+		return c.Client.Get(ctx, key, obj, opts...)
+	})
 }
 
-// List implements client.Reader.
+// List lists objects. Lists of nodes, databases and logins are cached for a short time, because they change slowly.
 func (c *cachingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	var cacheTime time.Duration
 	switch list.(type) {
@@ -65,28 +69,20 @@ func (c *cachingClient) List(ctx context.Context, list client.ObjectList, opts .
 	})
 }
 
-// readThroughCache fills into from an earlier answer to the same request, or calls read. It keeps a success for
-// cacheTime, and a missing permission for forbiddenCacheTime.
+// readThroughCache fills result from the cached response to the same request, or else calls read, which fills it. A
+// success is cached for cacheTime, or not at all if that is 0. A Forbidden error is cached for forbiddenCacheTime.
 func (c *cachingClient) readThroughCache(
 	request string,
-	into runtime.Object,
+	result runtime.Object,
 	cacheTime time.Duration,
 	read func() error,
 ) error {
-	request = fmt.Sprintf("%T %s", into, request)
+	request = fmt.Sprintf("%T %s", result, request)
 	now := c.clock.Now()
-	c.mu.Lock()
-	for key, cached := range c.cache {
-		if !now.Before(cached.until) {
-			delete(c.cache, key)
-		}
-	}
 
-	cached, ok := c.cache[request]
-	c.mu.Unlock()
-
-	if ok {
-		reflect.ValueOf(into).Elem().Set(reflect.ValueOf(cached.value).Elem())
+	if cached, ok := c.lookUp(request, now); ok {
+		// This is *result = *cached.value for a type that is known only at run time.
+		reflect.ValueOf(result).Elem().Set(reflect.ValueOf(cached.value).Elem())
 		return cached.err
 	}
 
@@ -100,7 +96,22 @@ func (c *cachingClient) readThroughCache(
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.cache[request] = cachedResponse{value: into.DeepCopyObject(), err: err, until: now.Add(cacheTime)}
+	c.cache[request] = cachedResponse{value: result.DeepCopyObject(), err: err, until: now.Add(cacheTime)}
 
 	return err
+}
+
+// lookUp returns the cached response to a request, if there is one. It first drops all responses that have expired.
+func (c *cachingClient) lookUp(request string, now time.Time) (cachedResponse, bool) {
+	c.mu.Lock()
+	for key, cached := range c.cache {
+		if !now.Before(cached.until) {
+			delete(c.cache, key)
+		}
+	}
+
+	cached, ok := c.cache[request]
+	c.mu.Unlock()
+
+	return cached, ok
 }

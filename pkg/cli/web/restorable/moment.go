@@ -48,7 +48,8 @@ type surroundings struct {
 	containing, before, after, hole *backup.Window
 }
 
-// findSurroundings returns the window or the hole that contains a moment, and the nearest windows on both sides.
+// findSurroundings returns the restorable time range (window) or the hole that contains a moment, and the nearest
+// windows before and after it.
 func findSurroundings(timelines []backup.DatabaseTimeline, at time.Time) (around surroundings) {
 	for _, timeline := range timelines {
 		for _, window := range timeline.WindowsOfName() {
@@ -56,6 +57,7 @@ func findSurroundings(timelines []backup.DatabaseTimeline, at time.Time) (around
 			case !at.Before(window.From) && !at.After(window.Until):
 				around.containing = &window
 			case window.Abandoned:
+				// A window that a forced failover has abandoned is not offered as the nearest one.
 			case window.Until.Before(at) && (around.before == nil || window.Until.After(around.before.Until)):
 				around.before = &window
 			case window.From.After(at) && (around.after == nil || window.From.Before(around.after.From)):
@@ -124,6 +126,8 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 
 	at := typed.At
 	zone := now.Location()
+
+	// Without a typed time, take the present if it can be restored, and else the end of the newest window.
 	if at.IsZero() {
 		around := findSurroundings(ofDatabase, now)
 		at = now.Truncate(time.Second)
@@ -132,7 +136,22 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 		}
 	}
 
-	around := findSurroundings(ofDatabase, at)
+	result, at := judgeMoment(ofDatabase, at, now)
+
+	result.At = newMoment(at, zone)
+	if result.Level != "error" {
+		result.Command = backups.RestoreCommand(target.Self, target.Name, database, at.In(zone))
+	}
+
+	return result
+}
+
+// judgeMoment says whether a database can be restored to a moment, and if not, why. It also returns the moment that a
+// restore would reach. That is earlier than the chosen one if the preceding backup has no log backups after it.
+func judgeMoment(timelines []backup.DatabaseTimeline, at, now time.Time) (advice, time.Time) {
+	zone := now.Location()
+
+	around := findSurroundings(timelines, at)
 	result := advice{
 		Level:  "error",
 		Before: newMoment(windowEnd(around.before), zone),
@@ -147,7 +166,7 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 			"The restored database has commits that the live one has lost."
 	case around.containing != nil:
 		result = advice{Level: "ok", Says: "This moment can be restored."}
-	case slices.ContainsFunc(ofDatabase, func(d backup.DatabaseTimeline) bool { return at.Before(d.ListedFrom) }):
+	case slices.ContainsFunc(timelines, func(d backup.DatabaseTimeline) bool { return at.Before(d.ListedFrom) }):
 		result.Level = "warning"
 		result.Says = "The backups of this moment are not listed here. The command checks them before it restores."
 	case around.hole != nil:
@@ -172,10 +191,5 @@ func adviseOnMoment(timeline backup.Timeline, target web.Target, database, text 
 		result.Says = "This moment cannot be restored: no backup in the store covers it."
 	}
 
-	result.At = newMoment(at, zone)
-	if result.Level != "error" {
-		result.Command = backups.RestoreCommand(target.Self, target.Name, database, at.In(zone))
-	}
-
-	return result
+	return result, at
 }
