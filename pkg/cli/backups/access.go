@@ -38,7 +38,8 @@ func (a *Access) AddTo(cmd *cobra.Command) {
 // Given reports whether any of the flags is on the command line.
 func (a *Access) Given() bool { return a.StoreFlags.Given() || a.isGiven("ca-file") }
 
-// Spec returns the store that the flags and the environment name. It refers to no Secret and no ConfigMap.
+// Spec returns the store that the flags name. For S3, the AWS environment variables supply an endpoint or region that
+// no flag gives. The result refers to no Secret and no ConfigMap.
 func (a *Access) Spec() (*v1alpha1.StoreSpec, error) {
 	spec, err := a.Apply(nil)
 	if err != nil || spec.S3 == nil {
@@ -94,6 +95,7 @@ func (a *Access) Open(spec *v1alpha1.StoreSpec) (store.Store, error) {
 	return opened, Explain(err)
 }
 
+// readCA returns the CA certificate in a PEM file, or "" if no file is named.
 func readCA(file string) (string, error) {
 	if file == "" {
 		return "", nil

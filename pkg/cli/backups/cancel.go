@@ -5,18 +5,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
-// CancelRestoreCommand returns the command that stops an object's restore. It keeps an object that had a
-// database before.
-func CancelRestoreCommand(self cmdline.Program, database *v1alpha1.SQLServerDatabase) string {
+// CancelRestoreCommand returns the kubectl command that stops the restore of a SQLServerDatabase. The command deletes
+// the object, unless its database existed before: then it only removes spec.restoreFrom.
+func CancelRestoreCommand(program cmdline.Program, database *v1alpha1.SQLServerDatabase) string {
 	if !database.Status.Found {
-		return self.Kubectl("delete sqldb %s -n %s", database.Name, database.Namespace)
+		return program.Kubectl("delete sqldb %s -n %s", database.Name, database.Namespace)
 	}
 
-	return self.Kubectl(`patch sqldb %s -n %s --type merge -p '{"spec":{"restoreFrom":null}}'`,
+	return program.Kubectl(`patch sqldb %s -n %s --type merge -p '{"spec":{"restoreFrom":null}}'`,
 		database.Name, database.Namespace)
 }
 
-// CancelReplacementCommand returns the command that stops a replacement before its swap.
-func CancelReplacementCommand(self cmdline.Program, database *v1alpha1.SQLServerDatabase) string {
-	return self.Kubectl("annotate sqldb %s -n %s %s-", database.Name, database.Namespace, v1alpha1.AnnotationRequest)
+// CancelReplacementCommand returns the kubectl command that cancels the replacement of a database by a restored copy.
+// The command removes the request annotation, which works until the two are swapped.
+func CancelReplacementCommand(program cmdline.Program, database *v1alpha1.SQLServerDatabase) string {
+	return program.Kubectl("annotate sqldb %s -n %s %s-", database.Name, database.Namespace, v1alpha1.AnnotationRequest)
 }

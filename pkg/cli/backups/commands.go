@@ -8,23 +8,26 @@ import (
 )
 
 // SetUpCommand returns the command that turns on the backups of a server, with placeholders.
-func SetUpCommand(self cmdline.Program, name string) string {
-	return self.Command("backup configure", name, "--backup-store", "s3://BUCKET/PREFIX", "--backup-secret", "SECRET")
+func SetUpCommand(program cmdline.Program, name string) string {
+	return program.Command(
+		"backup configure", name, "--backup-store", "s3://BUCKET/PREFIX", "--backup-secret", "SECRET",
+	)
 }
 
-// RestoreCommand returns the command that restores a database to a moment, which it names with its offset. Unless the
-// further flags have --replace, the command changes no existing database.
-func RestoreCommand(self cmdline.Program, server, database string, at time.Time, flags ...string) string {
-	return self.Command("restore", append([]string{server, "--database", database, "--at", Exact(at)}, flags...)...)
+// RestoreCommand returns the command line that restores a database to a moment, for a hint. The command changes no
+// existing database unless extraFlags has --replace.
+func RestoreCommand(program cmdline.Program, server, database string, at time.Time, extraFlags ...string) string {
+	return program.Command("restore",
+		append([]string{server, "--database", database, "--at", Exact(at)}, extraFlags...)...)
 }
 
 // ListCommand returns the command that lists one archive of a store without a cluster, or all of them if
 // archive is empty.
-func ListCommand(self cmdline.Program, s *v1alpha1.StoreSpec, archive string) string {
-	args := Arguments(s)
+func ListCommand(program cmdline.Program, storeSpec *v1alpha1.StoreSpec, archive string) string {
+	args := Arguments(storeSpec)
 	if archive != "" {
 		args = append(args, archive)
 	}
 
-	return cmdline.Program{Name: self.Name}.Command("backup list", args...)
+	return cmdline.Program{Name: program.Name}.Command("backup list", args...)
 }

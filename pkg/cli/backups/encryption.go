@@ -20,7 +20,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ApplyEncryption changes a spec as the flags --encrypt-… say. The spec must have the result of [PolicyFlags.Apply].
+// ApplyEncryption writes --encrypt-backups and --encrypt-databases into a spec, and refuses an encryption that cannot
+// work. Call it after spec.Backup has been set from the flags, because encryption needs a backup store.
 func (f *PolicyFlags) ApplyEncryption(spec *v1alpha1.ServerSpec) error {
 	given := f.store.cmd.Flags().Changed
 	encryption := cmp.Or(spec.Encryption, &v1alpha1.EncryptionSpec{})
@@ -60,53 +61,55 @@ func (f *PolicyFlags) ApplyEncryption(spec *v1alpha1.ServerSpec) error {
 }
 
 // CannotEncrypt is the error for a cluster whose operator or CRDs do not know encryption.
-func CannotEncrypt(self cmdline.Program) error {
-	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.CommandWithoutNamespace("upgrade"),
+func CannotEncrypt(program cmdline.Program) error {
+	return exit.Errorf(exit.Incompatible, "upgrade it: "+program.CommandWithoutNamespace("upgrade"),
 		"the operator in this cluster is older and encrypts nothing")
 }
 
-// DescribeWaitForKey says what the encryption of a spec has to wait for, or returns "". known is false if the Secret of
-// the recovery key cannot be read. reader can be nil. newArchive is true if the store has no backups of the server yet.
+// DescribeWaitForKey returns a warning that encryption waits until the user has saved the recovery key, or "" if it
+// does not wait. keyStateKnown is false if the warning is a guess, because reader is nil or cannot read the key's
+// Secret. isNewArchive means that the store has no backups of this server yet.
 func DescribeWaitForKey(
 	ctx context.Context,
 	reader client.Reader,
-	key client.ObjectKey,
+	serverKey client.ObjectKey,
 	spec *v1alpha1.ServerSpec,
-	newArchive bool,
-) (text string, known bool) {
+	isNewArchive bool,
+) (text string, keyStateKnown bool) {
 	if !spec.Encrypts() || !cluster.HasRecoveryKey(spec.Backup) {
 		return "", true
 	}
 
 	if reader != nil {
-		saved, err := cluster.RecoveryKeySaved(ctx, reader, key.Namespace, key.Name)
-		known = client.IgnoreNotFound(err) == nil
+		saved, err := cluster.RecoveryKeySaved(ctx, reader, serverKey.Namespace, serverKey.Name)
+		keyStateKnown = client.IgnoreNotFound(err) == nil
 
 		if saved {
 			return "", true
 		}
 	}
 
-	if newArchive && spec.Backup.Encrypts() {
-		return "NO BACKUPS are taken until the recovery key is saved outside the cluster", known
+	if isNewArchive && spec.Backup.Encrypts() {
+		return "NO BACKUPS are taken until the recovery key is saved outside the cluster", keyStateKnown
 	}
 
-	return "encryption begins only when the recovery key is saved outside the cluster", known
+	return "encryption begins only when the recovery key is saved outside the cluster", keyStateKnown
 }
 
 // SaveKeyCommands returns the two commands that save the recovery key and record that it is saved, each
 // on its own line.
-func SaveKeyCommands(self cmdline.Program, name string) string {
-	return "\n    " + self.Command("backup key", name) + " > " + name + "-recovery.key\n    " +
-		self.Command("backup key", name, "--saved")
+func SaveKeyCommands(program cmdline.Program, name string) string {
+	return "\n    " + program.Command("backup key", name) + " > " + name + "-recovery.key\n    " +
+		program.Command("backup key", name, "--saved")
 }
 
 // annotationReactionTime is how long the operator may take to react to an annotation. An annotation does not raise the
 // generation, so the status cannot show whether the operator has seen it.
 const annotationReactionTime = 30 * time.Second
 
-// FollowEncryption waits until the condition Encrypted is true. For a rotation, oldCertificate is the certificate that
-// must be replaced first, and oldMessage is the condition's message from before the rotation. Otherwise both are "".
+// FollowEncryption shows the progress of the encryption until the condition Encrypted is true, or the encryption is
+// blocked. When a certificate is rotated, oldCertificate and oldMessage are the certificate and the condition's message
+// from before the rotation. They tell an outdated status from a new one. Without a rotation both are "".
 func FollowEncryption(
 	ctx context.Context,
 	call *change.Call,
@@ -170,7 +173,7 @@ func FollowEncryption(
 	})
 }
 
-// Encrypted returns the condition of that name, or the zero value.
-func Encrypted(s server.View) metav1.Condition {
-	return *cmp.Or(meta.FindStatusCondition(s.Status().Conditions, v1alpha1.ConditionEncrypted), &metav1.Condition{})
+// Encrypted returns the server's status condition Encrypted, or an empty condition if the operator has not set it.
+func Encrypted(view server.View) metav1.Condition {
+	return *cmp.Or(meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionEncrypted), &metav1.Condition{})
 }

@@ -21,13 +21,13 @@ var specToFlags = strings.NewReplacer(
 )
 
 // UnsupportedError is the error for a cluster whose CRDs do not have spec.backup.
-func UnsupportedError(self cmdline.Program) error {
-	return exit.Errorf(exit.Incompatible, "upgrade it: "+self.CommandWithoutNamespace("upgrade"),
+func UnsupportedError(program cmdline.Program) error {
+	return exit.Errorf(exit.Incompatible, "upgrade it: "+program.CommandWithoutNamespace("upgrade"),
 		"the operator in this cluster is older and takes no backups")
 }
 
-// Explain gives the failure of a store its exit code, and its remedy as the hint. Any other error, and one that has
-// an exit code, is returned as it is.
+// Explain prepares an error of the object store for the user: it adds the matching exit code, and a hint that names
+// flags instead of spec fields. Other errors, and those that already have an exit code, are returned unchanged.
 func Explain(err error) error {
 	var failure *store.Error
 	_, hasExitCode := errors.AsType[*exit.Error](err)

@@ -70,12 +70,12 @@ func (f *PolicyFlags) AddTo(cmd *cobra.Command) {
 	)
 }
 
-// givenNames lists the flags of the policy that are on the command line.
+// givenNames returns the names of the --backup-… flags on the command line that set a part of the backup policy.
 func (f *PolicyFlags) givenNames() []string {
 	var names []string
 	f.store.cmd.Flags().Visit(func(flag *pflag.Flag) {
-		// create also has --backup-storage and --backup-storage-class, which describe a volume, and a
-		// flag that only sets others.
+		// These have the same prefix, but are not part of the policy: --backup-storage and --backup-storage-class
+		// describe a volume, and --backup-same-store only sets other flags.
 		if strings.HasPrefix(flag.Name, policyPrefix) &&
 			!strings.HasPrefix(flag.Name, v1alpha1.VolumeBackup.SizeFlag()) &&
 			flag.Name != SameStoreFlag {
@@ -92,8 +92,9 @@ func (f *PolicyFlags) Given() bool {
 		slices.ContainsFunc([]string{"encrypt-backups", "encrypt-databases"}, f.store.cmd.Flags().Changed)
 }
 
-// Apply returns a copy of the policy of the named server with the changes that the flags name. The policy can be nil.
-func (f *PolicyFlags) Apply(server string, current *v1alpha1.BackupSpec) (*v1alpha1.BackupSpec, error) {
+// Apply returns a copy of a server's backup policy with the changes that the --backup-… flags ask for. current is nil
+// if the server has no policy yet.
+func (f *PolicyFlags) Apply(serverName string, current *v1alpha1.BackupSpec) (*v1alpha1.BackupSpec, error) {
 	if len(f.givenNames()) == 0 {
 		return current.DeepCopy(), nil
 	}
@@ -110,19 +111,20 @@ func (f *PolicyFlags) Apply(server string, current *v1alpha1.BackupSpec) (*v1alp
 	case f.store.isGiven("mode"):
 		policy.Mode = v1alpha1.BackupMode(f.mode)
 	case f.store.isGiven("store") && policy.Mode != v1alpha1.BackupManaged:
+		// Naming a store turns the backups on: with a store, the default mode is Managed.
 		policy.Mode = ""
 	}
 
 	switch policy.Mode {
 	case "", v1alpha1.BackupManaged:
 	case v1alpha1.BackupExternal, v1alpha1.BackupDiscardLog:
-		return f.withoutStore(policy)
+		return f.policyWithoutStore(policy)
 	default:
 		return nil, usageError("use Managed, External or DiscardLog", "unknown backup mode %q", f.mode)
 	}
 
 	var err error
-	if policy.Store, err = f.applyStore(server, policy.Store); err != nil {
+	if policy.Store, err = f.applyStore(serverName, policy.Store); err != nil {
 		return nil, err
 	}
 
@@ -133,9 +135,9 @@ func (f *PolicyFlags) Apply(server string, current *v1alpha1.BackupSpec) (*v1alp
 	return policy, f.applyLimits(policy)
 }
 
-// withoutStore returns the policy for a mode in which the operator takes no backups. It keeps only the mode and the
-// excluded databases, and refuses the flags of all other settings.
-func (f *PolicyFlags) withoutStore(policy *v1alpha1.BackupSpec) (*v1alpha1.BackupSpec, error) {
+// policyWithoutStore returns the policy for a mode in which the operator takes no backups. It keeps only the mode and
+// the excluded databases, and refuses the flags of all other settings.
+func (f *PolicyFlags) policyWithoutStore(policy *v1alpha1.BackupSpec) (*v1alpha1.BackupSpec, error) {
 	for _, name := range f.givenNames() {
 		if name != "backup-mode" && name != "backup-exclude" {
 			return nil, usageError("leave it out, or name a store and no other mode",
@@ -147,9 +149,9 @@ func (f *PolicyFlags) withoutStore(policy *v1alpha1.BackupSpec) (*v1alpha1.Backu
 	return &v1alpha1.BackupSpec{Mode: policy.Mode, ExcludedDatabases: policy.ExcludedDatabases}, nil
 }
 
-// applyStore returns a copy of a store with the changes that the flags name, including its Secret and its CA.
-// It refuses to keep the old keys for a store on another host. current can be nil.
-func (f *PolicyFlags) applyStore(server string, current *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) {
+// applyStore returns a copy of the backup store with the changes that the flags ask for, including its Secret and its
+// CA. current is nil if the server has no store yet.
+func (f *PolicyFlags) applyStore(serverName string, current *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) {
 	updated, err := f.store.Apply(current)
 	if err != nil {
 		return nil, err
@@ -161,8 +163,8 @@ func (f *PolicyFlags) applyStore(server string, current *v1alpha1.StoreSpec) (*v
 	case f.store.isGiven("secret") && f.secret == "":
 		secret = nil
 	case f.store.isGiven("secret") &&
-		(f.secret == v1alpha1.BackupSecretName(server) || f.secret == v1alpha1.RecoverySecretName(server)):
-		return nil, usageError("give your Secret another name, such as "+server+"-store",
+		(f.secret == v1alpha1.BackupSecretName(serverName) || f.secret == v1alpha1.RecoverySecretName(serverName)):
+		return nil, usageError("give your Secret another name, such as "+serverName+"-store",
 			"the operator writes Secret %s itself", f.secret)
 	case f.store.isGiven("secret"):
 		secret = &v1alpha1.SecretReference{Name: f.secret}
@@ -184,9 +186,10 @@ func (f *PolicyFlags) applyStore(server string, current *v1alpha1.StoreSpec) (*v
 	return updated, nil
 }
 
-// referencesWithoutDefaults returns the references of a store without the default key, which a manifest leaves out.
-func referencesWithoutDefaults(s *v1alpha1.StoreSpec) (*v1alpha1.SecretReference, *v1alpha1.ConfigMapKeyReference) {
-	secret, ca := s.References()
+// referencesWithoutDefaults returns a store's references to its Secret and its CA ConfigMap. It clears the ConfigMap's
+// key if that is the default, because a manifest leaves the default out.
+func referencesWithoutDefaults(spec *v1alpha1.StoreSpec) (*v1alpha1.SecretReference, *v1alpha1.ConfigMapKeyReference) {
+	secret, ca := spec.References()
 	if ca != nil && ca.Key == v1alpha1.DefaultCAKey {
 		ca.Key = ""
 	}
@@ -194,6 +197,8 @@ func referencesWithoutDefaults(s *v1alpha1.StoreSpec) (*v1alpha1.SecretReference
 	return secret, ca
 }
 
+// applySchedules validates the cron schedules of full and differential backups, and writes those that are on the
+// command line into the policy.
 func (f *PolicyFlags) applySchedules(policy *v1alpha1.BackupSpec) error {
 	schedules := []struct {
 		flag, text string

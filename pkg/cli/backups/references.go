@@ -31,13 +31,12 @@ func Unencrypted(spec *v1alpha1.StoreSpec) bool {
 	return plainS3 || plainAzure
 }
 
-// CheckReferences refuses a store whose Secret or ConfigMap is missing from the namespace, or lacks what
-// the operator needs.
-// The warnings name what the user is not allowed to read, and what is unwise. It does not contact the store.
+// CheckReferences returns an error if the Secret or ConfigMap that a store names is missing or incomplete. It warns of
+// plain HTTP, of a store without a Secret, and of objects that the user may not read. It does not contact the store.
 func CheckReferences(
 	ctx context.Context,
 	reader client.Reader,
-	self cmdline.Program,
+	program cmdline.Program,
 	namespace string,
 	spec *v1alpha1.StoreSpec,
 ) (warnings []string, err error) {
@@ -45,7 +44,7 @@ func CheckReferences(
 		return nil, nil
 	}
 
-	checker := referenceChecker{client: reader, self: self, namespace: namespace, location: spec.Location()}
+	checker := referenceChecker{client: reader, program: program, namespace: namespace, location: spec.Location()}
 	if Unencrypted(spec) {
 		checker.addWarning("backups travel to %s unencrypted, because its URL begins with http://",
 			checker.location.Host())
@@ -68,31 +67,31 @@ func CheckReferences(
 // referenceChecker checks the Secret and the ConfigMap of one store, and collects warnings.
 type referenceChecker struct {
 	client    client.Reader
-	self      cmdline.Program
+	program   cmdline.Program
 	namespace string
 	location  backup.Location
 	warnings  []string
 }
 
-func (r *referenceChecker) addWarning(format string, args ...any) {
-	r.warnings = append(r.warnings, fmt.Sprintf(format, args...))
+func (c *referenceChecker) addWarning(format string, args ...any) {
+	c.warnings = append(c.warnings, fmt.Sprintf(format, args...))
 }
 
 // readIfAllowed reads an object and reports whether it did. If the user is not allowed to read the object, it adds a
 // warning and returns no error. createCommand is the hint for an object that is missing.
-func (r *referenceChecker) readIfAllowed(
+func (c *referenceChecker) readIfAllowed(
 	ctx context.Context,
 	kind, name string,
 	into client.Object,
 	createCommand string,
 ) (bool, error) {
-	switch err := r.client.Get(ctx, client.ObjectKey{Namespace: r.namespace, Name: name}, into); {
+	switch err := c.client.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, into); {
 	case apierrors.IsForbidden(err):
-		r.addWarning("%s %s is not checked: you are not allowed to read it", kind, name)
+		c.addWarning("%s %s is not checked: you are not allowed to read it", kind, name)
 		return false, nil
 	case apierrors.IsNotFound(err):
 		return false, exit.Errorf(exit.NotFound, "create it: "+createCommand, "there is no %s %s in namespace %s",
-			kind, name, r.namespace)
+			kind, name, c.namespace)
 	case err != nil:
 		return false, fmt.Errorf("read %s %s: %w", kind, name, err)
 	}
@@ -100,29 +99,33 @@ func (r *referenceChecker) readIfAllowed(
 	return true, nil
 }
 
-func (r *referenceChecker) checkSecret(ctx context.Context, name string) error {
+// checkSecret returns an error if the store's Secret is missing or lacks valid keys. A Secret that the user may not
+// read only adds a warning.
+func (c *referenceChecker) checkSecret(ctx context.Context, name string) error {
 	files := []string{backup.KeyAccessKeyID, backup.KeySecretAccessKey}
-	if r.location.Azure != nil {
+	if c.location.Azure != nil {
 		files = []string{backup.KeySASToken}
 	}
 
-	createCommand := r.self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
-		advice.Quote(name), r.namespace, strings.Join(files, "=FILE --from-file="))
+	createCommand := c.program.Kubectl("create secret generic %s -n %s --from-file=%s=FILE",
+		advice.Quote(name), c.namespace, strings.Join(files, "=FILE --from-file="))
 	var secret corev1.Secret
-	if ok, err := r.readIfAllowed(ctx, "Secret", name, &secret, createCommand); !ok {
+	if ok, err := c.readIfAllowed(ctx, "Secret", name, &secret, createCommand); !ok {
 		return err
 	}
 
-	_, err := store.CredentialsFromSecret(r.location, "Secret "+name, secret.Data)
+	_, err := store.CredentialsFromSecret(c.location, "Secret "+name, secret.Data)
 
 	return Explain(err)
 }
 
-func (r *referenceChecker) checkCertificate(ctx context.Context, name, key string) error {
-	createCommand := r.self.Kubectl("create configmap %s -n %s --from-file=%s=FILE",
-		advice.Quote(name), r.namespace, advice.Quote(key))
+// checkCertificate returns an error if the ConfigMap is missing or has no CA certificate under the key. A ConfigMap
+// that the user may not read only adds a warning.
+func (c *referenceChecker) checkCertificate(ctx context.Context, name, key string) error {
+	createCommand := c.program.Kubectl("create configmap %s -n %s --from-file=%s=FILE",
+		advice.Quote(name), c.namespace, advice.Quote(key))
 	var configMap corev1.ConfigMap
-	if ok, err := r.readIfAllowed(ctx, "ConfigMap", name, &configMap, createCommand); !ok {
+	if ok, err := c.readIfAllowed(ctx, "ConfigMap", name, &configMap, createCommand); !ok {
 		return err
 	}
 
@@ -132,18 +135,20 @@ func (r *referenceChecker) checkCertificate(ctx context.Context, name, key strin
 	return Explain(err)
 }
 
-func setReferences(s *v1alpha1.StoreSpec, secret *v1alpha1.SecretReference, ca *v1alpha1.ConfigMapKeyReference) {
-	if s.S3 != nil {
-		s.S3.CredentialsSecretRef = secret
-		s.S3.CAConfigMapRef = ca
+// setReferences sets the credentials Secret and the CA ConfigMap of an S3 or Azure store.
+func setReferences(spec *v1alpha1.StoreSpec, secret *v1alpha1.SecretReference, ca *v1alpha1.ConfigMapKeyReference) {
+	if spec.S3 != nil {
+		spec.S3.CredentialsSecretRef = secret
+		spec.S3.CAConfigMapRef = ca
 	} else {
-		s.Azure.CredentialsSecretRef = secret
-		s.Azure.CAConfigMapRef = ca
+		spec.Azure.CredentialsSecretRef = secret
+		spec.Azure.CAConfigMapRef = ca
 	}
 }
 
-// OpenAsPods opens a store with the Secret and the ConfigMap that it names. Without a Secret that the user can read, it
-// takes the keys in the environment. It sends no request.
+// OpenAsPods opens a store with the credentials that the server's pods use: the Secret and the CA ConfigMap in the
+// spec. If no Secret is named or it cannot be read, the keys come from the user's environment. It does not contact the
+// store.
 func OpenAsPods(
 	ctx context.Context,
 	reader client.Reader,

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Restorable says to which times the databases of a server can be restored. It is "" if nothing is known of backups
-// that another tool takes.
+// Restorable returns one line that says to which times a server's databases can be restored, or why they cannot be. It
+// returns "" if another tool takes the backups and nothing is known about them.
 func Restorable(state status.Backups, now time.Time) string {
 	switch {
 	case state.Mode == v1alpha1.BackupDiscardLog:
@@ -45,7 +45,8 @@ func Restorable(state status.Backups, now time.Time) string {
 	return "restorable to " + LastMoment(state, now) + ageSuffix(*state.Until, now)
 }
 
-// LastMoment formats state.Until, which must be set. It rounds down only as far as the result can be restored.
+// LastMoment formats the latest restorable time, state.Until, which must not be nil. It drops the fraction of a second,
+// unless the shortened time would lie before the restorable window.
 func LastMoment(state status.Backups, now time.Time) string {
 	if state.From != nil && RoundUp(*state.From, time.Second).After(*state.Until) {
 		return humanize.ExactIn(*state.Until, now.Location())

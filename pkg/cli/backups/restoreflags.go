@@ -24,7 +24,8 @@ const SameStoreFlag = "backup-same-store"
 // restoreStoreFlags are the flags --restore-… that describe the store.
 var restoreStoreFlags = []string{"from", "endpoint", "region", "addressing-style", "ca-configmap", "secret"}
 
-// policyFlag returns the name of the flag --backup-… that corresponds to one of restoreStoreFlags.
+// policyFlag returns the --backup-… counterpart of a --restore-… flag whose name is given without its prefix: "region"
+// gives "backup-region", and "from" gives "backup-store".
 func policyFlag(name string) string { return policyPrefix + strings.Replace(name, "from", "store", 1) }
 
 // RestoreFlags are the flags --restore-… and --recovery-key-… that set spec.restoreFrom of a new server.
@@ -82,8 +83,8 @@ func (f *RestoreFlags) Given() (given bool) {
 	return given
 }
 
-// ShareStore carries out --backup-same-store: it sets the flags of the backup store to the values of
-// those of the restore.
+// ShareStore implements --backup-same-store, with which a restored server backs up to the store that it was restored
+// from. It copies each --restore-… flag that describes the store to its --backup-… counterpart.
 func (f *RestoreFlags) ShareStore() error {
 	flags := f.store.cmd.Flags()
 	switch mode := v1alpha1.BackupMode(flags.Lookup("backup-mode").Value.String()); {
@@ -113,11 +114,11 @@ func (f *RestoreFlags) ShareStore() error {
 	return nil
 }
 
-// SetUpCommand returns the command that turns on backups to the store of the restore, or with
-// placeholders if there is none.
-func (f *RestoreFlags) SetUpCommand(self cmdline.Program, server string) string {
+// SetUpCommand returns the "backup configure" command that makes a server back up to the store that it is restored
+// from. Without --restore-… flags, the command has placeholders for the store.
+func (f *RestoreFlags) SetUpCommand(program cmdline.Program, server string) string {
 	if !f.Given() {
-		return SetUpCommand(self, server)
+		return SetUpCommand(program, server)
 	}
 
 	args := []string{server}
@@ -127,11 +128,11 @@ func (f *RestoreFlags) SetUpCommand(self cmdline.Program, server string) string 
 		}
 	}
 
-	return self.Command("backup configure", args...)
+	return program.Command("backup configure", args...)
 }
 
-// Spec returns spec.restoreFrom for a new server, or nil without the flags. With KeyFile, the caller adds
-// the Secret's name.
+// Spec builds spec.restoreFrom of a new server from the flags, or returns nil if none is given. It does not handle
+// --recovery-key-file: the caller stores that key in a Secret, and adds the reference.
 func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerRestoreFrom, error) {
 	if !f.Given() {
 		return nil, nil
@@ -158,6 +159,7 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerResto
 		Follow:    f.follow,
 		Databases: slices.Compact(slices.Sorted(slices.Values(f.databases))),
 	}
+	// Without a named archive, the newest one of a server is restored, by default of the new server's name.
 	if f.archive == "" {
 		from.Server = cmp.Or(f.server, server)
 	}

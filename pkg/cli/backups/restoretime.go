@@ -5,9 +5,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// RestoreSeconds estimates the restore of one database, or of all for "", from the speed of the last
-// restore test. It returns nil if that is not known: the restore of less than 1 GiB is mostly fixed
-// costs, and says nothing about a much larger one.
+// RestoreSeconds estimates how long the restore of a database takes, from its size and the speed of the last restore
+// test. An empty name means all databases. It returns nil if there is no basis for an estimate.
 func RestoreSeconds(tests *v1alpha1.RestoreTestStatus, database string) *int64 {
 	var bytes int64
 	for _, proof := range tests.Proofs() {
@@ -20,6 +19,7 @@ func RestoreSeconds(tests *v1alpha1.RestoreTestStatus, database string) *int64 {
 		return nil
 	}
 
+	// The restore of less than 1 GiB is mostly fixed costs, so its speed says nothing about a much larger one.
 	const gibibyte = 1 << 30
 	if tests.Rate.Bytes < gibibyte && tests.Rate.Bytes <= bytes/2 {
 		return nil
@@ -30,7 +30,7 @@ func RestoreSeconds(tests *v1alpha1.RestoreTestStatus, database string) *int64 {
 	return new(max(seconds, 1))
 }
 
-// RestoreTime formats a result of [RestoreSeconds] as a phrase.
+// RestoreTime describes the estimated duration of a restore. seconds is nil if there is no estimate.
 func RestoreTime(seconds *int64) string {
 	if seconds == nil {
 		return "restore time not known yet"

@@ -30,7 +30,7 @@ func RestoreProgress(restore *v1alpha1.ServerRestoreStatus) string {
 	return text
 }
 
-// InZone formats a moment of a status in the zone of now.
+// InZone reformats an RFC 3339 time in the time zone of now. A text that is not such a time is returned unchanged.
 func InZone(moment string, now time.Time) string {
 	at, err := time.Parse(time.RFC3339, moment)
 	if err != nil {

@@ -41,7 +41,8 @@ type Server struct {
 	Pods []string
 }
 
-// OfServer returns the view of a group or an instance.
+// OfServer collects the spec, the backup status and the pods of a group or an instance, so that the backup verbs can
+// treat both alike. The pods are those with data, the primary first.
 func OfServer(object client.Object) Server {
 	view := server.Of(object)
 	serverStatus := view.Status()
@@ -76,11 +77,11 @@ func OfServer(object client.Object) Server {
 }
 
 // Of returns the view of the group or instance that a call has loaded.
-func Of(c *change.Call) Server { return OfServer(c.Object()) }
+func Of(call *change.Call) Server { return OfServer(call.Object()) }
 
 // Read returns the view of the group or instance with that name.
-func Read(ctx context.Context, c *status.Collector, name string) (Server, error) {
-	group, instance, err := c.Resource(ctx, name)
+func Read(ctx context.Context, collector *status.Collector, name string) (Server, error) {
+	group, instance, err := collector.Resource(ctx, name)
 	if err != nil {
 		return Server{}, err
 	}
@@ -112,8 +113,8 @@ func CheckManaged(call *change.Call) error {
 }
 
 // Managers returns the client for the instance managers of a call's cluster.
-func Managers(c *change.Call) (*cluster.Managers, error) {
-	config, err := c.Factory.RESTConfig()
+func Managers(call *change.Call) (*cluster.Managers, error) {
+	config, err := call.Factory.RESTConfig()
 	if err != nil {
 		return nil, err
 	}
@@ -123,21 +124,21 @@ func Managers(c *change.Call) (*cluster.Managers, error) {
 
 // Timeline fetches the timeline of the server that a call has loaded. With a database, it has at least
 // all history of that one.
-func Timeline(ctx context.Context, c *change.Call, database string) (backup.Listing, error) {
-	managers, err := Managers(c)
+func Timeline(ctx context.Context, call *change.Call, database string) (backup.Listing, error) {
+	managers, err := Managers(call)
 	if err != nil {
 		return backup.Listing{}, err
 	}
 
-	return Of(c).Timeline(ctx, managers, c.Factory.Program(), database)
+	return Of(call).Timeline(ctx, managers, call.Factory.Program(), database)
 }
 
-// Timeline fetches the timeline of the server. Every instance manager reads the same archive, so the secondaries are
-// asked if the primary does not answer. The error is that of the first one, and its hint has a command of self.
+// Timeline fetches the list of the server's backups and restorable times from an instance manager. All of them read the
+// same archive, so it tries the pods in order, the primary first. If all fail, it reports the first pod's error.
 func (s Server) Timeline(
 	ctx context.Context,
 	managers *cluster.Managers,
-	self cmdline.Program,
+	program cmdline.Program,
 	database string,
 ) (backup.Listing, error) {
 	firstErr := errors.New("it has no replica")
@@ -157,7 +158,7 @@ func (s Server) Timeline(
 	}
 
 	code := exit.Unexpected
-	hint := "read the store directly: " + ListCommand(self, s.Spec.Backup.Effective().Store, s.Status.Archive)
+	hint := "read the store directly: " + ListCommand(program, s.Spec.Backup.Effective().Store, s.Status.Archive)
 	switch {
 	case ctx.Err() != nil:
 		return backup.Listing{}, ctx.Err()
@@ -165,7 +166,7 @@ func (s Server) Timeline(
 		code = exit.Forbidden
 	case errors.Is(firstErr, cluster.ErrOldManager):
 		code = exit.Incompatible
-		hint = "older instance managers take no backups; to update them: " + self.Command("restart", s.GetName())
+		hint = "older instance managers take no backups; to update them: " + program.Command("restart", s.GetName())
 	}
 
 	return backup.Listing{}, exit.With(code, hint,

@@ -35,7 +35,8 @@ func usageError(hint, format string, args ...any) error {
 	return exit.Errorf(exit.Usage, hint, format, args...)
 }
 
-// ParseURL reads the URL of a store. Its errors quote no part of a URL that may hold a key.
+// ParseURL turns s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX into the spec of a store.
+// Its errors quote no part of a URL that may hold a key.
 func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 	if strings.ContainsAny(text, "?@#") {
 		return nil, usageError(
@@ -77,6 +78,7 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 	}, checkPrefix(prefix)
 }
 
+// checkPrefix returns a usage error if the prefix of a store is too long or is not a valid path.
 func checkPrefix(prefix string) error {
 	if !prefixForm.MatchString(prefix) {
 		return usageError("use at most 64 letters, digits and / _ . -", "%q is not a valid prefix", prefix)
@@ -105,15 +107,16 @@ func URL(spec *v1alpha1.StoreSpec) string {
 }
 
 // Describe names a store for people: its URL and, for S3, a server other than Amazon's.
-func Describe(s *v1alpha1.StoreSpec) string {
-	if s != nil && s.S3 != nil && s.S3.Endpoint != "" {
-		return URL(s) + " on " + s.Location().Host()
+func Describe(spec *v1alpha1.StoreSpec) string {
+	if spec != nil && spec.S3 != nil && spec.S3.Endpoint != "" {
+		return URL(spec) + " on " + spec.Location().Host()
 	}
 
-	return URL(s)
+	return URL(spec)
 }
 
-// Arguments returns the flags that name a store to a verb that opens it from the user's machine.
+// Arguments returns the flags with which a verb such as "backup list" opens this store directly: --store, and the S3
+// options that are set.
 func Arguments(spec *v1alpha1.StoreSpec) []string {
 	args := []string{"--store", URL(spec)}
 	if spec == nil || spec.S3 == nil {
@@ -173,8 +176,8 @@ func (f *StoreFlags) isS3FlagGiven() bool {
 	return f.isGiven("endpoint") || f.isGiven("region") || f.isGiven("addressing-style")
 }
 
-// Apply returns a copy of a store with the changes that the flags name. Without a store to begin with,
-// the URL is required.
+// Apply returns a copy of a store with the changes that the flags ask for. A new URL of the same kind, S3 or Azure,
+// keeps the store's other settings. If current is nil, the flag with the URL is required.
 func (f *StoreFlags) Apply(current *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) {
 	updated := current.DeepCopy()
 	if f.isGiven(f.urlFlag) {
@@ -209,6 +212,7 @@ func (f *StoreFlags) Apply(current *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, er
 	return updated, nil
 }
 
+// applyS3 writes the S3 flags that are on the command line into the spec, and validates the result.
 func (f *StoreFlags) applyS3(s3 *v1alpha1.S3StoreSpec) error {
 	if f.isGiven("endpoint") {
 		s3.Endpoint = f.endpoint
@@ -225,6 +229,7 @@ func (f *StoreFlags) applyS3(s3 *v1alpha1.S3StoreSpec) error {
 	return checkS3(s3)
 }
 
+// checkS3 returns a usage error for an invalid endpoint, region or addressing style.
 func checkS3(s3 *v1alpha1.S3StoreSpec) error {
 	switch {
 	case s3.Endpoint != "" && !endpointForm.MatchString(s3.Endpoint):

@@ -11,7 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// ProofLines returns lines that say what the restore tests have shown. The details of a failure are among the problems.
+// ProofLines summarizes the restore tests for the user: whether a test has proven that the backups can be restored, how
+// long a restore takes, and which test is running, due or skipped. It does not say why a test failed, which is listed
+// with the backup problems.
 func ProofLines(tests *v1alpha1.RestoreTestStatus, now time.Time) (rows []string) {
 	if tests == nil {
 		return nil
@@ -59,23 +61,24 @@ func ProblemText(problem status.BackupProblem, now time.Time) string {
 	return text
 }
 
-// Effect says what a problem means for the applications, or nothing.
-func Effect(problem status.BackupProblem, writable bool, now time.Time) string {
-	writes := ""
-	log := ""
+// Effect says what a backup problem means for applications, such as "writes continue; the transaction log is 80% full".
+// It returns "" if there is nothing to say.
+func Effect(problem status.BackupProblem, acceptsWrites bool, now time.Time) string {
+	writesClause := ""
+	logClause := ""
 
-	if writable && problem.Severity == backup.SeverityFailing {
-		writes = "writes continue"
+	if acceptsWrites && problem.Severity == backup.SeverityFailing {
+		writesClause = "writes continue"
 	}
 
 	if problem.LogPercent != nil {
-		log = fmt.Sprintf("the transaction log is %d%% full", *problem.LogPercent)
+		logClause = fmt.Sprintf("the transaction log is %d%% full", *problem.LogPercent)
 		if problem.LogFullAt != nil {
-			log += " and lasts about " + humanize.Age(problem.LogFullAt.Sub(now))
+			logClause += " and lasts about " + humanize.Age(problem.LogFullAt.Sub(now))
 		}
 	}
 
-	return JoinClauses(writes, log)
+	return JoinClauses(writesClause, logClause)
 }
 
 // JoinClauses joins two clauses, of which either can be empty.

@@ -20,8 +20,8 @@ type Time struct {
 	At time.Time
 	// Backup is the name of a backup, in the place of At.
 	Backup string
-	// wall is what a clock shows, as if in UTC. It is set only if the zone was left to the terminal.
-	wall time.Time
+	// wallClock is what a clock shows, as if in UTC. It is set only if the zone was left to the terminal.
+	wallClock time.Time
 }
 
 const timeForms = "write '2026-12-17 14:00', 2026-12-17T14:00:00Z or '10m ago'"
@@ -36,7 +36,8 @@ var (
 	spaceAfterUnit = regexp.MustCompile(`([dhms]) +`)
 )
 
-// ParseTime reads the value of a flag. A time without an offset is in the zone of now.
+// ParseTime reads the value of a flag that names a moment, such as "2026-12-17 14:00" or "10m ago". "", "latest" and
+// "now" give the zero Time, which stands for the latest moment. A time without an offset is in the time zone of now.
 func ParseTime(flag, text string, now time.Time) (Time, error) {
 	text = strings.TrimSpace(text)
 	if text == "" || text == "latest" || text == "now" {
@@ -55,7 +56,7 @@ func ParseTime(flag, text string, now time.Time) (Time, error) {
 
 	switch at, zoned := parseClock(text, now); {
 	case at.Year() <= 1:
-		return Time{}, exit.Errorf(exit.Usage, timeForms, "%s must %s, got %q", flag, brokenRule(text), text)
+		return Time{}, exit.Errorf(exit.Usage, timeForms, "%s must %s, got %q", flag, describeBrokenRule(text), text)
 	case zoned:
 		return Time{At: at}, nil
 	default:
@@ -63,8 +64,9 @@ func ParseTime(flag, text string, now time.Time) (Time, error) {
 	}
 }
 
-// brokenRule returns the rule that a text which is not a time violates, as the words that follow "must".
-func brokenRule(text string) string {
+// describeBrokenRule guesses why a text is not a valid time, for an error message. The result completes "--at must …",
+// for example with "use the 24-hour clock".
+func describeBrokenRule(text string) string {
 	commonMistakes := []struct{ pattern, rule string }{
 		{pattern: `(?i)\d *[ap]\.?m\b`, rule: "use the 24-hour clock"},
 		{pattern: `(?i)^([a-z]|\d+[./]\d).* \d\d?:\d\d`, rule: "have its date in the form YYYY-MM-DD"},
@@ -83,8 +85,8 @@ func brokenRule(text string) string {
 	return "be a date with a time"
 }
 
-// CheckNotEmpty refuses a flag for a moment that is given without a value. An unset variable of a script must not mean
-// the latest moment, which has the very damage that the restore is to undo.
+// CheckNotEmpty refuses a time flag that is given with an empty value, as happens with an unset variable in a script.
+// The restore would otherwise use the latest moment, which includes the damage that it should undo.
 func CheckNotEmpty(cmd *cobra.Command, flag string) error {
 	if f := cmd.Flags().Lookup(flag); f.Changed && strings.TrimSpace(f.Value.String()) == "" {
 		return exit.Errorf(exit.Usage, timeForms+"; for the latest moment, write latest", "--%s is empty", flag)
@@ -93,25 +95,27 @@ func CheckNotEmpty(cmd *cobra.Command, flag string) error {
 	return nil
 }
 
-// CheckBackupFlag refuses a flag with the name of a backup if its value is no name, or if one of the
-// other flags is given too.
-func CheckBackupFlag(cmd *cobra.Command, flag string, others ...string) error {
-	f := cmd.Flags().Lookup(flag)
-	if !f.Changed {
+// CheckBackupFlag validates a flag that selects a backup by name. The name must be valid, and none of conflictingFlags
+// may be given with it.
+func CheckBackupFlag(cmd *cobra.Command, flag string, conflictingFlags ...string) error {
+	backupFlag := cmd.Flags().Lookup(flag)
+	if !backupFlag.Changed {
 		return nil
 	}
 
-	for _, other := range others {
+	for _, other := range conflictingFlags {
 		if cmd.Flags().Changed(other) {
 			return usageError("leave one out", "--%s must not be combined with --%s", flag, other)
 		}
 	}
 
-	return exit.With(exit.Usage, "correct --"+flag+"; backup list shows the names", backup.CheckName(f.Value.String()))
+	return exit.With(exit.Usage, "correct --"+flag+"; backup list shows the names",
+		backup.CheckName(backupFlag.Value.String()))
 }
 
-// parseClock reads a time of day with an optional date and zone. It returns zero if the text is not a time. Without a
-// zone, the result is in UTC. Without a date, it is today where the clock shows that time.
+// parseClock reads a time such as "14:00", "2026-12-17 14:00:05" or "14:00+01:00". A missing date means today. zoned
+// reports whether the text has a zone; if not, the time is returned as if it were UTC. An invalid text gives the zero
+// time.
 func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 	match := clockForm.FindStringSubmatch(strings.ToUpper(text))
 	if match == nil {
@@ -176,15 +180,15 @@ func parseAge(text string) (time.Duration, bool) {
 	return wholeDays + remainder, err == nil && remainder > 0 && remainder < math.MaxInt64-wholeDays
 }
 
-// resolveWallClock returns the moment at which the clocks of a zone show a time. It refuses a time that they show
-// twice or never because of daylight saving time.
-func resolveWallClock(flag, text string, wall time.Time, zone *time.Location) (Time, error) {
-	switch moments := momentsAtWallClock(wall, zone); len(moments) {
+// resolveWallClock turns a date and time that were typed without a zone into a moment in the given zone. It refuses a
+// time that daylight saving time skips or repeats. flag and text are only for the error message.
+func resolveWallClock(flag, text string, wallClock time.Time, zone *time.Location) (Time, error) {
+	switch moments := momentsAtWallClock(wallClock, zone); len(moments) {
 	case 0:
 		return Time{}, exit.Errorf(exit.Usage, "choose a time before or after the change, or add an offset",
 			"%s %q does not exist in your time zone, because the clocks were put forward then", flag, text)
 	case 1:
-		return Time{At: moments[0], wall: wall}, nil
+		return Time{At: moments[0], wallClock: wallClock}, nil
 	default:
 		return Time{}, exit.Errorf(exit.Usage,
 			"for the first one use "+flag+" "+Exact(moments[0])+", for the second "+flag+" "+Exact(moments[1]),
@@ -192,12 +196,13 @@ func resolveWallClock(flag, text string, wall time.Time, zone *time.Location) (T
 	}
 }
 
-// momentsAtWallClock returns the moments at which the clocks of a zone show a time, in order.
-func momentsAtWallClock(wall time.Time, zone *time.Location) (moments []time.Time) {
+// momentsAtWallClock returns the moments at which a zone's clocks show the date and time of wallClock, earliest first.
+// Usually there is one. Daylight saving time gives none for the skipped hour, and two for the repeated one.
+func momentsAtWallClock(wallClock time.Time, zone *time.Location) (moments []time.Time) {
 	// The offsets of a day earlier and a day later cover both sides of a change of the clocks.
 	for _, shift := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
-		_, offset := wall.Add(shift).In(zone).Zone()
-		at := wall.Add(-time.Duration(offset) * time.Second).In(zone)
+		_, offset := wallClock.Add(shift).In(zone).Zone()
+		at := wallClock.Add(-time.Duration(offset) * time.Second).In(zone)
 		if _, actualOffset := at.Zone(); actualOffset == offset && (len(moments) == 0 || !moments[0].Equal(at)) {
 			moments = append(moments, at)
 		}
@@ -206,36 +211,37 @@ func momentsAtWallClock(wall time.Time, zone *time.Location) (moments []time.Tim
 	return moments
 }
 
-// InOtherZone returns what the typed time means in another zone, or zero if that is the same moment or the
-// zone was typed too.
-func (m Time) InOtherZone(zone string) time.Time {
-	there, err := time.LoadLocation(zone)
-	if m.wall.IsZero() || err != nil {
+// InOtherZone returns the moment that the user would have meant if the typed time were in another time zone. It returns
+// the zero time if there is no such ambiguity: the user typed a zone, both zones agree, or the other zone is unknown.
+func (t Time) InOtherZone(zoneName string) time.Time {
+	otherZone, err := time.LoadLocation(zoneName)
+	if t.wallClock.IsZero() || err != nil {
 		return time.Time{}
 	}
 
-	wall := m.wall
+	wall := t.wallClock
 	at := time.Date(
-		wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), wall.Nanosecond(), there,
+		wall.Year(), wall.Month(), wall.Day(), wall.Hour(), wall.Minute(), wall.Second(), wall.Nanosecond(), otherZone,
 	)
-	if !at.Equal(m.At) {
+	if !at.Equal(t.At) {
 		return at
 	}
 
 	return time.Time{}
 }
 
-// PointInTime returns the value of restoreFrom.pointInTime.
-func (m Time) PointInTime() string {
-	if m.Backup != "" {
-		return backup.NamePrefix + m.Backup
+// PointInTime formats the moment for the field restoreFrom.pointInTime: a backup's name with its prefix, a time in UTC,
+// or "" for the latest moment.
+func (t Time) PointInTime() string {
+	if t.Backup != "" {
+		return backup.NamePrefix + t.Backup
 	}
 
-	if m.At.IsZero() {
+	if t.At.IsZero() {
 		return ""
 	}
 
-	return Exact(m.At.UTC())
+	return Exact(t.At.UTC())
 }
 
 // Exact writes a moment so that it means the same in every zone.

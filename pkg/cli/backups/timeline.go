@@ -10,27 +10,28 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Holes returns the spans between the windows of a database that cannot be restored. Abandoned windows fill none. A
-// database that has only single moments, as with SIMPLE recovery, has no holes. Nor is the time from lastLog, the end
-// of its newest log backup, to a full or differential backup a hole: the next log backup covers it.
-func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
+// Holes returns the gaps between the restorable windows of a database, which must be sorted by their start. Windows
+// that a forced failover abandoned are ignored. lastLogEnd is the end of the newest log backup.
+func Holes(windows []backup.Window, lastLogEnd time.Time) []backup.Window {
 	var holes []backup.Window
-	var latest backup.Window
+	var previous backup.Window
 	for _, window := range windows {
 		if window.Abandoned {
 			continue
 		}
 
-		followsGap := !latest.Until.IsZero() && window.From.After(latest.Until)
+		followsGap := !previous.Until.IsZero() && window.From.After(previous.Until)
+		// A single moment is a full or differential backup that no log backup extends.
 		// The gap before a single moment is a hole only if log backups were taken before it and have resumed since.
-		logChainBroken := !isSingleMoment(latest) && lastLog.After(latest.Until)
+		// Otherwise the next log backup covers the gap, or the database has no log backups (SIMPLE recovery).
+		logChainBroken := !isSingleMoment(previous) && lastLogEnd.After(previous.Until)
 
 		if followsGap && (!isSingleMoment(window) || logChainBroken) {
-			holes = append(holes, backup.Window{From: latest.Until, Until: window.From})
+			holes = append(holes, backup.Window{From: previous.Until, Until: window.From})
 		}
 
-		if window.Until.After(latest.Until) {
-			latest = window
+		if window.Until.After(previous.Until) {
+			previous = window
 		}
 	}
 
@@ -39,9 +40,8 @@ func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
 
 func isSingleMoment(w backup.Window) bool { return w.From.Equal(w.Until) }
 
-// WindowText formats a window in a zone so that both printed times can be restored: "2026-12-17T01:04:00Z to
-// 2026-12-17T14:02:31Z".
-// A window without two whole seconds is one time.
+// WindowText formats a restorable window as "FROM to UNTIL". Both ends are rounded inward to whole seconds, so that
+// each printed time can be restored. A window that shrinks to one moment is "TIME only".
 func WindowText(w backup.Window, zone *time.Location) string {
 	w = narrowToSeconds(w)
 	if isSingleMoment(w) {
@@ -51,12 +51,13 @@ func WindowText(w backup.Window, zone *time.Location) string {
 	return humanize.ExactIn(w.From, zone) + " to " + humanize.ExactIn(w.Until, zone)
 }
 
-// WindowEnd formats the last time of [WindowText].
+// WindowEnd formats the end of a restorable window, rounded down to a whole second if that is still inside it.
 func WindowEnd(w backup.Window, zone *time.Location) string {
 	return humanize.ExactIn(narrowToSeconds(w).Until, zone)
 }
 
-// narrowToSeconds narrows a window to whole seconds, or to its end if it has none.
+// narrowToSeconds rounds both ends of a window inward to whole seconds. A window that contains no whole second shrinks
+// to its end.
 func narrowToSeconds(w backup.Window) backup.Window {
 	if from := RoundUp(w.From, time.Second); !from.After(w.Until) {
 		return backup.Window{From: from, Until: w.Until.Truncate(time.Second)}
@@ -66,15 +67,16 @@ func narrowToSeconds(w backup.Window) backup.Window {
 }
 
 // HoleLength formats the length of a hole, which is never "0s".
-func HoleLength(h backup.Window) string {
-	if d := h.Until.Sub(h.From); d >= time.Second {
-		return humanize.Age(d)
+func HoleLength(hole backup.Window) string {
+	if length := hole.Until.Sub(hole.From); length >= time.Second {
+		return humanize.Age(length)
 	}
 
 	return "under 1s"
 }
 
-// WindowLines describes the windows of a database and the holes between them, oldest first, in the zone of now.
+// WindowLines returns one line for each restorable window, abandoned window and hole of a database, oldest first.
+// lastLog is the end of the newest log backup. Times are shown in the time zone of now.
 func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 	type line struct {
 		at   time.Time
@@ -142,8 +144,8 @@ func IsLoss(line string) bool {
 	return strings.HasPrefix(line, "HOLE") || strings.HasPrefix(line, "abandoned")
 }
 
-// Bar draws the windows of a database between two times, with one character for each of width equal spans. A hole shows
-// however short it is.
+// Bar draws a database's timeline between two times as a bar of width characters: █ for a restorable span, | for a
+// single restorable moment, ░ for a hole and · for nothing. Holes are drawn last, so that even a short one shows.
 func Bar(windows []backup.Window, lastLog, from, until time.Time, width int) string {
 	cells := slices.Repeat([]string{"·"}, width)
 	span := float64(max(until.Sub(from), 1))

@@ -8,7 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Unproven returns a few lines about the databases that the restore tests leave out, or have not reached yet.
+// Unproven lists the databases whose backups the restore tests do not prove. Each database that the tests omit gets a
+// line with the reason. One last line names those that are not tested yet. Both lists are cut after three names.
 func Unproven(databases []v1alpha1.ProvenDatabase) (lines []string) {
 	const maxNamed = 3
 

@@ -21,7 +21,7 @@ func TestTheForcedFailoverThatABlockNamesIsSent(t *testing.T) {
 	}{
 		"the Lease is lost": {
 			group: func(g *v1alpha1.SQLServerAvailabilityGroup) {
-				silent(0)(g)
+				unreachableReplica(0)(g)
 				g.Status.PrimaryReplica = ""
 				g.Status.Authority = nil
 			},

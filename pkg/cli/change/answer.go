@@ -47,7 +47,8 @@ func (c *Call) FollowRequest(
 	})
 }
 
-// checkNotWithdrawn returns a Conflict error if the annotation no longer holds the request.
+// checkNotWithdrawn returns a Conflict error if the request that was sent has been canceled or replaced. current is the
+// request that the server's annotation holds now, or nil.
 func (c *Call) checkNotWithdrawn(sent, current *v1alpha1.Request) error {
 	switch {
 	case current == nil:

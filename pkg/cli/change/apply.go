@@ -5,8 +5,9 @@ import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 // Dry tells whether this is a dry run of either kind.
 func (f *Flags) Dry() bool { return f.DryRun != DryRunNone }
 
-// Apply shows the plan, asks, and writes. A dry run does not ask: on the client it prints preview in place of writing,
-// and on the server write must only validate, as Patch and Create do. Apply returns false after a dry run or an error.
+// Apply shows the plan, asks for confirmation, and calls write. It reports whether the change was made. A dry run asks
+// nothing and changes nothing: --dry-run=client prints preview instead of calling write, and with --dry-run=server
+// write itself must only validate.
 func (c *Call) Apply(result *Result, plan *Plan, preview string, write func() error) (applied bool, err error) {
 	if err := c.askUnlessDry(plan); err != nil {
 		return false, err
@@ -15,14 +16,14 @@ func (c *Call) Apply(result *Result, plan *Plan, preview string, write func() er
 	return c.writeOrShow(result, plan, preview, write)
 }
 
-// Propose is Apply for a change that the API server cannot validate. The caller makes the change if
-// Propose returns true.
+// Propose shows the plan and asks for confirmation, but writes nothing. If it returns true, the caller makes the
+// change. It is for changes that the API server cannot validate in a dry run.
 func (c *Call) Propose(result *Result, plan *Plan) (confirmed bool, err error) {
 	return c.Apply(result, plan, "", func() error { return nil })
 }
 
-// Send is Apply for a request to any object, which is built after the confirmation. It returns nil after
-// a dry run or an error.
+// Send shows the plan, asks for confirmation, and then builds a request and writes it. It returns the request that was
+// sent, or nil after an error or a dry run. A dry run records the request in result instead.
 func (c *Call) Send(
 	result *Result,
 	plan *Plan,

@@ -9,11 +9,11 @@ import (
 const barWidth = 20
 
 // Bar returns a progress bar with its percentage, for a step on a terminal.
-func (t *Progress) Bar(percent int) string {
+func (p *Progress) Bar(percent int) string {
 	percent = min(max(percent, 0), 100)
 	filled := percent * barWidth / 100
 
-	return t.call.Streams.Plain(fmt.Sprintf(
+	return p.call.Streams.Plain(fmt.Sprintf(
 		"%s%s %d%%", strings.Repeat("█", filled), strings.Repeat("░", barWidth-filled), percent,
 	))
 }

@@ -105,12 +105,12 @@ type Call struct {
 	Client    client.Client
 	server.View
 
-	// loaded is the group as the API server returned it. Verbs may modify Group, but not this copy.
-	loaded *v1alpha1.SQLServerAvailabilityGroup
-	// anySequence is true if the change does not depend on the configuration of the availability group.
-	anySequence bool
-	// planned lists the objects whose change of spec a plan has shown, each as KIND/NAME.
-	planned []string
+	// storedGroup is the group as the API server returned it. Verbs may modify Group, but not this copy.
+	storedGroup *v1alpha1.SQLServerAvailabilityGroup
+	// ignoresSequenceChange is true if the change does not depend on the configuration of the availability group.
+	ignoresSequenceChange bool
+	// plannedObjects lists the objects whose change of spec a plan has shown, each as KIND/NAME.
+	plannedObjects []string
 	// gitNotices is what the plans said about the tools that manage those objects.
 	gitNotices []gitops.Notice
 	intent     intent
@@ -122,17 +122,18 @@ func (c *Call) Load(ctx context.Context) error {
 		return err
 	}
 
-	c.loaded = &v1alpha1.SQLServerAvailabilityGroup{}
-	if err := c.getObject(ctx, c.loaded); err != nil {
+	c.storedGroup = &v1alpha1.SQLServerAvailabilityGroup{}
+	if err := c.getObject(ctx, c.storedGroup); err != nil {
 		return err
 	}
 
-	c.Group = c.loaded.DeepCopy()
+	c.Group = c.storedGroup.DeepCopy()
 
 	return nil
 }
 
-// LoadAny reads the group of that name, or the instance when there is no such group.
+// LoadAny reads the group with the call's name into c.Group or, if there is no such group, the instance into
+// c.Instance.
 func (c *Call) LoadAny(ctx context.Context) error {
 	err := c.Load(ctx)
 	if exit.Of(err) != exit.NotFound {
@@ -175,13 +176,14 @@ func (c *Call) readServer(ctx context.Context) (client.Object, error) {
 	return object, c.getObject(ctx, object)
 }
 
-// storedServer returns the server as the API server returned it.
+// storedServer returns the group or instance as the API server returned it, without the edits that a verb has made to
+// c.Group.
 func (c *Call) storedServer() server.View {
 	if c.Instance != nil {
 		return server.Of(c.Instance)
 	}
 
-	return server.Of(c.loaded)
+	return server.Of(c.storedGroup)
 }
 
 // getObject reads the group or instance of the call into object, and explains an error to the user.
@@ -216,7 +218,8 @@ func (c *Call) resourcePlural() string {
 	return "sqlserveravailabilitygroups"
 }
 
-// explainAPIError wraps an API error with what was attempted and, if a permission is missing, with the verb to ask for.
+// explainAPIError wraps an error of the API server for the user. action says what was attempted, such as "read". verb
+// is the RBAC verb that this needs, such as "get", which the hint names if the request was forbidden.
 func (c *Call) explainAPIError(err error, action, verb string) error {
 	if apierrors.IsForbidden(err) {
 		return exit.With(exit.Forbidden,
@@ -239,12 +242,14 @@ func (c *Call) CheckReplicaExists(name string) error {
 	)
 }
 
-// Patch is PatchServer for a verb that has loaded a group.
+// Patch lets apply edit the loaded group, and sends the edit to the API server. It is refused if the group is no longer
+// as the user saw it.
 func (c *Call) Patch(ctx context.Context, action string, apply func(*v1alpha1.SQLServerAvailabilityGroup) error) error {
 	return c.PatchServer(ctx, action, func(s server.View) error { return apply(s.Group) })
 }
 
-// Annotate sets one annotation with PatchServer.
+// Annotate sets one annotation of the loaded group or instance in the cluster. action names the change in error
+// messages.
 func (c *Call) Annotate(ctx context.Context, action, key, value string) error {
 	return c.PatchServer(ctx, action, func(s server.View) error {
 		metav1.SetMetaDataAnnotation(s.Meta(), key, value)
@@ -256,15 +261,15 @@ func (c *Call) Annotate(ctx context.Context, action, key, value string) error {
 // nothing that the user was shown has changed; otherwise it returns a Refused error. action names the change in error
 // messages. A server-side dry run changes nothing.
 func (c *Call) PatchServer(ctx context.Context, action string, apply func(server.View) error) error {
-	seen := c.storedServer()
-	base := seen.Object()
+	shownToUser := c.storedServer()
+	current := shownToUser.Object()
 	for range maxPatchAttempts {
-		next := server.Of(base).Copy()
-		if err := apply(next); err != nil {
+		modified := server.Of(current).Copy()
+		if err := apply(modified); err != nil {
 			return err
 		}
 
-		if err := c.checkPlanned(base, next.Object()); err != nil {
+		if err := c.checkPlanned(current, modified.Object()); err != nil {
 			return err
 		}
 
@@ -274,13 +279,14 @@ func (c *Call) PatchServer(ctx context.Context, action string, apply func(server
 		}
 
 		err := c.Client.Patch(
-			ctx, next.Object(), client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}), opts...,
+			ctx, modified.Object(), client.MergeFromWithOptions(current, client.MergeFromWithOptimisticLock{}), opts...,
 		)
 		switch {
 		case err == nil:
 			if !c.Dry() {
-				c.loaded = next.Group
-				c.View = next.Copy()
+				// Later steps of the verb continue from the patched resource.
+				c.storedGroup = modified.Group
+				c.View = modified.Copy()
 			}
 
 			return nil
@@ -294,12 +300,12 @@ func (c *Call) PatchServer(ctx context.Context, action string, apply func(server
 		}
 
 		// The patch conflicted, possibly only with an update of the status.
-		base, err = c.readServer(ctx)
+		current, err = c.readServer(ctx)
 		if err != nil {
 			return err
 		}
 
-		if why := c.describeChange(seen, server.Of(base)); why != "" {
+		if why := c.describeChange(shownToUser, server.Of(current)); why != "" {
 			return exit.Errorf(exit.Refused, "check the current state: "+c.Command("status", c.Name),
 				"%s has changed since it was read: %s", c.Name, why)
 		}
@@ -311,7 +317,8 @@ func (c *Call) PatchServer(ctx context.Context, action string, apply func(server
 // maxPatchAttempts limits the attempts of a patch that conflicts with status updates.
 const maxPatchAttempts = 10
 
-// describeChange names the first thing that differs from what the user was shown. It returns "" if nothing does.
+// describeChange says how a group or an instance has changed since the user saw it, or returns "". It looks only at
+// what could make the user decide differently, so a routine update of the status does not count.
 func (c *Call) describeChange(seen, current server.View) string {
 	seenMeta := seen.Meta()
 
@@ -336,7 +343,7 @@ func (c *Call) describeChange(seen, current server.View) string {
 		return "a replica was fenced or unfenced"
 	case seen.Group.Status.PrimaryReplica != current.Group.Status.PrimaryReplica:
 		return "the primary is now " + cmp.Or(current.Group.Status.PrimaryReplica, "none")
-	case !c.anySequence && Sequence(seen.Group) != Sequence(current.Group):
+	case !c.ignoresSequenceChange && Sequence(seen.Group) != Sequence(current.Group):
 		return "the configuration of the availability group has changed"
 	case operationID(seen.Group) != operationID(current.Group):
 		return "another operation has started"
@@ -383,7 +390,8 @@ func operationID(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	return ""
 }
 
-// Do validates the flags, calls run, and passes the outcome to Finish.
+// Do runs a verb: it validates the shared flags, calls run, and then completes the result document and prints it if -o
+// asks for it.
 func (c *Call) Do(ctx context.Context, result *Result, run func(context.Context, *Result) error) error {
 	if err := c.Validate(); err != nil {
 		return err
@@ -392,13 +400,13 @@ func (c *Call) Do(ctx context.Context, result *Result, run func(context.Context,
 	return c.Finish(result, run(ctx, result))
 }
 
-// Finish completes the result and, if -o selects a document, prints it, also after an error. It returns err, joined
-// with any error from printing.
+// Finish ends a verb. It records the outcome err in the result document, and prints that document if -o asks for it,
+// also after a failure. It returns err, joined with any error from printing.
 func (c *Call) Finish(result *Result, err error) error {
 	result.ExitCode = int(exit.Of(err))
 	if err != nil {
 		// The result stays Running only if the error stopped the waiting and not the operation.
-		noLongerRunning := result.Result == ResultRunning && !isDetached(err)
+		noLongerRunning := result.Result == ResultRunning && !stoppedOnlyWaiting(err)
 		if result.Result == "" || noLongerRunning {
 			result.Result = resultOf(exit.Of(err))
 		}
@@ -412,7 +420,7 @@ func (c *Call) Finish(result *Result, err error) error {
 		return err
 	}
 
-	if plan := c.intent.plan; plan != nil {
+	if plan := c.intent.planWithRunningWork; plan != nil {
 		result.Plan = plan.Lines
 	}
 
@@ -426,8 +434,8 @@ func (c *Call) Finish(result *Result, err error) error {
 	return err
 }
 
-// isDetached reports whether err means that the plugin stopped waiting while the operation continues.
-func isDetached(err error) bool {
+// stoppedOnlyWaiting reports whether err means that the plugin stopped waiting while the operation continues.
+func stoppedOnlyWaiting(err error) bool {
 	code := exit.Of(err)
-	return code == exit.Timeout || code == exit.Interrupted || errors.Is(err, errUnwatched)
+	return code == exit.Timeout || code == exit.Interrupted || errors.Is(err, errResultUnreadable)
 }

@@ -13,8 +13,8 @@ import (
 
 func TestAnOrderIsTakenBackWhereItCanStillBeStopped(t *testing.T) {
 	t.Parallel()
-	restart := order(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart, By: "ann"})
-	move := order(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestFailover, Target: "sales-1"})
+	restart := withRequest(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart, By: "ann"})
+	move := withRequest(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestFailover, Target: "sales-1"})
 	answer := func(kind v1alpha1.RequestKind, result string) func(*v1alpha1.SQLServerAvailabilityGroup) {
 		return func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.LastRequest = &v1alpha1.LastRequestStatus{
@@ -177,7 +177,7 @@ func TestAnOrderOfAnInstanceIsTakenBack(t *testing.T) {
 func TestAFailoverReplacesARunningBackupAndARestartDoesNot(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(order(v1alpha1.Request{ID: "b1", Kind: v1alpha1.RequestBackup}),
+	a.Add(t, sales(withRequest(v1alpha1.Request{ID: "b1", Kind: v1alpha1.RequestBackup}),
 		func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.LastRequest = &v1alpha1.LastRequestStatus{
 				ID:     "b1",

@@ -52,7 +52,7 @@ func TestCutover_CarriesTheConsentForWhatThePlanHasNamed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			s := newSites(v1alpha1.ClosureHandedOver)
+			s := newCutoverSites(v1alpha1.ClosureHandedOver)
 			s.source.Spec.Backup.ExcludedDatabases = c.excluded
 			s.standby.Spec.RestoreFrom.Databases = c.listed
 			s.standby.Status.Restore.Standby.Waiting = advice.For("prod", "sales").CutOverWithout([]string{"scratch"})
@@ -88,7 +88,7 @@ func TestCutover_GivesUpOnlyDatabasesThatAreKnown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			s := newSites("")
+			s := newCutoverSites("")
 			s.source.Spec.Backup.ExcludedDatabases = []string{"excluded"}
 			s.source.Spec.IgnoredDatabases = []string{"ignored"}
 			s.source.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "outside"}}

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// sites is the standby prod/sales and its source east/sales, with the operators of both.
-type sites struct {
+// cutoverSites is the standby prod/sales and its source east/sales, with the operators of both.
+type cutoverSites struct {
 	standby, source *v1alpha1.SQLServerAvailabilityGroup
 
 	mu sync.Mutex
@@ -28,8 +28,8 @@ type sites struct {
 	steps []string
 }
 
-func newSites(stage v1alpha1.ClosureStage) *sites {
-	s := &sites{standby: sales(), source: sales()}
+func newCutoverSites(stage v1alpha1.ClosureStage) *cutoverSites {
+	s := &cutoverSites{standby: sales(), source: sales()}
 	s.standby.Spec.RestoreFrom = &v1alpha1.ServerRestoreFrom{Server: "sales", Follow: true}
 	s.standby.Status.Restore = &v1alpha1.ServerRestoreStatus{
 		Phase:          v1alpha1.ServerRestoreRunning,
@@ -96,7 +96,7 @@ func obeyStandby(g *v1alpha1.SQLServerAvailabilityGroup, waiting string) (step s
 	return "open"
 }
 
-func (s *sites) start(t *testing.T, waiting string) *clitest.API {
+func (s *cutoverSites) start(t *testing.T, waiting string) *clitest.API {
 	t.Helper()
 	a := clitest.Start(t)
 	a.Add(t, s.standby, s.source)
@@ -125,10 +125,10 @@ func TestCutover(t *testing.T) {
 	t.Parallel()
 
 	const planned, reopen = "cutover sales --source-context test --yes", "reopen sales -n east --yes"
-	excludeHR := func(s *sites) { s.source.Spec.Backup.ExcludedDatabases = []string{"hr"} }
+	excludeHR := func(s *cutoverSites) { s.source.Spec.Backup.ExcludedDatabases = []string{"hr"} }
 	for name, c := range map[string]struct {
 		stage                      v1alpha1.ClosureStage
-		change                     func(*sites)
+		change                     func(*cutoverSites)
 		args, waiting, steps, says string
 		code                       exit.Code
 	}{
@@ -160,7 +160,7 @@ func TestCutover(t *testing.T) {
 			steps:  "hold Begun Final HandedOver open",
 		},
 		"a database that is not followed": {
-			change: func(s *sites) {
+			change: func(s *cutoverSites) {
 				s.source.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "hr"}, {Name: "orders"}}
 				s.standby.Spec.RestoreFrom.Databases = []string{"orders"}
 			},
@@ -174,26 +174,26 @@ func TestCutover(t *testing.T) {
 			says: "loss all of idle",
 		},
 		"another archive": {
-			change: func(s *sites) { s.source.Status.Backup.Archive = "sales-other1" },
+			change: func(s *cutoverSites) { s.source.Status.Backup.Archive = "sales-other1" },
 			args:   planned,
 			code:   exit.Refused,
 			says:   "is not the source",
 		},
 		"a standby that is behind": {
-			change: func(s *sites) { s.standby.Status.Restore.Reason = v1alpha1.ReasonStandbyBehind },
+			change: func(s *cutoverSites) { s.standby.Status.Restore.Reason = v1alpha1.ReasonStandbyBehind },
 			args:   planned,
 			code:   exit.Refused,
 			says:   "not current",
 		},
 		"closed for another standby": {
 			stage:  v1alpha1.ClosureFinal,
-			change: func(s *sites) { s.standby.UID = "u3" },
+			change: func(s *cutoverSites) { s.standby.UID = "u3" },
 			args:   planned,
 			code:   exit.Conflict,
 			says:   "another standby",
 		},
 		"a database that is not restored": {
-			change: func(s *sites) { s.standby.Status.Restore.Databases[0].State = "Restoring" },
+			change: func(s *cutoverSites) { s.standby.Status.Restore.Databases[0].State = "Restoring" },
 			args:   planned,
 			code:   exit.Refused,
 			says:   "--without",
@@ -230,7 +230,7 @@ func TestCutover(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			s := newSites(c.stage)
+			s := newCutoverSites(c.stage)
 			if c.change != nil {
 				c.change(s)
 			}
@@ -253,7 +253,7 @@ func TestCutover_AsksThePrimaryWhichDatabasesAreInTheGroup(t *testing.T) {
 	t.Parallel()
 
 	for excluded, says := range map[string]string{"HR": "loss all of hr:", "scratch": "loss none"} {
-		s := newSites("")
+		s := newCutoverSites("")
 		s.source.Spec.Backup.ExcludedDatabases = []string{excluded}
 		a := s.start(t, "")
 		primary := s.source.Status.PrimaryReplica
@@ -317,7 +317,7 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := newSites("")
+			s := newCutoverSites("")
 			a := s.start(t, "")
 			primary := s.source.Status.PrimaryReplica
 			a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport,
@@ -337,7 +337,7 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 
 func TestCutover_NeedsTheOperatorOfTheSource(t *testing.T) {
 	t.Parallel()
-	a := newSites("").start(t, "")
+	a := newCutoverSites("").start(t, "")
 	a.Add(t, notRenewed(manifests.DefaultNamespace, manifests.Name, time.Minute))
 
 	if got := quiet(t, a, "cutover", "sales", "--source-context", "test", "--yes"); got.code != exit.Refused ||
@@ -350,7 +350,7 @@ func TestCutover_FindsAnOperatorInAnotherNamespace(t *testing.T) {
 	t.Parallel()
 
 	for silent, want := range map[string]exit.Code{manifests.DefaultNamespace: exit.OK, "operators": exit.Refused} {
-		a := newSites("").start(t, "")
+		a := newCutoverSites("").start(t, "")
 		a.Add(t, notRenewed(silent, manifests.Name, time.Minute), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
 			Namespace: "operators",
 			Name:      manifests.Name,

@@ -8,7 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// AddOutage adds what SQL Server has to redo and roll back after an immediate switchover to one of the targets.
+// AddOutage adds to the plan how long redo and rollback would prolong an immediate switchover to one of the targets. A
+// long estimate also gets a warning.
 func (c *Call) AddOutage(ctx context.Context, plan *Plan, targets ...string) {
 	if c.addEstimate(ctx, plan, targets).Long() {
 		plan.Add("risk",
@@ -26,7 +27,8 @@ func (c *Call) addRolloutOutage(ctx context.Context, plan *Plan, targets []strin
 	}
 }
 
-// addEstimate adds the primary's estimate of the outage of a switchover to the plan, and returns the estimate.
+// addEstimate asks the primary how long redo and rollback would prolong a switchover to one of the targets. It adds
+// that estimate to the plan and returns it. Without a primary or a target it adds nothing.
 func (c *Call) addEstimate(ctx context.Context, plan *Plan, targets []string) ag.Outage {
 	status := &c.Group.Status
 	if status.PrimaryReplica == "" || len(targets) == 0 || targets[0] == "" {

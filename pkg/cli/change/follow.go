@@ -25,7 +25,7 @@ const pollInterval = 500 * time.Millisecond
 // Progress shows the progress of an operation in the cluster.
 type Progress struct {
 	call     *Call
-	report   *ui.Progress
+	display  *ui.Progress
 	result   *Result
 	reported map[string]bool
 	lastStep string
@@ -35,56 +35,57 @@ type Progress struct {
 func (c *Call) StartProgress(result *Result) *Progress {
 	return &Progress{
 		call:     c,
-		report:   ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet),
+		display:  ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet),
 		result:   result,
 		reported: map[string]bool{},
 	}
 }
 
 // Stop removes the spinner.
-func (t *Progress) Stop() { t.report.Stop() }
+func (p *Progress) Stop() { p.display.Stop() }
 
 // Step shows what is in progress.
-func (t *Progress) Step(format string, args ...any) {
-	t.lastStep = fmt.Sprintf(format, args...)
-	t.report.Step("%s", t.lastStep)
+func (p *Progress) Step(format string, args ...any) {
+	p.lastStep = fmt.Sprintf(format, args...)
+	p.display.Step("%s", p.lastStep)
 }
 
 // Done reports a completed step, once for each text.
-func (t *Progress) Done(format string, args ...any) {
-	t.reportOnce(t.report.Done, format, args...)
+func (p *Progress) Done(format string, args ...any) {
+	p.reportOnce(p.display.Done, format, args...)
 }
 
 // Warn reports something that needs attention, once for each text.
-func (t *Progress) Warn(format string, args ...any) {
-	t.reportOnce(t.report.Warn, format, args...)
+func (p *Progress) Warn(format string, args ...any) {
+	p.reportOnce(p.display.Warn, format, args...)
 }
 
 // reportOnce shows a text and records it as a step of the result, unless the same text was already reported.
-func (t *Progress) reportOnce(show func(string, ...any), format string, args ...any) {
+func (p *Progress) reportOnce(show func(string, ...any), format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	if t.reported[text] {
+	if p.reported[text] {
 		return
 	}
 
-	t.reported[text] = true
-	t.lastStep = text
-	t.result.Steps = append(t.result.Steps, Step{At: t.call.Factory.Clock().Now().UTC(), What: text})
+	p.reported[text] = true
+	p.lastStep = text
+	p.result.Steps = append(p.result.Steps, Step{At: p.call.Factory.Clock().Now().UTC(), What: text})
 	show("%s", text)
 }
 
-// Operation reports the steps of the operation in progress.
-func (t *Progress) Operation(group *v1alpha1.SQLServerAvailabilityGroup) {
+// Operation shows the progress of the group's switchover or failover, if there is one: its completed steps and its
+// current phase.
+func (p *Progress) Operation(group *v1alpha1.SQLServerAvailabilityGroup) {
 	operation := Operation(group)
 	if operation == nil {
 		return
 	}
 
 	for _, step := range operation.Steps {
-		t.Done("%s", step.What)
+		p.Done("%s", step.What)
 	}
 
-	t.Step("%s: %s -> %s", operation.Phase, cmp.Or(operation.From, "none"), cmp.Or(operation.Target, "none"))
+	p.Step("%s: %s -> %s", operation.Phase, cmp.Or(operation.From, "none"), cmp.Or(operation.Target, "none"))
 }
 
 // DoneFunc inspects the current group. It returns true when the change is complete, or an error to stop waiting.
@@ -101,12 +102,12 @@ func (c *Call) FollowServer(ctx context.Context, progress *Progress, isDone func
 	})
 }
 
-// Follow is FollowServer for a verb that has loaded a group.
+// Follow polls the loaded group until isDone returns true or an error, or until the timeout or Ctrl-C.
 func (c *Call) Follow(ctx context.Context, progress *Progress, isDone DoneFunc) error {
 	return c.FollowServer(ctx, progress, func(s server.View) (bool, error) { return isDone(s.Group) })
 }
 
-// FollowInstance is Follow for an instance.
+// FollowInstance polls the loaded instance until isDone returns true or an error, or until the timeout or Ctrl-C.
 func (c *Call) FollowInstance(
 	ctx context.Context,
 	progress *Progress,
@@ -144,7 +145,7 @@ func pollUntilDone[T client.Object](
 		case exit.Of(err) == exit.NotFound:
 			return err
 		case apierrors.IsForbidden(err), apierrors.IsUnauthorized(err):
-			return call.unwatchedError(progress, err)
+			return call.resultUnreadableError(progress, err)
 		default:
 			progress.Step("cannot read the status: %v", err)
 		}
@@ -168,9 +169,9 @@ func (c *Call) WithTimeout(ctx context.Context) (context.Context, context.Cancel
 
 var errTimeout = errors.New("timeout")
 
-// DetachedError returns the error for a watch that stopped before the operation completed, and marks the
-// result as running.
-// ctx must come from Limit, so that a timeout can be told from Ctrl-C.
+// DetachedError returns the error for a wait that the timeout or Ctrl-C has ended. The operation continues in the
+// cluster, so the result is marked as running. ctx must come from [Call.WithTimeout], so that the two causes can be
+// told apart.
 func (c *Call) DetachedError(ctx context.Context, progress *Progress) error {
 	progress.result.Result = ResultRunning
 	hint := c.detachedHint(progress)
@@ -211,10 +212,11 @@ func (c *Call) detachedHint(progress *Progress) string {
 	return hint
 }
 
-var errUnwatched = errors.New("the request was sent, but its result cannot be read")
+var errResultUnreadable = errors.New("the request was sent, but its result cannot be read")
 
-// unwatchedError is the error of a watch that the API server no longer allows, for example because a token has expired.
-func (c *Call) unwatchedError(progress *Progress, err error) error {
+// resultUnreadableError returns the error for a request that was sent, but whose result the user may no longer read,
+// for example because a token has expired. The operation continues, so the result is marked as running.
+func (c *Call) resultUnreadableError(progress *Progress, err error) error {
 	progress.result.Result = ResultRunning
 
 	fix := "log in to the cluster again"
@@ -222,5 +224,5 @@ func (c *Call) unwatchedError(progress *Progress, err error) error {
 		fix = "ask an administrator for the permission to read it"
 	}
 
-	return exit.With(exit.Of(err), fix+"; "+c.detachedHint(progress), fmt.Errorf("%w: %w", errUnwatched, err))
+	return exit.With(exit.Of(err), fix+"; "+c.detachedHint(progress), fmt.Errorf("%w: %w", errResultUnreadable, err))
 }

@@ -10,18 +10,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/gitops"
 )
 
-// PlanSpec adds to a plan which tool manages an object, what it does to the change from seen to want, and
-// that change for Git.
-// A verb must call it before it asks: Patch, PatchServer and PatchObject change no spec without it.
-func (c *Call) PlanSpec(plan *Plan, seen, want client.Object) error {
-	c.planned = append(c.planned, kindAndName(seen))
-	notice, err := gitops.OfPatch(kindOf(seen), seen, want)
+// PlanSpec declares that a verb will change the spec of an object. If Argo CD, Flux or Helm manages the object, the
+// plan gets a warning and the change to make in Git. A verb must call it before it asks for confirmation, because an
+// undeclared change of a spec is refused.
+func (c *Call) PlanSpec(plan *Plan, original, modified client.Object) error {
+	c.plannedObjects = append(c.plannedObjects, kindAndName(original))
+	notice, err := gitops.OfPatch(kindOf(original), original, modified)
 	c.addOwnerNotice(plan, notice)
 
 	return err
 }
 
-// PlanServerSpec is PlanSpec for an edit of what a group and an instance have in common.
+// PlanServerSpec declares that a verb will edit the spec of the loaded group or instance. It applies edit to a copy, so
+// that the plan can show the change to make in Git if Argo CD, Flux or Helm manages the server.
 func (c *Call) PlanServerSpec(plan *Plan, edit func(*v1alpha1.ServerSpec)) error {
 	want := c.storedServer().Copy()
 	edit(want.ServerSpec())
@@ -29,7 +30,8 @@ func (c *Call) PlanServerSpec(plan *Plan, edit func(*v1alpha1.ServerSpec)) error
 	return c.PlanSpec(plan, c.storedServer().Object(), want.Object())
 }
 
-// PlanCreation adds a new object for Git to a plan, if a tool manages its server.
+// PlanCreation adds the manifest of a new database or login to the plan if Argo CD, Flux or Helm manages its server, so
+// that the user can put it in Git.
 func (c *Call) PlanCreation(plan *Plan, object Object) error {
 	notice, err := gitops.OfCreation(kindOf(object), object, c.Object())
 	c.addOwnerNotice(plan, notice)
@@ -37,7 +39,8 @@ func (c *Call) PlanCreation(plan *Plan, object Object) error {
 	return err
 }
 
-// PlanDeletion adds to a plan that a tool manages an object, and can create it again.
+// PlanDeletion warns in the plan if Argo CD, Flux or Helm manages an object that is to be deleted, because that tool
+// can create it again.
 func (c *Call) PlanDeletion(plan *Plan, object Object) {
 	c.addOwnerNotice(plan, gitops.OfDeletion(kindOf(object), object))
 }
@@ -51,18 +54,18 @@ func (c *Call) addOwnerNotice(plan *Plan, notice *gitops.Notice) {
 	}
 }
 
-// checkPlanned refuses a change of a spec that no plan has shown, so that the first test of a new verb
-// finds the omission.
-func (c *Call) checkPlanned(seen, want client.Object) error {
-	if slices.Contains(c.planned, kindAndName(seen)) {
+// checkPlanned returns an error if a verb changes a spec without having declared that with [Call.PlanSpec]. It guards
+// against a programming mistake: the plan would lack the warning for objects that are managed in Git.
+func (c *Call) checkPlanned(original, modified client.Object) error {
+	if slices.Contains(c.plannedObjects, kindAndName(original)) {
 		return nil
 	}
 
-	patch, err := gitops.SpecPatch(seen, want)
+	patch, err := gitops.SpecPatch(original, modified)
 	if patch != nil {
 		return fmt.Errorf(
 			"cannot change the spec of %s: the plan of %s does not have this change, which is a bug in the plugin",
-			seen.GetName(), c.Verb,
+			original.GetName(), c.Verb,
 		)
 	}
 

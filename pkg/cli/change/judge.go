@@ -32,7 +32,8 @@ type RemovalEffect struct {
 	Leaving []string
 }
 
-// EffectOfRemoving computes the effect of taking one replica out of the group, according to the group's status.
+// EffectOfRemoving predicts from the group's status what happens if one replica stops or is taken out: which replicas
+// could take over, and whether enough remain for commits and for the quorum.
 func EffectOfRemoving(group *v1alpha1.SQLServerAvailabilityGroup, replica string) RemovalEffect {
 	effect := RemovalEffect{
 		Headless: group.Status.PrimaryReplica == "",
@@ -89,8 +90,9 @@ func EffectOfRemoving(group *v1alpha1.SQLServerAvailabilityGroup, replica string
 	return effect
 }
 
-// findLeavingSecondaries returns the secondaries that a scale-down can remove at any moment. It returns none if the
-// scale-down may be unable to continue without the change to this replica.
+// findLeavingSecondaries returns the secondaries that a scale-down in progress can remove at any moment, so that a
+// change to the given replica must not rely on them. It returns none if the scale-down may itself be waiting for that
+// replica.
 func findLeavingSecondaries(group *v1alpha1.SQLServerAvailabilityGroup, replica string) []string {
 	if mayBlockScaleDown(group, replica) {
 		return nil
@@ -126,9 +128,8 @@ func mayBlockScaleDown(group *v1alpha1.SQLServerAvailabilityGroup, replica strin
 	return !status.Connected || len(status.Databases) > 0
 }
 
-// IsSynchronized reports whether the replica has caught up as far as its mode requires. SynchronizationState is not
-// enough, because it leaves out a database that the replica does not have yet. The status lists only the databases
-// that are behind.
+// IsSynchronized reports whether a replica is ready and has caught up as far as its availability mode requires. A nil
+// replica has not.
 func IsSynchronized(replica *v1alpha1.ReplicaStatus) bool {
 	switch {
 	case replica == nil:
@@ -142,41 +143,44 @@ func IsSynchronized(replica *v1alpha1.ReplicaStatus) bool {
 	case replica.AvailabilityMode == v1alpha1.ConfigurationOnly:
 		return true
 	case len(replica.Databases) > 0:
+		// The status lists only databases that are behind. SynchronizationState misses those that the replica lacks.
 		return false
 	case replica.SynchronizationState == "SYNCHRONIZING":
 		return replica.AvailabilityMode == v1alpha1.AsynchronousCommit
 	}
 
-	// the group has no databases
+	// The state is empty if the group has no databases.
 	return replica.SynchronizationState == "SYNCHRONIZED" || replica.SynchronizationState == ""
 }
 
-// Stalls reports whether commits would wait for secondaries that are missing.
-func (w RemovalEffect) Stalls() bool { return !w.Headless && w.Synchronized < w.K }
+// Stalls reports whether commits would wait after the removal, because fewer synchronized secondaries remain than each
+// commit needs (K). It is false for a group without a primary (Headless).
+func (e RemovalEffect) Stalls() bool { return !e.Headless && e.Synchronized < e.K }
 
-// NoQuorum reports whether fewer than a majority of the voters would remain, so that the
-// primary could not commit changes of its configuration. One of two voters is not a majority
-// either; a group of two is judged by its last candidate instead.
-func (w RemovalEffect) NoQuorum() bool { return !w.Headless && w.Voters > 2 && w.Left < w.Voters/2+1 }
+// NoQuorum reports whether less than a majority of the voters would be left, so that the primary could not change the
+// group's configuration. It is false for a group without a primary (Headless). It is also false for two voters, where
+// the loss of the last failover candidate is reported instead.
+func (e RemovalEffect) NoQuorum() bool { return !e.Headless && e.Voters > 2 && e.Left < e.Voters/2+1 }
 
-// Describe returns a sentence about the effect on writes, or "" if there is none.
-func (w RemovalEffect) Describe() string {
-	if !w.Stalls() {
+// Describe says for how long writes would wait after the removal of the replica, and why. It returns "" if they would
+// not wait.
+func (e RemovalEffect) Describe() string {
+	if !e.Stalls() {
 		return ""
 	}
 
 	text := fmt.Sprintf("commits wait for %d synchronized %s, and only %d would remain",
-		w.K, humanize.Plural(w.K, "secondary", "secondaries"), max(w.Synchronized, 0))
-	if len(w.Leaving) > 0 {
-		text += " after the removal of " + strings.Join(w.Leaving, ", ")
+		e.K, humanize.Plural(e.K, "secondary", "secondaries"), max(e.Synchronized, 0))
+	if len(e.Leaving) > 0 {
+		text += " after the removal of " + strings.Join(e.Leaving, ", ")
 	}
 
-	if w.Required {
+	if e.Required {
 		return text + ": with durability Required, writes stop until enough are back"
 	}
 
 	return fmt.Sprintf("%s: writes wait up to %s, until the operator lowers that number",
-		text, humanize.Seconds(int64(w.RelaxAfter)))
+		text, humanize.Seconds(int64(e.RelaxAfter)))
 }
 
 // RestartOrder returns the replicas in the order of a rolling restart: the asynchronous secondaries, then the other
@@ -208,6 +212,7 @@ func DescribeRestartOrder(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	}
 
 	last := len(order) - 1
+	// A primary that restarts in place needs no switchover.
 	if group.RestartsInPlace(order[last]) != "" {
 		return strings.Join(order, ", then ")
 	}
@@ -215,8 +220,8 @@ func DescribeRestartOrder(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	return strings.Join(order[:last], ", then ") + ", then a switchover, then " + order[last]
 }
 
-// AddFailoverGap warns in the plan if an automatic failover would need a synchronous secondary that is restarting.
-// That is the case unless every commit waits for two secondaries.
+// AddFailoverGap warns in the plan that a failure of the primary during these restarts could stop writes. An automatic
+// failover may need the very secondary that is restarting, unless each commit waits for at least two secondaries.
 func AddFailoverGap(plan *Plan, group *v1alpha1.SQLServerAvailabilityGroup, restarts []string) {
 	rule := group.Status.CommitRule
 	if rule == nil || len(rule.Set) <= 1 || rule.K >= 2 {

@@ -13,8 +13,8 @@ import (
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-// untidy has something of everything that a switchover leaves behind.
-func untidy(g *v1alpha1.SQLServerAvailabilityGroup) {
+// withLeftBehindObjects has something of everything that a switchover leaves behind.
+func withLeftBehindObjects(g *v1alpha1.SQLServerAvailabilityGroup) {
 	g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{
 		{Name: "crm", Reason: v1alpha1.ReasonOnPrimaryOnly, Replicas: []string{"sales-0"}},
 		{Name: "new", Reason: v1alpha1.ReasonJoining},
@@ -49,7 +49,7 @@ func TestThePlanOfEveryVerbThatMovesThePrimaryNamesWhatStaysBehind(t *testing.T)
 		"resize sales --storage 20Gi": false,
 	} {
 		a := clitest.Start(t)
-		a.Add(t, sales(untidy))
+		a.Add(t, sales(withLeftBehindObjects))
 
 		got := quiet(t, a, append(strings.Fields(args), "--dry-run")...)
 		for _, want := range []string{
@@ -86,7 +86,7 @@ func TestThePlanOfARestartWarnsOfLoginsThatAnOldManagerHasNotCopied(t *testing.T
 func TestThePlanOfAReinitNamesDatabasesThatAreNotSeededAgain(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(untidy), claim("old"), podOnNode("p"))
+	a.Add(t, sales(withLeftBehindObjects), claim("old"), podOnNode("p"))
 
 	if got := quiet(t, a, "reinit", "sales", "sales-2"); !strings.Contains(oneLine(got.errOut),
 		"outside the group on sales-2, and not on its new volume: old") {
@@ -97,7 +97,7 @@ func TestThePlanOfAReinitNamesDatabasesThatAreNotSeededAgain(t *testing.T) {
 func TestThePlanOfAReinitNamesADatabaseThatWasRestoredThere(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	g := sales(untidy)
+	g := sales(withLeftBehindObjects)
 	d := &v1alpha1.SQLServerDatabase{}
 	d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.JoinMode = g.Namespace, "yesterday", g.Name, v1alpha1.JoinManual
 	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Phase: v1alpha1.RestoreDone, Beside: true, Replica: "sales-2"}
@@ -122,16 +122,16 @@ func TestADryRunShowsEveryLineOfThePlan(t *testing.T) {
 		args  string
 		state func(*v1alpha1.SQLServerAvailabilityGroup)
 	}{
-		{args: "failover sales", state: untidy},
-		{args: "failover sales --to sales-1 --allow-data-loss", state: untidy},
-		{args: "restart sales", state: untidy},
-		{args: "resize sales --memory 4Gi", state: untidy},
-		{args: "fence on sales sales-0", state: untidy},
-		{args: "fence on sales sales-1", state: untidy},
-		{args: "pause sales", state: untidy},
-		{args: "scale sales --replicas 4", state: untidy},
-		{args: "database add sales crm", state: untidy},
-		{args: "reinit sales sales-2", state: untidy},
+		{args: "failover sales", state: withLeftBehindObjects},
+		{args: "failover sales --to sales-1 --allow-data-loss", state: withLeftBehindObjects},
+		{args: "restart sales", state: withLeftBehindObjects},
+		{args: "resize sales --memory 4Gi", state: withLeftBehindObjects},
+		{args: "fence on sales sales-0", state: withLeftBehindObjects},
+		{args: "fence on sales sales-1", state: withLeftBehindObjects},
+		{args: "pause sales", state: withLeftBehindObjects},
+		{args: "scale sales --replicas 4", state: withLeftBehindObjects},
+		{args: "database add sales crm", state: withLeftBehindObjects},
+		{args: "reinit sales sales-2", state: withLeftBehindObjects},
 		{args: "reinit sales sales-2", state: begun},
 	} {
 		t.Run(c.args, func(t *testing.T) {

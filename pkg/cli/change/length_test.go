@@ -27,14 +27,14 @@ const (
 	restoreOrders              = "restore sales -d orders --at 2026-05-06T07:08:09Z"
 )
 
-// scene is what the API server and the primary of sales have before a plan is made.
-type scene struct {
-	*sites
+// planFixture is what the API server and the primary of sales have before a plan is made.
+type planFixture struct {
+	*cutoverSites
 	plan backup.RestorePlan
 }
 
 // start also adds the instance reports, a login, and what reinit and resize read.
-func (s *scene) start(t *testing.T) *clitest.API {
+func (s *planFixture) start(t *testing.T) *clitest.API {
 	t.Helper()
 	a := clitest.Start(t)
 	meta := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "prod", Name: name} }
@@ -75,9 +75,9 @@ func (s *scene) start(t *testing.T) *clitest.API {
 	return a
 }
 
-func newScene(edit func(*scene)) *scene {
-	s := &scene{
-		sites: newSites(""),
+func newPlanFixture(edit func(*planFixture)) *planFixture {
+	s := &planFixture{
+		cutoverSites: newCutoverSites(""),
 		plan: backup.RestorePlan{
 			Replica:          "sales-0",
 			Zone:             "UTC",
@@ -108,15 +108,15 @@ func newScene(edit func(*scene)) *scene {
 	return s
 }
 
-func asStandby(s *scene) {
+func asStandby(s *planFixture) {
 	policy := s.standby.Spec.Backup
-	s.standby = newSites("").standby
+	s.standby = newCutoverSites("").standby
 	s.standby.Spec.Backup = policy
 }
 
-func latest(s *scene) { s.plan.Binding = true }
+func latest(s *planFixture) { s.plan.Binding = true }
 
-func dropped(s *scene) {
+func dropped(s *planFixture) {
 	s.plan.Live = false
 	s.plan.LogFirst = false
 	s.plan.Leftovers = []string{"sales-1", "sales-2"}
@@ -159,7 +159,7 @@ func planIn(out string) (plan string) {
 func TestPlans_AreShortAndHideNoLoss(t *testing.T) {
 	for _, c := range []struct {
 		args string
-		edit func(*scene)
+		edit func(*planFixture)
 		// says must be shown without -v.
 		says []string
 	}{
@@ -241,7 +241,7 @@ func TestPlans_AreShortAndHideNoLoss(t *testing.T) {
 		{args: "rotate certificates sales", edit: nil, says: []string{"downtime"}},
 	} {
 		t.Run(c.args, func(t *testing.T) {
-			a := newScene(c.edit).start(t)
+			a := newPlanFixture(c.edit).start(t)
 			short := planIn(dryRun(t, a, c.args))
 			long := planIn(dryRun(t, a, c.args+" -v"))
 			t.Log("\n" + short)
@@ -267,7 +267,7 @@ func TestPlans_AreShortAndHideNoLoss(t *testing.T) {
 }
 
 func TestPlans_ShowWhatIsUnusualWithoutV(t *testing.T) {
-	a := newScene(func(s *scene) {
+	a := newPlanFixture(func(s *planFixture) {
 		s.plan.FullFirst = true
 		s.plan.Notes = []string{"the volumes are expanded first"}
 		s.plan.Windows = []backup.Window{
@@ -298,7 +298,7 @@ func TestPlans_ShowWhatIsUnusualWithoutV(t *testing.T) {
 }
 
 func TestPlans_AreCompleteWithVAndInJSON(t *testing.T) {
-	a := newScene(nil).start(t)
+	a := newPlanFixture(nil).start(t)
 	var r change.Result
 	if err := json.Unmarshal([]byte(dryRun(t, a, restoreOrders+" -o json")), &r); err != nil {
 		t.Fatal(err)
@@ -323,8 +323,8 @@ func TestPlans_AreCompleteWithVAndInJSON(t *testing.T) {
 func TestPlans_SayIfARestoredDatabaseCanLackTDE(t *testing.T) {
 	const replace, later, never = restoreOrders + " --replace", "unencrypted until the operator has encrypted it",
 		"stays unencrypted"
-	declare := func(name string, since time.Duration, more func(*scene)) func(*scene) {
-		return func(s *scene) {
+	declare := func(name string, since time.Duration, more func(*planFixture)) func(*planFixture) {
+		return func(s *planFixture) {
 			s.standby.Spec.Encryption = &v1alpha1.EncryptionSpec{Databases: []string{name}}
 			s.standby.Status.Encryption = &v1alpha1.EncryptionStatus{Since: new(metav1.NewTime(began.Add(since)))}
 			if more != nil {
@@ -334,7 +334,7 @@ func TestPlans_SayIfARestoredDatabaseCanLackTDE(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		args string
-		edit func(*scene)
+		edit func(*planFixture)
 		says string
 	}{
 		"no TDE":              {args: replace, edit: nil, says: ""},
@@ -347,23 +347,23 @@ func TestPlans_SayIfARestoredDatabaseCanLackTDE(t *testing.T) {
 		},
 		"not yet complete": {
 			args: replace,
-			edit: declare("*", 0, func(s *scene) { s.standby.Status.Encryption = nil }),
+			edit: declare("*", 0, func(s *planFixture) { s.standby.Status.Encryption = nil }),
 			says: later,
 		},
 		// The time in the status then says only since when the backups are encrypted.
 		"encrypted backups": {
 			args: replace,
-			edit: declare("orders", -time.Minute, func(s *scene) { s.standby.Spec.Backup.Encryption = true }),
+			edit: declare("orders", -time.Minute, func(s *planFixture) { s.standby.Spec.Backup.Encryption = true }),
 			says: later + " again swap",
 		},
 		"outside the group": {
 			args: replace,
-			edit: declare("*", time.Minute, func(s *scene) { s.plan.Replaces.InGroup = false }),
+			edit: declare("*", time.Minute, func(s *planFixture) { s.plan.Replaces.InGroup = false }),
 			says: never,
 		},
 		"not declared": {
 			args: replace,
-			edit: func(s *scene) {
+			edit: func(s *planFixture) {
 				s.standby.Status.Memory.Certificates = []v1alpha1.EncryptionCertificate{{Database: "orders"}}
 			},
 			says: never,
@@ -372,12 +372,12 @@ func TestPlans_SayIfARestoredDatabaseCanLackTDE(t *testing.T) {
 		"a copy after TDE": {args: restoreOrders, edit: declare("*", -time.Minute, nil), says: ""},
 		"a dropped one": {
 			args: restoreOrders,
-			edit: declare("*", time.Minute, func(s *scene) { s.plan.Live = false }),
+			edit: declare("*", time.Minute, func(s *planFixture) { s.plan.Live = false }),
 			says: later,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			plan := planIn(dryRun(t, newScene(c.edit).start(t), c.args))
+			plan := planIn(dryRun(t, newPlanFixture(c.edit).start(t), c.args))
 			if strings.Contains(plan, "TDE") != (c.says != "") ||
 				!strings.Contains(oneLine(plan), c.says) ||
 				iostreams.Rows(plan, planColumns) > mostPlanLines {

@@ -35,9 +35,9 @@ func ListObjects(ctx context.Context, kube client.Client, namespace, pluralNoun 
 
 var invalidNameCharacters = regexp.MustCompile(`[^a-z0-9]+`)
 
-// ObjectName derives a Kubernetes object name from a name in SQL Server: lower case, with - for invalid characters. A
-// name without any valid character, such as заказы, gets a checksum instead. specName is the value for spec.name, or
-// empty if both names are equal.
+// ObjectName derives the name of a Kubernetes object from the name of a database or login: "Sales_DB" gives "sales-db".
+// A name without any usable character, such as заказы, gives a checksum. specName is the original name for spec.name,
+// or "" if both names are equal.
 func ObjectName(name string) (objectName, specName string) {
 	objectName = strings.Trim(invalidNameCharacters.ReplaceAllString(strings.ToLower(name), "-"), "-")
 	switch objectName {
@@ -81,9 +81,10 @@ func (c *Call) Create(ctx context.Context, object Object) error {
 	return c.explainObjectError(err, object, "create")
 }
 
-// PatchObject sends what has changed since the object was read.
-func (c *Call) PatchObject(ctx context.Context, object Object, seen client.Object) error {
-	if err := c.checkPlanned(seen, object); err != nil {
+// PatchObject sends the differences between a database or login and its original, as it was read. It returns a Conflict
+// error if the object has changed in the cluster since then.
+func (c *Call) PatchObject(ctx context.Context, object Object, original client.Object) error {
+	if err := c.checkPlanned(original, object); err != nil {
 		return err
 	}
 
@@ -92,7 +93,9 @@ func (c *Call) PatchObject(ctx context.Context, object Object, seen client.Objec
 		opts = append(opts, client.DryRunAll)
 	}
 
-	err := c.Client.Patch(ctx, object, client.MergeFromWithOptions(seen, client.MergeFromWithOptimisticLock{}), opts...)
+	err := c.Client.Patch(
+		ctx, object, client.MergeFromWithOptions(original, client.MergeFromWithOptimisticLock{}), opts...,
+	)
 	if apierrors.IsConflict(err) {
 		return exit.Errorf(exit.Conflict, "run the command again",
 			"cannot change the object %s: it has changed since it was read", object.GetName())
@@ -123,36 +126,38 @@ func (c *Call) explainObjectError(err error, object Object, verb string) error {
 	return fmt.Errorf("%s the object %s: %w", verb, object.GetName(), err)
 }
 
-// Request sets the request annotation of the object and patches it.
+// Request sends a request to the operator about a database or login, by writing it into the object's request
+// annotation.
 func (c *Call) Request(ctx context.Context, object Object, request v1alpha1.Request) error {
-	seen, ok := object.DeepCopyObject().(client.Object)
+	original, ok := object.DeepCopyObject().(client.Object)
 	if !ok {
 		return fmt.Errorf("the copy of %s is %T", object.GetName(), object.DeepCopyObject())
 	}
 
 	annotations := map[string]string{v1alpha1.AnnotationRequest: request.String()}
-	for k, v := range seen.GetAnnotations() {
-		if k != v1alpha1.AnnotationRequest {
-			annotations[k] = v
+	for key, value := range original.GetAnnotations() {
+		if key != v1alpha1.AnnotationRequest {
+			annotations[key] = value
 		}
 	}
 
 	object.SetAnnotations(annotations)
 
-	return c.PatchObject(ctx, object, seen)
+	return c.PatchObject(ctx, object, original)
 }
 
-// FollowObject reads an object until isDone reports that it is done, as Follow does for a group.
+// FollowObject polls an object until isDone returns true or an error, or until the timeout or Ctrl-C. T is a pointer to
+// the struct S, so that each read can fill a new object.
 func FollowObject[S any, T interface {
 	*S
 	client.Object
-}](ctx context.Context, call *Call, progress *Progress, seen T, isDone func(T) (bool, error)) error {
+}](ctx context.Context, call *Call, progress *Progress, object T, isDone func(T) (bool, error)) error {
 	read := func(ctx context.Context) (T, error) {
 		current := T(new(S))
-		return current, call.Client.Get(ctx, client.ObjectKeyFromObject(seen), current)
+		return current, call.Client.Get(ctx, client.ObjectKeyFromObject(object), current)
 	}
 
-	return pollUntilDone(ctx, call, progress, seen.GetUID(), read, isDone)
+	return pollUntilDone(ctx, call, progress, object.GetUID(), read, isDone)
 }
 
 // ReadyOf returns the object's condition Ready, or nil if the operator has not set it for the current generation.

@@ -33,8 +33,9 @@ func (c *Call) AddLeftBehind(plan *Plan) {
 	}
 }
 
-// AddRolloutEffect adds what a rollout does to writes and, if it moves the primary, what stays behind. primaryNamed is
-// true if the user has named the primary, which then moves at once.
+// AddRolloutEffect adds to the plan what a rollout does to writes. If the rollout includes a switchover, it also adds
+// the estimated outage and what the next primary lacks. primaryNamed means that the user asked to restart the primary
+// itself, so the switchover does not wait for a short outage.
 func (c *Call) AddRolloutEffect(ctx context.Context, plan *Plan, primaryNamed bool) {
 	plan.Add("effect", "%s", c.DescribeRolloutEffect())
 
@@ -55,6 +56,7 @@ func (c *Call) AddRolloutEffect(ctx context.Context, plan *Plan, primaryNamed bo
 // DescribeDatabasesLeftBehind names the databases that are on the primary only, so that the next one does
 // not have them.
 func DescribeDatabasesLeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	// A database with one of these reasons is being added, or is not a usable database of the primary.
 	ignoredReasons := []string{
 		v1alpha1.ReasonJoining, v1alpha1.ReasonInitFailed, v1alpha1.ReasonStranded, v1alpha1.ReasonDropped,
 		v1alpha1.ReasonHistoryUnknown,
@@ -80,18 +82,20 @@ func DescribeDatabasesLeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) str
 }
 
 // OutsideOn names the databases that a replica has outside the group.
-func OutsideOn(g *v1alpha1.SQLServerAvailabilityGroup, replica string) []string {
+func OutsideOn(group *v1alpha1.SQLServerAvailabilityGroup, replica string) []string {
 	var names []string
-	for _, d := range g.Status.OutsideDatabases {
-		if slices.Contains(d.Replicas, replica) {
-			names = append(names, d.Name)
+	for _, database := range group.Status.OutsideDatabases {
+		if slices.Contains(database.Replicas, replica) {
+			names = append(names, database.Name)
 		}
 	}
 
 	return names
 }
 
-// RestoredOn names the databases that were restored on one replica to be looked at. The group's status leaves them out.
+// RestoredOn returns the databases that were restored on one replica as copies for inspection. It reads their
+// SQLServerDatabase objects, because the group's status leaves them out. If that fails, the list has a phrase that says
+// so.
 func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) {
 	var databases v1alpha1.SQLServerDatabaseList
 	if ListObjects(ctx, c.Client, c.Namespace, "databases", &databases) != nil {
@@ -112,13 +116,13 @@ func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) 
 }
 
 // DescribeInterruptedJobs names the jobs that a switchover interrupts.
-func DescribeInterruptedJobs(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	if g.Status.RunningJobs == nil {
+func DescribeInterruptedJobs(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	if group.Status.RunningJobs == nil {
 		return ""
 	}
 
-	return "running on " + g.Status.RunningJobs.Replica + ", and interrupted if they use its databases: " +
-		strings.Join(g.Status.RunningJobs.Names, ", ")
+	return "running on " + group.Status.RunningJobs.Replica + ", and interrupted if they use its databases: " +
+		strings.Join(group.Status.RunningJobs.Names, ", ")
 }
 
 // DescribeDifferingObjects describes the logins and jobs that differ between replicas, which the next primary may

@@ -6,8 +6,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// WritesDown is how long writes were down around a role change: an outage may have begun long before it, and may have
-// ended after it. One that has not ended yet counts until the change was completed.
+// WritesDown returns how long writes were down for a role change that ran from started to completed. That span is
+// extended by each outage that overlaps it, because writes may have stopped earlier or resumed later. An outage without
+// an end does not extend the end.
 func WritesDown(outages []v1alpha1.Outage, started, completed time.Time) time.Duration {
 	from := started
 	until := completed

@@ -61,15 +61,16 @@ func (p *Plan) Add(label, format string, args ...any) { p.DetailIf(false, label,
 // interruption or a risk.
 func (p *Plan) Detail(label, format string, args ...any) { p.DetailIf(true, label, format, args...) }
 
-// DetailIf is Detail if detail is true, and otherwise Add.
+// DetailIf appends a line to the plan. If detail is true, the text output shows the line only with -v.
 func (p *Plan) DetailIf(detail bool, label, format string, args ...any) {
 	p.Lines = append(p.Lines, Line{Label: label, Text: fmt.Sprintf(format, args...), detail: detail})
 }
 
-// Raise sets the level to l if that is higher.
-func (p *Plan) Raise(l Level) { p.Level = max(p.Level, l) }
+// Raise increases the confirmation that the plan needs to at least this level.
+func (p *Plan) Raise(level Level) { p.Level = max(p.Level, level) }
 
-// WritePlan prints a plan. Its commands are not wrapped.
+// WritePlan prints a plan: its title, its labeled lines wrapped to the terminal's width, and the changes to make in
+// Git. Lines with details are shown only with -v. Commands within a line are not wrapped.
 func (c *Call) WritePlan(w io.Writer, plan *Plan) {
 	commandFlags := c.Factory.Program().TrailingFlags()
 	title := plan.Title
@@ -108,7 +109,8 @@ func (c *Call) WritePlan(w io.Writer, plan *Plan) {
 	}
 }
 
-// Ask shows the plan and asks for the confirmation that its level needs.
+// Ask shows the plan and asks for the confirmation that its level needs: none, y, or a typed name. It returns an error
+// if the user does not confirm.
 func (c *Call) Ask(plan *Plan) error {
 	c.AddRunning(plan)
 
@@ -122,6 +124,7 @@ func (c *Call) Ask(plan *Plan) error {
 
 	c.WritePlan(c.Streams.ErrOut, plan)
 
+	// The second argument of ConfirmTyped says whether the flags have already confirmed the plan.
 	switch plan.Level {
 	case Copy:
 		return ui.ConfirmTyped(c.Streams, c.Yes && c.Confirm == plan.Word, c.Confirm, plan.Word,
@@ -135,7 +138,8 @@ func (c *Call) Ask(plan *Plan) error {
 	return ui.ConfirmYesNo(c.Streams, c.Yes, "--yes")
 }
 
-// ShowDryRun writes the plan and the request to standard output.
+// ShowDryRun marks the result as a dry run. With text output it prints the plan, the confirmation that a real run would
+// need and, for --dry-run=client, the request that would be sent.
 func (c *Call) ShowDryRun(plan *Plan, result *Result, request string) {
 	c.AddRunning(plan)
 	result.Plan = plan.Lines

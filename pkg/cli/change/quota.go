@@ -15,18 +15,18 @@ import (
 // Demand is what a change asks for in addition, under the names that a ResourceQuota has for it.
 type Demand corev1.ResourceList
 
-// Add adds an amount under each name.
-func (d Demand) Add(more resource.Quantity, names ...corev1.ResourceName) {
+// Add adds an amount to the demand under each of the names that a ResourceQuota can limit, such as requests.memory.
+func (d Demand) Add(amount resource.Quantity, names ...corev1.ResourceName) {
 	for _, name := range names {
-		sum := more.DeepCopy()
+		sum := amount.DeepCopy()
 		sum.Add(d[name])
 		d[name] = sum
 	}
 }
 
-// AddStorage adds space in a StorageClass.
-func (d Demand) AddStorage(more resource.Quantity, class string) {
-	d.Add(more, corev1.ResourceRequestsStorage,
+// AddStorage adds disk space to the demand, both to the namespace's total and to that of the StorageClass.
+func (d Demand) AddStorage(size resource.Quantity, class string) {
+	d.Add(size, corev1.ResourceRequestsStorage,
 		corev1.ResourceName(class)+".storageclass.storage.k8s.io/requests.storage")
 }
 

@@ -71,20 +71,21 @@ func (c *Call) WriteRequest(ctx context.Context, request v1alpha1.Request) error
 	return c.Annotate(ctx, "request a "+string(request.Kind)+" of", v1alpha1.AnnotationRequest, request.String())
 }
 
-// Submit shows the plan and writes a request that does not depend on which replica is the primary. The request gets a
-// new ID with the prefix. Submit returns nil without an error after a dry run.
+// Submit shows the plan, asks for confirmation, and sends a request that stays valid if the primary or the group's
+// configuration changes. It returns the request with its new ID, or nil after a dry run.
 func (c *Call) Submit(
 	ctx context.Context,
 	result *Result,
 	plan *Plan,
-	prefix string,
+	idPrefix string,
 	request v1alpha1.Request,
 ) (*v1alpha1.Request, error) {
 	request = c.StampRequest(ctx, request)
-	request.ID = NewID(prefix)
+	request.ID = NewID(idPrefix)
+	// Without these expectations the operator accepts the request under any primary.
 	request.ExpectedPrimary = ""
 	request.ExpectedSequence = 0
-	c.anySequence = true
+	c.ignoresSequenceChange = true
 
 	build := func() v1alpha1.Request { return request }
 	write := func(built v1alpha1.Request) error { return c.WriteRequest(ctx, built) }

@@ -28,9 +28,9 @@ func DataReplicas(group *v1alpha1.SQLServerAvailabilityGroup) int {
 	return count
 }
 
-// ReportRollout reports the progress of a rollout: the replicas that have caught up with their new pod, the switchover,
-// and what is in progress. updated lists the replicas that have a new pod, and previousPrimary is the primary from
-// before the rollout. Rolling returns the current primary.
+// ReportRollout shows the progress of a rollout: the switchover, the replicas that have caught up, and the current
+// step. updated lists the replicas that have a new pod. It returns the current primary, and reports a promotion if that
+// differs from previousPrimary.
 func ReportRollout(
 	progress *Progress,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -61,7 +61,8 @@ func ReportRollout(
 	return group.Status.PrimaryReplica
 }
 
-// RolledOut reports whether the condition RollingChange says that no rollout is in progress.
+// RolledOut reports whether the condition RollingChange says that no rollout is in progress. The condition is also true
+// while a node drain waits, which is not a rollout.
 func RolledOut(rollingChange metav1.Condition) bool {
 	return rollingChange.Status == metav1.ConditionFalse || rollingChange.Reason == v1alpha1.ReasonDrainWaits
 }

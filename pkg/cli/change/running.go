@@ -20,34 +20,33 @@ import (
 type intent struct {
 	change running.Change
 	facts  running.Facts
-	// unchecked names the kinds of work that could not be read.
-	unchecked []string
-	// plan is the plan that already names the running work, or nil.
-	plan *Plan
+	// uncheckedWork names the kinds of work that could not be read.
+	uncheckedWork []string
+	// planWithRunningWork is the plan that already names the running work, or nil.
+	planWithRunningWork *Plan
 }
 
-// Intend declares a change that can disturb running work, and looks for that work, so that the plan says
-// what happens to it.
-// It returns a Conflict error if the work refuses the change.
+// Intend declares the change that a verb is about to make, and looks for running work that it could disturb, such as a
+// backup or a restore. The plan later names that work. Intend returns a Conflict error if some work forbids the change.
 func (c *Call) Intend(ctx context.Context, change running.Change) error {
 	c.intent = intent{change: change}
 	// The extra reads are skipped for a pause, which stops no server, and for a failover, which is urgent.
 	if change.Kind != running.Pause && change.Kind != running.Failover {
-		c.readWork(ctx)
+		c.readRunningWork(ctx)
 	}
 
 	return c.checkRunningWork(change)
 }
 
-// readWork reads the work that the server's status does not show: that of its databases, and the backups and uploads
-// on the primary. What cannot be read is recorded as unchecked.
-func (c *Call) readWork(ctx context.Context) {
+// readRunningWork reads the work that the server's status does not show: that of its databases, and the backups and
+// uploads on the primary. What cannot be read is recorded as unchecked.
+func (c *Call) readRunningWork(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*cluster.ManagerTimeout)
 	defer cancel()
 
 	var databases v1alpha1.SQLServerDatabaseList
 	if ListObjects(ctx, c.Client, c.Namespace, "databases", &databases) != nil {
-		c.intent.unchecked = append(c.intent.unchecked, "restores, imports and init scripts")
+		c.intent.uncheckedWork = append(c.intent.uncheckedWork, "restores, imports and init scripts")
 	}
 
 	c.intent.facts.Databases = databases.Items
@@ -61,7 +60,7 @@ func (c *Call) readWork(ctx context.Context) {
 		c.intent.facts.Backups = map[string]*backup.Summary{primary: report.Backups}
 		c.intent.facts.Uploading = map[string]bool{primary: report.Uploading}
 		if report.Backups == nil && c.ServerSpec().Backup.Managed() {
-			c.intent.unchecked = append(c.intent.unchecked, "scheduled backups")
+			c.intent.uncheckedWork = append(c.intent.uncheckedWork, "scheduled backups")
 		}
 	}
 }
@@ -81,11 +80,14 @@ func (c *Call) fetchManagerReport(ctx context.Context, pod string) managerapi.Re
 	return cluster.AskManagers(ctx, managers, c.Namespace, []string{pod})[pod].Report
 }
 
+// runningWork returns the work in progress on the server, such as requests, backups and restores. It combines the
+// loaded status with the facts that were read earlier.
 func (c *Call) runningWork() []running.Work {
 	c.intent.facts.Server = c.View
 	return running.Now(c.intent.facts)
 }
 
+// checkRunningWork returns a Conflict error if any work in progress on the server forbids the change.
 func (c *Call) checkRunningWork(change running.Change) error {
 	for _, work := range c.runningWork() {
 		if err := c.checkWorkAllows(work, change); err != nil {
@@ -111,8 +113,9 @@ func (c *Call) checkWorkAllows(work running.Work, change running.Change) error {
 	return exit.Errorf(exit.Conflict, hint, "%s; %s", work.Message, verdict.Reason)
 }
 
-// FindSamePendingRequest returns a pending request of the group or the instance that equals the one to be sent, so that
-// it is followed instead of sent again. A different pending request is a conflict, unless it yields.
+// FindSamePendingRequest returns the server's pending request if isSame accepts it, so that the caller follows it
+// instead of sending it again. Otherwise it returns nil, with a Conflict error if a different request is pending that a
+// new one must not replace.
 func (c *Call) FindSamePendingRequest(isSame func(*v1alpha1.Request) bool) (*v1alpha1.Request, error) {
 	if pending := c.PendingRequest(); pending == nil || isSame(pending) {
 		return pending, nil
@@ -122,9 +125,10 @@ func (c *Call) FindSamePendingRequest(isSame func(*v1alpha1.Request) bool) (*v1a
 	return nil, c.checkWorkAllows(c.runningWork()[0], running.Change{Kind: c.intent.change.Kind, Request: true})
 }
 
-// AddRunning names the running work in the first plan of a call. Ask and ShowDryRun call it.
+// AddRunning adds a line to the plan for each piece of work in progress on the server, such as a backup, and says
+// whether the change interrupts it or waits for it. A verb with several plans gets these lines only once.
 func (c *Call) AddRunning(plan *Plan) {
-	if c.intent.plan != nil || (c.Group == nil && c.Instance == nil) {
+	if c.intent.planWithRunningWork != nil || (c.Group == nil && c.Instance == nil) {
 		return
 	}
 
@@ -143,16 +147,18 @@ func (c *Call) AddRunning(plan *Plan) {
 		}
 	}
 
-	for _, what := range c.intent.unchecked {
+	for _, what := range c.intent.uncheckedWork {
 		plan.Add("running", "could not check for %s", what)
 	}
 
 	if len(plan.Lines) > linesBefore {
-		c.intent.plan = plan
+		c.intent.planWithRunningWork = plan
 	}
 }
 
-// interruptCommand returns the command line that interrupts the work, so that the change need not wait for it.
+// interruptCommand returns the command line that interrupts running work, so that the change need not wait for it. For
+// a pause that is the same verb with --now. Otherwise it restarts the work's replica, after canceling any pending
+// request.
 func (c *Call) interruptCommand(work running.Work) string {
 	if c.intent.change.Kind == running.Pause {
 		return c.Command(c.Verb, c.Name, "--now")

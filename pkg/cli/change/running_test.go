@@ -97,7 +97,7 @@ func TestRunning_NoRequestHoldsUpAFailoverAfterAFailure(t *testing.T) {
 		"of-a-later-release",
 	} {
 		a := clitest.Start(t)
-		a.Add(t, sales(silent(0), order(v1alpha1.Request{ID: "r1", Kind: kind})))
+		a.Add(t, sales(unreachableReplica(0), withRequest(v1alpha1.Request{ID: "r1", Kind: kind})))
 		operator(t, a)
 		says(t, quiet(t, a, "failover", "sales", "--to", "sales-1", "--yes"), exit.OK, "the request is canceled")
 	}
@@ -106,7 +106,7 @@ func TestRunning_NoRequestHoldsUpAFailoverAfterAFailure(t *testing.T) {
 func TestRunning_AFailoverAsksNoSilentPrimaryForAnEstimate(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(silent(0)))
+	a.Add(t, sales(unreachableReplica(0)))
 
 	if got := quiet(
 		t, a, "failover", "sales", "--to", "sales-1", "--dry-run",
@@ -224,7 +224,7 @@ func TestRunning_APauseThatWaitsLeavesFailoverArmed(t *testing.T) {
 func TestRunning_TwoCommandsCanBePastedAsOneLine(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(order(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestBackup})))
+	a.Add(t, sales(withRequest(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestBackup})))
 	a.Add(t, erp("sales", v1alpha1.ReasonRestoring))
 
 	got := quiet(t, a, "resize", "sales", "--memory=9Gi", "--dry-run")
@@ -241,7 +241,7 @@ func TestRunning_AFailoverNamesItsTarget(t *testing.T) {
 		"sales-1": "a failover to sales-1",
 	} {
 		a := clitest.Start(t)
-		a.Add(t, sales(order(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestFailover, Target: target})))
+		a.Add(t, sales(withRequest(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestFailover, Target: target})))
 		says(t, quiet(t, a, "status", "sales"), exit.OK, text)
 	}
 }

@@ -7,21 +7,21 @@ import (
 )
 
 // Upgraded reports whether a replica runs a newer major version than the last primary.
-func Upgraded(g *v1alpha1.SQLServerAvailabilityGroup, replica string) bool {
-	r := StatusOf(g, replica)
-	return r != nil && ag.NewerMajor(r.Version, g.Status.Version)
+func Upgraded(group *v1alpha1.SQLServerAvailabilityGroup, replica string) bool {
+	status := StatusOf(group, replica)
+	return status != nil && ag.NewerMajor(status.Version, group.Status.Version)
 }
 
-// AddUpgrade adds to a plan what an upgrade from one major version to another means. to is "" if it is
-// unknown, and backup may be nil.
-func (p *Plan) AddUpgrade(from, to string, backup *v1alpha1.BackupStatus) {
+// AddUpgrade adds to the plan what an upgrade to a new major version of SQL Server means: the longer outage, the latest
+// full backup, and that it cannot be undone. newVersion is "" if it is unknown. backup can be nil.
+func (p *Plan) AddUpgrade(oldVersion, newVersion string, backup *v1alpha1.BackupStatus) {
 	undo := "none"
-	if to == "" {
+	if newVersion == "" {
 		undo = "none after a newer major version"
-		p.Add("upgrade", "from %s to an image whose version could not be checked", ag.ProductName(from))
+		p.Add("upgrade", "from %s to an image whose version could not be checked", ag.ProductName(oldVersion))
 	} else {
 		p.Add("upgrade", "from %s to %s; writes also wait while SQL Server upgrades the databases",
-			ag.ProductName(from), ag.ProductName(to))
+			ag.ProductName(oldVersion), ag.ProductName(newVersion))
 	}
 
 	if backup == nil || backup.LastFullTime == nil {
@@ -32,5 +32,5 @@ func (p *Plan) AddUpgrade(from, to string, backup *v1alpha1.BackupStatus) {
 
 	p.Add("undo",
 		"%s: %s cannot open the databases again; the only way back is to restore earlier backups on new servers",
-		undo, ag.ProductName(from))
+		undo, ag.ProductName(oldVersion))
 }

@@ -116,14 +116,14 @@ func unseeded(r *v1alpha1.ReplicaStatus) {
 	r.Databases = []v1alpha1.ReplicaDatabaseStatus{{Name: "orders"}}
 }
 
-func silent(i int) func(*v1alpha1.SQLServerAvailabilityGroup) {
+func unreachableReplica(i int) func(*v1alpha1.SQLServerAvailabilityGroup) {
 	return replica(i, func(r *v1alpha1.ReplicaStatus) {
 		r.Reachable = false
 		r.Role = ""
 	})
 }
 
-func order(q v1alpha1.Request) func(*v1alpha1.SQLServerAvailabilityGroup) {
+func withRequest(q v1alpha1.Request) func(*v1alpha1.SQLServerAvailabilityGroup) {
 	return func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Annotations = map[string]string{v1alpha1.AnnotationRequest: q.String()}
 	}
@@ -526,7 +526,7 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 			says:  "up to 30s",
 		},
 		"a forced move beside a primary that may live on": {
-			group: []func(*v1alpha1.SQLServerAvailabilityGroup){silent(0), silent(2)},
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){unreachableReplica(0), unreachableReplica(2)},
 			term:  terminal{in: strings.NewReader("sales\n"), tty: true},
 			args:  "failover sales --to sales-1 --allow-data-loss",
 			code:  exit.OK,
@@ -845,7 +845,7 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 		},
 		"another order is pending": {
 			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
-				order(v1alpha1.Request{ID: "x", Kind: v1alpha1.RequestRestart, Target: "sales-1", By: "ann"}),
+				withRequest(v1alpha1.Request{ID: "x", Kind: v1alpha1.RequestRestart, Target: "sales-1", By: "ann"}),
 			},
 			more: nil,
 			args: "failover sales --yes",
@@ -1191,7 +1191,7 @@ func TestTheSameCommandAgainFollowsWhatIsUnderWay(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			q := v1alpha1.Request{ID: "first", Kind: v1alpha1.RequestKind(c.kind), Target: c.target}
-			a.Add(t, sales(order(q), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			a.Add(t, sales(withRequest(q), func(g *v1alpha1.SQLServerAvailabilityGroup) {
 				g.Status.LastRequest = &v1alpha1.LastRequestStatus{
 					ID:     "first",
 					Kind:   c.kind,
@@ -1643,7 +1643,7 @@ func TestASwitchoverEndsWhenTheNewPrimaryIsKnown(t *testing.T) {
 	for primary, code := range map[string]exit.Code{"": exit.Timeout, "sales-1": exit.OK} {
 		a := clitest.Start(t)
 		q := v1alpha1.Request{ID: "first", Kind: v1alpha1.RequestFailover, Target: "sales-1"}
-		a.Add(t, sales(order(q), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		a.Add(t, sales(withRequest(q), func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.LastRequest = &v1alpha1.LastRequestStatus{
 				ID:     "first",
 				Kind:   string(q.Kind),

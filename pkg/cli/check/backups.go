@@ -18,33 +18,34 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// checkBackups checks the backups of a group or an instance, by what the operator reports.
+// checkBackups adds the rows about the backups of a group or an instance: their health, restore tests, encryption,
+// integrity checks and the recovery key. It relies on the operator's status, and does not contact the store.
 func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.Server) {
-	self := ch.programFor(server)
+	program := ch.programFor(server)
 
 	policy := server.Spec.Backup
-	setUpCommand := backups.SetUpCommand(self, server.GetName())
+	setUpCommand := backups.SetUpCommand(program, server.GetName())
 	switch policy.Effective().Mode {
 	case v1alpha1.BackupManaged:
-		judgeManagedBackups(s, server, self)
-		judgeRestoreTests(s, server, self)
+		judgeManagedBackups(s, server, program)
+		judgeRestoreTests(s, server, program)
 	case v1alpha1.BackupDiscardLog:
 		s.addNote(CodeLogDiscarded, "backups", "none: the backup mode is DiscardLog, so nothing can be restored",
 			setUpCommand)
 	case v1alpha1.BackupExternal:
-		judgeExternalBackups(s, server.Conditions, self, setUpCommand)
+		judgeExternalBackups(s, server.Conditions, program, setUpCommand)
 	}
 
 	// A blocked encryption has one row, which also says what that means for the backups.
-	encryptionBlock := judgeEncryption(s, server.Object, self)
+	encryptionBlock := judgeEncryption(s, server.Object, program)
 
 	problems := server.Status.Problems
 	onlyAwaitsEncryption := len(problems) == 1 && problems[0].Reason == backup.ReasonAwaitsEncryption
 	if encryptionBlock == "" || !onlyAwaitsEncryption {
-		judgeBackupProblems(s, server, self)
+		judgeBackupProblems(s, server, program)
 	}
 
-	judgeIntegrity(s, server.Integrity, self)
+	judgeIntegrity(s, server.Integrity, program)
 
 	if store := policy.Effective().Store; backups.Unencrypted(store) {
 		s.addNote(CodeStoreUnencrypted, "backup store", "backups travel to "+store.Location().Host()+" unencrypted",
@@ -53,19 +54,19 @@ func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.
 
 	if cluster.HasRecoveryKey(policy) && encryptionBlock != v1alpha1.ReasonRecoveryKeyNotSaved {
 		saved, err := cluster.RecoveryKeySaved(ctx, ch.Client, server.GetNamespace(), server.GetName())
-		judgeRecoveryKey(s, server.GetName(), saved, err, self)
+		judgeRecoveryKey(s, server.GetName(), saved, err, program)
 	}
 }
 
 // judgeManagedBackups reports on the backups that the operator takes, from the condition BackupsHealthy. A true
 // condition counts only while the status is current and the server is available.
-func judgeManagedBackups(s *section, server backups.Server, self cmdline.Program) {
+func judgeManagedBackups(s *section, server backups.Server, program cmdline.Program) {
 	addUnknown := func(reason, why string) {
 		s.addNote(
 			reasons.FirstCode(reason, v1alpha1.ReasonBackupsUnknown),
 			"backups",
 			"unknown: "+why,
-			self.Command("status", server.GetName()),
+			program.Command("status", server.GetName()),
 		)
 	}
 	available := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionAvailable)
@@ -86,12 +87,12 @@ func judgeManagedBackups(s *section, server backups.Server, self cmdline.Program
 
 // judgeRestoreTests reports whether a restore test has proven the backups. A failed or overdue test gets its warning
 // elsewhere, from the condition BackupsHealthy.
-func judgeRestoreTests(s *section, server backups.Server, self cmdline.Program) {
+func judgeRestoreTests(s *section, server backups.Server, program cmdline.Program) {
 	const row = "restore test"
 	tests := server.Tests
 
 	code := reasons.Code(v1alpha1.ReasonRestoreUnproven)
-	testCommand := self.Command("backup test", server.GetName())
+	testCommand := program.Command("backup test", server.GetName())
 	switch unproven := backups.Unproven(tests.Proofs()); {
 	case tests.Unproven != "":
 		s.addNote(code, row, "not proven", testCommand)
@@ -107,45 +108,48 @@ func judgeRestoreTests(s *section, server backups.Server, self cmdline.Program) 
 	}
 }
 
-// judgeIntegrity names each database without a recent integrity check.
-func judgeIntegrity(s *section, integrity *v1alpha1.IntegrityStatus, self cmdline.Program) {
+// judgeIntegrity adds a row that says whether a restore test or DBCC CHECKDB has recently covered every database, and
+// names those that lack one.
+func judgeIntegrity(s *section, integrity *v1alpha1.IntegrityStatus, program cmdline.Program) {
 	switch within := " in " + humanize.Age(v1alpha1.CheckedWithin); {
 	case integrity == nil: // the operator is older, or no server has run yet
 	case integrity.Unknown && integrity.UncheckedCount == 0:
 		s.addNote(CodeUnchecked, "integrity", "unknown: the primary has reported no database yet, or not all of them",
-			self.Name+" explain "+CodeUnchecked)
+			program.Name+" explain "+CodeUnchecked)
 	case integrity.UncheckedCount == 0:
 		s.addOK("integrity", "a restore test or DBCC CHECKDB has covered every database"+within)
 	default:
 		s.addNote(CodeUnchecked, "integrity",
 			humanize.Count(int(integrity.UncheckedCount), "database")+" without a restore test or DBCC CHECKDB"+within+
 				": "+
-				backups.Printable(strings.Join(integrity.Unchecked, ", ")), self.Name+" explain "+CodeUnchecked)
+				backups.Printable(strings.Join(integrity.Unchecked, ", ")), program.Name+" explain "+CodeUnchecked)
 	}
 }
 
 // judgeBackupProblems warns while the condition BackupsHealthy is false, with the remedy of the worst problem.
-func judgeBackupProblems(s *section, server backups.Server, self cmdline.Program) {
-	c := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionBackupsHealthy)
-	if c == nil || c.Status != metav1.ConditionFalse {
+func judgeBackupProblems(s *section, server backups.Server, program cmdline.Program) {
+	healthy := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionBackupsHealthy)
+	if healthy == nil || healthy.Status != metav1.ConditionFalse {
 		return
 	}
 
-	hint := self.Name + " explain " + c.Reason
+	hint := program.Name + " explain " + healthy.Reason
 	if problems := server.Status.Problems; len(problems) > 0 && problems[0].Remedy != "" {
 		hint = problems[0].Remedy + "; " + hint
 	}
 
-	s.addWarning(reasons.FirstCode(c.Reason, v1alpha1.ReasonBackupsFailing), "backup health", c.Message, hint)
+	s.addWarning(
+		reasons.FirstCode(healthy.Reason, v1alpha1.ReasonBackupsFailing), "backup health", healthy.Message, hint,
+	)
 }
 
 // judgeRecoveryKey reports whether the user has recorded that the recovery key is saved outside the cluster. readErr is
 // the error of reading the key's Secret.
-func judgeRecoveryKey(s *section, name string, saved bool, readErr error, self cmdline.Program) {
+func judgeRecoveryKey(s *section, name string, saved bool, readErr error, program cmdline.Program) {
 	const row = "recovery key"
 	switch secret := v1alpha1.RecoverySecretName(name); {
 	case apierrors.IsNotFound(readErr):
-		s.addNote(CodeKeyNotSaved, row, "there is no Secret "+secret+" yet", self.Command("status", name))
+		s.addNote(CodeKeyNotSaved, row, "there is no Secret "+secret+" yet", program.Command("status", name))
 	case readErr != nil:
 		s.addNote(CodeCannotCheck, row, "unknown: cannot read Secret "+secret+": "+readErr.Error(), "")
 	case saved:
@@ -153,7 +157,7 @@ func judgeRecoveryKey(s *section, name string, saved bool, readErr error, self c
 	default:
 		s.addNote(CodeKeyNotSaved, row,
 			"not saved outside the cluster: without it, a restore lacks passwords and TDE certificates",
-			self.Command("backup key", name))
+			program.Command("backup key", name))
 	}
 }
 
@@ -161,7 +165,8 @@ func judgeRecoveryKey(s *section, name string, saved bool, readErr error, self c
 // and the operator at least every five minutes.
 const newDatabaseAge = 6 * time.Minute
 
-// judgeNewDatabases names the declared databases that the rows about backups and integrity may not cover yet.
+// judgeNewDatabases adds a note about the server's databases that became ready in the last few minutes. The server's
+// status can lag behind them, so the rows about backups and integrity may not cover them yet.
 func judgeNewDatabases(s *section, server metav1.Object, databases []v1alpha1.SQLServerDatabase, now time.Time) {
 	var names []string
 	for i := range databases {

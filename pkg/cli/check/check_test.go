@@ -203,7 +203,7 @@ func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 		},
 	} {
 		s := &section{}
-		judgeClasses(s, tc.classes)
+		judgeStorageClasses(s, tc.classes)
 
 		if diff := cmp.Diff(tc.want, say(s)); diff != "" {
 			t.Errorf("%s: %s", name, diff)

@@ -37,13 +37,13 @@ const sectionTimeout = 15 * time.Second
 
 // Pre checks whether the operator can be installed and SQL Server can run.
 func (ch *Checker) Pre(ctx context.Context) []Row {
-	rows, server, ok := ch.checkAPIServer(ctx)
+	rows, apiServer, ok := ch.checkAPIServer(ctx)
 	if !ok {
 		return rows
 	}
 
 	return append(rows, runInParallel(ctx,
-		func(ctx context.Context) []Row { return ch.checkNodes(ctx, server) },
+		func(ctx context.Context) []Row { return ch.checkNodes(ctx, apiServer) },
 		ch.checkStorage,
 		ch.checkPermissions,
 		ch.checkNamespaces,
@@ -54,25 +54,26 @@ func (ch *Checker) Pre(ctx context.Context) []Row {
 // Installed checks the operators, and the groups and instances of a namespace. An empty namespace means all namespaces.
 // A name limits the check to one group or instance.
 func (ch *Checker) Installed(ctx context.Context, namespace, name string) []Row {
-	rows, server, ok := ch.checkAPIServer(ctx)
+	rows, apiServer, ok := ch.checkAPIServer(ctx)
 	if !ok {
 		return rows
 	}
 
 	return append(rows, runInParallel(ctx,
 		func(ctx context.Context) []Row { return ch.checkCRDs(ctx) },
-		func(ctx context.Context) []Row { return ch.checkOperators(ctx, server) },
-		func(ctx context.Context) []Row { return ch.checkServers(ctx, server, namespace, name) },
+		func(ctx context.Context) []Row { return ch.checkOperators(ctx, apiServer) },
+		func(ctx context.Context) []Row { return ch.checkServers(ctx, apiServer, namespace, name) },
 	)...)
 }
 
-// programFor returns Self for the namespace of a group or an instance.
-func (ch *Checker) programFor(o client.Object) cmdline.Program {
-	if o.GetNamespace() == ch.Namespace {
+// programFor returns the formatter of the commands in hints about a group or an instance. The commands name the
+// resource's namespace if it is not the current one.
+func (ch *Checker) programFor(resource client.Object) cmdline.Program {
+	if resource.GetNamespace() == ch.Namespace {
 		return ch.Self
 	}
 
-	return ch.Self.In(o.GetNamespace())
+	return ch.Self.In(resource.GetNamespace())
 }
 
 // runInParallel runs the sections in parallel, each with its own deadline, and returns their rows in order.

@@ -36,22 +36,22 @@ func (ch *Checker) checkAPIServer(ctx context.Context) ([]Row, APIServerInfo, bo
 	defer cancel()
 
 	s := &section{title: "Kubernetes"}
-	server, err := ch.Server(ctx)
+	apiServer, err := ch.Server(ctx)
 	if err != nil {
 		s.addFailure(CodeUnreachable, "API server", err.Error(),
 			"kubectl cluster-info must work with the same --context and --kubeconfig")
 
-		return s.rows, server, false
+		return s.rows, apiServer, false
 	}
 
-	if err := validateKubernetesVersion(server.Version); err != nil {
+	if err := validateKubernetesVersion(apiServer.Version); err != nil {
 		s.addFailure(CodeOldKubernetes, "version", err.Error(), "upgrade the cluster to "+oldestKubernetes+" or newer")
 	} else {
-		s.addOK("version", server.Version)
+		s.addOK("version", apiServer.Version)
 	}
 
-	if !server.Date.IsZero() {
-		offset := server.Local.Sub(server.Date)
+	if !apiServer.Date.IsZero() {
+		offset := apiServer.Local.Sub(apiServer.Date)
 		if offset > -clockTolerance && offset < clockTolerance {
 			s.addOK("clock of this machine", "agrees with the API server")
 		} else {
@@ -60,7 +60,7 @@ func (ch *Checker) checkAPIServer(ctx context.Context) ([]Row, APIServerInfo, bo
 		}
 	}
 
-	return s.rows, server, true
+	return s.rows, apiServer, true
 }
 
 // validateKubernetesVersion returns an error if the version is too old for the operator, or cannot be parsed.
@@ -131,13 +131,13 @@ func (ch *Checker) checkStorage(ctx context.Context) []Row {
 		return s.rows
 	}
 
-	judgeClasses(s, list.Items)
+	judgeStorageClasses(s, list.Items)
 
 	return s.rows
 }
 
-// judgeClasses reports whether there is a default StorageClass, and whether its volumes can be expanded.
-func judgeClasses(s *section, classes []storagev1.StorageClass) {
+// judgeStorageClasses reports whether there is a default StorageClass, and whether its volumes can be expanded.
+func judgeStorageClasses(s *section, classes []storagev1.StorageClass) {
 	if len(classes) == 0 {
 		s.addFailure(CodeNoStorageClass, "classes", "the cluster has no StorageClass",
 			"install a CSI driver with a StorageClass; data volumes need one")

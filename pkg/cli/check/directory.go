@@ -10,7 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// checkActiveDirectory lists the service principal names, and has each server look up its account.
+// checkActiveDirectory adds rows for a server that uses Active Directory: which service principal names its keytab has
+// and lacks, and whether each replica finds its account.
 func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, resource server.Object) {
 	const principalsRow = "service principal names"
 	view := server.Of(resource)

@@ -11,11 +11,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// judgeEncryption adds a row for the state of the encryption. A blocked encryption already has a row among the
-// problems, so it then adds none and returns the reason of the block. Otherwise it returns "".
-func judgeEncryption(s *section, resource client.Object, self cmdline.Program) (blockReason string) {
+// judgeEncryption adds a row for the state of the encryption, if the server declares any. If the encryption is blocked,
+// it adds no row, because the server's problems already list that, and returns the reason. Otherwise it returns "".
+func judgeEncryption(s *section, resource client.Object, program cmdline.Program) (blockReason string) {
 	encryption := status.EncryptionOf(server.Of(resource), false)
-	statusCommand := self.Command("status", resource.GetName())
+	statusCommand := program.Command("status", resource.GetName())
 
 	switch {
 	case encryption == nil:

@@ -82,9 +82,16 @@ func servedVersions(crd map[string]any) []string {
 	return names
 }
 
-// checkExistingCRD checks that the installation can create or update one CRD, whose new definition has the versions in
-// served. installedHere says that an operator runs in the target namespace; its owner then has a row of its own.
-func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string, served []string, installedHere bool) {
+// checkExistingCRD checks that an install can create or update one CRD. The new definition must still have every stored
+// version, and no other tool may manage the CRD. That tool is not reported if operatorInstalled is true, because the
+// operator's own row names it.
+func (ch *Checker) checkExistingCRD(
+	ctx context.Context,
+	s *section,
+	name string,
+	newVersions []string,
+	operatorInstalled bool,
+) {
 	var crd apiextensionsv1.CustomResourceDefinition
 
 	err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &crd)
@@ -98,7 +105,7 @@ func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string
 		return
 	}
 
-	if lost := UndefinedStoredVersions(crd.Status.StoredVersions, served); len(lost) > 0 {
+	if lost := UndefinedStoredVersions(crd.Status.StoredVersions, newVersions); len(lost) > 0 {
 		s.addFailure(CodeCRDConflict, plural,
 			fmt.Sprintf("objects are stored as %s, which this version does not have", strings.Join(lost, ", ")),
 			"use a plugin of the version that created them, or newer")
@@ -106,7 +113,7 @@ func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string
 		return
 	}
 
-	if owner := installation.OwnerOf(&crd); owner != nil && !installedHere {
+	if owner := installation.OwnerOf(&crd); owner != nil && !operatorInstalled {
 		s.addFailure(CodeCRDConflict, plural, fmt.Sprintf("the CRD is managed by %s", owner), owner.Upgrade)
 		return
 	}
@@ -116,12 +123,12 @@ func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string
 
 // UndefinedStoredVersions lists the stored versions that the CRD no longer has.
 func UndefinedStoredVersions(stored, defined []string) []string {
-	var out []string
+	var undefined []string
 	for _, v := range stored {
 		if !slices.Contains(defined, v) {
-			out = append(out, v)
+			undefined = append(undefined, v)
 		}
 	}
 
-	return out
+	return undefined
 }

@@ -30,7 +30,7 @@ import (
 
 // checkServers checks the groups and instances of a namespace, or of all namespaces if it is "". A name limits the
 // check to one group or instance.
-func (ch *Checker) checkServers(ctx context.Context, server APIServerInfo, namespace, name string) []Row {
+func (ch *Checker) checkServers(ctx context.Context, apiServer APIServerInfo, namespace, name string) []Row {
 	// This section has the rows that concern no single server.
 	overall := &section{title: "Groups and instances"}
 
@@ -60,7 +60,7 @@ func (ch *Checker) checkServers(ctx context.Context, server APIServerInfo, names
 	operators, operatorsErr := installation.Find(ctx, ch.Client)
 	alerts := &alertRules{
 		client:       ch.Client,
-		self:         ch.Self,
+		program:      ch.Self,
 		operators:    operators,
 		operatorsErr: operatorsErr,
 		lookups:      map[string]error{},
@@ -78,13 +78,13 @@ func (ch *Checker) checkServers(ctx context.Context, server APIServerInfo, names
 		s := &section{title: "Availability group " + group.Namespace + "/" + group.Name}
 		ch.checkNamespaceWatched(s, group.Namespace, operators, operatorsErr)
 		judgeGroup(s, group, ch.Self, databases.Items, logins.Items)
-		ch.checkLease(ctx, s, server, group)
-		ch.checkServerResources(ctx, s, server, group, &group.Spec.ServerSpec, group.ReplicaNames(), databases.Items)
+		ch.checkLease(ctx, s, apiServer, group)
+		ch.checkServerResources(ctx, s, apiServer, group, &group.Spec.ServerSpec, group.ReplicaNames(), databases.Items)
 		judgeSingleReplica(s, group, ch.programFor(group))
 		judgeEdition(s, group.Spec.Edition, group.Status.Version, true, ch.Self)
 		judgeWastedResources(s, group, ch.Self)
 		ch.checkBackups(ctx, s, backups.OfServer(group))
-		judgeNewDatabases(s, group, databases.Items, server.Date)
+		judgeNewDatabases(s, group, databases.Items, apiServer.Date)
 		alerts.checkAlerts(ctx, s, group.Namespace)
 		judgePullSecret(s, group, operators, ch.Self)
 		ch.checkActiveDirectory(ctx, s, group)
@@ -104,11 +104,11 @@ func (ch *Checker) checkServers(ctx context.Context, server APIServerInfo, names
 		replicas := []string{instance.ReplicaName()}
 		ch.checkNamespaceWatched(s, instance.Namespace, operators, operatorsErr)
 		judgeInstance(s, instance, ch.Self, databases.Items, logins.Items)
-		ch.checkServerResources(ctx, s, server, instance, &instance.Spec.ServerSpec, replicas, databases.Items)
+		ch.checkServerResources(ctx, s, apiServer, instance, &instance.Spec.ServerSpec, replicas, databases.Items)
 		judgeEdition(s, instance.Spec.Edition, instance.Status.Version, false, ch.Self)
 		judgeWastedResources(s, instance, ch.Self)
 		ch.checkBackups(ctx, s, backups.OfServer(instance))
-		judgeNewDatabases(s, instance, databases.Items, server.Date)
+		judgeNewDatabases(s, instance, databases.Items, apiServer.Date)
 		alerts.checkAlerts(ctx, s, instance.Namespace)
 		judgePullSecret(s, instance, operators, ch.Self)
 		ch.checkActiveDirectory(ctx, s, instance)
@@ -151,11 +151,11 @@ func (ch *Checker) reportNoServer(s *section, namespace, name string) {
 		where = "any namespace"
 	}
 
-	s.addOK(rowNone, "there is no group or instance in "+where)
+	s.addOK(rowNoServer, "there is no group or instance in "+where)
 }
 
-// checkNamespaceWatched adds a failure if no operator watches the namespace. It adds nothing if the operators could not
-// be listed, which findErr says.
+// checkNamespaceWatched adds a failure if none of the operators watches the namespace. findErr is the error from
+// listing the operators; if it is set, nothing is known and nothing is added.
 func (ch *Checker) checkNamespaceWatched(
 	s *section,
 	namespace string,
@@ -176,30 +176,30 @@ func (ch *Checker) checkNamespaceWatched(
 func judgeGroup(
 	s *section,
 	group *v1alpha1.SQLServerAvailabilityGroup,
-	self cmdline.Program,
+	program cmdline.Program,
 	databases []v1alpha1.SQLServerDatabase,
 	logins []v1alpha1.SQLServerLogin,
 ) {
-	self = self.In(group.Namespace)
+	program = program.In(group.Namespace)
 	problems := status.Build(status.Input{
 		Group:       group,
-		CommonInput: status.CommonInput{Declared: databases, Logins: logins, Self: self},
+		CommonInput: status.CommonInput{Declared: databases, Logins: logins, Self: program},
 	}).Problems
 
-	statusCommand := self.Command("status", group.Name)
+	statusCommand := program.Command("status", group.Name)
 	verdict := string(group.Status.Phase)
 	if group.Status.Reason != "" {
 		verdict += ": " + group.Status.Reason
 	}
 
 	if judgeStandby(s, group.Status.Phase, group.Status.Conditions, group.Status.Restore, statusCommand) {
-		judgeProblems(s, problems, self)
+		judgeProblems(s, problems, program)
 		return
 	}
 
 	switch group.Status.Phase {
 	case v1alpha1.PhaseHealthy:
-		judgeRunning(s, verdict, group.Status.Conditions, statusCommand)
+		addRunningVerdict(s, verdict, group.Status.Conditions, statusCommand)
 	case v1alpha1.PhaseBlocked, v1alpha1.PhaseFailed, v1alpha1.PhaseFailingOver:
 		s.addFailure(CodeVerdict, "verdict", verdict, statusCommand)
 	case "":
@@ -212,8 +212,8 @@ func judgeGroup(
 		s.addWarning(CodeVerdict, "spec", "the operator has not processed the latest change yet", statusCommand)
 	}
 
-	judgeFailoverTargets(s, group, self)
-	judgeProblems(s, problems, self)
+	judgeFailoverTargets(s, group, program)
+	judgeProblems(s, problems, program)
 	s.addOK("address",
 		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", group.ListenerName(), group.Namespace, group.Name))
 	judgeFieldManagers(s, group.ManagedFields)
@@ -221,7 +221,7 @@ func judgeGroup(
 
 // judgeFailoverTargets reports which replicas can take over without data loss, or why none can. A group with one
 // replica gets no row.
-func judgeFailoverTargets(s *section, group *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program) {
+func judgeFailoverTargets(s *section, group *v1alpha1.SQLServerAvailabilityGroup, program cmdline.Program) {
 	var targets, refusals []string
 	for _, replica := range group.Status.ReplicaStatuses {
 		switch {
@@ -243,13 +243,13 @@ func judgeFailoverTargets(s *section, group *v1alpha1.SQLServerAvailabilityGroup
 			text += ": " + strings.Join(refusals, "; ")
 		}
 
-		s.addWarning(CodeNotSafe, "failover", text, self.Command("failover", group.Name, "--dry-run"))
+		s.addWarning(CodeNotSafe, "failover", text, program.Command("failover", group.Name, "--dry-run"))
 	}
 }
 
-// judgeRunning adds the verdict of a server whose phase is good. A full volume makes it a warning, because the phase
-// does not cover free space.
-func judgeRunning(s *section, verdict string, conditions []metav1.Condition, statusCommand string) {
+// addRunningVerdict adds the verdict row of a server that is healthy or running. A full volume turns the row into a
+// warning, because the phase does not cover free space.
+func addRunningVerdict(s *section, verdict string, conditions []metav1.Condition, statusCommand string) {
 	ready := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady)
 	if ready != nil &&
 		ready.Reason == v1alpha1.ReasonVolumeFull {
@@ -265,18 +265,18 @@ func judgeRunning(s *section, verdict string, conditions []metav1.Condition, sta
 func judgeInstance(
 	s *section,
 	instance *v1alpha1.SQLServerInstance,
-	self cmdline.Program,
+	program cmdline.Program,
 	databases []v1alpha1.SQLServerDatabase,
 	logins []v1alpha1.SQLServerLogin,
 ) {
-	self = self.In(instance.Namespace)
+	program = program.In(instance.Namespace)
 
 	problems := status.BuildInstance(status.InstanceInput{
 		Instance: instance,
 		CommonInput: status.CommonInput{
 			Declared: databases,
 			Logins:   logins,
-			Self:     self,
+			Self:     program,
 		},
 	}).Problems
 	verdict := string(instance.Status.Phase)
@@ -284,22 +284,22 @@ func judgeInstance(
 		verdict += ": " + instance.Status.Reason
 	}
 
-	statusCommand := self.Command("status", instance.Name)
+	statusCommand := program.Command("status", instance.Name)
 	if judgeStandby(s, instance.Status.Phase, instance.Status.Conditions, instance.Status.Restore, statusCommand) {
-		judgeProblems(s, problems, self)
+		judgeProblems(s, problems, program)
 		return
 	}
 
 	switch instance.Status.Phase {
 	case v1alpha1.PhaseRunning:
-		judgeRunning(s, verdict, instance.Status.Conditions, statusCommand)
+		addRunningVerdict(s, verdict, instance.Status.Conditions, statusCommand)
 	case v1alpha1.PhaseFailed:
 		s.addFailure(CodeVerdict, "verdict", verdict, statusCommand)
 	default:
 		s.addWarning(CodeVerdict, "verdict", verdict, statusCommand)
 	}
 
-	judgeProblems(s, problems, self)
+	judgeProblems(s, problems, program)
 	s.addOK("address",
 		fmt.Sprintf("applications connect to %s.%s.svc, not to %s",
 			instance.ServiceName(), instance.Namespace, instance.Name))
@@ -321,7 +321,8 @@ func judgeInstance(
 	judgeFieldManagers(s, instance.ManagedFields)
 }
 
-// judgeFieldManagers reports the field managers that write another API version than the current one.
+// judgeFieldManagers warns if a tool still writes the resource in another API version than the current one. The
+// resource's managed fields record the version that each tool used.
 func judgeFieldManagers(s *section, fields []metav1.ManagedFieldsEntry) {
 	current := v1alpha1.GroupVersion.String()
 	var writers []string
@@ -342,7 +343,7 @@ func judgeFieldManagers(s *section, fields []metav1.ManagedFieldsEntry) {
 func (ch *Checker) checkLease(
 	ctx context.Context,
 	s *section,
-	server APIServerInfo,
+	apiServer APIServerInfo,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 ) {
 	if !group.Status.InitializationComplete {
@@ -364,37 +365,39 @@ func (ch *Checker) checkLease(
 		return
 	}
 
-	judgeLease(s, &lease, group, server.Date, ch.programFor(group))
+	judgeLease(s, &lease, group, apiServer.Date, ch.programFor(group))
 }
 
-// judgeLease checks that the Lease has a holder that renews it, and whether SQL Server enforces a write lease. The age
-// of the last renewal is measured by the API server's clock, from which now must come too.
+// judgeLease adds two rows: whether the group's Lease has a holder that has renewed it within the failover wait, and
+// whether SQL Server enforces a write lease. apiServerTime is the current time on the API server, or zero if it is
+// unknown.
 func judgeLease(
 	s *section,
 	lease *coordinationv1.Lease,
 	group *v1alpha1.SQLServerAvailabilityGroup,
-	now time.Time,
-	self cmdline.Program,
+	apiServerTime time.Time,
+	program cmdline.Program,
 ) {
 	authority, why := kubestore.Decode(lease, string(group.UID))
 	if !authority.Exists {
-		s.addFailure(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", group.Name))
+		s.addFailure(CodeNoLease, "Lease", why, "the operator recreates it; see "+program.Command("logs", group.Name))
 		return
 	}
 
-	limit := group.Spec.AutomaticFailover.Timing.Effective().D()
+	failoverWait := group.Spec.AutomaticFailover.Timing.Effective().D()
 
 	written, hasWriteTime := cluster.LastWritten(lease.ManagedFields)
-	age := now.Sub(written).Round(time.Second)
+	age := apiServerTime.Sub(written).Round(time.Second)
 	switch {
 	case authority.Holder.IsEmpty():
-		s.addFailure(CodeNotRenewed, "Lease", "it has no holder: writes are down", self.Command("status", group.Name))
-	case hasWriteTime && !now.IsZero() && age > limit:
+		s.addFailure(CodeNotRenewed, "Lease", "it has no holder: writes are down",
+			program.Command("status", group.Name))
+	case hasWriteTime && !apiServerTime.IsZero() && age > failoverWait:
 		s.addFailure(
 			CodeNotRenewed,
 			"Lease",
 			fmt.Sprintf("%s has not renewed it for %s", authority.Holder.Replica, humanize.Age(age)),
-			self.Command("status", group.Name),
+			program.Command("status", group.Name),
 		)
 	default:
 		s.addOK("Lease", fmt.Sprintf("held by %s, epoch %d", authority.Holder.Replica, authority.Epoch))
@@ -403,10 +406,10 @@ func judgeLease(
 	if authority.NoWriteLease {
 		s.addWarning(CodeNoWriteLease, "write lease",
 			"SQL Server has none for this group (Msg 47116): a primary that does not respond must be proven stopped "+
-				"before a failover", self.Name+" explain "+CodeNoWriteLease)
+				"before a failover", program.Name+" explain "+CodeNoWriteLease)
 	} else {
 		s.addOK("write lease", fmt.Sprintf("in use; a primary that does not respond stops accepting writes within %s",
-			humanize.Duration(limit)))
+			humanize.Duration(failoverWait)))
 	}
 }
 
@@ -414,15 +417,15 @@ func judgeLease(
 func (ch *Checker) checkServerResources(
 	ctx context.Context,
 	s *section,
-	server APIServerInfo,
+	apiServer APIServerInfo,
 	owner client.Object,
 	spec *v1alpha1.ServerSpec,
 	replicas []string,
 	databases []v1alpha1.SQLServerDatabase,
 ) {
-	now := server.Date
+	now := apiServer.Date
 	if now.IsZero() {
-		now = server.Local
+		now = apiServer.Local
 	}
 
 	ch.checkSecrets(ctx, s, owner, spec, replicas, ch.checkMasterKeys(s, owner, databases), now)
@@ -440,12 +443,12 @@ func (ch *Checker) checkServerResources(
 func claimNames(owner client.Object, spec *v1alpha1.ServerSpec, replicas []string) (names []string) {
 	for _, replica := range replicas {
 		volumes := spec.Storage.AllVolumes()
-		if g, isGroup := owner.(*v1alpha1.SQLServerAvailabilityGroup); isGroup {
-			volumes = g.VolumesOf(replica)
+		if group, isGroup := owner.(*v1alpha1.SQLServerAvailabilityGroup); isGroup {
+			volumes = group.VolumesOf(replica)
 		}
 
-		for _, v := range volumes {
-			names = append(names, v.Kind.ClaimName(replica))
+		for _, volume := range volumes {
+			names = append(names, volume.Kind.ClaimName(replica))
 		}
 	}
 
@@ -453,7 +456,7 @@ func claimNames(owner client.Object, spec *v1alpha1.ServerSpec, replicas []strin
 }
 
 // checkVolumes checks that the wanted PVCs exist and are bound, and whether their storage classes can expand them.
-func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Object, wanted []string) {
+func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Object, wantedClaims []string) {
 	var claims corev1.PersistentVolumeClaimList
 	if err := ch.Client.List(ctx, &claims, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{
 		v1alpha1.LabelInstance:  owner.GetName(),
@@ -465,7 +468,7 @@ func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Ob
 
 	// A volume that was removed from the spec is retained, and no longer matters.
 	claims.Items = slices.DeleteFunc(claims.Items, func(claim corev1.PersistentVolumeClaim) bool {
-		return claim.Labels[v1alpha1.LabelVolume] != "" && !slices.Contains(wanted, claim.Name)
+		return claim.Labels[v1alpha1.LabelVolume] != "" && !slices.Contains(wantedClaims, claim.Name)
 	})
 
 	classes := map[string]bool{}
@@ -489,11 +492,11 @@ func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Ob
 		}
 	}
 
-	if bound < len(wanted) && bound == len(claims.Items) {
+	if bound < len(wantedClaims) && bound == len(claims.Items) {
 		s.addWarning(
 			CodeVolume,
 			"volumes",
-			fmt.Sprintf("%d of %d PVCs exist", bound, len(wanted)),
+			fmt.Sprintf("%d of %d PVCs exist", bound, len(wantedClaims)),
 			ch.programFor(owner).Command("status", owner.GetName()),
 		)
 	}
@@ -544,7 +547,7 @@ func (ch *Checker) checkPods(ctx context.Context, s *section, owner client.Objec
 }
 
 // judgePods reports how many replicas are ready and why a pod is not, and whether several replicas share a node.
-func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Program) {
+func judgePods(s *section, pods []corev1.Pod, replicas []string, program cmdline.Program) {
 	ready := 0
 	podsByNode := map[string][]string{}
 	for i := range pods {
@@ -556,7 +559,7 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 			ready++
 		} else if why := installation.WhyPodWaits(pod); why != "" {
 			s.addWarning(CodeNotReady, "pod "+pod.Name, why,
-				self.Kubectl("-n %s describe pod %s", pod.Namespace, pod.Name))
+				program.Kubectl("-n %s describe pod %s", pod.Namespace, pod.Name))
 		}
 
 		if pod.Spec.NodeName != "" {

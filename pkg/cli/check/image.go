@@ -9,7 +9,7 @@ import (
 
 // judgeImage adds a note if the image has no tag or a "latest" tag, which moves to each new build. It never confirms
 // that a tag is fixed, because any tag can be pushed again.
-func judgeImage(s *section, image string, self cmdline.Program) {
+func judgeImage(s *section, image string, program cmdline.Program) {
 	if image == "" || strings.Contains(image, "@") {
 		return
 	}
@@ -19,6 +19,6 @@ func judgeImage(s *section, image string, self cmdline.Program) {
 
 	if tag == "" || strings.Contains(tag, "latest") {
 		s.addNote(CodeMovingTag, "image", image+" names no fixed build: a new pod can upgrade the databases unasked",
-			"set spec.image to the tag of one cumulative update; "+self.Name+" explain "+CodeMovingTag)
+			"set spec.image to the tag of one cumulative update; "+program.Name+" explain "+CodeMovingTag)
 	}
 }

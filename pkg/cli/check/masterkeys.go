@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// checkMasterKeys warns of each declared master key of a server whose state is unknown. A key that is known not to be
-// ready is already among the problems. It returns the names of the Secrets with the passwords of all declared keys.
+// checkMasterKeys warns of each database of the server whose master key is in an unknown state. A key that is known to
+// be broken is listed with the server's problems instead. It returns the names of the Secrets with the master key
+// passwords, so that the caller can check that they exist.
 func (ch *Checker) checkMasterKeys(
 	s *section,
 	owner client.Object,

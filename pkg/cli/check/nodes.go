@@ -115,8 +115,8 @@ func isNodeReady(n *corev1.Node) bool {
 	})
 }
 
-// judgeKernels names the nodes on which an older SQL Server image crashes at startup. They are no problem with a newer
-// image.
+// judgeKernels adds a row that names the nodes with Linux 6.7 or newer, on which SQL Server 2022 before CU12 crashes at
+// startup. The row is only information, because newer images run there.
 func judgeKernels(s *section, nodes []corev1.Node) {
 	threshold := utilversion.MustParseGeneric(firstKernelNeedingCU12)
 	var newer []string

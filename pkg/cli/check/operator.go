@@ -39,19 +39,19 @@ func (ch *Checker) checkCRDs(ctx context.Context) []Row {
 	}
 
 	mustMatchPlugin := ch.hasOperatorOfPluginVersion(ctx)
-	for _, own := range crds {
-		plural, _, _ := strings.Cut(own.GetName(), ".")
+	for _, pluginCRD := range crds {
+		plural, _, _ := strings.Cut(pluginCRD.GetName(), ".")
 
 		var crd apiextensionsv1.CustomResourceDefinition
-		err := ch.Client.Get(ctx, client.ObjectKey{Name: own.GetName()}, &crd)
+		err := ch.Client.Get(ctx, client.ObjectKey{Name: pluginCRD.GetName()}, &crd)
 		switch {
 		case apierrors.IsNotFound(err):
 			s.addFailure(CodeCRDMissing, plural, "not installed", ch.Self.In("").Install())
 		case err != nil:
 			s.addReadError(plural, err)
-		case mustMatchPlugin && len(missingFields(own, &crd)) > 0:
+		case mustMatchPlugin && len(missingFields(pluginCRD, &crd)) > 0:
 			s.addWarning(CodeCRDOutdated, plural,
-				"older than the operator; the API server drops "+strings.Join(missingFields(own, &crd), ", "),
+				"older than the operator; the API server drops "+strings.Join(missingFields(pluginCRD, &crd), ", "),
 				ch.Self.CommandWithoutNamespace("upgrade")+", or upgrade the installation that owns the CRDs")
 		default:
 			judgeCRD(s, plural, &crd, ch.Self)
@@ -71,25 +71,28 @@ func (ch *Checker) hasOperatorOfPluginVersion(ctx context.Context) bool {
 }
 
 // missingFields returns the fields of the plugin's CRD that the installed CRD lacks.
-func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomResourceDefinition) []string {
-	served, err := runtime.DefaultUnstructuredConverter.ToUnstructured(crd)
-	if err != nil || !manifests.IsEstablished(crd) {
+func missingFields(
+	pluginCRD *unstructured.Unstructured,
+	installedCRD *apiextensionsv1.CustomResourceDefinition,
+) []string {
+	served, err := runtime.DefaultUnstructuredConverter.ToUnstructured(installedCRD)
+	if err != nil || !manifests.IsEstablished(installedCRD) {
 		return nil
 	}
 
-	v := v1alpha1.GroupVersion.Version
+	apiVersion := v1alpha1.GroupVersion.Version
 
-	schema := manifests.SchemaOf(&unstructured.Unstructured{Object: served}, v)
+	schema := manifests.SchemaOf(&unstructured.Unstructured{Object: served}, apiVersion)
 	if schema == nil {
 		return nil
 	}
 
-	return manifests.MissingFields(manifests.SchemaOf(own, v), schema)
+	return manifests.MissingFields(manifests.SchemaOf(pluginCRD, apiVersion), schema)
 }
 
 // judgeCRD checks that the API server serves a CRD, and that the CRD still has every version in which objects are
 // stored.
-func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, self cmdline.Program) {
+func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, program cmdline.Program) {
 	if !manifests.IsEstablished(crd) {
 		why := "the API server does not serve it"
 		for _, c := range crd.Status.Conditions {
@@ -98,7 +101,7 @@ func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefi
 			}
 		}
 
-		s.addFailure(CodeCRDMissing, plural, why, self.Kubectl("describe crd %s", crd.Name))
+		s.addFailure(CodeCRDMissing, plural, why, program.Kubectl("describe crd %s", crd.Name))
 
 		return
 	}
@@ -128,7 +131,7 @@ func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefi
 }
 
 // checkOperators checks every installation that is found.
-func (ch *Checker) checkOperators(ctx context.Context, server APIServerInfo) []Row {
+func (ch *Checker) checkOperators(ctx context.Context, apiServer APIServerInfo) []Row {
 	found, err := installation.Find(ctx, ch.Client)
 	if err != nil {
 		s := &section{title: "Operator"}
@@ -146,19 +149,19 @@ func (ch *Checker) checkOperators(ctx context.Context, server APIServerInfo) []R
 
 	var rows []Row
 	for _, operator := range found {
-		rows = append(rows, ch.checkOperator(ctx, server, operator, found)...)
+		rows = append(rows, ch.checkOperator(ctx, apiServer, operator, found)...)
 	}
 
 	return rows
 }
 
-// checkOperator checks one installation: its version, its overlap with the others in all, its owner or settings, its
-// controllers, its leader and its roles.
+// checkOperator checks one installation of the operator: its version, whether another operator watches the same
+// namespaces, who manages it, and its pods, leader and roles.
 func (ch *Checker) checkOperator(
 	ctx context.Context,
-	server APIServerInfo,
+	apiServer APIServerInfo,
 	operator installation.Installation,
-	all []installation.Installation,
+	allOperators []installation.Installation,
 ) []Row {
 	s := &section{title: "Operator in " + operator.Namespace}
 	switch skew := installation.SkewOf(operator, ch.Self); {
@@ -172,7 +175,7 @@ func (ch *Checker) checkOperator(
 		s.addOK("version", skew.Message)
 	}
 
-	for _, other := range all {
+	for _, other := range allOperators {
 		if sharedNamespaces := operator.Overlaps(other.WatchNamespaces()); other.Namespace != operator.Namespace &&
 			sharedNamespaces != "" {
 			s.addFailure(CodeOtherOperator, "other operator",
@@ -189,7 +192,7 @@ func (ch *Checker) checkOperator(
 	}
 
 	ch.checkControllers(ctx, s, operator)
-	ch.checkLeader(ctx, s, server, operator.Namespace)
+	ch.checkLeader(ctx, s, apiServer, operator.Namespace)
 	ch.checkRoles(ctx, s, operator)
 
 	return s.rows
@@ -200,6 +203,7 @@ func (ch *Checker) checkControllers(ctx context.Context, s *section, operator in
 	ready, wanted := operator.Replicas()
 	text := fmt.Sprintf("%d of %d ready", ready, wanted)
 	// The earlier controllers stay ready while their successors cannot start.
+	// So a full count of ready pods is not enough during a rollout.
 	if rollout := operator.Deployment.Status; rollout.UpdatedReplicas > 0 &&
 		rollout.UpdatedReplicas < rollout.Replicas {
 		text += ", but their rollout has not finished"
@@ -229,7 +233,7 @@ func (ch *Checker) checkControllers(ctx context.Context, s *section, operator in
 }
 
 // checkLeader checks who holds the leader Lease and whether it was renewed recently, by the API server's clock.
-func (ch *Checker) checkLeader(ctx context.Context, s *section, server APIServerInfo, namespace string) {
+func (ch *Checker) checkLeader(ctx context.Context, s *section, apiServer APIServerInfo, namespace string) {
 	var lease coordinationv1.Lease
 
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &lease)
@@ -251,8 +255,8 @@ func (ch *Checker) checkLeader(ctx context.Context, s *section, server APIServer
 		return
 	}
 
-	if written, ok := cluster.LastWritten(lease.ManagedFields); ok && !server.Date.IsZero() {
-		if age := server.Date.Sub(written); age > maxLeaderLeaseAge {
+	if written, ok := cluster.LastWritten(lease.ManagedFields); ok && !apiServer.Date.IsZero() {
+		if age := apiServer.Date.Sub(written); age > maxLeaderLeaseAge {
 			s.addFailure(CodeLeaderLock, "leader",
 				fmt.Sprintf("%s has not renewed the leader Lease for %s",
 					*lease.Spec.HolderIdentity, humanize.Age(age)),
@@ -265,7 +269,8 @@ func (ch *Checker) checkLeader(ctx context.Context, s *section, server APIServer
 	s.addOK("leader", *lease.Spec.HolderIdentity)
 }
 
-// checkRoles checks that every role of the installation grants what this version renders.
+// checkRoles checks that the operator's Roles and ClusterRoles exist, and grant every permission that this version of
+// the plugin would install.
 func (ch *Checker) checkRoles(ctx context.Context, s *section, operator installation.Installation) {
 	options := manifests.Default()
 	options.Namespace = operator.Namespace

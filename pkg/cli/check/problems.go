@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-// judgeProblems warns of each problem that status lists.
-func judgeProblems(s *section, problems []status.Problem, self cmdline.Program) {
+// judgeProblems adds a warning for each problem that the verb status would list for the server, unless another row
+// covers it in more detail.
+func judgeProblems(s *section, problems []status.Problem, program cmdline.Program) {
 	for _, problem := range problems {
 		topic := cmp.Or(problem.Topic, "problem")
 		code := cmp.Or(problem.Code, CodeVerdict)
@@ -34,6 +35,6 @@ func judgeProblems(s *section, problems []status.Problem, self cmdline.Program) 
 		}
 
 		s.addWarning(code, topic, problem.Message,
-			cmp.Or(strings.Join(problem.Fix, "; "), self.Name+" explain "+problem.Reason))
+			cmp.Or(strings.Join(problem.Fix, "; "), program.Name+" explain "+problem.Reason))
 	}
 }

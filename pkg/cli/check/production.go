@@ -27,11 +27,11 @@ import (
 // This file checks the items of docs/before-production.md. An item that is not met, or is unknown, gets a note.
 // Replicas that share a node are found in judgePods.
 
-// rowNone is the name of the row that says that there is no group or instance.
-const rowNone = "none"
+// rowNoServer is the name of the row that says that there is no group or instance.
+const rowNoServer = "none"
 
-// ForProduction returns the rows with each note, except advice, turned into a warning. Finding no group or instance is
-// a warning too, so that a mistyped namespace does not pass the check.
+// ForProduction returns the rows as --production judges them: each note becomes a warning, unless it is only advice.
+// Finding no group or instance is a warning too, so that a mistyped namespace does not pass the check.
 func ForProduction(rows []Row) []Row {
 	rows = slices.Clone(rows)
 	for i := range rows {
@@ -39,7 +39,7 @@ func ForProduction(rows []Row) []Row {
 			rows[i].Status = Warn
 		}
 
-		if r := &rows[i]; r.Status == OK && r.Name == rowNone {
+		if r := &rows[i]; r.Status == OK && r.Name == rowNoServer {
 			r.Status = Warn
 			r.Code = CodeCannotCheck
 			r.Hint = "name the namespace with -n, or check all of them with -A"
@@ -49,9 +49,10 @@ func ForProduction(rows []Row) []Row {
 	return rows
 }
 
-// judgeEdition names editions that must not, or cannot, run a production workload.
-func judgeEdition(s *section, edition v1alpha1.Edition, version string, isGroup bool, self cmdline.Program) {
-	hint := "choose a licensed edition; " + self.Name + " explain " + CodeEdition + " says how to change it"
+// judgeEdition adds a row for the SQL Server edition. It is a note if the edition is not licensed for production,
+// expires, or cannot run an availability group.
+func judgeEdition(s *section, edition v1alpha1.Edition, version string, isGroup bool, program cmdline.Program) {
+	hint := "choose a licensed edition; " + program.Name + " explain " + CodeEdition + " says how to change it"
 
 	if edition == "" {
 		edition = "Developer" // the default of the CRD
@@ -72,10 +73,11 @@ func judgeEdition(s *section, edition v1alpha1.Edition, version string, isGroup 
 	}
 }
 
-// judgeWastedResources names resources that the edition does not use, and databases with AUTO_CLOSE.
-func judgeWastedResources(s *section, resource client.Object, self cmdline.Program) {
+// judgeWastedResources adds advice if the server has more CPU or memory than its edition can use, or has databases with
+// AUTO_CLOSE.
+func judgeWastedResources(s *section, resource client.Object, program cmdline.Program) {
 	view := server.Of(resource)
-	explain := self.Name + " explain "
+	explain := program.Name + " explain "
 	if text := server.DescribeUnusedResources(view.ServerSpec(), view.Status().Version); text != "" {
 		s.addAdvice(CodeBeyondEdition, "edition limits", text, explain+CodeBeyondEdition)
 	}
@@ -89,13 +91,20 @@ func judgeWastedResources(s *section, resource client.Object, self cmdline.Progr
 
 // judgePullSecret reports a missing pull Secret. That is only a note, because the nodes may have their
 // own credentials for the registry.
-func judgePullSecret(s *section, resource client.Object, operators []installation.Installation, self cmdline.Program) {
+func judgePullSecret(
+	s *section,
+	resource client.Object,
+	operators []installation.Installation,
+	program cmdline.Program,
+) {
 	for _, operator := range operators {
 		if operator.Settings == nil || !operator.Watches(resource.GetNamespace()) {
 			continue
 		}
 
-		if problem, remedy := installation.LacksPullSecret(operator.Settings.Options, resource, self); problem != "" {
+		if problem, remedy := installation.LacksPullSecret(
+			operator.Settings.Options, resource, program,
+		); problem != "" {
 			s.addNote(reasons.Code(v1alpha1.ReasonImagePullFailed), "pull Secret", problem, remedy)
 		}
 	}
@@ -133,17 +142,17 @@ func lacksMemoryLimit(p corev1.Pod) bool {
 }
 
 // judgeSingleReplica names a group that has nothing to fail over to.
-func judgeSingleReplica(s *section, group *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program) {
+func judgeSingleReplica(s *section, group *v1alpha1.SQLServerAvailabilityGroup, program cmdline.Program) {
 	if len(group.Replicas()) == 1 {
 		s.addNote(CodeSingleReplica, "spread", "the group has one replica: the loss of its node stops the group",
-			self.Command("scale", group.Name, "--replicas", "3"))
+			program.Command("scale", group.Name, "--replicas", "3"))
 	}
 }
 
 // judgeExternalBackups reports on backups that another tool takes, by what the operator has read in the backup history
 // of the servers. setUpCommand is the command that lets the operator take the backups.
-func judgeExternalBackups(s *section, conditions []metav1.Condition, self cmdline.Program, setUpCommand string) {
-	explain := self.Name + " explain "
+func judgeExternalBackups(s *section, conditions []metav1.Condition, program cmdline.Program, setUpCommand string) {
+	explain := program.Name + " explain "
 	available := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
 	switch backedUp := meta.FindStatusCondition(conditions, v1alpha1.ConditionDatabasesBackedUp); {
 	case backedUp == nil:
@@ -176,7 +185,7 @@ func judgeExternalBackups(s *section, conditions []metav1.Condition, self cmdlin
 // alertRules looks for the PrometheusRule of each operator, once for all of its groups.
 type alertRules struct {
 	client    client.Reader
-	self      cmdline.Program
+	program   cmdline.Program
 	operators []installation.Installation
 	// operatorsErr is why the operators are not known.
 	operatorsErr error
@@ -186,7 +195,7 @@ type alertRules struct {
 
 // checkAlerts reports whether the operator that watches a namespace was installed with its alerts.
 func (a *alertRules) checkAlerts(ctx context.Context, s *section, namespace string) {
-	explain := a.self.Name + " explain " + CodeNoAlerts
+	explain := a.program.Name + " explain " + CodeNoAlerts
 	i := slices.IndexFunc(a.operators, func(i installation.Installation) bool { return i.Watches(namespace) })
 	switch {
 	case a.operatorsErr != nil:

@@ -20,8 +20,8 @@ import (
 // valid for at least a year, and are renewed in the last third of that time.
 const minCertificateValidity = 30 * 24 * time.Hour
 
-// checkSecrets checks that the Secrets that cannot be recreated exist, and when the certificates expire. It never reads
-// keys or passwords from them.
+// checkSecrets checks that the server's Secrets that cannot be recreated exist and are complete, and when its
+// certificates expire. It never uses the keys or passwords in them.
 func (ch *Checker) checkSecrets(
 	ctx context.Context,
 	s *section,

@@ -8,8 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
-// judgeStandby adds the verdict on a standby, or on a source that is closed for a cutover, and reports whether the
-// server is one of those. Neither has clients, so the caller then skips the rows about failover and addresses.
+// judgeStandby adds the verdict row for a standby, or for a source that is closed for a cutover. For any other server
+// it adds nothing and returns false. Neither kind has clients, so after true the caller skips the rows about failover
+// and addresses.
 func judgeStandby(
 	s *section,
 	phase v1alpha1.Phase,

@@ -95,8 +95,9 @@ func NewVersions() *Versions {
 	}
 }
 
-// Read adds the versions of the cluster; what cannot be read is an error in the document.
-func (d *Versions) Read(
+// Read fills the document with the versions of Kubernetes, the operators, the CRDs and the servers. Whatever cannot be
+// read is listed in v.Errors. namespace is searched for servers if the user may not list all namespaces.
+func (v *Versions) Read(
 	ctx context.Context,
 	c client.Client,
 	askServer func(context.Context) (APIServerInfo, error),
@@ -106,23 +107,23 @@ func (d *Versions) Read(
 	ctx, cancel := context.WithTimeout(ctx, versionsTimeout)
 	defer cancel()
 
-	server, err := askServer(ctx)
+	apiServer, err := askServer(ctx)
 	if err != nil {
-		d.Errors = append(d.Errors, err.Error())
+		v.Errors = append(v.Errors, err.Error())
 		return
 	}
 
-	d.Kubernetes = server.Version
+	v.Kubernetes = apiServer.Version
 	var wg sync.WaitGroup
 	var operatorsErr, definitionsErr, serversErr error
-	wg.Go(func() { d.Operators, operatorsErr = operatorVersions(ctx, c) })
-	wg.Go(func() { d.Definitions, definitionsErr = definitionVersions(ctx, c) })
-	wg.Go(func() { d.Servers, serversErr = serverVersions(ctx, c, managers, namespace) })
+	wg.Go(func() { v.Operators, operatorsErr = operatorVersions(ctx, c) })
+	wg.Go(func() { v.Definitions, definitionsErr = definitionVersions(ctx, c) })
+	wg.Go(func() { v.Servers, serversErr = serverVersions(ctx, c, managers, namespace) })
 	wg.Wait()
 
 	for _, err := range []error{operatorsErr, definitionsErr, serversErr} {
 		if err != nil {
-			d.Errors = append(d.Errors, err.Error())
+			v.Errors = append(v.Errors, err.Error())
 		}
 	}
 }
@@ -165,10 +166,10 @@ func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersi
 		return versions, err
 	}
 
-	for _, own := range crds {
+	for _, pluginCRD := range crds {
 		var crd apiextensionsv1.CustomResourceDefinition
 
-		err := c.Get(ctx, client.ObjectKey{Name: own.GetName()}, &crd)
+		err := c.Get(ctx, client.ObjectKey{Name: pluginCRD.GetName()}, &crd)
 		if apierrors.IsNotFound(err) {
 			continue
 		}
@@ -194,7 +195,8 @@ func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersi
 	return versions, nil
 }
 
-// serverVersions lists the groups and instances of all namespaces or, if that is forbidden, of the given one.
+// serverVersions returns the versions of SQL Server and of the instance managers for each group and instance. It covers
+// all namespaces or, if that is forbidden, the given one.
 func serverVersions(
 	ctx context.Context,
 	c client.Client,

@@ -26,7 +26,7 @@ const timelineRetryInterval = 500 * time.Millisecond
 
 // Timeline asks the instance manager of a pod to which times the databases in its archive can be restored.
 // It waits for up to an hour while the instance manager lists the archive. database can be empty, for all.
-func (a *Managers) Timeline(ctx context.Context, namespace, pod, database string) (backup.Listing, error) {
+func (m *Managers) Timeline(ctx context.Context, namespace, pod, database string) (backup.Listing, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Hour+timelineTimeout)
 	defer cancel()
 
@@ -35,7 +35,7 @@ func (a *Managers) Timeline(ctx context.Context, namespace, pod, database string
 		request.path += "?database=" + url.QueryEscape(database)
 	}
 
-	text, err := a.fetchPage(ctx, request)
+	text, err := m.fetchFromManager(ctx, request)
 	if err != nil {
 		return backup.Listing{}, err
 	}

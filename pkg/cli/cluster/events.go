@@ -52,6 +52,7 @@ func EventsOf(ctx context.Context, kube client.Client, namespace, name string) (
 	return events, err
 }
 
+// readEvents returns the events of a namespace whose object isRelevant accepts.
 func readEvents(
 	ctx context.Context,
 	kube client.Client,
@@ -66,7 +67,7 @@ func readEvents(
 	events := []Event{}
 	for i := range list.Items {
 		if e := &list.Items[i]; isRelevant(e.InvolvedObject) {
-			events = append(events, eventOf(e, ""))
+			events = append(events, convertEvent(e, ""))
 		}
 	}
 
@@ -84,8 +85,9 @@ func SortEvents(list []Event) {
 	})
 }
 
-// newObjectFilter returns a filter for the objects of a group or an instance. If there is no such group, the filter
-// assumes a single replica, which covers an instance and a resource that was deleted.
+// newObjectFilter returns a function that reports whether an object belongs to the named group or instance, to select
+// its events. If the group cannot be found, it assumes a single replica, which covers an instance and a deleted
+// resource.
 func newObjectFilter(
 	ctx context.Context,
 	kube client.Client,
@@ -142,8 +144,8 @@ func newObjectFilter(
 	}, nil
 }
 
-// OperatorEvents returns the events of the operator's pods and of its Lease. unseen describes the namespaces whose
-// events could not be read. Both are empty if the user may not list Deployments in all namespaces.
+// OperatorEvents returns the events of the operator's pods and of its leader Lease. unseen has a message for each
+// namespace whose events could not be read. Both are empty if the user may not list Deployments in all namespaces.
 func OperatorEvents(ctx context.Context, kube client.Client, serverNamespace string) (events []Event, unseen []string) {
 	var deployments appsv1.DeploymentList
 	if err := kube.List(ctx, &deployments, client.MatchingLabels{
@@ -167,7 +169,7 @@ func OperatorEvents(ctx context.Context, kube client.Client, serverNamespace str
 			// In the server's own namespace, a Lease can also be that of a group.
 			isLeaderLease := event.InvolvedObject.Kind == "Lease" && deployment.Namespace != serverNamespace
 			if isLeaderLease || strings.HasPrefix(event.InvolvedObject.Name, deployment.Name) {
-				events = append(events, eventOf(event, "operator: "))
+				events = append(events, convertEvent(event, "operator: "))
 			}
 		}
 	}
@@ -175,9 +177,9 @@ func OperatorEvents(ctx context.Context, kube client.Client, serverNamespace str
 	return events, unseen
 }
 
-// eventOf converts a Kubernetes event, and puts prefix before the name of its object. The two event APIs fill
-// different time fields, so a missing time is taken from another field.
-func eventOf(source *corev1.Event, prefix string) Event {
+// convertEvent converts a Kubernetes event, and puts objectPrefix before the name of its object. The two event APIs
+// fill different time fields, so a missing time is taken from another field.
+func convertEvent(source *corev1.Event, objectPrefix string) Event {
 	event := Event{
 		First:   source.FirstTimestamp.Time,
 		Time:    source.LastTimestamp.Time,
@@ -185,7 +187,7 @@ func eventOf(source *corev1.Event, prefix string) Event {
 		Type:    source.Type,
 		Reason:  source.Reason,
 		Code:    reasons.Code(source.Reason),
-		Object:  prefix + shortKindName(source.InvolvedObject.Kind) + "/" + source.InvolvedObject.Name,
+		Object:  objectPrefix + shortKindName(source.InvolvedObject.Kind) + "/" + source.InvolvedObject.Name,
 		Message: strings.TrimSpace(source.Message),
 		UID:     string(source.UID) + source.Namespace + "/" + source.Name,
 	}

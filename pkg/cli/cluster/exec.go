@@ -26,8 +26,8 @@ const managerProgram = "/controller/kubectl-mssql"
 // ErrExecForbidden means that the user may not start the receiver of an upload.
 var ErrExecForbidden = errors.New("you are not allowed to create pods/exec")
 
-// Receiver returns the function that runs the receiver of an upload in a pod. It tries SPDY first, which the API server
-// passes on without translating it, and then WebSockets, which some gateways require.
+// Receiver returns a function that runs "instance receive" in a pod, as kubectl exec would. That command takes an
+// uploaded file on its standard input.
 func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 	return func(ctx context.Context, stdin io.Reader, stdout io.Writer) error {
 		clientset, err := kubernetes.NewForConfig(config)
@@ -57,8 +57,8 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 			return err
 		}
 
-		input := &watchedReader{Reader: stdin}
-		stderr := &firstWrite{}
+		input := &usageTrackingReader{Reader: stdin}
+		stderr := &firstWriteRecorder{}
 
 		streams := remotecommand.StreamOptions{Stdin: input, Stdout: stdout, Stderr: stderr}
 		err = overSPDY.StreamWithContext(ctx, streams)
@@ -85,7 +85,9 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 // connection upgrade has no type.
 func isForbidden(err error) bool { return strings.Contains(err.Error(), "is forbidden") }
 
-// explainExec adds the cause to the error of an exec. stderr is the receiver's first error output, or nil.
+// explainExec replaces or extends the error of running the upload's receiver in a pod with its likely cause: an old
+// instance manager, the receiver's own message, or a missing permission. stderr is the receiver's first error output,
+// or nil.
 func explainExec(err error, stderr *string) error {
 	switch {
 	case err == nil:
@@ -101,21 +103,22 @@ func explainExec(err error, stderr *string) error {
 	return err
 }
 
-// watchedReader records whether a connection has begun to read.
-type watchedReader struct {
+// usageTrackingReader records whether a connection has begun to read.
+type usageTrackingReader struct {
 	io.Reader
 	used atomic.Bool
 }
 
-func (r *watchedReader) Read(p []byte) (int, error) {
+func (r *usageTrackingReader) Read(p []byte) (int, error) {
 	r.used.Store(true)
 	return r.Reader.Read(p)
 }
 
-// firstWrite keeps the first text, and can be read while a connection still writes.
-type firstWrite struct{ text atomic.Pointer[string] }
+// firstWriteRecorder keeps the first text, and can be read while a connection still writes.
+type firstWriteRecorder struct{ text atomic.Pointer[string] }
 
-func (w *firstWrite) Write(p []byte) (int, error) {
+// Write keeps the text of the first call, and discards all later ones.
+func (w *firstWriteRecorder) Write(p []byte) (int, error) {
 	text := string(p)
 	w.text.CompareAndSwap(nil, &text)
 

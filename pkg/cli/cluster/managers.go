@@ -94,9 +94,9 @@ func NewManagers(config *rest.Config) (*Managers, error) {
 	return &Managers{config: unlimited, client: clientset.CoreV1().RESTClient(), http: httpClient}, nil
 }
 
-// Report implements Asker.
-func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
-	text, err := a.fetchPage(ctx, managerRequest{
+// Report fetches the status report of a pod's instance manager, and checks that it is about that pod.
+func (m *Managers) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
+	text, err := m.fetchFromManager(ctx, managerRequest{
 		namespace: namespace,
 		pod:       pod,
 		path:      managerapi.PathReport,
@@ -119,8 +119,8 @@ func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerap
 }
 
 // LookUpAccount returns why the server of a pod does not find its own account in Active Directory, or nil.
-func (a *Managers) LookUpAccount(ctx context.Context, namespace, pod string) error {
-	_, err := a.fetchPage(ctx, managerRequest{
+func (m *Managers) LookUpAccount(ctx context.Context, namespace, pod string) error {
+	_, err := m.fetchFromManager(ctx, managerRequest{
 		namespace: namespace,
 		pod:       pod,
 		path:      managerapi.PathDirectory,
@@ -136,19 +136,21 @@ type managerRequest struct {
 	timeout              time.Duration
 }
 
-// proxyTimeout is the proxy's share of the time. If the pod's network is down, only the deadline stops the request.
+// proxyTimeout returns how long the attempt through the pod proxy may take. A third of the time is kept for the
+// fallback to a port-forward, because the proxy hangs until its deadline if the pod's network is down.
 func (r managerRequest) proxyTimeout() time.Duration { return r.timeout * 2 / 3 }
 
-// fetchPage sends a request through the pod proxy, and through a port-forward if the proxy is forbidden or cannot reach
-// the pod. If both fail, it returns the proxy's error, unless only the proxy was forbidden.
-func (a *Managers) fetchPage(ctx context.Context, request managerRequest) ([]byte, error) {
-	text, err := request.fetchUntilListed(ctx, request.proxyTimeout(), a.fetchThroughProxy)
+// fetchFromManager sends a GET request to an instance manager, and returns the body. It tries the API server's pod
+// proxy first, and a port-forward if the proxy is forbidden or cannot reach the pod.
+func (m *Managers) fetchFromManager(ctx context.Context, request managerRequest) ([]byte, error) {
+	text, err := request.fetchUntilListed(ctx, request.proxyTimeout(), m.fetchThroughProxy)
 	if errors.Is(err, ErrManagersForbidden) || errors.Is(err, errUnreachable) {
-		forwarded, tunnelErr := request.fetchUntilListed(ctx, request.timeout, a.fetchThroughTunnel)
+		forwarded, tunnelErr := request.fetchUntilListed(ctx, request.timeout, m.fetchThroughTunnel)
 		switch {
 		case tunnelErr == nil:
 			return forwarded, nil
 		case errors.Is(err, ErrManagersForbidden) && !errors.Is(tunnelErr, ErrManagersForbidden):
+			// The user may use a port-forward, so its failure says more than the proxy's refusal.
 			err = tunnelErr
 		}
 	}
@@ -156,7 +158,8 @@ func (a *Managers) fetchPage(ctx context.Context, request managerRequest) ([]byt
 	return text, err
 }
 
-// managerError is the error for an answer of an instance manager other than 200, with the reason that it gives.
+// managerError turns an instance manager's response other than 200 into an error, with the first line of the body as
+// the reason. A plain 404 means that the manager is too old to know the path.
 func managerError(resp *http.Response, body []byte) error {
 	reason, _, _ := strings.Cut(strings.TrimSpace(string(body)), "\n")
 	switch {
@@ -174,9 +177,11 @@ func managerError(resp *http.Response, body []byte) error {
 // errUnreachable means that the API server could not reach the pod in time.
 var errUnreachable = errors.New("the API server cannot reach its instance manager")
 
-func (a *Managers) fetchThroughProxy(ctx context.Context, request managerRequest) ([]byte, error) {
+// fetchThroughProxy sends a GET request to an instance manager through the API server's pod proxy, and returns the
+// body.
+func (m *Managers) fetchThroughProxy(ctx context.Context, request managerRequest) ([]byte, error) {
 	path, query, _ := strings.Cut(request.path, "?")
-	target := a.client.Get().Namespace(request.namespace).
+	target := m.client.Get().Namespace(request.namespace).
 		Resource("pods").
 		Name("http:" + request.pod + ":" + strconv.Itoa(v1alpha1.PortProbes)).
 		SubResource("proxy").Suffix(path).URL()
@@ -187,7 +192,7 @@ func (a *Managers) fetchThroughProxy(ctx context.Context, request managerRequest
 		return nil, err
 	}
 
-	resp, err := a.http.Do(req)
+	resp, err := m.http.Do(req)
 	if err != nil {
 		if errors.Is(err, context.DeadlineExceeded) {
 			return nil, fmt.Errorf("%w: no response within %s",
@@ -224,8 +229,10 @@ func (a *Managers) fetchThroughProxy(ctx context.Context, request managerRequest
 	return nil, fmt.Errorf("%w: %s", errUnreachable, status.Message)
 }
 
-func (a *Managers) fetchThroughTunnel(ctx context.Context, request managerRequest) ([]byte, error) {
-	tunnel, err := OpenTunnel(ctx, a.config, request.namespace, request.pod, v1alpha1.PortProbes)
+// fetchThroughTunnel opens a port-forward to an instance manager, sends one GET request through it, and returns the
+// body.
+func (m *Managers) fetchThroughTunnel(ctx context.Context, request managerRequest) ([]byte, error) {
+	tunnel, err := OpenTunnel(ctx, m.config, request.namespace, request.pod, v1alpha1.PortProbes)
 	if err != nil {
 		if strings.Contains(err.Error(), "forbidden") { // the upgrade's error has no type
 			return nil, ErrManagersForbidden

@@ -21,12 +21,12 @@ const busyRetryInterval = 300 * time.Millisecond
 var errBusy = errors.New("its instance manager is busy with other requests")
 
 // RestorePlan asks the instance manager of a pod what a restore would do.
-func (a *Managers) RestorePlan(
+func (m *Managers) RestorePlan(
 	ctx context.Context,
 	namespace, pod string,
 	query managerapi.PlanQuery,
 ) (backup.RestorePlan, error) {
-	return a.fetchPlan(ctx, managerRequest{
+	return m.fetchPlan(ctx, managerRequest{
 		namespace: namespace,
 		pod:       pod,
 		path:      managerapi.PathRestorePlan + "?" + query.Values().Encode(),
@@ -35,12 +35,12 @@ func (a *Managers) RestorePlan(
 }
 
 // ImportPlan asks the instance manager of a pod what the import of an upload would do.
-func (a *Managers) ImportPlan(
+func (m *Managers) ImportPlan(
 	ctx context.Context,
 	namespace, pod string,
 	query upload.PlanQuery,
 ) (backup.RestorePlan, error) {
-	return a.fetchPlan(ctx, managerRequest{
+	return m.fetchPlan(ctx, managerRequest{
 		namespace: namespace,
 		pod:       pod,
 		path:      upload.PathPlan + "?" + query.Values().Encode(),
@@ -49,14 +49,14 @@ func (a *Managers) ImportPlan(
 }
 
 // fetchPlan requests a plan, and retries while the instance manager is busy.
-func (a *Managers) fetchPlan(ctx context.Context, request managerRequest) (backup.RestorePlan, error) {
+func (m *Managers) fetchPlan(ctx context.Context, request managerRequest) (backup.RestorePlan, error) {
 	ctx, cancel := context.WithTimeout(ctx, request.timeout)
 	defer cancel()
 	var plan backup.RestorePlan
 	var text []byte
 
 	err := wait.PollUntilContextCancel(ctx, busyRetryInterval, true, func(ctx context.Context) (done bool, err error) {
-		text, err = a.fetchPage(ctx, request)
+		text, err = m.fetchFromManager(ctx, request)
 		if errors.Is(err, errBusy) {
 			return false, nil
 		}

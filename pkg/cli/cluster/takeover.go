@@ -7,6 +7,6 @@ import (
 
 // CouldTakeOver reports whether a switchover to the replica is possible now without data loss.
 // Automatic failover being off does not prevent a requested switchover.
-func CouldTakeOver(r *v1alpha1.ReplicaStatus) bool {
-	return r.FailoverReady || r.FailoverRefusal == advice.AutomaticFailoverOff
+func CouldTakeOver(replica *v1alpha1.ReplicaStatus) bool {
+	return replica.FailoverReady || replica.FailoverRefusal == advice.AutomaticFailoverOff
 }

@@ -49,7 +49,8 @@ func Explain(err error) error {
 	return err
 }
 
-// DescribeOtherOwners lists the other owners of a conflict: "helm (spec.replicas), alice (data.x)".
+// DescribeOtherOwners lists who owns the fields that made a server-side apply conflict: "helm (spec.replicas), alice
+// (data.x)".
 func DescribeOtherOwners(err error) string {
 	var managers []string
 	fields := map[string][]string{}
@@ -71,30 +72,30 @@ func DescribeOtherOwners(err error) string {
 }
 
 // RefuseForeign refuses changes of an installation that another tool manages.
-func RefuseForeign(present *Installation) error {
-	if present == nil || present.Owner == nil {
+func RefuseForeign(installed *Installation) error {
+	if installed == nil || installed.Owner == nil {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, present.Owner.Upgrade+"; or take it over with --force-conflicts",
-		"the operator in namespace %s is managed by %s", present.Namespace, present.Owner)
+	return exit.Errorf(exit.Refused, installed.Owner.Upgrade+"; or take it over with --force-conflicts",
+		"the operator in namespace %s is managed by %s", installed.Namespace, installed.Owner)
 }
 
-// RefuseDowngrade refuses a downgrade: the older operator does not know what the newer one has stored, and
-// its CRDs drop it.
-// Any upgrade is allowed, because every version reads what earlier ones have stored. Versions that cannot be parsed,
-// such as custom tags, are allowed too. To downgrade deliberately, the user uninstalls first.
-func RefuseDowngrade(present *Installation, to string, program cmdline.Program) error {
-	if present == nil || !isOlder(to, present.Version) {
+// RefuseDowngrade returns an error if newVersion is older than the installed operator. An older operator does not know
+// the fields that a newer one has stored, and its CRDs would drop them. Versions that cannot be parsed, such as custom
+// tags, are allowed.
+func RefuseDowngrade(installed *Installation, newVersion string, program cmdline.Program) error {
+	if installed == nil || !isOlder(newVersion, installed.Version) {
 		return nil
 	}
 
 	return exit.Errorf(exit.Refused,
 		fmt.Sprintf("use a plugin of version %s or newer; to go back on purpose, run %s first: "+
-			"SQL Server keeps running, without automatic failover", present.Version, program.Command("uninstall")),
-		"cannot downgrade the operator from version %s to %s", present.Version, to)
+			"SQL Server keeps running, without automatic failover", installed.Version, program.Command("uninstall")),
+		"cannot downgrade the operator from version %s to %s", installed.Version, newVersion)
 }
 
+// isOlder reports whether the first version is older than the second. It is false if either cannot be parsed.
 func isOlder(version, than string) bool {
 	a, errA := Parse(version)
 	b, errB := Parse(than)
@@ -102,7 +103,7 @@ func isOlder(version, than string) bool {
 	return errA == nil && errB == nil && a.LessThan(b)
 }
 
-// Record writes the manifests that are applied to a file that only the user can read.
+// Record saves the manifests as YAML in a file that only the user can read. It does nothing if path is empty.
 func Record(path string, objects []*unstructured.Unstructured) error {
 	if path == "" {
 		return nil

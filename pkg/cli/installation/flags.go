@@ -27,13 +27,13 @@ type Flags struct {
 	networkPolicy, monitoring             bool
 	patchFiles                            []string
 
-	set *pflag.FlagSet
+	flagSet *pflag.FlagSet
 }
 
 // Add binds the flags.
 func (f *Flags) Add(flags *pflag.FlagSet) {
 	defaults := manifests.Default()
-	f.set = flags
+	f.flagSet = flags
 	flags.StringVar(&f.image, "image", defaults.Image, "Image of the operator")
 	flags.StringVar(&f.registry, "registry", "",
 		"Registry, with path, that mirrors the image: registry.example.com/mirror")
@@ -58,14 +58,15 @@ func (f *Flags) Add(flags *pflag.FlagSet) {
 }
 
 // Given reports whether the command line has a flag.
-func (f *Flags) Given(name string) bool { return f.set.Changed(name) }
+func (f *Flags) Given(name string) bool { return f.flagSet.Changed(name) }
 
 // Flag is an option as the command line has it.
 type Flag struct{ Name, Value string }
 
 func (f Flag) String() string { return "--" + f.Name + "=" + f.Value }
 
-// AsFlags returns the options that differ from their defaults. The names of the files with patches are not stored.
+// AsFlags returns the command-line flags that reproduce the options, leaving out those with default values. --patch
+// gets the placeholder FILE, because the names of patch files are not stored.
 func AsFlags(options manifests.Options) []Flag {
 	var changed []Flag
 	defaults := allFlags(manifests.Default())
@@ -78,6 +79,7 @@ func AsFlags(options manifests.Options) []Flag {
 	return changed
 }
 
+// allFlags returns every installation option as a command-line flag with its value, always in the same order.
 func allFlags(options manifests.Options) []Flag {
 	var tolerations []string
 	for _, toleration := range options.Tolerations {
@@ -105,7 +107,8 @@ func allFlags(options manifests.Options) []Flag {
 	}
 }
 
-// Apply overwrites the options with the flags that were set.
+// Apply overwrites each option whose flag is on the command line, and validates the result. The other options keep
+// their values.
 func (f *Flags) Apply(options *manifests.Options) error {
 	given := f.Given
 	if given("image") {
@@ -236,7 +239,8 @@ func Validate(options *manifests.Options) error {
 	return nil
 }
 
-// ParseToleration reads key, key=value, key:Effect, key=value:Effect; "*" tolerates all.
+// ParseToleration reads a toleration of the form key, key=value, key:Effect or key=value:Effect. The key "*" tolerates
+// every taint.
 func ParseToleration(text string) (corev1.Toleration, error) {
 	key, effect, hasEffect := strings.Cut(text, ":")
 

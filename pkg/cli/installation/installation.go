@@ -115,13 +115,13 @@ func readInstallation(ctx context.Context, reader client.Reader, deployment apps
 }
 
 // Parse reads a version like 1.4.0 or 1.4.0-rc.1.
-func Parse(v string) (*utilversion.Version, error) {
-	p, err := utilversion.ParseSemantic(strings.TrimPrefix(v, "v"))
+func Parse(text string) (*utilversion.Version, error) {
+	parsed, err := utilversion.ParseSemantic(strings.TrimPrefix(text, "v"))
 	if err != nil {
-		return nil, fmt.Errorf("version %q: %w", v, err)
+		return nil, fmt.Errorf("version %q: %w", text, err)
 	}
 
-	return p, nil
+	return parsed, nil
 }
 
 // WatchNamespaces are the namespaces that the running operator watches; empty means all.
@@ -139,24 +139,24 @@ func (i Installation) WatchNamespaces() []string {
 
 // Watches reports whether the operator watches a namespace.
 func (i Installation) Watches(namespace string) bool {
-	w := i.WatchNamespaces()
-	return len(w) == 0 || slices.Contains(w, namespace)
+	watched := i.WatchNamespaces()
+	return len(watched) == 0 || slices.Contains(watched, namespace)
 }
 
-// Overlaps names the namespaces that are in watch and that this operator watches too. An empty list stands for all
-// namespaces. It returns "every namespace" if both lists are empty, and "" if there is no overlap.
-func (i Installation) Overlaps(watch []string) string {
+// Overlaps returns, as text for a message, those of the given namespaces that this operator watches too. An empty list
+// stands for all namespaces. The result is "" if there is no overlap.
+func (i Installation) Overlaps(namespaces []string) string {
 	watched := i.WatchNamespaces()
-	if len(watched) == 0 || len(watch) == 0 {
-		if len(watched) == 0 && len(watch) == 0 {
+	if len(watched) == 0 || len(namespaces) == 0 {
+		if len(watched) == 0 && len(namespaces) == 0 {
 			return "every namespace"
 		}
 
-		return strings.Join(append(slices.Clone(watched), watch...), ", ")
+		return strings.Join(append(slices.Clone(watched), namespaces...), ", ")
 	}
 
 	var both []string
-	for _, ns := range watch {
+	for _, ns := range namespaces {
 		if slices.Contains(watched, ns) {
 			both = append(both, ns)
 		}

@@ -36,9 +36,9 @@ func prunableKinds() []schema.GroupVersionKind {
 	}...)
 }
 
-// Leftovers lists the objects of an earlier installation in this namespace that are no longer rendered. It finds them
-// by the installation's label. Objects from versions without that label are found by their namespace, or by a binding
-// to the operator's ServiceAccount. skipped names the kinds that the user may not list.
+// Leftovers returns the objects of the installation in this namespace that are not among the newly rendered manifests,
+// so that they can be deleted. It leaves out objects that another tool manages. skipped names the kinds that could not
+// be listed.
 func Leftovers(
 	ctx context.Context,
 	kube client.Client,
@@ -82,8 +82,9 @@ func Leftovers(
 	return left, skipped, nil
 }
 
-// belongsToInstallation reports whether an object belongs to the installation in this namespace. boundRoles collects
-// the roles that are bound to the operator's ServiceAccount.
+// belongsToInstallation reports whether an object belongs to the operator in this namespace. Its installation label
+// decides. Older versions set no such label, so an unlabeled object belongs if it is in the namespace, binds the
+// operator's ServiceAccount, or is one of boundRoles.
 func belongsToInstallation(object *unstructured.Unstructured, namespace string, boundRoles map[string]bool) bool {
 	label, labeled := object.GetLabels()[manifests.LabelInstallation]
 	belongs := label == namespace
@@ -94,7 +95,7 @@ func belongsToInstallation(object *unstructured.Unstructured, namespace string, 
 	switch object.GetKind() {
 	case "ClusterRoleBinding", "RoleBinding":
 		if !labeled && !belongs {
-			belongs = bindsAccount(object, namespace)
+			belongs = bindsOperatorAccount(object, namespace)
 		}
 
 		if belongs {
@@ -117,8 +118,8 @@ func belongsToInstallation(object *unstructured.Unstructured, namespace string, 
 	return belongs
 }
 
-// bindsAccount reports whether a binding has the operator's ServiceAccount in this namespace as a subject.
-func bindsAccount(binding *unstructured.Unstructured, namespace string) bool {
+// bindsOperatorAccount reports whether a binding has the operator's ServiceAccount in this namespace as a subject.
+func bindsOperatorAccount(binding *unstructured.Unstructured, namespace string) bool {
 	subjects, _, _ := unstructured.NestedSlice(binding.Object, "subjects")
 
 	return slices.ContainsFunc(subjects, func(s any) bool {
@@ -133,9 +134,9 @@ func bindsAccount(binding *unstructured.Unstructured, namespace string) bool {
 	})
 }
 
-func objectID(u *unstructured.Unstructured) string {
-	gvk := u.GroupVersionKind()
-	return strings.Join([]string{gvk.Group, gvk.Kind, u.GetNamespace(), u.GetName()}, "/")
+func objectID(object *unstructured.Unstructured) string {
+	gvk := object.GroupVersionKind()
+	return strings.Join([]string{gvk.Group, gvk.Kind, object.GetNamespace(), object.GetName()}, "/")
 }
 
 // Remove deletes the objects in order. It ignores those that are already gone, and returns all other

@@ -11,10 +11,10 @@ import (
 
 // ManagerVersion returns the tag of the image from which a pod has copied its instance manager, or the whole image if
 // it has no tag. It returns "" for a pod without an instance manager.
-func ManagerVersion(p *corev1.Pod) string {
-	for _, c := range p.Spec.InitContainers {
-		if c.Name == v1alpha1.InitContainerName {
-			return cmp.Or(manifests.ImageVersion(c.Image), c.Image)
+func ManagerVersion(pod *corev1.Pod) string {
+	for _, container := range pod.Spec.InitContainers {
+		if container.Name == v1alpha1.InitContainerName {
+			return cmp.Or(manifests.ImageVersion(container.Image), container.Image)
 		}
 	}
 

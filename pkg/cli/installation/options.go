@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// Options are the options of the last install: from its settings, or, for a version that
-// kept none, read off the Deployment that runs.
+// Options returns the options with which the operator was last installed. If they were not stored, as by early
+// versions, it derives them from the running Deployment.
 func (i Installation) Options() manifests.Options {
 	if i.Settings != nil {
 		options := i.Settings.Options
@@ -56,8 +56,8 @@ func (i Installation) Options() manifests.Options {
 	return options
 }
 
-// NextImage returns the image of this plugin's version in the same registry. An image whose tag is not a version is a
-// custom build and stays; kept is true then.
+// NextImage returns the image to upgrade to: the same repository, with this plugin's version as the tag. An image that
+// is pinned to one build, or whose tag is not a version, is returned unchanged with kept set to true.
 func NextImage(image string) (next string, kept bool) {
 	tag := manifests.ImageVersion(image)
 	if _, err := Parse(tag); err != nil || manifests.IsPinned(image) {
@@ -79,17 +79,18 @@ func (i Installation) UnknownOptions() string {
 		"--network-policy and --patch, which you must repeat", i.SettingsError)
 }
 
-// EarlierOptions returns the options of the last install in a namespace, or nil if there was none. They outlive a
-// Deployment that was deleted without uninstall, for which present is nil.
+// EarlierOptions returns the options of the last install in a namespace, or nil if there was none. installed is nil if
+// the operator's Deployment does not exist. The options may then still be in their ConfigMap, if the Deployment was
+// deleted without uninstall.
 func EarlierOptions(
 	ctx context.Context,
 	reader client.Reader,
 	namespace string,
-	present *Installation,
+	installed *Installation,
 	program cmdline.Program,
 ) (*manifests.Options, error) {
-	if present != nil {
-		return new(present.Options()), nil
+	if installed != nil {
+		return new(installed.Options()), nil
 	}
 
 	var configMap corev1.ConfigMap

@@ -35,6 +35,7 @@ func OwnerOf(object client.Object) *Owner {
 		return &Owner{Tool: string(tool.Tool), Object: tool.Object(), Upgrade: upgradeHint(tool)}
 	}
 
+	// OLM also marks its objects with a label that does not name their owner.
 	for label := range labels {
 		if strings.HasPrefix(label, "operators.coreos.com/") {
 			return &Owner{

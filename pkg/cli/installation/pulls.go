@@ -52,9 +52,9 @@ func failsToPull(pod corev1.Pod) bool {
 	return fails
 }
 
-// pullsLikeTemplate reports whether a pod pulls what the template says, with at least its Secrets. Admission may
-// add Secrets and containers, and may route the image to a mirror. The image is therefore compared in the
-// controller's arguments, which name it too.
+// pullsLikeTemplate reports whether a pod has the image, the pull policy and the pull Secrets of the Deployment's
+// current template. Admission webhooks may add Secrets and containers, and may rewrite the image to a mirror. So the
+// containers' arguments, which also name the image, are compared instead of the image field.
 func pullsLikeTemplate(pod, template *corev1.PodSpec) bool {
 	for _, s := range template.ImagePullSecrets {
 		if !slices.Contains(pod.ImagePullSecrets, s) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -13,14 +14,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// LacksPullSecret says why the next pod of a group or instance may not start, and what helps: the
-// operator's image needs a pull Secret, the pods of SQL Server pull that image too, and the resource
-// names none. Both texts are empty when all is well.
+// LacksPullSecret returns a problem and its remedy if the operator's image needs a pull Secret and a group or instance
+// names none. The pods of SQL Server pull that image too, so the next one may not start. Otherwise both texts are
+// empty.
 func LacksPullSecret(
 	options manifests.Options,
 	resource client.Object,
 	program cmdline.Program,
 ) (problem, remedy string) {
+	// name stays empty if the resource has a pull Secret.
 	var name string
 	switch server := resource.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
@@ -65,7 +67,7 @@ func WarnOfPullSecrets(
 
 	namespaces := options.WatchNamespaces
 	if len(namespaces) == 0 {
-		namespaces = []string{""}
+		namespaces = []string{corev1.NamespaceAll}
 	}
 
 	warn := func(resource client.Object) {

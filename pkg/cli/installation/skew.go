@@ -37,9 +37,9 @@ type Skew struct {
 // skewTimeout limits the version check. It is short because the check runs before every verb that writes.
 const skewTimeout = 3 * time.Second
 
-// CompareVersions compares a plugin with an operator. Versions that cannot be parsed count as compatible. upgrade is
-// the command that upgrades the operator.
-func CompareVersions(plugin, operator, upgrade string) Skew {
+// CompareVersions says whether the versions of a plugin and an operator work together, with a message and a hint if
+// they are too far apart. Versions that cannot be parsed count as compatible.
+func CompareVersions(plugin, operator, upgradeCommand string) Skew {
 	pluginVersion, err := Parse(plugin)
 	if err != nil {
 		return Skew{}
@@ -56,7 +56,7 @@ func CompareVersions(plugin, operator, upgrade string) Skew {
 	hint := "install the plugin of version " + operator
 	if operatorVersion.LessThan(pluginVersion) {
 		older = "operator"
-		hint = "upgrade the operator: " + upgrade
+		hint = "upgrade the operator: " + upgradeCommand
 	}
 
 	minorDistance := int(pluginVersion.Minor()) - int(operatorVersion.Minor())
@@ -75,8 +75,8 @@ func CompareVersions(plugin, operator, upgrade string) Skew {
 }
 
 // SkewOf compares this plugin with one operator.
-func SkewOf(i Installation, program cmdline.Program) Skew {
-	return CompareVersions(version.Get().Version, i.Version, i.UpgradeCommand(program))
+func SkewOf(operator Installation, program cmdline.Program) Skew {
+	return CompareVersions(version.Get().Version, operator.Version, operator.UpgradeCommand(program))
 }
 
 // UpgradeCommand is the command that upgrades this operator.
@@ -89,15 +89,15 @@ func (i Installation) UpgradeCommand(program cmdline.Program) string {
 	return program.Command("upgrade")
 }
 
-// RequireRequestAPI returns an error with exit code 11 if the operator that watches the namespace supports only
-// versions of the request annotation below need. Only a request of a new kind calls it, so that the other verbs work
-// with an older operator. It returns nil if the operator's version cannot be read.
+// RequireRequestAPI returns an Incompatible error if the namespace's operator is too old for version minVersion of the
+// request annotation. Only verbs that send a newer kind of request call it, so the others work with an older operator.
+// It returns nil if the operator cannot be read.
 func RequireRequestAPI(
 	ctx context.Context,
 	reader client.Reader,
 	namespace string,
 	program cmdline.Program,
-	need int,
+	minVersion int,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
 	defer cancel()
@@ -107,13 +107,15 @@ func RequireRequestAPI(
 		return nil // the operator's answer to the request tells the same
 	}
 
-	return requireRequestAPI(found, namespace, program, need)
+	return requireRequestAPI(found, namespace, program, minVersion)
 }
 
-func requireRequestAPI(found []Installation, namespace string, program cmdline.Program, need int) error {
-	for _, operator := range found {
+// requireRequestAPI returns an Incompatible error if an operator that watches the namespace is known to support only
+// versions of the request annotation below minVersion.
+func requireRequestAPI(operators []Installation, namespace string, program cmdline.Program, minVersion int) error {
+	for _, operator := range operators {
 		supportKnown := operator.Settings != nil && operator.Settings.RequestAPI != 0
-		if operator.Watches(namespace) && supportKnown && operator.Settings.RequestAPI < need {
+		if operator.Watches(namespace) && supportKnown && operator.Settings.RequestAPI < minVersion {
 			return exit.Errorf(exit.Incompatible, "upgrade the operator: "+operator.UpgradeCommand(program),
 				"the operator in namespace %s has version %s, which does not support this request",
 				operator.Namespace, operator.Version)
@@ -140,6 +142,8 @@ func CheckSkew(ctx context.Context, f factory.Factory, streams *iostreams.IOStre
 	return checkSkew(ctx, kube, namespace, f.Program(), streams)
 }
 
+// checkSkew compares the plugin's version with that of each operator that watches the namespace. It returns an error
+// for another major version, and prints a warning if they are more than one minor version apart.
 func checkSkew(
 	ctx context.Context,
 	reader client.Reader,

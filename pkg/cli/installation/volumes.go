@@ -15,14 +15,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// firstWithVolumes is below every version that knows spec.storage.volumes, including prereleases.
-const firstWithVolumes = "0.3.0-0"
+// firstVersionWithVolumes is below every version that knows spec.storage.volumes, including prereleases.
+const firstVersionWithVolumes = "0.3.0-0"
 
-// RefuseOperatorWithoutVolumes refuses an operator that would replace pods with pods that lack their volumes for logs,
-// tempdb and backups.
+// RefuseOperatorWithoutVolumes refuses to install an operator older than 0.3.0 if a server that it would watch has
+// separate volumes for logs, tempdb or backups. Such an operator does not know these volumes, and would recreate the
+// pods without them.
 func RefuseOperatorWithoutVolumes(ctx context.Context, reader client.Reader, next manifests.Options) error {
 	nextVersion := manifests.ImageVersion(next.Image)
-	if !isOlder(nextVersion, firstWithVolumes) {
+	if !isOlder(nextVersion, firstVersionWithVolumes) {
 		return nil
 	}
 

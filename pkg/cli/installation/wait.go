@@ -24,9 +24,8 @@ import (
 // diagnosisTimeout limits the requests that find out why a wait has timed out.
 const diagnosisTimeout = 5 * time.Second
 
-// Wait blocks until all controllers of the Deployment's current generation are ready. After a timeout the error has the
-// reason and the pods' latest event. Nothing is rolled back, so that the cause stays visible. If the image cannot be
-// pulled, Wait returns early with the same exit code.
+// Wait blocks until all pods of the operator's Deployment are updated and ready, and shows the progress. It fails after
+// the timeout, or earlier if the image cannot be pulled. Nothing is rolled back, so that the cause stays visible.
 func Wait(
 	ctx context.Context,
 	kube client.Client,
@@ -106,7 +105,7 @@ func timeoutError(
 		text += "; " + why
 	}
 
-	if event := lastEvent(ctx, kube, namespace); event != "" {
+	if event := describeLatestWarning(ctx, kube, namespace); event != "" {
 		text += "; last event: " + event
 	}
 
@@ -179,8 +178,8 @@ func isOrdinaryWait(reason string) bool {
 	return reason == "ContainerCreating" || reason == "PodInitializing" || reason == ""
 }
 
-// lastEvent returns the newest warning in the operator's namespace, or "".
-func lastEvent(ctx context.Context, kube client.Client, namespace string) string {
+// describeLatestWarning returns the newest warning in the operator's namespace, or "".
+func describeLatestWarning(ctx context.Context, kube client.Client, namespace string) string {
 	var events corev1.EventList
 	if err := kube.List(ctx, &events, client.InNamespace(namespace)); err != nil {
 		return ""
@@ -207,6 +206,8 @@ func lastEvent(ctx context.Context, kube client.Client, namespace string) string
 	)
 }
 
+// eventTime returns when an event last occurred. The two event APIs fill different fields, so it takes the first one
+// that is set.
 func eventTime(e *corev1.Event) time.Time {
 	switch {
 	case e.Series != nil && !e.Series.LastObservedTime.IsZero():

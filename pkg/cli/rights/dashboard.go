@@ -2,6 +2,8 @@ package rights
 
 import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 
+// dashboardRules returns the permissions of the verb dashboard. Only reading groups is required; each other permission
+// adds information.
 func dashboardRules() []Rule {
 	return []Rule{
 		readGroup("get", "list"),

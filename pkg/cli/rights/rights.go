@@ -57,13 +57,13 @@ type Rule struct {
 
 // Name is the resource as kubectl writes it: "pods/log", "deployments.apps".
 func (r Rule) Name() string {
-	name, sub, has := strings.Cut(r.Resource, "/")
+	name, subresource, hasSubresource := strings.Cut(r.Resource, "/")
 	if r.Group != "" {
 		name += "." + r.Group
 	}
 
-	if has {
-		name += "/" + sub
+	if hasSubresource {
+		name += "/" + subresource
 	}
 
 	return name
@@ -109,10 +109,10 @@ func Path(cmd *cobra.Command) string {
 // Lookup returns the permissions that the command with this [Path] needs. A command that the table does not list has
 // the needs of its nearest listed parent.
 func Lookup(path string) (Need, bool) {
-	all := needsByVerb()
+	needs := needsByVerb()
 	for path != "" {
-		if n, ok := all[path]; ok {
-			return withVersionCheck(n), true
+		if need, ok := needs[path]; ok {
+			return withVersionCheck(need), true
 		}
 
 		i := strings.LastIndexByte(path, ' ')
@@ -128,15 +128,15 @@ func Lookup(path string) (Need, bool) {
 
 // withVersionCheck adds two optional permissions to a verb of the level Operate. Before such a verb writes a request,
 // it may check that the operator's version understands the request.
-func withVersionCheck(n Need) Need {
-	if n.Level == Operate {
-		n.Rules = append(slices.Clone(n.Rules),
+func withVersionCheck(need Need) Need {
+	if need.Level == Operate {
+		need.Rules = append(slices.Clone(need.Rules),
 			optional(rule("compare the operator's version with the plugin's",
 				apps, "deployments", InCluster, "get", "list")),
 			optional(rule("read the options of the operator's installation", "", "configmaps", AtOperator, "get")))
 	}
 
-	return n
+	return need
 }
 
 // Paths lists the table's commands, sorted.
@@ -151,8 +151,8 @@ func Paths() []string {
 	return out
 }
 
-// Union merges the rules that the given levels need in one scope. It returns one rule for each resource, with the verbs
-// in the order in which Kubernetes lists them.
+// Union returns the rules of a ready-made role: all permissions in one scope that the plugin's verbs of the given
+// levels need. It returns one rule for each resource, sorted by API group and resource.
 func Union(scope Scope, levels ...Level) []Rule {
 	type key struct{ group, resource string }
 	verbsByResource := map[key]map[string]bool{}
@@ -207,8 +207,8 @@ func optional(r Rule) Rule {
 }
 
 // atLevel returns the rule, assigned to the ready-made role of this level instead of that of its verb.
-func atLevel(l Level, r Rule) Rule {
-	r.At = l
+func atLevel(level Level, r Rule) Rule {
+	r.At = level
 	return r
 }
 

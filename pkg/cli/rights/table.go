@@ -509,11 +509,12 @@ func connectRules() []Rule {
 	}
 }
 
-func pauseRules(what string) []Rule {
+// pauseRules returns the permissions of pause and resume. action begins the reason of each rule.
+func pauseRules(action string) []Rule {
 	return []Rule{
 		readGroup("get"),
-		rule(what+" a group", v1alpha1.Group, groups, InNamespace, "patch"),
-		optional(rule(what+" an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
+		rule(action+" a group", v1alpha1.Group, groups, InNamespace, "patch"),
+		optional(rule(action+" an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 	}
 }
 
@@ -533,7 +534,8 @@ func runningBackupsRule() Rule {
 	return optional(rule("name a running backup, and estimate the outage", "", "pods/proxy", InNamespace, "get"))
 }
 
-// backupStoreRules are for finding mistakes in the flags of a backup policy.
+// backupStoreRules returns the optional permissions with which a verb checks the Secret and the ConfigMap that the
+// --backup-… flags name.
 func backupStoreRules() []Rule {
 	return []Rule{
 		atLevel(Data, optional(rule(
@@ -545,7 +547,8 @@ func backupStoreRules() []Rule {
 	}
 }
 
-// restoreFromRules are for the flags with which a new server is restored.
+// restoreFromRules returns the optional permissions for creating a server from backups: reading the Secrets of the
+// store, and storing the recovery key.
 func restoreFromRules() []Rule {
 	return []Rule{
 		atLevel(Data, optional(rule("--restore-secret, --recovery-key-secret: read the store for the plan",
@@ -555,7 +558,8 @@ func restoreFromRules() []Rule {
 	}
 }
 
-// cpuLimitRules are for the choice between a CPU limit and none.
+// cpuLimitRules returns the optional permissions with which a verb finds out whether the namespace requires or sets a
+// CPU limit.
 func cpuLimitRules() []Rule {
 	return []Rule{
 		optional(rule("see whether a quota requires a CPU limit", "", "resourcequotas", InNamespace, "list")),
@@ -563,34 +567,36 @@ func cpuLimitRules() []Rule {
 	}
 }
 
-// installRules cover the kinds of manifests.Render. A user can only grant roles whose permissions that user has, so in
-// practice this requires cluster-admin.
-func installRules(writes ...string) []Rule {
-	verbs := append([]string{"get"}, writes...)
+// installRules returns the permissions on each kind of object that the operator's installation consists of: get, and
+// extraVerbs. Without create among them, the rules are those of uninstall. A user can only grant permissions that the
+// user has, so in practice installing requires cluster-admin.
+func installRules(extraVerbs ...string) []Rule {
+	verbs := append([]string{"get"}, extraVerbs...)
 
-	what := "apply"
-	removes := !slices.Contains(writes, "create")
+	action := "apply"
+	removes := !slices.Contains(extraVerbs, "create")
 	if removes {
-		what = "remove"
+		action = "remove"
 	}
 
 	all := []Rule{
-		rule(what+" the CRDs", "apiextensions.k8s.io", "customresourcedefinitions", InCluster, verbs...),
-		rule(what+" the options of the installation, and the dashboards", "", "configmaps", InCluster, verbs...),
-		rule(what+" the operator's ServiceAccount", "", "serviceaccounts", InCluster, verbs...),
-		rule(what+" the operator's roles", rbac, "clusterroles", InCluster, verbs...),
-		rule(what+" the operator's bindings", rbac, "clusterrolebindings", InCluster, verbs...),
-		rule(what+" the roles of the operator's namespace", rbac, "roles", InCluster, verbs...),
-		rule(what+" the bindings of the operator's namespace", rbac, "rolebindings", InCluster, verbs...),
-		rule(what+" the operator", apps, "deployments", InCluster, verbs...),
-		rule(what+" the quota that allows the operator's priority class", "", "resourcequotas", InCluster, verbs...),
-		rule(what+" the priority class of restore tests", "scheduling.k8s.io", "priorityclasses", InCluster, verbs...),
-		rule(what+" the operator's disruption budget", "policy", "poddisruptionbudgets", InCluster, verbs...),
-		optional(rule(what+" the operator's network policy, with --network-policy",
+		rule(action+" the CRDs", "apiextensions.k8s.io", "customresourcedefinitions", InCluster, verbs...),
+		rule(action+" the options of the installation, and the dashboards", "", "configmaps", InCluster, verbs...),
+		rule(action+" the operator's ServiceAccount", "", "serviceaccounts", InCluster, verbs...),
+		rule(action+" the operator's roles", rbac, "clusterroles", InCluster, verbs...),
+		rule(action+" the operator's bindings", rbac, "clusterrolebindings", InCluster, verbs...),
+		rule(action+" the roles of the operator's namespace", rbac, "roles", InCluster, verbs...),
+		rule(action+" the bindings of the operator's namespace", rbac, "rolebindings", InCluster, verbs...),
+		rule(action+" the operator", apps, "deployments", InCluster, verbs...),
+		rule(action+" the quota that allows the operator's priority class", "", "resourcequotas", InCluster, verbs...),
+		rule(action+" the priority class of restore tests",
+			"scheduling.k8s.io", "priorityclasses", InCluster, verbs...),
+		rule(action+" the operator's disruption budget", "policy", "poddisruptionbudgets", InCluster, verbs...),
+		optional(rule(action+" the operator's network policy, with --network-policy",
 			"networking.k8s.io", "networkpolicies", InCluster, verbs...)),
-		optional(rule(what+" the PodMonitors, with --monitoring",
+		optional(rule(action+" the PodMonitors, with --monitoring",
 			"monitoring.coreos.com", "podmonitors", InCluster, verbs...)),
-		optional(rule(what+" the alerts, with --monitoring",
+		optional(rule(action+" the alerts, with --monitoring",
 			"monitoring.coreos.com", "prometheusrules", InCluster, verbs...)),
 	}
 	if removes {
@@ -700,6 +706,7 @@ func reportRules() []Rule {
 	return out
 }
 
+// crdUserRules returns the permissions with which uninstall lists the resources that still depend on the operator.
 func crdUserRules() []Rule {
 	return []Rule{
 		rule("list the groups that would run without the operator", v1alpha1.Group, groups, InCluster, "list"),
@@ -709,7 +716,8 @@ func crdUserRules() []Rule {
 	}
 }
 
-// olderOperatorRules are needed only for an image older than 0.3.0.
+// olderOperatorRules returns the permissions for checking that no server has volumes that an operator older than 0.3.0
+// does not know.
 func olderOperatorRules() []Rule {
 	return []Rule{
 		optional(rule("before an operator older than 0.3.0: find groups with volumes that it does not know",
