@@ -38,11 +38,18 @@ func (f *PolicyFlags) ApplyEncryption(spec *v1alpha1.ServerSpec) error {
 		encryption.Databases = slices.DeleteFunc(names, func(name string) bool { return name == "" })
 	}
 
+	// A section that declares nothing is left out of the spec.
 	spec.Encryption = encryption
 	if !spec.Encrypts() || (len(encryption.Databases) == 0 && encryption.CertificateSecretRef == nil) {
 		spec.Encryption = nil
 	}
 
+	return f.checkEncryptionPossible(spec)
+}
+
+// checkEncryptionPossible returns a usage error if the encryption that the flags or the spec ask for needs another
+// edition, or a backup store that the spec lacks.
+func (f *PolicyFlags) checkEncryptionPossible(spec *v1alpha1.ServerSpec) error {
 	switch {
 	case (f.encryptBackups || spec.Encrypts()) && ag.EditionOf(string(spec.Edition), "").Small:
 		return usageError(
@@ -132,45 +139,73 @@ func FollowEncryption(
 			return true, nil
 		}
 
-		status := cmp.Or(view.Status().Encryption, &v1alpha1.EncryptionStatus{})
-		rotating := oldCertificate != ""
-		hasOldCertificate := rotating && oldCertificate == status.Certificate
-		// A block from before the rotation may be the one that the rotation solves, so it is not an error at first.
-		mayBeOldBlock := hasOldCertificate && encrypted.Message == oldMessage &&
-			call.Factory.Clock().Since(began) < annotationReactionTime
-		blocked := encrypted.Status == metav1.ConditionFalse && encrypted.Reason != v1alpha1.ReasonEncrypting
-		conditionMissing := encrypted.Type == ""
-		conditionOutdated := (hasOldCertificate && encrypted.Status == metav1.ConditionTrue) ||
-			encrypted.ObservedGeneration < view.Meta().Generation
+		inReactionTime := func() bool { return call.Factory.Clock().Since(began) < annotationReactionTime }
 
-		switch {
-		case conditionMissing && view.Status().ObservedGeneration >= view.Meta().Generation:
-			return true, CannotEncrypt(call.Factory.Program())
-		case conditionMissing || conditionOutdated:
-			progress.Step("waiting for the operator to check the encryption")
-		case encrypted.Status == metav1.ConditionTrue:
-			result.Result = change.ResultDone
-			progress.Done("%s", encrypted.Message)
-
-			return true, nil
-		case rotating && !hasOldCertificate && status.CertificateUse == v1alpha1.CertificateUseComplete:
-			result.Result = change.ResultDone
-			progress.Done("all that is encrypted uses the certificate 0x%s", status.Certificate)
-			progress.Warn("%s", encrypted.Message)
-
-			return true, nil
-		case rotating && status.CertificateUse != "":
-			progress.Step("%s", encrypted.Message)
-		case blocked && !mayBeOldBlock:
-			return true, exit.Errorf(exit.Refused,
-				"the operator continues once that is solved; to watch: "+call.Command("status", call.Name, "-w"),
-				"encryption is blocked: %s", encrypted.Message)
-		default:
-			progress.Step("%s", encrypted.Message)
-		}
-
-		return false, nil
+		return reportEncryption(call, progress, result, view, stateBeforeRotation{
+			certificate:  oldCertificate,
+			message:      oldMessage,
+			mayStillShow: inReactionTime,
+		})
 	})
+}
+
+// stateBeforeRotation is what a server's status said about the encryption before its certificate was rotated.
+type stateBeforeRotation struct {
+	// certificate and message are "" if there is no rotation.
+	certificate, message string
+	// mayStillShow reports whether the operator may not have seen the request for the rotation yet.
+	mayStillShow func() bool
+}
+
+// reportEncryption shows the progress of the encryption from one reading of the server's status. It reports whether
+// the wait is over, with an error if the encryption is blocked or the operator is too old for it.
+func reportEncryption(
+	call *change.Call,
+	progress *change.Progress,
+	result *change.Result,
+	view server.View,
+	before stateBeforeRotation,
+) (done bool, err error) {
+	encrypted := Encrypted(view)
+	status := cmp.Or(view.Status().Encryption, &v1alpha1.EncryptionStatus{})
+	rotating := before.certificate != ""
+	hasOldCertificate := rotating && before.certificate == status.Certificate
+	// A block from before the rotation may be the one that the rotation solves, so it is not an error at first.
+	mayBeOldBlock := hasOldCertificate && encrypted.Message == before.message &&
+		before.mayStillShow()
+	blocked := encrypted.Status == metav1.ConditionFalse && encrypted.Reason != v1alpha1.ReasonEncrypting
+	conditionMissing := encrypted.Type == ""
+	conditionOutdated := (hasOldCertificate && encrypted.Status == metav1.ConditionTrue) ||
+		encrypted.ObservedGeneration < view.Meta().Generation
+
+	switch {
+	case conditionMissing && view.Status().ObservedGeneration >= view.Meta().Generation:
+		return true, CannotEncrypt(call.Factory.Program())
+	case conditionMissing || conditionOutdated:
+		progress.Step("waiting for the operator to check the encryption")
+	case encrypted.Status == metav1.ConditionTrue:
+		result.Result = change.ResultDone
+		progress.Done("%s", encrypted.Message)
+
+		return true, nil
+	case rotating && !hasOldCertificate && status.CertificateUse == v1alpha1.CertificateUseComplete:
+		// The rotation is complete. Whatever keeps the condition from being true is only a warning.
+		result.Result = change.ResultDone
+		progress.Done("all that is encrypted uses the certificate 0x%s", status.Certificate)
+		progress.Warn("%s", encrypted.Message)
+
+		return true, nil
+	case rotating && status.CertificateUse != "":
+		progress.Step("%s", encrypted.Message)
+	case blocked && !mayBeOldBlock:
+		return true, exit.Errorf(exit.Refused,
+			"the operator continues once that is solved; to watch: "+call.Command("status", call.Name, "-w"),
+			"encryption is blocked: %s", encrypted.Message)
+	default:
+		progress.Step("%s", encrypted.Message)
+	}
+
+	return false, nil
 }
 
 // Encrypted returns the server's status condition Encrypted, or an empty condition if the operator has not set it.

@@ -117,6 +117,7 @@ func (f *PolicyFlags) Apply(serverName string, current *v1alpha1.BackupSpec) (*v
 
 	switch policy.Mode {
 	case "", v1alpha1.BackupManaged:
+		// The operator takes the backups, so the settings below apply.
 	case v1alpha1.BackupExternal, v1alpha1.BackupDiscardLog:
 		return f.policyWithoutStore(policy)
 	default:
@@ -160,15 +161,12 @@ func (f *PolicyFlags) applyStore(serverName string, current *v1alpha1.StoreSpec)
 	secret, ca := referencesWithoutDefaults(current)
 	hostChanged := current != nil && current.Location().Host() != updated.Location().Host()
 	switch {
-	case f.store.isGiven("secret") && f.secret == "":
-		secret = nil
-	case f.store.isGiven("secret") &&
-		(f.secret == v1alpha1.BackupSecretName(serverName) || f.secret == v1alpha1.RecoverySecretName(serverName)):
-		return nil, usageError("give your Secret another name, such as "+serverName+"-store",
-			"the operator writes Secret %s itself", f.secret)
 	case f.store.isGiven("secret"):
-		secret = &v1alpha1.SecretReference{Name: f.secret}
+		if secret, err = f.parseSecretFlag(serverName); err != nil {
+			return nil, err
+		}
 	case hostChanged && secret != nil:
+		// The keys of one host must not be sent to another.
 		return nil, usageError("add --backup-secret with the keys of the new store",
 			"the keys in Secret %s are for %s, not for %s",
 			secret.Name, current.Location().Host(), updated.Location().Host())
@@ -184,6 +182,20 @@ func (f *PolicyFlags) applyStore(serverName string, current *v1alpha1.StoreSpec)
 	setReferences(updated, secret, ca)
 
 	return updated, nil
+}
+
+// parseSecretFlag returns the Secret that --backup-secret names, or nil if the flag is empty. It refuses the names of
+// the Secrets that the operator writes for this server.
+func (f *PolicyFlags) parseSecretFlag(serverName string) (*v1alpha1.SecretReference, error) {
+	switch f.secret {
+	case "":
+		return nil, nil
+	case v1alpha1.BackupSecretName(serverName), v1alpha1.RecoverySecretName(serverName):
+		return nil, usageError("give your Secret another name, such as "+serverName+"-store",
+			"the operator writes Secret %s itself", f.secret)
+	}
+
+	return &v1alpha1.SecretReference{Name: f.secret}, nil
 }
 
 // referencesWithoutDefaults returns a store's references to its Secret and its CA ConfigMap. It clears the ConfigMap's

@@ -36,6 +36,12 @@ func Restorable(state status.Backups, now time.Time) string {
 		return "no moment is common to all databases yet; see backup list"
 	}
 
+	return describeRestorableWindow(state, now)
+}
+
+// describeRestorableWindow says from when to when all databases can be restored. It names only the end if the start is
+// unknown, or if the window does not span a whole second. state.Until must not be nil.
+func describeRestorableWindow(state status.Backups, now time.Time) string {
 	if state.From != nil {
 		if from := RoundUp(*state.From, time.Second); from.Before(state.Until.Truncate(time.Second)) {
 			return "restorable from " + humanize.Stamp(from, now.Location()) + " to " + MomentAgo(*state.Until, now)

@@ -157,20 +157,28 @@ func (s Server) Timeline(
 		}
 	}
 
-	code := exit.Unexpected
 	hint := "read the store directly: " + ListCommand(program, s.Spec.Backup.Effective().Store, s.Status.Archive)
-	switch {
-	case ctx.Err() != nil:
+
+	if ctx.Err() != nil {
 		return backup.Listing{}, ctx.Err()
-	case errors.Is(firstErr, cluster.ErrManagersForbidden):
+	}
+
+	return backup.Listing{}, s.explainTimelineError(firstErr, hint, program)
+}
+
+// explainTimelineError adds an exit code and a hint to a failure to list the server's backups. The given hint applies
+// unless the instance managers are too old.
+func (s Server) explainTimelineError(err error, hint string, program cmdline.Program) error {
+	code := exit.Unexpected
+	switch {
+	case errors.Is(err, cluster.ErrManagersForbidden):
 		code = exit.Forbidden
-	case errors.Is(firstErr, cluster.ErrOldManager):
+	case errors.Is(err, cluster.ErrOldManager):
 		code = exit.Incompatible
 		hint = "older instance managers take no backups; to update them: " + program.Command("restart", s.GetName())
 	}
 
-	return backup.Listing{}, exit.With(code, hint,
-		fmt.Errorf("cannot list the backups of %s: %w", s.GetName(), firstErr))
+	return exit.With(code, hint, fmt.Errorf("cannot list the backups of %s: %w", s.GetName(), err))
 }
 
 // DescribeUnlisted is the line for a database whose older backups were not read.

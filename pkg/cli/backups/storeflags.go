@@ -60,6 +60,15 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 		return nil, usageError(urlForms, "unknown kind of store %q", parsed.Scheme)
 	}
 
+	return parseAzureURL(text, parsed)
+}
+
+// parseAzureURL splits the URL of an Azure store into the container's URL and the prefix. text is the URL as the user
+// typed it, for the error message.
+func parseAzureURL(text string, parsed *url.URL) (*v1alpha1.StoreSpec, error) {
+	path := strings.Trim(parsed.Path, "/")
+
+	// Azure has the account in the host name. An emulator has it as the first element of the path.
 	account := parsed.Scheme + "://" + parsed.Host
 	if name, rest, _ := strings.Cut(path, "/"); name == emulatorAccount || net.ParseIP(parsed.Hostname()) != nil {
 		account = account + "/" + url.PathEscape(name)

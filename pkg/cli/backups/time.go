@@ -125,6 +125,7 @@ func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 	date := match[1]
 	clock := match[2]
 	seconds := cmp.Or(match[3], ":00")
+	zoneText := match[4]
 	offsetHours := match[5]
 
 	offsetMinutes := cmp.Or(match[6], "00")
@@ -139,7 +140,7 @@ func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 		zone = time.FixedZone("", offsetSeconds)
 	}
 
-	zoned = match[4] != ""
+	zoned = zoneText != ""
 	if zoned {
 		now = now.In(zone)
 	}
@@ -156,6 +157,7 @@ func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 
 // parseAge reads a positive duration such as "90s", "2d" or "1 hour 30 min", and reports whether it is valid.
 func parseAge(text string) (time.Duration, bool) {
+	// Shorten the units and drop the spaces: "1 hour 30 min" becomes "1h30m".
 	text = ageUnit.ReplaceAllStringFunc(text, func(unit string) string { return strings.TrimSpace(unit)[:1] })
 
 	text = spaceAfterUnit.ReplaceAllString(text, "$1")
@@ -177,7 +179,9 @@ func parseAge(text string) (time.Duration, bool) {
 
 	remainder, err := time.ParseDuration(text)
 
-	return wholeDays + remainder, err == nil && remainder > 0 && remainder < math.MaxInt64-wholeDays
+	sumFits := remainder < math.MaxInt64-wholeDays
+
+	return wholeDays + remainder, err == nil && remainder > 0 && sumFits
 }
 
 // resolveWallClock turns a date and time that were typed without a zone into a moment in the given zone. It refuses a

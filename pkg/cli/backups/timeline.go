@@ -85,7 +85,7 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 	zone := now.Location()
 
 	var lines []line
-	newest := -1
+	newest := -1 // index of the restorable window that ends last, in windows and in lines
 	for i, window := range windows {
 		if window.Abandoned {
 			lines = append(lines, line{
@@ -111,22 +111,7 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 	}
 
 	for _, hole := range Holes(windows, lastLog) {
-		from := hole.From
-		until := hole.Until
-		// The ends of a hole are printed as in the lines above and below it.
-		for _, window := range windows {
-			if window.Until.Equal(hole.From) {
-				from = narrowToSeconds(window).Until
-			}
-
-			if window.From.Equal(hole.Until) {
-				until = narrowToSeconds(window).From
-			}
-		}
-
-		text := fmt.Sprintf("HOLE        %s to %s (%s)",
-			humanize.ExactIn(from, zone), humanize.ExactIn(until, zone), HoleLength(hole))
-		lines = append(lines, line{at: hole.From, text: text})
+		lines = append(lines, line{at: hole.From, text: describeHole(hole, windows, zone)})
 	}
 
 	slices.SortStableFunc(lines, func(a, b line) int { return a.at.Compare(b.at) })
@@ -137,6 +122,26 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 	}
 
 	return texts
+}
+
+// describeHole formats the line for a gap between restorable windows. Its ends are rounded as those of the adjacent
+// windows, so that they match the lines above and below it.
+func describeHole(hole backup.Window, windows []backup.Window, zone *time.Location) string {
+	from := hole.From
+	until := hole.Until
+
+	for _, window := range windows {
+		if window.Until.Equal(hole.From) {
+			from = narrowToSeconds(window).Until
+		}
+
+		if window.From.Equal(hole.Until) {
+			until = narrowToSeconds(window).From
+		}
+	}
+
+	return fmt.Sprintf("HOLE        %s to %s (%s)",
+		humanize.ExactIn(from, zone), humanize.ExactIn(until, zone), HoleLength(hole))
 }
 
 // IsLoss reports whether one of the [WindowLines] is about a hole or about abandoned commits.
@@ -159,6 +164,7 @@ func Bar(windows []backup.Window, lastLog, from, until time.Time, width int) str
 	for _, window := range windows {
 		switch {
 		case window.Abandoned:
+		// It cannot be restored, so it is not drawn.
 		case isSingleMoment(window):
 			paint(window, "|")
 		default:

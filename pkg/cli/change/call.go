@@ -273,14 +273,7 @@ func (c *Call) PatchServer(ctx context.Context, action string, apply func(server
 			return err
 		}
 
-		opts := []client.PatchOption{client.FieldOwner(FieldOwner)}
-		if c.DryRun == DryRunServer {
-			opts = append(opts, client.DryRunAll)
-		}
-
-		err := c.Client.Patch(
-			ctx, modified.Object(), client.MergeFromWithOptions(current, client.MergeFromWithOptimisticLock{}), opts...,
-		)
+		err := c.sendLockedPatch(ctx, current, modified.Object())
 		switch {
 		case err == nil:
 			if !c.Dry() {
@@ -312,6 +305,19 @@ func (c *Call) PatchServer(ctx context.Context, action string, apply func(server
 	}
 
 	return exit.Errorf(exit.Unexpected, "run the command again", "cannot %s %s: it changes too often", action, c.Name)
+}
+
+// sendLockedPatch sends the differences between two versions of an object as a merge patch. The API server reports a
+// conflict if the object has changed since original was read. With --dry-run=server it only validates the patch.
+func (c *Call) sendLockedPatch(ctx context.Context, original, modified client.Object) error {
+	opts := []client.PatchOption{client.FieldOwner(FieldOwner)}
+	if c.DryRun == DryRunServer {
+		opts = append(opts, client.DryRunAll)
+	}
+
+	patch := client.MergeFromWithOptions(original, client.MergeFromWithOptimisticLock{})
+
+	return c.Client.Patch(ctx, modified, patch, opts...)
 }
 
 // maxPatchAttempts limits the attempts of a patch that conflicts with status updates.
@@ -403,18 +409,7 @@ func (c *Call) Do(ctx context.Context, result *Result, run func(context.Context,
 // Finish ends a verb. It records the outcome err in the result document, and prints that document if -o asks for it,
 // also after a failure. It returns err, joined with any error from printing.
 func (c *Call) Finish(result *Result, err error) error {
-	result.ExitCode = int(exit.Of(err))
-	if err != nil {
-		// The result stays Running only if the error stopped the waiting and not the operation.
-		noLongerRunning := result.Result == ResultRunning && !stoppedOnlyWaiting(err)
-		if result.Result == "" || noLongerRunning {
-			result.Result = resultOf(exit.Of(err))
-		}
-
-		if result.Message == "" {
-			result.Message = err.Error()
-		}
-	}
+	result.recordOutcome(err)
 
 	if c.Output == nil || c.Output.Text() {
 		return err
@@ -427,11 +422,29 @@ func (c *Call) Finish(result *Result, err error) error {
 	result.fillFromCall(c)
 
 	qualifiedName := strings.TrimSuffix(c.resourcePlural(), "s") + "." + v1alpha1.Group + "/" + c.Name
-	if printErr := c.Output.Write(c.Streams.Out, result, false, qualifiedName); printErr != nil {
+	const compact = false
+	if printErr := c.Output.Write(c.Streams.Out, result, compact, qualifiedName); printErr != nil {
 		return errors.Join(err, printErr)
 	}
 
 	return err
+}
+
+// recordOutcome sets the exit code from the error that ended a verb. After a failure it also fills in the result and
+// the message, unless the verb has set them.
+func (r *Result) recordOutcome(err error) {
+	r.ExitCode = int(exit.Of(err))
+	if err != nil {
+		// The result stays Running only if the error stopped the waiting and not the operation.
+		noLongerRunning := r.Result == ResultRunning && !stoppedOnlyWaiting(err)
+		if r.Result == "" || noLongerRunning {
+			r.Result = resultOf(exit.Of(err))
+		}
+
+		if r.Message == "" {
+			r.Message = err.Error()
+		}
+	}
 }
 
 // stoppedOnlyWaiting reports whether err means that the plugin stopped waiting while the operation continues.

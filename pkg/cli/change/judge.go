@@ -55,9 +55,12 @@ func EffectOfRemoving(group *v1alpha1.SQLServerAvailabilityGroup, replica string
 			continue
 		}
 
+		// Asynchronous replicas do not vote.
 		if status.AvailabilityMode != v1alpha1.AsynchronousCommit {
 			effect.Voters++
-			if status.Name != replica && (status.Name == group.Status.PrimaryReplica || status.Connected) {
+
+			canVote := status.Name == group.Status.PrimaryReplica || status.Connected
+			if status.Name != replica && canVote {
 				effect.Left++
 			}
 		}

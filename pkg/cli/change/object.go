@@ -88,14 +88,7 @@ func (c *Call) PatchObject(ctx context.Context, object Object, original client.O
 		return err
 	}
 
-	opts := []client.PatchOption{client.FieldOwner(FieldOwner)}
-	if c.DryRun == DryRunServer {
-		opts = append(opts, client.DryRunAll)
-	}
-
-	err := c.Client.Patch(
-		ctx, object, client.MergeFromWithOptions(original, client.MergeFromWithOptimisticLock{}), opts...,
-	)
+	err := c.sendLockedPatch(ctx, original, object)
 	if apierrors.IsConflict(err) {
 		return exit.Errorf(exit.Conflict, "run the command again",
 			"cannot change the object %s: it has changed since it was read", object.GetName())

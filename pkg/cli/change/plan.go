@@ -55,11 +55,15 @@ type Plan struct {
 }
 
 // Add appends a line that is always shown.
-func (p *Plan) Add(label, format string, args ...any) { p.DetailIf(false, label, format, args...) }
+func (p *Plan) Add(label, format string, args ...any) {
+	p.Lines = append(p.Lines, Line{Label: label, Text: fmt.Sprintf(format, args...)})
+}
 
 // Detail appends a line that is shown only with -v, and in JSON. It must not be about a loss, an
 // interruption or a risk.
-func (p *Plan) Detail(label, format string, args ...any) { p.DetailIf(true, label, format, args...) }
+func (p *Plan) Detail(label, format string, args ...any) {
+	p.Lines = append(p.Lines, Line{Label: label, Text: fmt.Sprintf(format, args...), detail: true})
+}
 
 // DetailIf appends a line to the plan. If detail is true, the text output shows the line only with -v.
 func (p *Plan) DetailIf(detail bool, label, format string, args ...any) {
@@ -133,6 +137,7 @@ func (c *Call) Ask(plan *Plan) error {
 		return ui.ConfirmTyped(c.Streams, c.Confirm == plan.Word, c.Confirm, plan.Word,
 			fmt.Sprintf("Type %s to accept data loss: ", plan.Word), fmt.Sprintf("--confirm=%s", plan.Word))
 	case Reversible, Outage:
+		// Reversible has returned above, and Outage is asked below.
 	}
 
 	return ui.ConfirmYesNo(c.Streams, c.Yes, "--yes")

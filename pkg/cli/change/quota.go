@@ -55,23 +55,32 @@ func (c *Call) Shortage(ctx context.Context, plan *Plan, demand Demand) (*Shorta
 			continue // it counts only some pods or PVCs
 		}
 
-		for _, name := range slices.Sorted(maps.Keys(demand)) {
-			hard, limited := quota.Spec.Hard[name]
-			shortage := &Shortage{
-				Quota: quota.Name,
-				Name:  name,
-				Need:  demand[name],
-				Used:  quota.Status.Used[name],
-				Hard:  hard,
-				Total: demand[name].DeepCopy(),
-			}
-			shortage.Total.Add(shortage.Used)
-
-			if limited && shortage.Total.Cmp(hard) > 0 {
-				return shortage, nil
-			}
+		if shortage := findShortage(quota, demand); shortage != nil {
+			return shortage, nil
 		}
 	}
 
 	return nil, nil
+}
+
+// findShortage returns the first limit of a quota that the demand would exceed on top of what is used, or nil.
+func findShortage(quota *corev1.ResourceQuota, demand Demand) *Shortage {
+	for _, name := range slices.Sorted(maps.Keys(demand)) {
+		hard, limited := quota.Spec.Hard[name]
+		shortage := &Shortage{
+			Quota: quota.Name,
+			Name:  name,
+			Need:  demand[name],
+			Used:  quota.Status.Used[name],
+			Hard:  hard,
+			Total: demand[name].DeepCopy(),
+		}
+		shortage.Total.Add(shortage.Used)
+
+		if limited && shortage.Total.Cmp(hard) > 0 {
+			return shortage
+		}
+	}
+
+	return nil
 }

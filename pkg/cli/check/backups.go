@@ -52,6 +52,7 @@ func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.
 			"use a URL with https")
 	}
 
+	// An unsaved key that blocks the encryption already has its row.
 	if cluster.HasRecoveryKey(policy) && encryptionBlock != v1alpha1.ReasonRecoveryKeyNotSaved {
 		saved, err := cluster.RecoveryKeySaved(ctx, ch.Client, server.GetNamespace(), server.GetName())
 		judgeRecoveryKey(s, server.GetName(), saved, err, program)

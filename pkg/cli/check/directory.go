@@ -37,6 +37,12 @@ func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, resourc
 		return
 	}
 
+	ch.checkAccountLookUps(ctx, s, view)
+}
+
+// checkAccountLookUps has the SQL Server of each replica look up its own Active Directory account, in parallel, and
+// adds a row for each result.
+func (ch *Checker) checkAccountLookUps(ctx context.Context, s *section, view server.View) {
 	pods := view.ReplicaNames()
 
 	errs := make([]error, len(pods))

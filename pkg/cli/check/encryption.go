@@ -14,11 +14,13 @@ import (
 // judgeEncryption adds a row for the state of the encryption, if the server declares any. If the encryption is blocked,
 // it adds no row, because the server's problems already list that, and returns the reason. Otherwise it returns "".
 func judgeEncryption(s *section, resource client.Object, program cmdline.Program) (blockReason string) {
-	encryption := status.EncryptionOf(server.Of(resource), false)
+	const statusUntrusted = false
+	encryption := status.EncryptionOf(server.Of(resource), statusUntrusted)
 	statusCommand := program.Command("status", resource.GetName())
 
 	switch {
 	case encryption == nil:
+		// The spec declares no encryption.
 	case encryption.State == status.Encrypted:
 		s.addOK("encryption", encryption.Message)
 	case encryption.State == status.Encrypting:

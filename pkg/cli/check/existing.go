@@ -18,6 +18,25 @@ import (
 // checkExistingInstallation checks what is already installed, and which tool manages it.
 func (ch *Checker) checkExistingInstallation(ctx context.Context) []Row {
 	s := &section{title: "Existing installation"}
+	installedHere := ch.checkExistingOperators(ctx, s)
+
+	crds, err := manifests.CRDs()
+	if err != nil {
+		s.addReadError("CRDs", err)
+		return s.rows
+	}
+
+	for _, crd := range crds {
+		ch.checkExistingCRD(ctx, s, crd.GetName(), servedVersions(crd.Object), installedHere)
+	}
+
+	return s.rows
+}
+
+// checkExistingOperators adds a row for each operator in the cluster. It is a failure if another tool manages the one
+// in the target namespace, or if one elsewhere watches the same namespaces. The result says whether the target
+// namespace has an operator.
+func (ch *Checker) checkExistingOperators(ctx context.Context, s *section) bool {
 	found, err := installation.Find(ctx, ch.Client)
 	if err != nil {
 		s.addReadError("operators", err)
@@ -52,17 +71,7 @@ func (ch *Checker) checkExistingInstallation(ctx context.Context) []Row {
 		s.addOK("operator", "none in namespace "+ch.Render.Namespace)
 	}
 
-	crds, err := manifests.CRDs()
-	if err != nil {
-		s.addReadError("CRDs", err)
-		return s.rows
-	}
-
-	for _, crd := range crds {
-		ch.checkExistingCRD(ctx, s, crd.GetName(), servedVersions(crd.Object), installedHere)
-	}
-
-	return s.rows
+	return installedHere
 }
 
 // servedVersions returns the versions that a rendered CRD serves.

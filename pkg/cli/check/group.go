@@ -47,24 +47,8 @@ func (ch *Checker) checkServers(ctx context.Context, apiServer APIServerInfo, na
 	declared := &section{title: overall.title}
 	hasServers := len(groups.Items)+len(instances.Items) > 0
 
-	var databases v1alpha1.SQLServerDatabaseList
-	if err := ch.listIfDefined(ctx, &databases, namespace); err != nil && hasServers {
-		declared.addNote(CodeCannotCheck, "declared databases", "cannot be checked: "+err.Error(), "")
-	}
+	shared := ch.readSharedFacts(ctx, declared, apiServer, namespace, hasServers)
 
-	var logins v1alpha1.SQLServerLoginList
-	if err := ch.listIfDefined(ctx, &logins, namespace); err != nil && hasServers {
-		declared.addNote(CodeCannotCheck, "declared logins", "cannot be checked: "+err.Error(), "")
-	}
-
-	operators, operatorsErr := installation.Find(ctx, ch.Client)
-	alerts := &alertRules{
-		client:       ch.Client,
-		program:      ch.Self,
-		operators:    operators,
-		operatorsErr: operatorsErr,
-		lookups:      map[string]error{},
-	}
 	rows := slices.Concat(overall.rows, declared.rows)
 	found := false
 
@@ -75,20 +59,7 @@ func (ch *Checker) checkServers(ctx context.Context, apiServer APIServerInfo, na
 		}
 
 		found = true
-		s := &section{title: "Availability group " + group.Namespace + "/" + group.Name}
-		ch.checkNamespaceWatched(s, group.Namespace, operators, operatorsErr)
-		judgeGroup(s, group, ch.Self, databases.Items, logins.Items)
-		ch.checkLease(ctx, s, apiServer, group)
-		ch.checkServerResources(ctx, s, apiServer, group, &group.Spec.ServerSpec, group.ReplicaNames(), databases.Items)
-		judgeSingleReplica(s, group, ch.programFor(group))
-		judgeEdition(s, group.Spec.Edition, group.Status.Version, true, ch.Self)
-		judgeWastedResources(s, group, ch.Self)
-		ch.checkBackups(ctx, s, backups.OfServer(group))
-		judgeNewDatabases(s, group, databases.Items, apiServer.Date)
-		alerts.checkAlerts(ctx, s, group.Namespace)
-		judgePullSecret(s, group, operators, ch.Self)
-		ch.checkActiveDirectory(ctx, s, group)
-		rows = append(rows, s.rows...)
+		rows = append(rows, ch.checkGroup(ctx, group, shared)...)
 	}
 
 	for i := range instances.Items {
@@ -100,19 +71,7 @@ func (ch *Checker) checkServers(ctx context.Context, apiServer APIServerInfo, na
 		}
 
 		found = true
-		s := &section{title: "Instance " + instance.Namespace + "/" + instance.Name}
-		replicas := []string{instance.ReplicaName()}
-		ch.checkNamespaceWatched(s, instance.Namespace, operators, operatorsErr)
-		judgeInstance(s, instance, ch.Self, databases.Items, logins.Items)
-		ch.checkServerResources(ctx, s, apiServer, instance, &instance.Spec.ServerSpec, replicas, databases.Items)
-		judgeEdition(s, instance.Spec.Edition, instance.Status.Version, false, ch.Self)
-		judgeWastedResources(s, instance, ch.Self)
-		ch.checkBackups(ctx, s, backups.OfServer(instance))
-		judgeNewDatabases(s, instance, databases.Items, apiServer.Date)
-		alerts.checkAlerts(ctx, s, instance.Namespace)
-		judgePullSecret(s, instance, operators, ch.Self)
-		ch.checkActiveDirectory(ctx, s, instance)
-		rows = append(rows, s.rows...)
+		rows = append(rows, ch.checkInstance(ctx, instance, shared)...)
 	}
 
 	// After a failed list it is unknown whether there is a server.
@@ -123,6 +82,104 @@ func (ch *Checker) checkServers(ctx context.Context, apiServer APIServerInfo, na
 	ch.reportNoServer(overall, namespace, name)
 
 	return append(rows, overall.rows...)
+}
+
+// readSharedFacts lists the declared databases and logins of a namespace, and the operators. A list of databases or
+// logins that fails gets a note, but only if there are servers that it could concern.
+func (ch *Checker) readSharedFacts(
+	ctx context.Context,
+	s *section,
+	apiServer APIServerInfo,
+	namespace string,
+	hasServers bool,
+) sharedFacts {
+	var databases v1alpha1.SQLServerDatabaseList
+	if err := ch.listIfDefined(ctx, &databases, namespace); err != nil && hasServers {
+		s.addNote(CodeCannotCheck, "declared databases", "cannot be checked: "+err.Error(), "")
+	}
+
+	var logins v1alpha1.SQLServerLoginList
+	if err := ch.listIfDefined(ctx, &logins, namespace); err != nil && hasServers {
+		s.addNote(CodeCannotCheck, "declared logins", "cannot be checked: "+err.Error(), "")
+	}
+
+	operators, operatorsErr := installation.Find(ctx, ch.Client)
+	alerts := &alertRules{
+		client:       ch.Client,
+		program:      ch.Self,
+		operators:    operators,
+		operatorsErr: operatorsErr,
+		lookups:      map[string]error{},
+	}
+
+	return sharedFacts{
+		apiServer:    apiServer,
+		databases:    databases.Items,
+		logins:       logins.Items,
+		operators:    operators,
+		operatorsErr: operatorsErr,
+		alerts:       alerts,
+	}
+}
+
+// sharedFacts is what is read from the cluster once, for the checks of all groups and instances.
+type sharedFacts struct {
+	apiServer APIServerInfo
+	databases []v1alpha1.SQLServerDatabase
+	logins    []v1alpha1.SQLServerLogin
+	operators []installation.Installation
+	// operatorsErr is the error from listing the operators.
+	operatorsErr error
+	alerts       *alertRules
+}
+
+// checkInstance runs all checks of one instance, and returns their rows.
+func (ch *Checker) checkInstance(ctx context.Context, instance *v1alpha1.SQLServerInstance, shared sharedFacts) []Row {
+	const isGroup = false
+
+	s := &section{title: "Instance " + instance.Namespace + "/" + instance.Name}
+	replicas := []string{instance.ReplicaName()}
+	ch.checkNamespaceWatched(s, instance.Namespace, shared.operators, shared.operatorsErr)
+	judgeInstance(s, instance, ch.Self, shared.databases, shared.logins)
+	ch.checkServerResources(
+		ctx, s, shared.apiServer, instance, &instance.Spec.ServerSpec, replicas, shared.databases,
+	)
+	judgeEdition(s, instance.Spec.Edition, instance.Status.Version, isGroup, ch.Self)
+	judgeWastedResources(s, instance, ch.Self)
+	ch.checkBackups(ctx, s, backups.OfServer(instance))
+	judgeNewDatabases(s, instance, shared.databases, shared.apiServer.Date)
+	shared.alerts.checkAlerts(ctx, s, instance.Namespace)
+	judgePullSecret(s, instance, shared.operators, ch.Self)
+	ch.checkActiveDirectory(ctx, s, instance)
+
+	return s.rows
+}
+
+// checkGroup runs all checks of one availability group, and returns their rows.
+func (ch *Checker) checkGroup(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	shared sharedFacts,
+) []Row {
+	const isGroup = true
+
+	s := &section{title: "Availability group " + group.Namespace + "/" + group.Name}
+	ch.checkNamespaceWatched(s, group.Namespace, shared.operators, shared.operatorsErr)
+	judgeGroup(s, group, ch.Self, shared.databases, shared.logins)
+	ch.checkLease(ctx, s, shared.apiServer, group)
+	ch.checkServerResources(
+		ctx, s, shared.apiServer, group, &group.Spec.ServerSpec, group.ReplicaNames(), shared.databases,
+	)
+	judgeSingleReplica(s, group, ch.programFor(group))
+	judgeEdition(s, group.Spec.Edition, group.Status.Version, isGroup, ch.Self)
+	judgeWastedResources(s, group, ch.Self)
+	ch.checkBackups(ctx, s, backups.OfServer(group))
+	judgeNewDatabases(s, group, shared.databases, shared.apiServer.Date)
+	shared.alerts.checkAlerts(ctx, s, group.Namespace)
+	judgePullSecret(s, group, shared.operators, ch.Self)
+	ch.checkActiveDirectory(ctx, s, group)
+
+	return s.rows
 }
 
 // listIfDefined lists the objects of one kind in a namespace. A kind whose CRD is not installed is no error.
@@ -235,6 +292,7 @@ func judgeFailoverTargets(s *section, group *v1alpha1.SQLServerAvailabilityGroup
 
 	switch {
 	case len(group.Replicas()) < 2:
+		// There is nothing to fail over to.
 	case len(targets) > 0:
 		s.addOK("failover", strings.Join(targets, ", ")+" can take over without data loss")
 	default:
@@ -304,6 +362,19 @@ func judgeInstance(
 		fmt.Sprintf("applications connect to %s.%s.svc, not to %s",
 			instance.ServiceName(), instance.Namespace, instance.Name))
 
+	judgeNodeLoss(s, instance)
+
+	rollout := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
+	if rollout != nil && rollout.Reason == v1alpha1.ReasonRestartScheduled {
+		s.addOK("restart window", rollout.Message)
+	}
+
+	judgeFieldManagers(s, instance.ManagedFields)
+}
+
+// judgeNodeLoss adds a row that says what happens if the instance's node is lost: it stays down, or it moves. An
+// instance that should move but is not ready to gets no row here.
+func judgeNodeLoss(s *section, instance *v1alpha1.SQLServerInstance) {
 	moveReady := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionMoveReady)
 	if !instance.Spec.NodeLoss.Moves() {
 		s.addOK("node loss",
@@ -312,13 +383,6 @@ func judgeInstance(
 	} else if moveReady != nil && moveReady.Status == metav1.ConditionTrue {
 		s.addOK("node loss", moveReady.Message)
 	}
-
-	rollout := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
-	if rollout != nil && rollout.Reason == v1alpha1.ReasonRestartScheduled {
-		s.addOK("restart window", rollout.Message)
-	}
-
-	judgeFieldManagers(s, instance.ManagedFields)
 }
 
 // judgeFieldManagers warns if a tool still writes the resource in another API version than the current one. The
@@ -428,7 +492,8 @@ func (ch *Checker) checkServerResources(
 		now = apiServer.Local
 	}
 
-	ch.checkSecrets(ctx, s, owner, spec, replicas, ch.checkMasterKeys(s, owner, databases), now)
+	masterKeySecrets := ch.checkMasterKeys(s, owner, databases)
+	ch.checkSecrets(ctx, s, owner, spec, replicas, masterKeySecrets, now)
 	ch.checkVolumes(ctx, s, owner, claimNames(owner, spec, replicas))
 	pods := ch.checkPods(ctx, s, owner, replicas)
 	judgeMemory(s, spec, pods, ch.programFor(owner).Command("resize", owner.GetName()))
@@ -492,6 +557,7 @@ func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Ob
 		}
 	}
 
+	// Missing PVCs are reported only if no unbound one has a warning already.
 	if bound < len(wantedClaims) && bound == len(claims.Items) {
 		s.addWarning(
 			CodeVolume,
@@ -501,6 +567,11 @@ func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Ob
 		)
 	}
 
+	ch.checkExpansion(ctx, s, classes, bound)
+}
+
+// checkExpansion reports which of the named StorageClasses can expand their volumes, and warns of those that cannot.
+func (ch *Checker) checkExpansion(ctx context.Context, s *section, classes map[string]bool, boundVolumes int) {
 	var fixedSize, expandable []string
 	for name := range classes {
 		var class storagev1.StorageClass
@@ -526,7 +597,7 @@ func (ch *Checker) checkVolumes(ctx context.Context, s *section, owner client.Ob
 
 	if len(expandable) > 0 {
 		s.addOK("growth",
-			fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(expandable, ", ")))
+			fmt.Sprintf("%d bound volumes; class %s can be expanded", boundVolumes, strings.Join(expandable, ", ")))
 	}
 }
 
@@ -549,7 +620,6 @@ func (ch *Checker) checkPods(ctx context.Context, s *section, owner client.Objec
 // judgePods reports how many replicas are ready and why a pod is not, and whether several replicas share a node.
 func judgePods(s *section, pods []corev1.Pod, replicas []string, program cmdline.Program) {
 	ready := 0
-	podsByNode := map[string][]string{}
 	for i := range pods {
 		pod := &pods[i]
 		isReady := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
@@ -560,10 +630,6 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, program cmdline
 		} else if why := installation.WhyPodWaits(pod); why != "" {
 			s.addWarning(CodeNotReady, "pod "+pod.Name, why,
 				program.Kubectl("-n %s describe pod %s", pod.Namespace, pod.Name))
-		}
-
-		if pod.Spec.NodeName != "" {
-			podsByNode[pod.Spec.NodeName] = append(podsByNode[pod.Spec.NodeName], pod.Name)
 		}
 	}
 
@@ -576,6 +642,18 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, program cmdline
 
 	if len(replicas) < 2 {
 		return
+	}
+
+	judgeSpread(s, pods, len(replicas))
+}
+
+// judgeSpread warns if several replicas run on the same node, whose loss would stop all of them.
+func judgeSpread(s *section, pods []corev1.Pod, replicaCount int) {
+	podsByNode := map[string][]string{}
+	for i := range pods {
+		if node := pods[i].Spec.NodeName; node != "" {
+			podsByNode[node] = append(podsByNode[node], pods[i].Name)
+		}
 	}
 
 	var shared []string
@@ -592,9 +670,9 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, program cmdline
 	case len(shared) > 0:
 		s.addWarning(CodeSpread, "spread", strings.Join(shared, "; "),
 			"the loss of one node stops all of them; add nodes or relax affinity")
-	case len(podsByNode) < len(replicas):
+	case len(podsByNode) < replicaCount:
 		s.addNote(CodeCannotCheck, "spread",
-			fmt.Sprintf("unknown: only %d of %d replicas have a node", len(podsByNode), len(replicas)), "")
+			fmt.Sprintf("unknown: only %d of %d replicas have a node", len(podsByNode), replicaCount), "")
 	default:
 		s.addOK("spread", fmt.Sprintf("%d replicas on %d nodes", len(pods), len(podsByNode)))
 	}

@@ -164,19 +164,11 @@ func (ch *Checker) checkOperator(
 	allOperators []installation.Installation,
 ) []Row {
 	s := &section{title: "Operator in " + operator.Namespace}
-	switch skew := installation.SkewOf(operator, ch.Self); {
-	case skew.Level == installation.Incompatible:
-		s.addFailure(CodeSkew, "version", skew.Message, skew.Hint)
-	case skew.Level == installation.Apart:
-		s.addWarning(CodeSkew, "version", skew.Message, skew.Hint)
-	case skew.Message == "":
-		s.addOK("version", "image "+operator.Image+": its tag is not a version that can be compared")
-	default:
-		s.addOK("version", skew.Message)
-	}
+	judgeOperatorVersion(s, operator, ch.Self)
 
 	for _, other := range allOperators {
-		if sharedNamespaces := operator.Overlaps(other.WatchNamespaces()); other.Namespace != operator.Namespace &&
+		sharedNamespaces := operator.Overlaps(other.WatchNamespaces())
+		if other.Namespace != operator.Namespace &&
 			sharedNamespaces != "" {
 			s.addFailure(CodeOtherOperator, "other operator",
 				fmt.Sprintf("the operator in namespace %s also watches %s", other.Namespace, sharedNamespaces),
@@ -196,6 +188,20 @@ func (ch *Checker) checkOperator(
 	ch.checkRoles(ctx, s, operator)
 
 	return s.rows
+}
+
+// judgeOperatorVersion adds a row that says whether the versions of the operator and of this plugin work together.
+func judgeOperatorVersion(s *section, operator installation.Installation, program cmdline.Program) {
+	switch skew := installation.SkewOf(operator, program); {
+	case skew.Level == installation.Incompatible:
+		s.addFailure(CodeSkew, "version", skew.Message, skew.Hint)
+	case skew.Level == installation.Apart:
+		s.addWarning(CodeSkew, "version", skew.Message, skew.Hint)
+	case skew.Message == "":
+		s.addOK("version", "image "+operator.Image+": its tag is not a version that can be compared")
+	default:
+		s.addOK("version", skew.Message)
+	}
 }
 
 // checkControllers checks that all pods of the operator are ready and updated. If not, it says why a pod does not run.
@@ -282,44 +288,10 @@ func (ch *Checker) checkRoles(ctx context.Context, s *section, operator installa
 		return
 	}
 
-	checked := 0
-	var missing []string
-	for _, object := range objects {
-		var want, have rbacv1.ClusterRole
-
-		switch object.GetKind() {
-		case "ClusterRole", "Role": // both have the same rules field
-		default:
-			continue
-		}
-
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &want); err != nil {
-			s.addReadError("roles", err)
-			return
-		}
-
-		live := object.DeepCopy()
-		err := ch.Client.Get(ctx, client.ObjectKeyFromObject(object), live)
-		if apierrors.IsNotFound(err) {
-			missing = append(missing, manifests.Describe(object)+" does not exist")
-			continue
-		}
-
-		if err != nil {
-			s.addReadError("roles", err)
-			return
-		}
-
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &have); err != nil {
-			s.addReadError("roles", err)
-			return
-		}
-
-		checked++
-
-		for _, gap := range missingPermissions(want.Rules, have.Rules) {
-			missing = append(missing, manifests.Describe(object)+" lacks "+gap)
-		}
+	checked, missing, err := ch.compareRoles(ctx, objects)
+	if err != nil {
+		s.addReadError("roles", err)
+		return
 	}
 
 	if len(missing) > 0 {
@@ -330,6 +302,50 @@ func (ch *Checker) checkRoles(ctx context.Context, s *section, operator installa
 	}
 
 	s.addOK("roles", fmt.Sprintf("%d roles have all rules that this version needs", checked))
+}
+
+// compareRoles compares the Roles and ClusterRoles among the rendered objects with those in the cluster. It returns how
+// many of them exist, and a description of each missing role and permission.
+func (ch *Checker) compareRoles(
+	ctx context.Context,
+	objects []*unstructured.Unstructured,
+) (checked int, missing []string, err error) {
+	for _, object := range objects {
+		var want, have rbacv1.ClusterRole
+
+		switch object.GetKind() {
+		case "ClusterRole", "Role": // both have the same rules field
+		default:
+			continue
+		}
+
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &want); err != nil {
+			return 0, nil, err
+		}
+
+		live := object.DeepCopy()
+		err := ch.Client.Get(ctx, client.ObjectKeyFromObject(object), live)
+		if apierrors.IsNotFound(err) {
+			missing = append(missing, manifests.Describe(object)+" does not exist")
+			continue
+		}
+
+		if err != nil {
+			return 0, nil, err
+		}
+
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &have); err != nil {
+			return 0, nil, err
+		}
+
+		checked++
+
+		for _, gap := range missingPermissions(want.Rules, have.Rules) {
+			missing = append(missing, manifests.Describe(object)+" lacks "+gap)
+		}
+	}
+
+	return checked, missing, nil
 }
 
 // missingPermissions lists each verb and resource that the wanted rules grant and the present ones do not, in the form

@@ -22,7 +22,7 @@ func (ch *Checker) checkPermissions(ctx context.Context) []Row {
 		return s.rows
 	}
 
-	wanted := accessToApply(ch, objects)
+	wanted := accessToApply(objects)
 	var denied []string
 	for _, access := range wanted {
 		allowed, err := ch.isAllowed(ctx, access)
@@ -45,8 +45,14 @@ func (ch *Checker) checkPermissions(ctx context.Context) []Row {
 
 	s.addOK("to install", fmt.Sprintf("you are allowed to apply all %d kinds", len(distinctKinds(objects))))
 
-	// Creating a role takes the verb escalate, or all permissions that the role grants. A failed review
-	// is not reported.
+	ch.checkMayGrantRoles(ctx, s)
+
+	return s.rows
+}
+
+// checkMayGrantRoles warns if the user may be unable to create the operator's roles. Kubernetes allows that only with
+// the verb escalate, or to a user who has every permission in them. A review that fails causes no warning.
+func (ch *Checker) checkMayGrantRoles(ctx context.Context, s *section) {
 	escalate := authorizationv1.ResourceAttributes{
 		Group:    "rbac.authorization.k8s.io",
 		Resource: "clusterroles",
@@ -59,13 +65,11 @@ func (ch *Checker) checkPermissions(ctx context.Context) []Row {
 				"the API server rejects the operator's roles unless you have all their rules; "+
 					"use a cluster administrator's account")
 
-			return s.rows
+			return
 		}
 	}
 
 	s.addOK("to grant", "you are allowed to grant the operator its permissions")
-
-	return s.rows
 }
 
 func distinctKinds(objects []*unstructured.Unstructured) []string {
@@ -81,7 +85,7 @@ func distinctKinds(objects []*unstructured.Unstructured) []string {
 
 // accessToApply returns one access review for each kind, namespace and verb. Server-side apply needs patch, and also
 // create for an object that does not exist yet.
-func accessToApply(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1.ResourceAttributes {
+func accessToApply(objects []*unstructured.Unstructured) []authorizationv1.ResourceAttributes {
 	var accesses []authorizationv1.ResourceAttributes
 	for _, object := range objects {
 		gvk := object.GroupVersionKind()

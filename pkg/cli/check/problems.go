@@ -16,19 +16,20 @@ func judgeProblems(s *section, problems []status.Problem, program cmdline.Progra
 	for _, problem := range problems {
 		topic := cmp.Or(problem.Topic, "problem")
 		code := cmp.Or(problem.Code, CodeVerdict)
+		hasFailoverRow := slices.ContainsFunc(s.rows, func(row Row) bool { return row.Code == CodeNotSafe })
+		primaryLacksDatabase := slices.Contains(
+			[]string{v1alpha1.ReasonStranded, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown}, problem.Reason,
+		)
+
 		switch {
-		case problem.OfBackups(),
-			problem.Reason == "NotFailoverReady" &&
-				slices.ContainsFunc(s.rows, func(r Row) bool { return r.Code == CodeNotSafe }):
+		case problem.OfBackups(), problem.Reason == "NotFailoverReady" && hasFailoverRow:
 			continue // these have rows with more details
+
 		case problem.Reason == v1alpha1.ReasonExpansionUnsupported:
 			code = CodeVolume
 		case problem.Reason == v1alpha1.ReasonLogBackupMissing:
 			problem.Fix = slices.Insert(problem.Fix, 0, "schedule log backups")
-		case topic == "databases" &&
-			slices.Contains([]string{
-				v1alpha1.ReasonStranded, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown,
-			}, problem.Reason):
+		case topic == "databases" && primaryLacksDatabase:
 			problem.Message = "missing now: " + problem.Message
 		case topic == "databases":
 			problem.Message = "missing after a failover: " + problem.Message

@@ -124,6 +124,7 @@ func judgeMemory(s *section, spec *v1alpha1.ServerSpec, pods []corev1.Pod, resiz
 		return
 	}
 
+	// Release 0.2.0 listed this note as a row that is OK. The JSON report keeps that row, with legacyOKMessage.
 	s.rows = append(s.rows, Row{
 		Group:           s.title,
 		Name:            "memory",

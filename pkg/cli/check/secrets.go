@@ -30,85 +30,105 @@ func (ch *Checker) checkSecrets(
 	replicas, masterKeySecrets []string,
 	now time.Time,
 ) {
-	saSecret, saKey := spec.SAPasswordSecret(owner.GetName())
-	namespace := owner.GetNamespace()
-	var missing, present []string
-	var expiries []certificateExpiry
-
-	// inspect records a Secret as present or as missing, which includes an empty key, and notes when its certificates
-	// expire. It returns false if the Secret cannot be read, and the check then stops.
-	inspect := func(name string, keys ...string) bool {
-		var secret corev1.Secret
-
-		err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret)
-		switch {
-		case apierrors.IsNotFound(err):
-			missing = append(missing, name)
-			return true
-		case err != nil:
+	inventory := secretInventory{client: ch.Client, namespace: owner.GetNamespace()}
+	for _, secret := range irreplaceableSecrets(owner, spec, masterKeySecrets) {
+		if err := inventory.inspect(ctx, secret.name, secret.keys...); err != nil {
 			s.addReadError("Secrets", err)
-			return false
-		}
-
-		for _, key := range keys {
-			if len(secret.Data[key]) == 0 {
-				missing = append(missing, name+" (key "+key+")")
-				return true
-			}
-		}
-
-		present = append(present, name)
-		for _, key := range []string{corev1.TLSCertKey, "manager.crt"} {
-			if at, ok := parseExpiry(secret.Data[key]); ok {
-				expiries = append(expiries, certificateExpiry{name: name + "/" + key, at: at})
-			}
-		}
-
-		return true
-	}
-	if !inspect(v1alpha1.CASecretName(owner.GetName()), corev1.TLSCertKey, corev1.TLSPrivateKeyKey) ||
-		!inspect(v1alpha1.OperatorSecretName(owner.GetName()), "password") || !inspect(saSecret, saKey) {
-		return
-	}
-
-	if group, _ := owner.(*v1alpha1.SQLServerAvailabilityGroup); group.Contained() != "" &&
-		!inspect(v1alpha1.MachineKeySecretName(group.Name), v1alpha1.MachineKeyEntry) {
-		return
-	}
-
-	if directory := spec.ActiveDirectory; directory != nil &&
-		!inspect(directory.KeytabSecretRef.Name, directory.KeytabSecretRef.Key) {
-		return
-	}
-
-	for _, name := range masterKeySecrets {
-		if !inspect(name, v1alpha1.MasterKeyPasswordKey) {
 			return
 		}
 	}
 
-	if encryptionSecret := spec.EncryptionSecret(); encryptionSecret != "" &&
-		!inspect(
-			encryptionSecret, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey,
-		) {
-		return
-	}
-
-	if len(missing) > 0 {
-		s.addFailure(CodeSecretMissing, "Secrets", "missing: "+strings.Join(missing, ", "),
+	if len(inventory.missing) > 0 {
+		s.addFailure(CodeSecretMissing, "Secrets", "missing: "+strings.Join(inventory.missing, ", "),
 			"restore them from a backup of the cluster; the Secret of sa can also be created again")
 	} else {
-		s.addOK("Secrets", "a backup of the cluster must contain "+strings.Join(present, ", "))
+		s.addOK("Secrets", "a backup of the cluster must contain "+strings.Join(inventory.present, ", "))
 	}
 
 	// The operator recreates the Secrets of the replicas, so only the expiry of their certificates matters.
 	for _, replica := range replicas {
-		if !inspect(v1alpha1.ReplicaTLSSecretName(replica)) {
+		if err := inventory.inspect(ctx, v1alpha1.ReplicaTLSSecretName(replica)); err != nil {
+			s.addReadError("Secrets", err)
 			return
 		}
 	}
 
-	judgeCertificates(s, expiries, now)
+	judgeCertificates(s, inventory.expiries, now)
+}
+
+// requiredSecret is a Secret with the keys that it must have.
+type requiredSecret struct {
+	name string
+	keys []string
+}
+
+// irreplaceableSecrets returns the Secrets of a group or an instance that a backup of the cluster must contain.
+func irreplaceableSecrets(owner client.Object, spec *v1alpha1.ServerSpec, masterKeySecrets []string) []requiredSecret {
+	var secrets []requiredSecret
+	require := func(name string, keys ...string) { secrets = append(secrets, requiredSecret{name: name, keys: keys}) }
+
+	saSecret, saKey := spec.SAPasswordSecret(owner.GetName())
+	require(v1alpha1.CASecretName(owner.GetName()), corev1.TLSCertKey, corev1.TLSPrivateKeyKey)
+	require(v1alpha1.OperatorSecretName(owner.GetName()), "password")
+	require(saSecret, saKey)
+
+	// For an instance, group is nil and Contained returns "".
+	if group, _ := owner.(*v1alpha1.SQLServerAvailabilityGroup); group.Contained() != "" {
+		require(v1alpha1.MachineKeySecretName(group.Name), v1alpha1.MachineKeyEntry)
+	}
+
+	if directory := spec.ActiveDirectory; directory != nil {
+		require(directory.KeytabSecretRef.Name, directory.KeytabSecretRef.Key)
+	}
+
+	for _, name := range masterKeySecrets {
+		require(name, v1alpha1.MasterKeyPasswordKey)
+	}
+
+	if name := spec.EncryptionSecret(); name != "" {
+		require(name, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey)
+	}
+
+	return secrets
+}
+
+// secretInventory collects which Secrets of a namespace are present or missing, and when their certificates expire.
+type secretInventory struct {
+	client           client.Reader
+	namespace        string
+	missing, present []string
+	expiries         []certificateExpiry
+}
+
+// inspect reads a Secret and records it as present, with the expiry of its certificates. It records it as missing if it
+// does not exist or one of requiredKeys is empty. Any other failure to read it is an error.
+func (i *secretInventory) inspect(ctx context.Context, name string, requiredKeys ...string) error {
+	var secret corev1.Secret
+
+	err := i.client.Get(ctx, client.ObjectKey{Namespace: i.namespace, Name: name}, &secret)
+	switch {
+	case apierrors.IsNotFound(err):
+		i.missing = append(i.missing, name)
+		return nil
+	case err != nil:
+		return err
+	}
+
+	for _, key := range requiredKeys {
+		if len(secret.Data[key]) == 0 {
+			i.missing = append(i.missing, name+" (key "+key+")")
+			return nil
+		}
+	}
+
+	i.present = append(i.present, name)
+	for _, key := range []string{corev1.TLSCertKey, "manager.crt"} {
+		if at, ok := parseExpiry(secret.Data[key]); ok {
+			i.expiries = append(i.expiries, certificateExpiry{name: name + "/" + key, at: at})
+		}
+	}
+
+	return nil
 }
 
 // certificateExpiry says when the certificate in one key of a Secret expires.

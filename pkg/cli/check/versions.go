@@ -223,19 +223,7 @@ func serverVersions(
 		v1alpha1.LabelName:      v1alpha1.AppName,
 	})
 
-	reported := managerVersions(ctx, asker, pods.Items)
-	managers := map[string][]ManagerVersion{}
-	for i := range pods.Items {
-		pod := &pods.Items[i]
-
-		owner := pod.Namespace + "/" + pod.Labels[v1alpha1.LabelInstance]
-		managerVersion := reported[client.ObjectKeyFromObject(pod)]
-		if managerVersion == "" {
-			managerVersion = installation.ManagerVersion(pod)
-		}
-
-		managers[owner] = append(managers[owner], ManagerVersion{Replica: pod.Name, Version: managerVersion})
-	}
+	managers := managerVersionsByServer(ctx, asker, pods.Items)
 
 	addServer := func(kind string, resource client.Object, build string) {
 		ownManagers := managers[resource.GetNamespace()+"/"+resource.GetName()]
@@ -266,6 +254,26 @@ func serverVersions(
 	}
 
 	return versions, nil
+}
+
+// managerVersionsByServer returns the versions of the pods' instance managers, keyed by NAMESPACE/NAME of their group
+// or instance. A manager that reports no version gets that of its image.
+func managerVersionsByServer(ctx context.Context, asker cluster.Asker, pods []corev1.Pod) map[string][]ManagerVersion {
+	reported := managerVersions(ctx, asker, pods)
+	managers := map[string][]ManagerVersion{}
+	for i := range pods {
+		pod := &pods[i]
+
+		owner := pod.Namespace + "/" + pod.Labels[v1alpha1.LabelInstance]
+		managerVersion := reported[client.ObjectKeyFromObject(pod)]
+		if managerVersion == "" {
+			managerVersion = installation.ManagerVersion(pod)
+		}
+
+		managers[owner] = append(managers[owner], ManagerVersion{Replica: pod.Name, Version: managerVersion})
+	}
+
+	return managers
 }
 
 // listAnywhere lists objects in all namespaces or, if that is forbidden, in the given one.

@@ -107,6 +107,25 @@ func newObjectFilter(
 		replicas = []string{name + "-0"}
 	}
 
+	names := dependentObjectNames(name, &group, replicas)
+
+	return func(ref corev1.ObjectReference) bool {
+		switch {
+		case isServerKind[ref.Kind]:
+			return ref.Name == name
+		case ref.Kind == "PersistentVolumeClaim": // a PVC is named VOLUME-REPLICA
+			return slices.ContainsFunc(replicas, func(replica string) bool {
+				return strings.HasSuffix(ref.Name, "-"+replica)
+			})
+		}
+
+		return names[ref.Name]
+	}, nil
+}
+
+// dependentObjectNames returns the names of the Services, Secrets, pods and other objects that the operator creates for
+// the named group or instance. group is empty for an instance.
+func dependentObjectNames(name string, group *v1alpha1.SQLServerAvailabilityGroup, replicas []string) map[string]bool {
 	names := map[string]bool{}
 	for _, objectName := range []string{
 		name,
@@ -130,18 +149,7 @@ func newObjectFilter(
 		names[v1alpha1.ReplicaTLSSecretName(replica)] = true
 	}
 
-	return func(ref corev1.ObjectReference) bool {
-		switch {
-		case isServerKind[ref.Kind]:
-			return ref.Name == name
-		case ref.Kind == "PersistentVolumeClaim": // a PVC is named VOLUME-REPLICA
-			return slices.ContainsFunc(replicas, func(replica string) bool {
-				return strings.HasSuffix(ref.Name, "-"+replica)
-			})
-		}
-
-		return names[ref.Name]
-	}, nil
+	return names
 }
 
 // OperatorEvents returns the events of the operator's pods and of its leader Lease. unseen has a message for each

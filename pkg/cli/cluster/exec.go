@@ -57,28 +57,40 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 			return err
 		}
 
-		input := &usageTrackingReader{Reader: stdin}
-		stderr := &firstWriteRecorder{}
+		return streamWithFallback(ctx, overSPDY, overWebSocket, stdin, stdout)
+	}
+}
 
-		streams := remotecommand.StreamOptions{Stdin: input, Stdout: stdout, Stderr: stderr}
-		err = overSPDY.StreamWithContext(ctx, streams)
-		if err == nil || isForbidden(err) {
-			return explainExec(err, stderr.text.Load())
-		}
+// streamWithFallback runs a command in a pod over SPDY and, if that fails before the command has started, over
+// WebSockets. SPDY comes first because the API server passes it on without translating it. Some gateways allow only
+// WebSockets.
+func streamWithFallback(
+	ctx context.Context,
+	overSPDY, overWebSocket remotecommand.Executor,
+	stdin io.Reader,
+	stdout io.Writer,
+) error {
+	input := &usageTrackingReader{Reader: stdin}
+	stderr := &firstWriteRecorder{}
 
-		// A second attempt is safe only if the first has consumed no input and the receiver has printed no error.
-		started := input.used.Load() || stderr.text.Load() != nil
-		if !started && ctx.Err() == nil {
-			webSocketErr := overWebSocket.StreamWithContext(ctx, streams)
-			// If WebSockets are merely unsupported, the first error says more.
-			if !httpstream.IsUpgradeFailure(webSocketErr) ||
-				isForbidden(webSocketErr) {
-				err = webSocketErr
-			}
-		}
-
+	streams := remotecommand.StreamOptions{Stdin: input, Stdout: stdout, Stderr: stderr}
+	err := overSPDY.StreamWithContext(ctx, streams)
+	if err == nil || isForbidden(err) {
 		return explainExec(err, stderr.text.Load())
 	}
+
+	// A second attempt is safe only if the first has consumed no input and the receiver has printed no error.
+	started := input.used.Load() || stderr.text.Load() != nil
+	if !started && ctx.Err() == nil {
+		webSocketErr := overWebSocket.StreamWithContext(ctx, streams)
+		// If WebSockets are merely unsupported, the first error says more.
+		if !httpstream.IsUpgradeFailure(webSocketErr) ||
+			isForbidden(webSocketErr) {
+			err = webSocketErr
+		}
+	}
+
+	return explainExec(err, stderr.text.Load())
 }
 
 // isForbidden reports whether the API server denied the request. It reads the message, because the error of a

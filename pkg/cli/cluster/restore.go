@@ -55,15 +55,17 @@ func (m *Managers) fetchPlan(ctx context.Context, request managerRequest) (backu
 	var plan backup.RestorePlan
 	var text []byte
 
-	err := wait.PollUntilContextCancel(ctx, busyRetryInterval, true, func(ctx context.Context) (done bool, err error) {
+	fetchUnlessBusy := func(ctx context.Context) (done bool, err error) {
 		text, err = m.fetchFromManager(ctx, request)
 		if errors.Is(err, errBusy) {
 			return false, nil
 		}
 
 		return true, err
-	})
-	if err != nil {
+	}
+
+	const startImmediately = true
+	if err := wait.PollUntilContextCancel(ctx, busyRetryInterval, startImmediately, fetchUnlessBusy); err != nil {
 		return plan, err
 	}
 

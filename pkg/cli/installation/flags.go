@@ -83,6 +83,7 @@ func AsFlags(options manifests.Options) []Flag {
 func allFlags(options manifests.Options) []Flag {
 	var tolerations []string
 	for _, toleration := range options.Tolerations {
+		// The form is key=value:Effect, without the separator of a part that is empty.
 		text := strings.TrimSuffix(cmp.Or(toleration.Key, "*")+"="+toleration.Value, "=")
 		tolerations = append(tolerations, strings.TrimSuffix(text+":"+string(toleration.Effect), ":"))
 	}
@@ -149,14 +150,8 @@ func (f *Flags) Apply(options *manifests.Options) error {
 	}
 
 	if given("tolerations") {
-		options.Tolerations = nil
-		for _, text := range f.tolerations {
-			toleration, err := ParseToleration(text)
-			if err != nil {
-				return err
-			}
-
-			options.Tolerations = append(options.Tolerations, toleration)
+		if err := f.applyTolerations(options); err != nil {
+			return err
 		}
 	}
 
@@ -169,18 +164,42 @@ func (f *Flags) Apply(options *manifests.Options) error {
 	}
 
 	if given("patch") {
-		options.Patches = nil
-		for _, path := range f.patchFiles {
-			patches, err := readPatchFile(path)
-			if err != nil {
-				return err
-			}
-
-			options.Patches = append(options.Patches, patches...)
+		if err := f.applyPatchFiles(options); err != nil {
+			return err
 		}
 	}
 
 	return Validate(options)
+}
+
+// applyPatchFiles replaces the patches of the options with those in the files of --patch.
+func (f *Flags) applyPatchFiles(options *manifests.Options) error {
+	options.Patches = nil
+	for _, path := range f.patchFiles {
+		patches, err := readPatchFile(path)
+		if err != nil {
+			return err
+		}
+
+		options.Patches = append(options.Patches, patches...)
+	}
+
+	return nil
+}
+
+// applyTolerations replaces the tolerations of the options with those of --tolerations.
+func (f *Flags) applyTolerations(options *manifests.Options) error {
+	options.Tolerations = nil
+	for _, text := range f.tolerations {
+		toleration, err := ParseToleration(text)
+		if err != nil {
+			return err
+		}
+
+		options.Tolerations = append(options.Tolerations, toleration)
+	}
+
+	return nil
 }
 
 // readPatchFile returns the patches in one file of --patch. A file without any is a usage error.

@@ -103,15 +103,24 @@ func readInstallation(ctx context.Context, reader client.Reader, deployment apps
 		operator.SettingsError = err.Error()
 	}
 
-	operator.Version = manifests.ImageVersion(operator.Image)
-	if _, err := Parse(operator.Version); err != nil {
-		operator.Version = ""
-		if operator.Settings != nil && operator.Settings.Options.Image == operator.Image {
-			operator.Version = operator.Settings.Version
-		}
-	}
+	operator.Version = versionOfImage(operator.Image, operator.Settings)
 
 	return operator
+}
+
+// versionOfImage returns the version in the tag of the operator's image. If the tag is no version, it returns the one
+// that install stored for the same image, or "". settings can be nil.
+func versionOfImage(image string, settings *manifests.Settings) string {
+	tag := manifests.ImageVersion(image)
+	if _, err := Parse(tag); err == nil {
+		return tag
+	}
+
+	if settings != nil && settings.Options.Image == image {
+		return settings.Version
+	}
+
+	return ""
 }
 
 // Parse reads a version like 1.4.0 or 1.4.0-rc.1.
@@ -147,12 +156,13 @@ func (i Installation) Watches(namespace string) bool {
 // stands for all namespaces. The result is "" if there is no overlap.
 func (i Installation) Overlaps(namespaces []string) string {
 	watched := i.WatchNamespaces()
-	if len(watched) == 0 || len(namespaces) == 0 {
-		if len(watched) == 0 && len(namespaces) == 0 {
-			return "every namespace"
-		}
-
-		return strings.Join(append(slices.Clone(watched), namespaces...), ", ")
+	switch {
+	case len(watched) == 0 && len(namespaces) == 0:
+		return "every namespace"
+	case len(watched) == 0:
+		return strings.Join(namespaces, ", ")
+	case len(namespaces) == 0:
+		return strings.Join(watched, ", ")
 	}
 
 	var both []string

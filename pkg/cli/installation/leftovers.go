@@ -71,8 +71,15 @@ func Leftovers(
 			object := &list.Items[i]
 			object.SetGroupVersionKind(gvk)
 
-			if belongsToInstallation(object, namespace, boundRoles) &&
-				!wanted[objectID(object)] &&
+			if !belongsToInstallation(object, namespace, boundRoles) {
+				continue
+			}
+
+			if gvk.Kind == "ClusterRoleBinding" || gvk.Kind == "RoleBinding" {
+				boundRoles[boundRoleKey(object)] = true
+			}
+
+			if !wanted[objectID(object)] &&
 				OwnerOf(object) == nil {
 				left = append(left, object)
 			}
@@ -87,35 +94,35 @@ func Leftovers(
 // operator's ServiceAccount, or is one of boundRoles.
 func belongsToInstallation(object *unstructured.Unstructured, namespace string, boundRoles map[string]bool) bool {
 	label, labeled := object.GetLabels()[manifests.LabelInstallation]
-	belongs := label == namespace
-	if !labeled {
-		belongs = object.GetNamespace() == namespace
+	if labeled {
+		return label == namespace
+	}
+
+	if object.GetNamespace() == namespace {
+		return true
 	}
 
 	switch object.GetKind() {
 	case "ClusterRoleBinding", "RoleBinding":
-		if !labeled && !belongs {
-			belongs = bindsOperatorAccount(object, namespace)
-		}
-
-		if belongs {
-			kind, _, _ := unstructured.NestedString(object.Object, "roleRef", "kind")
-			name, _, _ := unstructured.NestedString(object.Object, "roleRef", "name")
-
-			roleNamespace := object.GetNamespace()
-			if kind == "ClusterRole" {
-				roleNamespace = ""
-			}
-
-			boundRoles[kind+"/"+roleNamespace+"/"+name] = true
-		}
+		return bindsOperatorAccount(object, namespace)
 	case "ClusterRole", "Role":
-		if !labeled && !belongs {
-			belongs = boundRoles[object.GetKind()+"/"+object.GetNamespace()+"/"+object.GetName()]
-		}
+		return boundRoles[object.GetKind()+"/"+object.GetNamespace()+"/"+object.GetName()]
 	}
 
-	return belongs
+	return false
+}
+
+// boundRoleKey returns KIND/NAMESPACE/NAME of the role that a binding refers to. A ClusterRole has no namespace.
+func boundRoleKey(binding *unstructured.Unstructured) string {
+	kind, _, _ := unstructured.NestedString(binding.Object, "roleRef", "kind")
+	name, _, _ := unstructured.NestedString(binding.Object, "roleRef", "name")
+
+	namespace := binding.GetNamespace()
+	if kind == "ClusterRole" {
+		namespace = ""
+	}
+
+	return kind + "/" + namespace + "/" + name
 }
 
 // bindsOperatorAccount reports whether a binding has the operator's ServiceAccount in this namespace as a subject.

@@ -30,21 +30,23 @@ func (p *pullTracker) checkPods(
 ) (imagepull.Failure, imagepull.Verdict) {
 	isFirstCheck := !p.checkedBefore
 	p.checkedBefore = true
-	pods = slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
+
+	var current []corev1.Pod
+	for _, pod := range pods {
 		if !pullsLikeTemplate(&pod.Spec, &deployment.Spec.Template.Spec) {
-			return true
+			continue
 		}
 
-		if !isFirstCheck || !failsToPull(pod) {
-			return false
+		if isFirstCheck && failsToPull(pod) {
+			if err := kube.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID}); err == nil {
+				continue // its replacement shows in a later check
+			}
 		}
 
-		err := kube.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID})
+		current = append(current, pod)
+	}
 
-		return err == nil
-	})
-
-	return p.watch.Observe(pods, now)
+	return p.watch.Observe(current, now)
 }
 
 func failsToPull(pod corev1.Pod) bool {

@@ -46,21 +46,13 @@ func Wait(
 		err := kube.Get(waitCtx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &deployment)
 		switch {
 		case err == nil:
-			wanted := int32(1)
-			if deployment.Spec.Replicas != nil {
-				wanted = *deployment.Spec.Replicas
-			}
-
-			status := deployment.Status
-			onlyUpdatedPods := status.UpdatedReplicas == wanted && status.Replicas == wanted
-			if status.ObservedGeneration >= deployment.Generation &&
-				onlyUpdatedPods &&
-				status.AvailableReplicas == wanted {
+			state, complete := describeRollout(&deployment)
+			if complete {
 				return nil
 			}
 
-			lastState = fmt.Sprintf("%d of %d controllers ready, %d updated",
-				status.AvailableReplicas, wanted, status.UpdatedReplicas)
+			lastState = state
+
 			pods := controllerPods(waitCtx, kube, namespace)
 			switch failure, verdict := images.checkPods(waitCtx, kube, &deployment, pods, f.Clock().Now()); verdict {
 			case imagepull.Hopeless:
@@ -86,6 +78,23 @@ func Wait(
 		case <-ticker.C():
 		}
 	}
+}
+
+// describeRollout says how many of the operator's pods are ready and updated. complete is true once all desired pods
+// are available with the Deployment's current spec, and no old pod is left.
+func describeRollout(deployment *appsv1.Deployment) (state string, complete bool) {
+	wanted := int32(1)
+	if deployment.Spec.Replicas != nil {
+		wanted = *deployment.Spec.Replicas
+	}
+
+	status := deployment.Status
+	statusIsCurrent := status.ObservedGeneration >= deployment.Generation
+	onlyUpdatedPods := status.UpdatedReplicas == wanted && status.Replicas == wanted
+	state = fmt.Sprintf("%d of %d controllers ready, %d updated",
+		status.AvailableReplicas, wanted, status.UpdatedReplicas)
+
+	return state, statusIsCurrent && onlyUpdatedPods && status.AvailableReplicas == wanted
 }
 
 // timeoutError returns the error of a wait that has timed out, with what the pods and the events say about the cause.

@@ -603,13 +603,16 @@ func installRules(extraVerbs ...string) []Rule {
 		return all
 	}
 
-	return append([]Rule{rule("apply the operator's namespace", "", "namespaces", InCluster, "get", "create", "patch")},
-		append(all, optional(rule("show why a controller does not start", "", "pods", InCluster, "list")),
-			optional(rule("name groups that lack a pull Secret for the operator's image",
-				v1alpha1.Group, groups, InCluster, "list")),
-			optional(rule("the same for instances", v1alpha1.Group, instances, InCluster, "list")),
-			optional(rule("replace a controller that could not pull its image earlier",
-				"", "pods", InCluster, "delete")))...)
+	namespaceRule := rule("apply the operator's namespace", "", "namespaces", InCluster, "get", "create", "patch")
+	diagnosisRules := []Rule{
+		optional(rule("show why a controller does not start", "", "pods", InCluster, "list")),
+		optional(rule("name groups that lack a pull Secret for the operator's image",
+			v1alpha1.Group, groups, InCluster, "list")),
+		optional(rule("the same for instances", v1alpha1.Group, instances, InCluster, "list")),
+		optional(rule("replace a controller that could not pull its image earlier", "", "pods", InCluster, "delete")),
+	}
+
+	return slices.Concat([]Rule{namespaceRule}, all, diagnosisRules)
 }
 
 // preflightRules returns the permissions for the checks of check --pre, which install also runs before it begins.
