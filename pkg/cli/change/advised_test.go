@@ -68,12 +68,25 @@ func TestTheForcedFailoverThatABlockNamesIsSent(t *testing.T) {
 				t, a, "failover", "sales", "--to", c.to, "--allow-data-loss=unlimited", "--yes", "--confirm=sales",
 			)
 			q, _ := v1alpha1.ParseRequest(annotations(a)[v1alpha1.AnnotationRequest])
-			if got.code != exit.OK ||
-				q == nil ||
-				!q.AllowDataLoss ||
-				q.Target != c.to ||
-				!strings.Contains(got.errOut, c.says) {
-				t.Errorf("order %+v, want %q in\n%s", q, c.says, got)
+
+			if got.code != exit.OK {
+				t.Errorf("want exit 0\n%s", got)
+			}
+
+			if q == nil {
+				t.Fatalf("no request was sent\n%s", got)
+			}
+
+			if !q.AllowDataLoss {
+				t.Errorf("the request does not allow data loss: %+v", q)
+			}
+
+			if q.Target != c.to {
+				t.Errorf("the target is %q, want %q", q.Target, c.to)
+			}
+
+			if !strings.Contains(got.errOut, c.says) {
+				t.Errorf("want %q in\n%s", c.says, got)
 			}
 		})
 	}

@@ -326,10 +326,16 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 			s.mu.Lock()
 			defer s.mu.Unlock()
 
-			if got.code != c.code ||
-				!strings.Contains(strings.Join(strings.Fields(got.String()), " "), c.says) ||
-				(c.code != exit.OK && len(s.steps) > 0) {
-				t.Errorf("want exit %d and %q; the steps were %q\n%s", c.code, c.says, s.steps, got)
+			if got.code != c.code {
+				t.Errorf("want exit %d\n%s", c.code, got)
+			}
+
+			if !strings.Contains(oneLine(got.String()), c.says) {
+				t.Errorf("want %q in\n%s", c.says, got)
+			}
+
+			if c.code != exit.OK && len(s.steps) > 0 {
+				t.Errorf("a cutover that failed took the steps %q\n%s", s.steps, got)
 			}
 		})
 	}

@@ -144,12 +144,24 @@ func TestVerbsNameTheOwnerAndPrintTheChangeForGit(t *testing.T) {
 
 		got = quiet(t, owned, append(args, "-o", "json")...)
 		var r change.Result
-		if err := json.Unmarshal([]byte(got.out), &r); err != nil ||
-			len(r.Git) != 1 ||
-			r.Git[0].Action != c.action ||
-			r.Git[0].Manifest.Kind+"/"+r.Git[0].Manifest.Metadata.Name != c.object ||
-			!strings.Contains(got.out, `"label": "owner"`) {
-			t.Errorf("%s: %v\n%s", c.args, err, got)
+		if err := json.Unmarshal([]byte(got.out), &r); err != nil {
+			t.Fatalf("%s: %v\n%s", c.args, err, got)
+		}
+
+		if len(r.Git) != 1 {
+			t.Fatalf("%s: want one change for Git\n%s", c.args, got)
+		}
+
+		if r.Git[0].Action != c.action {
+			t.Errorf("%s: want the action %v\n%s", c.args, c.action, got)
+		}
+
+		if r.Git[0].Manifest.Kind+"/"+r.Git[0].Manifest.Metadata.Name != c.object {
+			t.Errorf("%s: want the manifest of %s\n%s", c.args, c.object, got)
+		}
+
+		if !strings.Contains(got.out, `"label": "owner"`) {
+			t.Errorf("%s: the plan does not name the owner\n%s", c.args, got)
 		}
 
 		if got := quiet(t, free, append(args, "-o", "json")...); !strings.Contains(got.out, `"git": []`) {
@@ -162,12 +174,23 @@ func TestTheOwnerIsNamedBeforeTheQuestion_AndDespiteQuiet(t *testing.T) {
 	t.Parallel()
 
 	a := inGit(t, map[string]string{"app.kubernetes.io/managed-by": "Helm"})
+
 	got := terminal{in: strings.NewReader("n\n"), tty: true}.run(t, a, "scale", "sales", "--replicas", "4")
-	if before, _, asked := strings.Cut(got.errOut, "Proceed?"); !asked ||
-		!strings.Contains(before, "Helm manages sales") ||
-		!strings.Contains(before, "    replicas:\n") ||
-		len(a.Writes()) > 0 {
-		t.Error(got)
+	before, _, asked := strings.Cut(got.errOut, "Proceed?")
+	if !asked {
+		t.Errorf("no confirmation was asked for\n%s", got)
+	}
+
+	if !strings.Contains(before, "Helm manages sales") {
+		t.Errorf("Helm is not named before the question\n%s", got)
+	}
+
+	if !strings.Contains(before, "    replicas:\n") {
+		t.Errorf("the change for Git is not shown before the question\n%s", got)
+	}
+
+	if len(a.Writes()) > 0 {
+		t.Errorf("something was written without confirmation\n%s", got)
 	}
 
 	if got := quiet(

@@ -49,10 +49,17 @@ func TestReinit_KeepsTheLastCopyOfACertificate(t *testing.T) {
 			}))
 
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run")
-		if text := oneLine(got.String()); got.code != c.code ||
-			!strings.Contains(text, c.says) ||
-			(c.holders == "sales-2" && strings.Contains(text, "--confirm=sales-2")) {
-			t.Errorf("%s: %s", name, got)
+		text := oneLine(got.String())
+		if got.code != c.code {
+			t.Errorf("%s: want exit %d\n%s", name, c.code, got)
+		}
+
+		if !strings.Contains(text, c.says) {
+			t.Errorf("%s: want %q in\n%s", name, c.says, got)
+		}
+
+		if c.holders == "sales-2" && strings.Contains(text, "--confirm=sales-2") {
+			t.Errorf("%s: the replica's name is enough to confirm\n%s", name, got)
 		}
 	}
 }

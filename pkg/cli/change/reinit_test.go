@@ -352,10 +352,16 @@ func TestReinit_NamesTheBackupsThatAreLostWithTheVolume(t *testing.T) {
 		a.Page("sales-2", v1alpha1.PortProbes, "/status", `{"replica":"sales-2","backups":`+summary+`}`)
 
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run").String()
-		if !strings.Contains(got, "Reinitialize") ||
-			!strings.Contains(got, want) ||
-			(want == "" && strings.Contains(got, "backups")) {
+		if !strings.Contains(got, "Reinitialize") {
+			t.Errorf("no plan in %s", got)
+		}
+
+		if !strings.Contains(got, want) {
 			t.Errorf("want %q in %s", want, got)
+		}
+
+		if want == "" && strings.Contains(got, "backups") {
+			t.Errorf("want nothing about backups in %s", got)
 		}
 	}
 }

@@ -236,11 +236,16 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 				t.Errorf("preferred are %v, want the one that stays", g.Spec.PreferredPrimaries)
 			}
 
-			if len(g.Spec.Replicas) != c.spec ||
-				len(g.Replicas()) != c.has ||
-				(c.has < 3 && g.Spec.PreferredPrimary != "") {
-				t.Errorf("the spec has %d replicas, and the group %d; preferred %q",
-					len(g.Spec.Replicas), len(g.Replicas()), g.Spec.PreferredPrimary)
+			if len(g.Spec.Replicas) != c.spec {
+				t.Errorf("the spec has %d replicas, want %d", len(g.Spec.Replicas), c.spec)
+			}
+
+			if len(g.Replicas()) != c.has {
+				t.Errorf("the group has %d replicas, want %d", len(g.Replicas()), c.has)
+			}
+
+			if c.has < 3 && g.Spec.PreferredPrimary != "" {
+				t.Errorf("%q is still the preferred primary", g.Spec.PreferredPrimary)
 			}
 		})
 	}

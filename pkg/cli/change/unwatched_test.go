@@ -47,11 +47,20 @@ func TestAnExpiredTokenEndsTheWatchingAndNotTheOperation(t *testing.T) {
 		}()
 
 		got := quiet(t, a, "failover", "sales", "--yes", "-o", "json", "--timeout", "10s")
-		if got.code != code ||
-			!strings.Contains(got.errOut, "the request was sent") ||
-			!strings.Contains(got.errOut, "kubectl mssql status sales -w") ||
-			!strings.Contains(got.out, `"result": "Running"`) {
+		if got.code != code {
 			t.Errorf("%d: want exit %d\n%s", status, code, got)
+		}
+
+		if !strings.Contains(got.errOut, "the request was sent") {
+			t.Errorf("%d: the error does not say that the request was sent\n%s", status, got)
+		}
+
+		if !strings.Contains(got.errOut, "kubectl mssql status sales -w") {
+			t.Errorf("%d: the hint does not say how to watch\n%s", status, got)
+		}
+
+		if !strings.Contains(got.out, `"result": "Running"`) {
+			t.Errorf("%d: want the result Running\n%s", status, got)
 		}
 	}
 }

@@ -48,9 +48,20 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 			t.Errorf("status names an upgraded secondary as a reader\n%s", got)
 		}
 
-		if (got.code != c.code && args != "status sales") || !strings.Contains(text, c.says) || len(a.Writes()) > 0 ||
-			(strings.Contains(args, "sales-1") && strings.Contains(text, noWayBack)) {
-			t.Errorf("%s: want exit %d and %q\n%s", args, c.code, c.says, got)
+		if got.code != c.code && args != "status sales" {
+			t.Errorf("%s: want exit %d\n%s", args, c.code, got)
+		}
+
+		if !strings.Contains(text, c.says) {
+			t.Errorf("%s: want %q in\n%s", args, c.says, got)
+		}
+
+		if len(a.Writes()) > 0 {
+			t.Errorf("%s: something was written\n%s", args, got)
+		}
+
+		if strings.Contains(args, "sales-1") && strings.Contains(text, noWayBack) {
+			t.Errorf("%s: do not want %q in\n%s", args, noWayBack, got)
 		}
 	}
 }

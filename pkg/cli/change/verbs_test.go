@@ -1167,14 +1167,32 @@ func TestAnOrderCarriesWhatItsAuthorSaw(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if q.ExpectedPrimary != "sales-0" ||
-		q.ExpectedSequence != 77 ||
-		q.ResourceVersion == "" ||
-		q.Reason != "patch day" ||
-		q.At == nil ||
-		q.Target != "sales-2" ||
-		q.AllowDataLoss {
-		t.Errorf("%+v", q)
+	if q.ExpectedPrimary != "sales-0" {
+		t.Errorf("the expected primary is %q, want sales-0", q.ExpectedPrimary)
+	}
+
+	if q.ExpectedSequence != 77 {
+		t.Errorf("the expected sequence number is %d, want 77", q.ExpectedSequence)
+	}
+
+	if q.ResourceVersion == "" {
+		t.Error("the request has no resource version")
+	}
+
+	if q.Reason != "patch day" {
+		t.Errorf("the reason is %q, want patch day", q.Reason)
+	}
+
+	if q.At == nil {
+		t.Error("the request has no time")
+	}
+
+	if q.Target != "sales-2" {
+		t.Errorf("the target is %q, want sales-2", q.Target)
+	}
+
+	if q.AllowDataLoss {
+		t.Error("the request allows data loss")
 	}
 }
 
@@ -1447,11 +1465,20 @@ func TestEveryRunWritesOneDocumentWhateverCameOfIt(t *testing.T) {
 				t.Fatalf("%v, more %v\n%s", err, dec.More(), got)
 			}
 
-			if got.code != c.code ||
-				doc["exitCode"] != float64(c.code) ||
-				doc["result"] != c.result ||
-				doc["kind"] != "OperationResult" {
-				t.Errorf("want exit %d, %s\n%s", c.code, c.result, got)
+			if got.code != c.code {
+				t.Errorf("want exit %d\n%s", c.code, got)
+			}
+
+			if doc["exitCode"] != float64(c.code) {
+				t.Errorf("want exitCode %d in the document\n%s", c.code, got)
+			}
+
+			if doc["result"] != c.result {
+				t.Errorf("want the result %s\n%s", c.result, got)
+			}
+
+			if doc["kind"] != "OperationResult" {
+				t.Errorf("want the kind OperationResult\n%s", got)
 			}
 
 			for _, key := range []string{"plan", "order", "steps", "replicas"} {
@@ -1512,12 +1539,24 @@ func TestAFenceIsWrittenDownAndTakenBack(t *testing.T) {
 	}
 
 	list, err := v1alpha1.ParseFenced(annotations(a)[v1alpha1.AnnotationFenced])
-	if err != nil ||
-		len(list) != 1 ||
-		list[0].Replica != "sales-2" ||
-		list[0].Reason != "disk is failing" ||
-		list[0].Since == nil {
-		t.Fatalf("%+v, %v", list, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if len(list) != 1 {
+		t.Fatalf("want one fence, got %+v", list)
+	}
+
+	if list[0].Replica != "sales-2" {
+		t.Fatalf("%s is fenced, want sales-2", list[0].Replica)
+	}
+
+	if list[0].Reason != "disk is failing" {
+		t.Fatalf("the fence has the wrong reason %q", list[0].Reason)
+	}
+
+	if list[0].Since == nil {
+		t.Fatal("the fence has no time")
 	}
 
 	listed := quiet(t, a, "fence", "list")

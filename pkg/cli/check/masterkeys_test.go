@@ -55,10 +55,19 @@ func TestMasterKeys_TheirSecretsMustBeSavedAndAFaultIsAWarning(t *testing.T) {
 	s := &section{}
 	ch.checkSecrets(t.Context(), s, in, &in.Spec.ServerSpec, nil, ch.checkMasterKeys(s, in, databases), time.Time{})
 
-	if len(s.rows) != 2 ||
-		s.rows[0].Status != Warn ||
-		s.rows[0].Message != "crm: it does not open" ||
-		!strings.HasSuffix(s.rows[1].Message, sa+", demo-key") {
-		t.Errorf("got %q", say(s))
+	if len(s.rows) != 2 {
+		t.Fatalf("want two rows, got %q", say(s))
+	}
+
+	if s.rows[0].Status != Warn {
+		t.Errorf("the master key gets no warning: %q", say(s))
+	}
+
+	if s.rows[0].Message != "crm: it does not open" {
+		t.Errorf("the master key has the wrong message: %q", say(s))
+	}
+
+	if !strings.HasSuffix(s.rows[1].Message, sa+", demo-key") {
+		t.Errorf("the Secret of the master key is not listed: %q", say(s))
 	}
 }

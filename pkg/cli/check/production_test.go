@@ -72,12 +72,24 @@ func TestMemory_AServerWithoutALimitIsNamed(t *testing.T) {
 			t.Errorf("%s: %+v", name, r)
 		}
 
-		if c.notes > 0 &&
-			(len(r.Rows) != 1 ||
-				r.Rows[0].Status != OK ||
-				r.Rows[0].Code != "" ||
-				!strings.HasSuffix(r.Rows[0].Message, "--memory sets one")) {
-			t.Errorf("%s: the row of 0.2.0 is gone: %+v", name, r.Rows)
+		if c.notes == 0 {
+			continue
+		}
+
+		if len(r.Rows) != 1 {
+			t.Fatalf("%s: want only the row of 0.2.0: %+v", name, r.Rows)
+		}
+
+		if r.Rows[0].Status != OK {
+			t.Errorf("%s: the row of 0.2.0 is not OK: %+v", name, r.Rows)
+		}
+
+		if r.Rows[0].Code != "" {
+			t.Errorf("%s: the row of 0.2.0 has a code: %+v", name, r.Rows)
+		}
+
+		if !strings.HasSuffix(r.Rows[0].Message, "--memory sets one") {
+			t.Errorf("%s: the row of 0.2.0 has another message: %+v", name, r.Rows)
 		}
 	}
 }
@@ -114,11 +126,21 @@ func TestIntegrity_AnUncheckedDatabaseIsNotForProduction(t *testing.T) {
 	judgeIntegrity(s, &v1alpha1.IntegrityStatus{UncheckedCount: 2, Unchecked: []string{"hr", "ledger"}}, program)
 	judgeIntegrity(s, &v1alpha1.IntegrityStatus{Unknown: true}, program)
 
-	if rows := ForProduction(s.rows); rows[0].Status != OK ||
-		rows[1].Status != Warn ||
-		!strings.HasSuffix(rows[1].Message, "in 14d: hr, ledger") ||
-		rows[2].Status != Warn {
-		t.Errorf("%q", say(s))
+	rows := ForProduction(s.rows)
+	if rows[0].Status != OK {
+		t.Errorf("checked databases are not OK: %q", say(s))
+	}
+
+	if rows[1].Status != Warn {
+		t.Errorf("unchecked databases get no warning: %q", say(s))
+	}
+
+	if !strings.HasSuffix(rows[1].Message, "in 14d: hr, ledger") {
+		t.Errorf("the unchecked databases are not named: %q", say(s))
+	}
+
+	if rows[2].Status != Warn {
+		t.Errorf("an unknown state gets no warning: %q", say(s))
 	}
 }
 
@@ -159,10 +181,19 @@ func TestWaste_IsANoteAlsoForProduction(t *testing.T) {
 	judgeWastedResources(s, in, program)
 
 	r := Summarize(ForProduction(s.rows))
-	if r.Status != OK ||
-		len(r.Notes) != 2 ||
-		!strings.Contains(r.Notes[0].Message, "at most 24 cores") ||
-		!strings.HasSuffix(r.Notes[1].Message, "hr, ledger") {
-		t.Errorf("%+v", r)
+	if r.Status != OK {
+		t.Errorf("advice changes the status: %+v", r)
+	}
+
+	if len(r.Notes) != 2 {
+		t.Fatalf("want two notes: %+v", r)
+	}
+
+	if !strings.Contains(r.Notes[0].Message, "at most 24 cores") {
+		t.Errorf("the limit of the edition is not named: %+v", r)
+	}
+
+	if !strings.HasSuffix(r.Notes[1].Message, "hr, ledger") {
+		t.Errorf("the databases with AUTO_CLOSE are not named: %+v", r)
 	}
 }

@@ -151,8 +151,20 @@ func TestFind_TellsVersionNamespacesAndSettings(t *testing.T) {
 	}
 
 	i := found[0]
-	if i.Version != "1.4.0" || i.Settings == nil || !i.Watches("a") || i.Watches("c") {
-		t.Errorf("%+v", i)
+	if i.Version != "1.4.0" {
+		t.Errorf("the version is %q, want 1.4.0", i.Version)
+	}
+
+	if i.Settings == nil {
+		t.Errorf("the settings were not read: %s", i.SettingsError)
+	}
+
+	if !i.Watches("a") {
+		t.Error("the operator does not watch namespace a")
+	}
+
+	if i.Watches("c") {
+		t.Error("the operator watches namespace c")
 	}
 
 	if found[1].Version != found[1].Settings.Version {
@@ -282,8 +294,20 @@ func TestLeftovers_OfKindsThatMayNotBeListedAreSkippedAndTold(t *testing.T) {
 	left, skipped, err := Leftovers(
 		t.Context(), newClient(t, a), manifests.DefaultNamespace, render(t, manifests.Default()),
 	)
-	if err != nil || len(left) != 0 || len(skipped) != 1 || !strings.Contains(skipped[0], "NetworkPolicy") {
-		t.Errorf("left %d, skipped %v, %v", len(left), skipped, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if len(left) != 0 {
+		t.Errorf("found %d leftovers, want none", len(left))
+	}
+
+	if len(skipped) != 1 {
+		t.Fatalf("skipped %v, want one kind", skipped)
+	}
+
+	if !strings.Contains(skipped[0], "NetworkPolicy") {
+		t.Errorf("skipped %q, want NetworkPolicy", skipped[0])
 	}
 }
 
