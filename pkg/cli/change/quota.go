@@ -15,18 +15,18 @@ import (
 // Demand is what a change asks for in addition, under the names that a ResourceQuota has for it.
 type Demand corev1.ResourceList
 
-// Add adds an amount under each name.
-func (d Demand) Add(more resource.Quantity, names ...corev1.ResourceName) {
+// Add adds an amount to the demand under each of the names that a ResourceQuota can limit, such as requests.memory.
+func (d Demand) Add(amount resource.Quantity, names ...corev1.ResourceName) {
 	for _, name := range names {
-		sum := more.DeepCopy()
+		sum := amount.DeepCopy()
 		sum.Add(d[name])
 		d[name] = sum
 	}
 }
 
-// AddStorage adds space in a StorageClass.
-func (d Demand) AddStorage(more resource.Quantity, class string) {
-	d.Add(more, corev1.ResourceRequestsStorage,
+// AddStorage adds disk space to the demand, both to the namespace's total and to that of the StorageClass.
+func (d Demand) AddStorage(size resource.Quantity, class string) {
+	d.Add(size, corev1.ResourceRequestsStorage,
 		corev1.ResourceName(class)+".storageclass.storage.k8s.io/requests.storage")
 }
 
@@ -55,23 +55,32 @@ func (c *Call) Shortage(ctx context.Context, plan *Plan, demand Demand) (*Shorta
 			continue // it counts only some pods or PVCs
 		}
 
-		for _, name := range slices.Sorted(maps.Keys(demand)) {
-			hard, limited := quota.Spec.Hard[name]
-			shortage := &Shortage{
-				Quota: quota.Name,
-				Name:  name,
-				Need:  demand[name],
-				Used:  quota.Status.Used[name],
-				Hard:  hard,
-				Total: demand[name].DeepCopy(),
-			}
-			shortage.Total.Add(shortage.Used)
-
-			if limited && shortage.Total.Cmp(hard) > 0 {
-				return shortage, nil
-			}
+		if shortage := findShortage(quota, demand); shortage != nil {
+			return shortage, nil
 		}
 	}
 
 	return nil, nil
+}
+
+// findShortage returns the first limit of a quota that the demand would exceed on top of what is used, or nil.
+func findShortage(quota *corev1.ResourceQuota, demand Demand) *Shortage {
+	for _, name := range slices.Sorted(maps.Keys(demand)) {
+		hard, limited := quota.Spec.Hard[name]
+		shortage := &Shortage{
+			Quota: quota.Name,
+			Name:  name,
+			Need:  demand[name],
+			Used:  quota.Status.Used[name],
+			Hard:  hard,
+			Total: demand[name].DeepCopy(),
+		}
+		shortage.Total.Add(shortage.Used)
+
+		if limited && shortage.Total.Cmp(hard) > 0 {
+			return shortage
+		}
+	}
+
+	return nil
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// checkActiveDirectory lists the service principal names, and has each server look up its account.
+// checkActiveDirectory adds rows for a server that uses Active Directory: which service principal names its keytab has
+// and lacks, and whether each replica finds its account.
 func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, resource server.Object) {
 	const principalsRow = "service principal names"
 	view := server.Of(resource)
@@ -36,6 +37,12 @@ func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, resourc
 		return
 	}
 
+	ch.checkAccountLookUps(ctx, s, view)
+}
+
+// checkAccountLookUps has the SQL Server of each replica look up its own Active Directory account, in parallel, and
+// adds a row for each result.
+func (ch *Checker) checkAccountLookUps(ctx context.Context, s *section, view server.View) {
 	pods := view.ReplicaNames()
 
 	errs := make([]error, len(pods))

@@ -18,6 +18,25 @@ import (
 // checkExistingInstallation checks what is already installed, and which tool manages it.
 func (ch *Checker) checkExistingInstallation(ctx context.Context) []Row {
 	s := &section{title: "Existing installation"}
+	installedHere := ch.checkExistingOperators(ctx, s)
+
+	crds, err := manifests.CRDs()
+	if err != nil {
+		s.addReadError("CRDs", err)
+		return s.rows
+	}
+
+	for _, crd := range crds {
+		ch.checkExistingCRD(ctx, s, crd.GetName(), servedVersions(crd.Object), installedHere)
+	}
+
+	return s.rows
+}
+
+// checkExistingOperators adds a row for each operator in the cluster. It is a failure if another tool manages the one
+// in the target namespace, or if one elsewhere watches the same namespaces. The result says whether the target
+// namespace has an operator.
+func (ch *Checker) checkExistingOperators(ctx context.Context, s *section) bool {
 	found, err := installation.Find(ctx, ch.Client)
 	if err != nil {
 		s.addReadError("operators", err)
@@ -52,17 +71,7 @@ func (ch *Checker) checkExistingInstallation(ctx context.Context) []Row {
 		s.addOK("operator", "none in namespace "+ch.Render.Namespace)
 	}
 
-	crds, err := manifests.CRDs()
-	if err != nil {
-		s.addReadError("CRDs", err)
-		return s.rows
-	}
-
-	for _, crd := range crds {
-		ch.checkExistingCRD(ctx, s, crd.GetName(), servedVersions(crd.Object), installedHere)
-	}
-
-	return s.rows
+	return installedHere
 }
 
 // servedVersions returns the versions that a rendered CRD serves.
@@ -82,9 +91,16 @@ func servedVersions(crd map[string]any) []string {
 	return names
 }
 
-// checkExistingCRD checks that the installation can create or update one CRD, whose new definition has the versions in
-// served. installedHere says that an operator runs in the target namespace; its owner then has a row of its own.
-func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string, served []string, installedHere bool) {
+// checkExistingCRD checks that an install can create or update one CRD. The new definition must still have every stored
+// version, and no other tool may manage the CRD. That tool is not reported if operatorInstalled is true, because the
+// operator's own row names it.
+func (ch *Checker) checkExistingCRD(
+	ctx context.Context,
+	s *section,
+	name string,
+	newVersions []string,
+	operatorInstalled bool,
+) {
 	var crd apiextensionsv1.CustomResourceDefinition
 
 	err := ch.Client.Get(ctx, client.ObjectKey{Name: name}, &crd)
@@ -98,7 +114,7 @@ func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string
 		return
 	}
 
-	if lost := UndefinedStoredVersions(crd.Status.StoredVersions, served); len(lost) > 0 {
+	if lost := UndefinedStoredVersions(crd.Status.StoredVersions, newVersions); len(lost) > 0 {
 		s.addFailure(CodeCRDConflict, plural,
 			fmt.Sprintf("objects are stored as %s, which this version does not have", strings.Join(lost, ", ")),
 			"use a plugin of the version that created them, or newer")
@@ -106,7 +122,7 @@ func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string
 		return
 	}
 
-	if owner := installation.OwnerOf(&crd); owner != nil && !installedHere {
+	if owner := installation.OwnerOf(&crd); owner != nil && !operatorInstalled {
 		s.addFailure(CodeCRDConflict, plural, fmt.Sprintf("the CRD is managed by %s", owner), owner.Upgrade)
 		return
 	}
@@ -116,12 +132,12 @@ func (ch *Checker) checkExistingCRD(ctx context.Context, s *section, name string
 
 // UndefinedStoredVersions lists the stored versions that the CRD no longer has.
 func UndefinedStoredVersions(stored, defined []string) []string {
-	var out []string
+	var undefined []string
 	for _, v := range stored {
 		if !slices.Contains(defined, v) {
-			out = append(out, v)
+			undefined = append(undefined, v)
 		}
 	}
 
-	return out
+	return undefined
 }

@@ -39,19 +39,19 @@ func (ch *Checker) checkCRDs(ctx context.Context) []Row {
 	}
 
 	mustMatchPlugin := ch.hasOperatorOfPluginVersion(ctx)
-	for _, own := range crds {
-		plural, _, _ := strings.Cut(own.GetName(), ".")
+	for _, pluginCRD := range crds {
+		plural, _, _ := strings.Cut(pluginCRD.GetName(), ".")
 
 		var crd apiextensionsv1.CustomResourceDefinition
-		err := ch.Client.Get(ctx, client.ObjectKey{Name: own.GetName()}, &crd)
+		err := ch.Client.Get(ctx, client.ObjectKey{Name: pluginCRD.GetName()}, &crd)
 		switch {
 		case apierrors.IsNotFound(err):
 			s.addFailure(CodeCRDMissing, plural, "not installed", ch.Self.In("").Install())
 		case err != nil:
 			s.addReadError(plural, err)
-		case mustMatchPlugin && len(missingFields(own, &crd)) > 0:
+		case mustMatchPlugin && len(missingFields(pluginCRD, &crd)) > 0:
 			s.addWarning(CodeCRDOutdated, plural,
-				"older than the operator; the API server drops "+strings.Join(missingFields(own, &crd), ", "),
+				"older than the operator; the API server drops "+strings.Join(missingFields(pluginCRD, &crd), ", "),
 				ch.Self.CommandWithoutNamespace("upgrade")+", or upgrade the installation that owns the CRDs")
 		default:
 			judgeCRD(s, plural, &crd, ch.Self)
@@ -71,25 +71,28 @@ func (ch *Checker) hasOperatorOfPluginVersion(ctx context.Context) bool {
 }
 
 // missingFields returns the fields of the plugin's CRD that the installed CRD lacks.
-func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomResourceDefinition) []string {
-	served, err := runtime.DefaultUnstructuredConverter.ToUnstructured(crd)
-	if err != nil || !manifests.IsEstablished(crd) {
+func missingFields(
+	pluginCRD *unstructured.Unstructured,
+	installedCRD *apiextensionsv1.CustomResourceDefinition,
+) []string {
+	served, err := runtime.DefaultUnstructuredConverter.ToUnstructured(installedCRD)
+	if err != nil || !manifests.IsEstablished(installedCRD) {
 		return nil
 	}
 
-	v := v1alpha1.GroupVersion.Version
+	apiVersion := v1alpha1.GroupVersion.Version
 
-	schema := manifests.SchemaOf(&unstructured.Unstructured{Object: served}, v)
+	schema := manifests.SchemaOf(&unstructured.Unstructured{Object: served}, apiVersion)
 	if schema == nil {
 		return nil
 	}
 
-	return manifests.MissingFields(manifests.SchemaOf(own, v), schema)
+	return manifests.MissingFields(manifests.SchemaOf(pluginCRD, apiVersion), schema)
 }
 
 // judgeCRD checks that the API server serves a CRD, and that the CRD still has every version in which objects are
 // stored.
-func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, self cmdline.Program) {
+func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, program cmdline.Program) {
 	if !manifests.IsEstablished(crd) {
 		why := "the API server does not serve it"
 		for _, c := range crd.Status.Conditions {
@@ -98,7 +101,7 @@ func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefi
 			}
 		}
 
-		s.addFailure(CodeCRDMissing, plural, why, self.Kubectl("describe crd %s", crd.Name))
+		s.addFailure(CodeCRDMissing, plural, why, program.Kubectl("describe crd %s", crd.Name))
 
 		return
 	}
@@ -128,7 +131,7 @@ func judgeCRD(s *section, plural string, crd *apiextensionsv1.CustomResourceDefi
 }
 
 // checkOperators checks every installation that is found.
-func (ch *Checker) checkOperators(ctx context.Context, server APIServerInfo) []Row {
+func (ch *Checker) checkOperators(ctx context.Context, apiServer APIServerInfo) []Row {
 	found, err := installation.Find(ctx, ch.Client)
 	if err != nil {
 		s := &section{title: "Operator"}
@@ -146,34 +149,26 @@ func (ch *Checker) checkOperators(ctx context.Context, server APIServerInfo) []R
 
 	var rows []Row
 	for _, operator := range found {
-		rows = append(rows, ch.checkOperator(ctx, server, operator, found)...)
+		rows = append(rows, ch.checkOperator(ctx, apiServer, operator, found)...)
 	}
 
 	return rows
 }
 
-// checkOperator checks one installation: its version, its overlap with the others in all, its owner or settings, its
-// controllers, its leader and its roles.
+// checkOperator checks one installation of the operator: its version, whether another operator watches the same
+// namespaces, who manages it, and its pods, leader and roles.
 func (ch *Checker) checkOperator(
 	ctx context.Context,
-	server APIServerInfo,
+	apiServer APIServerInfo,
 	operator installation.Installation,
-	all []installation.Installation,
+	allOperators []installation.Installation,
 ) []Row {
 	s := &section{title: "Operator in " + operator.Namespace}
-	switch skew := installation.SkewOf(operator, ch.Self); {
-	case skew.Level == installation.Incompatible:
-		s.addFailure(CodeSkew, "version", skew.Message, skew.Hint)
-	case skew.Level == installation.Apart:
-		s.addWarning(CodeSkew, "version", skew.Message, skew.Hint)
-	case skew.Message == "":
-		s.addOK("version", "image "+operator.Image+": its tag is not a version that can be compared")
-	default:
-		s.addOK("version", skew.Message)
-	}
+	judgeOperatorVersion(s, operator, ch.Self)
 
-	for _, other := range all {
-		if sharedNamespaces := operator.Overlaps(other.WatchNamespaces()); other.Namespace != operator.Namespace &&
+	for _, other := range allOperators {
+		sharedNamespaces := operator.Overlaps(other.WatchNamespaces())
+		if other.Namespace != operator.Namespace &&
 			sharedNamespaces != "" {
 			s.addFailure(CodeOtherOperator, "other operator",
 				fmt.Sprintf("the operator in namespace %s also watches %s", other.Namespace, sharedNamespaces),
@@ -189,10 +184,24 @@ func (ch *Checker) checkOperator(
 	}
 
 	ch.checkControllers(ctx, s, operator)
-	ch.checkLeader(ctx, s, server, operator.Namespace)
+	ch.checkLeader(ctx, s, apiServer, operator.Namespace)
 	ch.checkRoles(ctx, s, operator)
 
 	return s.rows
+}
+
+// judgeOperatorVersion adds a row that says whether the versions of the operator and of this plugin work together.
+func judgeOperatorVersion(s *section, operator installation.Installation, program cmdline.Program) {
+	switch skew := installation.SkewOf(operator, program); {
+	case skew.Level == installation.Incompatible:
+		s.addFailure(CodeSkew, "version", skew.Message, skew.Hint)
+	case skew.Level == installation.Apart:
+		s.addWarning(CodeSkew, "version", skew.Message, skew.Hint)
+	case skew.Message == "":
+		s.addOK("version", "image "+operator.Image+": its tag is not a version that can be compared")
+	default:
+		s.addOK("version", skew.Message)
+	}
 }
 
 // checkControllers checks that all pods of the operator are ready and updated. If not, it says why a pod does not run.
@@ -200,6 +209,7 @@ func (ch *Checker) checkControllers(ctx context.Context, s *section, operator in
 	ready, wanted := operator.Replicas()
 	text := fmt.Sprintf("%d of %d ready", ready, wanted)
 	// The earlier controllers stay ready while their successors cannot start.
+	// So a full count of ready pods is not enough during a rollout.
 	if rollout := operator.Deployment.Status; rollout.UpdatedReplicas > 0 &&
 		rollout.UpdatedReplicas < rollout.Replicas {
 		text += ", but their rollout has not finished"
@@ -229,7 +239,7 @@ func (ch *Checker) checkControllers(ctx context.Context, s *section, operator in
 }
 
 // checkLeader checks who holds the leader Lease and whether it was renewed recently, by the API server's clock.
-func (ch *Checker) checkLeader(ctx context.Context, s *section, server APIServerInfo, namespace string) {
+func (ch *Checker) checkLeader(ctx context.Context, s *section, apiServer APIServerInfo, namespace string) {
 	var lease coordinationv1.Lease
 
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &lease)
@@ -251,8 +261,8 @@ func (ch *Checker) checkLeader(ctx context.Context, s *section, server APIServer
 		return
 	}
 
-	if written, ok := cluster.LastWritten(lease.ManagedFields); ok && !server.Date.IsZero() {
-		if age := server.Date.Sub(written); age > maxLeaderLeaseAge {
+	if written, ok := cluster.LastWritten(lease.ManagedFields); ok && !apiServer.Date.IsZero() {
+		if age := apiServer.Date.Sub(written); age > maxLeaderLeaseAge {
 			s.addFailure(CodeLeaderLock, "leader",
 				fmt.Sprintf("%s has not renewed the leader Lease for %s",
 					*lease.Spec.HolderIdentity, humanize.Age(age)),
@@ -265,7 +275,8 @@ func (ch *Checker) checkLeader(ctx context.Context, s *section, server APIServer
 	s.addOK("leader", *lease.Spec.HolderIdentity)
 }
 
-// checkRoles checks that every role of the installation grants what this version renders.
+// checkRoles checks that the operator's Roles and ClusterRoles exist, and grant every permission that this version of
+// the plugin would install.
 func (ch *Checker) checkRoles(ctx context.Context, s *section, operator installation.Installation) {
 	options := manifests.Default()
 	options.Namespace = operator.Namespace
@@ -277,44 +288,10 @@ func (ch *Checker) checkRoles(ctx context.Context, s *section, operator installa
 		return
 	}
 
-	checked := 0
-	var missing []string
-	for _, object := range objects {
-		var want, have rbacv1.ClusterRole
-
-		switch object.GetKind() {
-		case "ClusterRole", "Role": // both have the same rules field
-		default:
-			continue
-		}
-
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &want); err != nil {
-			s.addReadError("roles", err)
-			return
-		}
-
-		live := object.DeepCopy()
-		err := ch.Client.Get(ctx, client.ObjectKeyFromObject(object), live)
-		if apierrors.IsNotFound(err) {
-			missing = append(missing, manifests.Describe(object)+" does not exist")
-			continue
-		}
-
-		if err != nil {
-			s.addReadError("roles", err)
-			return
-		}
-
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &have); err != nil {
-			s.addReadError("roles", err)
-			return
-		}
-
-		checked++
-
-		for _, gap := range missingPermissions(want.Rules, have.Rules) {
-			missing = append(missing, manifests.Describe(object)+" lacks "+gap)
-		}
+	checked, missing, err := ch.compareRoles(ctx, objects)
+	if err != nil {
+		s.addReadError("roles", err)
+		return
 	}
 
 	if len(missing) > 0 {
@@ -325,6 +302,50 @@ func (ch *Checker) checkRoles(ctx context.Context, s *section, operator installa
 	}
 
 	s.addOK("roles", fmt.Sprintf("%d roles have all rules that this version needs", checked))
+}
+
+// compareRoles compares the Roles and ClusterRoles among the rendered objects with those in the cluster. It returns how
+// many of them exist, and a description of each missing role and permission.
+func (ch *Checker) compareRoles(
+	ctx context.Context,
+	objects []*unstructured.Unstructured,
+) (checked int, missing []string, err error) {
+	for _, object := range objects {
+		var want, have rbacv1.ClusterRole
+
+		switch object.GetKind() {
+		case "ClusterRole", "Role": // both have the same rules field
+		default:
+			continue
+		}
+
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &want); err != nil {
+			return 0, nil, err
+		}
+
+		live := object.DeepCopy()
+		err := ch.Client.Get(ctx, client.ObjectKeyFromObject(object), live)
+		if apierrors.IsNotFound(err) {
+			missing = append(missing, manifests.Describe(object)+" does not exist")
+			continue
+		}
+
+		if err != nil {
+			return 0, nil, err
+		}
+
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, &have); err != nil {
+			return 0, nil, err
+		}
+
+		checked++
+
+		for _, gap := range missingPermissions(want.Rules, have.Rules) {
+			missing = append(missing, manifests.Describe(object)+" lacks "+gap)
+		}
+	}
+
+	return checked, missing, nil
 }
 
 // missingPermissions lists each verb and resource that the wanted rules grant and the present ones do not, in the form

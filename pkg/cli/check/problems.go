@@ -10,30 +10,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-// judgeProblems warns of each problem that status lists.
-func judgeProblems(s *section, problems []status.Problem, self cmdline.Program) {
+// judgeProblems adds a warning for each problem that the verb status would list for the server, unless another row
+// covers it in more detail.
+func judgeProblems(s *section, problems []status.Problem, program cmdline.Program) {
 	for _, problem := range problems {
 		topic := cmp.Or(problem.Topic, "problem")
 		code := cmp.Or(problem.Code, CodeVerdict)
+		hasFailoverRow := slices.ContainsFunc(s.rows, func(row Row) bool { return row.Code == CodeNotSafe })
+		primaryLacksDatabase := slices.Contains(
+			[]string{v1alpha1.ReasonStranded, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown}, problem.Reason,
+		)
+
 		switch {
-		case problem.OfBackups(),
-			problem.Reason == "NotFailoverReady" &&
-				slices.ContainsFunc(s.rows, func(r Row) bool { return r.Code == CodeNotSafe }):
+		case problem.OfBackups(), problem.Reason == "NotFailoverReady" && hasFailoverRow:
 			continue // these have rows with more details
+
 		case problem.Reason == v1alpha1.ReasonExpansionUnsupported:
 			code = CodeVolume
 		case problem.Reason == v1alpha1.ReasonLogBackupMissing:
 			problem.Fix = slices.Insert(problem.Fix, 0, "schedule log backups")
-		case topic == "databases" &&
-			slices.Contains([]string{
-				v1alpha1.ReasonStranded, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown,
-			}, problem.Reason):
+		case topic == "databases" && primaryLacksDatabase:
 			problem.Message = "missing now: " + problem.Message
 		case topic == "databases":
 			problem.Message = "missing after a failover: " + problem.Message
 		}
 
 		s.addWarning(code, topic, problem.Message,
-			cmp.Or(strings.Join(problem.Fix, "; "), self.Name+" explain "+problem.Reason))
+			cmp.Or(strings.Join(problem.Fix, "; "), program.Name+" explain "+problem.Reason))
 	}
 }

@@ -27,13 +27,13 @@ type Flags struct {
 	networkPolicy, monitoring             bool
 	patchFiles                            []string
 
-	set *pflag.FlagSet
+	flagSet *pflag.FlagSet
 }
 
 // Add binds the flags.
 func (f *Flags) Add(flags *pflag.FlagSet) {
 	defaults := manifests.Default()
-	f.set = flags
+	f.flagSet = flags
 	flags.StringVar(&f.image, "image", defaults.Image, "Image of the operator")
 	flags.StringVar(&f.registry, "registry", "",
 		"Registry, with path, that mirrors the image: registry.example.com/mirror")
@@ -58,14 +58,15 @@ func (f *Flags) Add(flags *pflag.FlagSet) {
 }
 
 // Given reports whether the command line has a flag.
-func (f *Flags) Given(name string) bool { return f.set.Changed(name) }
+func (f *Flags) Given(name string) bool { return f.flagSet.Changed(name) }
 
 // Flag is an option as the command line has it.
 type Flag struct{ Name, Value string }
 
 func (f Flag) String() string { return "--" + f.Name + "=" + f.Value }
 
-// AsFlags returns the options that differ from their defaults. The names of the files with patches are not stored.
+// AsFlags returns the command-line flags that reproduce the options, leaving out those with default values. --patch
+// gets the placeholder FILE, because the names of patch files are not stored.
 func AsFlags(options manifests.Options) []Flag {
 	var changed []Flag
 	defaults := allFlags(manifests.Default())
@@ -78,9 +79,11 @@ func AsFlags(options manifests.Options) []Flag {
 	return changed
 }
 
+// allFlags returns every installation option as a command-line flag with its value, always in the same order.
 func allFlags(options manifests.Options) []Flag {
 	var tolerations []string
 	for _, toleration := range options.Tolerations {
+		// The form is key=value:Effect, without the separator of a part that is empty.
 		text := strings.TrimSuffix(cmp.Or(toleration.Key, "*")+"="+toleration.Value, "=")
 		tolerations = append(tolerations, strings.TrimSuffix(text+":"+string(toleration.Effect), ":"))
 	}
@@ -105,7 +108,8 @@ func allFlags(options manifests.Options) []Flag {
 	}
 }
 
-// Apply overwrites the options with the flags that were set.
+// Apply overwrites each option whose flag is on the command line, and validates the result. The other options keep
+// their values.
 func (f *Flags) Apply(options *manifests.Options) error {
 	given := f.Given
 	if given("image") {
@@ -146,14 +150,8 @@ func (f *Flags) Apply(options *manifests.Options) error {
 	}
 
 	if given("tolerations") {
-		options.Tolerations = nil
-		for _, text := range f.tolerations {
-			toleration, err := ParseToleration(text)
-			if err != nil {
-				return err
-			}
-
-			options.Tolerations = append(options.Tolerations, toleration)
+		if err := f.applyTolerations(options); err != nil {
+			return err
 		}
 	}
 
@@ -166,18 +164,42 @@ func (f *Flags) Apply(options *manifests.Options) error {
 	}
 
 	if given("patch") {
-		options.Patches = nil
-		for _, path := range f.patchFiles {
-			patches, err := readPatchFile(path)
-			if err != nil {
-				return err
-			}
-
-			options.Patches = append(options.Patches, patches...)
+		if err := f.applyPatchFiles(options); err != nil {
+			return err
 		}
 	}
 
 	return Validate(options)
+}
+
+// applyPatchFiles replaces the patches of the options with those in the files of --patch.
+func (f *Flags) applyPatchFiles(options *manifests.Options) error {
+	options.Patches = nil
+	for _, path := range f.patchFiles {
+		patches, err := readPatchFile(path)
+		if err != nil {
+			return err
+		}
+
+		options.Patches = append(options.Patches, patches...)
+	}
+
+	return nil
+}
+
+// applyTolerations replaces the tolerations of the options with those of --tolerations.
+func (f *Flags) applyTolerations(options *manifests.Options) error {
+	options.Tolerations = nil
+	for _, text := range f.tolerations {
+		toleration, err := ParseToleration(text)
+		if err != nil {
+			return err
+		}
+
+		options.Tolerations = append(options.Tolerations, toleration)
+	}
+
+	return nil
 }
 
 // readPatchFile returns the patches in one file of --patch. A file without any is a usage error.
@@ -236,7 +258,8 @@ func Validate(options *manifests.Options) error {
 	return nil
 }
 
-// ParseToleration reads key, key=value, key:Effect, key=value:Effect; "*" tolerates all.
+// ParseToleration reads a toleration of the form key, key=value, key:Effect or key=value:Effect. The key "*" tolerates
+// every taint.
 func ParseToleration(text string) (corev1.Toleration, error) {
 	key, effect, hasEffect := strings.Cut(text, ":")
 

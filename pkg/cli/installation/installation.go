@@ -103,25 +103,34 @@ func readInstallation(ctx context.Context, reader client.Reader, deployment apps
 		operator.SettingsError = err.Error()
 	}
 
-	operator.Version = manifests.ImageVersion(operator.Image)
-	if _, err := Parse(operator.Version); err != nil {
-		operator.Version = ""
-		if operator.Settings != nil && operator.Settings.Options.Image == operator.Image {
-			operator.Version = operator.Settings.Version
-		}
-	}
+	operator.Version = versionOfImage(operator.Image, operator.Settings)
 
 	return operator
 }
 
-// Parse reads a version like 1.4.0 or 1.4.0-rc.1.
-func Parse(v string) (*utilversion.Version, error) {
-	p, err := utilversion.ParseSemantic(strings.TrimPrefix(v, "v"))
-	if err != nil {
-		return nil, fmt.Errorf("version %q: %w", v, err)
+// versionOfImage returns the version in the tag of the operator's image. If the tag is no version, it returns the one
+// that install stored for the same image, or "". settings can be nil.
+func versionOfImage(image string, settings *manifests.Settings) string {
+	tag := manifests.ImageVersion(image)
+	if _, err := Parse(tag); err == nil {
+		return tag
 	}
 
-	return p, nil
+	if settings != nil && settings.Options.Image == image {
+		return settings.Version
+	}
+
+	return ""
+}
+
+// Parse reads a version like 1.4.0 or 1.4.0-rc.1.
+func Parse(text string) (*utilversion.Version, error) {
+	parsed, err := utilversion.ParseSemantic(strings.TrimPrefix(text, "v"))
+	if err != nil {
+		return nil, fmt.Errorf("version %q: %w", text, err)
+	}
+
+	return parsed, nil
 }
 
 // WatchNamespaces are the namespaces that the running operator watches; empty means all.
@@ -139,24 +148,25 @@ func (i Installation) WatchNamespaces() []string {
 
 // Watches reports whether the operator watches a namespace.
 func (i Installation) Watches(namespace string) bool {
-	w := i.WatchNamespaces()
-	return len(w) == 0 || slices.Contains(w, namespace)
+	watched := i.WatchNamespaces()
+	return len(watched) == 0 || slices.Contains(watched, namespace)
 }
 
-// Overlaps names the namespaces that are in watch and that this operator watches too. An empty list stands for all
-// namespaces. It returns "every namespace" if both lists are empty, and "" if there is no overlap.
-func (i Installation) Overlaps(watch []string) string {
+// Overlaps returns, as text for a message, those of the given namespaces that this operator watches too. An empty list
+// stands for all namespaces. The result is "" if there is no overlap.
+func (i Installation) Overlaps(namespaces []string) string {
 	watched := i.WatchNamespaces()
-	if len(watched) == 0 || len(watch) == 0 {
-		if len(watched) == 0 && len(watch) == 0 {
-			return "every namespace"
-		}
-
-		return strings.Join(append(slices.Clone(watched), watch...), ", ")
+	switch {
+	case len(watched) == 0 && len(namespaces) == 0:
+		return "every namespace"
+	case len(watched) == 0:
+		return strings.Join(namespaces, ", ")
+	case len(namespaces) == 0:
+		return strings.Join(watched, ", ")
 	}
 
 	var both []string
-	for _, ns := range watch {
+	for _, ns := range namespaces {
 		if slices.Contains(watched, ns) {
 			both = append(both, ns)
 		}

@@ -36,9 +36,9 @@ func prunableKinds() []schema.GroupVersionKind {
 	}...)
 }
 
-// Leftovers lists the objects of an earlier installation in this namespace that are no longer rendered. It finds them
-// by the installation's label. Objects from versions without that label are found by their namespace, or by a binding
-// to the operator's ServiceAccount. skipped names the kinds that the user may not list.
+// Leftovers returns the objects of the installation in this namespace that are not among the newly rendered manifests,
+// so that they can be deleted. It leaves out objects that another tool manages. skipped names the kinds that could not
+// be listed.
 func Leftovers(
 	ctx context.Context,
 	kube client.Client,
@@ -71,8 +71,15 @@ func Leftovers(
 			object := &list.Items[i]
 			object.SetGroupVersionKind(gvk)
 
-			if belongsToInstallation(object, namespace, boundRoles) &&
-				!wanted[objectID(object)] &&
+			if !belongsToInstallation(object, namespace, boundRoles) {
+				continue
+			}
+
+			if gvk.Kind == "ClusterRoleBinding" || gvk.Kind == "RoleBinding" {
+				boundRoles[boundRoleKey(object)] = true
+			}
+
+			if !wanted[objectID(object)] &&
 				OwnerOf(object) == nil {
 				left = append(left, object)
 			}
@@ -82,43 +89,44 @@ func Leftovers(
 	return left, skipped, nil
 }
 
-// belongsToInstallation reports whether an object belongs to the installation in this namespace. boundRoles collects
-// the roles that are bound to the operator's ServiceAccount.
+// belongsToInstallation reports whether an object belongs to the operator in this namespace. Its installation label
+// decides. Older versions set no such label, so an unlabeled object belongs if it is in the namespace, binds the
+// operator's ServiceAccount, or is one of boundRoles.
 func belongsToInstallation(object *unstructured.Unstructured, namespace string, boundRoles map[string]bool) bool {
 	label, labeled := object.GetLabels()[manifests.LabelInstallation]
-	belongs := label == namespace
-	if !labeled {
-		belongs = object.GetNamespace() == namespace
+	if labeled {
+		return label == namespace
+	}
+
+	if object.GetNamespace() == namespace {
+		return true
 	}
 
 	switch object.GetKind() {
 	case "ClusterRoleBinding", "RoleBinding":
-		if !labeled && !belongs {
-			belongs = bindsAccount(object, namespace)
-		}
-
-		if belongs {
-			kind, _, _ := unstructured.NestedString(object.Object, "roleRef", "kind")
-			name, _, _ := unstructured.NestedString(object.Object, "roleRef", "name")
-
-			roleNamespace := object.GetNamespace()
-			if kind == "ClusterRole" {
-				roleNamespace = ""
-			}
-
-			boundRoles[kind+"/"+roleNamespace+"/"+name] = true
-		}
+		return bindsOperatorAccount(object, namespace)
 	case "ClusterRole", "Role":
-		if !labeled && !belongs {
-			belongs = boundRoles[object.GetKind()+"/"+object.GetNamespace()+"/"+object.GetName()]
-		}
+		return boundRoles[object.GetKind()+"/"+object.GetNamespace()+"/"+object.GetName()]
 	}
 
-	return belongs
+	return false
 }
 
-// bindsAccount reports whether a binding has the operator's ServiceAccount in this namespace as a subject.
-func bindsAccount(binding *unstructured.Unstructured, namespace string) bool {
+// boundRoleKey returns KIND/NAMESPACE/NAME of the role that a binding refers to. A ClusterRole has no namespace.
+func boundRoleKey(binding *unstructured.Unstructured) string {
+	kind, _, _ := unstructured.NestedString(binding.Object, "roleRef", "kind")
+	name, _, _ := unstructured.NestedString(binding.Object, "roleRef", "name")
+
+	namespace := binding.GetNamespace()
+	if kind == "ClusterRole" {
+		namespace = ""
+	}
+
+	return kind + "/" + namespace + "/" + name
+}
+
+// bindsOperatorAccount reports whether a binding has the operator's ServiceAccount in this namespace as a subject.
+func bindsOperatorAccount(binding *unstructured.Unstructured, namespace string) bool {
 	subjects, _, _ := unstructured.NestedSlice(binding.Object, "subjects")
 
 	return slices.ContainsFunc(subjects, func(s any) bool {
@@ -133,9 +141,9 @@ func bindsAccount(binding *unstructured.Unstructured, namespace string) bool {
 	})
 }
 
-func objectID(u *unstructured.Unstructured) string {
-	gvk := u.GroupVersionKind()
-	return strings.Join([]string{gvk.Group, gvk.Kind, u.GetNamespace(), u.GetName()}, "/")
+func objectID(object *unstructured.Unstructured) string {
+	gvk := object.GroupVersionKind()
+	return strings.Join([]string{gvk.Group, gvk.Kind, object.GetNamespace(), object.GetName()}, "/")
 }
 
 // Remove deletes the objects in order. It ignores those that are already gone, and returns all other

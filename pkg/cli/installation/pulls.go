@@ -30,21 +30,23 @@ func (p *pullTracker) checkPods(
 ) (imagepull.Failure, imagepull.Verdict) {
 	isFirstCheck := !p.checkedBefore
 	p.checkedBefore = true
-	pods = slices.DeleteFunc(slices.Clone(pods), func(pod corev1.Pod) bool {
+
+	var current []corev1.Pod
+	for _, pod := range pods {
 		if !pullsLikeTemplate(&pod.Spec, &deployment.Spec.Template.Spec) {
-			return true
+			continue
 		}
 
-		if !isFirstCheck || !failsToPull(pod) {
-			return false
+		if isFirstCheck && failsToPull(pod) {
+			if err := kube.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID}); err == nil {
+				continue // its replacement shows in a later check
+			}
 		}
 
-		err := kube.Delete(ctx, &pod, client.Preconditions{UID: &pod.UID})
+		current = append(current, pod)
+	}
 
-		return err == nil
-	})
-
-	return p.watch.Observe(pods, now)
+	return p.watch.Observe(current, now)
 }
 
 func failsToPull(pod corev1.Pod) bool {
@@ -52,9 +54,9 @@ func failsToPull(pod corev1.Pod) bool {
 	return fails
 }
 
-// pullsLikeTemplate reports whether a pod pulls what the template says, with at least its Secrets. Admission may
-// add Secrets and containers, and may route the image to a mirror. The image is therefore compared in the
-// controller's arguments, which name it too.
+// pullsLikeTemplate reports whether a pod has the image, the pull policy and the pull Secrets of the Deployment's
+// current template. Admission webhooks may add Secrets and containers, and may rewrite the image to a mirror. So the
+// containers' arguments, which also name the image, are compared instead of the image field.
 func pullsLikeTemplate(pod, template *corev1.PodSpec) bool {
 	for _, s := range template.ImagePullSecrets {
 		if !slices.Contains(pod.ImagePullSecrets, s) {

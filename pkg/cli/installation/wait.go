@@ -24,9 +24,8 @@ import (
 // diagnosisTimeout limits the requests that find out why a wait has timed out.
 const diagnosisTimeout = 5 * time.Second
 
-// Wait blocks until all controllers of the Deployment's current generation are ready. After a timeout the error has the
-// reason and the pods' latest event. Nothing is rolled back, so that the cause stays visible. If the image cannot be
-// pulled, Wait returns early with the same exit code.
+// Wait blocks until all pods of the operator's Deployment are updated and ready, and shows the progress. It fails after
+// the timeout, or earlier if the image cannot be pulled. Nothing is rolled back, so that the cause stays visible.
 func Wait(
 	ctx context.Context,
 	kube client.Client,
@@ -47,21 +46,13 @@ func Wait(
 		err := kube.Get(waitCtx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &deployment)
 		switch {
 		case err == nil:
-			wanted := int32(1)
-			if deployment.Spec.Replicas != nil {
-				wanted = *deployment.Spec.Replicas
-			}
-
-			status := deployment.Status
-			onlyUpdatedPods := status.UpdatedReplicas == wanted && status.Replicas == wanted
-			if status.ObservedGeneration >= deployment.Generation &&
-				onlyUpdatedPods &&
-				status.AvailableReplicas == wanted {
+			state, complete := describeRollout(&deployment)
+			if complete {
 				return nil
 			}
 
-			lastState = fmt.Sprintf("%d of %d controllers ready, %d updated",
-				status.AvailableReplicas, wanted, status.UpdatedReplicas)
+			lastState = state
+
 			pods := controllerPods(waitCtx, kube, namespace)
 			switch failure, verdict := images.checkPods(waitCtx, kube, &deployment, pods, f.Clock().Now()); verdict {
 			case imagepull.Hopeless:
@@ -89,6 +80,23 @@ func Wait(
 	}
 }
 
+// describeRollout says how many of the operator's pods are ready and updated. complete is true once all desired pods
+// are available with the Deployment's current spec, and no old pod is left.
+func describeRollout(deployment *appsv1.Deployment) (state string, complete bool) {
+	wanted := int32(1)
+	if deployment.Spec.Replicas != nil {
+		wanted = *deployment.Spec.Replicas
+	}
+
+	status := deployment.Status
+	statusIsCurrent := status.ObservedGeneration >= deployment.Generation
+	onlyUpdatedPods := status.UpdatedReplicas == wanted && status.Replicas == wanted
+	state = fmt.Sprintf("%d of %d controllers ready, %d updated",
+		status.AvailableReplicas, wanted, status.UpdatedReplicas)
+
+	return state, statusIsCurrent && onlyUpdatedPods && status.AvailableReplicas == wanted
+}
+
 // timeoutError returns the error of a wait that has timed out, with what the pods and the events say about the cause.
 func timeoutError(
 	ctx context.Context,
@@ -106,7 +114,7 @@ func timeoutError(
 		text += "; " + why
 	}
 
-	if event := lastEvent(ctx, kube, namespace); event != "" {
+	if event := describeLatestWarning(ctx, kube, namespace); event != "" {
 		text += "; last event: " + event
 	}
 
@@ -179,8 +187,8 @@ func isOrdinaryWait(reason string) bool {
 	return reason == "ContainerCreating" || reason == "PodInitializing" || reason == ""
 }
 
-// lastEvent returns the newest warning in the operator's namespace, or "".
-func lastEvent(ctx context.Context, kube client.Client, namespace string) string {
+// describeLatestWarning returns the newest warning in the operator's namespace, or "".
+func describeLatestWarning(ctx context.Context, kube client.Client, namespace string) string {
 	var events corev1.EventList
 	if err := kube.List(ctx, &events, client.InNamespace(namespace)); err != nil {
 		return ""
@@ -207,6 +215,8 @@ func lastEvent(ctx context.Context, kube client.Client, namespace string) string
 	)
 }
 
+// eventTime returns when an event last occurred. The two event APIs fill different fields, so it takes the first one
+// that is set.
 func eventTime(e *corev1.Event) time.Time {
 	switch {
 	case e.Series != nil && !e.Series.LastObservedTime.IsZero():
