@@ -43,21 +43,21 @@ func unknownVerdict(reason, message string) Verdict {
 	return Verdict{status: metav1.ConditionUnknown, reason: reason, message: message}
 }
 
-// groupConditions returns the verdicts for a group, by condition type. A condition without a verdict keeps its previous
-// value, except that withdrawUnchecked turns some from True to Unknown.
+// groupConditions returns the verdicts for a group, by condition type. A condition that is not in the result keeps its
+// stored value. How much can be judged depends on whether the engine has checked the servers in this pass.
 func groupConditions(f GroupFacts) map[string]Verdict {
 	verdicts := map[string]Verdict{
 		v1alpha1.ConditionConfigured:      judgeConfigured(f.Scope, f.Err),
 		v1alpha1.ConditionStorageResizing: judgeStorageResizing(f.Scope),
 		v1alpha1.ConditionRollingChange:   judgeRollingChange(f),
 	}
-	addImage(verdicts, f.Scope, f.Group.Status.Conditions)
+	addImageVerdicts(verdicts, f.Scope, f.Group.Status.Conditions)
 
 	if verdict, ok := judgeDefinitionOutdated(f.Scope, f.Group.Status.Conditions); ok {
 		verdicts[v1alpha1.ConditionDefinitionOutdated] = verdict
 	}
 
-	ignored := append(ignoredsettings.OfGroup(f.Group, f.Scope.Running()), healthCheckStaysOn(f)...)
+	ignored := append(ignoredsettings.OfGroup(f.Group, f.Scope.Running()), describeIgnoredHealthCheck(f)...)
 	if verdict, ok := judgeSettingsIgnored(ignored); ok {
 		verdicts[v1alpha1.ConditionSettingsIgnored] = verdict
 	}
@@ -74,14 +74,15 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 	return verdicts
 }
 
-// addVerdictsFromReport adds the verdicts about the servers of a group that the engine has checked in this pass.
+// addVerdictsFromReport adds the verdicts about the servers of a group that the engine has checked in this pass. Some
+// conditions can be judged only if the right replicas have responded. They get no verdict otherwise.
 func addVerdictsFromReport(verdicts map[string]Verdict, f GroupFacts) {
 	verdicts[v1alpha1.ConditionBootstrapFailed] = judgeBootstrapFailed(f)
 	verdicts[v1alpha1.ConditionAvailable] = judgeAvailable(f)
-	verdicts[v1alpha1.ConditionHealthy] = withLagging(f, judgeHealthy(f))
+	verdicts[v1alpha1.ConditionHealthy] = withLaggingReplicas(f, judgeHealthy(f))
 	verdicts[v1alpha1.ConditionFailoverReady] = judgeFailoverReady(f)
-	verdicts[v1alpha1.ConditionFailoverBlocked] = withMissingCopies(f, judgeFailoverBlocked(f))
-	verdicts[v1alpha1.ConditionRecoveryBlocked] = withVolumes(f, judgeRecoveryBlocked(f))
+	verdicts[v1alpha1.ConditionFailoverBlocked] = withLostVolumes(f, judgeFailoverBlocked(f))
+	verdicts[v1alpha1.ConditionRecoveryBlocked] = withVolumeFaults(f, judgeRecoveryBlocked(f))
 	verdicts[v1alpha1.ConditionPrimaryCutOff] = judgePrimaryCutOff(f)
 	verdicts[v1alpha1.ConditionConfigurationCommitPending] = judgeCommitPending(f)
 
@@ -114,25 +115,28 @@ func addVerdictsFromReport(verdicts map[string]Verdict, f GroupFacts) {
 		verdicts[v1alpha1.ConditionServerObjectsInSync] = verdict
 	}
 
-	withdrawUnchecked(verdicts, f.Group.Status.Conditions, f.Now, notReportedText(f.Holder()), primaryConditions()...)
+	markUncheckedUnknown(
+		verdicts, f.Group.Status.Conditions, f.Now, notReportedText(f.Holder()), conditionsNeedingPrimary()...,
+	)
 }
 
 // addVerdictsWithoutReport adds the verdicts for an existing group whose servers this pass could not check.
 func addVerdictsWithoutReport(verdicts map[string]Verdict, f GroupFacts) {
-	// Available must not stay True without a check.
+	// Available must not stay True without a check. Without a report, judgeAvailable does not return True.
 	if meta.IsStatusConditionTrue(f.Group.Status.Conditions, v1alpha1.ConditionAvailable) {
 		verdicts[v1alpha1.ConditionAvailable] = judgeAvailable(f)
 	}
 
-	if f.fencesUnreadable() {
+	if f.isFenceAnnotationInvalid() {
 		verdicts[v1alpha1.ConditionHealthy] = unknownVerdict(v1alpha1.ReasonNotChecked, notCheckedText(f.Err))
 		verdicts[v1alpha1.ConditionFailoverReady] = falseVerdict(v1alpha1.ReasonInvalidAnnotation,
 			"no replica is promoted until the annotation "+v1alpha1.AnnotationFenced+" is readable")
 	}
 
-	unchecked := append(primaryConditions(),
+	// The other conditions that are True turn Unknown after a grace period.
+	unchecked := append(conditionsNeedingPrimary(),
 		v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady, v1alpha1.ConditionEncryptionKeysInSync)
-	withdrawUnchecked(verdicts, f.Group.Status.Conditions, f.Now, "the servers could not be checked", unchecked...)
+	markUncheckedUnknown(verdicts, f.Group.Status.Conditions, f.Now, "the servers could not be checked", unchecked...)
 }
 
 // addVerdictsBeforeCreation adds the verdicts for a group that has no report and does not exist in SQL Server yet.
@@ -153,8 +157,8 @@ func addVerdictsBeforeCreation(verdicts map[string]Verdict, f GroupFacts) {
 // turn False while a replica is unreachable, because its databases cannot be checked.
 func judgeDatabasesReadyIfKnown(f GroupFacts) (Verdict, bool) {
 	verdict := judgeDatabasesReady(f)
-	stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionDatabasesReady).Status
-	if verdict.status == metav1.ConditionTrue || stored != metav1.ConditionTrue {
+	storedStatus := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionDatabasesReady).Status
+	if verdict.status == metav1.ConditionTrue || storedStatus != metav1.ConditionTrue {
 		return verdict, true
 	}
 
@@ -173,19 +177,22 @@ func judgeSettingsIgnored(settings []string) (Verdict, bool) {
 	return trueVerdict(v1alpha1.ReasonSettingsIgnored, strings.Join(settings, "; ")), len(settings) > 0
 }
 
-// judgeConfigured returns the verdict for Configured: False if the pass has found a problem or has failed with err.
-func judgeConfigured(sc *scope.Scope, err error) Verdict {
+// judgeConfigured returns the verdict for the condition Configured. It is False if the pass has found a problem with
+// the spec, or has ended with an error. A flaw in the sa password is only mentioned, and leaves the condition True.
+func judgeConfigured(sc *scope.Scope, passErr error) Verdict {
 	if len(sc.Problems) > 0 {
 		problems := sc.Problems
-		if err != nil {
-			problems = append(slices.Clone(problems), scope.Problem{Message: err.Error()})
+		if passErr != nil {
+			problems = append(slices.Clone(problems), scope.Problem{Message: passErr.Error()})
 		}
 
 		return falseVerdict(problems[0].Reason, scope.ProblemText(problems))
 	}
 
-	if err != nil {
-		return falseVerdict(v1alpha1.ReasonControllerError, scope.ProblemText([]scope.Problem{{Message: err.Error()}}))
+	if passErr != nil {
+		return falseVerdict(v1alpha1.ReasonControllerError, scope.ProblemText([]scope.Problem{
+			{Message: passErr.Error()},
+		}))
 	}
 
 	if sc.SAPasswordFlaw != "" {
@@ -200,6 +207,7 @@ func judgeStorageResizing(sc *scope.Scope) Verdict {
 	switch {
 	case len(sc.CannotGrow) > 0 && sc.CannotGrow[0].Reason == v1alpha1.ReasonExpansionUnsupported:
 		return falseVerdict(v1alpha1.ReasonExpansionUnsupported, scope.ProblemText(sc.CannotGrow))
+	// A file system grows only when its pod is replaced, and that waits for the restart window.
 	case len(sc.Remount) > 0 && sc.Window.Scheduled != "":
 		return trueVerdict(v1alpha1.ReasonRestartScheduled, sc.Window.Scheduled)
 	case len(sc.Growing) > 0:
@@ -257,7 +265,7 @@ func judgeRollingChange(f GroupFacts) Verdict {
 // judgeBootstrapFailed returns the verdict for BootstrapFailed, which is True if a step of the group's creation, or the
 // joining of a secondary, keeps failing.
 func judgeBootstrapFailed(f GroupFacts) Verdict {
-	if step := f.bootstrapFailure(); step != nil {
+	if step := f.failedBootstrapStep(); step != nil {
 		retryCommand := advice.On(f.Group.Namespace, "sqlag", f.Group.Name).
 			Request(v1alpha1.AnnotationRequest, "again-1", string(v1alpha1.RequestRebootstrap))
 
@@ -273,26 +281,26 @@ func judgeBootstrapFailed(f GroupFacts) Verdict {
 	return falseVerdict(v1alpha1.ReasonAsExpected, "creating the availability group has not failed")
 }
 
-// creationVerdict returns the verdict for a group that is not initialized yet. It names anything that blocks the
-// creation until a person acts.
-func creationVerdict(f GroupFacts) Verdict {
-	if blocks := f.setupBlocks(); len(blocks) > 0 && f.bootstrapFailure() == nil {
+// notCreatedVerdict returns the False verdict for the conditions of a group that does not exist in SQL Server yet. If
+// the creation is blocked until a person acts, the message says why.
+func notCreatedVerdict(f GroupFacts) Verdict {
+	if blocks := f.setupBlockMessages(); len(blocks) > 0 && f.failedBootstrapStep() == nil {
 		return falseVerdict(
 			cmp.Or(f.Report.Setup.Blocks[0].Reason, v1alpha1.ReasonInitializing),
-			cannotCreate+strings.Join(blocks, "; "),
+			cannotCreatePrefix+strings.Join(blocks, "; "),
 		)
 	}
 
 	return falseVerdict(v1alpha1.ReasonInitializing, "creating the availability group")
 }
 
-// cannotCreate is the prefix of messages about a creation that is blocked until a person acts.
-const cannotCreate = "the availability group cannot be created: "
+// cannotCreatePrefix is the prefix of messages about a creation that is blocked until a person acts.
+const cannotCreatePrefix = "the availability group cannot be created: "
 
 // judgeAvailable returns the verdict for Available of a group, which says whether clients can commit.
 func judgeAvailable(f GroupFacts) Verdict {
 	if !f.Initialized() {
-		return creationVerdict(f)
+		return notCreatedVerdict(f)
 	}
 
 	switch writes := f.Writes(); {
@@ -310,7 +318,7 @@ func judgeAvailable(f GroupFacts) Verdict {
 // the databases of the spec are ready, and a replica can take over if the spec asks for that.
 func judgeHealthy(f GroupFacts) Verdict {
 	if !f.Initialized() {
-		return creationVerdict(f)
+		return notCreatedVerdict(f)
 	}
 
 	if writes := f.Writes(); writes.State != ag.WritesOK {
@@ -335,10 +343,10 @@ func judgeHealthy(f GroupFacts) Verdict {
 
 	switch {
 	case len(missing) > 0:
-		causes := slices.Concat(missing, behind, f.setupBlocks())
+		causes := slices.Concat(missing, behind, f.setupBlockMessages())
 		return falseVerdict(v1alpha1.ReasonReplicasMissing, strings.Join(causes, "; "))
 	case len(behind) > 0:
-		causes := slices.Concat(behind, f.setupBlocks())
+		causes := slices.Concat(behind, f.setupBlockMessages())
 		return falseVerdict(v1alpha1.ReasonReplicasBehind, strings.Join(causes, "; "))
 	}
 
@@ -376,7 +384,7 @@ func wantsFailoverReady(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 // and without data loss.
 func judgeFailoverReady(f GroupFacts) Verdict {
 	if !f.Initialized() {
-		return creationVerdict(f)
+		return notCreatedVerdict(f)
 	}
 
 	var ready []string
@@ -411,7 +419,8 @@ func judgeFailoverBlocked(f GroupFacts) Verdict {
 	return trueVerdict(cmp.Or(blocks[0].Reason, v1alpha1.ReasonNoSafeCandidate), blocksText(blocks))
 }
 
-// blocksText joins the engine's reasons for not acting into one message, each with the rule that it follows from.
+// blocksText joins the engine's reasons for not acting into one message. A reason that follows from a safety rule ends
+// with the rule's number, such as "(R8)".
 func blocksText(blocks []ag.Block) string {
 	var problems []scope.Problem
 	for _, block := range blocks {
@@ -431,10 +440,12 @@ func blocksText(blocks []ag.Block) string {
 func judgeRecoveryBlocked(f GroupFacts) Verdict {
 	var stuck []string
 	for _, recovery := range f.Report.Memory.Recoveries {
+		// The rung is the stage of a repair. RungBlocked means that the operator has stopped trying.
 		if recovery.Rung != ag.RungBlocked {
 			continue
 		}
 
+		// Prefer the engine's own explanation, if it has one.
 		why := fmt.Sprintf("%s after %d attempts", recovery.Symptom, recovery.Attempts)
 		for _, block := range f.Report.Decision.Blocks {
 			if block.Replica == recovery.Replica && block.Reason == ag.ReasonAttemptsUsedUp {
@@ -456,11 +467,12 @@ func judgeRecoveryBlocked(f GroupFacts) Verdict {
 	return falseVerdict(v1alpha1.ReasonNotBlocked, "no replica needs to be repaired")
 }
 
-// judgePrimaryCutOff returns the verdict for PrimaryCutOff, from the engine's block with that reason.
+// judgePrimaryCutOff returns the verdict for PrimaryCutOff, which is True if the engine reports that the primary cannot
+// reach the API server.
 func judgePrimaryCutOff(f GroupFacts) Verdict {
-	for _, b := range f.Report.Decision.Blocks {
-		if b.Reason == v1alpha1.ConditionPrimaryCutOff {
-			return trueVerdict(v1alpha1.ConditionPrimaryCutOff, b.Message)
+	for _, block := range f.Report.Decision.Blocks {
+		if block.Reason == v1alpha1.ConditionPrimaryCutOff {
+			return trueVerdict(v1alpha1.ConditionPrimaryCutOff, block.Message)
 		}
 	}
 
@@ -495,7 +507,7 @@ func judgeDatabasesReady(f GroupFacts) Verdict {
 	}
 
 	if f.Report == nil || !f.Initialized() {
-		return creationVerdict(f)
+		return notCreatedVerdict(f)
 	}
 
 	if missing := listMissingCopies(f); len(missing) > 0 {
@@ -523,7 +535,8 @@ func listMissingCopies(f GroupFacts) []string {
 		}
 		for i := range f.Report.Snapshot.Replicas {
 			replica := &f.Report.Snapshot.Replicas[i]
-			if replica.Mode != ag.ModeConfigurationOnly && !slices.ContainsFunc(databaseViews(replica), isSeededCopy) {
+			if replica.Mode != ag.ModeConfigurationOnly &&
+				!slices.ContainsFunc(databaseStatesOf(replica), isSeededCopy) {
 				missing = append(missing, fmt.Sprintf("%s on %s", wanted.Name, replica.Name))
 			}
 		}
@@ -532,9 +545,10 @@ func listMissingCopies(f GroupFacts) []string {
 	return missing
 }
 
-// missingCopiesVerdict returns a False verdict that names the missing copies, and the failures that may explain them.
-func missingCopiesVerdict(f GroupFacts, missing []string) Verdict {
-	message := "databases not yet in the group: " + strings.Join(missing, ", ")
+// missingCopiesVerdict returns the False verdict for DatabasesReady. The message lists the missing copies, followed by
+// the failures that may explain them: restores from the backup store, seeding, and the steps that set up the group.
+func missingCopiesVerdict(f GroupFacts, missingCopies []string) Verdict {
+	message := "databases not yet in the group: " + strings.Join(missingCopies, ", ")
 	reason := v1alpha1.ReasonDatabasesMissing
 
 	for _, replica := range f.Report.Snapshot.Replicas {
@@ -615,22 +629,23 @@ func FindCondition(list []metav1.Condition, conditionType string) metav1.Conditi
 
 // judgeDefinitionOutdated returns the verdict for DefinitionOutdated, and whether to set it. A resource whose CRD was
 // never outdated does not get the condition, which saves a write.
-func judgeDefinitionOutdated(sc *scope.Scope, before []metav1.Condition) (Verdict, bool) {
+func judgeDefinitionOutdated(sc *scope.Scope, storedConditions []metav1.Condition) (Verdict, bool) {
 	if !sc.DefinitionKnown {
 		return Verdict{}, false
 	}
 
 	if len(sc.MissingFields) > 0 {
 		message := "the CRD is older than the operator; the API server drops these fields: " +
-			humanize.Some(sc.MissingFields, maxFields)
+			humanize.Some(sc.MissingFields, maxNamedFields)
 
 		return trueVerdict(v1alpha1.ReasonDefinitionOutdated, message), true
 	}
 
-	hasCondition := FindCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
+	hasCondition := FindCondition(storedConditions,
+		v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
 
 	return falseVerdict(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"), hasCondition
 }
 
-// maxFields is the number of missing fields that the condition DefinitionOutdated names.
-const maxFields = 5
+// maxNamedFields is the number of missing fields that the condition DefinitionOutdated names.
+const maxNamedFields = 5

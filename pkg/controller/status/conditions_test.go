@@ -32,14 +32,14 @@ func sameButForTheType(t *testing.T, name string, conditions []metav1.Condition)
 
 func TestReadyIsTheSameAsAvailable(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	sameButForTheType(t, "writable group", statusOf(f).Conditions)
 
 	f.Report.Snapshot.Replicas[0].Local.Role = "RESOLVING"
 	sameButForTheType(t, "group without a primary", statusOf(f).Conditions)
 
 	// Of an operator that did not know Ready yet, and nothing new is known of the servers.
-	f = threeInStep()
+	f = healthyGroupFacts()
 	f.Group.Status.Conditions = []metav1.Condition{{
 		Type:               v1alpha1.ConditionAvailable,
 		Status:             metav1.ConditionTrue,
@@ -85,7 +85,7 @@ func TestASilentPrimaryIsNotCalledCutOff(t *testing.T) {
 			says:   alive,
 		},
 	} {
-		f := threeInStep()
+		f := healthyGroupFacts()
 
 		f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 		f.Report.Decision.Blocks = c.blocks
@@ -117,7 +117,7 @@ func TestReadyIsNotToldASecondTime(t *testing.T) {
 
 func TestTheConditionEndsWithWhatIsIgnored(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 
 	f.Group.Spec.AutomaticFailover.FailoverThresholdSeconds = 90
 	f.Group.Status = statusOf(f)

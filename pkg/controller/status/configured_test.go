@@ -63,7 +63,7 @@ func TestVariablesWithoutEffectAreNamed(t *testing.T) {
 
 func TestWhatAnInstanceManagerSaysOfItsNodeIsACondition(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Report.Snapshot.Replicas[1].Manager.Problems = []string{"the node's kernel has no IPv6"}
 	f.Scope.NoteManagers(f.Report.Snapshot)
 

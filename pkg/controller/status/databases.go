@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// maxOutside is the number of databases outside the group that the status lists.
-	maxOutside = 50
+	// maxOutsideDatabases is the number of databases outside the group that the status lists.
+	maxOutsideDatabases = 50
 	// maxNamed is the number of databases that the message of a condition names.
 	maxNamed = 20
 )
@@ -31,7 +31,7 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	}
 
 	strays := strayDatabases(f)
-	outside = absentDatabases(f, primary, strays)
+	outside = databasesMissingOnPrimary(f, primary, strays)
 	total = len(outside)
 
 	undeclared := objectsync.UndeclaredOutsideGroup(f.Report.Policy, primary)
@@ -50,7 +50,7 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 			entry.Reason = v1alpha1.ReasonRemoved
 		case slices.Contains(undeclared, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db):
 			entry.Reason = v1alpha1.ReasonOnPrimaryOnly
-		case !db.InGroup, lacksCopy(f, db.Name):
+		case !db.InGroup, isMissingOnConnectedReplica(f, db.Name):
 			if replica, reason, why := agops.FindBlockedCopy(f.Report.Memory, db.Name); replica != "" {
 				entry.Reason = cmp.Or(reason, entry.Reason)
 				entry.Message = "on " + replica + ", " + why
@@ -94,8 +94,8 @@ func (f GroupFacts) HasDatabasesOutside() bool {
 	return len(outside) > 0
 }
 
-// correctForInitScripts corrects the reason of a database that is outside the group because its init scripts have not
-// finished.
+// correctForInitScripts changes the entry of a database that is outside the group only because the init scripts of its
+// SQLServerDatabase object have not finished. The entry then says that the scripts have failed or are still running.
 func correctForInitScripts(f GroupFacts, entry *v1alpha1.OutsideDatabase) {
 	for i := range f.Databases {
 		object := &f.Databases[i]
@@ -120,9 +120,9 @@ func correctForInitScripts(f GroupFacts, entry *v1alpha1.OutsideDatabase) {
 	}
 }
 
-// judgeDatabasesJoined returns the verdict for DatabasesJoined, and whether it is known. The message lists all
-// databases that the primary lacks, and the most urgent kind of those that a failover would lose. The reason is that of
-// the first kind listed.
+// judgeDatabasesJoined returns the verdict for DatabasesJoined, and whether it is known. The condition is False while a
+// database is missing on a replica. The message groups such databases by cause, the most urgent cause first, and the
+// first cause is also the reason.
 func judgeDatabasesJoined(f GroupFacts) (Verdict, bool) {
 	outside, total, known := outsideDatabases(f)
 	if !known {
@@ -142,7 +142,8 @@ func judgeDatabasesJoined(f GroupFacts) (Verdict, bool) {
 		}
 
 		parts = append(parts, countOfDatabasesText(len(names), total)+kind.text+humanize.Some(names, maxNamed))
-		if !kind.absent {
+		// List every database that the primary lacks, but only the most urgent cause among the others.
+		if !kind.missingOnPrimary {
 			break
 		}
 	}
@@ -160,21 +161,21 @@ type outsideKind struct {
 	reason string
 	// text stands between the number of such databases and their names.
 	text string
-	// absent is true if the primary lacks a usable database, and false if only a failover would lose it.
-	absent bool
+	// missingOnPrimary is true if the primary lacks a usable database, and false if only a failover would lose it.
+	missingOnPrimary bool
 }
 
 // outsideKinds returns the kinds of databases outside the group, the most urgent first.
 func outsideKinds(primary string) []outsideKind {
 	return []outsideKind{
-		{reason: v1alpha1.ReasonStranded, text: " not on the primary " + primary + ": ", absent: true},
-		{reason: v1alpha1.ReasonDropped, text: " declared, but dropped or left behind: ", absent: true},
+		{reason: v1alpha1.ReasonStranded, text: " not on the primary " + primary + ": ", missingOnPrimary: true},
+		{reason: v1alpha1.ReasonDropped, text: " declared, but dropped or left behind: ", missingOnPrimary: true},
 		{
-			reason: v1alpha1.ReasonHistoryUnknown,
-			text:   " declared, but missing on " + primary + ", which is probably new: ",
-			absent: true,
+			reason:           v1alpha1.ReasonHistoryUnknown,
+			text:             " declared, but missing on " + primary + ", which is probably new: ",
+			missingOnPrimary: true,
 		},
-		{reason: v1alpha1.ReasonInitFailed, text: " left unfinished by init scripts: ", absent: true},
+		{reason: v1alpha1.ReasonInitFailed, text: " left unfinished by init scripts: ", missingOnPrimary: true},
 		{reason: v1alpha1.ReasonOnPrimaryOnly, text: " on " + primary + " only: "},
 		{reason: v1alpha1.ReasonRemoved, text: " on " + primary + " only, taken out of the group by a person: "},
 		{reason: v1alpha1.ReasonCopyInTheWay, text: " kept off a replica by another database of that name: "},
@@ -211,9 +212,8 @@ func judgeLogsBackedUp(f GroupFacts) (Verdict, bool) {
 	return judgeServerLogsBackedUp(primary.Name, primary.Manager)
 }
 
-// judgeServerLogsBackedUp returns the verdict that names a server's transaction logs that are filling the volume for
-// lack of log backups.
-// It returns false if the instance manager does not respond.
+// judgeServerLogsBackedUp returns the verdict for LogsBackedUp of one server. It is False if transaction logs fill the
+// volume because no log backup truncates them. The second result is false if the instance manager does not respond.
 func judgeServerLogsBackedUp(server string, manager ag.ManagerStatus) (Verdict, bool) {
 	if manager.Reach != ag.ReachOK {
 		return Verdict{}, false
@@ -234,25 +234,26 @@ func judgeServerLogsBackedUp(server string, manager ag.ManagerStatus) (Verdict, 
 			humanize.Some(logs, maxNamed)), true
 }
 
-// lacksCopy reports whether a connected data replica does not yet have a joined copy of the database.
-func lacksCopy(f GroupFacts, database string) bool {
+// isMissingOnConnectedReplica reports whether a connected data replica does not yet have a joined copy of the database.
+func isMissingOnConnectedReplica(f GroupFacts, database string) bool {
 	isJoinedCopy := func(db ag.Database) bool {
 		return db.Name == database && db.Joined && db.Sync != ag.SyncInitializing
 	}
 
-	return slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
-		isConnectedDataReplica := r.Mode != ag.ModeConfigurationOnly &&
-			r.SeenByPrimary != nil &&
-			r.SeenByPrimary.Connected
+	return slices.ContainsFunc(f.Report.Snapshot.Replicas, func(replica ag.Replica) bool {
+		isConnectedDataReplica := replica.Mode != ag.ModeConfigurationOnly &&
+			replica.SeenByPrimary != nil &&
+			replica.SeenByPrimary.Connected
 
-		return isConnectedDataReplica && !slices.ContainsFunc(r.SeenByPrimary.Databases, isJoinedCopy)
+		return isConnectedDataReplica && !slices.ContainsFunc(replica.SeenByPrimary.Databases, isJoinedCopy)
 	})
 }
 
-func countOfDatabasesText(n, total int) string {
-	if n == 1 {
+// countOfDatabasesText returns the beginning of a sentence, such as "2 of 5 databases are".
+func countOfDatabasesText(count, total int) string {
+	if count == 1 {
 		return fmt.Sprintf("1 of %d databases is", total)
 	}
 
-	return fmt.Sprintf("%d of %d databases are", n, total)
+	return fmt.Sprintf("%d of %d databases are", count, total)
 }

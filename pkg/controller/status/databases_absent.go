@@ -14,9 +14,9 @@ type stray struct{ database, replica string }
 
 type strays []stray
 
-// strayDatabases returns the stray databases of all secondaries. For a replica that does not respond, it
-// keeps the entries of the previous status: after a failover, the replica with the stranded database is
-// usually the one that is down.
+// strayDatabases returns the databases that exist on a secondary without being in the group. For a replica that does
+// not respond, it keeps the entries of the stored status. That matters after a failover, when such a database is
+// usually on the replica that is down.
 func strayDatabases(f GroupFacts) strays {
 	var found strays
 
@@ -28,6 +28,7 @@ func strayDatabases(f GroupFacts) strays {
 	for _, replica := range f.Report.Snapshot.Replicas {
 		switch {
 		case replica.Name == f.Holder():
+			continue
 		case replica.Local.Reach == ag.ReachOK:
 			for _, db := range replica.Local.UserDatabases {
 				if !db.InGroup && !replica.Manager.Restores.Has(db.Name) {
@@ -46,21 +47,21 @@ func strayDatabases(f GroupFacts) strays {
 	return found
 }
 
-// replicasWith returns the replicas that have a stray database of that name.
+// replicasWith returns the secondaries on which a database of that name exists outside the group.
 func (s strays) replicasWith(database string) []string {
-	var out []string
-	for _, x := range s {
-		if strings.EqualFold(x.database, database) && !slices.Contains(out, x.replica) {
-			out = append(out, x.replica)
+	var replicas []string
+	for _, entry := range s {
+		if strings.EqualFold(entry.database, database) && !slices.Contains(replicas, entry.replica) {
+			replicas = append(replicas, entry.replica)
 		}
 	}
 
-	return out
+	return replicas
 }
 
-// absentDatabases returns the databases that the primary lacks although another replica has them, or although a
-// SQLServerDatabase object declares them and they are reported missing.
-func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1alpha1.OutsideDatabase {
+// databasesMissingOnPrimary returns the databases that the primary lacks although another replica has them, or although
+// a SQLServerDatabase object declares them and they are reported missing.
+func databasesMissingOnPrimary(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1alpha1.OutsideDatabase {
 	var absent []v1alpha1.OutsideDatabase
 
 	addIfAbsent := func(entry v1alpha1.OutsideDatabase) {

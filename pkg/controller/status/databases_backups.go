@@ -11,9 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// judgeDatabasesBackedUp returns the verdict that names the primary's databases for which no replica records a
-// recent full backup.
-// It returns false unless the primary responds.
+// judgeDatabasesBackedUp returns the verdict for DatabasesBackedUp of a group: whether each database of the primary has
+// a recent full backup. Any replica may have taken the backup, so the histories of all replicas count. The second
+// result is false if the primary does not respond.
 func judgeDatabasesBackedUp(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	primaryResponds := primary != nil && primary.Manager.Reach == ag.ReachOK && primary.Local.Reach == ag.ReachOK
@@ -25,7 +25,7 @@ func judgeDatabasesBackedUp(f GroupFacts) (Verdict, bool) {
 		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, why), true
 	}
 
-	backups := backupFacts{primary: *primary.Manager.Backups}
+	backups := backupFacts{primaryHistory: *primary.Manager.Backups}
 	for _, db := range primary.Local.UserDatabases {
 		needsBackup := db.InGroup ||
 			(!objectsync.MatchesNameList(f.Report.Policy.IgnoredDatabases, db.Name) &&
@@ -43,15 +43,15 @@ func judgeDatabasesBackedUp(f GroupFacts) (Verdict, bool) {
 		if why := whyBackupHistoryUnknown(replica.Name, replica.Manager); why != "" {
 			backups.whyUnknown = append(backups.whyUnknown, why)
 		} else {
-			backups.others = append(backups.others, *replica.Manager.Backups)
+			backups.secondaryHistories = append(backups.secondaryHistories, *replica.Manager.Backups)
 		}
 	}
 
 	return backups.judgeBackedUp(f.Now), true
 }
 
-// withBackups adds the conditions about backups to the verdicts.
-func withBackups(verdicts map[string]Verdict, report scope.BackupReport) map[string]Verdict {
+// withBackupConditions adds the conditions of the backup report to the verdicts. It changes and returns the same map.
+func withBackupConditions(verdicts map[string]Verdict, report scope.BackupReport) map[string]Verdict {
 	for _, c := range report.Conditions {
 		verdicts[c.Type] = Verdict{status: c.Status, reason: c.Reason, message: c.Message}
 	}
@@ -59,7 +59,9 @@ func withBackups(verdicts map[string]Verdict, report scope.BackupReport) map[str
 	return verdicts
 }
 
-// judgeInstanceBackedUp is judgeDatabasesBackedUp for a standalone server.
+// judgeInstanceBackedUp returns the verdict for DatabasesBackedUp of a standalone instance: whether each database has a
+// recent full backup. A database that is being restored needs none. The second result is false if the instance manager
+// does not respond.
 func judgeInstanceBackedUp(server string, manager ag.ManagerStatus, now time.Time) (Verdict, bool) {
 	if manager.Reach != ag.ReachOK {
 		return Verdict{}, false
@@ -69,7 +71,7 @@ func judgeInstanceBackedUp(server string, manager ag.ManagerStatus, now time.Tim
 		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, why), true
 	}
 
-	backups := backupFacts{primary: *manager.Backups}
+	backups := backupFacts{primaryHistory: *manager.Backups}
 	for _, db := range manager.Backups.Databases {
 		if !manager.Restores.Has(db.Name) {
 			backups.databases = append(backups.databases, db.Name)
@@ -96,15 +98,16 @@ func whyBackupHistoryUnknown(server string, manager ag.ManagerStatus) string {
 
 // backupFacts holds the databases that need backups, and the backup histories of the servers.
 type backupFacts struct {
-	databases []string
-	primary   ag.BackupHistory
-	others    []ag.BackupHistory
+	databases          []string
+	primaryHistory     ag.BackupHistory
+	secondaryHistories []ag.BackupHistory
 	// whyUnknown has one explanation for each replica whose history is unknown.
 	whyUnknown []string
 }
 
-// judgeBackedUp returns the verdict for DatabasesBackedUp. Its message has dates instead of ages, so that the
-// status does not change as time passes.
+// judgeBackedUp returns the verdict for DatabasesBackedUp, which is True if every database has a recent full backup. A
+// missing backup gives Unknown instead of False while the history of a replica is unknown. The message has dates
+// instead of ages, so that it does not change as time passes.
 func (b backupFacts) judgeBackedUp(now time.Time) Verdict {
 	if len(b.databases) == 0 {
 		return unknownVerdict(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")
@@ -112,7 +115,7 @@ func (b backupFacts) judgeBackedUp(now time.Time) Verdict {
 
 	var missing []string
 	for _, name := range b.databases {
-		switch last := objectsync.LastFullBackup(name, b.primary, b.others); {
+		switch last := objectsync.LastFullBackup(name, b.primaryHistory, b.secondaryHistories); {
 		case last.IsZero():
 			missing = append(missing, name+" (none recorded)")
 		case now.Sub(last) > objectsync.RecentBackup:

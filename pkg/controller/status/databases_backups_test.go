@@ -94,7 +94,7 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 			says:   "1 of 2 databases is without a full backup from the last 8d: crm",
 		},
 	} {
-		f := threeInStep()
+		f := healthyGroupFacts()
 		f.Now = now
 		f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
 
@@ -119,7 +119,7 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 func TestDatabasesBackedUp_IsInTheStatus(t *testing.T) {
 	t.Parallel()
 
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Report.Snapshot.Replicas[0].Manager.Reach = ag.ReachOK
 	if v := groupConditions(f)[v1alpha1.ConditionDatabasesBackedUp]; v.reason != v1alpha1.ReasonBackupsUnknown {
 		t.Errorf("of a group: %+v", v)

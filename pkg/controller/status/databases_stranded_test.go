@@ -22,7 +22,7 @@ func wantJoined(t *testing.T, f GroupFacts, when, reason, says string) {
 
 func TestDatabasesJoined_AStrandedDatabaseStaysAProblemUntilItIsGone(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
 	old := &f.Report.Snapshot.Replicas[0]
 	next := &f.Report.Snapshot.Replicas[1]
@@ -56,7 +56,7 @@ func TestDatabasesJoined_AStrandedDatabaseStaysAProblemUntilItIsGone(t *testing.
 
 func TestDatabasesJoined_NamesTheCopiesThatADroppedDatabaseLeaves(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 
 	r := f.Report.Snapshot.Replicas
 	for i := range r[1:] {
@@ -74,7 +74,7 @@ func TestDatabasesJoined_NamesTheCopiesThatADroppedDatabaseLeaves(t *testing.T) 
 
 func TestDatabasesJoined_NamesADeclaredDatabaseThatIsGone(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	primary := &f.Report.Snapshot.Replicas[0]
 	f.Report.Policy.DatabasesWithObjects = []string{"orders"}
 	wantJoined(t, f, "before it is created", v1alpha1.ReasonAsExpected, "")

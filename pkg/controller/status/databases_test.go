@@ -13,7 +13,7 @@ import (
 
 func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "Orders"}}
 
 	const kept = "keep /var/opt/mssql/data/orders.bak on shop-0 until there is a newer full backup of database orders"
@@ -37,7 +37,7 @@ func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
 
 func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	primary := &f.Report.Snapshot.Replicas[0]
 	add := func(d ag.UserDatabase) { primary.Local.UserDatabases = append(primary.Local.UserDatabases, d) }
 	add(ag.UserDatabase{Name: "orders", InGroup: true})
@@ -72,7 +72,7 @@ func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 
 func TestDatabasesReady_AnObjectSpeaksForItself(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 
 	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "Apart"}}
 	f.Report.Policy.DatabasesWithObjects = []string{"apart"}
@@ -83,7 +83,7 @@ func TestDatabasesReady_AnObjectSpeaksForItself(t *testing.T) {
 
 func TestStatus_NamesDatabasesOfTheGroupThatNobodyDeclares(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Report.Policy.Databases = []string{"orders"}
 	f.Report.Policy.DatabasesWithObjects = []string{"crm"}
 
@@ -99,7 +99,7 @@ func TestStatus_NamesDatabasesOfTheGroupThatNobodyDeclares(t *testing.T) {
 
 func TestLogsBackedUp_WarnsBeforeTheVolumeIsFull(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	primary := &f.Report.Snapshot.Replicas[0]
 	primary.Manager.Reach = ag.ReachOK
 
@@ -145,7 +145,7 @@ func TestLogsBackedUp_OfAnInstance(t *testing.T) {
 // Another database of that name keeps a copy from its replica: the status says so, and what to do.
 func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	primary := &f.Report.Snapshot.Replicas[0]
 	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "my crm", InGroup: true})
 	f.Report.Snapshot.Replicas[1].SeenByPrimary.Connected = true
@@ -173,7 +173,7 @@ func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
 
 func TestDatabasesJoined_IgnoresCopiesToLookAtAndNamesRunningRestores(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 
 	replicas := f.Report.Snapshot.Replicas
 	for i, name := range []string{"copy", "copy on the last primary"} {

@@ -17,11 +17,11 @@ import (
 // several nodes is blocked for a moment, while the last evicted replica catches up.
 const drainTimeout = 5 * time.Minute
 
-// drainStatus describes the pods on nodes that are being drained, or returns nil if there are none. whyStays returns
-// why a replica cannot leave its node, or "".
+// drainStatus returns status.drain, which says what happens to each pod on a node that is being drained. It returns nil
+// if there is no such pod. The function whyStays returns why a replica cannot leave its node, or "" if it can.
 func drainStatus(
 	sc *scope.Scope,
-	before *v1alpha1.DrainStatus,
+	stored *v1alpha1.DrainStatus,
 	now time.Time,
 	whyStays func(replica string) string,
 ) *v1alpha1.DrainStatus {
@@ -56,8 +56,9 @@ func drainStatus(
 	}
 
 	drain.Message = strings.Join(texts, ". ")
-	if drain.BlockedSince != nil && before != nil && before.BlockedSince != nil {
-		drain.BlockedSince = before.BlockedSince
+	// A drain that was already blocked keeps its start time, and changes its reason after drainTimeout.
+	if drain.BlockedSince != nil && stored != nil && stored.BlockedSince != nil {
+		drain.BlockedSince = stored.BlockedSince
 		if now.Sub(drain.BlockedSince.Time) >= drainTimeout {
 			drain.Reason = v1alpha1.ReasonDrainWaits
 		}
@@ -70,7 +71,7 @@ func drainStatus(
 func (f GroupFacts) whyStaysOnNode(replica string) string {
 	switch {
 	case len(f.Scope.Server.Replicas) == 1:
-		return ""
+		return "" // nothing keeps the only replica on its node
 	case f.Scope.Paused:
 		return "the group is paused, so the primary does not move and an evicted pod is not recreated"
 	}
@@ -87,8 +88,9 @@ func (f GroupFacts) whyStaysOnNode(replica string) string {
 	return strings.Join(causes, "; ")
 }
 
-// withDrain makes RollingChange report a drain that has been blocked for long, unless it reports another change.
-func withDrain(verdicts map[string]Verdict, drain *v1alpha1.DrainStatus) map[string]Verdict {
+// withBlockedDrain sets the verdict for RollingChange to True if a node drain has been blocked for a long time. A
+// verdict that is already True, as for a rollout, stays. It changes and returns the same map.
+func withBlockedDrain(verdicts map[string]Verdict, drain *v1alpha1.DrainStatus) map[string]Verdict {
 	blockedForLong := drain != nil && drain.Reason == v1alpha1.ReasonDrainWaits
 	if blockedForLong && verdicts[v1alpha1.ConditionRollingChange].status != metav1.ConditionTrue {
 		verdicts[v1alpha1.ConditionRollingChange] = trueVerdict(drain.Reason, drain.Message)

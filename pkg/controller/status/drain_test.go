@@ -14,7 +14,7 @@ import (
 )
 
 func onDrainedNode(replica string) GroupFacts {
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Status = statusOf(f)
 	f.Scope.Pods[replica].Spec.NodeName = "leaving"
 	f.Scope.Draining = []string{"leaving"}

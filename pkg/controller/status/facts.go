@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// bootstrapLimit is the number of failed attempts of one bootstrap step after which the bootstrap counts as failed.
-const bootstrapLimit = 3
+// maxBootstrapAttempts is the number of failed attempts of one bootstrap step after which the bootstrap
+// counts as failed.
+const maxBootstrapAttempts = 3
 
 // GroupFacts holds all inputs of a group's status.
 type GroupFacts struct {
@@ -61,36 +62,38 @@ func (f GroupFacts) Operation() *ag.Operation {
 	return f.Report.Authority.Operation
 }
 
-func roleText(r ag.Role) string {
-	if r == ag.RoleUnknown {
+// roleText returns a replica's role as messages show it.
+func roleText(role ag.Role) string {
+	if role == ag.RoleUnknown {
 		return "unknown"
 	}
 
-	return string(r)
+	return string(role)
 }
 
 // SafeTargets returns the number of replicas that can be promoted now without data loss.
 func (f GroupFacts) SafeTargets() int {
-	n := 0
+	count := 0
 	if f.Report != nil {
 		for _, readiness := range f.Report.Decision.Readiness {
 			if readiness.CanBePromoted {
-				n++
+				count++
 			}
 		}
 	}
 
-	return n
+	return count
 }
 
-// bootstrapFailure returns the bootstrap step that has reached bootstrapLimit, or nil.
-func (f GroupFacts) bootstrapFailure() *ag.SetupStep {
+// failedBootstrapStep returns the step of the group's creation that has failed maxBootstrapAttempts times or more. It
+// returns nil if there is none, or if the group already exists.
+func (f GroupFacts) failedBootstrapStep() *ag.SetupStep {
 	if f.Report == nil || f.Initialized() {
 		return nil
 	}
 
 	for i, step := range f.Report.Memory.Setup {
-		if step.Attempts >= bootstrapLimit && step.LastError != "" {
+		if step.Attempts >= maxBootstrapAttempts && step.LastError != "" {
 			return &f.Report.Memory.Setup[i]
 		}
 	}
@@ -106,16 +109,15 @@ func (f GroupFacts) Overtaken() bool {
 
 // WhyUnhealthy returns why the group is not healthy, or "" if it is. It requires a Report.
 func (f GroupFacts) WhyUnhealthy() string {
-	if v := judgeHealthy(f); v.reason != v1alpha1.ReasonAllGood {
-		return v.message
+	if health := judgeHealthy(f); health.reason != v1alpha1.ReasonAllGood {
+		return health.message
 	}
 
 	return ""
 }
 
-// HasRejoined reports whether the server in a new pod has rejoined the group and caught up, or is fenced
-// and so never will.
-// It is false while an operation, such as a failover, is in progress.
+// HasRejoined reports whether the replica in a new pod has joined the group again and has caught up. A fenced replica
+// counts as rejoined, because it never will. The result is false during an operation, such as a failover.
 func (f GroupFacts) HasRejoined(pod *corev1.Pod) bool {
 	if f.Report == nil || f.Operation() != nil {
 		return false

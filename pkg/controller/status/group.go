@@ -29,7 +29,7 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	fillOutages(f, status)
 
 	if f.Report != nil {
-		fillAuthority(f, status)
+		fillFromEngineReport(f, status)
 	}
 
 	status.PrimaryHealth = primaryHealth(f, status)
@@ -50,8 +50,8 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 
 	restore := serverRestore{from: f.Group.Spec.RestoreFrom, status: status.Restore}
 	verdicts := groupConditions(f)
-	verdicts = withDrain(verdicts, status.Drain)
-	verdicts = withBackups(verdicts, f.Backups)
+	verdicts = withBlockedDrain(verdicts, status.Drain)
+	verdicts = withBackupConditions(verdicts, f.Backups)
 	verdicts = restore.overrideVerdicts(verdicts)
 	setConditions(&status.Conditions, f.Group.Generation, f.Now, verdicts)
 
@@ -63,13 +63,13 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	}
 }
 
-// fillAuthority writes the fields that follow from the engine's report: the databases outside the group, the primary,
-// and what the Lease records. It requires a Report.
-func fillAuthority(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// fillFromEngineReport writes the status fields that only the engine's report can supply: the databases outside the
+// group, the primary, and the content of the Lease. f.Report must not be nil.
+func fillFromEngineReport(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if outside, _, known := outsideDatabases(f); known {
-		status.OutsideDatabases = outside[:min(len(outside), maxOutside)]
+		status.OutsideDatabases = outside[:min(len(outside), maxOutsideDatabases)]
 		undeclared := objectsync.UndeclaredInGroup(f.Report.Policy, f.Report.Snapshot.Find(f.Holder()))
-		status.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutside)]
+		status.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutsideDatabases)]
 	}
 
 	status.LoginNotices = events.LoginNotices(status.LoginNotices, f.Report.Snapshot, f.Now)
@@ -104,7 +104,8 @@ func fillPrimary(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus
 	}
 }
 
-// fillLeaseRecord writes status.commitRule and status.authority. Both are nil while the Lease has no record.
+// fillLeaseRecord copies the content of the Lease into status.commitRule and status.authority. Both are nil while the
+// Lease has no record.
 func fillLeaseRecord(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	record := f.Report.Authority
 	if !record.Exists {
@@ -114,6 +115,7 @@ func fillLeaseRecord(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 		return
 	}
 
+	// With cluster type NONE the Lease has no commit rule, so the status shows what the primary reports.
 	if f.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		status.CommitRule = commitRuleOfPrimary(f, status.CommitRule)
 	} else {
@@ -134,6 +136,7 @@ func fillLeaseRecord(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 		status.Authority.MayHoldMore = slices.Clone(record.Notes.LostCommitHolders)
 	}
 
+	// List, once each, the former primaries that are not yet proven unable to write.
 	for _, unfenced := range record.UnfencedGrants {
 		if !slices.Contains(status.Authority.Unfenced, unfenced.Run.Replica) {
 			status.Authority.Unfenced = append(status.Authority.Unfenced, unfenced.Run.Replica)
@@ -156,6 +159,8 @@ func groupID(report *agops.Report) string {
 	return ""
 }
 
+// operationStatus converts the switchover or failover that the Lease records into its form in the status. It returns
+// nil if there is none.
 func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 	if op == nil {
 		return nil
@@ -236,34 +241,35 @@ func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 	return v1alpha1.PhaseFailingOver, writes.Why
 }
 
-// startingPhase returns the phase and its explanation for a group that does not exist in SQL Server yet. failed and
-// configured are the conditions BootstrapFailed and Configured.
-func startingPhase(f GroupFacts, failed, configured metav1.Condition) (v1alpha1.Phase, string) {
+// startingPhase returns the phase and its explanation for a group that does not exist in SQL Server yet. It takes them
+// from the conditions BootstrapFailed and Configured, and from the number of ready pods.
+func startingPhase(f GroupFacts, bootstrapFailed, configured metav1.Condition) (v1alpha1.Phase, string) {
 	total := len(f.Group.Replicas())
 	switch {
-	case failed.Status == metav1.ConditionTrue:
-		return v1alpha1.PhaseFailed, failed.Message
+	case bootstrapFailed.Status == metav1.ConditionTrue:
+		return v1alpha1.PhaseFailed, bootstrapFailed.Message
 	case configured.Status == metav1.ConditionFalse && configured.Reason == v1alpha1.ReasonServerDoesNotStart:
 		return v1alpha1.PhaseFailed, configured.Message
 	case configured.Status == metav1.ConditionFalse:
 		return v1alpha1.PhasePending, configured.Message
 	case f.Scope.ReadyPods() < total:
 		return v1alpha1.PhaseStarting, fmt.Sprintf("%d of %d servers accept logins", f.Scope.ReadyPods(), total) +
-			awaitedText(f)
-	case len(f.setupBlocks()) > 0:
-		return v1alpha1.PhasePending, cannotCreate + strings.Join(f.setupBlocks(), "; ")
+			creationWaitText(f)
+	case len(f.setupBlockMessages()) > 0:
+		return v1alpha1.PhasePending, cannotCreatePrefix + strings.Join(f.setupBlockMessages(), "; ")
 	}
 
-	return v1alpha1.PhaseBootstrapping, "creating the availability group" + setupText(f)
+	return v1alpha1.PhaseBootstrapping, "creating the availability group" + creationErrorText(f)
 }
 
 // longStart is the age of a starting group after which its status says what it is waiting for. Earlier, that text would
 // change too often to be useful.
 const longStart = 2 * time.Minute
 
-// awaitedText returns what the creation of a group is waiting for, once it has taken longer than longStart. The typical
-// case is a group that was recreated on its old volumes and has a replica that does not start.
-func awaitedText(f GroupFacts) string {
+// creationWaitText returns a suffix for the status message that says what the creation of a group is waiting for. It
+// returns "" until the group is older than longStart. Typically, the group was recreated on its old volumes and one
+// replica does not start.
+func creationWaitText(f GroupFacts) string {
 	if f.Report == nil || len(f.Report.Setup.Waiting) == 0 || f.Now.Sub(f.Group.CreationTimestamp.Time) < longStart {
 		return ""
 	}
@@ -271,23 +277,24 @@ func awaitedText(f GroupFacts) string {
 	return "; waiting because " + strings.Join(f.Report.Setup.Waiting, "; ")
 }
 
-// setupBlocks returns the messages of everything that blocks creating the group, or joining a replica,
-// until a person acts.
-func (f GroupFacts) setupBlocks() []string {
+// setupBlockMessages returns one message for each obstacle that a person must remove before the group can be created,
+// or a replica can join it.
+func (f GroupFacts) setupBlockMessages() []string {
 	if f.Report == nil {
 		return nil
 	}
 
 	var messages []string
-	for _, b := range f.Report.Setup.Blocks {
-		messages = append(messages, b.Message)
+	for _, block := range f.Report.Setup.Blocks {
+		messages = append(messages, block.Message)
 	}
 
 	return messages
 }
 
-// setupText returns the error of the first step of the group's creation that has one, as the end of a message, or "".
-func setupText(f GroupFacts) string {
+// creationErrorText returns a suffix for the status message with the first error among the steps that create the group.
+// It returns "" if no step has an error.
+func creationErrorText(f GroupFacts) string {
 	if f.Report == nil {
 		return ""
 	}
@@ -320,7 +327,7 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 
 	// A group that is closed for a cutover has no route on purpose, and the status must say so.
 	if f.CutOff != nil {
-		if closed := closedVerdict(f.Group, f.CutOff.Verdict); closed != nil {
+		if closed := closedForCutoverVerdict(f.Group, f.CutOff.Verdict); closed != nil {
 			f.CutOff = &CutOff{Verdict: *closed}
 		}
 	}
@@ -328,38 +335,44 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	fillGroupStatus(f, status)
 	f.fillStorage(before, status)
 
+	// A newly started operator has not run the reconciler's phases yet.
 	if f.Unchecked {
-		keepUnchecked(before, status)
+		keepStoredPhaseFindings(before, status)
 	}
 
+	// CutOff is set while the write Service is not known to route to the primary.
 	if f.CutOff != nil {
 		f.CutOff.overrideStatus(f, before, status)
 	}
 
 	status.UnavailableDatabases = unavailableDatabases(
-		f.Scope, status.PrimaryReplica, f.managerOf(status.PrimaryReplica), status.UnavailableDatabases,
+		f.Scope, status.PrimaryReplica, f.managerStatusOf(status.PrimaryReplica), status.UnavailableDatabases,
 	)
+	// Derive Progressing, Degraded, Reconciling and Stalled from the finished status.
 	conditions.Group(status, before.Conditions, f.Now)
 }
 
-// keepUnchecked restores the previous values of the conditions and fields that depend on the findings of the phases.
-func keepUnchecked(before, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// keepStoredPhaseFindings copies from the stored status the conditions and fields that the reconciler's phases
+// determine, such as which pods are outdated. A newly started operator has not run these phases yet, and must not
+// overwrite the values with empty ones.
+func keepStoredPhaseFindings(stored, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	for _, conditionType := range []string{
 		v1alpha1.ConditionConfigured, v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange,
 		v1alpha1.ConditionSettingsIgnored,
 	} {
-		restoreCondition(before.Conditions, &status.Conditions, conditionType)
+		restoreCondition(stored.Conditions, &status.Conditions, conditionType)
 	}
 
-	for i := range min(len(before.ReplicaStatuses), len(status.ReplicaStatuses)) {
-		status.ReplicaStatuses[i].Outdated = before.ReplicaStatuses[i].Outdated
-		status.ReplicaStatuses[i].Volume = before.ReplicaStatuses[i].Volume
+	for i := range min(len(stored.ReplicaStatuses), len(status.ReplicaStatuses)) {
+		status.ReplicaStatuses[i].Outdated = stored.ReplicaStatuses[i].Outdated
+		status.ReplicaStatuses[i].Volume = stored.ReplicaStatuses[i].Volume
 	}
 }
 
-// restoreCondition resets a condition to its previous value, including its transition time.
-func restoreCondition(before []metav1.Condition, list *[]metav1.Condition, conditionType string) {
-	previous := meta.FindStatusCondition(before, conditionType)
+// restoreCondition resets one condition in list to its stored value, including its transition time. If the condition
+// was not stored, it is removed.
+func restoreCondition(stored []metav1.Condition, list *[]metav1.Condition, conditionType string) {
+	previous := meta.FindStatusCondition(stored, conditionType)
 	current := meta.FindStatusCondition(*list, conditionType)
 
 	switch {
@@ -372,9 +385,10 @@ func restoreCondition(before []metav1.Condition, list *[]metav1.Condition, condi
 	}
 }
 
-// OperationName returns the name of a kind of operation as messages show it.
-func OperationName(k ag.OperationKind) string {
-	switch k {
+// OperationName returns the name of a kind of operation as messages show it. A handover, which a stopping pod causes,
+// is shown as a switchover.
+func OperationName(kind ag.OperationKind) string {
+	switch kind {
 	case ag.OperationHandover:
 		return string(ag.OperationSwitchover)
 	case ag.OperationForced:
@@ -382,5 +396,5 @@ func OperationName(k ag.OperationKind) string {
 	case ag.OperationBootstrap, ag.OperationSwitchover, ag.OperationFailover:
 	}
 
-	return string(k)
+	return string(kind)
 }

@@ -132,7 +132,7 @@ func TestTheStatusTellsForWhatAGrowingVolumeWaits(t *testing.T) {
 		}
 	}
 
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Scope.Claims["shop-1"] = growingClaim("10Gi", "20Gi",
 		condition(corev1.PersistentVolumeClaimNodeResizeError, "no space"))
 	f.Scope.AddGrowing("shop-1", workload.GrowthText(f.Scope.Claims["shop-1"]))

@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// primaryHealth returns the result of the newest health check of the primary that the status names, or nil if there is
-// none. It has no value that changes while the result stays the same.
+// primaryHealth returns status.primaryHealth, the result of the newest health check of the primary. It returns nil if
+// the status names no primary. The time Since moves only when the result changes, so that a routine check does not
+// rewrite the status.
 func primaryHealth(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) *v1alpha1.PrimaryHealthStatus {
 	if status.PrimaryReplica == "" {
 		return nil
@@ -23,30 +24,30 @@ func primaryHealth(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStat
 		State:   v1alpha1.HealthUnknown,
 		Since:   metav1.NewTime(f.Now),
 	}
-	before := status.PrimaryHealth
+	stored := status.PrimaryHealth
 
-	samePrimary := before != nil && before.Replica == health.Replica
-	health.Disabled = samePrimary && before.Disabled
-	if manager := f.managerOf(health.Replica); manager != nil {
+	samePrimary := stored != nil && stored.Replica == health.Replica
+	health.Disabled = samePrimary && stored.Disabled
+	if manager := f.managerStatusOf(health.Replica); manager != nil {
 		health.Disabled = manager.HealthCheckOff
 		fillDiagnostics(health, manager.Diagnostics, f.Group.Spec.AutomaticFailover)
 	}
 
-	if samePrimary && before.State == health.State && before.Component == health.Component {
-		health.Since = before.Since
+	if samePrimary && stored.State == health.State && stored.Component == health.Component {
+		health.Since = stored.Since
 	}
 
 	return health
 }
 
-// managerOf returns what the replica's instance manager has reported in this pass, or nil.
-func (f GroupFacts) managerOf(replica string) *ag.ManagerStatus {
+// managerStatusOf returns what the replica's instance manager has reported in this pass, or nil.
+func (f GroupFacts) managerStatusOf(replica string) *ag.ManagerStatus {
 	if f.Report == nil {
 		return nil
 	}
 
-	if r := f.Report.Snapshot.Find(replica); r != nil && r.Manager.Reach == ag.ReachOK {
-		return &r.Manager
+	if observed := f.Report.Snapshot.Find(replica); observed != nil && observed.Manager.Reach == ag.ReachOK {
+		return &observed.Manager
 	}
 
 	return nil
@@ -90,9 +91,9 @@ func fillDiagnostics(health *v1alpha1.PrimaryHealthStatus, check *ag.Diagnostics
 	}
 }
 
-// healthCheckStaysOn returns a message for each data replica that ignores healthCheck: Disabled, because its instance
-// manager is too old to know that setting.
-func healthCheckStaysOn(f GroupFacts) []string {
+// describeIgnoredHealthCheck returns a message for each data replica that still runs health checks although the spec
+// disables them. That happens if its instance manager is too old to know the setting.
+func describeIgnoredHealthCheck(f GroupFacts) []string {
 	group := f.Group
 	if f.Report == nil ||
 		group.Spec.AutomaticFailover.HealthCheck != v1alpha1.HealthCheckDisabled ||

@@ -22,7 +22,7 @@ func nextStatus(f *GroupFacts) (written bool) {
 func TestPrimaryHealth_IsWrittenOnlyOnAChange(t *testing.T) {
 	t.Parallel()
 
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Spec.AutomaticFailover = v1alpha1.AutomaticFailoverSpec{
 		HealthCheckIntervalSeconds: 10,
 		HealthCheckTimeoutSeconds:  15,
@@ -102,7 +102,7 @@ func TestPrimaryHealth_IsWrittenOnlyOnAChange(t *testing.T) {
 
 func TestHealthCheck_DisabledHasItsEffectOrSaysWhyNot(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Spec.AutomaticFailover.HealthCheck = v1alpha1.HealthCheckDisabled
 	f.Report.Snapshot.Replicas[0].Manager = ag.ManagerStatus{
 		Reach:          ag.ReachOK,
@@ -123,7 +123,7 @@ func TestHealthCheck_DisabledHasItsEffectOrSaysWhyNot(t *testing.T) {
 
 func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Spec.ReadOnlyListener.MaxLagSeconds = new(int32(30))
 
 	r := &f.Report.Snapshot.Replicas[2]
@@ -164,7 +164,7 @@ func TestBootstrapFailed_NamesASecondaryThatDoesNotJoin(t *testing.T) {
 	t.Parallel()
 
 	for attempts, want := range map[int32]string{2: v1alpha1.ReasonAsExpected, 3: v1alpha1.ReasonReplicaNotJoined} {
-		f := threeInStep()
+		f := healthyGroupFacts()
 		f.Report.Snapshot.Replicas[2].Local.Role = ag.RoleNone
 		f.Report.Memory.Setup = []ag.SetupStep{{
 			Step:      "refused: join shop-2",
@@ -185,7 +185,7 @@ func TestBootstrapFailed_NamesASecondaryThatDoesNotJoin(t *testing.T) {
 
 func TestCommitRule_OfClusterTypeNoneIsTheServers(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Spec.ClusterType = v1alpha1.ClusterTypeNone
 
 	primary := &f.Report.Snapshot.Replicas[0].Local

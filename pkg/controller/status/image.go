@@ -10,22 +10,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// fillImage writes status.image, unless the image was not checked in this pass.
-func fillImage(sc *scope.Scope, image **v1alpha1.ImageStatus) {
-	if next := sc.Image.Image; next.Accepted != "" && sc.StoresImage() {
-		*image = &next
+// fillImage stores the result of this pass's image check in *imageField, which is status.image. It leaves the field
+// alone if the image was not checked, or if the CRD is too old to have the field.
+func fillImage(sc *scope.Scope, imageField **v1alpha1.ImageStatus) {
+	if checked := sc.Image.Image; checked.Accepted != "" && sc.StoresImage() {
+		*imageField = &checked
 	}
 }
 
-// addImage adds the verdict for ImageReady. While spec.image is not accepted, its rollout is not complete.
-func addImage(verdicts map[string]Verdict, sc *scope.Scope, before []metav1.Condition) {
+// addImageVerdicts adds the verdict for ImageReady, if spec.image was checked in this pass. While the image is not
+// accepted, it also sets RollingChange to True, because the change of the spec is not complete.
+func addImageVerdicts(verdicts map[string]Verdict, sc *scope.Scope, storedConditions []metav1.Condition) {
 	image := sc.Image
 	if image.Status == "" {
 		return
 	}
 
-	// The kubelet alternates between two messages while it retries a pull, and only the first has the cause.
-	stored := meta.FindStatusCondition(before, v1alpha1.ConditionImageReady)
+	// While a pull keeps failing, keep the stored message. The kubelet alternates between two messages, and only the
+	// first has the cause.
+	stored := meta.FindStatusCondition(storedConditions, v1alpha1.ConditionImageReady)
 
 	pullStillFails := stored != nil && image.Reason == v1alpha1.ReasonImagePullFailed && stored.Reason == image.Reason
 	if pullStillFails && stored.ObservedGeneration == sc.Resource.GetGeneration() {
@@ -67,9 +70,10 @@ func fillVersion(status *v1alpha1.ReplicaStatus, f GroupFacts, replica *ag.Repli
 	}
 }
 
-// blockedWritesWarning warns of a rollout that blocks writes, or returns "".
-func blockedWritesWarning(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	if !g.NeedsEverySecondary() {
+// blockedWritesWarning returns a suffix for the message of a rollout, if commits need every secondary and so stop while
+// one restarts. It returns "" for any other group.
+func blockedWritesWarning(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	if !group.NeedsEverySecondary() {
 		return ""
 	}
 

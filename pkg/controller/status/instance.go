@@ -51,7 +51,7 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 
 	configured := judgeConfigured(f.Scope, f.Err)
 	available := f.judgeAvailable(configured, status.Endpoint)
-	verdicts := withBackups(f.judgeConditions(configured, available, status.Conditions), f.Backups)
+	verdicts := withBackupConditions(f.judgeConditions(configured, available, status.Conditions), f.Backups)
 	restore := serverRestore{from: f.Instance.Spec.RestoreFrom, status: status.Restore}
 	setConditions(&status.Conditions, f.Instance.Generation, f.Now, restore.overrideVerdicts(verdicts))
 
@@ -81,10 +81,12 @@ func (f InstanceFacts) isUp() bool {
 	return f.Scope.ReadyPods() > 0 && f.Scope.Move.Step == ""
 }
 
-// judgeAvailable returns the verdict for Available of an instance, whose clients connect to endpoint.
+// judgeAvailable returns the verdict for Available of an instance, which says whether clients can connect to its
+// endpoint. If they cannot, the verdict names the most specific cause.
 func (f InstanceFacts) judgeAvailable(configured Verdict, endpoint string) Verdict {
+	// CutOff is set while the Service is not known to route to the pod. That is intended during a cutover.
 	if f.CutOff != nil {
-		if closed := closedVerdict(f.Instance, *f.CutOff); closed != nil {
+		if closed := closedForCutoverVerdict(f.Instance, *f.CutOff); closed != nil {
 			return *closed
 		}
 
@@ -96,7 +98,7 @@ func (f InstanceFacts) judgeAvailable(configured Verdict, endpoint string) Verdi
 		return falseVerdict(v1alpha1.ReasonMoving, f.Scope.Move.Step)
 	case f.isUp():
 		return trueVerdict(v1alpha1.ReasonAsExpected, "the server accepts logins; clients connect to "+endpoint)
-	// The message for EndNotProven already has the same advice.
+	// If Configured has the reason EndNotProven, its message has the same advice, and the next case uses it.
 	case len(f.Scope.NodesDown) > 0 && configured.reason != v1alpha1.ReasonEndNotProven:
 		node := f.Scope.NodesDown[0]
 
@@ -110,8 +112,12 @@ func (f InstanceFacts) judgeAvailable(configured Verdict, endpoint string) Verdi
 	return falseVerdict(v1alpha1.ReasonStarting, notReadyText(f))
 }
 
-// judgeConditions returns the verdicts for an instance, by condition type. stored holds the previous conditions.
-func (f InstanceFacts) judgeConditions(configured, available Verdict, stored []metav1.Condition) map[string]Verdict {
+// judgeConditions returns the verdicts for an instance, by condition type. It includes the given verdicts for
+// Configured and Available. A condition that is not in the result keeps its stored value.
+func (f InstanceFacts) judgeConditions(
+	configured, available Verdict,
+	storedConditions []metav1.Condition,
+) map[string]Verdict {
 	replica := f.Instance.ReplicaName()
 
 	verdicts := map[string]Verdict{
@@ -124,7 +130,7 @@ func (f InstanceFacts) judgeConditions(configured, available Verdict, stored []m
 		verdicts[v1alpha1.ConditionMoveReady] = judgeMoveReady(f.Scope)
 	}
 
-	addImage(verdicts, f.Scope, stored)
+	addImageVerdicts(verdicts, f.Scope, storedConditions)
 
 	if verdict, known := judgeServerLogsBackedUp(replica, f.Manager); known {
 		verdicts[v1alpha1.ConditionLogsBackedUp] = verdict
@@ -138,9 +144,9 @@ func (f InstanceFacts) judgeConditions(configured, available Verdict, stored []m
 		verdicts[v1alpha1.ConditionUsersHaveLogins] = judgeOrphanedUsers(*f.Manager.Users, nil)
 	}
 
-	withdrawUnchecked(verdicts, stored, f.Now, notReportedText(replica), primaryConditions()...)
+	markUncheckedUnknown(verdicts, storedConditions, f.Now, notReportedText(replica), conditionsNeedingPrimary()...)
 
-	if verdict, ok := judgeDefinitionOutdated(f.Scope, stored); ok {
+	if verdict, ok := judgeDefinitionOutdated(f.Scope, storedConditions); ok {
 		verdicts[v1alpha1.ConditionDefinitionOutdated] = verdict
 	}
 
@@ -190,8 +196,8 @@ func notReadyText(f InstanceFacts) string {
 	return "the server does not accept logins yet"
 }
 
-// judgeInstanceRollingChange returns the verdict for RollingChange of an instance. It stays True until
-// the new pod is ready.
+// judgeInstanceRollingChange returns the verdict for RollingChange of an instance. It is True from the moment when the
+// pod must be replaced until the new pod is ready.
 func judgeInstanceRollingChange(f InstanceFacts) Verdict {
 	name := f.Instance.ReplicaName()
 	stored := FindCondition(f.Instance.Status.Conditions, v1alpha1.ConditionRollingChange)

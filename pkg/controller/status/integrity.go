@@ -65,10 +65,14 @@ func integrityStatus(
 // recentRestore is how long after the end of a server's restore its databases are expected in the integrity status.
 const recentRestore = 5 * time.Minute
 
-// expectedDatabases returns the names of the databases that this pass has seen on a server, and those of a restore that
-// is running or has just ended.
-func expectedDatabases(seen []ag.UserDatabase, restore *v1alpha1.ServerRestoreStatus, now time.Time) (names []string) {
-	for _, db := range seen {
+// expectedDatabases returns the names of the databases that the integrity status must cover: those that this pass has
+// seen on the server, and those of a restore that is running or has just ended.
+func expectedDatabases(
+	seenDatabases []ag.UserDatabase,
+	restore *v1alpha1.ServerRestoreStatus,
+	now time.Time,
+) (names []string) {
+	for _, db := range seenDatabases {
 		names = append(names, db.Name)
 	}
 

@@ -68,7 +68,7 @@ func TestIntegrity_IsUnknownWhileThePrimaryDoesNotReport(t *testing.T) {
 // The history is read once a minute, so it can be older than the databases of a recovery.
 func TestIntegrity_IsUnknownWhileTheHistoryLacksDatabases(t *testing.T) {
 	t.Parallel()
-	f := groupAtRest()
+	f := fullyCheckedGroupFacts()
 	p := f.Report.Snapshot.Find(f.Holder())
 
 	checked := &ag.BackupHistory{

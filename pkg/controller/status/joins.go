@@ -13,10 +13,10 @@ import (
 func judgeFailedJoins(f GroupFacts) (Verdict, bool) {
 	var failed []string
 	for _, step := range agops.JoinRefusals(f.Report.Memory) {
-		if step.Attempts >= bootstrapLimit {
+		if step.Attempts >= maxBootstrapAttempts {
 			failed = append(failed,
 				fmt.Sprintf("%s failed at least %d times, the last time with: %s",
-					step.Step, bootstrapLimit, step.LastError))
+					step.Step, maxBootstrapAttempts, step.LastError))
 		}
 	}
 

@@ -25,7 +25,7 @@ func judgeEncryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 	})
 	missingCertificates := describeMissingCertificates(report)
 
-	keys := masterKeys(replicas, report.Policy)
+	keys := masterKeysNeedingPassword(replicas, report.Policy)
 
 	missingPasswords, affectedOnPrimary := describeMissingKeyPasswords(replicas, keys, primaryWithInheritedDatabases(f))
 	stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync)
@@ -80,10 +80,10 @@ func describeMissingCertificates(report *agops.Report) []string {
 	return texts
 }
 
-// masterKeys returns the database master keys whose passwords every replica needs. It takes them from the reports of
+// masterKeysNeedingPassword returns the database master keys whose passwords every replica needs. It collects them from
 // all replicas, because a new primary may not show a key that it cannot open. A contained group needs no passwords,
 // because its replicas share one service master key.
-func masterKeys(replicas []ag.Replica, policy ag.Policy) (all []ag.MasterKey) {
+func masterKeysNeedingPassword(replicas []ag.Replica, policy ag.Policy) (all []ag.MasterKey) {
 	if policy.Contained || len(replicas) < 2 {
 		return nil
 	}
@@ -131,13 +131,14 @@ func describeMissingKeyPasswords(
 	return texts, onPrimary
 }
 
-// primaryWithInheritedDatabases returns the primary if its databases may come from another server, or "". The first
-// primary of a group that was not restored opens its master keys without passwords.
+// primaryWithInheritedDatabases returns the name of the primary if its databases may have been created on another
+// server: the group was restored, or has changed its primary. Otherwise it returns "". Only such a primary may need a
+// password to open a database master key.
 func primaryWithInheritedDatabases(f GroupFacts) string {
-	moved := func(c ag.RoleChange) bool {
-		return c.Result == ag.ChangeDone && c.Kind != ag.ChangeBootstrap && c.From != c.To
+	movedPrimary := func(change ag.RoleChange) bool {
+		return change.Result == ag.ChangeDone && change.Kind != ag.ChangeBootstrap && change.From != change.To
 	}
-	if f.Group.Spec.RestoreFrom == nil && !slices.ContainsFunc(f.Report.Memory.History, moved) {
+	if f.Group.Spec.RestoreFrom == nil && !slices.ContainsFunc(f.Report.Memory.History, movedPrimary) {
 		return ""
 	}
 

@@ -86,7 +86,7 @@ func TestEncryptionKeysInSync(t *testing.T) {
 			says:   "",
 		},
 	} {
-		f := groupAtRest()
+		f := fullyCheckedGroupFacts()
 		for i := range f.Report.Snapshot.Replicas {
 			m := manager(&f, i)
 			m.Reach = ag.ReachOK

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// volumeMessage returns what is wrong with a replica's volume, or "".
-func volumeMessage(f GroupFacts, replica string) string {
+// volumeFaultText returns what is wrong with a replica's volume, or "".
+func volumeFaultText(f GroupFacts, replica string) string {
 	if lost := f.Scope.Lost[replica]; lost != nil {
 		return lost.Message()
 	}
@@ -26,46 +26,47 @@ func volumeMessage(f GroupFacts, replica string) string {
 	return describeDamage(f, f.Report.Snapshot.Find(replica))
 }
 
-// describeDamage describes the databases of a secondary that are SUSPECT or have damaged pages, or
-// returns "". replica may be nil.
+// describeDamage names the databases of a secondary that are SUSPECT or have damaged pages, and advises rebuilding the
+// replica. It returns "" if there are none, or if no primary is up to rebuild from. replica may be nil.
 func describeDamage(f GroupFacts, replica *ag.Replica) string {
 	if replica == nil || replica.Local.Role != ag.RoleSecondary || !f.Writes().PrimaryUp() {
 		return ""
 	}
 
-	var found []string
+	var texts []string
 	for _, db := range replica.Local.Databases {
-		hasDamagedPages := slices.ContainsFunc(replica.Manager.DamagedDatabases, func(x ag.DamagedDatabase) bool {
-			return strings.EqualFold(x.Name, db.Name)
+		hasDamagedPages := slices.ContainsFunc(replica.Manager.DamagedDatabases, func(damaged ag.DamagedDatabase) bool {
+			return strings.EqualFold(damaged.Name, db.Name)
 		})
 		switch {
-		case len(found) == maxDamaged: // the message names no more
+		case len(texts) == maxNamedDamaged: // the message names no more
 		case db.State == ag.DatabaseSuspect:
-			found = append(found, "database "+db.Name+" is SUSPECT")
+			texts = append(texts, "database "+db.Name+" is SUSPECT")
 		case hasDamagedPages:
-			found = append(found, "database "+db.Name+" has damaged pages (msdb.dbo.suspect_pages)")
+			texts = append(texts, "database "+db.Name+" has damaged pages (msdb.dbo.suspect_pages)")
 		}
 	}
 
-	if len(found) == 0 {
+	if len(texts) == 0 {
 		return ""
 	}
 
 	return fmt.Sprintf(
 		"%s. Check the disk, and that the primary's copy is intact. Then rebuild the replica on a new volume: %s",
-		strings.Join(found, ", "), advice.For(f.Group.Namespace, f.Group.Name).Reinit(replica.Name),
+		strings.Join(texts, ", "), advice.For(f.Group.Namespace, f.Group.Name).Reinit(replica.Name),
 	)
 }
 
-// maxDamaged is the number of damaged databases that a message names for one replica.
-const maxDamaged = 3
+// maxNamedDamaged is the number of damaged databases that a message names for one replica.
+const maxNamedDamaged = 3
 
-// withVolumes puts the lost and damaged volumes that need a person before the other causes of RecoveryBlocked.
-func withVolumes(f GroupFacts, others Verdict) Verdict {
+// withVolumeFaults extends the verdict for RecoveryBlocked with the lost and the damaged volumes that need a person.
+// The message names the lost volumes first, then the damaged ones, and then the cause that the verdict already had.
+func withVolumeFaults(f GroupFacts, verdict Verdict) Verdict {
 	var lost, damaged []scope.Problem
 	for _, name := range f.Scope.Server.Replicas {
 		loss := f.Scope.Lost[name]
-		text := volumeMessage(f, name)
+		text := volumeFaultText(f, name)
 
 		switch {
 		case loss != nil && loss.Blocked:
@@ -77,30 +78,31 @@ func withVolumes(f GroupFacts, others Verdict) Verdict {
 
 	problems := slices.Concat(lost, damaged)
 	if len(problems) == 0 {
-		// Nothing is known about lost volumes until this process has run the phases, so the stored verdict stays.
+		// A newly started operator has not looked for lost volumes yet, so a stored loss stays.
 		stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRecoveryBlocked)
 		if f.Unchecked && stored.Reason == v1alpha1.ReasonVolumeLost {
 			return trueVerdict(stored.Reason, stored.Message)
 		}
 
-		return others
+		return verdict
 	}
 
-	if others.reason != v1alpha1.ReasonNotBlocked {
-		problems = append(problems, scope.Problem{Message: others.message})
+	if verdict.reason != v1alpha1.ReasonNotBlocked {
+		problems = append(problems, scope.Problem{Message: verdict.message})
 	}
 
 	return trueVerdict(problems[0].Reason, scope.ProblemText(problems))
 }
 
-// withMissingCopies corrects the verdict for FailoverBlocked of a group without a primary whose replicas
-// have lost their volumes.
-func withMissingCopies(f GroupFacts, verdict Verdict) Verdict {
+// withLostVolumes extends the verdict for FailoverBlocked of a group that has no primary. If no replica has data left,
+// the verdict advises a restore. If too few replicas respond for an election, it names the synchronous replicas that
+// have lost their volumes, because these may have had newer commits.
+func withLostVolumes(f GroupFacts, verdict Verdict) Verdict {
 	if !f.Initialized() || f.Writes().PrimaryUp() {
 		return verdict
 	}
 
-	var missing []string
+	var lostSynchronous []string
 	replicasWithData := 0
 	for i := range f.Report.Snapshot.Replicas {
 		switch replica := &f.Report.Snapshot.Replicas[i]; {
@@ -108,7 +110,7 @@ func withMissingCopies(f GroupFacts, verdict Verdict) Verdict {
 		case !hasNoDatabases(replica):
 			replicasWithData++
 		case f.Report.Authority.CommitRule.Has(replica.Name):
-			missing = append(missing, replica.Name)
+			lostSynchronous = append(lostSynchronous, replica.Name)
 		}
 	}
 
@@ -118,9 +120,9 @@ func withMissingCopies(f GroupFacts, verdict Verdict) Verdict {
 			"no copy of %s is left: every replica has lost its volume. %s",
 			f.Group.Name, scope.RestoreAdvice(f.Scope.Server),
 		))
-	case len(missing) > 0 && verdict.reason == v1alpha1.ReasonNotEnoughAnswers:
+	case len(lostSynchronous) > 0 && verdict.reason == v1alpha1.ReasonNotEnoughAnswers:
 		verdict.message = fmt.Sprintf("the volume of %s is missing and may hold newer commits; %s",
-			humanize.Names(missing), verdict.message)
+			humanize.Names(lostSynchronous), verdict.message)
 	}
 
 	return verdict
@@ -141,8 +143,8 @@ func hasNoDatabases(replica *ag.Replica) bool {
 }
 
 // lossText returns the words that follow the name of a replica with a lost volume in a message.
-func lossText(l *scope.LostVolume) string {
-	if l.Loss() == ag.VolumeDeleting {
+func lossText(volume *scope.LostVolume) string {
+	if volume.Loss() == ag.VolumeDeleting {
 		return "has a volume that is being deleted"
 	}
 

@@ -100,7 +100,7 @@ func TestLostAndDamagedVolumesInTheStatus(t *testing.T) {
 				"To back it up to the same store, add --backup-same-store.",
 		},
 	} {
-		f := threeInStep()
+		f := healthyGroupFacts()
 		c.change(&f)
 
 		if s := statusOf(f); s.Phase == v1alpha1.PhaseHealthy {

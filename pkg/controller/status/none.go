@@ -7,13 +7,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// commitRuleOfPrimary returns the required secondaries and the synchronous replicas as the primary reports them, or
-// before if there is no primary. A group with clusterType NONE needs this, because no instance manager records its
-// commit rule in the Lease.
-func commitRuleOfPrimary(f GroupFacts, before *v1alpha1.CommitRuleStatus) *v1alpha1.CommitRuleStatus {
+// commitRuleOfPrimary returns the commit rule as the primary's SQL Server reports it. If there is no primary, it
+// returns storedRule. A group with cluster type NONE needs this, because its Lease does not record the commit rule.
+func commitRuleOfPrimary(f GroupFacts, storedRule *v1alpha1.CommitRuleStatus) *v1alpha1.CommitRuleStatus {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if primary == nil || primary.Local.Role != ag.RolePrimary {
-		return before
+		return storedRule
 	}
 
 	rule := &v1alpha1.CommitRuleStatus{K: primary.Local.RequiredToCommit}

@@ -25,7 +25,7 @@ const (
 func fillProgress(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	decision := f.Report.Decision
 	status.Elected = electedReplica(f)
-	before := status.Waiting
+	storedWait := status.Waiting
 
 	status.Waiting = nil
 	status.Findings = nil
@@ -34,7 +34,7 @@ func fillProgress(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatu
 	}
 
 	if wait := decision.Wait; wait != nil {
-		status.Waiting = waitStatus(before, *wait, f.Report.Now)
+		status.Waiting = waitStatus(storedWait, *wait, f.Report.Now)
 	}
 
 	for _, finding := range decision.Findings {
@@ -59,18 +59,18 @@ func electedReplica(f GroupFacts) string {
 	return f.Report.Decision.Elected
 }
 
-// waitStatus returns status.waiting. It keeps the stored deadline of the same wait if the new one differs only
-// slightly, so that the status is not written in every pass.
-func waitStatus(before *v1alpha1.WaitStatus, wait ag.Wait, now time.Time) *v1alpha1.WaitStatus {
+// waitStatus returns status.waiting: what the engine is waiting for, and until when. A very short wait gets no
+// deadline. A stored deadline stays if the new one is almost the same, so that the status is not written in every pass.
+func waitStatus(stored *v1alpha1.WaitStatus, wait ag.Wait, now time.Time) *v1alpha1.WaitStatus {
 	status := &v1alpha1.WaitStatus{For: wait.For}
 	if wait.Until.Sub(now) <= shortWait {
 		return status
 	}
 
 	until := metav1.NewTime(wait.Until)
-	sameWait := before != nil && before.For == wait.For && before.Until != nil
-	if sameWait && before.Until.Sub(wait.Until).Abs() <= deadlineTolerance {
-		until = *before.Until
+	sameWait := stored != nil && stored.For == wait.For && stored.Until != nil
+	if sameWait && stored.Until.Sub(wait.Until).Abs() <= deadlineTolerance {
+		until = *stored.Until
 	}
 
 	status.Until = &until

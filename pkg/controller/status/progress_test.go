@@ -12,9 +12,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// suspected: shop-0 is silent, and the engine waits for the suspicion against it.
-func suspected(left time.Duration) GroupFacts {
-	f := threeInStep()
+// factsWithSuspectedPrimary returns a group whose primary shop-0 does not respond, and has not been replaced yet.
+func factsWithSuspectedPrimary(left time.Duration) GroupFacts {
+	f := healthyGroupFacts()
 	f.Report.Now = statustest.Now
 	f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 	f.Report.Memory.PrimaryFailure = &ag.Failure{FailedChecks: 1}
@@ -31,7 +31,7 @@ func suspected(left time.Duration) GroupFacts {
 func TestWhatGoesOnIsInTheStatus(t *testing.T) {
 	t.Parallel()
 
-	got := statusOf(suspected(12 * time.Second))
+	got := statusOf(factsWithSuspectedPrimary(12 * time.Second))
 	until := metav1.NewTime(statustest.Now.Add(12 * time.Second))
 	if diff := cmp.Diff(&v1alpha1.WaitStatus{
 		For:   "the suspicion against shop-0",
@@ -52,7 +52,7 @@ func TestWhatGoesOnIsInTheStatus(t *testing.T) {
 
 func TestAWaitThatOnlyPassesWritesNothing(t *testing.T) {
 	t.Parallel()
-	f := suspected(12 * time.Second)
+	f := factsWithSuspectedPrimary(12 * time.Second)
 	first := statusOf(f)
 	f.Group.Status = first
 	f.Report.Now = statustest.Now.Add(2 * time.Second)
@@ -70,7 +70,7 @@ func TestAWaitThatOnlyPassesWritesNothing(t *testing.T) {
 
 func TestAHealthyGroupWaitsForNothing(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Report.Now = statustest.Now
 	f.Report.Decision.Elected = "shop-1"
 	f.Report.Decision.Wait = &ag.Wait{Until: statustest.Now.Add(time.Hour), For: "primaryStabilityWindow"}
@@ -85,7 +85,7 @@ func TestAHealthyGroupWaitsForNothing(t *testing.T) {
 func TestTheTargetOfAPromotionIsWhoIsElected(t *testing.T) {
 	t.Parallel()
 
-	f := suspected(time.Second)
+	f := factsWithSuspectedPrimary(time.Second)
 	f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhasePromoting, Target: "shop-2"}
 	if got := statusOf(f); got.Elected != "shop-2" || got.Waiting == nil || got.Waiting.Until != nil {
 		t.Errorf("elected %q, waiting %+v: a wait of one beat has no end that is worth a write",

@@ -14,6 +14,8 @@ type refusal struct {
 	replicas []string
 }
 
+// addRefusal records why a replica cannot be promoted, and by which safety rule, if any. Replicas with the same
+// explanation share one entry, so that a message gives it only once.
 func (rs *refusals) addRefusal(replica string, rule ag.Rule, why string) {
 	if rule != "" {
 		why += " [" + string(rule) + "]"
@@ -29,6 +31,7 @@ func (rs *refusals) addRefusal(replica string, rule ag.Rule, why string) {
 	*rs = append(*rs, refusal{why: why, replicas: []string{replica}})
 }
 
+// String returns the refusals as one message, in the form "a-1, a-2: why; a-3: why".
 func (rs refusals) String() string {
 	text := make([]string, len(rs))
 	for i, r := range rs {

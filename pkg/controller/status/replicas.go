@@ -22,7 +22,7 @@ const maxDatabases = 20
 // replicaStatuses returns the status of every replica. It contains no ages or queue sizes, so that it does not change
 // while the group is idle.
 func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
-	// The inputs phase reports an annotation that cannot be parsed.
+	// The error can be ignored here, because the reconciler's check of the inputs reports it.
 	fenced, _ := v1alpha1.ParseFenced(f.Group.Annotations[v1alpha1.AnnotationFenced])
 
 	statuses := make([]v1alpha1.ReplicaStatus, 0, len(f.Group.Replicas()))
@@ -54,7 +54,8 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 	return statuses
 }
 
-// fillReplicaFromScope writes what the phases have found about a replica's pod and volumes.
+// fillReplicaFromScope writes what this pass has found in Kubernetes about a replica: the state of its pod and its
+// volumes, and its first problem. status.Name must be set.
 func fillReplicaFromScope(status *v1alpha1.ReplicaStatus, f GroupFacts) {
 	name := status.Name
 	if pod := f.Scope.Pods[name]; pod != nil {
@@ -62,7 +63,7 @@ func fillReplicaFromScope(status *v1alpha1.ReplicaStatus, f GroupFacts) {
 		status.Node = pod.Spec.NodeName
 	}
 
-	status.Message = cmp.Or(problemOf(f.Scope.Problems, name), volumeMessage(f, name))
+	status.Message = cmp.Or(firstProblemMessage(f.Scope.Problems, name), volumeFaultText(f, name))
 	status.Outdated = slices.Contains(f.Scope.Outdated, name)
 	status.Volume = volumeStatus(f.Scope, name, v1alpha1.VolumeData)
 	status.Volumes = otherVolumes(f.Scope, name)
@@ -71,7 +72,7 @@ func fillReplicaFromScope(status *v1alpha1.ReplicaStatus, f GroupFacts) {
 // fillReplicaFromReport writes what the engine has observed of a replica, and whether the replica can be promoted.
 func fillReplicaFromReport(status *v1alpha1.ReplicaStatus, f GroupFacts) {
 	if replica := f.Report.Snapshot.Find(status.Name); replica != nil {
-		fillReplica(status, f, replica)
+		fillReplicaServerState(status, f, replica)
 		fillVersion(status, f, replica)
 	}
 
@@ -90,8 +91,8 @@ func fillReplicaFromReport(status *v1alpha1.ReplicaStatus, f GroupFacts) {
 	}
 }
 
-// keepLastKnownState copies the previous status of a replica that this pass could not check, and says in the message
-// that it is the last known state. It copies only if the pod was ready then and is ready now.
+// keepLastKnownState fills the status of a replica that this pass could not check. If its pod was ready in the stored
+// status and still is, the stored values are kept, and the message marks them as the last known state.
 func keepLastKnownState(status *v1alpha1.ReplicaStatus, f GroupFacts) {
 	why := notCheckedText(f.Err)
 
@@ -144,19 +145,19 @@ func fenceOf(fenced []v1alpha1.FencedReplica, replica string) *v1alpha1.FenceSta
 	return nil
 }
 
-// problemOf returns the message of the first problem that concerns the replica, or "".
-func problemOf(problems []scope.Problem, replica string) string {
-	for _, p := range problems {
-		if p.Replica == replica {
-			return p.Message
+// firstProblemMessage returns the message of the first problem that concerns the replica, or "".
+func firstProblemMessage(problems []scope.Problem, replica string) string {
+	for _, problem := range problems {
+		if problem.Replica == replica {
+			return problem.Message
 		}
 	}
 
 	return ""
 }
 
-// fillReplica writes the role, the connection and the synchronization state of a replica's server.
-func fillReplica(status *v1alpha1.ReplicaStatus, f GroupFacts, replica *ag.Replica) {
+// fillReplicaServerState writes the role, the connection and the synchronization state of a replica's server.
+func fillReplicaServerState(status *v1alpha1.ReplicaStatus, f GroupFacts, replica *ag.Replica) {
 	status.Reachable = replica.Local.Reach == ag.ReachOK
 	if status.Reachable && replica.Local.Role != ag.RoleNone {
 		status.Role = string(replica.Local.Role)
@@ -171,18 +172,18 @@ func fillReplica(status *v1alpha1.ReplicaStatus, f GroupFacts, replica *ag.Repli
 		status.Connected = true
 	}
 
-	status.SynchronizationState = string(worstSync(replica))
+	status.SynchronizationState = string(worstSyncState(replica))
 
-	status.Databases = troubledDatabases(replica)
+	status.Databases = databasesNotCaughtUp(replica)
 	status.State = replicaState(f, replica)
 	if status.Message == "" {
 		status.Message = replicaMessage(f, replica)
 	}
 }
 
-// databaseViews returns the state of a replica's databases. For a secondary it prefers the primary's view
-// to the secondary's own.
-func databaseViews(replica *ag.Replica) []ag.Database {
+// databaseStatesOf returns the state of each of a replica's databases. For a secondary, that is what the primary
+// reports about it. The replica's own report is used if the primary has none.
+func databaseStatesOf(replica *ag.Replica) []ag.Database {
 	if replica.Local.Role != ag.RolePrimary &&
 		replica.SeenByPrimary != nil &&
 		len(replica.SeenByPrimary.Databases) > 0 {
@@ -192,14 +193,15 @@ func databaseViews(replica *ag.Replica) []ag.Database {
 	return replica.Local.Databases
 }
 
-// worstSync returns the worst synchronization state of the replica's databases, or ag.SyncUnknown if none was observed.
-func worstSync(replica *ag.Replica) ag.SyncState {
+// worstSyncState returns the worst synchronization state of the replica's databases, or ag.SyncUnknown if
+// none was observed.
+func worstSyncState(replica *ag.Replica) ag.SyncState {
 	worstFirst := []ag.SyncState{
 		ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing, ag.SyncSynchronized,
 	}
 
 	seen := map[ag.SyncState]bool{}
-	for _, db := range databaseViews(replica) {
+	for _, db := range databaseStatesOf(replica) {
 		seen[db.Sync] = true
 	}
 
@@ -212,10 +214,10 @@ func worstSync(replica *ag.Replica) ag.SyncState {
 	return ag.SyncUnknown
 }
 
-// troubledDatabases returns the status of the replica's databases that have not caught up, at most maxDatabases.
-func troubledDatabases(replica *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
+// databasesNotCaughtUp returns the status of the replica's databases that have not caught up, at most maxDatabases.
+func databasesNotCaughtUp(replica *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
 	var troubled []v1alpha1.ReplicaDatabaseStatus
-	for _, db := range databaseViews(replica) {
+	for _, db := range databaseStatesOf(replica) {
 		if len(troubled) == maxDatabases {
 			break
 		}
@@ -284,14 +286,15 @@ func replicaState(f GroupFacts, replica *ag.Replica) string {
 		return "witness"
 	}
 
-	if state := worstSync(replica); state != ag.SyncUnknown {
+	if state := worstSyncState(replica); state != ag.SyncUnknown {
 		return strings.ToLower(string(state))
 	}
 
 	return "connected"
 }
 
-// podState returns the state of a replica whose server was not reached, judging by its pod.
+// podState returns the short state that the status shows for a replica whose SQL Server did not respond. The state then
+// follows from the replica's pod.
 func podState(f GroupFacts, name string) string {
 	pod := f.Scope.Pods[name]
 	switch {
@@ -304,7 +307,7 @@ func podState(f GroupFacts, name string) string {
 	case workload.Ready(pod):
 		return "unreachable"
 	case f.Initialized() && workload.Runs(pod):
-		return "lost"
+		return "lost" // its container runs, but the pod is not ready
 	}
 
 	return "starting"
@@ -338,8 +341,8 @@ func replicaMessage(f GroupFacts, replica *ag.Replica) string {
 	return strings.TrimPrefix(lagText(f, replica), replica.Name+" ")
 }
 
-// isReplicaCaughtUp reports whether a replica is ready, joined, connected and caught up, and if not, why. The reason is
-// meant to follow the replica's name in a message.
+// isReplicaCaughtUp reports whether a replica is ready, joined, connected and caught up. If not, the second result says
+// why, in words that follow the replica's name in a message, such as "is fenced".
 func isReplicaCaughtUp(f GroupFacts, replica *ag.Replica) (bool, string) {
 	pod := f.Scope.Pods[replica.Name]
 	switch {
@@ -367,7 +370,7 @@ func isReplicaCaughtUp(f GroupFacts, replica *ag.Replica) (bool, string) {
 		return true, ""
 	}
 
-	for _, db := range databaseViews(replica) {
+	for _, db := range databaseStatesOf(replica) {
 		if !DatabaseCaughtUp(replica, db) {
 			return false, fmt.Sprintf("database %s is %s", db.Name, cmp.Or(string(db.Sync), "unknown"))
 		}
@@ -378,7 +381,7 @@ func isReplicaCaughtUp(f GroupFacts, replica *ag.Replica) (bool, string) {
 
 // otherVolumes returns the status of a replica's volumes besides the data volume.
 func otherVolumes(sc *scope.Scope, replica string) (all []v1alpha1.NamedVolumeStatus) {
-	for _, volume := range sc.Server.Volumes(replica)[1:] {
+	for _, volume := range sc.Server.Volumes(replica)[1:] { // the first is the data volume
 		if status := volumeStatus(sc, replica, volume.Kind); status != nil {
 			all = append(all, v1alpha1.NamedVolumeStatus{Name: volume.Kind, VolumeStatus: *status})
 		}
@@ -387,7 +390,8 @@ func otherVolumes(sc *scope.Scope, replica string) (all []v1alpha1.NamedVolumeSt
 	return all
 }
 
-// volumeStatus returns the status of one of a replica's volumes, or nil if it has no PVC.
+// volumeStatus returns the requested size, the capacity and the message of one of a replica's volumes. It returns nil
+// if the volume has no PVC.
 func volumeStatus(sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus {
 	claim := sc.Claim(replica, kind)
 	if claim == nil {

@@ -60,7 +60,7 @@ func TestARestartIsRefusedWhenItCannotWorkOrItsAuthorSawAnotherPrimary(t *testin
 		},
 		"a replica that is gone is fenced": {order: v1alpha1.Request{}, change: fence("shop-9"), want: ""},
 	} {
-		g := threeInStep().Group
+		g := healthyGroupFacts().Group
 		g.Status.PrimaryReplica = "shop-0"
 		c.change(g)
 		c.order.ID = "r1"
@@ -87,7 +87,7 @@ func fence(replica string) func(*v1alpha1.SQLServerAvailabilityGroup) {
 
 func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	fence("shop-2")(f.Group)
 	f.Report.Snapshot.Replicas[2].Fenced = true
 	f.Report.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachRefused}
@@ -112,7 +112,7 @@ func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 func TestAnAnsweredRestartIsNotCarriedOutAgain(t *testing.T) {
 	t.Parallel()
 
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Annotations = map[string]string{
 		v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart}.String(),
 	}

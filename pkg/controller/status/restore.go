@@ -30,8 +30,8 @@ func (r serverRestore) judgeRestored() Verdict {
 	return falseVerdict(progress.Reason, progress.Message)
 }
 
-// overrideVerdicts adds the condition Restored to the verdicts. Until the data is back, the server is neither
-// available nor healthy.
+// overrideVerdicts adds the verdict for Restored if the server has or had spec.restoreFrom. Until the restore is
+// complete, that verdict also replaces those for Available and Healthy. It changes and returns the same map.
 func (r serverRestore) overrideVerdicts(verdicts map[string]Verdict) map[string]Verdict {
 	if r.from == nil && r.status == nil {
 		return verdicts
@@ -55,22 +55,23 @@ func (r serverRestore) overrideVerdicts(verdicts map[string]Verdict) map[string]
 	return verdicts
 }
 
-// overridePhase returns the phase and its explanation for a server that may still be restoring. It replaces only the
-// phases Starting, Running and Bootstrapping, which would hide the restore.
-func (r serverRestore) overridePhase(phase v1alpha1.Phase, reason string) (v1alpha1.Phase, string) {
+// overridePhase returns the phase to show, and its explanation, for a server that may still be restoring. The phases
+// Starting, Running and Bootstrapping would hide the restore, so they can become Standby, Pending or Restoring. Any
+// other phase is returned unchanged.
+func (r serverRestore) overridePhase(phase v1alpha1.Phase, explanation string) (v1alpha1.Phase, string) {
 	restored := r.judgeRestored()
 	starting := phase == v1alpha1.PhaseStarting
 	replaceable := starting || phase == v1alpha1.PhaseRunning || phase == v1alpha1.PhaseBootstrapping
 
 	switch {
 	case !v1alpha1.Restoring(r.from, r.status) || !replaceable:
-		return phase, reason
+		return phase, explanation
 	case isStandbyReason(restored.reason):
 		return v1alpha1.PhaseStandby, restored.message
 	case restored.reason != v1alpha1.ReasonRestoringServer && restored.reason != v1alpha1.ReasonCuttingOver:
 		return v1alpha1.PhasePending, restored.message // the restore makes no progress
 	case starting:
-		return phase, reason
+		return phase, explanation // the restore waits for the servers to start
 	}
 
 	return v1alpha1.PhaseRestoring, restored.message

@@ -14,7 +14,7 @@ func TestARollingChangeIsToldUntilTheLastNewPodIsInStep(t *testing.T) {
 		c := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionRollingChange)
 		return string(c.Status), c.Reason, c.Message
 	}
-	f := threeInStep()
+	f := healthyGroupFacts()
 
 	f.Scope.Outdated = []string{"shop-0", "shop-1"}
 	f.Scope.Replacing = "shop-1"
@@ -43,7 +43,7 @@ func TestARollingChangeIsToldUntilTheLastNewPodIsInStep(t *testing.T) {
 		t.Errorf("done: %s, %s", status, reason)
 	}
 
-	sick := threeInStep()
+	sick := healthyGroupFacts()
 	sick.Report.Snapshot.Replicas[2].Local.Role = ag.RoleResolving
 	if status, _, _ := of(sick); status != "False" {
 		t.Errorf("a sick replica is taken for a rolling change: %s", status)

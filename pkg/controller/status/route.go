@@ -24,19 +24,19 @@ type CutOff struct {
 	Recent bool
 }
 
-// CheckSelector returns nil if the Service of that name selects the pod, and otherwise why it does not. The caller
-// passes the result of reading the Service: service and err.
-func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.Pod) *Verdict {
+// CheckSelector returns nil if the Service selects the pod. Otherwise it returns a verdict that says why clients cannot
+// reach the pod. readErr is the error from reading the Service.
+func CheckSelector(serviceName string, service *corev1.Service, readErr error, pod *corev1.Pod) *Verdict {
 	switch {
-	case apierrors.IsNotFound(err):
-		return NotRouted(name, pod.Name, "the Service does not exist")
-	case err != nil:
-		return RouteUnknown(name, err)
+	case apierrors.IsNotFound(readErr):
+		return NotRouted(serviceName, pod.Name, "the Service does not exist")
+	case readErr != nil:
+		return RouteUnknown(serviceName, readErr)
 	}
 
 	for _, key := range slices.Sorted(maps.Keys(service.Spec.Selector)) {
 		if value, has := pod.Labels[key]; !has || value != service.Spec.Selector[key] {
-			return NotRouted(name, pod.Name, fmt.Sprintf(
+			return NotRouted(serviceName, pod.Name, fmt.Sprintf(
 				"the Service selects the label %s=%s, which the pod does not have", key, service.Spec.Selector[key],
 			))
 		}
@@ -61,14 +61,14 @@ func RouteUnknown(service string, err error) *Verdict {
 	return &v
 }
 
-// overrideStatus corrects the conditions and the phase for a primary that clients cannot reach. Right
-// after a failover or the creation of a group, the Service needs a moment to route; during that time, the
-// previous reason and phase stay.
+// overrideStatus makes the status show that clients cannot reach the primary through the write Service. It overwrites
+// Available, Ready and Healthy, and the phase if that is Healthy or Degraded.
 func (c CutOff) overrideStatus(f GroupFacts, before, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	reason := c.reason
 
 	phase := v1alpha1.PhaseDegraded
 	stored := FindCondition(before.Conditions, v1alpha1.ConditionAvailable)
+	// Right after a failover or a creation, the Service needs a moment. The earlier reason and phase stay meanwhile.
 	if c.Recent && stored.Status == metav1.ConditionFalse {
 		reason = stored.Reason
 		phase = before.Phase
@@ -91,7 +91,7 @@ func (c CutOff) overrideStatus(f GroupFacts, before, status *v1alpha1.SQLServerA
 
 	if status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhaseDegraded {
 		if phase == v1alpha1.PhasePaused {
-			phase = v1alpha1.PhaseDegraded
+			phase = v1alpha1.PhaseDegraded // the stored phase is outdated, because the pause has ended
 		}
 
 		if reason == v1alpha1.ReasonClosedForCutover {

@@ -14,14 +14,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
-// judgeScaling returns the verdict for RollingChange while replicas are removed or added, and whether
-// that verdict applies.
+// judgeScaling returns the verdict for RollingChange while replicas are removed or added. The second result is false if
+// the group is not scaling, and the caller then judges the rollout. Removals are reported first, and an addition only
+// when no pod is outdated.
 func judgeScaling(f GroupFacts) (Verdict, bool) {
 	stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)
 	wasScaling := stored.Status == metav1.ConditionTrue &&
 		(stored.Reason == v1alpha1.ReasonScalingInProgress || stored.Reason == v1alpha1.ReasonScalingWaits)
 	if f.Report == nil || !f.Initialized() {
-		return trueVerdict(stored.Reason, stored.Message), wasScaling
+		return trueVerdict(stored.Reason, stored.Message), wasScaling // nothing new is known
 	}
 
 	progress := f.Report.Scaling()
@@ -29,10 +30,12 @@ func judgeScaling(f GroupFacts) (Verdict, bool) {
 		return judgeRemoval(f, removal), true
 	}
 
+	// The engine has removed a replica that the rest of the reconciler still lists, so the stored verdict stays.
 	if len(f.Scope.Server.Replicas) > len(f.Report.Policy.Replicas) {
-		return trueVerdict(stored.Reason, stored.Message), wasScaling // the phases have not seen the removal yet
+		return trueVerdict(stored.Reason, stored.Message), wasScaling
 	}
 
+	// A removal lasts until the pod of the removed replica has stopped.
 	for _, pod := range f.Scope.Retiring {
 		if pod.DeletionTimestamp != nil && f.Now.After(pod.DeletionTimestamp.Time) {
 			continue // its node does not respond; Kubernetes deletes it when the node is back or gone
@@ -53,8 +56,9 @@ func judgeScaling(f GroupFacts) (Verdict, bool) {
 	return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), wasScaling
 }
 
-// judgeRemoval returns the verdict for RollingChange while a replica is being removed. The removal counts as blocked
-// also if no replica can take over from a primary that must go, or if its current step has failed.
+// judgeRemoval returns the verdict for RollingChange while a replica is being removed. The reason is ScalingWaits if
+// the removal is blocked, if no replica can take over from a primary that is to be removed, or if the current step has
+// failed.
 func judgeRemoval(f GroupFacts, removal scaling.Removal) Verdict {
 	for _, finding := range f.Report.Decision.Findings {
 		if removal.Step == scaling.SwitchOver && finding.NoSuccessor {
@@ -102,8 +106,8 @@ func asClause(why string) string {
 	return "it " + why
 }
 
-// judgeRetainedCopies returns the verdict for RecoveryBlocked if a replica cannot join because of a copy on
-// its retained volume.
+// judgeRetainedCopies returns a True verdict for RecoveryBlocked if a replica was added again with its old volume, and
+// a database on that volume cannot follow the primary. The second result is false if there is no such replica.
 func judgeRetainedCopies(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if primary == nil {

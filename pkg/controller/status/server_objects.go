@@ -20,10 +20,11 @@ const maxNamedDifferences = 5
 // Agent refuses changes of jobs for up to three minutes after each start of a server.
 const copyFailureGracePeriod = 3 * time.Minute
 
-// judgeServerObjectsInSync returns the verdict for ServerObjectsInSync from the instance managers' reports on logins
-// and jobs, and whether it is known. It is never True unless the primary's instance manager has reported.
+// judgeServerObjectsInSync returns the verdict for ServerObjectsInSync, which says whether all replicas have the
+// primary's logins and jobs. It adds up the reports of the instance managers that respond. The second result is false
+// if they allow no verdict.
 func judgeServerObjectsInSync(f GroupFacts) (Verdict, bool) {
-	var sum objectReports
+	var reports objectReports
 	for i := range f.Report.Snapshot.Replicas {
 		replica := &f.Report.Snapshot.Replicas[i]
 		if replica.Mode == ag.ModeConfigurationOnly || replica.Manager.Reach != ag.ReachOK {
@@ -33,7 +34,7 @@ func judgeServerObjectsInSync(f GroupFacts) (Verdict, bool) {
 		report := replica.Manager.Objects
 		switch {
 		case replica.Manager.Level < ag.LevelLogins:
-			sum.outdatedManagers = append(sum.outdatedManagers, replica.Name)
+			reports.outdatedManagers = append(reports.outdatedManagers, replica.Name)
 		case report == nil:
 			// The instance manager has not compared the objects yet.
 		case strings.HasPrefix(report.Problem, advice.OwnLoginFailed):
@@ -42,48 +43,50 @@ func judgeServerObjectsInSync(f GroupFacts) (Verdict, bool) {
 		case replica.Name == f.Holder() && !report.Complete && report.Problem != "":
 			return falseVerdict(v1alpha1.ReasonSourceIncomplete, replica.Name+": "+report.Problem), true
 		default:
-			sum.addReport(replica, f.Holder())
+			reports.addReport(replica, f.Holder())
 		}
 	}
 
-	return judgeObjectReports(f, sum)
+	return judgeObjectReports(f, reports)
 }
 
-// judgeObjectReports returns the verdict about the most serious finding in the reports, and whether it is known.
-func judgeObjectReports(f GroupFacts, sum objectReports) (Verdict, bool) {
+// judgeObjectReports returns the verdict for ServerObjectsInSync from the combined reports on logins and jobs. The
+// cases are in order of severity, and the first that applies is reported. The second result is false if nothing is
+// wrong but the primary has not reported.
+func judgeObjectReports(f GroupFacts, reports objectReports) (Verdict, bool) {
 	// Copying is expected to fail while the primary is down or an instance manager is too old.
-	canCopy := sum.primaryReported && len(sum.outdatedManagers) == 0
+	canCopy := reports.primaryReported && len(reports.outdatedManagers) == 0
 
 	switch {
-	case len(sum.copyFailures) > 0 && canCopy:
+	case len(reports.copyFailures) > 0 && canCopy:
 		return falseVerdict(v1alpha1.ReasonCopyingFailed,
-			"logins or jobs are not copied. "+strings.Join(sum.copyFailures, "; ")), true
-	case len(sum.lostChanges) > 0:
+			"logins or jobs are not copied. "+strings.Join(reports.copyFailures, "; ")), true
+	case len(reports.lostChanges) > 0:
 		return falseVerdict(v1alpha1.ReasonLoginChangeLost,
 			"changed too late before the failover, so that the new primary lacks the change: "+
-				strings.Join(sum.lostChanges, ", ")), true
-	case len(sum.idleBackupJobs) > 0:
-		named := sum.idleBackupJobs[:min(len(sum.idleBackupJobs), maxNamedDifferences)]
+				strings.Join(reports.lostChanges, ", ")), true
+	case len(reports.idleBackupJobs) > 0:
+		named := reports.idleBackupJobs[:min(len(reports.idleBackupJobs), maxNamedDifferences)]
 
 		return falseVerdict(v1alpha1.ReasonBackupJobsIdle, fmt.Sprintf("these jobs make no backup: %s. "+
 			"They are enabled on the primary only, and the group prefers another replica for backups. "+
 			"Run on the primary: %s",
 			strings.Join(named, ", "), tsql.PreferPrimaryForBackups(f.Group.TSQLName()))), true
-	case sum.loginDifferenceCount > 0:
-		return falseVerdict(v1alpha1.ReasonLoginsDiffer, sum.loginDifferencesText()+copyHint(f)), true
-	case sum.jobDifferenceCount > 0:
+	case reports.loginDifferenceCount > 0:
+		return falseVerdict(v1alpha1.ReasonLoginsDiffer, reports.loginDifferencesText()+secondaryOnlyLoginHint(f)), true
+	case reports.jobDifferenceCount > 0:
 		return falseVerdict(v1alpha1.ReasonJobsDiffer,
-			otherDifferences(sum.jobDifferences, sum.jobDifferenceCount)), true
-	case len(sum.outdatedManagers) > 0:
+			jobDifferencesText(reports.jobDifferences, reports.jobDifferenceCount)), true
+	case len(reports.outdatedManagers) > 0:
 		return unknownVerdict(v1alpha1.ReasonManagerOutdated, fmt.Sprintf(
 			"logins are not copied to %s, which runs an older instance manager",
-			strings.Join(sum.outdatedManagers, ", "))), true
-	case !sum.primaryReported:
+			strings.Join(reports.outdatedManagers, ", "))), true
+	case !reports.primaryReported:
 		return Verdict{}, false
 	}
 
 	return trueVerdict(v1alpha1.ReasonAsExpected,
-		fmt.Sprintf("%d logins are the same on %d replicas", sum.loginCount, sum.replicaCount)), true
+		fmt.Sprintf("%d logins are the same on %d replicas", reports.loginCount, reports.replicaCount)), true
 }
 
 // loginDifferencesText lists the logins that differ between replicas, followed by any other objects that differ.
@@ -93,7 +96,7 @@ func (sum *objectReports) loginDifferencesText() string {
 	text := fmt.Sprintf("%d of %d logins not in sync: %s",
 		count, max(sum.loginCount, count), joinFirstDifferences(sum.loginDifferences, count))
 	if sum.jobDifferenceCount > 0 {
-		text += ". Also, " + otherDifferences(sum.jobDifferences, sum.jobDifferenceCount)
+		text += ". Also, " + jobDifferencesText(sum.jobDifferences, sum.jobDifferenceCount)
 	}
 
 	return text
@@ -102,33 +105,35 @@ func (sum *objectReports) loginDifferencesText() string {
 // comparisonGracePeriod is the time that replicas need to compare their logins and jobs with those of a new primary.
 const comparisonGracePeriod = 15 * time.Second
 
-// mustKeepDifference reports whether ServerObjectsInSync must keep showing a difference in spite of a good verdict,
-// because not every replica has compared itself with the primary yet. After a failover, only the former primary can
-// tell what the new primary lacks.
-func mustKeepDifference(f GroupFacts, verdict Verdict, verdicts map[string]Verdict) bool {
-	before := f.Group.Status.Conditions
-	storedReason := FindCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
+// mustKeepDifference reports whether a good verdict for ServerObjectsInSync is premature, so that the stored difference
+// must stay. That is so just after Available has changed, and while a data replica has not reported. After a failover,
+// only the former primary can tell what the new one lacks.
+func mustKeepDifference(f GroupFacts, verdict Verdict, otherVerdicts map[string]Verdict) bool {
+	storedConditions := f.Group.Status.Conditions
+	storedReason := FindCondition(storedConditions, v1alpha1.ConditionServerObjectsInSync).Reason
 
 	showsDifference := storedReason == v1alpha1.ReasonLoginsDiffer || storedReason == v1alpha1.ReasonJobsDiffer
 	if verdict.reason != v1alpha1.ReasonAsExpected || !showsDifference {
 		return false
 	}
 
-	if hasAvailableChanged(verdicts, before, f.Now, comparisonGracePeriod) {
+	if hasAvailableChanged(otherVerdicts, storedConditions, f.Now, comparisonGracePeriod) {
 		return true
 	}
 
-	hasNotReported := func(r ag.Replica) bool {
-		return r.Mode != ag.ModeConfigurationOnly && (r.Manager.Reach != ag.ReachOK || r.Manager.Objects == nil)
+	hasNotReported := func(replica ag.Replica) bool {
+		return replica.Mode != ag.ModeConfigurationOnly &&
+			(replica.Manager.Reach != ag.ReachOK || replica.Manager.Objects == nil)
 	}
 
 	return slices.ContainsFunc(f.Report.Snapshot.Replicas, hasNotReported)
 }
 
-// copyHint returns advice for a login that exists only on a secondary, or "". Logins are copied only from the primary.
-func copyHint(f GroupFacts) string {
+// secondaryOnlyLoginHint returns a suffix for a message if a login exists only on a secondary, or "". It advises making
+// that replica the primary, because logins are copied only from the primary.
+func secondaryOnlyLoginHint(f GroupFacts) string {
 	if spec := f.Group.Spec.ServerObjects; spec != nil && spec.Logins == v1alpha1.ServerObjectsReport {
-		return ""
+		return "" // the spec asks only to report differences, so a switchover would copy nothing
 	}
 
 	isOnlyHere := func(d ag.LoginDifference) bool { return d.What == objectsync.OnlyHere }
@@ -143,8 +148,8 @@ func copyHint(f GroupFacts) string {
 	return ""
 }
 
-// otherDifferences returns the text that lists the jobs and other server objects that differ between replicas.
-func otherDifferences(names []string, count int) string {
+// jobDifferencesText returns the text that lists the jobs and other server objects that differ between replicas.
+func jobDifferencesText(names []string, count int) string {
 	return "jobs or other objects differ: " + joinFirstDifferences(names, count)
 }
 
@@ -189,7 +194,7 @@ type objectReports struct {
 	loginDifferenceCount, jobDifferenceCount int
 }
 
-// addReport adds the report of a replica, which must have one.
+// addReport adds one replica's report on logins and jobs to the sum. replica.Manager.Objects must not be nil.
 func (sum *objectReports) addReport(replica *ag.Replica, primary string) {
 	report := replica.Manager.Objects
 	if report.Problem != "" && report.ProblemFor >= copyFailureGracePeriod {

@@ -17,11 +17,12 @@ func isStandbyReason(reason string) bool {
 	}, reason)
 }
 
-// closedVerdict returns the verdict that replaces cutOff if no Service routes to the server because it is closed for a
-// cutover. It returns nil if the server is not closed, or if the route is only unknown.
-func closedVerdict(resource metav1.Object, cutOff Verdict) *Verdict {
+// closedForCutoverVerdict explains a missing route to a server that was closed on purpose, for a cutover to its
+// standby. The message has the command that reopens the server. It returns nil if the server is not closed, or if the
+// route is only unknown.
+func closedForCutoverVerdict(resource metav1.Object, routeVerdict Verdict) *Verdict {
 	closure := v1alpha1.Closed(resource.GetAnnotations())
-	if closure == nil || cutOff.status != metav1.ConditionFalse {
+	if closure == nil || routeVerdict.status != metav1.ConditionFalse {
 		return nil
 	}
 

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// threeInStep returns the facts of a healthy group of three.
-func threeInStep() GroupFacts {
+// healthyGroupFacts returns the facts of a healthy group of three.
+func healthyGroupFacts() GroupFacts {
 	g, sc, report := statustest.HealthyGroup()
 	return GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
 }
@@ -277,7 +277,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 				f.Report.Memory.Initialized = false
 				f.Report.Memory.Setup = []ag.SetupStep{{
 					Step:      "create group",
-					Attempts:  bootstrapLimit,
+					Attempts:  maxBootstrapAttempts,
 					LastError: "Msg 35237",
 				}}
 			},
@@ -285,7 +285,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 			reason: "Msg 35237",
 		},
 	} {
-		f := threeInStep()
+		f := healthyGroupFacts()
 		c.change(&f)
 
 		s := statusOf(f)
@@ -297,7 +297,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 
 func TestWhatKeepsAGroupFromBeingCreatedIsACondition(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Status.InitializationComplete = false
 	f.Report.Memory.Initialized = false
 
@@ -314,7 +314,7 @@ func TestWhatKeepsAGroupFromBeingCreatedIsACondition(t *testing.T) {
 
 func TestAStatusWithoutNewsIsTheSameStatus(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	first := statusOf(f)
 	f.Group.Status = first
 	f.Now = f.Now.Add(time.Hour)
@@ -340,7 +340,7 @@ func TestAStatusWithoutNewsIsTheSameStatus(t *testing.T) {
 
 func TestEveryConditionHasAWayBack(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	sick := func(f *GroupFacts) {
 		f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
 		f.Report.Snapshot.Replicas[2].Local.Role, f.Report.Snapshot.Replicas[2].Local.CommitPendingFor = ag.RolePrimary,
@@ -353,7 +353,7 @@ func TestEveryConditionHasAWayBack(t *testing.T) {
 		f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "missing"}}
 	}
 	want := statusOf(f)
-	sickF := threeInStep()
+	sickF := healthyGroupFacts()
 	sick(&sickF)
 	sickF.Group.Status = want
 
@@ -369,7 +369,7 @@ func TestEveryConditionHasAWayBack(t *testing.T) {
 		t.Errorf("only %d conditions turned", changed)
 	}
 
-	back := threeInStep()
+	back := healthyGroupFacts()
 
 	back.Group.Status = turned
 	healed := statusOf(back)
@@ -387,7 +387,7 @@ func TestEveryConditionHasAWayBack(t *testing.T) {
 
 func TestWhatWasNotSeenIsEmptyAndNotOld(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Status = statusOf(f)
 	f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachTimeout}
 	f.Report.Snapshot.Replicas[1].SeenByPrimary = nil
@@ -406,7 +406,7 @@ func TestWhatWasNotSeenIsEmptyAndNotOld(t *testing.T) {
 // The API server did not answer the operator: it has not looked at the servers at all.
 func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Status = statusOf(f)
 	seen := f.Group.Status.ReplicaStatuses
 	f.Report = nil
@@ -440,7 +440,7 @@ func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
 
 func TestEachTransitionIsToldOnce(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	healthy := statusOf(f)
 	f.Group.Status = healthy
 	f.Scope.AddProblem(scope.Problem{
@@ -471,7 +471,7 @@ func TestEachTransitionIsToldOnce(t *testing.T) {
 
 func TestTheStatusLeavesTheEnginesFieldsAlone(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Status.History = []v1alpha1.RoleChange{{Kind: "planned", To: "shop-0"}}
 	f.Group.Status.Memory = &v1alpha1.MemoryStatus{HandledRequest: "r1"}
 	f.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1"}

@@ -19,12 +19,12 @@ import (
 // storageFacts holds the inputs for the use of volumes and for the condition StoragePressure.
 type storageFacts struct {
 	scope    *scope.Scope
-	measured ag.Snapshot
+	snapshot ag.Snapshot
 	now      time.Time
-	// before finds a volume in the stored status, and after finds it in the status that is being written.
-	before, after volumeFinder
-	// nearLimitText names the databases that are close to the size that the edition allows, or is "".
-	nearLimit string
+	// findStoredVolume looks in the stored status, and findNewVolume in the status that is being written.
+	findStoredVolume, findNewVolume volumeFinder
+	// editionLimitWarning names the databases that are close to the size that the edition allows, or is "".
+	editionLimitWarning string
 }
 
 // volumeFinder returns the status of a replica's volume of a kind, or nil.
@@ -47,21 +47,24 @@ func volumeIn(
 	return nil
 }
 
-// fillStorage adds the use of the volumes to s, which has their sizes already. Without the findings of the phases it
-// keeps the previous values.
-func (f GroupFacts) fillStorage(before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// fillStorage adds to the status how full each volume is, and sets the condition StoragePressure. The status must
+// already list the volumes with their sizes.
+func (f GroupFacts) fillStorage(stored, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	// A newly started operator has not read the volumes yet, so the stored values stay.
 	if f.Unchecked {
-		for i := range min(len(before.ReplicaStatuses), len(s.ReplicaStatuses)) {
-			s.ReplicaStatuses[i].Volumes = before.ReplicaStatuses[i].Volumes
+		for i := range min(len(stored.ReplicaStatuses), len(status.ReplicaStatuses)) {
+			status.ReplicaStatuses[i].Volumes = stored.ReplicaStatuses[i].Volumes
 		}
 
 		return
 	}
 
-	finderFor := func(all []v1alpha1.ReplicaStatus) volumeFinder {
+	finderFor := func(replicas []v1alpha1.ReplicaStatus) volumeFinder {
 		return func(replica string, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus {
-			if i := slices.IndexFunc(all, func(r v1alpha1.ReplicaStatus) bool { return r.Name == replica }); i >= 0 {
-				return volumeIn(all[i].Volume, all[i].Volumes, kind)
+			if i := slices.IndexFunc(replicas, func(r v1alpha1.ReplicaStatus) bool {
+				return r.Name == replica
+			}); i >= 0 {
+				return volumeIn(replicas[i].Volume, replicas[i].Volumes, kind)
 			}
 
 			return nil
@@ -69,41 +72,43 @@ func (f GroupFacts) fillStorage(before, s *v1alpha1.SQLServerAvailabilityGroupSt
 	}
 
 	storage := storageFacts{
-		scope:  f.Scope,
-		now:    f.Now,
-		before: finderFor(before.ReplicaStatuses),
-		after:  finderFor(s.ReplicaStatuses),
+		scope:            f.Scope,
+		now:              f.Now,
+		findStoredVolume: finderFor(stored.ReplicaStatuses),
+		findNewVolume:    finderFor(status.ReplicaStatuses),
 	}
 	if f.Report != nil {
-		storage.measured = f.Report.Snapshot
+		storage.snapshot = f.Report.Snapshot
 	}
 
-	storage.fillUseAndPressure(&s.Conditions, f.Group.Generation)
+	storage.fillUseAndPressure(&status.Conditions, f.Group.Generation)
 }
 
-// fillStorage adds the use of the volumes to s, which has their sizes already.
-func (f InstanceFacts) fillStorage(before, s *v1alpha1.SQLServerInstanceStatus) {
-	finderFor := func(s *v1alpha1.SQLServerInstanceStatus) volumeFinder {
+// fillStorage adds to the status how full each volume is, and sets the condition StoragePressure. The status must
+// already list the volumes with their sizes.
+func (f InstanceFacts) fillStorage(stored, status *v1alpha1.SQLServerInstanceStatus) {
+	finderFor := func(status *v1alpha1.SQLServerInstanceStatus) volumeFinder {
 		return func(_ string, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus {
-			return volumeIn(s.Volume, s.Volumes, kind)
+			return volumeIn(status.Volume, status.Volumes, kind)
 		}
 	}
-	measured := ag.Snapshot{Replicas: []ag.Replica{{Name: f.Instance.ReplicaName(), Manager: f.Manager}}}
+	snapshot := ag.Snapshot{Replicas: []ag.Replica{{Name: f.Instance.ReplicaName(), Manager: f.Manager}}}
 	storage := storageFacts{
-		scope:     f.Scope,
-		measured:  measured,
-		now:       f.Now,
-		before:    finderFor(before),
-		after:     finderFor(s),
-		nearLimit: nearLimitText(f.Manager.Product, before.Conditions),
+		scope:               f.Scope,
+		snapshot:            snapshot,
+		now:                 f.Now,
+		findStoredVolume:    finderFor(stored),
+		findNewVolume:       finderFor(status),
+		editionLimitWarning: nearLimitText(f.Manager.Product, stored.Conditions),
 	}
-	storage.fillUseAndPressure(&s.Conditions, f.Instance.Generation)
+	storage.fillUseAndPressure(&status.Conditions, f.Instance.Generation)
 }
 
-// nearLimitText returns the message about databases that are close to the size that the edition allows, or "". The
-// stored message stays while the server has not reported. It has no current sizes, so that growth writes no status.
-func nearLimitText(product *ag.Product, before []metav1.Condition) string {
-	switch stored := FindCondition(before, v1alpha1.ConditionStoragePressure); {
+// nearLimitText returns a warning about the databases that are close to the size limit of the edition, or "". While the
+// server has not reported, product is nil and the stored warning stays. The text has no current sizes, so that a
+// growing database does not rewrite the status.
+func nearLimitText(product *ag.Product, storedConditions []metav1.Condition) string {
+	switch stored := FindCondition(storedConditions, v1alpha1.ConditionStoragePressure); {
 	case product == nil && stored.Reason == v1alpha1.ReasonDatabaseNearLimit:
 		return stored.Message
 	case product == nil || len(product.NearLimit) == 0:
@@ -130,18 +135,18 @@ func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, genera
 		HadPressure: stored.Status == metav1.ConditionTrue && stored.Reason != v1alpha1.ReasonDatabaseNearLimit,
 	}
 	measuredCount := map[string]int{}
-	for _, volume := range st.scope.Disks(st.measured) {
-		shown := st.after(volume.Replica, volume.Spec.Kind)
+	for _, volume := range st.scope.Disks(st.snapshot) {
+		shown := st.findNewVolume(volume.Replica, volume.Spec.Kind)
 		if shown == nil {
 			continue
 		}
 
-		disks.ShowUse(shown, st.before(volume.Replica, volume.Spec.Kind), volume.Use, st.now)
+		disks.ShowUse(shown, st.findStoredVolume(volume.Replica, volume.Spec.Kind), volume.Use, st.now)
 
 		server.Volumes = append(server.Volumes, disks.ObservedVolume{
 			Volume:      volume,
 			Status:      *shown,
-			LogWaitsFor: logWaitsFor(st.measured, volume.Replica),
+			LogWaitsFor: secondariesHoldingLog(st.snapshot, volume.Replica),
 		})
 		if volume.Use != nil {
 			measuredCount[volume.Replica]++
@@ -155,10 +160,11 @@ func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, genera
 	}
 
 	status, reason, message := server.Pressure()
-	if status != metav1.ConditionTrue && st.nearLimit != "" { // a full volume stops all databases, so it comes first
+	// a full volume stops all databases, so it comes first
+	if status != metav1.ConditionTrue && st.editionLimitWarning != "" {
 		status = metav1.ConditionTrue
 		reason = v1alpha1.ReasonDatabaseNearLimit
-		message = st.nearLimit
+		message = st.editionLimitWarning
 	}
 
 	meta.SetStatusCondition(conditions, metav1.Condition{
@@ -171,9 +177,10 @@ func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, genera
 	})
 }
 
-// whyUnmeasured returns why the use of a replica's volumes is unknown.
+// whyUnmeasured returns why it is unknown how full a replica's volumes are: its instance manager is too old to measure
+// them, or has not reported.
 func (st storageFacts) whyUnmeasured(replica string) string {
-	if observed := st.measured.Find(replica); observed != nil {
+	if observed := st.snapshot.Find(replica); observed != nil {
 		commands := advice.For(st.scope.Server.Namespace, st.scope.Server.Name)
 		if older, hint := ag.OlderManager(observed, ag.LevelDayTwo, commands); older != "" {
 			return older + ", which does not measure them (" + hint + ")"
@@ -183,15 +190,15 @@ func (st storageFacts) whyUnmeasured(replica string) string {
 	return replica + " does not respond or has not measured them"
 }
 
-// logWaitsFor returns the secondaries that do not receive the primary's transaction log, and so keep it from being
-// truncated. It returns nil if the named replica is not the primary.
-func logWaitsFor(snapshot ag.Snapshot, primary string) []string {
-	if p := snapshot.Find(primary); p == nil || p.Local.Role != ag.RolePrimary {
+// secondariesHoldingLog returns the secondaries that do not receive the primary's transaction log, and so keep it from
+// being truncated. It returns nil if the named replica is not the primary.
+func secondariesHoldingLog(snapshot ag.Snapshot, primary string) []string {
+	if found := snapshot.Find(primary); found == nil || found.Local.Role != ag.RolePrimary {
 		return nil
 	}
 
-	stalled := func(d ag.Database) bool {
-		return d.Suspended || (d.Sync != ag.SyncSynchronized && d.Sync != ag.SyncSynchronizing)
+	stalled := func(db ag.Database) bool {
+		return db.Suspended || (db.Sync != ag.SyncSynchronized && db.Sync != ag.SyncSynchronizing)
 	}
 	var names []string
 	for i := range snapshot.Replicas {

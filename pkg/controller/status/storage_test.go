@@ -14,7 +14,7 @@ import (
 
 // measuredGroup has three volumes of 10Gi. Each percentage is that of one replica.
 func measuredGroup(percent ...int64) GroupFacts {
-	f := threeInStep()
+	f := healthyGroupFacts()
 	for i := range f.Report.Snapshot.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
 		f.Scope.Claims[r.Name] = growingClaim("10Gi", "10Gi")

@@ -8,20 +8,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// unavailableDatabases returns status.unavailableDatabases from the report of the primary or the standalone server.
-// manager may be nil. Without a report of the databases' states, the previous entries of that replica stay.
+// unavailableDatabases returns status.unavailableDatabases: the databases that are not online on the primary, or on a
+// standalone server. If the instance manager has not reported their states, or manager is nil, the stored entries of
+// that replica stay.
 func unavailableDatabases(
 	sc *scope.Scope,
 	replica string,
 	manager *ag.ManagerStatus,
-	before []v1alpha1.UnavailableDatabase,
-) (all []v1alpha1.UnavailableDatabase) {
+	stored []v1alpha1.UnavailableDatabase,
+) (unavailable []v1alpha1.UnavailableDatabase) {
 	if slices.Contains(sc.MissingFields, "status.unavailableDatabases") {
-		return nil
+		return nil // the CRD is too old to have the field
 	}
 
 	if manager == nil || manager.Reach != ag.ReachOK || manager.StatesUnread {
-		return slices.DeleteFunc(slices.Clone(before), func(db v1alpha1.UnavailableDatabase) bool {
+		return slices.DeleteFunc(slices.Clone(stored), func(db v1alpha1.UnavailableDatabase) bool {
 			return db.Replica != replica
 		})
 	}
@@ -35,7 +36,7 @@ func unavailableDatabases(
 			reason = v1alpha1.ReasonDatabaseOffline
 		}
 
-		all = append(all, v1alpha1.UnavailableDatabase{
+		unavailable = append(unavailable, v1alpha1.UnavailableDatabase{
 			Name:    db.Name,
 			State:   string(db.State),
 			Reason:  reason,
@@ -43,5 +44,5 @@ func unavailableDatabases(
 		})
 	}
 
-	return all
+	return unavailable
 }

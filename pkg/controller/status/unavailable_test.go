@@ -32,7 +32,7 @@ func TestASuspectDatabaseDegradesItsServer(t *testing.T) {
 	t.Parallel()
 
 	f := readyInstance()
-	g := groupAtRest()
+	g := fullyCheckedGroupFacts()
 	for _, step := range []struct {
 		report   string
 		degraded bool
@@ -45,7 +45,7 @@ func TestASuspectDatabaseDegradesItsServer(t *testing.T) {
 		{report: `{"statesUnread":true}`, degraded: true},
 		{report: `{}`, degraded: false},
 	} {
-		f.Manager = managerAtRest()
+		f.Manager = healthyManagerStatus()
 		if err := json.Unmarshal([]byte(step.report), &f.Manager); err != nil {
 			t.Fatal(err)
 		}
@@ -67,7 +67,7 @@ func TestASuspectDatabaseDegradesItsServer(t *testing.T) {
 
 func TestAnErrorOfTheOperatingSystemIsNoMessageOfSQLServer(t *testing.T) {
 	t.Parallel()
-	f := groupAtRest()
+	f := fullyCheckedGroupFacts()
 	r := &f.Report.Snapshot.Replicas[1]
 	r.Local.Role = ag.RoleSecondary
 	r.SeenByPrimary.Connected = false
@@ -84,7 +84,7 @@ func TestReleased_Degraded(t *testing.T) {
 	released.CheckSince(t, "0.3.0", "conditions", func(_ *testing.T, r *released.Release) {
 		f := readyInstance()
 
-		f.Manager = managerAtRest()
+		f.Manager = healthyManagerStatus()
 		f.Manager.NotOnline = []ag.NotOnline{{Name: "shop", State: ag.DatabaseSuspect}}
 		if f.Fill(&f.Instance.Status); FindCondition(
 			f.Instance.Status.Conditions, v1alpha1.ConditionDegraded,

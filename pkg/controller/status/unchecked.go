@@ -12,22 +12,23 @@ import (
 // restart takes less time, so it does not disturb the other conditions.
 const uncheckedGracePeriod = time.Minute
 
-// withdrawUnchecked sets those of the given conditions to Unknown that are True and have no verdict in this pass. A
-// False condition stays, because a problem is not solved by being unchecked.
-func withdrawUnchecked(
+// markUncheckedUnknown adds an Unknown verdict for each of conditionTypes that is stored as True and has no verdict in
+// this pass. A False condition stays, because a problem is not solved by being unchecked.
+func markUncheckedUnknown(
 	verdicts map[string]Verdict,
-	before []metav1.Condition,
+	storedConditions []metav1.Condition,
 	now time.Time,
-	why string,
-	types ...string,
+	message string,
+	conditionTypes ...string,
 ) {
-	if hasAvailableChanged(verdicts, before, now, uncheckedGracePeriod) {
+	// A switchover or a restart interrupts the checks only briefly, and must not disturb the other conditions.
+	if hasAvailableChanged(verdicts, storedConditions, now, uncheckedGracePeriod) {
 		return
 	}
 
-	for _, conditionType := range types {
+	for _, conditionType := range conditionTypes {
 		if _, checked := verdicts[conditionType]; checked ||
-			FindCondition(before, conditionType).Status != metav1.ConditionTrue {
+			FindCondition(storedConditions, conditionType).Status != metav1.ConditionTrue {
 			continue
 		}
 
@@ -36,34 +37,35 @@ func withdrawUnchecked(
 			reason = v1alpha1.ReasonBackupsUnknown
 		}
 
-		verdicts[conditionType] = unknownVerdict(reason, why)
+		verdicts[conditionType] = unknownVerdict(reason, message)
 	}
 }
 
-// withdrawSafeTargets stops showing replicas as able to take over when a group cannot be checked, at the time when
-// withdrawUnchecked withdraws the conditions. s must have the conditions of this pass.
-func withdrawSafeTargets(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// withdrawSafeTargets stops showing replicas as able to take over, for a group whose servers this pass could not check.
+// It does nothing during the grace period after a change of Available. The status must already have the conditions of
+// this pass.
+func withdrawSafeTargets(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if !f.Initialized() {
 		return
 	}
 
 	// There is no grace period if the fences are unreadable, because waiting does not help then.
-	if !f.fencesUnreadable() && hasAvailableChanged(nil, s.Conditions, f.Now, uncheckedGracePeriod) {
+	if !f.isFenceAnnotationInvalid() && hasAvailableChanged(nil, status.Conditions, f.Now, uncheckedGracePeriod) {
 		return
 	}
 
-	s.SafeTargets = "0"
-	for i := range s.ReplicaStatuses {
-		s.ReplicaStatuses[i].FailoverReady = false
+	status.SafeTargets = "0"
+	for i := range status.ReplicaStatuses {
+		status.ReplicaStatuses[i].FailoverReady = false
 		// The refusal is removed too, because some refusals say that a person may promote the replica
 		// without data loss.
-		s.ReplicaStatuses[i].FailoverRefusal = ""
+		status.ReplicaStatuses[i].FailoverRefusal = ""
 	}
 }
 
-// fencesUnreadable reports whether the annotation of fenced replicas cannot be parsed. The engine then checks and
-// promotes nothing, and waiting does not change that.
-func (f GroupFacts) fencesUnreadable() bool {
+// isFenceAnnotationInvalid reports whether the annotation of fenced replicas cannot be parsed. The engine then checks
+// and promotes nothing, and waiting does not change that.
+func (f GroupFacts) isFenceAnnotationInvalid() bool {
 	_, err := v1alpha1.ParseFenced(f.Group.Annotations[v1alpha1.AnnotationFenced])
 	return err != nil
 }
@@ -72,18 +74,18 @@ func (f GroupFacts) fencesUnreadable() bool {
 // the given time.
 func hasAvailableChanged(
 	verdicts map[string]Verdict,
-	before []metav1.Condition,
+	storedConditions []metav1.Condition,
 	now time.Time,
 	within time.Duration,
 ) bool {
-	stored := FindCondition(before, v1alpha1.ConditionAvailable)
+	stored := FindCondition(storedConditions, v1alpha1.ConditionAvailable)
 	current, judged := verdicts[v1alpha1.ConditionAvailable]
 
 	return (judged && current.status != stored.Status) || now.Sub(stored.LastTransitionTime.Time) < within
 }
 
-// primaryConditions returns the condition types that only a responding primary or standalone server can confirm.
-func primaryConditions() []string {
+// conditionsNeedingPrimary returns the condition types that only a responding primary or standalone server can confirm.
+func conditionsNeedingPrimary() []string {
 	return []string{
 		v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionLogsBackedUp, v1alpha1.ConditionDatabasesBackedUp,
 		v1alpha1.ConditionServerObjectsInSync, v1alpha1.ConditionUsersHaveLogins,

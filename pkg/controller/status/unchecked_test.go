@@ -19,8 +19,8 @@ import (
 
 var checkedAt = time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 
-// managerAtRest reports that nothing is wrong on its server.
-func managerAtRest() ag.ManagerStatus {
+// healthyManagerStatus reports that nothing is wrong on its server.
+func healthyManagerStatus() ag.ManagerStatus {
 	orders := ag.DatabaseIdentity{Name: "orders", Family: "F1"}
 
 	return ag.ManagerStatus{
@@ -34,11 +34,11 @@ func managerAtRest() ag.ManagerStatus {
 	}
 }
 
-// groupAtRest has had all of its conditions for an hour.
-func groupAtRest() GroupFacts {
-	f := threeInStep()
+// fullyCheckedGroupFacts has had all of its conditions for an hour.
+func fullyCheckedGroupFacts() GroupFacts {
+	f := healthyGroupFacts()
 	for i := range f.Report.Snapshot.Replicas {
-		f.Report.Snapshot.Replicas[i].Manager = managerAtRest()
+		f.Report.Snapshot.Replicas[i].Manager = healthyManagerStatus()
 	}
 
 	f.Report.Snapshot.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders"}}
@@ -88,7 +88,7 @@ func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
 			also: []string{v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady},
 		},
 	} {
-		f := groupAtRest()
+		f := fullyCheckedGroupFacts()
 		expect := func(when string, want metav1.ConditionStatus) {
 			t.Helper()
 
@@ -117,7 +117,12 @@ func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{}
 	i.Name = "one"
-	f := InstanceFacts{Instance: i, Scope: scope.New(desired.For(i), i), Manager: managerAtRest(), Now: checkedAt}
+	f := InstanceFacts{
+		Instance: i,
+		Scope:    scope.New(desired.For(i), i),
+		Manager:  healthyManagerStatus(),
+		Now:      checkedAt,
+	}
 	f.Fill(&i.Status)
 	f.Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 	f.Now = checkedAt.Add(time.Hour)
@@ -142,7 +147,7 @@ func TestStatus_SafeTargetsThatAreNotCheckedAreWithdrawn(t *testing.T) {
 		"the pass fails": {stays: 59 * time.Second},
 		"the operator promotes nothing because it cannot read the fences": {fenced: `["demo-9"]`},
 	} {
-		f := groupAtRest()
+		f := fullyCheckedGroupFacts()
 		s := &f.Group.Status
 		passAfter := func(d time.Duration) {
 			f.Now = f.Now.Add(d)
@@ -195,7 +200,7 @@ func TestStatus_RefusalsThatPromiseNoLossAreWithdrawnToo(t *testing.T) {
 	t.Parallel()
 
 	for _, refusal := range []string{advice.AutomaticFailoverOff, ag.RefusalText("R12", advice.FailoverModeManual)} {
-		f := groupAtRest()
+		f := fullyCheckedGroupFacts()
 		f.Fill(&f.Group.Status)
 		was := &f.Group.Status.ReplicaStatuses[1]
 		was.FailoverReady = false

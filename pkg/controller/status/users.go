@@ -25,8 +25,8 @@ func judgeUsersHaveLogins(f GroupFacts) (Verdict, bool) {
 	return judgeOrphanedUsers(*primary.Manager.Users, f.Report.Policy.IgnoredDatabases), true
 }
 
-// judgeOrphanedUsers returns the verdict that names the database users without a login, each with the
-// statement that fixes it.
+// judgeOrphanedUsers returns the verdict for UsersHaveLogins. It is False if a database user has no matching login. The
+// message names the first few such users, each with the statement that fixes it.
 func judgeOrphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 	var texts []string
 	count := 0

@@ -41,7 +41,7 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 			},
 		},
 	} {
-		f := groupAtRest()
+		f := fullyCheckedGroupFacts()
 		f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
 
 		f.Report.Snapshot.Replicas[0].Manager.Users = &x.users
@@ -73,7 +73,7 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 // The only replica that can tell what the new primary lacks is the one that has failed.
 func TestServerObjects_ADifferenceOutlastsTheReplicaThatCouldTellIt(t *testing.T) {
 	t.Parallel()
-	f := groupAtRest()
+	f := fullyCheckedGroupFacts()
 	replicas := f.Report.Snapshot.Replicas
 	expect := func(when, want string) {
 		t.Helper()
@@ -90,7 +90,7 @@ func TestServerObjects_ADifferenceOutlastsTheReplicaThatCouldTellIt(t *testing.T
 	expect("while it responds", v1alpha1.ReasonJobsDiffer)
 	replicas[1].Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 	expect("while it is away", v1alpha1.ReasonJobsDiffer)
-	replicas[1].Manager = managerAtRest()
+	replicas[1].Manager = healthyManagerStatus()
 	expect("once it is solved", v1alpha1.ReasonAsExpected)
 	replicas[1].Manager = ag.ManagerStatus{Reach: ag.ReachTimeout}
 	expect("when it is away again", v1alpha1.ReasonAsExpected)
@@ -98,7 +98,7 @@ func TestServerObjects_ADifferenceOutlastsTheReplicaThatCouldTellIt(t *testing.T
 
 func TestServerObjects_ALoginOnASecondaryComesWithTheCommandThatCopiesIt(t *testing.T) {
 	t.Parallel()
-	f := groupAtRest()
+	f := fullyCheckedGroupFacts()
 
 	f.Report.Snapshot.Replicas[1].Manager.Objects = &ag.ServerObjects{
 		Differences:     []ag.LoginDifference{{Login: "web", What: "is only here"}},

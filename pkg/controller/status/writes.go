@@ -36,14 +36,14 @@ func (f GroupFacts) Writes() ag.Writes {
 // commitsBlocked reports whether the engine has found that commits on the primary are blocked and that
 // waiting will not help.
 func (f GroupFacts) commitsBlocked() bool {
-	return slices.ContainsFunc(f.Report.Decision.Blocks, func(b ag.Block) bool {
-		return b.BlocksCommits() && b.Replica == f.Holder()
+	return slices.ContainsFunc(f.Report.Decision.Blocks, func(block ag.Block) bool {
+		return block.BlocksCommits() && block.Replica == f.Holder()
 	})
 }
 
 // writesReason returns the condition reason for writes that are not known to work.
-func writesReason(w ag.Writes) string {
-	switch w.State {
+func writesReason(writes ag.Writes) string {
+	switch writes.State {
 	case ag.WritesBlocked:
 		return v1alpha1.ReasonCommitsBlocked
 	case ag.WritesSlow:
@@ -85,21 +85,21 @@ func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 }
 
-// MarkWritesUncertain sets Available to Unknown and Healthy to False, because writes may be failing. Conditions that do
-// not follow from these stay.
-// The replicas in unready no longer count as safe targets.
+// MarkWritesUncertain updates a stored status when writes may be failing. It sets Available to Unknown and Healthy to
+// False, and turns the phase Healthy into Degraded. The replicas in unreadyReplicas are no longer shown as able to take
+// over.
 func MarkWritesUncertain(
 	status *v1alpha1.SQLServerAvailabilityGroupStatus,
 	writes ag.Writes,
 	now time.Time,
-	unready ...ag.Readiness,
+	unreadyReplicas ...ag.Readiness,
 ) {
 	verdicts := map[string]Verdict{
 		v1alpha1.ConditionAvailable: unknownVerdict(writesReason(writes), writes.Why),
 		v1alpha1.ConditionHealthy:   falseVerdict(writesReason(writes), writes.Why),
 	}
-	if len(unready) > 0 {
-		verdicts[v1alpha1.ConditionFailoverReady] = withdrawReadiness(status, unready)
+	if len(unreadyReplicas) > 0 {
+		verdicts[v1alpha1.ConditionFailoverReady] = withdrawReadiness(status, unreadyReplicas)
 	}
 
 	if stored := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionSettingsIgnored); stored != nil {
@@ -146,12 +146,13 @@ func withdrawReadiness(status *v1alpha1.SQLServerAvailabilityGroupStatus, unread
 	return safeTargetsVerdict(ready, refused)
 }
 
-// safeTargetsVerdict returns the verdict for FailoverReady of a group with these ready and refused replicas.
-func safeTargetsVerdict(ready []string, refused refusals) Verdict {
+// safeTargetsVerdict returns the verdict for FailoverReady. It is True if a replica can be promoted without data loss.
+// Otherwise its message says why each replica was refused.
+func safeTargetsVerdict(promotable []string, refused refusals) Verdict {
 	switch {
-	case len(ready) > 0:
+	case len(promotable) > 0:
 		return trueVerdict(v1alpha1.ReasonAsExpected,
-			"can be promoted now without data loss: "+strings.Join(ready, ", "))
+			"can be promoted now without data loss: "+strings.Join(promotable, ", "))
 	case len(refused) == 0:
 		return falseVerdict(v1alpha1.ReasonNoSafeCandidate, "there is no other replica that can be promoted")
 	}

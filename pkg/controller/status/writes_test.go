@@ -91,7 +91,7 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			f := threeInStep()
+			f := healthyGroupFacts()
 			f.Group.Status = statusOf(f)
 			c.change(&f)
 
@@ -113,9 +113,9 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 // One outage lasts from the first waiting commit until commits work again, whatever is unknown in between.
 func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 	t.Parallel()
-	s := statusOf(threeInStep())
+	s := statusOf(healthyGroupFacts())
 	pass := func(after time.Duration, change func(*GroupFacts)) {
-		f := threeInStep()
+		f := healthyGroupFacts()
 		f.Group.Status = s
 		f.Now = statustest.Now.Add(after)
 		f.Report.Now = f.Now
@@ -159,11 +159,11 @@ func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := statusOf(threeInStep())
+			s := statusOf(healthyGroupFacts())
 			now := statustest.Now
 
 			pass := func(change func(*GroupFacts)) {
-				f := threeInStep()
+				f := healthyGroupFacts()
 				now = now.Add(RouteGrace)
 				f.Group.Status = s
 				f.Now = now
@@ -190,7 +190,7 @@ func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 
 func TestAGroupThatIsBeingCreatedHasNoOutage(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Report.Memory.Initialized = false
 	f.Group.Status = v1alpha1.SQLServerAvailabilityGroupStatus{Conditions: []metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonNoPrimary},
@@ -206,7 +206,7 @@ func TestAGroupThatIsBeingCreatedHasNoOutage(t *testing.T) {
 func TestADoubtWithdrawsTheSafeTargets(t *testing.T) {
 	t.Parallel()
 
-	s := statusOf(threeInStep())
+	s := statusOf(healthyGroupFacts())
 	for _, step := range []struct {
 		replica, left string
 		ready         metav1.ConditionStatus

@@ -27,8 +27,9 @@ const (
 	gib = 1 << 30
 )
 
-// WantedSize returns the size that all PVCs of one kind need. Without a maxSize, that is the size in the spec. It
-// ignores the volumes of other kinds.
+// WantedSize returns the size that the PVCs of one kind, such as data, need on all replicas. Without a maxSize, that is
+// the size in the spec. With one, it is the largest size requested so far, plus one expansion if a volume needs it, but
+// at most maxSize.
 func WantedSize(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
 	if spec.MaxSize == nil {
 		return spec.Size
@@ -77,7 +78,8 @@ func (v Volume) needsExpansion() bool {
 	return workAwaitsSpace || almostFull || fillsFast
 }
 
-// nextSize returns the size of the volume after one expansion, in bytes.
+// nextSize returns the size of the volume after one expansion, in bytes. The expansion makes room for the expected
+// growth, and for a backup or a restore that waits for space.
 func (v Volume) nextSize() int64 {
 	size := float64(v.sizeBytes())
 	expectedUse := float64(v.Use.UsedBytes) + v.Use.BytesPerSecond*expansionLeadTime.Seconds()
@@ -99,9 +101,9 @@ func isFullWithin(use ag.VolumeUse, limit time.Duration) bool {
 
 func roundUpToGiB(bytes float64) int64 { return int64(math.Ceil(bytes/gib)) * gib }
 
-// RecheckInterval returns how soon a server should be asked for its measurements again, or 0 if it has none. grows is
-// true if one of its volumes has a maxSize.
-func RecheckInterval(manager ag.ManagerStatus, grows bool) time.Duration {
+// RecheckInterval returns how soon to read the use of a server's volumes again: the closer a volume is to full, the
+// sooner. It returns 0 if the instance manager has measured no volume.
+func RecheckInterval(manager ag.ManagerStatus, growsAutomatically bool) time.Duration {
 	const (
 		soon            = 3 * expansionLeadTime
 		urgentInterval  = 5 * time.Second
@@ -114,7 +116,7 @@ func RecheckInterval(manager ag.ManagerStatus, grows bool) time.Duration {
 		switch {
 		case isFullWithin(use, soon):
 			return urgentInterval
-		case grows || use.Percent() >= lowPercent:
+		case growsAutomatically || use.Percent() >= lowPercent:
 			interval = closeInterval
 		case interval == 0:
 			interval = routineInterval

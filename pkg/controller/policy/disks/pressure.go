@@ -37,7 +37,8 @@ type Server struct {
 	Unmeasured []string
 }
 
-// Pressure returns the status, reason and message of the condition StoragePressure.
+// Pressure returns the status, reason and message of the condition StoragePressure. It turns True when a volume reaches
+// highPercent, and stays True until all are below lowPercent, so that it does not flap.
 func (s Server) Pressure() (status metav1.ConditionStatus, reason, message string) {
 	var almostFull []ObservedVolume
 	for _, volume := range s.Volumes {
@@ -59,8 +60,8 @@ func (s Server) Pressure() (status metav1.ConditionStatus, reason, message strin
 		highPercent)
 }
 
-// usedPercent returns the measured use, or the last known use, because a full volume is not solved by a
-// server that no longer responds.
+// usedPercent returns how full the volume is. Without a current measurement it returns the last known value, because a
+// volume stays full when its server stops responding.
 func (v ObservedVolume) usedPercent() float64 {
 	if v.Use != nil {
 		return v.Use.Percent()
@@ -69,20 +70,20 @@ func (v ObservedVolume) usedPercent() float64 {
 	return float64(ptr.Deref(v.Status.UsedPercent, 0))
 }
 
-// describePressure describes one of the volumes that are almost full, and names the others. It prefers a volume that
-// needs a person, and then the fullest.
+// describePressure returns the reason and message of StoragePressure. The message describes the worst of the almost
+// full volumes, and only names the others. The worst is one that needs a person, and among those the fullest.
 func (s Server) describePressure(almostFull []ObservedVolume) (reason, message string) {
 	rank := func(volume ObservedVolume) int32 {
-		if s.outlookFor(volume).automatic {
+		if s.outlookFor(volume).needsNoPerson {
 			return ptr.Deref(volume.Status.UsedPercent, 0)
 		}
 
 		return ptr.Deref(volume.Status.UsedPercent, 0) + 100 // outranks every volume that grows automatically
 	}
 	worst := slices.MaxFunc(almostFull, func(a, b ObservedVolume) int { return cmp.Compare(rank(a), rank(b)) })
-	next := s.outlookFor(worst)
+	worstOutlook := s.outlookFor(worst)
 
-	parts := []string{worst.describeUse(), next.text}
+	parts := []string{worst.describeUse(), worstOutlook.text}
 	var others []string
 	for _, volume := range almostFull {
 		parts = append(parts, volume.describeHeldLog()...)
@@ -95,11 +96,11 @@ func (s Server) describePressure(almostFull []ObservedVolume) (reason, message s
 		parts = append(parts, "other PVCs that are almost full: "+humanize.Names(others))
 	}
 
-	if next.hint != "" {
-		parts = append(parts, advice.Hint+next.hint)
+	if worstOutlook.hint != "" {
+		parts = append(parts, advice.Hint+worstOutlook.hint)
 	}
 
-	return next.reason, strings.Join(parts, "; ")
+	return worstOutlook.reason, strings.Join(parts, "; ")
 }
 
 // describeUse says how full the volume is, and when it will be full if that is known.
@@ -118,8 +119,9 @@ func (v ObservedVolume) describeUse() string {
 	}
 }
 
-// describeHeldLog returns a sentence if transaction log on the volume waits for other replicas. The
-// amount is in steps of 10%.
+// describeHeldLog returns one sentence if the transaction log on the volume cannot be truncated because secondaries
+// have not received it, or else nil. The log's share of the volume is rounded down to 10%, so that the message rarely
+// changes.
 func (v ObservedVolume) describeHeldLog() []string {
 	if v.Use == nil || v.Use.HeldLogBytes == 0 || len(v.LogWaitsFor) == 0 {
 		return nil
@@ -137,8 +139,8 @@ func (v ObservedVolume) describeHeldLog() []string {
 // outlook is what happens next to a volume that is almost full.
 type outlook struct {
 	reason, text, hint string
-	// automatic is true if no person needs to act.
-	automatic bool
+	// needsNoPerson is true if no person needs to act.
+	needsNoPerson bool
 }
 
 // outlookFor returns whether a volume that is almost full will grow, and if not, why and what a person can do.
@@ -170,7 +172,7 @@ func (s Server) outlookFor(volume ObservedVolume) outlook {
 			text:   "its expansion to " + volume.Status.Requested + " failed, and Kubernetes tries again: " + failure,
 		}
 	case volume.isExpanding():
-		return outlook{reason: filling, text: "it is being expanded to " + volume.Status.Requested, automatic: true}
+		return outlook{reason: filling, text: "it is being expanded to " + volume.Status.Requested, needsNoPerson: true}
 	case volume.isUndersized():
 		return outlook{
 			reason: filling,
@@ -204,8 +206,8 @@ func (s Server) outlookFor(volume ObservedVolume) outlook {
 	}
 
 	return outlook{
-		reason:    filling,
-		text:      fmt.Sprintf("the operator expands it from %d%% on", highPercent),
-		automatic: true,
+		reason:        filling,
+		text:          fmt.Sprintf("the operator expands it from %d%% on", highPercent),
+		needsNoPerson: true,
 	}
 }

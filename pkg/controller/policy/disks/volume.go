@@ -22,9 +22,9 @@ type Volume struct {
 }
 
 // UseOf returns what an instance manager has measured on a volume, or nil.
-func UseOf(m ag.ManagerStatus, kind v1alpha1.VolumeKind) *ag.VolumeUse {
-	if i := slices.IndexFunc(m.Volumes, func(u ag.VolumeUse) bool { return u.Kind == string(kind) }); i >= 0 {
-		return &m.Volumes[i]
+func UseOf(manager ag.ManagerStatus, kind v1alpha1.VolumeKind) *ag.VolumeUse {
+	if i := slices.IndexFunc(manager.Volumes, func(use ag.VolumeUse) bool { return use.Kind == string(kind) }); i >= 0 {
+		return &manager.Volumes[i]
 	}
 
 	return nil
@@ -32,7 +32,7 @@ func UseOf(m ag.ManagerStatus, kind v1alpha1.VolumeKind) *ag.VolumeUse {
 
 func (v Volume) requestedBytes() int64 { return v.Claim.Spec.Resources.Requests.Storage().Value() }
 
-// capacityBytes is 0 while the PVC is not bound.
+// capacityBytes returns the size that the PVC has been given, or 0 while it is not bound.
 func (v Volume) capacityBytes() int64 { return v.Claim.Status.Capacity.Storage().Value() }
 
 func (v Volume) sizeBytes() int64 { return max(v.requestedBytes(), v.capacityBytes()) }
@@ -45,8 +45,8 @@ func (v Volume) sharesFileSystem() bool {
 	return v.Use != nil && v.Use.TotalBytes > v.sizeBytes()+v.sizeBytes()/10
 }
 
-// isUndersized reports whether the file system is smaller than its own metadata can explain, which takes up to 7%.
-// Either the measurement is older than an expansion, or the provisioner has promised more than the node has.
+// isUndersized reports whether the file system is clearly smaller than its PVC, by more than the 7% that its metadata
+// can take. Either the measurement is older than an expansion, or the provisioner has promised more than the node has.
 func (v Volume) isUndersized() bool {
 	const minPercentOfCapacity = 87
 	return v.Use != nil && v.Use.TotalBytes < v.capacityBytes()/100*minPercentOfCapacity

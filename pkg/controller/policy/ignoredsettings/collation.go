@@ -15,14 +15,14 @@ func checkCollation(running Running) []string {
 		}
 	}
 
-	var others []string
+	var mismatches []string
 	for _, replica := range running.Server.Replicas {
 		if actual := running.Collations[replica]; actual != "" && !strings.EqualFold(actual, want) {
-			others = append(others, replica+" has "+actual)
+			mismatches = append(mismatches, replica+" has "+actual)
 		}
 	}
 
-	if want == "" || len(others) == 0 {
+	if want == "" || len(mismatches) == 0 {
 		return nil
 	}
 
@@ -30,6 +30,6 @@ func checkCollation(running Running) []string {
 		fmt.Sprintf("MSSQL_COLLATION in additionalEnvVars is %s, but %s. "+
 			"The variable applies only to the first start on an empty volume, so a server on a new volume "+
 			"would get another collation: restore the earlier value, or move the databases to new servers",
-			want, strings.Join(others, ", ")),
+			want, strings.Join(mismatches, ", ")),
 	}
 }

@@ -11,24 +11,25 @@ import (
 // and a product key selects its own.
 func checkEdition(running Running) []string {
 	want := running.Server.Spec.Edition
-	var others []string
+	var mismatches []string
 	for _, replica := range running.Server.Replicas {
 		if actual := editionOf(running.Editions[replica]); actual != "" &&
 			want != "" &&
 			actual != editionOf(string(want)) {
-			others = append(others, replica+" runs "+running.Editions[replica])
+			mismatches = append(mismatches, replica+" runs "+running.Editions[replica])
 		}
 	}
 
-	if len(others) == 0 {
+	if len(mismatches) == 0 {
 		return nil
 	}
 
 	return []string{
-		fmt.Sprintf("edition is %s, but %s. Check which edition your license covers", want, strings.Join(others, ", ")),
+		fmt.Sprintf("edition is %s, but %s. Check which edition your license covers",
+			want, strings.Join(mismatches, ", ")),
 	}
 }
 
-// editionOf returns the edition that a name of the spec or of SERVERPROPERTY('Edition') means, or "" if it is unknown.
-// Both licenses of Enterprise count as one.
+// editionOf normalizes the name of an edition, so that spec.edition can be compared with what a server reports.
+// Enterprise and EnterpriseCore give the same result. An unknown name gives "".
 func editionOf(name string) string { return strings.TrimSuffix(ag.EditionOf(name, "").Name, "Core") }

@@ -32,7 +32,7 @@ func OfGroup(group *v1alpha1.SQLServerAvailabilityGroup, running Running) []stri
 	)
 }
 
-// OfInstance is OfGroup for a standalone instance.
+// OfInstance returns the ignored settings of a standalone instance, as one sentence for each cause.
 func OfInstance(instance *v1alpha1.SQLServerInstance, running Running) []string {
 	return slices.Concat(
 		checkPauseAnnotation(instance.Annotations),
@@ -43,7 +43,8 @@ func OfInstance(instance *v1alpha1.SQLServerInstance, running Running) []string 
 	)
 }
 
-// checkPauseAnnotation reports an annotation that looks like a pause and is none.
+// checkPauseAnnotation returns a warning if the pause annotation has a value other than "true" or "false". A value such
+// as "yes" looks like a pause, but pauses nothing.
 func checkPauseAnnotation(annotations map[string]string) []string {
 	value := annotations[v1alpha1.AnnotationPaused]
 	if value == "" || value == "true" || value == "false" {
@@ -56,34 +57,39 @@ func checkPauseAnnotation(annotations map[string]string) []string {
 	}
 }
 
+// checkAdditionalServices returns a sentence for each additional Service with settings that its type does not support.
 func checkAdditionalServices(services []v1alpha1.AdditionalServiceSpec) []string {
 	var ignored []string
-	for _, a := range services {
-		ignored = append(ignored, checkService("additionalServices "+a.Name, a.Service())...)
+	for _, service := range services {
+		ignored = append(ignored, checkService("additionalServices "+service.Name, service.Service())...)
 	}
 
 	return ignored
 }
 
-// checkService reports the fields that a Service of the chosen type does not support.
-func checkService(field string, spec v1alpha1.ServiceSpec) []string {
+// checkService returns a sentence if a Service has settings that its type does not support. specField is the name of
+// the Service's field in the spec, such as "listener".
+func checkService(specField string, spec v1alpha1.ServiceSpec) []string {
 	unused := desired.UnusedServiceFields(spec)
 	if len(unused) == 0 {
 		return nil
 	}
 
-	kind := spec.ServiceType
-	if kind == "" {
-		kind = corev1.ServiceTypeClusterIP
+	serviceType := spec.ServiceType
+	if serviceType == "" {
+		serviceType = corev1.ServiceTypeClusterIP
 	}
 
-	if kind == corev1.ServiceTypeLoadBalancer {
-		return []string{field + " has no externalTrafficPolicy Local, without which healthCheckNodePort has no effect"}
+	// The only setting that a LoadBalancer can leave unused is healthCheckNodePort.
+	if serviceType == corev1.ServiceTypeLoadBalancer {
+		return []string{
+			specField + " has no externalTrafficPolicy Local, without which healthCheckNodePort has no effect",
+		}
 	}
 
 	return []string{
 		fmt.Sprintf("%s has serviceType %s, with which these settings have no effect: %s",
-			field, kind, strings.Join(unused, ", ")),
+			specField, serviceType, strings.Join(unused, ", ")),
 	}
 }
 
@@ -205,8 +211,9 @@ func checkPreferredPrimaries(group *v1alpha1.SQLServerAvailabilityGroup) []strin
 	return ignored
 }
 
-// checkFailoverThresholds reports thresholds that are longer than the write lease. An unresponsive primary is replaced
-// once its write lease has expired, whatever they say.
+// checkFailoverThresholds returns a sentence for each failover delay in the spec that cannot take full effect. A
+// primary that does not respond is replaced once its write lease has expired, so a longer delay does not hold that
+// back.
 func checkFailoverThresholds(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if !group.AutomaticFailoverEnabled() {
 		return nil
@@ -214,7 +221,7 @@ func checkFailoverThresholds(group *v1alpha1.SQLServerAvailabilityGroup) []strin
 
 	failover := group.Spec.AutomaticFailover
 	timing := failover.Timing.Effective()
-	leaseExpiry := timing.A + timing.L
+	leaseExpiry := timing.A + timing.L // the validity of a proof of authority, plus the write lease
 
 	var ignored []string
 	if failover.CrashLoopDelaySeconds > 0 {
@@ -223,7 +230,8 @@ func checkFailoverThresholds(group *v1alpha1.SQLServerAvailabilityGroup) []strin
 				"automaticFailover.crashLoopDelaySeconds has no effect while minTimeBetweenFailoversSeconds is 0")
 		}
 
-		failover.MinTimeBetweenFailoversSeconds = 0 // not reported below, because the crash loop delay uses all of it
+		// The crash loop delay uses the whole minimum time. Clear it in this copy, so that it is not reported below.
+		failover.MinTimeBetweenFailoversSeconds = 0
 	}
 
 	for _, field := range []struct {

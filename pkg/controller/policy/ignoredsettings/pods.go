@@ -75,14 +75,14 @@ func checkMSSQLConf(running Running) []string {
 	return ignored
 }
 
-// replacePodsCommand returns the command that replaces the pods of these replicas. A group cannot be restarted until it
-// is initialized, so it needs a different command then.
-func replacePodsCommand(s desired.Server, replicas []string) string {
-	if s.Group != nil && !s.Group.Status.InitializationComplete {
-		return advice.On(s.Namespace, "pod", strings.Join(replicas, " ")).Delete()
+// replacePodsCommand returns the command with which a person replaces the pods of these replicas. That is usually a
+// restart. A group that is not initialized yet cannot be restarted, so its pods must be deleted.
+func replacePodsCommand(server desired.Server, replicas []string) string {
+	if server.Group != nil && !server.Group.Status.InitializationComplete {
+		return advice.On(server.Namespace, "pod", strings.Join(replicas, " ")).Delete()
 	}
 
-	return advice.For(s.Namespace, s.Name).Restart()
+	return advice.For(server.Namespace, server.Name).Restart()
 }
 
 // servicesMissingFromCertificates returns the Services that were created after a server started, so that the
@@ -94,14 +94,14 @@ func servicesMissingFromCertificates(running Running) (services, replicas []stri
 			continue
 		}
 
-		started := startOf(pod)
+		started := serverStartTime(pod)
 		if !running.Issued[replica].After(started) {
 			continue // the server has loaded the current certificate
 		}
 
 		lacksName := false
 
-		// the first is the headless Service, which clients do not use
+		// Skip the first Service, which is the headless one that clients do not use.
 		for _, service := range running.Server.Services()[1:] {
 			if running.Services[service.Name].After(started) {
 				lacksName = true
@@ -120,8 +120,8 @@ func servicesMissingFromCertificates(running Running) (services, replicas []stri
 	return services, replicas
 }
 
-// startOf returns when the pod's server last started, judging by the pod's status.
-func startOf(pod *corev1.Pod) time.Time {
+// serverStartTime returns when the pod's server last started, judging by the pod's status.
+func serverStartTime(pod *corev1.Pod) time.Time {
 	started := pod.CreationTimestamp.Time
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.Name == v1alpha1.ContainerName && c.State.Running != nil && c.State.Running.StartedAt.After(started) {
@@ -132,8 +132,9 @@ func startOf(pod *corev1.Pod) time.Time {
 	return started
 }
 
-// fieldsAwaitingNewPods returns the changed fields that trigger no rollout, and the replicas whose pods do not have
-// them yet.
+// fieldsAwaitingNewPods returns the fields of the spec, such as podLabels, that have changed but reach only new pods,
+// because they start no rollout. It also returns the replicas whose pods lack the change. A pod that will be replaced
+// anyway does not count.
 func fieldsAwaitingNewPods(running Running) (fields, replicas []string) {
 	for _, replica := range running.Server.Replicas {
 		pod := running.Pods[replica]
@@ -191,10 +192,11 @@ func fieldsLackingInPod(server desired.Server, replica string, pod *corev1.Pod) 
 	return fields
 }
 
-// lacksUserValue reports whether a pod lacks one of the user's values that a new pod would get.
-func lacksUserValue(userValues, want, have map[string]string) bool {
-	for key := range userValues {
-		if value, ok := have[key]; !ok || value != want[key] {
+// lacksUserValue reports whether a pod lacks one of the labels or annotations that the spec sets. For each key in
+// specValues, it compares the pod's value with the one that a new pod would get.
+func lacksUserValue(specValues, newPodValues, podValues map[string]string) bool {
+	for key := range specValues {
+		if value, ok := podValues[key]; !ok || value != newPodValues[key] {
 			return true
 		}
 	}

@@ -103,7 +103,8 @@ func describeIgnoredSetting(running Running, setting ag.IgnoredSetting, replicas
 		setting.Name, setting.Value, names, setting.Detail)
 }
 
-// restartCommand returns the command that restarts these replicas, and no other if there is only one.
+// restartCommand returns the command that restarts these replicas. For a single replica of a group, it restarts only
+// that one.
 func restartCommand(running Running, replicas []string) string {
 	if group := running.Server.Group; group != nil && group.Status.InitializationComplete && len(replicas) == 1 {
 		return advice.For(group.Namespace, group.Name).RestartReplica(replicas[0])

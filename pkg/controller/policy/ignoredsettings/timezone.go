@@ -6,8 +6,8 @@ import (
 	_ "time/tzdata" // The operator's image may have no zone database.
 )
 
-// checkTimezone reports a misspelled zone. The C library takes UTC for a name that it does not know,
-// without an error.
+// checkTimezone returns a warning if spec.timezone is not the name of a time zone. The servers would then run in UTC
+// without any error. Go accepts the name "Local", but it names no zone.
 func checkTimezone(name string) []string {
 	if _, err := time.LoadLocation(name); err == nil && name != "Local" {
 		return nil

@@ -54,14 +54,16 @@ func (v Verdict) BlocksRollout() bool {
 	return v.Status == metav1.ConditionFalse || v.Status == metav1.ConditionUnknown
 }
 
-// Check decides whether spec.image is accepted. Until it is, new pods get the image that was accepted before.
+// Check decides whether spec.image is accepted, and returns the next status.image with the condition ImageReady. A
+// changed image must pass a probe first. Until then, new pods get the image that was accepted before.
 func Check(f Facts) Verdict {
 	if !f.Started {
+		// no server has run yet, so there is no data to protect
 		return Verdict{Image: v1alpha1.ImageStatus{Accepted: f.Wanted}}
 	}
 
 	verdict := Verdict{Image: f.Recorded}
-	image := &verdict.Image
+	image := &verdict.Image // writes through image change the verdict
 	if image.Accepted == "" {
 		image.Accepted = f.guessImageInUse()
 	}
@@ -113,8 +115,8 @@ func adoptImageOfPrimary(image *v1alpha1.ImageStatus, f Facts) {
 	image.Version = primary.Version
 }
 
-// updatePreviousImage keeps the primary's image in Previous while the primary has yet to be upgraded to a newer major
-// version, and clears Previous otherwise.
+// updatePreviousImage maintains status.image.previous. During an upgrade to a newer major version, that field holds the
+// old image that the primary still runs. At any other time it is empty.
 func updatePreviousImage(image *v1alpha1.ImageStatus, f Facts) {
 	// If a person must start an upgrade, an image of unknown version is treated as a newer major version.
 	mayBeNewerMajor := f.Manual && image.Version == "" && image.Previous != ""
@@ -191,12 +193,14 @@ func (v *Verdict) applyFinding(f Facts, found Finding) {
 	}
 }
 
-func (v *Verdict) markRefused(reason, why string) {
+// markRefused sets ImageReady to False. The message adds which image the servers keep.
+func (v *Verdict) markRefused(reason, message string) {
 	v.Status = metav1.ConditionFalse
 	v.Reason = reason
-	v.Message = why + "; the servers keep " + v.Image.Accepted
+	v.Message = message + "; the servers keep " + v.Image.Accepted
 }
 
+// markAccepted sets ImageReady to True. The message names the image, and its SQL Server version if that is known.
 func (v *Verdict) markAccepted(f Facts) {
 	v.Status = metav1.ConditionTrue
 

@@ -32,7 +32,9 @@ type Finding struct {
 
 var productVersion = regexp.MustCompile(`^\d+(\.\d+){3}$`)
 
-// ReadProbe returns what the probe pod has found out so far.
+// ReadProbe returns what the probe pod has found out so far. The pod reports the SQL Server version of its image in its
+// termination message. If it cannot start within schedulingTimeout, the probe ends without a result, unless the image
+// cannot be pulled.
 func ReadProbe(pod *corev1.Pod, now time.Time) Finding {
 	finding := Finding{Pod: pod.Name}
 	exitMessage := ""
@@ -67,7 +69,8 @@ func ReadProbe(pod *corev1.Pod, now time.Time) Finding {
 	return finding
 }
 
-// OfPod returns the image that the operator has asked for in a pod, or "" for nil.
+// OfPod returns the SQL Server image that the operator has asked for in a pod, or "" if pod is nil. It prefers the
+// operator's annotation to the image of the container.
 func OfPod(pod *corev1.Pod) string {
 	if pod == nil {
 		return ""

@@ -27,27 +27,28 @@ func LastPrimary(status *v1alpha1.SQLServerAvailabilityGroupStatus) string {
 
 // VersionOf returns the version of a replica's server. If that does not respond, its instance manager may
 // still know it.
-func VersionOf(r *ag.Replica) string {
-	if r.Local.Version == "" && r.Manager.Product != nil {
-		return r.Manager.Product.Version
+func VersionOf(replica *ag.Replica) string {
+	if replica.Local.Version == "" && replica.Manager.Product != nil {
+		return replica.Manager.Product.Version
 	}
 
-	return r.Local.Version
+	return replica.Local.Version
 }
 
 // ForPrimary returns the image for a new pod of the last primary, or of an instance. With manual upgrades, that stays
 // the previous image until a restart request asks for the upgrade, so that a crash or an eviction upgrades nothing.
 // restart is the restart request in progress for that pod, or nil.
-func ForPrimary(image v1alpha1.ImageStatus, manual bool, restart *v1alpha1.Request) string {
+func ForPrimary(image v1alpha1.ImageStatus, manualUpgrades bool, restart *v1alpha1.Request) string {
 	upgradeRequested := restart != nil && restart.Upgrade
-	if image.Previous != "" && manual && !upgradeRequested {
+	if image.Previous != "" && manualUpgrades && !upgradeRequested {
 		return image.Previous
 	}
 
 	return image.Accepted
 }
 
-// ManualUpgradeMessage returns the message that a server without a replica to take over is upgraded only on request.
+// ManualUpgradeMessage returns the message for an upgrade that waits for a person, because it cannot be undone. It has
+// the restart command that starts the upgrade. It is for a server that has no replica to switch over to.
 func ManualUpgradeMessage(image v1alpha1.ImageStatus, namespace, name string) string {
 	if image.Version == "" {
 		return fmt.Sprintf("the version in image %s could not be checked, and an upgrade to a newer major version "+
@@ -72,24 +73,26 @@ type Upgrade struct {
 	Operation bool
 }
 
-// Apply returns the facts of a rollout with what follows from the versions of the replicas. outdated lists all outdated
-// replicas, also those that wait for something else.
-func (u Upgrade) Apply(rollout workload.RolloutFacts, outdated []string) workload.RolloutFacts {
+// Apply returns the rollout's facts, completed with what follows from the replicas' versions: which secondaries are too
+// old to follow the primary, and which pods must wait for a person. allOutdated lists every outdated replica, including
+// those that the rollout postpones.
+func (u Upgrade) Apply(rollout workload.RolloutFacts, allOutdated []string) workload.RolloutFacts {
 	for i := range u.Snapshot.Replicas {
-		if r := &u.Snapshot.Replicas[i]; r.Mode == ag.ModeAsynchronous {
-			rollout.Asynchronous = append(rollout.Asynchronous, r.Name)
+		if replica := &u.Snapshot.Replicas[i]; replica.Mode == ag.ModeAsynchronous {
+			rollout.Asynchronous = append(rollout.Asynchronous, replica.Name)
 		}
 	}
 
+	// A switchover or failover needs the votes of all replicas, so none is replaced early during one.
 	if !u.Operation {
-		rollout.Stranded = u.olderThanPrimary(outdated)
+		rollout.Stranded = u.olderThanPrimary(allOutdated)
 	}
 
 	// A new replica starts with the primary's image, and is not ready until it is seeded. That does not make it broken.
 	rollout.Broken = slices.DeleteFunc(slices.Clone(rollout.Broken), func(name string) bool {
 		return u.Image.Previous != "" && u.Images[name] == u.Image.Previous && !slices.Contains(u.Failing, name)
 	})
-	rollout.AwaitingPerson = u.awaitingPerson(rollout)
+	rollout.AwaitingPerson = u.replicasAwaitingPerson(rollout)
 
 	return rollout
 }
@@ -112,8 +115,9 @@ func (u Upgrade) olderThanPrimary(outdated []string) []string {
 	})
 }
 
-// awaitingPerson returns the outdated replicas whose pods wait for a person, each with the reason and the command.
-func (u Upgrade) awaitingPerson(rollout workload.RolloutFacts) map[string]string {
+// replicasAwaitingPerson returns the outdated replicas whose pods wait for a person, each with the reason
+// and the command.
+func (u Upgrade) replicasAwaitingPerson(rollout workload.RolloutFacts) map[string]string {
 	group := u.Group
 	kept := map[string]string{}
 	for _, name := range rollout.Outdated {

@@ -21,8 +21,8 @@ type BudgetFacts struct {
 	Operation string
 	// Unknown is true if no primary reports the state of the secondaries.
 	Unknown bool
-	// Drained is true if a ready pod is on a node that is being drained. Last is true if the next eviction can take the
-	// last replica that is synchronized.
+	// Drained is true if a ready pod is on a node that is being drained. LastSynchronizedAtRisk is true if the next
+	// eviction can take the last replica that is synchronized.
 	Drained, LastSynchronizedAtRisk bool
 	// Rebuild is set while only one replica is synchronized.
 	Rebuild Rebuild
@@ -46,8 +46,8 @@ type Timers struct {
 	// drainBlockedSince is since when missingCount missing replicas have blocked a drain, or zero.
 	drainBlockedSince time.Time
 	missingCount      int
-	// position is the last Rebuild.Position.
-	position string
+	// lastRebuildPosition is the last Rebuild.Position.
+	lastRebuildPosition string
 }
 
 // Budget returns the group's disruption budget. It allows one eviction at a time, and none during a role change or
@@ -85,7 +85,7 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	}
 
 	if len(f.Missing) > 0 {
-		budget.Blocked = missingText(f)
+		budget.Blocked = missingReplicasText(f)
 	} else if budget.WhyAllEvictionsBlocked != "" {
 		budget.Blocked = budget.WhyAllEvictionsBlocked
 	}
@@ -93,8 +93,9 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	return budget
 }
 
-// shouldBlockEvictions reports whether there is a cause to block all evictions that has not used up its time. The time
-// runs only while all pods are ready, because otherwise the usual budget allows no eviction either.
+// shouldBlockEvictions reports whether to block all evictions, and updates the timer for that. Evictions are blocked
+// during an operation, while a secondary catches up, and while the state of the secondaries is unknown, but for at most
+// HoldLimit.
 func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 	if len(f.Behind)+len(f.Rebuild.Replicas) == 0 && f.Operation == "" && !f.Unknown {
 		t.evictionsBlockedSince = time.Time{}
@@ -102,11 +103,12 @@ func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 	}
 
 	// Each progress of a rebuild starts the time again.
-	if position := f.Rebuild.Position; position != "" && position != t.position {
+	if position := f.Rebuild.Position; position != "" && position != t.lastRebuildPosition {
 		t.evictionsBlockedSince = now
-		t.position = position
+		t.lastRebuildPosition = position
 	}
 
+	// The time does not run while a rebuild is busy, or while a missing pod blocks evictions anyway.
 	if len(f.Missing) > 0 || t.evictionsBlockedSince.IsZero() || f.Rebuild.Busy {
 		t.evictionsBlockedSince = now
 	}
@@ -114,8 +116,9 @@ func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 	return now.Sub(t.evictionsBlockedSince) < HoldLimit
 }
 
-// shouldAllowExtraEviction reports whether missing replicas have blocked a drain for HoldLimit. Each further missing
-// replica starts the time again, so that a drain cannot take one pod after the other.
+// shouldAllowExtraEviction reports whether to allow an eviction although replicas are missing, and updates the timer
+// for that. It allows one when they have blocked a drain for HoldLimit. Each further missing replica starts the time
+// again, so that a drain cannot take one pod after the other.
 func (t *Timers) shouldAllowExtraEviction(f BudgetFacts, now time.Time) bool {
 	if !f.Drained || len(f.Missing) == 0 || !f.canSpareReplica() {
 		t.drainBlockedSince = time.Time{}
@@ -136,8 +139,8 @@ func (f BudgetFacts) canSpareReplica() bool {
 	return !f.LastSynchronizedAtRisk && f.Replicas-len(f.Missing) > 1
 }
 
-// missingText explains that missing replicas block evictions, and whether that ends by itself.
-func missingText(f BudgetFacts) string {
+// missingReplicasText explains that missing replicas block evictions, and whether that ends by itself.
+func missingReplicasText(f BudgetFacts) string {
 	text := humanize.Names(f.Missing) + " is not ready"
 	if len(f.Missing) > 1 {
 		text = humanize.Names(f.Missing) + " are not ready"

@@ -17,11 +17,15 @@ type Volumes struct {
 	Affinities []*corev1.NodeSelector
 }
 
-func (v Volumes) usableOn(n *corev1.Node) bool {
-	return !slices.ContainsFunc(v.Affinities, func(s *corev1.NodeSelector) bool { return !Selects(s, n) })
+// usableOn reports whether the node matches the node affinity of every volume.
+func (v Volumes) usableOn(node *corev1.Node) bool {
+	return !slices.ContainsFunc(v.Affinities, func(selector *corev1.NodeSelector) bool {
+		return !Selects(selector, node)
+	})
 }
 
-// Selects applies the scheduler's rule for the node affinity of a volume. A nil selector matches every node.
+// Selects reports whether a volume's node affinity allows the node, by the scheduler's rule. A nil selector allows
+// every node.
 func Selects(selector *corev1.NodeSelector, node *corev1.Node) bool {
 	if selector == nil {
 		return true

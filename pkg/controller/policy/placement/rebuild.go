@@ -15,32 +15,35 @@ type Rebuild struct {
 	Busy bool
 }
 
-// Add includes a secondary in the rebuild if it is being seeded, recovers or catches up. The primary must report on
-// the secondary, and behind holds its databases that have not caught up.
-func (b *Rebuild) Add(replica *ag.Replica, behind []ag.Database) {
+// Add records the progress of a secondary that is being seeded, is recovering or is catching up. It ignores any other
+// secondary. replica.SeenByPrimary must not be nil.
+func (r *Rebuild) Add(replica *ag.Replica, databasesBehind []ag.Database) {
 	backlog := replica.Manager.Backlog
 	worksLocally := backlog.Advancing() || replica.Rebuilding()
-	if !worksLocally && !isReceiving(replica.SeenByPrimary, behind) {
+	if !worksLocally && !isReceiving(replica.SeenByPrimary, databasesBehind) {
 		return
 	}
 
-	b.Replicas = append(b.Replicas, replica.Name)
+	r.Replicas = append(r.Replicas, replica.Name)
 
+	// The position is only compared with that of the last pass: any change means progress.
 	position := fmt.Appendln(nil, replica.SeenByPrimary.SeededBytes)
-	for _, db := range behind {
+	for _, db := range databasesBehind {
 		position = fmt.Appendln(position, db.HardenedLSN, db.RedoQueueKB)
 	}
 
-	b.Position += string(position)
-	// No data flows until the files have their full size, and an older instance manager does not measure a revert.
+	r.Position += string(position)
+
+	// Some work does not change the position. No data flows until the files have their full size, and an older instance
+	// manager does not measure a revert.
 	createsFiles := replica.SeenByPrimary.SeedingSize > 0 && replica.SeenByPrimary.SeededBytes == 0
 	revertsUnmeasured := backlog == nil && replica.Reverting()
 	if worksLocally || createsFiles || revertsUnmeasured {
-		b.Busy = true
+		r.Busy = true
 	}
 }
 
 // isReceiving reports whether a secondary is connected, and is being seeded or has databases that must catch up.
-func isReceiving(remote *ag.Remote, behind []ag.Database) bool {
-	return remote.Connected && (remote.Seeding || len(behind) > 0)
+func isReceiving(seenByPrimary *ag.Remote, databasesBehind []ag.Database) bool {
+	return seenByPrimary.Connected && (seenByPrimary.Seeding || len(databasesBehind) > 0)
 }

@@ -38,33 +38,33 @@ func ReplicasBySharedNode(pods map[string]*corev1.Pod) map[string][]string {
 	return replicasByNode
 }
 
-// SharedNodes returns the nodes that run several replicas, each with a replica that a restart moves away, or with the
-// reason why there is none. It does not know how much room a node has.
+// SharedNodes returns the nodes that run more than one replica. Each entry names a secondary that a restart would move
+// to a free node, or says why there is none. Whether that node has enough room is not checked.
 func (l Layout) SharedNodes() []v1alpha1.SharedNode {
-	var out []v1alpha1.SharedNode
-	sharing := ReplicasBySharedNode(l.Pods)
-	for _, node := range slices.Sorted(maps.Keys(sharing)) {
-		shared := v1alpha1.SharedNode{Name: node, Replicas: sharing[node]}
+	var sharedNodes []v1alpha1.SharedNode
+	replicasByNode := ReplicasBySharedNode(l.Pods)
+	for _, node := range slices.Sorted(maps.Keys(replicasByNode)) {
+		shared := v1alpha1.SharedNode{Name: node, Replicas: replicasByNode[node]}
 		for _, name := range slices.Backward(shared.Replicas) {
 			if l.Pods[name].Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary {
 				continue // its restart would interrupt writes
 			}
 
-			shared.Message = l.whyStays(name)
+			shared.Message = l.whyCannotMoveToFreeNode(name)
 			if shared.Message == "" {
 				shared.Movable = name
 				break
 			}
 		}
 
-		out = append(out, shared)
+		sharedNodes = append(sharedNodes, shared)
 	}
 
-	return out
+	return sharedNodes
 }
 
-// whyStays returns why the next pod of a replica would not get a node of its own, or "".
-func (l Layout) whyStays(replica string) string {
+// whyCannotMoveToFreeNode returns why the next pod of a replica would not get a node of its own, or "".
+func (l Layout) whyCannotMoveToFreeNode(replica string) string {
 	nextPod := l.Pods[replica].Spec
 
 	nextPod.Affinity = l.Spec.Affinity // the present pod may be pinned to its node
@@ -102,8 +102,8 @@ func (l Layout) isFreeNode(node *corev1.Node) bool {
 	return workload.ViewNode(node).Ready && !kubestore.IsDraining(node)
 }
 
-// AwaitedNode explains a pod that is pending because its volumes can be used only on nodes that are being drained. It
-// returns "" for any other pod.
+// AwaitedNode returns a message for a replica whose pod cannot be scheduled, because every node that can use its
+// volumes is being drained. It returns "" in any other case.
 func (l Layout) AwaitedNode(replica string) string {
 	volumes := l.Volumes[replica]
 	var nodes []string

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// crowded has a-0 and the primary a-2 on n0, a-1 on n1, and nothing on n2.
-func crowded() *Layout {
+// layoutWithSharedNode has a-0 and the primary a-2 on n0, a-1 on n1, and nothing on n2.
+func layoutWithSharedNode() *Layout {
 	l := &Layout{Spec: &v1alpha1.ServerSpec{}, Pods: map[string]*corev1.Pod{}, Volumes: map[string]Volumes{}}
 	for replica, node := range map[string]string{"a-0": "n0", "a-1": "n1", "a-2": "n0"} {
 		l.Pods[replica], l.Volumes[replica] = &corev1.Pod{Spec: corev1.PodSpec{NodeName: node}}, Volumes{Known: true}
@@ -85,7 +85,7 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 		"a zonal volume":   {change: func(l *Layout) { l.Volumes["a-0"] = volumeOn("n0", "n2") }, why: ""},
 		"an unread volume": {change: func(l *Layout) { delete(l.Volumes, "a-0") }, why: "cannot tell"},
 	} {
-		l := crowded()
+		l := layoutWithSharedNode()
 		c.change(l)
 
 		got := l.SharedNodes()
@@ -103,7 +103,7 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 func TestAPendingPodNamesTheDrainedNodeOfItsVolume(t *testing.T) {
 	t.Parallel()
 
-	l := crowded()
+	l := layoutWithSharedNode()
 	l.Nodes[1].Spec.Unschedulable = true
 	for _, c := range []struct {
 		volumes Volumes

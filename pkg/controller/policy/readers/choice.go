@@ -14,11 +14,11 @@ const ReturnsAfter = 10 * time.Second
 // facts holds the inputs of chooseReaders.
 type facts struct {
 	Replicas []replica
-	// Fallback is true if the primary serves reads when no secondary can.
-	Fallback bool
-	// Limited is true if the spec sets maxLagSeconds.
-	Limited bool
-	Now     time.Time
+	// FallsBackToPrimary is true if the primary serves reads when no secondary can.
+	FallsBackToPrimary bool
+	// HasLagLimit is true if the spec sets maxLagSeconds.
+	HasLagLimit bool
+	Now         time.Time
 }
 
 // replica is the state of one replica that matters for routing reads.
@@ -28,10 +28,10 @@ type replica struct {
 	// most one is true.
 	Ready, Primary, Readable bool
 	Copies                   copyState
-	// Serves is true if the Service routes to the replica now.
-	Serves bool
-	// Unfit is when the replica was last seen unable to serve reads, or zero.
-	Unfit time.Time
+	// ServesReads is true if the Service routes to the replica now.
+	ServesReads bool
+	// LastUnfitAt is when the replica was last seen unable to serve reads, or zero.
+	LastUnfitAt time.Time
 }
 
 // copyState is the state of a secondary's databases, as the primary reports it.
@@ -46,7 +46,7 @@ const (
 // canServeReads reports whether the replica is a ready, readable secondary with current databases. Without a primary, a
 // replica that already serves continues, because no writes occur that it could miss.
 func (r replica) canServeReads() bool {
-	isCurrent := r.Copies == copiesCurrent || (r.Copies == copiesUnknown && r.Serves)
+	isCurrent := r.Copies == copiesCurrent || (r.Copies == copiesUnknown && r.ServesReads)
 	return r.Ready && r.Readable && isCurrent
 }
 
@@ -54,12 +54,14 @@ func (r replica) canServeReads() bool {
 // and takes the first that has a replica.
 func chooseReaders(f facts) map[string]bool {
 	// A secondary that cannot serve reads is removed at once, and added again only after ReturnsAfter.
-	isStable := func(r replica) bool { return r.canServeReads() && (r.Serves || f.Now.Sub(r.Unfit) >= ReturnsAfter) }
-	isFallbackPrimary := func(r replica) bool { return f.Fallback && r.Ready && r.Primary }
+	isStable := func(r replica) bool {
+		return r.canServeReads() && (r.ServesReads || f.Now.Sub(r.LastUnfitAt) >= ReturnsAfter)
+	}
+	isFallbackPrimary := func(r replica) bool { return f.FallsBackToPrimary && r.Ready && r.Primary }
 	// If no other replica serves, a secondary need not wait for ReturnsAfter.
 	isRecovered := replica.canServeReads
 	// Without a limit on the lag, secondaries that are behind are the last resort, as in release 0.1.0.
-	isLastResort := func(r replica) bool { return !f.Limited && r.Ready && r.Readable }
+	isLastResort := func(r replica) bool { return !f.HasLagLimit && r.Ready && r.Readable }
 
 	for _, qualifies := range []func(replica) bool{isStable, isFallbackPrimary, isRecovered, isLastResort} {
 		chosen := map[string]bool{}
@@ -77,20 +79,20 @@ func chooseReaders(f facts) map[string]bool {
 	return nil
 }
 
-// copiesOf returns the state of a secondary's databases from the primary's report. It skips a database that is still
+// copyStateOf returns the state of a secondary's databases from the primary's report. It skips a database that is still
 // joining, because the others can be read meanwhile. A connected secondary without databases is current.
-func copiesOf(remote *ag.Remote, maxLag *int32) copyState {
-	if remote == nil {
+func copyStateOf(seenByPrimary *ag.Remote, maxLagSeconds *int32) copyState {
+	if seenByPrimary == nil {
 		return copiesUnknown
 	}
 
-	if !remote.Connected {
+	if !seenByPrimary.Connected {
 		return copiesStale
 	}
 
-	for _, db := range remote.Databases {
+	for _, db := range seenByPrimary.Databases {
 		receivesLog := !db.Suspended && (db.Sync == ag.SyncSynchronized || db.Sync == ag.SyncSynchronizing)
-		lagsTooMuch := maxLag != nil && (db.LagUnknown || db.LagSeconds > int64(*maxLag))
+		lagsTooMuch := maxLagSeconds != nil && (db.LagUnknown || db.LagSeconds > int64(*maxLagSeconds))
 		if db.Joined && (!receivesLog || lagsTooMuch) {
 			return copiesStale
 		}

@@ -17,7 +17,7 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 	now := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 	primary := replica{Name: "p", Ready: true, Primary: true}
 	secondary := func(name string, change ...func(*replica)) replica {
-		r := replica{Name: name, Ready: true, Readable: true, Copies: copiesCurrent, Serves: true}
+		r := replica{Name: name, Ready: true, Readable: true, Copies: copiesCurrent, ServesReads: true}
 		for _, c := range change {
 			c(&r)
 		}
@@ -26,14 +26,14 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 	}
 	stale := func(r *replica) { r.Copies = copiesStale }
 	unknown := func(r *replica) { r.Copies = copiesUnknown }
-	outside := func(r *replica) { r.Serves = false }
+	outside := func(r *replica) { r.ServesReads = false }
 	notReady := func(r *replica) { r.Ready = false }
 
 	closed := func(r *replica) { r.Readable = false }
 	unfit := func(ago time.Duration) func(*replica) {
 		return func(r *replica) {
-			r.Serves = false
-			r.Unfit = now.Add(-ago)
+			r.ServesReads = false
+			r.LastUnfitAt = now.Add(-ago)
 		}
 	}
 	for name, c := range map[string]struct {
@@ -132,7 +132,7 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 			want:     "a b",
 		},
 		"a promoted secondary serves no more": {
-			replicas: []replica{{Name: "p", Ready: true, Primary: true, Serves: true}, secondary("a")},
+			replicas: []replica{{Name: "p", Ready: true, Primary: true, ServesReads: true}, secondary("a")},
 			fallback: true,
 			limited:  false,
 			want:     "a",
@@ -144,7 +144,12 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 			want:     "a",
 		},
 	} {
-		got := chooseReaders(facts{Replicas: c.replicas, Fallback: c.fallback, Limited: c.limited, Now: now})
+		got := chooseReaders(facts{
+			Replicas:           c.replicas,
+			FallsBackToPrimary: c.fallback,
+			HasLagLimit:        c.limited,
+			Now:                now,
+		})
 		if text := strings.Join(slices.Sorted(maps.Keys(got)), " "); text != c.want {
 			t.Errorf("%s: readers go to %q, want %q", name, text, c.want)
 		}
@@ -213,7 +218,7 @@ func TestCopiesAreJudgedByThePrimary(t *testing.T) {
 			want:   copiesCurrent,
 		},
 	} {
-		if got := copiesOf(c.remote, c.maxLag); got != c.want {
+		if got := copyStateOf(c.remote, c.maxLag); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}

@@ -25,8 +25,8 @@ type history struct {
 	unfitAt map[types.UID]time.Time
 	// labeledAt is when the pods first had the chosen labels, or zero.
 	labeledAt time.Time
-	// returning is true if a secondary is fit again, and waits for ReturnsAfter.
-	returning bool
+	// hasReturningSecondary is true if a secondary is fit again, and waits for ReturnsAfter.
+	hasReturningSecondary bool
 }
 
 // Memory holds the routing history of all groups. The zero value is ready to use, and it is safe for concurrent use on
@@ -61,15 +61,18 @@ func (m *Memory) Forget(group types.UID) {
 	delete(m.groups, group)
 }
 
-// Settled reports whether Services can select by the label serves-reads.
+// Settled reports whether a group's pods have had their label serves-reads for LabelsSettle. Only then may a Service
+// begin to select by that label, or it would briefly have no endpoints.
 func (m *Memory) Settled(group types.UID, now time.Time) bool {
-	labeled := m.historyOf(group).labeledAt
-	return !labeled.IsZero() && now.Sub(labeled) >= LabelsSettle
+	labeledAt := m.historyOf(group).labeledAt
+	return !labeledAt.IsZero() && now.Sub(labeledAt) >= LabelsSettle
 }
 
-// HasReturningSecondary reports whether the result of Lead is going to change with time alone, because a secondary
-// waits for ReturnsAfter.
-func (m *Memory) HasReturningSecondary(group types.UID) bool { return m.historyOf(group).returning }
+// HasReturningSecondary reports whether a secondary can serve reads again and only waits for ReturnsAfter to pass. The
+// result of PlanLabels then changes with time alone.
+func (m *Memory) HasReturningSecondary(group types.UID) bool {
+	return m.historyOf(group).hasReturningSecondary
+}
 
 // LabelChange is an instruction to set or remove a label on a replica's pod.
 type LabelChange struct {
@@ -90,13 +93,13 @@ func (m *Memory) PlanLabels(
 	f := gatherFacts(group.Spec.ReadOnlyListener, pods, snap, previous, now)
 	next := history{unfitAt: map[types.UID]time.Time{}, labeledAt: previous.labeledAt}
 	for _, candidate := range f.Replicas {
-		if !candidate.Unfit.IsZero() {
-			next.unfitAt[pods[candidate.Name].UID] = candidate.Unfit
+		if !candidate.LastUnfitAt.IsZero() {
+			next.unfitAt[pods[candidate.Name].UID] = candidate.LastUnfitAt
 		}
 	}
 
 	chosen := chooseReaders(f)
-	next.returning = slices.ContainsFunc(f.Replicas, func(candidate replica) bool {
+	next.hasReturningSecondary = slices.ContainsFunc(f.Replicas, func(candidate replica) bool {
 		return candidate.canServeReads() && !chosen[candidate.Name]
 	})
 	m.storeHistory(group.UID, next)
@@ -105,7 +108,7 @@ func (m *Memory) PlanLabels(
 	var marks []LabelChange
 	for _, on := range []bool{true, false} {
 		for _, candidate := range f.Replicas {
-			if chosen[candidate.Name] == on && candidate.Serves != on {
+			if chosen[candidate.Name] == on && candidate.ServesReads != on {
 				marks = append(marks, LabelChange{Replica: candidate.Name, On: on})
 			}
 		}
@@ -114,7 +117,7 @@ func (m *Memory) PlanLabels(
 	return marks
 }
 
-// NoteLabelsApplied records that the pods have the labels that Lead chose.
+// NoteLabelsApplied records when a group's pods first had the labels that PlanLabels chose. Later calls change nothing.
 func (m *Memory) NoteLabelsApplied(group types.UID, now time.Time) {
 	if current := m.historyOf(group); current.labeledAt.IsZero() {
 		current.labeledAt = now
@@ -130,7 +133,11 @@ func gatherFacts(
 	previous history,
 	now time.Time,
 ) facts {
-	f := facts{Fallback: spec.Fallback == v1alpha1.ReadFallbackPrimary, Limited: spec.MaxLagSeconds != nil, Now: now}
+	f := facts{
+		FallsBackToPrimary: spec.Fallback == v1alpha1.ReadFallbackPrimary,
+		HasLagLimit:        spec.MaxLagSeconds != nil,
+		Now:                now,
+	}
 	for i := range snap.Replicas {
 		observed := &snap.Replicas[i]
 		pod := pods[observed.Name]
@@ -141,16 +148,16 @@ func gatherFacts(
 		role := pod.Labels[v1alpha1.LabelRole]
 
 		candidate := replica{
-			Name:     observed.Name,
-			Ready:    workload.Ready(pod),
-			Primary:  role == v1alpha1.RolePrimary,
-			Readable: role == v1alpha1.RoleSecondary && pod.Labels[v1alpha1.LabelReadable] == "true",
-			Copies:   copiesOf(observed.SeenByPrimary, spec.MaxLagSeconds),
-			Serves:   pod.Labels[v1alpha1.LabelServesReads] == "true",
-			Unfit:    previous.unfitAt[pod.UID],
+			Name:        observed.Name,
+			Ready:       workload.Ready(pod),
+			Primary:     role == v1alpha1.RolePrimary,
+			Readable:    role == v1alpha1.RoleSecondary && pod.Labels[v1alpha1.LabelReadable] == "true",
+			Copies:      copyStateOf(observed.SeenByPrimary, spec.MaxLagSeconds),
+			ServesReads: pod.Labels[v1alpha1.LabelServesReads] == "true",
+			LastUnfitAt: previous.unfitAt[pod.UID],
 		}
 		if !candidate.Primary && !candidate.canServeReads() && candidate.Copies != copiesUnknown {
-			candidate.Unfit = now
+			candidate.LastUnfitAt = now
 		}
 
 		f.Replicas = append(f.Replicas, candidate)
@@ -159,10 +166,10 @@ func gatherFacts(
 	// A new process has no history, so a secondary that does not serve waits for ReturnsAfter from now on. But if no
 	// replica has the label yet, the group is new or from an earlier release, and no secondary has to wait.
 	if previous.unfitAt == nil &&
-		slices.ContainsFunc(f.Replicas, func(candidate replica) bool { return candidate.Serves }) {
+		slices.ContainsFunc(f.Replicas, func(candidate replica) bool { return candidate.ServesReads }) {
 		for i := range f.Replicas {
-			if candidate := &f.Replicas[i]; !candidate.Serves && !candidate.Primary {
-				candidate.Unfit = now
+			if candidate := &f.Replicas[i]; !candidate.ServesReads && !candidate.Primary {
+				candidate.LastUnfitAt = now
 			}
 		}
 	}

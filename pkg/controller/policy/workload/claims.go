@@ -58,9 +58,9 @@ func claimCondition(
 	return nil
 }
 
-// NeedsRemount reports whether a pod must be replaced so that its file system grows: the volume was expanded at least
-// RemountAfter ago, and the file system was not. A pod is replaced once for each size. While RemountAfter is still
-// running, recheckAfter is the remaining time.
+// NeedsRemount reports whether a pod must be replaced so that the file system of an expanded volume grows. Some CSI
+// drivers grow it only when they mount it, which the operator assumes after RemountAfter. Until then, recheckAfter is
+// the remaining time.
 func NeedsRemount(
 	claim *corev1.PersistentVolumeClaim,
 	pod *corev1.Pod,
@@ -74,6 +74,7 @@ func NeedsRemount(
 
 	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity := claim.Status.Capacity[corev1.ResourceStorage]
+	// A pod that was created with the requested size is not replaced again.
 	if pending == nil || capacity.Cmp(requested) >= 0 || pod.Annotations[sizeAnnotation(claim)] == requested.String() {
 		return false, 0
 	}
@@ -85,7 +86,8 @@ func NeedsRemount(
 	return true, 0
 }
 
-// NoteSize records in a new pod the size that one of its PVCs asks for. The PVC may be nil.
+// NoteSize records in an annotation of a new pod the size that one of its PVCs requests, so that the pod is replaced at
+// most once for each expansion. The PVC may be nil.
 func NoteSize(pod *corev1.Pod, claim *corev1.PersistentVolumeClaim) {
 	if claim != nil {
 		pod.Annotations[sizeAnnotation(claim)] = claim.Spec.Resources.Requests.Storage().String()

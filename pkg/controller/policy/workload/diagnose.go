@@ -38,7 +38,8 @@ func Diagnose(pod *corev1.Pod) *Trouble {
 	return nil
 }
 
-// pendingVolumeTrouble describes a pod with an unbound PVC. The scheduler does not say which one it is.
+// pendingVolumeTrouble returns the explanation for a pod that cannot be scheduled because a PVC is not bound. The
+// scheduler does not say which PVC, so the message names one only if the pod has no other.
 func pendingVolumeTrouble(pod *corev1.Pod) *Trouble {
 	var claims []string
 	for _, v := range pod.Spec.Volumes {
@@ -96,8 +97,8 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 }
 
 // withoutVolume reports whether the scheduler's message says that the pod lacks a volume, so that no node can run it.
-func withoutVolume(scheduler string) bool {
-	return strings.Contains(scheduler, "unbound immediate PersistentVolumeClaims")
+func withoutVolume(schedulerMessage string) bool {
+	return strings.Contains(schedulerMessage, "unbound immediate PersistentVolumeClaims")
 }
 
 // PinnedTo returns the only node on which the pod may run, or "" if it is not pinned.
@@ -160,14 +161,15 @@ func diagnoseContainer(pod *corev1.Pod, container corev1.ContainerStatus, imageS
 	return nil
 }
 
-func messageOrReason(w *corev1.ContainerStateWaiting) string {
-	if w.Message == "" {
-		return w.Reason
+func messageOrReason(waiting *corev1.ContainerStateWaiting) string {
+	if waiting.Message == "" {
+		return waiting.Reason
 	}
 
-	return w.Message
+	return waiting.Message
 }
 
+// imageOfContainer returns the image of the pod's container or init container of that name, or "".
 func imageOfContainer(pod *corev1.Pod, container string) string {
 	for _, list := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
 		for _, c := range list {
@@ -180,6 +182,7 @@ func imageOfContainer(pod *corev1.Pod, container string) string {
 	return ""
 }
 
+// exitText says how a container has ended: out of memory, by a signal, or with an exit code.
 func exitText(exit *corev1.ContainerStateTerminated) string {
 	if exit.Reason == "OOMKilled" {
 		return "OOMKilled (raise resources.limits.memory)"

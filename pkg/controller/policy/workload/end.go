@@ -79,15 +79,16 @@ type End int
 const (
 	// endUnproven means that a container may still be running.
 	endUnproven End = iota
-	// endUnlessStarted means that the kubelet has terminated the pod but does not know the state of a container. It
+	// endIfNeverStarted means that the kubelet has terminated the pod but does not know the state of a container. It
 	// also reports that for a container that never started, so this is proof only for a pod recorded as Unstarted.
-	endUnlessStarted
+	endIfNeverStarted
 	// endCertain means that every container has stopped.
 	endCertain
 )
 
-// endFromStatus returns what a pod's status proves. It requires a final phase, because until then a terminated
-// container may be restarted. A pod that was never scheduled has certainly stopped once it is deleted.
+// endFromStatus returns what a pod's status proves about whether its containers have stopped. A pod that never had a
+// node has certainly stopped. Any other needs the phase Failed or Succeeded from the kubelet, because until then a
+// container may be restarted.
 func endFromStatus(pod *corev1.Pod) End {
 	switch {
 	case pod.Spec.NodeName == "":
@@ -97,12 +98,12 @@ func endFromStatus(pod *corev1.Pod) End {
 	}
 
 	end := endCertain
-	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
 		switch {
-		case c.State.Running != nil:
+		case container.State.Running != nil:
 			return endUnproven
-		case c.State.Terminated != nil && c.State.Terminated.Reason == reasonStatusUnknown:
-			end = endUnlessStarted
+		case container.State.Terminated != nil && container.State.Terminated.Reason == reasonStatusUnknown:
+			end = endIfNeverStarted
 		}
 	}
 
@@ -159,9 +160,9 @@ func ViewNode(node *corev1.Node) NodeView {
 	return view
 }
 
-// CouldProveStop reports whether the node has the out-of-service taint or a boot ID other than the
-// recorded one. Either can prove that the recorded pod has stopped, now or once it is recorded, so the
-// caller must not trust a cached copy of such a node.
+// CouldProveStop reports whether this view of a node could serve as proof that a pod has stopped: the node is marked
+// out of service, or its boot ID differs from the one recorded on the PVC. The caller must not trust a cached copy of
+// such a node.
 func (n NodeView) CouldProveStop(f PodFacts) bool {
 	if n.OutOfService {
 		return true
@@ -176,27 +177,27 @@ func (n NodeView) CouldProveStop(f PodFacts) bool {
 		return false
 	}
 
-	// Without a recorded boot ID, that of the node matters only if a pod runs, because it is then about to be recorded.
+	// If none is recorded yet, the node's boot ID matters only for a running pod: it is about to be recorded.
 	return recordedBootID != "" || (f.Pod != nil && Runs(f.Pod))
 }
 
-// endProof returns the proof that the recorded pod has stopped, or "" if there is none. A volume must not get a new pod
-// on another node without such a proof (safety rule R8).
-func endProof(last LastPod, node NodeView, end End) string {
-	bothBootIDsKnown := node.Exists && node.BootID != "" && last.BootID != ""
+// proofOfStop returns a sentence that says why the last pod of a volume has certainly stopped, or "" if nothing proves
+// that. A volume must not get a new pod on another node without such a proof (safety rule R8).
+func proofOfStop(lastPod LastPod, node NodeView, end End) string {
+	bothBootIDsKnown := node.Exists && node.BootID != "" && lastPod.BootID != ""
 
 	switch {
-	case last.UID == "":
+	case lastPod.UID == "":
 		return "no pod has used the volume"
-	case last.Ended != "":
-		return last.Ended
-	case last.Node == "":
+	case lastPod.Ended != "":
+		return lastPod.Ended // the proof that an earlier pass has recorded
+	case lastPod.Node == "":
 		return "it was never given to a node"
-	case end == endCertain || (end == endUnlessStarted && last.Unstarted):
+	case end == endCertain || (end == endIfNeverStarted && lastPod.Unstarted):
 		return "its node reported the end of its containers"
 	case node.OutOfService && !node.Ready:
 		return "its node is marked out of service"
-	case bothBootIDsKnown && node.BootID != last.BootID:
+	case bothBootIDsKnown && node.BootID != lastPod.BootID:
 		return "its node has restarted since"
 	}
 

@@ -16,11 +16,12 @@ var remedies = []struct{ text, remedy string }{
 	},
 }
 
-// explainExit returns why a container exited, from the last lines of its log. If SQL Server exited by itself, its
-// output takes precedence over that of the instance manager, which logs JSON and finishes with a line "error: …".
-func explainExit(message string) string {
-	serverLines, managerError := splitLogByProcess(message)
-	errorPrefix, cause, _ := strings.Cut(managerError, ": ")
+// explainExit returns why a container has exited, from the last lines of its log. If SQL Server exited by itself, the
+// result quotes its output and adds a remedy if one is known. Otherwise it quotes the instance manager's final error.
+func explainExit(logTail string) string {
+	serverLines, managerError := splitLogByProcess(logTail)
+	// If SQL Server exited by itself, the manager's error begins with that fact. A cause may follow after a colon.
+	errorPrefix, remedy, _ := strings.Cut(managerError, ": ")
 	switch {
 	case managerError != "" && !strings.HasPrefix(errorPrefix, "sqlservr "+advice.Exited):
 		return joinLastLines([]string{managerError}) // the instance manager stopped the server, or never started it
@@ -33,20 +34,21 @@ func explainExit(message string) string {
 	explanation := joinLastLines(serverLines)
 	for _, known := range remedies {
 		if strings.Contains(explanation, known.text) {
-			cause = known.remedy
+			remedy = known.remedy
 		}
 	}
 
-	if cause != "" {
-		explanation = strings.TrimSuffix(explanation, ".") + ". " + cause
+	if remedy != "" {
+		explanation = strings.TrimSuffix(explanation, ".") + ". " + remedy
 	}
 
 	return explanation
 }
 
-// splitLogByProcess splits a log into the lines of SQL Server and the instance manager's final error.
-func splitLogByProcess(message string) (serverLines []string, managerError string) {
-	lines := strings.Split(strings.TrimSpace(message), "\n")
+// splitLogByProcess separates a container's log into the lines that SQL Server wrote, and the final "error: …" of the
+// instance manager. The instance manager's other lines are dropped.
+func splitLogByProcess(logTail string) (serverLines []string, managerError string) {
+	lines := strings.Split(strings.TrimSpace(logTail), "\n")
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
 		if text, ok := strings.CutPrefix(line, "error: "); ok {

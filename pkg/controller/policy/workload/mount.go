@@ -10,8 +10,8 @@ import (
 // restartTime is how long a container may take to restart in a pod whose volumes are mounted.
 const restartTime = time.Minute
 
-// CannotMount reports whether a pod runs no container because it requires a Secret that is missing. A kubelet keeps a
-// mounted Secret, but must mount it again after a restart of the node or of the kubelet.
+// CannotMount reports whether a pod is stuck because it cannot mount a Secret, which the caller knows to be missing. A
+// running pod is not affected. But the kubelet must mount the Secret again after it or its node has restarted.
 func CannotMount(pod *corev1.Pod, secret string, now time.Time) bool {
 	if pod == nil || pod.DeletionTimestamp != nil {
 		return false
@@ -29,6 +29,7 @@ func CannotMount(pod *corev1.Pod, secret string, now time.Time) bool {
 		return notReady && now.Sub(c.LastTransitionTime.Time) >= restartTime
 	})
 
+	// A pod that still counts as mounted is stuck too, if it is down for longer than a container needs to restart.
 	return !mounted || downLongerThanRestart
 }
 

@@ -19,11 +19,11 @@ type Mount struct {
 	Attachments []Attachment `json:"attachments,omitempty"`
 }
 
-// ParseMounts reads the mounts from a data PVC. They have an annotation of their own, because they
-// outlast the record of a pod.
-func ParseMounts(claim *corev1.PersistentVolumeClaim) (all []Mount, err error) {
+// ParseMounts returns the nodes that may still have an instance's volumes mounted, from an annotation of its data PVC.
+// It returns nil if the PVC does not have that annotation.
+func ParseMounts(claim *corev1.PersistentVolumeClaim) (mounts []Mount, err error) {
 	if text := claim.Annotations[v1alpha1.AnnotationMounts]; text != "" {
-		if err := json.Unmarshal([]byte(text), &all); err != nil {
+		if err := json.Unmarshal([]byte(text), &mounts); err != nil {
 			return nil, fmt.Errorf(
 				"PVC %s: annotation %s is unreadable: %w. Restart the nodes that it names, and remove it",
 				claim.Name, v1alpha1.AnnotationMounts, err,
@@ -31,16 +31,16 @@ func ParseMounts(claim *corev1.PersistentVolumeClaim) (all []Mount, err error) {
 		}
 	}
 
-	return all, nil
+	return mounts, nil
 }
 
 // Rebooted reports whether the node has restarted since the record, which ends every mount on it.
-func (m Mount) Rebooted(n NodeView) bool {
-	return n.BootID != "" && m.BootID != "" && n.BootID != m.BootID
+func (m Mount) Rebooted(node NodeView) bool {
+	return node.BootID != "" && m.BootID != "" && node.BootID != m.BootID
 }
 
-// Stale reports whether the volumes may have been detached without an unmount. Kubernetes does that only to a node that
-// is NotReady or out of service.
+// Stale reports whether the node may still have the volumes mounted although they were detached from it. Kubernetes
+// forces such a detach only on a node that is NotReady or out of service. A reboot ends the mount.
 func (m Mount) Stale(node NodeView) bool {
 	wasReadyThroughout := node.Ready && node.ReadySince == m.ReadySince
 	return !m.Rebooted(node) && (!wasReadyThroughout || node.OutOfService)

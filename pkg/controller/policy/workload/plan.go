@@ -65,7 +65,7 @@ func PlanPod(f PodFacts) PodPlan {
 	}
 
 	var plan PodPlan
-	proof := endProof(f.Last, f.Node, f.End)
+	proof := proofOfStop(f.Last, f.Node, f.End)
 	if proof != "" && f.Last.UID != "" && f.Last.Ended == "" {
 		next := f.Last
 		next.Ended = proof
@@ -110,8 +110,9 @@ func endNotProvenText(f PodFacts) string {
 		advice.On(f.Claim.Namespace, "pvc", f.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
 }
 
-// planExistingPod returns the plan for a replica that has a pod. It keeps the pod's record on the PVC up to date, lets
-// a recorded pod be scheduled, and removes a pod that has terminated.
+// planExistingPod returns the plan for a replica that has a pod. The data PVC records which pod uses it, and the plan
+// keeps that record up to date. It releases the pod's scheduling gate once the pod is recorded, and removes a pod that
+// has terminated.
 func planExistingPod(f PodFacts) PodPlan {
 	pod := f.Pod
 	record := updatedRecord(f)
@@ -135,7 +136,8 @@ func planExistingPod(f PodFacts) PodPlan {
 	return plan
 }
 
-// updatedRecord returns the LastPod that describes the existing pod now.
+// updatedRecord returns what the data PVC must now record about the existing pod: its UID, its node and that node's
+// boot ID, whether it has started, and any proof that it has stopped.
 func updatedRecord(f PodFacts) LastPod {
 	pod := f.Pod
 
@@ -158,7 +160,7 @@ func updatedRecord(f PodFacts) LastPod {
 
 	isStopping := hasFinalPhase(pod) || pod.DeletionTimestamp != nil
 	if record.Ended == "" && record.Node != "" && isStopping {
-		record.Ended = endProof(record, f.Node, endFromStatus(pod))
+		record.Ended = proofOfStop(record, f.Node, endFromStatus(pod))
 	}
 
 	return record

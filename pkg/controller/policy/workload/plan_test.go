@@ -107,7 +107,7 @@ func TestAPodHasEndedOnlyWhenItsKubeletSaysSoOfEveryContainer(t *testing.T) {
 		},
 		"ended, and a container is not known": {
 			pod:  testPod("a", "n", terminated(reasonStatusUnknown), deleting, failed),
-			want: endUnlessStarted,
+			want: endIfNeverStarted,
 		},
 		"evicted": {
 			pod:  testPod("a", "n", terminated("Error"), failed),
@@ -176,13 +176,13 @@ func TestAPodIsMadeOnlyAfterTheEndOfThePreviousOneIsProven(t *testing.T) {
 				Claim: claim,
 				Last:  LastPod{UID: "a", Node: "n", Unstarted: true},
 				Node:  silent,
-				End:   endUnlessStarted,
+				End:   endIfNeverStarted,
 			},
 			create: true,
 			ended:  "its node reported the end of its containers",
 		},
 		"a container was lost": {
-			facts:  PodFacts{Claim: claim, Last: last, Node: silent, End: endUnlessStarted},
+			facts:  PodFacts{Claim: claim, Last: last, Node: silent, End: endIfNeverStarted},
 			reason: v1alpha1.ReasonEndNotProven,
 		},
 		"deleted by force, node alive": {

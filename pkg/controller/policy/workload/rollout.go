@@ -14,8 +14,9 @@ import (
 // copy ruins them.
 const firstStartTime = time.Minute
 
-// RemainingFirstStart returns how much of firstStartTime remains for a server that is running but not ready. It returns
-// 0 once the container has restarted, because new settings may be what the server needs.
+// RemainingFirstStart returns how much longer a newly started server must be left running, because it may still be
+// copying its system databases. It returns 0 if the pod is ready. It also returns 0 once the container has restarted,
+// because new settings may be what the server needs.
 func RemainingFirstStart(pod *corev1.Pod, now time.Time) time.Duration {
 	for _, container := range pod.Status.ContainerStatuses {
 		isFirstRun := container.State.Running != nil && container.RestartCount == 0

@@ -12,21 +12,20 @@ import (
 
 // cause is the reason and the message of a condition. The zero value means that there is none, so cmp.Or picks the
 // first cause that is set.
-// summary holds the causes from which the four conditions of this package follow.
 type cause struct{ reason, message string }
 
 func (c cause) isSet() bool { return c.reason != "" }
 
-// summary is what a status amounts to.
+// summary holds the causes from which Progressing, Degraded, Reconciling and Stalled follow.
 type summary struct {
 	// change is what the operator is carrying out.
 	change cause
-	// postponed is the change that the operator would carry out if the resource were not paused or closed.
-	postponed cause
+	// postponedChange is the change that the operator would carry out if the resource were not paused or closed.
+	postponedChange cause
 	// fault is what is wrong.
 	fault cause
-	// stall is a fault that only a person can end.
-	stall cause
+	// permanentFault is a fault that only a person can end.
+	permanentFault cause
 	// whyIdle replaces the usual reason and message of Progressing False.
 	whyIdle cause
 }
@@ -34,13 +33,13 @@ type summary struct {
 // writeConditions sets the four conditions. Reconciling and Stalled exclude each other and are absent unless True,
 // as kstatus asks.
 func (s summary) writeConditions(list *[]metav1.Condition, generation int64, now time.Time) {
-	s.fault = cmp.Or(s.stall, s.fault)
-	reconciling := cmp.Or(s.change, s.fault, s.postponed)
-	if s.stall.isSet() {
+	s.fault = cmp.Or(s.permanentFault, s.fault)
+	reconciling := cmp.Or(s.change, s.fault, s.postponedChange)
+	if s.permanentFault.isSet() {
 		s.change = cause{}
 		reconciling = cause{}
 		s.whyIdle = cause{
-			reason:  s.stall.reason,
+			reason:  s.permanentFault.reason,
 			message: "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded,
 		}
 	}
@@ -73,10 +72,10 @@ func (s summary) writeConditions(list *[]metav1.Condition, generation int64, now
 	}))
 	set(v1alpha1.ConditionDegraded, s.fault, cause{reason: v1alpha1.ReasonAsExpected, message: "no failure is known"})
 	set(v1alpha1.ConditionReconciling, reconciling, cause{})
-	set(v1alpha1.ConditionStalled, s.stall, cause{})
+	set(v1alpha1.ConditionStalled, s.permanentFault, cause{})
 }
 
-// IsDerived reports whether a condition type is one that this package derives.
+// IsDerived reports whether a condition type is one of the four that only summarize a resource's other conditions.
 func IsDerived(conditionType string) bool {
 	switch conditionType {
 	case v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded, v1alpha1.ConditionReconciling,
@@ -91,22 +90,25 @@ func IsDerived(conditionType string) bool {
 type conditions []metav1.Condition
 
 // causeWithStatus returns the reason and the message of a condition if it has that status, or else the zero cause.
-func (l conditions) causeWithStatus(kind string, status metav1.ConditionStatus) cause {
-	if c := meta.FindStatusCondition(l, kind); c != nil && c.Status == status {
-		return cause{reason: c.Reason, message: c.Message}
+func (list conditions) causeWithStatus(conditionType string, status metav1.ConditionStatus) cause {
+	if condition := meta.FindStatusCondition(list, conditionType); condition != nil && condition.Status == status {
+		return cause{reason: condition.Reason, message: condition.Message}
 	}
 
 	return cause{}
 }
 
-func (l conditions) causeIfTrue(kind string) cause {
-	return l.causeWithStatus(kind, metav1.ConditionTrue)
+// causeIfTrue returns the reason and the message of a condition that is True, or else the zero cause.
+func (list conditions) causeIfTrue(conditionType string) cause {
+	return list.causeWithStatus(conditionType, metav1.ConditionTrue)
 }
 
-func (l conditions) causeIfFalse(kind string) cause {
-	return l.causeWithStatus(kind, metav1.ConditionFalse)
+// causeIfFalse returns the reason and the message of a condition that is False, or else the zero cause.
+func (list conditions) causeIfFalse(conditionType string) cause {
+	return list.causeWithStatus(conditionType, metav1.ConditionFalse)
 }
 
-func (l conditions) causeUnlessTrue(kind string) cause {
-	return cmp.Or(l.causeIfFalse(kind), l.causeWithStatus(kind, metav1.ConditionUnknown))
+// causeUnlessTrue returns the reason and the message of a condition that is False or Unknown, or else the zero cause.
+func (list conditions) causeUnlessTrue(conditionType string) cause {
+	return cmp.Or(list.causeIfFalse(conditionType), list.causeWithStatus(conditionType, metav1.ConditionUnknown))
 }

@@ -9,16 +9,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Declared sets Progressing, Degraded, Reconciling and Stalled of a database or a login, from its condition Ready.
+// Declared sets Progressing, Degraded, Reconciling and Stalled of a database or a login object, from its condition
+// Ready. The reason of a False Ready decides whether the object counts as in progress, as failed, or as failed
+// permanently.
 func Declared(declaration v1alpha1.Declaration, now time.Time) {
 	existing := conditions(*declaration.Conditions)
 	notReady := existing.causeIfFalse(v1alpha1.ConditionReady)
 	readyUnknown := existing.causeWithStatus(v1alpha1.ConditionReady, metav1.ConditionUnknown)
 
 	result := summary{
-		change: cmp.Or(readyUnknown, notReady.onlyIf(inProgressReasons()...)),
-		fault:  notReady.exceptIf(inProgressReasons()...),
-		stall:  notReady.onlyIfPermanent(),
+		change:         cmp.Or(readyUnknown, notReady.onlyIfReason(inProgressReasons()...)),
+		fault:          notReady.unlessReason(inProgressReasons()...),
+		permanentFault: notReady.onlyIfPermanent(),
 	}
 	result.writeConditions(declaration.Conditions, *declaration.ObservedGeneration, now)
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// onlyIf returns the cause if it has one of the reasons, or else the zero cause.
-func (c cause) onlyIf(reasons ...string) cause {
+// onlyIfReason returns the cause if it has one of the reasons, or else the zero cause.
+func (c cause) onlyIfReason(reasons ...string) cause {
 	if slices.Contains(reasons, c.reason) {
 		return c
 	}
@@ -15,9 +15,9 @@ func (c cause) onlyIf(reasons ...string) cause {
 	return cause{}
 }
 
-// exceptIf returns the cause if it has none of the reasons, or else the zero cause.
-func (c cause) exceptIf(reasons ...string) cause {
-	if c.onlyIf(reasons...).isSet() {
+// unlessReason returns the cause if it has none of the reasons, or else the zero cause.
+func (c cause) unlessReason(reasons ...string) cause {
+	if c.onlyIfReason(reasons...).isSet() {
 		return cause{}
 	}
 
@@ -47,7 +47,7 @@ func inProgressReasons() []string {
 // onlyIfPermanent returns the cause if waiting does not end it, or else the zero cause. Flux stops waiting for such a
 // resource, and may roll a Helm release back, so a reason that is not listed here counts as temporary.
 func (c cause) onlyIfPermanent() cause {
-	return c.onlyIf(
+	return c.onlyIfReason(
 		v1alpha1.ReasonInvalidSpec, v1alpha1.ReasonWeakPassword, v1alpha1.ReasonNameTaken,
 		v1alpha1.ReasonScaleDownNotConfirmed,
 		v1alpha1.ReasonReplicasReordered, v1alpha1.ReasonDowngrade, v1alpha1.ReasonNotSQLServer,

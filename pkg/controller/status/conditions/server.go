@@ -15,26 +15,27 @@ type serverStatus struct {
 	conditions
 	phase        v1alpha1.Phase
 	phaseMessage string
-	// started is true once the server has run, or the group was created.
-	started bool
+	// hasEverStarted is true once the server has run, or the group was created.
+	hasEverStarted bool
 	// fullVolume names the first volume that is full.
-	fullVolume cause
-	databases  []v1alpha1.UnavailableDatabase
+	fullVolume           cause
+	unavailableDatabases []v1alpha1.UnavailableDatabase
 }
 
-// Group sets Progressing, Degraded, Reconciling and Stalled from the rest of a group's status. before holds the stored
-// conditions.
-func Group(status *v1alpha1.SQLServerAvailabilityGroupStatus, before []metav1.Condition, now time.Time) {
+// Group sets Progressing, Degraded, Reconciling and Stalled from the rest of a group's status. It also turns Ready to
+// Unknown if a volume of the primary is full.
+func Group(status *v1alpha1.SQLServerAvailabilityGroupStatus, storedConditions []metav1.Condition, now time.Time) {
 	server := serverStatus{
-		phase:        status.Phase,
-		phaseMessage: status.Reason,
-		started:      status.InitializationComplete,
-		databases:    status.UnavailableDatabases,
+		phase:                status.Phase,
+		phaseMessage:         status.Reason,
+		hasEverStarted:       status.InitializationComplete,
+		unavailableDatabases: status.UnavailableDatabases,
 	}
 	for _, replica := range status.ReplicaStatuses {
 		if replica.Name == status.PrimaryReplica {
 			markReadyUnknownIfFull(
-				status.Conditions, before, fullVolumeForWrites(replica.Name, replica.Volume, replica.Volumes), now,
+				status.Conditions, storedConditions, fullVolumeForWrites(replica.Name, replica.Volume, replica.Volumes),
+				now,
 			)
 		}
 
@@ -45,132 +46,146 @@ func Group(status *v1alpha1.SQLServerAvailabilityGroupStatus, before []metav1.Co
 	server.summarize().writeConditions(&status.Conditions, status.ObservedGeneration, now)
 }
 
-// Instance is Group for a standalone instance, whose pod has the given name.
-func Instance(status *v1alpha1.SQLServerInstanceStatus, pod string, before []metav1.Condition, now time.Time) {
-	markReadyUnknownIfFull(status.Conditions, before, fullVolumeForWrites(pod, status.Volume, status.Volumes), now)
+// Instance sets Progressing, Degraded, Reconciling and Stalled from the rest of a standalone instance's status. It also
+// turns Ready to Unknown if a volume is full.
+func Instance(
+	status *v1alpha1.SQLServerInstanceStatus,
+	podName string,
+	storedConditions []metav1.Condition,
+	now time.Time,
+) {
+	markReadyUnknownIfFull(
+		status.Conditions, storedConditions, fullVolumeForWrites(podName, status.Volume, status.Volumes), now,
+	)
 	server := serverStatus{
-		conditions:   status.Conditions,
-		phase:        status.Phase,
-		phaseMessage: status.Reason,
-		started:      status.Version != "",
-		fullVolume:   firstFullVolume(pod, status.Volume, status.Volumes),
-		databases:    status.UnavailableDatabases,
+		conditions:           status.Conditions,
+		phase:                status.Phase,
+		phaseMessage:         status.Reason,
+		hasEverStarted:       status.Version != "",
+		fullVolume:           firstFullVolume(podName, status.Volume, status.Volumes),
+		unavailableDatabases: status.UnavailableDatabases,
 	}
 	server.summarize().writeConditions(&status.Conditions, status.ObservedGeneration, now)
 }
 
-// summarize returns the change in progress and the faults of a server.
-func (v serverStatus) summarize() summary {
+// summarize reduces the conditions of a group or an instance to its faults, and to the change that the operator is
+// carrying out. What counts as that change depends on the phase. cmp.Or picks the first cause that is set.
+func (s serverStatus) summarize() summary {
 	result := summary{
-		stall: v.permanentFault(),
-		fault: cmp.Or(v.healthFault(), v.fullVolume, v.failedDatabases(), v.specFault()),
+		permanentFault: s.permanentFault(),
+		fault:          cmp.Or(s.healthFault(), s.fullVolume, s.failedDatabases(), s.specFault()),
 	}
 
-	switch v.phase {
+	switch s.phase {
 	case v1alpha1.PhasePaused:
-		result.whyIdle = cause{reason: v1alpha1.ReasonPaused, message: v.phaseMessage}
-		result.postponed = v.unfinishedSpecChange()
+		result.whyIdle = cause{reason: v1alpha1.ReasonPaused, message: s.phaseMessage}
+		result.postponedChange = s.unfinishedSpecChange()
 	case v1alpha1.PhaseClosed:
-		result.whyIdle = cause{reason: v1alpha1.ReasonClosedForCutover, message: v.phaseMessage}
-		result.postponed = v.unfinishedSpecChange()
+		result.whyIdle = cause{reason: v1alpha1.ReasonClosedForCutover, message: s.phaseMessage}
+		result.postponedChange = s.unfinishedSpecChange()
 	case v1alpha1.PhaseSwitchingOver:
-		result.change = cause{reason: v1alpha1.ReasonSwitchingOver, message: v.phaseMessage}
+		result.change = cause{reason: v1alpha1.ReasonSwitchingOver, message: s.phaseMessage}
 	case v1alpha1.PhaseFailingOver:
-		result.change = cause{reason: v1alpha1.ReasonFailingOver, message: v.phaseMessage}
+		result.change = cause{reason: v1alpha1.ReasonFailingOver, message: s.phaseMessage}
 	case v1alpha1.PhasePending, v1alpha1.PhaseStarting, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseRestoring:
 		if !result.fault.isSet() {
-			starting := v.explainPhase(v1alpha1.ReasonStarting,
-				v.causeIfFalse(v1alpha1.ConditionConfigured), v.causeUnlessTrue(v1alpha1.ConditionAvailable))
-			result.change = cmp.Or(v.unfinishedSpecChange(), starting)
+			starting := s.causeWithPhaseMessage(v1alpha1.ReasonStarting,
+				s.causeIfFalse(v1alpha1.ConditionConfigured), s.causeUnlessTrue(v1alpha1.ConditionAvailable))
+			result.change = cmp.Or(s.unfinishedSpecChange(), starting)
 		}
 	case v1alpha1.PhaseDegraded:
-		result.change = cmp.Or(v.unfinishedSpecChange(), v.unfinishedSeeding())
+		result.change = cmp.Or(s.unfinishedSpecChange(), s.unfinishedSeeding())
 	default:
-		result.change = v.unfinishedSpecChange()
-		result.whyIdle = v.causeIfTrue(v1alpha1.ConditionRollingChange).onlyIf(v1alpha1.ReasonRestartScheduled)
+		result.change = s.unfinishedSpecChange()
+		result.whyIdle = s.causeIfTrue(v1alpha1.ConditionRollingChange).onlyIfReason(v1alpha1.ReasonRestartScheduled)
 	}
 
 	return result
 }
 
-// explainPhase returns a cause with the message of the phase. Its reason is that of the first of the causes that is
-// set, or else defaultReason.
-func (v serverStatus) explainPhase(defaultReason string, causes ...cause) cause {
-	first := cmp.Or(causes...)
-	return cause{reason: cmp.Or(first.reason, defaultReason), message: v.phaseMessage}
+// causeWithPhaseMessage returns a cause whose message is the explanation of the phase. It takes the reason from the
+// first candidate that is set, or else uses defaultReason.
+func (s serverStatus) causeWithPhaseMessage(defaultReason string, candidates ...cause) cause {
+	first := cmp.Or(candidates...)
+	return cause{reason: cmp.Or(first.reason, defaultReason), message: s.phaseMessage}
 }
 
-// unfinishedSpecChange returns the change of the spec that the operator has not finished: a rollout, an expansion, or
-// a pass that failed. A change that has not started does not count, because tools would wait for it until they time
-// out, and Flux may then roll a release back.
-func (v serverStatus) unfinishedSpecChange() cause {
+// unfinishedSpecChange returns the change of the spec that the operator is still carrying out: a rollout, a volume
+// expansion, or a pass that has failed. A change that has not started does not count. GitOps tools would wait for it
+// until they time out, and Flux may then roll a release back.
+func (s serverStatus) unfinishedSpecChange() cause {
 	// A restart that waits for its window has not started, and an image that is not accepted starts no rollout.
-	rollout := v.causeIfTrue(v1alpha1.ConditionRollingChange).
-		exceptIf(v1alpha1.ReasonDrainWaits, v1alpha1.ReasonRestartScheduled)
-	if v.causeIfFalse(v1alpha1.ConditionImageReady).isSet() {
+	rollout := s.causeIfTrue(v1alpha1.ConditionRollingChange).
+		unlessReason(v1alpha1.ReasonDrainWaits, v1alpha1.ReasonRestartScheduled)
+	if s.causeIfFalse(v1alpha1.ConditionImageReady).isSet() {
 		rollout = cause{}
 	}
 
-	expansion := v.causeIfTrue(v1alpha1.ConditionStorageResizing).exceptIf(v1alpha1.ReasonRestartScheduled)
-	failedPass := v.causeIfFalse(v1alpha1.ConditionConfigured).onlyIf(v1alpha1.ReasonControllerError)
+	expansion := s.causeIfTrue(v1alpha1.ConditionStorageResizing).unlessReason(v1alpha1.ReasonRestartScheduled)
+	failedPass := s.causeIfFalse(v1alpha1.ConditionConfigured).onlyIfReason(v1alpha1.ReasonControllerError)
 
 	return cmp.Or(rollout, expansion, failedPass)
 }
 
-// unfinishedSeeding returns the ordinary work that makes a group Degraded although nothing has failed: the rest of its
-// creation, until it is healthy for the first time, and databases that are joining. This work must count as progress,
-// or Argo CD would fail the sync that has caused it.
-func (v serverStatus) unfinishedSeeding() cause {
-	creation := v.causeIfTrue(v1alpha1.ConditionProgressing).onlyIf(
+// unfinishedSeeding returns the ordinary work that makes a group Degraded although nothing has failed, or the zero
+// cause. That work is the end of the group's creation, or a database that is joining. It must count as progress, or
+// Argo CD would fail the sync that has started it.
+func (s serverStatus) unfinishedSeeding() cause {
+	// Progressing still has its value from the last pass. The creation lasts until the group is first healthy.
+	creation := s.causeIfTrue(v1alpha1.ConditionProgressing).onlyIfReason(
 		v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized, v1alpha1.ReasonRestoringServer,
 		v1alpha1.ReasonCuttingOver)
 	switch {
-	case v.specFault().isSet():
+	case s.specFault().isSet():
 		return cause{}
 	case creation.isSet():
-		return cause{reason: v1alpha1.ReasonInitializing, message: v.phaseMessage}
-	case v.causeIfFalse(v1alpha1.ConditionHealthy).onlyIf(v1alpha1.ReasonReplicasMissing).isSet():
+		return cause{reason: v1alpha1.ReasonInitializing, message: s.phaseMessage}
+	case s.causeIfFalse(v1alpha1.ConditionHealthy).onlyIfReason(v1alpha1.ReasonReplicasMissing).isSet():
 		return cause{}
 	}
 
 	return cmp.Or(
-		v.causeIfFalse(v1alpha1.ConditionDatabasesReady).onlyIf(v1alpha1.ReasonDatabasesMissing),
-		v.causeIfFalse(v1alpha1.ConditionDatabasesJoined).onlyIf(v1alpha1.ReasonJoining),
+		s.causeIfFalse(v1alpha1.ConditionDatabasesReady).onlyIfReason(v1alpha1.ReasonDatabasesMissing),
+		s.causeIfFalse(v1alpha1.ConditionDatabasesJoined).onlyIfReason(v1alpha1.ReasonJoining),
 	)
 }
 
 // healthFault returns what is wrong with the servers, or the zero cause if they are healthy or are down as expected.
-func (v serverStatus) healthFault() cause {
-	unhealthy := cmp.Or(v.causeUnlessTrue(v1alpha1.ConditionHealthy), v.causeUnlessTrue(v1alpha1.ConditionAvailable))
-	notRestored := v.causeIfFalse(v1alpha1.ConditionRestored)
-	creationBlocked := v.phase == v1alpha1.PhasePending && !v.started &&
-		!v.causeIfFalse(v1alpha1.ConditionConfigured).isSet()
+func (s serverStatus) healthFault() cause {
+	unhealthy := cmp.Or(s.causeUnlessTrue(v1alpha1.ConditionHealthy), s.causeUnlessTrue(v1alpha1.ConditionAvailable))
+	notRestored := s.causeIfFalse(v1alpha1.ConditionRestored)
+	// A new resource that is Pending although its spec is in order waits for a person.
+	creationBlocked := s.phase == v1alpha1.PhasePending && !s.hasEverStarted &&
+		!s.causeIfFalse(v1alpha1.ConditionConfigured).isSet()
 
 	switch {
-	case v.phase == v1alpha1.PhaseDegraded:
-		return v.explainPhase(v1alpha1.ReasonReplicasBehind, unhealthy)
-	case v.phase == v1alpha1.PhaseFailingOver:
-		return v.explainPhase(v1alpha1.ReasonNoPrimary)
+	case s.phase == v1alpha1.PhaseDegraded:
+		return s.causeWithPhaseMessage(v1alpha1.ReasonReplicasBehind, unhealthy)
+	case s.phase == v1alpha1.PhaseFailingOver:
+		return s.causeWithPhaseMessage(v1alpha1.ReasonNoPrimary)
 	case notRestored.isSet():
-		return notRestored.exceptIf(v1alpha1.ReasonRestoringServer, v1alpha1.ReasonStandby, v1alpha1.ReasonCuttingOver)
+		// A restore that is running, a standby and a cutover are no faults.
+		return notRestored.unlessReason(
+			v1alpha1.ReasonRestoringServer, v1alpha1.ReasonStandby, v1alpha1.ReasonCuttingOver,
+		)
 	case creationBlocked:
-		return v.explainPhase(v1alpha1.ReasonInitializing, unhealthy)
-	case !v.started, v.phase == v1alpha1.PhaseClosed, v.phase == v1alpha1.PhaseSwitchingOver:
+		return s.causeWithPhaseMessage(v1alpha1.ReasonInitializing, unhealthy)
+	case !s.hasEverStarted, s.phase == v1alpha1.PhaseClosed, s.phase == v1alpha1.PhaseSwitchingOver:
 		return cause{}
-	case v.phase == v1alpha1.PhasePaused:
+	case s.phase == v1alpha1.PhasePaused:
 		// No replica takes over during a pause, so it is no fault that none can.
-		return unhealthy.exceptIf(v1alpha1.ReasonNoSafeCandidate, v1alpha1.ReasonAutomaticFailoverOff)
-	case v.unfinishedSpecChange().isSet():
+		return unhealthy.unlessReason(v1alpha1.ReasonNoSafeCandidate, v1alpha1.ReasonAutomaticFailoverOff)
+	case s.unfinishedSpecChange().isSet():
 		return cause{} // an instance is down while its pod is replaced
 	}
 
 	return unhealthy
 }
 
-// failedDatabases names the databases that do not open without a repair.
-func (v serverStatus) failedDatabases() cause {
+// failedDatabases returns a cause that names the databases that do not open without a repair, or the zero cause.
+func (s serverStatus) failedDatabases() cause {
 	var texts []string
-	for _, db := range v.databases {
+	for _, db := range s.unavailableDatabases {
 		if db.Reason == v1alpha1.ReasonDatabaseUnusable {
 			texts = append(texts, db.Message())
 		}
@@ -185,31 +200,31 @@ func (v serverStatus) failedDatabases() cause {
 
 // specFault returns why a part of the spec cannot be carried out. Before the first start, a dependency that is still
 // missing is no fault.
-func (v serverStatus) specFault() cause {
-	configured := v.causeIfFalse(v1alpha1.ConditionConfigured).exceptIf(v1alpha1.ReasonControllerError)
-	if !v.started {
-		configured = configured.exceptIf(dependencyReasons()...)
+func (s serverStatus) specFault() cause {
+	configured := s.causeIfFalse(v1alpha1.ConditionConfigured).unlessReason(v1alpha1.ReasonControllerError)
+	if !s.hasEverStarted {
+		configured = configured.unlessReason(dependencyReasons()...)
 	}
 
-	return cmp.Or(configured, v.causeIfFalse(v1alpha1.ConditionImageReady))
+	return cmp.Or(configured, s.causeIfFalse(v1alpha1.ConditionImageReady))
 }
 
 // permanentFault returns the fault that only a person can end, or the zero cause.
-func (v serverStatus) permanentFault() cause {
-	notConfigured := v.causeIfFalse(v1alpha1.ConditionConfigured)
-	bootstrapFailed := v.causeIfTrue(v1alpha1.ConditionBootstrapFailed)
+func (s serverStatus) permanentFault() cause {
+	notConfigured := s.causeIfFalse(v1alpha1.ConditionConfigured)
+	bootstrapFailed := s.causeIfTrue(v1alpha1.ConditionBootstrapFailed)
 
-	if v.phase == v1alpha1.PhaseBlocked || v.phase == v1alpha1.PhaseFailed {
-		failoverBlocked := v.causeIfTrue(v1alpha1.ConditionFailoverBlocked)
-		return v.explainPhase(v1alpha1.ReasonNoPrimary, failoverBlocked, bootstrapFailed, notConfigured)
+	if s.phase == v1alpha1.PhaseBlocked || s.phase == v1alpha1.PhaseFailed {
+		failoverBlocked := s.causeIfTrue(v1alpha1.ConditionFailoverBlocked)
+		return s.causeWithPhaseMessage(v1alpha1.ReasonNoPrimary, failoverBlocked, bootstrapFailed, notConfigured)
 	}
 
 	return cmp.Or(
 		bootstrapFailed,
-		v.causeIfTrue(v1alpha1.ConditionRecoveryBlocked),
+		s.causeIfTrue(v1alpha1.ConditionRecoveryBlocked),
 		notConfigured.onlyIfPermanent(),
-		v.causeIfFalse(v1alpha1.ConditionImageReady).onlyIfPermanent(),
-		v.causeIfFalse(v1alpha1.ConditionRestored).onlyIfPermanent(),
-		v.causeIfFalse(v1alpha1.ConditionStorageResizing).onlyIfPermanent(),
+		s.causeIfFalse(v1alpha1.ConditionImageReady).onlyIfPermanent(),
+		s.causeIfFalse(v1alpha1.ConditionRestored).onlyIfPermanent(),
+		s.causeIfFalse(v1alpha1.ConditionStorageResizing).onlyIfPermanent(),
 	)
 }

@@ -11,20 +11,28 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// firstFullVolume names the first full volume of a replica.
-func firstFullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) cause {
+// firstFullVolume returns a cause that names the first full volume of a replica, or the zero cause if none is full.
+// dataVolume may be nil.
+func firstFullVolume(
+	replica string,
+	dataVolume *v1alpha1.VolumeStatus,
+	otherVolumes []v1alpha1.NamedVolumeStatus,
+) cause {
 	const fullPercent = 100
 
-	all := others
-	if data != nil {
-		all = append([]v1alpha1.NamedVolumeStatus{{Name: v1alpha1.VolumeData, VolumeStatus: *data}}, others...)
+	all := otherVolumes
+	if dataVolume != nil {
+		all = append([]v1alpha1.NamedVolumeStatus{{
+			Name:         v1alpha1.VolumeData,
+			VolumeStatus: *dataVolume,
+		}}, otherVolumes...)
 	}
 
-	for _, v := range all {
-		if v.UsedPercent != nil && *v.UsedPercent == fullPercent {
+	for _, volume := range all {
+		if volume.UsedPercent != nil && *volume.UsedPercent == fullPercent {
 			return cause{
 				reason:  v1alpha1.ReasonVolumeFull,
-				message: fmt.Sprintf("the %s volume of %s is full", v.Name, replica),
+				message: fmt.Sprintf("the %s volume of %s is full", volume.Name, replica),
 			}
 		}
 	}
@@ -32,29 +40,35 @@ func firstFullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alp
 	return cause{}
 }
 
-// fullVolumeForWrites names the first full volume among those that a commit needs, which are all but the backup volume.
-func fullVolumeForWrites(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) cause {
-	return firstFullVolume(replica, data,
-		slices.DeleteFunc(slices.Clone(others), func(v v1alpha1.NamedVolumeStatus) bool {
-			return v.Name == v1alpha1.VolumeBackup
+// fullVolumeForWrites returns a cause that names a full volume that can stop a replica's commits, or the zero cause. A
+// full backup volume does not count, because commits do not write to it.
+func fullVolumeForWrites(
+	replica string,
+	dataVolume *v1alpha1.VolumeStatus,
+	otherVolumes []v1alpha1.NamedVolumeStatus,
+) cause {
+	return firstFullVolume(replica, dataVolume,
+		slices.DeleteFunc(slices.Clone(otherVolumes), func(volume v1alpha1.NamedVolumeStatus) bool {
+			return volume.Name == v1alpha1.VolumeBackup
 		}))
 }
 
-// markReadyUnknownIfFull turns Ready from True to Unknown because of a full volume: writes succeed only while the
-// files have room inside. Each pass has set Ready from Available before, so the time of the transition
-// comes from the stored conditions.
-func markReadyUnknownIfFull(list, before conditions, full cause, now time.Time) {
-	ready := meta.FindStatusCondition(list, v1alpha1.ConditionReady)
-	if !full.isSet() || ready == nil || ready.Status != metav1.ConditionTrue {
+// markReadyUnknownIfFull turns the condition Ready in current from True to Unknown if fullVolume is set. On a full
+// volume, writes succeed only until a database file must grow.
+func markReadyUnknownIfFull(current, stored conditions, fullVolume cause, now time.Time) {
+	ready := meta.FindStatusCondition(current, v1alpha1.ConditionReady)
+	if !fullVolume.isSet() || ready == nil || ready.Status != metav1.ConditionTrue {
 		return
 	}
 
 	ready.Status = metav1.ConditionUnknown
-	ready.Reason = full.reason
+	ready.Reason = fullVolume.reason
 
-	ready.Message = "writes may fail: " + full.message
+	ready.Message = "writes may fail: " + fullVolume.message
 	ready.LastTransitionTime = metav1.NewTime(now)
-	if was := meta.FindStatusCondition(before, v1alpha1.ConditionReady); was != nil && was.Status == ready.Status {
-		ready.LastTransitionTime = was.LastTransitionTime
+	// Each pass first sets Ready to True again, so the real time of the transition is in the stored condition.
+	if storedReady := meta.FindStatusCondition(stored, v1alpha1.ConditionReady); storedReady != nil &&
+		storedReady.Status == ready.Status {
+		ready.LastTransitionTime = storedReady.LastTransitionTime
 	}
 }

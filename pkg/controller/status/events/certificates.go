@@ -8,8 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// OfRotation returns the events for a request rotate-certificates that has begun or succeeded. request is the request
-// in the annotation, or nil. A failure changes the condition CertificatesCurrent, which has its own event.
+// OfRotation returns the events for a rotation of the certificates that was just requested or has just succeeded.
+// before and after are status.lastRequest around a write of the status, and request is from the annotation. A failure
+// gets its event from the condition CertificatesCurrent.
 func OfRotation(before, after *v1alpha1.LastRequestStatus, request *v1alpha1.Request) []Event {
 	isRotation := request != nil && request.Kind == v1alpha1.RequestRotateCertificates
 	if !isRotation || after == nil || after.ID != request.ID {

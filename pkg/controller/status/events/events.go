@@ -16,14 +16,14 @@ import (
 )
 
 // OfGroup returns the events for a change of a group's status. Pass the stored status and the one that has just
-// replaced it, so that each event is recorded once, whichever process wrote the status.
-func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
+// replaced it, so that each event is recorded once. request is the request in the group's annotation, or nil.
+func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, request *v1alpha1.Request) []Event {
 	return slices.Concat(
-		requestEvents(before, after, restart),
+		requestEvents(before, after, request),
 		loginEvents(before.LoginNotices, after.LoginNotices),
-		interruptedJobs(before, after),
+		interruptedJobEvents(before, after),
 		drainEvents(before.Drain, after.Drain),
-		repeatedEvictions(before.History, after.History),
+		repeatedEvictionEvents(before.History, after.History),
 		Transitions(before.Conditions, after.Conditions, before.Phase, after.Phase, after.Reason),
 	)
 }
@@ -46,8 +46,8 @@ func isBadWhenTrue(conditionType string) bool {
 	return false
 }
 
-// isAboutInput reports whether a condition type concerns the resource's spec or its CRD, not its servers.
-func isAboutInput(conditionType string) bool {
+// isAboutSpecOrCRD reports whether a condition type concerns the resource's spec or its CRD, not its servers.
+func isAboutSpecOrCRD(conditionType string) bool {
 	switch conditionType {
 	case v1alpha1.ConditionConfigured, v1alpha1.ConditionDefinitionOutdated, v1alpha1.ConditionSettingsIgnored:
 		return true
@@ -67,9 +67,9 @@ func isReportedElsewhere(conditionType string) bool {
 	return conditions.IsDerived(conditionType)
 }
 
-// Transitions returns the events for conditions whose status changed, for faults whose cause changed, and for a new
-// phase. Pass the stored values and those that have just replaced them, so that each event is recorded once.
-func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.Phase, reason string) []Event {
+// Transitions returns the events for the conditions that have changed, and for a change of the phase. Pass the stored
+// values and those that have just replaced them, so that each event is recorded once.
+func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.Phase, phaseMessage string) []Event {
 	var events []Event
 	for _, current := range after {
 		if isReportedElsewhere(current.Type) || current.Status == metav1.ConditionUnknown {
@@ -92,29 +92,31 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 		events = append(events, Event{
 			Kind:   kind,
 			Reason: v1alpha1.EventPhaseChanged,
-			Note:   cmp.Or(string(oldPhase), "unknown") + " → " + string(newPhase) + ": " + reason,
+			Note:   cmp.Or(string(oldPhase), "unknown") + " → " + string(newPhase) + ": " + phaseMessage,
 		})
 	}
 
 	return events
 }
 
-// conditionEvent returns the event for a condition, and whether to record it. old is nil if the condition is new.
-func conditionEvent(old *metav1.Condition, current metav1.Condition) (Event, bool) {
+// conditionEvent returns the event for a condition, and whether to record it. In general, a fault gets a warning when
+// it begins or changes its reason, and a normal event when it ends. stored is nil if the condition is new.
+func conditionEvent(stored *metav1.Condition, current metav1.Condition) (Event, bool) {
 	event := Event{Kind: corev1.EventTypeNormal, Reason: current.Reason, Note: current.Message}
 
 	// A new condition is reported only if it shows a fault in the spec, the CRD or the backups.
-	if old == nil {
+	if stored == nil {
 		event.Kind = corev1.EventTypeWarning
-		reportable := isAboutInput(current.Type) || current.Type == v1alpha1.ConditionBackupsHealthy
+		reportable := isAboutSpecOrCRD(current.Type) || current.Type == v1alpha1.ConditionBackupsHealthy
 
 		return event, reportable && showsFault(current)
 	}
 
-	changed := old.Status != current.Status || old.Reason != current.Reason
+	changed := stored.Status != current.Status || stored.Reason != current.Reason
+	// These two conditions report work in progress, not faults.
 	switch current.Type {
 	case v1alpha1.ConditionRollingChange:
-		return event, isRolloutStartOrEnd(*old, current)
+		return event, isRolloutStartOrEnd(*stored, current)
 	case v1alpha1.ConditionStorageResizing:
 		if current.Reason == v1alpha1.ReasonExpansionUnsupported {
 			event.Kind = corev1.EventTypeWarning
@@ -129,7 +131,7 @@ func conditionEvent(old *metav1.Condition, current metav1.Condition) (Event, boo
 		return event, changed && !isStartupReason(current.Reason)
 	}
 
-	faultEnded := old.Status != current.Status && old.Status != metav1.ConditionUnknown
+	faultEnded := stored.Status != current.Status && stored.Status != metav1.ConditionUnknown
 
 	return event, faultEnded
 }
@@ -145,22 +147,22 @@ func showsFault(condition metav1.Condition) bool {
 
 // isRolloutStartOrEnd reports whether a change of RollingChange begins or ends a rollout, or the wait for a restart
 // window. Other changes get no event, because the reason alternates for each pod of a rollout.
-func isRolloutStartOrEnd(old, current metav1.Condition) bool {
+func isRolloutStartOrEnd(stored, current metav1.Condition) bool {
 	if current.Reason == v1alpha1.ReasonDrainWaits {
 		return false // drainEvents reports that
 	}
 
-	wasScheduled := old.Reason == v1alpha1.ReasonRestartScheduled
+	wasScheduled := stored.Reason == v1alpha1.ReasonRestartScheduled
 	isScheduled := current.Reason == v1alpha1.ReasonRestartScheduled
 
-	return wasScheduled != isScheduled || v1alpha1.RollingOut(old) != v1alpha1.RollingOut(current)
+	return wasScheduled != isScheduled || v1alpha1.RollingOut(stored) != v1alpha1.RollingOut(current)
 }
 
 // requestEvents returns the events for what people have requested: replicas that were fenced or unfenced, and restarts
 // that began or finished.
-func requestEvents(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
+func requestEvents(before, after v1alpha1.SQLServerAvailabilityGroupStatus, request *v1alpha1.Request) []Event {
 	events := fenceEvents(before.ReplicaStatuses, after.ReplicaStatuses)
-	return append(events, restartEvents(before.LastRequest, after.LastRequest, restart)...)
+	return append(events, restartEvents(before.LastRequest, after.LastRequest, request)...)
 }
 
 // fenceEvents returns an event for each replica that was fenced or unfenced.
@@ -195,7 +197,8 @@ func fenceEvents(before, after []v1alpha1.ReplicaStatus) []Event {
 	return events
 }
 
-// restartEvents returns the events for a restart request that has begun or ended. Each argument may be nil.
+// restartEvents returns the events for a restart request that has begun or ended. before and after are
+// status.lastRequest around a write of the status, and request is from the annotation. Each may be nil.
 func restartEvents(before, after *v1alpha1.LastRequestStatus, request *v1alpha1.Request) []Event {
 	isRestart := after != nil && after.Kind == string(v1alpha1.RequestRestart)
 	if !isRestart || request == nil || after.ID != request.ID {
@@ -245,18 +248,18 @@ func isStartupReason(reason string) bool {
 }
 
 // FencedText returns who has fenced a replica, and why.
-func FencedText(s *v1alpha1.FenceStatus) string {
+func FencedText(fence *v1alpha1.FenceStatus) string {
 	text := "fenced"
-	if s.By != "" {
-		text += " by " + s.By
+	if fence.By != "" {
+		text += " by " + fence.By
 	}
 
-	if s.Since != nil {
-		text += " at " + humanize.RFC3339(s.Since.Time)
+	if fence.Since != nil {
+		text += " at " + humanize.RFC3339(fence.Since.Time)
 	}
 
-	if s.Reason != "" {
-		text += ": " + s.Reason
+	if fence.Reason != "" {
+		text += ": " + fence.Reason
 	}
 
 	return text

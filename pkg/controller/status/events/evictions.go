@@ -20,23 +20,26 @@ const (
 	frequentEvictionWindow = time.Hour
 )
 
-// repeatedEvictions returns a warning if the newest switchover is new, and is one of several within a short time that
-// an eviction or deletion of the primary's pod has caused. Both histories have the newest change first.
-func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
+// repeatedEvictionEvents returns a warning if evictions of the primary's pod keep causing switchovers, as an autoscaler
+// may do. It warns only when such a switchover is new. before and after are status.history around a write of the
+// status, the newest change first.
+func repeatedEvictionEvents(before, after []v1alpha1.RoleChange) []Event {
 	if len(after) == 0 || !wasCausedByEviction(after[0]) {
 		return nil
 	}
 
 	newest := after[0]
 
-	isNewest := func(c v1alpha1.RoleChange) bool { return c.Epoch == newest.Epoch && wasCausedByEviction(c) }
+	isNewest := func(change v1alpha1.RoleChange) bool {
+		return change.Epoch == newest.Epoch && wasCausedByEviction(change)
+	}
 	if slices.ContainsFunc(before, isNewest) {
 		return nil // an earlier pass has seen this switchover
 	}
 
 	count := 0
-	for _, c := range after {
-		if wasCausedByEviction(c) && newest.StartedAt.Sub(c.StartedAt.Time) <= frequentEvictionWindow {
+	for _, change := range after {
+		if wasCausedByEviction(change) && newest.StartedAt.Sub(change.StartedAt.Time) <= frequentEvictionWindow {
 			count++
 		}
 	}
@@ -58,8 +61,8 @@ func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
 
 // wasCausedByEviction reports whether someone other than the operator has caused a switchover by evicting
 // or deleting the primary's pod.
-func wasCausedByEviction(c v1alpha1.RoleChange) bool {
-	return c.Result == ag.ChangeDone &&
-		strings.Contains(c.Cause, advice.PodTerminating(c.From)) &&
-		!strings.Contains(c.Cause, advice.EndedByOperator)
+func wasCausedByEviction(change v1alpha1.RoleChange) bool {
+	return change.Result == ag.ChangeDone &&
+		strings.Contains(change.Cause, advice.PodTerminating(change.From)) &&
+		!strings.Contains(change.Cause, advice.EndedByOperator)
 }

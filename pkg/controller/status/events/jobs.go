@@ -10,19 +10,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// RunningJobs returns the SQL Server Agent jobs that are running on the primary. If there is no primary or its instance
-// manager does not respond, it returns known, so that an event can name the interrupted jobs after a failover.
-func RunningJobs(known *v1alpha1.RunningJobs, snap ag.Snapshot, primary string) *v1alpha1.RunningJobs {
-	replica := snap.Find(primary)
+// RunningJobs returns status.runningJobs: the SQL Server Agent jobs that are running on the primary. While there is no
+// primary, or it has not reported, the stored jobs stay, so that an event can name them as interrupted after a
+// failover.
+func RunningJobs(storedJobs *v1alpha1.RunningJobs, snapshot ag.Snapshot, primary string) *v1alpha1.RunningJobs {
+	replica := snapshot.Find(primary)
 	switch {
 	case primary == "":
-		return known
+		return storedJobs
 	case replica == nil || replica.Manager.Objects == nil:
-		if known != nil && known.Replica != primary {
-			return nil
+		if storedJobs != nil && storedJobs.Replica != primary {
+			return nil // the stored jobs are those of a former primary
 		}
 
-		return known
+		return storedJobs
 	case len(replica.Manager.Objects.RunningJobs) == 0:
 		return nil
 	}
@@ -30,9 +31,9 @@ func RunningJobs(known *v1alpha1.RunningJobs, snap ag.Snapshot, primary string) 
 	return &v1alpha1.RunningJobs{Replica: primary, Names: slices.Clone(replica.Manager.Objects.RunningJobs)}
 }
 
-// interruptedJobs returns the event for the jobs that were running on the old primary, once another
+// interruptedJobEvents returns the event for the jobs that were running on the old primary, once another
 // replica is the primary.
-func interruptedJobs(before, after v1alpha1.SQLServerAvailabilityGroupStatus) []Event {
+func interruptedJobEvents(before, after v1alpha1.SQLServerAvailabilityGroupStatus) []Event {
 	jobs := before.RunningJobs
 	if jobs == nil || after.PrimaryReplica == "" || after.PrimaryReplica == jobs.Replica {
 		return nil

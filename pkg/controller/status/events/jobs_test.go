@@ -38,7 +38,7 @@ func TestRunningJobs_AreNamedOnceWhenThePrimaryMoves(t *testing.T) {
 
 		next.PrimaryReplica = x.primary
 		next.RunningJobs = RunningJobs(status.RunningJobs, snap, x.primary)
-		for _, e := range interruptedJobs(status, next) {
+		for _, e := range interruptedJobEvents(status, next) {
 			events = append(events, e.Reason+" "+e.Note)
 		}
 

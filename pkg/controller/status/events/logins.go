@@ -21,17 +21,19 @@ const (
 	maxLoginNotices = 50
 )
 
-// LoginNotices merges the instance managers' notices into the known ones. A manager that does not respond removes none.
-func LoginNotices(known []v1alpha1.LoginNotice, snap ag.Snapshot, now time.Time) []v1alpha1.LoginNotice {
+// LoginNotices returns status.loginNotices, which tell of logins that an instance manager has dropped or replaced. It
+// adds the newly reported notices to the stored ones. A notice is removed only when it is older than noticeRetention,
+// or when there are too many.
+func LoginNotices(storedNotices []v1alpha1.LoginNotice, snapshot ag.Snapshot, now time.Time) []v1alpha1.LoginNotice {
 	var notices []v1alpha1.LoginNotice
-	for _, notice := range known {
+	for _, notice := range storedNotices {
 		if now.Sub(notice.At.Time).Abs() < noticeRetention {
 			notices = append(notices, notice)
 		}
 	}
 
-	for i := range snap.Replicas {
-		replica := &snap.Replicas[i]
+	for i := range snapshot.Replicas {
+		replica := &snapshot.Replicas[i]
 		if replica.Manager.Objects == nil {
 			continue
 		}
@@ -53,8 +55,8 @@ func LoginNotices(known []v1alpha1.LoginNotice, snap ag.Snapshot, now time.Time)
 }
 
 func hasNotice(notices []v1alpha1.LoginNotice, notice v1alpha1.LoginNotice) bool {
-	return slices.ContainsFunc(notices, func(o v1alpha1.LoginNotice) bool {
-		return equality.Semantic.DeepEqual(o, notice)
+	return slices.ContainsFunc(notices, func(other v1alpha1.LoginNotice) bool {
+		return equality.Semantic.DeepEqual(other, notice)
 	})
 }
 

@@ -43,10 +43,10 @@ func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, group *v1alpha1
 	return events
 }
 
-// lastPrimaryChange returns the former primary of the current or the newest change of the primary. unrequested is true
-// if a failure or a stopping pod caused that change. A stopping pod does not count with majorVersion Automatic, because
-// the rollout then stops the primary's pod on purpose.
-func lastPrimaryChange(group *v1alpha1.SQLServerAvailabilityGroup) (from string, unrequested bool) {
+// lastPrimaryChange describes the change of the primary that is in progress, or else the newest one in the history. It
+// returns the former primary, and whether the change was unrequested. A failover always is. A switchover caused by a
+// stopping pod is only with majorVersion Manual, because an automatic rollout stops that pod on purpose.
+func lastPrimaryChange(group *v1alpha1.SQLServerAvailabilityGroup) (formerPrimary string, unrequested bool) {
 	if authority := group.Status.Authority; authority != nil && authority.Operation != nil {
 		kind := ag.OperationKind(authority.Operation.Kind)
 

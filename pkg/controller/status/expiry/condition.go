@@ -13,12 +13,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// judgeCertificatesCurrent returns CertificatesCurrent without its type and times. It reports false if the stored one
-// must stay, because the pass has not checked a rotation that it reports.
+// judgeCertificatesCurrent returns the status, reason and message of the condition CertificatesCurrent. It is False if
+// a certificate expires soon, or if a rotation has failed. The second result is false if the stored condition must
+// stay.
 func (f Facts) judgeCertificatesCurrent(
 	expiries []v1alpha1.CertificateExpiry,
 	stored *metav1.Condition,
 ) (metav1.Condition, bool) {
+	// A stored warning or rotation stays until a pass has checked the rotation again.
 	rotationUnchecked := f.Scope.Server.Group != nil && (f.Report == nil || !f.Report.Rotation.Known)
 	storedIsUnusual := stored != nil && stored.Reason != v1alpha1.ReasonAsExpected
 	if len(expiries) == 0 || (rotationUnchecked && storedIsUnusual) {
@@ -60,16 +62,17 @@ func (f Facts) judgeCertificatesCurrent(
 	}, true
 }
 
-// rotationFailureText describes the last attempt to rotate endpoint certificates, if that has failed.
+// rotationFailureText returns the error of the last rotation of the endpoint certificates, with the time of the next
+// attempt. It returns "" if that rotation has not failed.
 func (f Facts) rotationFailureText() string {
 	if f.Report == nil || f.Report.Memory.Rotation.FailedAt.IsZero() {
 		return ""
 	}
 
-	r := f.Report.Memory.Rotation
+	attempt := f.Report.Memory.Rotation
 
 	return fmt.Sprintf("%s. The operator tries again at %s",
-		r.Error, humanize.RFC3339(r.FailedAt.Add(rotation.RetryAfter)))
+		attempt.Error, humanize.RFC3339(attempt.FailedAt.Add(rotation.RetryAfter)))
 }
 
 // isRotating reports whether a rotation of the endpoint certificates has begun and has replicas left to do.
@@ -80,6 +83,7 @@ func (f Facts) isRotating() bool {
 
 	memory := f.Report.Memory.Rotation
 
+	// A rotation sets Leftovers when it begins, and ConnectedAt when all replicas use their new certificates.
 	return memory.Leftovers && memory.ConnectedAt.IsZero() && len(f.Report.Rotation.Pending) > 0
 }
 
@@ -92,22 +96,24 @@ func (f Facts) rotationProgressText() string {
 	return fmt.Sprintf("%s (%d of %d endpoints done)", activity, total-len(pending), total)
 }
 
-// expiryWarning names the certificate that expires first, and what to do.
-func (f Facts) expiryWarning(soon []v1alpha1.CertificateExpiry) string {
-	first := soon[0]
+// expiryWarning returns the message that names the certificate that expires first, and says what to do. expiringSoon
+// must be sorted by date, and must not be empty.
+func (f Facts) expiryWarning(expiringSoon []v1alpha1.CertificateExpiry) string {
+	first := expiringSoon[0]
 	verb := "expires"
 	if !first.Expires.After(f.Now) {
 		verb = "expired"
 	}
 
 	text := fmt.Sprintf("%s %s on %s", describeCertificate(first), verb, humanize.RFC3339(first.Expires.Time))
-	if len(soon) > 1 {
-		text += fmt.Sprintf(" (%d certificates within 30 days)", len(soon))
+	if len(expiringSoon) > 1 {
+		text += fmt.Sprintf(" (%d certificates within 30 days)", len(expiringSoon))
 	}
 
 	return text + ": " + f.remedyFor(first)
 }
 
+// describeCertificate returns the words by which a message names a certificate.
 func describeCertificate(cert v1alpha1.CertificateExpiry) string {
 	switch cert.Kind {
 	case v1alpha1.CertificateEndpoint:
@@ -156,8 +162,8 @@ func (f Facts) remedyFor(cert v1alpha1.CertificateExpiry) string {
 	return "the operator has not renewed it. The condition Configured or the operator's log says why"
 }
 
-// isRenewedInWindow reports whether a server has a renewed TDS certificate in its Secret, and its next restart window
-// ends before the certificate that it serves expires.
+// isRenewedInWindow reports whether a restart window will put a renewed TDS certificate into use in time. That needs a
+// renewed certificate in the Secret, and a window that ends before the served certificate expires.
 func (f Facts) isRenewedInWindow(served v1alpha1.CertificateExpiry) bool {
 	windowEnd := f.Scope.Window.This.End
 

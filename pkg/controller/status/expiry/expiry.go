@@ -25,7 +25,8 @@ type Facts struct {
 	Now     time.Time
 }
 
-// Fill updates status.certificates and the condition CertificatesCurrent.
+// Fill updates status.certificates, which lists when each certificate expires, and sets the condition
+// CertificatesCurrent from that list. The time of a requested rotation stays in the status.
 func (f Facts) Fill(view server.View) {
 	fields := view.StatusFields()
 	next := v1alpha1.CertificatesStatus{Expiries: f.listExpiries(*fields.Certificates)}
@@ -48,11 +49,12 @@ func (f Facts) Fill(view server.View) {
 	}
 }
 
-// observedReplica returns what the pass has seen of a replica, which may be nothing.
+// observedReplica returns the replica from the engine's snapshot. If there is no such entry, as for a standalone
+// instance, the result has only the name and f.Manager.
 func (f Facts) observedReplica(name string) ag.Replica {
 	if f.Report != nil {
-		if r := f.Report.Snapshot.Find(name); r != nil {
-			return *r
+		if replica := f.Report.Snapshot.Find(name); replica != nil {
+			return *replica
 		}
 	}
 
@@ -65,7 +67,7 @@ func (f Facts) listExpiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Cert
 
 	// add lists a certificate with the date that this pass has seen, or else the stored date, or else the guess.
 	add := func(kind v1alpha1.CertificateKind, name string, seen, guess time.Time) {
-		if at := firstKnown(seen, expiryOf(stored, kind, name), guess); !at.IsZero() {
+		if at := firstNonZeroTime(seen, storedExpiry(stored, kind, name), guess); !at.IsZero() {
 			list = append(list, v1alpha1.CertificateExpiry{
 				Kind:    kind,
 				Name:    name,
@@ -82,7 +84,7 @@ func (f Facts) listExpiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Cert
 		// seen in the Secret then counts.
 		add(v1alpha1.CertificateTDS, name, replica.Manager.ServesUntil, secret.TDS)
 		add(v1alpha1.CertificateManager, name, secret.Manager, time.Time{})
-		authority = firstKnown(authority, secret.Authority)
+		authority = firstNonZeroTime(authority, secret.Authority)
 	}
 
 	if usersSecret := f.Scope.Server.Spec.AuthoritySecretName(); usersSecret != "" {
@@ -92,7 +94,7 @@ func (f Facts) listExpiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Cert
 	name := v1alpha1.CASecretName(f.Scope.Server.Name)
 	add(v1alpha1.CertificateAuthority, name, authority, time.Time{})
 
-	previous := expiryOf(stored, v1alpha1.CertificatePreviousAuthority, name)
+	previous := storedExpiry(stored, v1alpha1.CertificatePreviousAuthority, name)
 	if seen := f.Scope.Expiries.Previous; seen != nil {
 		previous = *seen
 	}
@@ -104,7 +106,7 @@ func (f Facts) listExpiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Cert
 	return list
 }
 
-func firstKnown(times ...time.Time) time.Time {
+func firstNonZeroTime(times ...time.Time) time.Time {
 	for _, t := range times {
 		if !t.IsZero() {
 			return t
@@ -114,25 +116,27 @@ func firstKnown(times ...time.Time) time.Time {
 	return time.Time{}
 }
 
-// expiryOf returns the date that the status, which may be nil, has for a certificate, or zero.
-func expiryOf(s *v1alpha1.CertificatesStatus, kind v1alpha1.CertificateKind, name string) time.Time {
-	for _, e := range cmp.Or(s, &v1alpha1.CertificatesStatus{}).Expiries {
-		if e.Kind == kind && e.Name == name {
-			return e.Expires.Time
+// storedExpiry returns when a certificate expires according to the status, or the zero time if the status is nil or
+// does not list it.
+func storedExpiry(status *v1alpha1.CertificatesStatus, kind v1alpha1.CertificateKind, name string) time.Time {
+	for _, entry := range cmp.Or(status, &v1alpha1.CertificatesStatus{}).Expiries {
+		if entry.Kind == kind && entry.Name == name {
+			return entry.Expires.Time
 		}
 	}
 
 	return time.Time{}
 }
 
-// MarkRestarts adds to the outdated pods those whose server presents a certificate that is about to expire, if their
-// Secret has a better one. It reports whether it has added any.
+// MarkRestarts adds a pod to the outdated ones if its SQL Server presents a TDS certificate that expires soon, and its
+// Secret has a renewed one. SQL Server loads that only when it restarts. MarkRestarts reports whether any pod is marked
+// for this reason.
 func (f Facts) MarkRestarts() bool {
 	sc := f.Scope
-	limit := f.Now.Add(scope.RestartAhead)
+	mustLastUntil := f.Now.Add(scope.RestartAhead)
 	// An open window may be the last chance to restart before the expiry, so look ahead to the end of the next window.
-	if window := sc.Window; window.This.IsOpenAt(f.Now) && window.Following.End.After(limit) {
-		limit = window.Following.End
+	if window := sc.Window; window.This.IsOpenAt(f.Now) && window.Following.End.After(mustLastUntil) {
+		mustLastUntil = window.Following.End
 	}
 
 	for _, name := range sc.Server.Replicas {
@@ -145,11 +149,14 @@ func (f Facts) MarkRestarts() bool {
 		}
 
 		servedUntil := manager.ServesUntil
+		// An older instance manager does not report the date, so it comes from the status.
 		if manager.Level < ag.LevelDayTwo {
-			servedUntil = expiryOf(sc.Server.Status().Certificates, v1alpha1.CertificateTDS, name)
+			servedUntil = storedExpiry(sc.Server.Status().Certificates, v1alpha1.CertificateTDS, name)
 		}
 
-		if !servedUntil.IsZero() && servedUntil.Before(limit) && sc.Expiries.Secrets[name].TDS.After(limit) {
+		if !servedUntil.IsZero() &&
+			servedUntil.Before(mustLastUntil) &&
+			sc.Expiries.Secrets[name].TDS.After(mustLastUntil) {
 			sc.Outdated = append(sc.Outdated, name)
 			sc.Expiries.Restarts = append(sc.Expiries.Restarts, name)
 		}
@@ -158,14 +165,14 @@ func (f Facts) MarkRestarts() bool {
 	return len(sc.Expiries.Restarts) > 0
 }
 
-// SupersededCertificateExpiry returns when the TDS certificate that a server presents expires, or zero unless its
-// Secret has one that lasts longer.
-func (f Facts) SupersededCertificateExpiry(name string) time.Time {
-	served := firstKnown(f.observedReplica(name).Manager.ServesUntil,
-		expiryOf(f.Scope.Server.Status().Certificates, v1alpha1.CertificateTDS, name))
-	if !f.Scope.Expiries.Secrets[name].TDS.After(served) {
+// SupersededCertificateExpiry returns when the TDS certificate that a replica's SQL Server presents expires, provided
+// that its Secret already has a renewed one. Otherwise it returns the zero time.
+func (f Facts) SupersededCertificateExpiry(replica string) time.Time {
+	servedUntil := firstNonZeroTime(f.observedReplica(replica).Manager.ServesUntil,
+		storedExpiry(f.Scope.Server.Status().Certificates, v1alpha1.CertificateTDS, replica))
+	if !f.Scope.Expiries.Secrets[replica].TDS.After(servedUntil) {
 		return time.Time{}
 	}
 
-	return served
+	return servedUntil
 }

@@ -19,8 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/rotation"
 )
 
-// accepted is a group of one replica whose request r1 was accepted a minute ago, and whose Secret is renewed.
-func accepted() (expiry.Facts, *v1alpha1.SQLServerAvailabilityGroup) {
+// factsWithAcceptedRequest is a group of one replica whose request r1 was accepted a minute ago, and
+// whose Secret is renewed.
+func factsWithAcceptedRequest() (expiry.Facts, *v1alpha1.SQLServerAvailabilityGroup) {
 	now := time.Date(2026, 1, 1, 0, 1, 0, 0, time.UTC)
 	since := now.Add(-time.Minute)
 	far := now.Add(300 * day)
@@ -151,7 +152,7 @@ func TestTheResultOfARequestAndTheCondition(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			f, g := accepted()
+			f, g := factsWithAcceptedRequest()
 			c.change(&f, g)
 			s := &g.Status
 			requests.Facts{Scope: f.Scope, Report: f.Report, Now: f.Now}.Fill(server.Of(g))
@@ -172,7 +173,7 @@ func TestOnlyThePodThatServesTheOldCertificateRestarts(t *testing.T) {
 	t.Parallel()
 
 	for uid, want := range map[string]bool{"this": true, "earlier": false} {
-		f, _ := accepted()
+		f, _ := factsWithAcceptedRequest()
 
 		f.Scope.Pods["demo-0"] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "this"}}
 		f.Report.Snapshot.Replicas[0].Manager = ag.ManagerStatus{

@@ -39,8 +39,9 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// site is a standalone instance with the operator's Secrets. Its server reads the TDS certificate only when it starts.
-type site struct {
+// instanceFixture is a standalone instance with the operator's Secrets. Its server reads the TDS
+// certificate only when it starts.
+type instanceFixture struct {
 	t        *testing.T
 	clock    *clocktesting.FakeClock
 	keeper   *secrets.Reconciler
@@ -50,9 +51,9 @@ type site struct {
 	restarts int
 }
 
-func newSite(t *testing.T) *site {
+func newInstanceFixture(t *testing.T) *instanceFixture {
 	t.Helper()
-	s := &site{
+	s := &instanceFixture{
 		t:     t,
 		clock: clocktesting.NewFakeClock(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)),
 		level: ag.ManagerLevel,
@@ -76,7 +77,7 @@ func newSite(t *testing.T) *site {
 	return s
 }
 
-func (s *site) secret(name string) *corev1.Secret {
+func (s *instanceFixture) secret(name string) *corev1.Secret {
 	var secret corev1.Secret
 	if err := s.keeper.Get(s.t.Context(), client.ObjectKey{Namespace: "prod", Name: name}, &secret); err != nil {
 		s.t.Fatal(err)
@@ -85,7 +86,7 @@ func (s *site) secret(name string) *corev1.Secret {
 	return &secret
 }
 
-func (s *site) certificate(key string) *x509.Certificate {
+func (s *instanceFixture) certificate(key string) *x509.Certificate {
 	cert, err := certs.ParseCertificate(s.secret("demo-0-tls").Data[key])
 	if err != nil {
 		s.t.Fatal(err)
@@ -95,7 +96,7 @@ func (s *site) certificate(key string) *x509.Certificate {
 }
 
 // pass does with certificates what a pass of the operator does.
-func (s *site) pass() {
+func (s *instanceFixture) pass() {
 	sc := scope.New(desired.For(s.instance), s.instance)
 	var err error
 	if !sc.Paused {
@@ -134,12 +135,12 @@ func (s *site) pass() {
 	requests.Facts{Scope: sc, Manager: f.Manager, Now: f.Now}.Fill(sc.Server.View)
 }
 
-func (s *site) condition() metav1.Condition {
+func (s *instanceFixture) condition() metav1.Condition {
 	return *meta.FindStatusCondition(s.instance.Status.Conditions, v1alpha1.ConditionCertificatesCurrent)
 }
 
 // handshakes verifies the certificates as a client with these roots and as another instance manager do.
-func (s *site) handshakes(clientRoots []byte) error {
+func (s *instanceFixture) handshakes(clientRoots []byte) error {
 	verify := func(cert *x509.Certificate, roots []byte, usage x509.ExtKeyUsage) error {
 		pool := x509.NewCertPool()
 		pool.AppendCertsFromPEM(roots)
@@ -160,7 +161,7 @@ func (s *site) handshakes(clientRoots []byte) error {
 	)
 }
 
-func (s *site) published() []byte {
+func (s *instanceFixture) published() []byte {
 	var m corev1.ConfigMap
 	if err := s.keeper.Get(s.t.Context(), client.ObjectKey{
 		Namespace: "prod",
@@ -173,7 +174,7 @@ func (s *site) published() []byte {
 }
 
 // step is how far the clock moves between two passes: far while nothing expires soon.
-func (s *site) step() time.Duration {
+func (s *instanceFixture) step() time.Duration {
 	for _, e := range s.instance.Status.Certificates.Expiries {
 		if e.Expires.Sub(s.clock.Now()) < 100*day {
 			return 5 * day
@@ -199,7 +200,7 @@ func TestTwelveYearsWithoutAFailedHandshake(t *testing.T) {
 				long.Only(t, "signs certificates for twelve years")
 			}
 
-			s := newSite(t)
+			s := newInstanceFixture(t)
 			s.level = level
 
 			copied := s.published()
@@ -233,7 +234,7 @@ func TestTwelveYearsWithoutAFailedHandshake(t *testing.T) {
 // Without renewal a handshake fails after a year, and the condition says so 30 days before.
 func TestAPauseLetsCertificatesExpireWithAWarning(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newInstanceFixture(t)
 	s.instance.Annotations[v1alpha1.AnnotationPaused] = "true"
 	s.clock.Step(334 * day)
 
@@ -259,7 +260,7 @@ func TestAPauseLetsCertificatesExpireWithAWarning(t *testing.T) {
 
 func TestARequestRenewsBothCertificatesOnceAndRestartsNothing(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
+	s := newInstanceFixture(t)
 	before := s.secret("demo-0-tls")
 	authority := s.secret("demo-ca")
 	s.clock.Step(time.Hour)

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+// newResult returns the value of status.lastRequest that answers a request.
 func newResult(request *v1alpha1.Request, result, reason, message string) *requestStatus {
 	return &requestStatus{
 		ID:      request.ID,
@@ -24,11 +25,12 @@ func newResult(request *v1alpha1.Request, result, reason, message string) *reque
 }
 
 // restartResult returns the progress or the result of a restart request, or nil if this pass knows nothing about it. A
-// restart is done when every pod that the request names has been recreated for it and is ready.
+// restart is done when every requested pod has been recreated and is ready. When the request of a group ends,
+// restartResult also marks it as handled in status.memory.
 func restartResult(update statusUpdate, request *v1alpha1.Request) *requestStatus {
 	sc := update.Scope
 	if seen := server.Request(sc.Resource); seen == nil || seen.ID != request.ID {
-		return nil // the findings are about another request
+		return nil // this pass began with another request in the annotation
 	}
 
 	if update.Instance != nil {
@@ -36,9 +38,10 @@ func restartResult(update statusUpdate, request *v1alpha1.Request) *requestStatu
 	}
 
 	if sc.Restart == nil {
-		return nil
+		return nil // this pass has not taken up the restart
 	}
 
+	// A replica is pending until its pod has been replaced and is ready.
 	pending := slices.Clone(sc.PendingRestarts)
 	for _, name := range sc.Server.Replicas {
 		isTarget := request.Target == "" || request.Target == name
@@ -51,7 +54,6 @@ func restartResult(update statusUpdate, request *v1alpha1.Request) *requestStatu
 		return newResult(request, v1alpha1.RequestRunning, "", "waiting to restart: "+strings.Join(pending, ", "))
 	}
 
-	// The request has ended, so the engine's memory records it as handled.
 	update.Group.Status.Memory = cmp.Or(update.Group.Status.Memory, &v1alpha1.MemoryStatus{})
 	update.Group.Status.Memory.HandledRequest = request.ID
 
@@ -66,7 +68,7 @@ func restartResult(update statusUpdate, request *v1alpha1.Request) *requestStatu
 func instanceRestartResult(update statusUpdate, request *v1alpha1.Request) *requestStatus {
 	name := update.Instance.ReplicaName()
 	switch pod := update.Scope.Pods[name]; {
-	case update.Scope.Restart == nil:
+	case update.Scope.Restart == nil: // the request names another server
 		return newResult(request, v1alpha1.RequestRefused, ag.ReasonUnknownReplica, "the only server is "+name)
 	case update.Scope.RestartRefused != nil:
 		return newResult(

@@ -38,7 +38,8 @@ type statusUpdate struct {
 	server.View
 }
 
-// Fill updates status.lastRequest, and the other fields that belong to requests.
+// Fill updates status.lastRequest of the group or instance in view, and the other status fields that requests change.
+// Each kind of request has a handler that does so.
 func (f Facts) Fill(view server.View) {
 	update := statusUpdate{Facts: f, View: view}
 
@@ -49,11 +50,11 @@ func (f Facts) Fill(view server.View) {
 			"an instance supports only requests of the kinds "+strings.Join(supportedKinds(view), ", ")))
 	}
 
-	for _, h := range handlers {
-		update.advanceRequest(h)
+	for _, kindHandler := range handlers {
+		update.advanceRequest(kindHandler)
 
-		if h.fillStatus != nil {
-			h.fillStatus(update)
+		if kindHandler.fillStatus != nil {
+			kindHandler.fillStatus(update)
 		}
 	}
 }
@@ -74,10 +75,10 @@ func (u statusUpdate) advanceRequest(h handler) {
 		runningKind = v1alpha1.RequestKind(last.Kind)
 	}
 
-	canWithdraw := h.withdraw != nil && slices.Contains(h.kinds, runningKind)
+	canWithdraw := h.cancel != nil && slices.Contains(h.kinds, runningKind)
 	if canWithdraw && (request == nil || request.ID != last.ID) {
 		replaced := request != nil
-		last.Message = h.withdraw(u, replaced)
+		last.Message = h.cancel(u, replaced)
 		last.Result = v1alpha1.RequestCancelled
 		last.CompletedAt = new(metav1.NewTime(u.Now))
 	}
@@ -110,12 +111,14 @@ func (u statusUpdate) storeResult(result *requestStatus) {
 	*u.StatusFields().LastRequest = result
 }
 
-// Events returns the events for the requests that have begun or ended with a write of the status.
+// Events returns the events for the requests that have begun or ended between two versions of a resource's status.
 func Events(before, after server.View) (list []events.Event) {
-	for _, h := range handlers {
-		if h.events != nil {
+	for _, kindHandler := range handlers {
+		if kindHandler.events != nil {
 			list = append(list,
-				h.events(before.Status().LastRequest, after.Status().LastRequest, server.Request(before.Object()))...)
+				kindHandler.events(
+					before.Status().LastRequest, after.Status().LastRequest, server.Request(before.Object()),
+				)...)
 		}
 	}
 

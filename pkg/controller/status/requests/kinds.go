@@ -22,8 +22,8 @@ type handler struct {
 	groupsOnly bool
 	// yieldsToFailover is true if the request is not accepted while a failover still needs status.lastRequest.
 	yieldsToFailover bool
-	// withdraw returns the message for a running request that was removed or replaced.
-	withdraw func(update statusUpdate, replaced bool) string
+	// cancel returns the message for a running request that was removed or replaced.
+	cancel func(update statusUpdate, replaced bool) string
 	// result returns the progress or the result of an open request, or nil if there is none yet.
 	result func(statusUpdate, *v1alpha1.Request) *requestStatus
 	// fillStatus updates the fields that outlast the request.
@@ -38,16 +38,16 @@ var handlers = []handler{
 		kinds:            kinds{v1alpha1.RequestRestart},
 		yieldsToFailover: true,
 		result:           restartResult,
-		withdraw: func(update statusUpdate, _ bool) string {
+		cancel: func(update statusUpdate, _ bool) string {
 			return "canceled; " + update.Status().LastRequest.Message
 		},
 	},
 	{kinds: kinds{v1alpha1.RequestCutover}, yieldsToFailover: true, result: cutoverResult},
 	{ // package backups yields to a failover itself, before it sends a task
-		kinds:    kinds{v1alpha1.RequestBackup, v1alpha1.RequestNamedBackup, v1alpha1.RequestReleaseBackup},
-		withdraw: func(statusUpdate, bool) string { return "canceled; backups that have begun can still finish" },
-		result:   func(update statusUpdate, _ *v1alpha1.Request) *requestStatus { return update.Backup },
-		events:   events.OfBackupRequest,
+		kinds:  kinds{v1alpha1.RequestBackup, v1alpha1.RequestNamedBackup, v1alpha1.RequestReleaseBackup},
+		cancel: func(statusUpdate, bool) string { return "canceled; backups that have begun can still finish" },
+		result: func(update statusUpdate, _ *v1alpha1.Request) *requestStatus { return update.Backup },
+		events: events.OfBackupRequest,
 	},
 	{
 		kinds: kinds{v1alpha1.RequestRotatePassword},
@@ -59,7 +59,7 @@ var handlers = []handler{
 	{
 		kinds:            kinds{v1alpha1.RequestRotateCertificates},
 		yieldsToFailover: true,
-		withdraw: func(update statusUpdate, replaced bool) string {
+		cancel: func(update statusUpdate, replaced bool) string {
 			return expiry.Withdraw(update.View, replaced)
 		},
 		result: func(update statusUpdate, request *v1alpha1.Request) *requestStatus {
@@ -70,7 +70,8 @@ var handlers = []handler{
 	},
 }
 
-// Supported reports whether the server takes requests of a kind.
+// Supported reports whether the group or instance in view accepts requests of a kind. Some kinds, such as a failover,
+// are only for groups.
 func Supported(view server.View, kind v1alpha1.RequestKind) bool {
 	return slices.ContainsFunc(handlers, func(h handler) bool {
 		return slices.Contains(h.kinds, kind) && (view.Group != nil || !h.groupsOnly)

@@ -20,13 +20,13 @@ var Now = time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 // HealthyGroup returns the group shop with three synchronized replicas, of which shop-0 is the primary, and what a pass
 // finds for it. Each call returns new values, which the test may change.
 func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.Report) {
-	g := &v1alpha1.SQLServerAvailabilityGroup{
+	group := &v1alpha1.SQLServerAvailabilityGroup{
 		ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales", UID: "u", Generation: 3},
 	}
-	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
-	g.Status.InitializationComplete = true
+	group.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
+	group.Status.InitializationComplete = true
 
-	sc := scope.New(desired.For(g), g)
+	sc := scope.New(desired.For(group), group)
 	report := &agops.Report{
 		Authority: ag.Authority{
 			Exists:  true,
@@ -42,7 +42,7 @@ func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.
 		Memory: ag.Memory{Initialized: true},
 	}
 	for i := range 3 {
-		name := g.ReplicaName(i)
+		name := group.ReplicaName(i)
 		sc.Pods[name] = &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: sc.Server.Selector()},
 			Spec:       corev1.PodSpec{NodeName: "node-" + name},
@@ -50,24 +50,30 @@ func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.
 				Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
 			},
 		}
-		r := ag.Replica{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, AutoFailover: true}
+		replica := ag.Replica{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, AutoFailover: true}
 
-		r.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, Version: "16.0.1", GroupID: "gid", Sequence: 7}
+		replica.Local = ag.Local{
+			Reach:    ag.ReachOK,
+			Role:     ag.RoleSecondary,
+			Version:  "16.0.1",
+			GroupID:  "gid",
+			Sequence: 7,
+		}
 		db := ag.Database{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized, Joined: true}
 		if i == 0 {
-			r.Local.Role = ag.RolePrimary
-			r.Pod.RoleLabel = ag.RolePrimary
-			r.Local.Databases = []ag.Database{db}
+			replica.Local.Role = ag.RolePrimary
+			replica.Pod.RoleLabel = ag.RolePrimary
+			replica.Local.Databases = []ag.Database{db}
 		} else {
-			r.SeenByPrimary = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: []ag.Database{db}}
+			replica.SeenByPrimary = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: []ag.Database{db}}
 			report.Decision.Readiness = append(report.Decision.Readiness, ag.Readiness{
 				Replica:       name,
 				CanBePromoted: true,
 			})
 		}
 
-		report.Snapshot.Replicas = append(report.Snapshot.Replicas, r)
+		report.Snapshot.Replicas = append(report.Snapshot.Replicas, replica)
 	}
 
-	return g, sc, report
+	return group, sc, report
 }
