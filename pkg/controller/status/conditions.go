@@ -230,18 +230,24 @@ func judgeRollingChange(f GroupFacts) Verdict {
 		return verdict
 	}
 
-	if len(f.Scope.Outdated) == 0 {
-		stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)
-		if v1alpha1.RollingOut(stored) && f.Report != nil {
-			if health := judgeHealthy(f); health.reason != v1alpha1.ReasonAllGood {
-				return trueVerdict(v1alpha1.ReasonRolloutInProgress,
-					"all pods are updated; waiting because "+health.message)
-			}
-		}
-
-		return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
+	if len(f.Scope.Outdated) > 0 {
+		return judgeRolloutProgress(f)
 	}
 
+	stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange)
+	if v1alpha1.RollingOut(stored) && f.Report != nil {
+		if health := judgeHealthy(f); health.reason != v1alpha1.ReasonAllGood {
+			return trueVerdict(v1alpha1.ReasonRolloutInProgress,
+				"all pods are updated; waiting because "+health.message)
+		}
+	}
+
+	return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
+}
+
+// judgeRolloutProgress returns the verdict for RollingChange of a group that has outdated pods. The message says how
+// many pods are updated, and what the rollout is doing or waiting for.
+func judgeRolloutProgress(f GroupFacts) Verdict {
 	total := len(f.Scope.Server.Replicas)
 	updated := total - len(f.Scope.Outdated)
 	message := fmt.Sprintf("%d of %d pods updated; remaining: %s", updated, total, strings.Join(f.Scope.Outdated, ", "))
@@ -325,22 +331,7 @@ func judgeHealthy(f GroupFacts) Verdict {
 		return falseVerdict(writesReason(writes), writes.Why)
 	}
 
-	var missing, behind []string
-	for i := range f.Report.Snapshot.Replicas {
-		replica := &f.Report.Snapshot.Replicas[i]
-
-		caughtUp, why := isReplicaCaughtUp(f, replica)
-		if caughtUp {
-			continue
-		}
-
-		if f.Scope.Pods[replica.Name] == nil || replica.Local.Reach != ag.ReachOK {
-			missing = append(missing, replica.Name+" "+why)
-		} else {
-			behind = append(behind, replica.Name+" "+why)
-		}
-	}
-
+	missing, behind := describeReplicasNotCaughtUp(f)
 	switch {
 	case len(missing) > 0:
 		causes := slices.Concat(missing, behind, f.setupBlockMessages())
@@ -360,6 +351,27 @@ func judgeHealthy(f GroupFacts) Verdict {
 
 	return trueVerdict(v1alpha1.ReasonAllGood,
 		fmt.Sprintf("%s is the primary, all %d replicas are synchronized", f.Holder(), len(f.Group.Replicas())))
+}
+
+// describeReplicasNotCaughtUp returns a sentence for each replica that has not caught up, such as "shop-1 has no pod".
+// A replica counts as missing if it has no pod or does not respond, and as behind otherwise.
+func describeReplicasNotCaughtUp(f GroupFacts) (missing, behind []string) {
+	for i := range f.Report.Snapshot.Replicas {
+		replica := &f.Report.Snapshot.Replicas[i]
+
+		caughtUp, why := isReplicaCaughtUp(f, replica)
+		if caughtUp {
+			continue
+		}
+
+		if f.Scope.Pods[replica.Name] == nil || replica.Local.Reach != ag.ReachOK {
+			missing = append(missing, replica.Name+" "+why)
+		} else {
+			behind = append(behind, replica.Name+" "+why)
+		}
+	}
+
+	return missing, behind
 }
 
 // wantsFailoverReady reports whether the group counts as healthy only while a replica can take over. That is not

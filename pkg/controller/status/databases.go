@@ -20,8 +20,9 @@ const (
 	maxNamed = 20
 )
 
-// outsideDatabases returns the databases that the primary lacks, followed by those that would be missing after a
-// failover. total counts all databases that belong in the group. known is false unless a primary responds.
+// outsideDatabases returns the databases that are not on every replica: first those that the primary lacks, then those
+// that a failover would lose. total counts all databases that belong in the group. known is false unless a primary
+// responds.
 func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total int, known bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 
@@ -30,8 +31,8 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 		return nil, 0, false
 	}
 
-	strays := strayDatabases(f)
-	outside = databasesMissingOnPrimary(f, primary, strays)
+	onSecondaries := strayDatabases(f)
+	outside = databasesMissingOnPrimary(f, primary, onSecondaries)
 	total = len(outside)
 
 	undeclared := objectsync.UndeclaredOutsideGroup(f.Report.Policy, primary)
@@ -42,29 +43,13 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 
 		total++
 
-		entry := v1alpha1.OutsideDatabase{Name: db.Name, Reason: v1alpha1.ReasonJoining}
-		switch {
-		case !db.InGroup && primary.Manager.Restores.Has(db.Name):
-			entry.Message = "it is being restored"
-		case !db.InGroup && slices.Contains(primary.Manager.RemovedDatabases, db.Name):
-			entry.Reason = v1alpha1.ReasonRemoved
-		case slices.Contains(undeclared, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db):
-			entry.Reason = v1alpha1.ReasonOnPrimaryOnly
-		case !db.InGroup, isMissingOnConnectedReplica(f, db.Name):
-			if replica, reason, why := agops.FindBlockedCopy(f.Report.Memory, db.Name); replica != "" {
-				entry.Reason = cmp.Or(reason, entry.Reason)
-				entry.Message = "on " + replica + ", " + why
-			}
-		default:
-			continue // the database is in the group, and every connected replica has it
+		entry, isOutside := explainOutsideDatabase(f, primary, db, undeclared)
+		if !isOutside {
+			continue
 		}
 
 		if !db.InGroup {
-			others := strays.replicasWith(db.Name)
-			entry.Replicas = append([]string{primary.Name}, others...)
-			if entry.Message == "" && len(others) > 0 {
-				entry.Message = "a database of that name is also outside the group on " + strings.Join(others, ", ")
-			}
+			addReplicasWithDatabase(&entry, primary.Name, onSecondaries)
 		}
 
 		outside = append(outside, entry)
@@ -75,6 +60,46 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	}
 
 	return outside, total, true
+}
+
+// explainOutsideDatabase returns the status entry that says why a database of the primary is not on every replica. The
+// second result is false if the database is in the group, and every connected replica has it.
+func explainOutsideDatabase(
+	f GroupFacts,
+	primary *ag.Replica,
+	db ag.UserDatabase,
+	undeclaredDatabases []ag.UserDatabase,
+) (v1alpha1.OutsideDatabase, bool) {
+	entry := v1alpha1.OutsideDatabase{Name: db.Name, Reason: v1alpha1.ReasonJoining}
+	switch {
+	case !db.InGroup && primary.Manager.Restores.Has(db.Name):
+		entry.Message = "it is being restored"
+	case !db.InGroup && slices.Contains(primary.Manager.RemovedDatabases, db.Name):
+		entry.Reason = v1alpha1.ReasonRemoved
+	case slices.Contains(undeclaredDatabases, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db):
+		entry.Reason = v1alpha1.ReasonOnPrimaryOnly
+	case !db.InGroup, isMissingOnConnectedReplica(f, db.Name):
+		// The database is joining. Say so if that is blocked on a replica.
+		if replica, reason, message := agops.FindBlockedCopy(f.Report.Memory, db.Name); replica != "" {
+			entry.Reason = cmp.Or(reason, entry.Reason)
+			entry.Message = "on " + replica + ", " + message
+		}
+	default:
+		return v1alpha1.OutsideDatabase{}, false
+	}
+
+	return entry, true
+}
+
+// addReplicasWithDatabase completes the entry of a database that the primary has outside the group. It lists the
+// primary, and the secondaries that also have a database of that name outside the group.
+func addReplicasWithDatabase(entry *v1alpha1.OutsideDatabase, primary string, onSecondaries strays) {
+	secondaries := onSecondaries.replicasWith(entry.Name)
+
+	entry.Replicas = append([]string{primary}, secondaries...)
+	if entry.Message == "" && len(secondaries) > 0 {
+		entry.Message = "a database of that name is also outside the group on " + strings.Join(secondaries, ", ")
+	}
 }
 
 // belongsInGroup reports whether a database of the primary is in the group or is expected to join it. An ignored

@@ -59,9 +59,9 @@ func (s strays) replicasWith(database string) []string {
 	return replicas
 }
 
-// databasesMissingOnPrimary returns the databases that the primary lacks although another replica has them, or although
-// a SQLServerDatabase object declares them and they are reported missing.
-func databasesMissingOnPrimary(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1alpha1.OutsideDatabase {
+// databasesMissingOnPrimary returns the databases that the primary should have but lacks, sorted by name. Either a
+// secondary has such a database outside the group, or a SQLServerDatabase object declares it.
+func databasesMissingOnPrimary(f GroupFacts, primary *ag.Replica, onSecondaries strays) []v1alpha1.OutsideDatabase {
 	var absent []v1alpha1.OutsideDatabase
 
 	addIfAbsent := func(entry v1alpha1.OutsideDatabase) {
@@ -75,8 +75,8 @@ func databasesMissingOnPrimary(f GroupFacts, primary *ag.Replica, elsewhere stra
 			absent = append(absent, entry)
 		}
 	}
-	for _, found := range elsewhere {
-		replicas := elsewhere.replicasWith(found.database)
+	for _, found := range onSecondaries {
+		replicas := onSecondaries.replicasWith(found.database)
 		addIfAbsent(v1alpha1.OutsideDatabase{
 			Name:     found.database,
 			Reason:   v1alpha1.ReasonStranded,
@@ -85,22 +85,27 @@ func databasesMissingOnPrimary(f GroupFacts, primary *ag.Replica, elsewhere stra
 		})
 	}
 
-	// Keep the entries of the previous status: an instance manager that has just started, or whose replica was just
-	// promoted, has not checked these databases yet.
-	missing := slices.Clone(primary.Manager.MissingDatabases)
-	for _, d := range f.Group.Status.OutsideDatabases {
-		if d.Reason == v1alpha1.ReasonDropped || d.Reason == v1alpha1.ReasonHistoryUnknown {
-			missing = append(missing, ag.MissingDatabase{Name: d.Name, Reason: d.Reason})
-		}
-	}
-
-	for _, d := range missing {
-		if objectsync.HasObject(f.Report.Policy, d.Name) {
-			addIfAbsent(v1alpha1.OutsideDatabase{Name: d.Name, Reason: d.Reason})
+	for _, db := range databasesReportedMissing(f, primary) {
+		if objectsync.HasObject(f.Report.Policy, db.Name) {
+			addIfAbsent(v1alpha1.OutsideDatabase{Name: db.Name, Reason: db.Reason})
 		}
 	}
 
 	slices.SortFunc(absent, func(a, b v1alpha1.OutsideDatabase) int { return strings.Compare(a.Name, b.Name) })
 
 	return absent
+}
+
+// databasesReportedMissing returns the databases that the primary's instance manager reports as missing, and those
+// that the stored status lists as missing. The stored ones count because an instance manager that has just started, or
+// whose replica was just promoted, has not checked them yet.
+func databasesReportedMissing(f GroupFacts, primary *ag.Replica) []ag.MissingDatabase {
+	missing := slices.Clone(primary.Manager.MissingDatabases)
+	for _, stored := range f.Group.Status.OutsideDatabases {
+		if stored.Reason == v1alpha1.ReasonDropped || stored.Reason == v1alpha1.ReasonHistoryUnknown {
+			missing = append(missing, ag.MissingDatabase{Name: stored.Name, Reason: stored.Reason})
+		}
+	}
+
+	return missing
 }

@@ -19,8 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// fillGroupStatus writes the facts into the status. It does not change the fields that the engine writes: its memory
-// and the history. Package requests writes the results of requests.
+// fillGroupStatus writes the facts of one pass into a group's status: the replicas, the primary, the backups, the
+// conditions and the phase. The order matters, because later steps read what earlier ones have written. It leaves the
+// engine's memory, the history and the results of requests alone.
 func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	status.ObservedGeneration = f.Group.Generation
 	status.ReplicaStatuses = replicaStatuses(f)
@@ -33,22 +34,40 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	}
 
 	status.PrimaryHealth = primaryHealth(f, status)
-
 	status.Backup = f.Backups.Status.DeepCopy()
-	primary := &ag.Replica{}
+	fillGroupIntegrity(f, status)
+
+	// A newly started operator has not looked at the nodes yet, so the stored values stay.
+	if !f.Unchecked {
+		status.Drain = drainStatus(f.Scope, status.Drain, f.Now, f.whyStaysOnNode)
+		status.SharedNodes = f.Scope.SharedNodes
+	}
+
+	fillConditionsAndPhase(f, status)
+
+	if f.Report != nil {
+		fillProgress(f, status)
+	} else {
+		withdrawSafeTargets(f, status)
+	}
+}
+
+// fillGroupIntegrity writes status.integrity, which names the primary's databases that have no recent integrity check.
+func fillGroupIntegrity(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	primary := &ag.Replica{} // an unknown primary counts as one that has reported nothing
 	if f.Report != nil {
 		primary = cmp.Or(f.Report.Snapshot.Find(f.Holder()), primary)
 	}
 
 	expected := expectedDatabases(primary.Local.UserDatabases, status.Restore, f.Now)
 	status.Integrity = integrityStatus(status.Integrity, primary.Manager, status.RestoreTest, f.Now, expected...)
+}
 
-	if !f.Unchecked {
-		status.Drain = drainStatus(f.Scope, status.Drain, f.Now, f.whyStaysOnNode)
-		status.SharedNodes = f.Scope.SharedNodes
-	}
-
+// fillConditionsAndPhase sets a group's conditions, and derives its phase from them. While the group is being restored
+// from backups, the state of the restore takes precedence in both.
+func fillConditionsAndPhase(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	restore := serverRestore{from: f.Group.Spec.RestoreFrom, status: status.Restore}
+
 	verdicts := groupConditions(f)
 	verdicts = withBlockedDrain(verdicts, status.Drain)
 	verdicts = withBackupConditions(verdicts, f.Backups)
@@ -56,11 +75,6 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	setConditions(&status.Conditions, f.Group.Generation, f.Now, verdicts)
 
 	status.Phase, status.Reason = restore.overridePhase(groupPhase(f, status.Conditions))
-	if f.Report != nil {
-		fillProgress(f, status)
-	} else {
-		withdrawSafeTargets(f, status)
-	}
 }
 
 // fillFromEngineReport writes the status fields that only the engine's report can supply: the databases outside the
@@ -182,49 +196,54 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 	return status
 }
 
-// groupPhase derives the phase and its explanation from the conditions.
+// groupPhase returns the phase of a group and its explanation, from the conditions of this pass.
 func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, string) {
 	condition := func(conditionType string) metav1.Condition { return FindCondition(conditions, conditionType) }
-	configured := condition(v1alpha1.ConditionConfigured)
 
-	if f.Scope.Paused {
+	switch {
+	case f.Scope.Paused:
 		return v1alpha1.PhasePaused, "the annotation " + v1alpha1.AnnotationPaused +
 			" stops all changes; the servers keep running"
+	case !f.Initialized():
+		return startingPhase(f, condition(v1alpha1.ConditionBootstrapFailed), condition(v1alpha1.ConditionConfigured))
+	case f.Report == nil:
+		return phaseWithoutReport(f, condition(v1alpha1.ConditionHealthy)), notCheckedText(f.Err)
 	}
 
-	if !f.Initialized() {
-		return startingPhase(f, condition(v1alpha1.ConditionBootstrapFailed), configured)
+	return phaseFromReport(f, condition(v1alpha1.ConditionFailoverBlocked), condition(v1alpha1.ConditionHealthy))
+}
+
+// phaseWithoutReport returns the phase of a group whose servers this pass could not check. The stored phase stays,
+// except that Healthy becomes Degraded once the condition Healthy has the reason NotChecked.
+func phaseWithoutReport(f GroupFacts, healthy metav1.Condition) v1alpha1.Phase {
+	if f.Group.Status.Phase == v1alpha1.PhaseHealthy && healthy.Reason == v1alpha1.ReasonNotChecked {
+		return v1alpha1.PhaseDegraded
 	}
 
-	if f.Report == nil {
-		// The servers were not checked in this pass.
-		if f.Group.Status.Phase == v1alpha1.PhaseHealthy &&
-			condition(v1alpha1.ConditionHealthy).Reason == v1alpha1.ReasonNotChecked {
-			return v1alpha1.PhaseDegraded, notCheckedText(f.Err)
-		}
+	return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded)
+}
 
-		return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded), notCheckedText(f.Err)
-	}
-
+// phaseFromReport returns the phase and its explanation for a group whose servers the engine has checked. A switchover
+// or failover in progress comes first, then a blocked failover, and then the group's health.
+func phaseFromReport(f GroupFacts, failoverBlocked, healthy metav1.Condition) (v1alpha1.Phase, string) {
 	// An operation whose promotion was refused shows as Blocked, not as in progress.
-	blocked := condition(v1alpha1.ConditionFailoverBlocked)
-	if op := f.Operation(); op != nil && blocked.Reason != ag.ReasonPromotionRefused {
+	if op := f.Operation(); op != nil && failoverBlocked.Reason != ag.ReasonPromotionRefused {
 		text := fmt.Sprintf("%s to %s: %s", OperationName(op.Kind), cmp.Or(op.Target, "unknown"), op.Phase)
 		switch op.Kind {
 		case ag.OperationSwitchover, ag.OperationHandover:
 			return v1alpha1.PhaseSwitchingOver, text
 		case ag.OperationFailover, ag.OperationForced:
 			return v1alpha1.PhaseFailingOver, text
-		case ag.OperationBootstrap:
+		case ag.OperationBootstrap: // has no phase of its own here
 		}
 	}
 
-	if blocked.Status == metav1.ConditionTrue {
-		return v1alpha1.PhaseBlocked, blocked.Message
+	if failoverBlocked.Status == metav1.ConditionTrue {
+		return v1alpha1.PhaseBlocked, failoverBlocked.Message
 	}
 
 	writes := f.Writes()
-	switch healthy := condition(v1alpha1.ConditionHealthy); {
+	switch {
 	case healthy.Status == metav1.ConditionTrue:
 		return v1alpha1.PhaseHealthy, healthy.Message
 	case writes.State != ag.WritesNoPrimary:

@@ -53,8 +53,9 @@ func (f GroupFacts) managerStatusOf(replica string) *ag.ManagerStatus {
 	return nil
 }
 
-// fillDiagnostics writes the state of the newest health check, and the component that caused a warning or an error. The
-// state stays Unknown if the check has failed to run or is older than two rounds of checks.
+// fillDiagnostics writes the result of the primary's newest health check (sp_server_diagnostics): the state of its
+// worst component and, for a warning or an error, which component that is. The state stays Unknown if the check has
+// failed to run, or is older than two rounds of checks.
 func fillDiagnostics(health *v1alpha1.PrimaryHealthStatus, check *ag.Diagnostics, spec v1alpha1.AutomaticFailoverSpec) {
 	round := time.Duration(spec.HealthCheckIntervalSeconds+spec.HealthCheckTimeoutSeconds) * time.Second
 	if check == nil || check.Ago > 2*round {
@@ -64,30 +65,35 @@ func fillDiagnostics(health *v1alpha1.PrimaryHealthStatus, check *ag.Diagnostics
 	// The count is capped, because it keeps rising on a server that is not killed, and each change would
 	// write the status.
 	health.Failures = int32(min(check.Failures, int(spec.HealthCheckFailures))) //nolint:gosec // at most an int32
-	// These are the states of sp_server_diagnostics; 0 is unknown.
-	const clean, warning, failed = 1, 2, 3
-	worst := max(check.System, check.Resource, check.QueryProcessing)
-	switch {
-	case check.Error != "":
-		return
-	case worst >= failed:
-		health.State = v1alpha1.HealthError
-	case worst == warning:
-		health.State = v1alpha1.HealthWarning
-	case min(check.System, check.Resource, check.QueryProcessing) == clean:
-		health.State = v1alpha1.HealthClean
-		return
-	default:
+
+	if check.Error != "" {
 		return
 	}
 
-	switch worst {
+	// These are the states of a component; 0 is unknown.
+	const clean, warning, failed = 1, 2, 3
+	worst := max(check.System, check.Resource, check.QueryProcessing)
+	switch {
+	case worst >= failed:
+		health.State = v1alpha1.HealthError
+		health.Component = worstComponent(check)
+	case worst == warning:
+		health.State = v1alpha1.HealthWarning
+		health.Component = worstComponent(check)
+	case min(check.System, check.Resource, check.QueryProcessing) == clean:
+		health.State = v1alpha1.HealthClean
+	}
+}
+
+// worstComponent returns the name of the component with the worst state in a health check. A higher number is worse.
+func worstComponent(check *ag.Diagnostics) string {
+	switch max(check.System, check.Resource, check.QueryProcessing) {
 	case check.System:
-		health.Component = "system"
+		return "system"
 	case check.Resource:
-		health.Component = "resource"
+		return "resource"
 	default:
-		health.Component = "query_processing"
+		return "query_processing"
 	}
 }
 

@@ -49,6 +49,7 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.ConditionMoveReady)
 	}
 
+	// While the instance is being restored from backups, the restore takes precedence in conditions and phase.
 	configured := judgeConfigured(f.Scope, f.Err)
 	available := f.judgeAvailable(configured, status.Endpoint)
 	verdicts := withBackupConditions(f.judgeConditions(configured, available, status.Conditions), f.Backups)
@@ -57,7 +58,8 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 
 	status.Backup = f.Backups.Status.DeepCopy()
 	if !f.Instance.IsRestoreTest() {
-		expected := expectedDatabases(nil, status.Restore, f.Now)
+		var noDatabasesSeen []ag.UserDatabase // only the engine of a group lists them
+		expected := expectedDatabases(noDatabasesSeen, status.Restore, f.Now)
 		status.Integrity = integrityStatus(status.Integrity, f.Manager, status.RestoreTest, f.Now, expected...)
 	}
 
@@ -67,12 +69,13 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 
 	status.Volume = volumeStatus(f.Scope, replica, v1alpha1.VolumeData)
 	status.Volumes = otherVolumes(f.Scope, replica)
-	neverStays := func(string) string { return "" }
+	neverStays := func(string) string { return "" } // nothing keeps an instance on a node that is being drained
 	status.Drain = drainStatus(f.Scope, status.Drain, f.Now, neverStays)
 	f.fillStorage(before, status)
 
 	status.Phase, status.Reason = restore.overridePhase(f.derivePhase(configured, available))
 	status.UnavailableDatabases = unavailableDatabases(f.Scope, replica, &f.Manager, status.UnavailableDatabases)
+	// Derive Progressing, Degraded, Reconciling and Stalled from the finished status.
 	conditions.Instance(status, replica, before.Conditions, f.Now)
 }
 

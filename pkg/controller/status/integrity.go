@@ -10,42 +10,54 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// integrityStatus returns status.integrity, which names the primary's databases that neither a recent integrity check
-// nor a recent restore test covers. It returns nil for a server that has never reported. While the server does not
-// report, the previous names stay and the result is marked Unknown. expected lists databases that are known to exist.
+// integrityStatus returns status.integrity, which names a server's databases that have no recent integrity check or
+// restore test. It returns nil if the server has never reported. While the server does not report, the stored names
+// stay and the result is marked Unknown.
 func integrityStatus(
-	before *v1alpha1.IntegrityStatus,
+	stored *v1alpha1.IntegrityStatus,
 	manager ag.ManagerStatus,
-	tests *v1alpha1.RestoreTestStatus,
+	restoreTests *v1alpha1.RestoreTestStatus,
 	now time.Time,
-	expected ...string,
+	expectedNames ...string,
 ) *v1alpha1.IntegrityStatus {
-	if before == nil && manager.Backups == nil {
+	if stored == nil && manager.Backups == nil {
 		return nil
 	}
 
-	if whyBackupHistoryUnknown("", manager) != "" {
-		last := *cmp.Or(before, &v1alpha1.IntegrityStatus{})
+	const anyServerName = "" // only the message would show it
+	if whyBackupHistoryUnknown(anyServerName, manager) != "" {
+		last := *cmp.Or(stored, &v1alpha1.IntegrityStatus{})
 		last.Unknown = true
 
 		return &last
 	}
 
+	status := listUncheckedDatabases(manager, restoreTests, now)
+	status.Unknown = isDatabaseListIncomplete(manager, expectedNames)
+
+	return status
+}
+
+// listUncheckedDatabases counts the databases of a server that have passed neither an integrity check nor a restore
+// test within CheckedWithin, and names the first of them. It skips databases that are being restored.
+func listUncheckedDatabases(
+	manager ag.ManagerStatus,
+	restoreTests *v1alpha1.RestoreTestStatus,
+	now time.Time,
+) *v1alpha1.IntegrityStatus {
 	since := now.Add(-v1alpha1.CheckedWithin)
-	proven := map[string]bool{}
-	for _, db := range tests.Proofs() {
-		proven[db.Name] = db.Failure == "" && db.ProvenAt != nil && db.ProvenAt.After(since)
+	passedRestoreTest := map[string]bool{}
+	for _, db := range restoreTests.Proofs() {
+		passedRestoreTest[db.Name] = db.Failure == "" && db.ProvenAt != nil && db.ProvenAt.After(since)
 	}
 
 	status := &v1alpha1.IntegrityStatus{}
-	seen := map[string]bool{}
 	for _, db := range manager.Backups.Databases {
 		if manager.Restores.Has(db.Name) {
 			continue
 		}
 
-		seen[strings.ToLower(db.Name)] = true
-		if proven[db.Name] || manager.Backups.Checked[db.Name].After(since) {
+		if passedRestoreTest[db.Name] || manager.Backups.Checked[db.Name].After(since) {
 			continue
 		}
 
@@ -55,11 +67,22 @@ func integrityStatus(
 		}
 	}
 
-	// The report can be a minute old, so it may have no database yet, or lack a new one.
-	isUnreported := func(name string) bool { return !seen[strings.ToLower(name)] && !manager.Restores.Has(name) }
-	status.Unknown = len(seen) == 0 || slices.ContainsFunc(expected, isUnreported)
-
 	return status
+}
+
+// isDatabaseListIncomplete reports whether an instance manager's backup history has no database, or lacks one that is
+// known to exist. That happens because the history can be a minute old. Databases that are being restored do not count.
+func isDatabaseListIncomplete(manager ag.ManagerStatus, expectedNames []string) bool {
+	reported := map[string]bool{}
+	for _, db := range manager.Backups.Databases {
+		if !manager.Restores.Has(db.Name) {
+			reported[strings.ToLower(db.Name)] = true
+		}
+	}
+
+	isUnreported := func(name string) bool { return !reported[strings.ToLower(name)] && !manager.Restores.Has(name) }
+
+	return len(reported) == 0 || slices.ContainsFunc(expectedNames, isUnreported)
 }
 
 // recentRestore is how long after the end of a server's restore its databases are expected in the integrity status.

@@ -15,19 +15,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// judgeEncryptionKeysInSync returns the verdict for EncryptionKeysInSync, and whether to set it. It is True only if
-// every data replica has reported, and stays False until then.
+// judgeEncryptionKeysInSync returns the verdict for EncryptionKeysInSync: whether every data replica has the
+// certificates and the master key passwords that the databases need. The second result is false if the condition must
+// be left as it is.
 func judgeEncryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 	report := f.Report
-
-	replicas := slices.DeleteFunc(slices.Clone(report.Snapshot.Replicas), func(replica ag.Replica) bool {
+	dataReplicas := slices.DeleteFunc(slices.Clone(report.Snapshot.Replicas), func(replica ag.Replica) bool {
 		return replica.Mode == ag.ModeConfigurationOnly
 	})
+
 	missingCertificates := describeMissingCertificates(report)
+	keys := masterKeysNeedingPassword(dataReplicas, report.Policy)
+	primary := primaryWithInheritedDatabases(f)
+	missingPasswords, affectedOnPrimary := describeMissingKeyPasswords(dataReplicas, keys, primary)
 
-	keys := masterKeysNeedingPassword(replicas, report.Policy)
-
-	missingPasswords, affectedOnPrimary := describeMissingKeyPasswords(replicas, keys, primaryWithInheritedDatabases(f))
 	stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync)
 	switch {
 	case len(affectedOnPrimary) > 0:
@@ -45,17 +46,23 @@ func judgeEncryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 		return Verdict{}, false // a group that has never used keys does not get the condition
 	}
 
-	// Nothing is known to be missing, but that proves little unless every replica has a complete report.
-	for _, replica := range replicas {
-		older, command := ag.OlderManager(&replica, ag.LevelKeys, report.Policy.Commands())
+	return judgeKeyReportsComplete(dataReplicas, report.Policy, stored)
+}
+
+// judgeKeyReportsComplete returns the verdict for EncryptionKeysInSync when no key is known to be missing. It is True
+// only if every data replica has reported all its keys, and Unknown otherwise. The second result is false if the stored
+// condition must stay.
+func judgeKeyReportsComplete(dataReplicas []ag.Replica, policy ag.Policy, stored metav1.Condition) (Verdict, bool) {
+	for _, replica := range dataReplicas {
+		olderManagerText, updateCommand := ag.OlderManager(&replica, ag.LevelKeys, policy.Commands())
 		switch reported := replica.Manager.Keys; {
-		case older != "":
-			return unknownVerdict(v1alpha1.ReasonManagerOutdated,
-				older+", so its certificates are neither checked nor copied. To update it: "+command), true
+		case olderManagerText != "":
+			return unknownVerdict(v1alpha1.ReasonManagerOutdated, olderManagerText+
+				", so its certificates are neither checked nor copied. To update it: "+updateCommand), true
 		case reported == nil:
-			return unknownVerdict(
-				v1alpha1.ReasonNotChecked, notReportedText(replica.Name),
-			), stored.Status != metav1.ConditionFalse
+			// A stored fault stays until the replica has reported.
+			replacesStored := stored.Status != metav1.ConditionFalse
+			return unknownVerdict(v1alpha1.ReasonNotChecked, notReportedText(replica.Name)), replacesStored
 		case reported.CertificatesCut || reported.MasterKeysCut:
 			return unknownVerdict(v1alpha1.ReasonNotChecked,
 				replica.Name+" has too many certificates or master keys to report, so you must keep them equal "+
@@ -97,38 +104,47 @@ func masterKeysNeedingPassword(replicas []ag.Replica, policy ag.Policy) (all []a
 	return slices.Compact(all)
 }
 
-// describeMissingKeyPasswords returns a sentence for each master key whose password a replica lacks, and the databases
-// whose password the given primary lacks. A primary needs the password too: once another replica has opened the key,
-// the service master key of that replica encrypts it.
+// describeMissingKeyPasswords returns a sentence, with a remedy, for each database master key whose password a replica
+// lacks. It also returns the databases for which the primary lacks the password. Even a primary needs it, because once
+// another replica has opened the key, that replica's service master key encrypts it.
 func describeMissingKeyPasswords(
 	replicas []ag.Replica,
 	keys []ag.MasterKey,
 	primary string,
-) (texts, onPrimary []string) {
+) (sentences, databasesOnPrimary []string) {
 	for _, key := range keys {
-		var lacking []string
-		for _, replica := range replicas {
-			if reported := replica.Manager.Keys; reported != nil &&
-				!reported.MasterKeysCut &&
-				!slices.Contains(reported.FamiliesWithCredential, key.Family) {
-				lacking = append(lacking, replica.Name)
-			}
-		}
-
+		lacking := replicasLackingPassword(replicas, key)
 		if slices.Contains(lacking, primary) {
-			onPrimary = append(onPrimary, key.Database)
+			databasesOnPrimary = append(databasesOnPrimary, key.Database)
 		}
 
 		if len(lacking) > 0 {
-			texts = append(texts, fmt.Sprintf("the master key of database %s can fail to open on a primary without "+
-				"its password (Msg 15581); "+
-				"set spec.masterKeyPasswordSecretRef of its SQLServerDatabase and see the condition MasterKeyReady "+
-				"there, or run on %s, with the password of that key: %s",
+			sentences = append(sentences, fmt.Sprintf(
+				"the master key of database %s can fail to open on a primary without its password (Msg 15581); "+
+					"set spec.masterKeyPasswordSecretRef of its SQLServerDatabase and see the condition "+
+					"MasterKeyReady "+
+					"there, or run on %s, with the password of that key: %s",
 				key.Database, strings.Join(lacking, ", "), tsql.StoreMasterKeyPasswordManually(key.Database)))
 		}
 	}
 
-	return texts, onPrimary
+	return sentences, databasesOnPrimary
+}
+
+// replicasLackingPassword returns the replicas that are known to lack the password of a database master key. A replica
+// whose report is missing or truncated does not count.
+func replicasLackingPassword(replicas []ag.Replica, key ag.MasterKey) []string {
+	var names []string
+	for _, replica := range replicas {
+		reported := replica.Manager.Keys
+
+		reportIsComplete := reported != nil && !reported.MasterKeysCut
+		if reportIsComplete && !slices.Contains(reported.FamiliesWithCredential, key.Family) {
+			names = append(names, replica.Name)
+		}
+	}
+
+	return names
 }
 
 // primaryWithInheritedDatabases returns the name of the primary if its databases may have been created on another

@@ -50,7 +50,7 @@ func judgeScaling(f GroupFacts) (Verdict, bool) {
 
 	wasAdding := wasScaling && strings.HasPrefix(stored.Message, advice.Adding)
 	if progress.NextReplicaToAdd() != "" || wasAdding {
-		return judgeAddition(f)
+		return judgeAddition(f), true
 	}
 
 	return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), wasScaling
@@ -79,9 +79,9 @@ func judgeRemoval(f GroupFacts, removal scaling.Removal) Verdict {
 	return trueVerdict(v1alpha1.ReasonScalingInProgress, "removing "+removal.Replica+": "+removal.Text)
 }
 
-// judgeAddition returns the verdict for RollingChange that names the first new replica that has not caught up. If all
-// have, the verdict is that the change is complete. The second result is always true.
-func judgeAddition(f GroupFacts) (Verdict, bool) {
+// judgeAddition returns the verdict for RollingChange while replicas are added. It is True, and names the first new
+// replica that has not caught up. Once all have caught up, it is False.
+func judgeAddition(f GroupFacts) Verdict {
 	for i := range f.Report.Snapshot.Replicas {
 		replica := &f.Report.Snapshot.Replicas[i]
 		// A replica that already counts for commits is not new, unless it is the last one.
@@ -90,11 +90,11 @@ func judgeAddition(f GroupFacts) (Verdict, bool) {
 
 		if caughtUp, why := isReplicaCaughtUp(f, replica); !caughtUp && mayBeNew {
 			return trueVerdict(v1alpha1.ReasonScalingInProgress,
-				fmt.Sprintf(advice.Adding+"%s: %s", replica.Name, asClause(why))), true
+				fmt.Sprintf(advice.Adding+"%s: %s", replica.Name, asClause(why)))
 		}
 	}
 
-	return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), true
+	return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
 }
 
 // asClause turns a reason from isReplicaCaughtUp, such as "is fenced", into a clause with a subject.

@@ -124,7 +124,8 @@ func nearLimitText(product *ag.Product, storedConditions []metav1.Condition) str
 		edition.Name)
 }
 
-// fillUseAndPressure writes how full each volume is, and sets the condition StoragePressure.
+// fillUseAndPressure writes into the status how full each volume is, and sets the condition StoragePressure. The
+// condition also warns of a database that is close to the size limit of the edition.
 func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, generation int64) {
 	stored := FindCondition(*conditions, v1alpha1.ConditionStoragePressure)
 
@@ -134,33 +135,11 @@ func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, genera
 		Paused:      st.scope.Paused,
 		HadPressure: stored.Status == metav1.ConditionTrue && stored.Reason != v1alpha1.ReasonDatabaseNearLimit,
 	}
-	measuredCount := map[string]int{}
-	for _, volume := range st.scope.Disks(st.snapshot) {
-		shown := st.findNewVolume(volume.Replica, volume.Spec.Kind)
-		if shown == nil {
-			continue
-		}
+	server.Volumes = st.fillVolumeUse()
+	server.Unmeasured = st.describeUnmeasured(server.Volumes)
 
-		disks.ShowUse(shown, st.findStoredVolume(volume.Replica, volume.Spec.Kind), volume.Use, st.now)
-
-		server.Volumes = append(server.Volumes, disks.ObservedVolume{
-			Volume:      volume,
-			Status:      *shown,
-			LogWaitsFor: secondariesHoldingLog(st.snapshot, volume.Replica),
-		})
-		if volume.Use != nil {
-			measuredCount[volume.Replica]++
-		}
-	}
-
-	for _, replica := range st.scope.Server.Replicas {
-		if measuredCount[replica] < len(st.scope.Server.Volumes(replica)) {
-			server.Unmeasured = append(server.Unmeasured, st.whyUnmeasured(replica))
-		}
-	}
-
+	// A full volume stops all databases, so it takes precedence over the limit of the edition.
 	status, reason, message := server.Pressure()
-	// a full volume stops all databases, so it comes first
 	if status != metav1.ConditionTrue && st.editionLimitWarning != "" {
 		status = metav1.ConditionTrue
 		reason = v1alpha1.ReasonDatabaseNearLimit
@@ -175,6 +154,47 @@ func (st storageFacts) fillUseAndPressure(conditions *[]metav1.Condition, genera
 		ObservedGeneration: generation,
 		LastTransitionTime: metav1.NewTime(st.now),
 	})
+}
+
+// fillVolumeUse writes how full each volume is into its entry in the new status. It returns these volumes, as input
+// for the condition StoragePressure.
+func (st storageFacts) fillVolumeUse() []disks.ObservedVolume {
+	var observed []disks.ObservedVolume
+	for _, volume := range st.scope.Disks(st.snapshot) {
+		entry := st.findNewVolume(volume.Replica, volume.Spec.Kind)
+		if entry == nil {
+			continue
+		}
+
+		disks.ShowUse(entry, st.findStoredVolume(volume.Replica, volume.Spec.Kind), volume.Use, st.now)
+
+		observed = append(observed, disks.ObservedVolume{
+			Volume:      volume,
+			Status:      *entry,
+			LogWaitsFor: secondariesHoldingLog(st.snapshot, volume.Replica),
+		})
+	}
+
+	return observed
+}
+
+// describeUnmeasured returns a sentence for each replica that has a volume whose use was not measured in this pass.
+func (st storageFacts) describeUnmeasured(volumes []disks.ObservedVolume) []string {
+	measuredCount := map[string]int{}
+	for _, volume := range volumes {
+		if volume.Use != nil {
+			measuredCount[volume.Replica]++
+		}
+	}
+
+	var sentences []string
+	for _, replica := range st.scope.Server.Replicas {
+		if measuredCount[replica] < len(st.scope.Server.Volumes(replica)) {
+			sentences = append(sentences, st.whyUnmeasured(replica))
+		}
+	}
+
+	return sentences
 }
 
 // whyUnmeasured returns why it is unknown how full a replica's volumes are: its instance manager is too old to measure

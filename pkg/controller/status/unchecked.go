@@ -27,8 +27,8 @@ func markUncheckedUnknown(
 	}
 
 	for _, conditionType := range conditionTypes {
-		if _, checked := verdicts[conditionType]; checked ||
-			FindCondition(storedConditions, conditionType).Status != metav1.ConditionTrue {
+		_, hasVerdict := verdicts[conditionType]
+		if hasVerdict || FindCondition(storedConditions, conditionType).Status != metav1.ConditionTrue {
 			continue
 		}
 
@@ -50,7 +50,9 @@ func withdrawSafeTargets(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGro
 	}
 
 	// There is no grace period if the fences are unreadable, because waiting does not help then.
-	if !f.isFenceAnnotationInvalid() && hasAvailableChanged(nil, status.Conditions, f.Now, uncheckedGracePeriod) {
+	var noNewVerdicts map[string]Verdict
+	if !f.isFenceAnnotationInvalid() &&
+		hasAvailableChanged(noNewVerdicts, status.Conditions, f.Now, uncheckedGracePeriod) {
 		return
 	}
 

@@ -55,34 +55,44 @@ func writesReason(writes ag.Writes) string {
 	}
 }
 
-// fillOutages opens an outage when commits are known to fail, and closes it only when they are known to work. Call it
-// while s still has the conditions of the previous pass.
-func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// fillOutages maintains status.outages, the list of times in which clients could not commit. An outage opens when
+// commits are known to fail, and closes only when they are known to work. Call it while the status still has the
+// conditions of the previous pass.
+func fillOutages(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	writes := f.Writes()
-	ongoing := s.OngoingOutage()
-	before := FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
-	// Available is False as soon as the route is lost, but writes count as down only after RouteGrace.
-	wasUp := (before.Reason != "" && before.Status != metav1.ConditionFalse) ||
-		before.Reason == v1alpha1.ReasonServiceLeadsElsewhere
+	ongoing := status.OngoingOutage()
+	storedAvailable := FindCondition(status.Conditions, v1alpha1.ConditionAvailable)
+
+	// A lost route makes Available False at once, but writes count as down only after RouteGrace.
+	wasUp := (storedAvailable.Reason != "" && storedAvailable.Status != metav1.ConditionFalse) ||
+		storedAvailable.Reason == v1alpha1.ReasonServiceLeadsElsewhere
 	begins := writes.Down() && wasUp && f.Initialized()
+
 	switch {
 	case ongoing != nil && writes.State == ag.WritesOK && f.CutOff == nil:
-		ongoing.EndedAt = &metav1.Time{Time: f.Now}
+		ongoing.EndedAt = &metav1.Time{Time: f.Now} // ongoing points into status.Outages
 	case ongoing == nil && begins:
-		since := writes.Since
-		// If commits were slow before they failed, the outage began when they became slow.
-		if before.Reason == v1alpha1.ReasonCommitsSlow && before.LastTransitionTime.Time.Before(since) {
-			since = before.LastTransitionTime.Time
-		}
-
-		// Outages do not overlap. The list has the newest first.
-		if len(s.Outages) > 0 && s.Outages[0].EndedAt != nil && since.Before(s.Outages[0].EndedAt.Time) {
-			since = s.Outages[0].EndedAt.Time
-		}
-
-		outage := v1alpha1.Outage{StartedAt: metav1.NewTime(since), Cause: events.Shorten(writes.Why)}
-		s.Outages = append([]v1alpha1.Outage{outage}, s.Outages[:min(len(s.Outages), maxOutages-1)]...)
+		openOutage(status, writes, storedAvailable)
 	}
+}
+
+// openOutage adds an outage for the failing writes to the front of status.outages. If the list is full, the oldest
+// outage is dropped.
+func openOutage(status *v1alpha1.SQLServerAvailabilityGroupStatus, writes ag.Writes, storedAvailable metav1.Condition) {
+	start := writes.Since
+	// If commits were slow before they failed, the outage began when they became slow.
+	if storedAvailable.Reason == v1alpha1.ReasonCommitsSlow && storedAvailable.LastTransitionTime.Time.Before(start) {
+		start = storedAvailable.LastTransitionTime.Time
+	}
+
+	// An outage cannot begin before the previous one has ended.
+	earlier := status.Outages
+	if len(earlier) > 0 && earlier[0].EndedAt != nil && start.Before(earlier[0].EndedAt.Time) {
+		start = earlier[0].EndedAt.Time
+	}
+
+	outage := v1alpha1.Outage{StartedAt: metav1.NewTime(start), Cause: events.Shorten(writes.Why)}
+	status.Outages = append([]v1alpha1.Outage{outage}, earlier[:min(len(earlier), maxOutages-1)]...)
 }
 
 // MarkWritesUncertain updates a stored status when writes may be failing. It sets Available to Unknown and Healthy to
@@ -117,33 +127,35 @@ func MarkWritesUncertain(
 	conditions.Group(status, status.Conditions, now)
 }
 
-// withdrawReadiness records why these replicas cannot take over, and returns the condition FailoverReady that follows.
-func withdrawReadiness(status *v1alpha1.SQLServerAvailabilityGroupStatus, unready []ag.Readiness) Verdict {
-	var ready []string
+// withdrawReadiness marks the unready replicas in the status as unable to take over, and counts the safe targets
+// again. It returns the new verdict for FailoverReady. A condition that is already False keeps its reason and message.
+func withdrawReadiness(status *v1alpha1.SQLServerAvailabilityGroupStatus, unreadyReplicas []ag.Readiness) Verdict {
+	var promotable []string
 	var refused refusals
 	for i := range status.ReplicaStatuses {
 		replica := &status.ReplicaStatuses[i]
-		if j := slices.IndexFunc(unready, func(readiness ag.Readiness) bool {
-			return readiness.Replica == replica.Name
-		}); j >= 0 {
-			readiness := unready[j]
+
+		isOfReplica := func(readiness ag.Readiness) bool { return readiness.Replica == replica.Name }
+		if j := slices.IndexFunc(unreadyReplicas, isOfReplica); j >= 0 {
+			readiness := unreadyReplicas[j]
 			replica.FailoverReady = false
 			replica.FailoverRefusal = ag.RefusalText(readiness.Rule, readiness.Message)
 			refused.addRefusal(readiness.Replica, readiness.Rule, readiness.Message)
 		}
 
 		if replica.FailoverReady {
-			ready = append(ready, replica.Name)
+			promotable = append(promotable, replica.Name)
 		}
 	}
 
-	status.SafeTargets = strconv.Itoa(len(ready))
-	if stored := FindCondition(status.Conditions,
-		v1alpha1.ConditionFailoverReady); stored.Status == metav1.ConditionFalse {
+	status.SafeTargets = strconv.Itoa(len(promotable))
+
+	stored := FindCondition(status.Conditions, v1alpha1.ConditionFailoverReady)
+	if stored.Status == metav1.ConditionFalse {
 		return falseVerdict(stored.Reason, stored.Message)
 	}
 
-	return safeTargetsVerdict(ready, refused)
+	return safeTargetsVerdict(promotable, refused)
 }
 
 // safeTargetsVerdict returns the verdict for FailoverReady. It is True if a replica can be promoted without data loss.

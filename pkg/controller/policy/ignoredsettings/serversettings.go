@@ -13,49 +13,29 @@ import (
 // maxFindings bounds the findings about spec.serverSettings in one message.
 const maxFindings = 12
 
-// checkServerSettings reports the values of spec.serverSettings that are not in use, once for all replicas
-// with the same cause.
+// checkServerSettings returns a sentence for each reason why a value of spec.serverSettings is not in use. The value
+// may be unusable, a server may reject it, or the settings may not have reached a server yet.
 func checkServerSettings(running Running) []string {
-	spec := running.Server.Spec.ServerSettings
-	_, messages := config.UsableOptions(spec)
-	var withOlderManager, notUpdated []string
+	_, messages := config.UsableOptions(running.Server.Spec.ServerSettings)
 
-	var findings []ag.IgnoredSetting
-	replicasByFinding := map[ag.IgnoredSetting][]string{}
-	for _, name := range running.Server.Replicas {
-		switch manager := running.Managers[name]; {
-		case manager.Reach == ag.ReachOK && manager.Level < ag.LevelDayTwo && len(spec) > 0:
-			withOlderManager = append(withOlderManager, name)
-		case manager.Settings == nil: // the server is not running
-		case manager.Settings.Digest != config.OptionsDigest(spec):
-			notUpdated = append(notUpdated, name)
-		default:
-			for _, setting := range manager.Settings.Ignored {
-				replicasByFinding[setting] = append(replicasByFinding[setting], name)
-				if !slices.Contains(findings, setting) {
-					findings = append(findings, setting)
-				}
-			}
-		}
-	}
-
-	for _, setting := range findings {
-		messages = append(messages, describeIgnoredSetting(running, setting, replicasByFinding[setting]))
+	reports := collectSettingReports(running)
+	for _, setting := range reports.ignored {
+		messages = append(messages, describeIgnoredSetting(running, setting, reports.replicasIgnoring[setting]))
 	}
 
 	if more := len(messages) - maxFindings; more > 0 {
 		messages = append(messages[:maxFindings], fmt.Sprintf("%d more are not in use", more))
 	}
 
-	if len(withOlderManager) > 0 {
+	if replicas := reports.withOlderManager; len(replicas) > 0 {
 		messages = append(messages, fmt.Sprintf("the instance manager of %s is older and sets none. To replace it: %s",
-			strings.Join(withOlderManager, ", "), replacePodsCommand(running.Server, withOlderManager)))
+			strings.Join(replicas, ", "), replacePodsCommand(running.Server, replicas)))
 	}
 
-	if len(notUpdated) > 0 {
+	if len(reports.notUpdated) > 0 {
 		messages = append(messages, fmt.Sprintf(
 			"the last change has not reached %s yet. That takes up to two minutes, and waits during a pause",
-			strings.Join(notUpdated, ", "),
+			strings.Join(reports.notUpdated, ", "),
 		))
 	}
 
@@ -64,6 +44,44 @@ func checkServerSettings(running Running) []string {
 	}
 
 	return messages
+}
+
+// settingReports is what the instance managers have reported about spec.serverSettings.
+type settingReports struct {
+	// ignored lists each ignored setting once, and replicasIgnoring holds the replicas that have reported it.
+	ignored          []ag.IgnoredSetting
+	replicasIgnoring map[ag.IgnoredSetting][]string
+	// withOlderManager lists the replicas whose instance managers are too old to apply the settings.
+	withOlderManager []string
+	// notUpdated lists the replicas that have not received the current settings yet.
+	notUpdated []string
+}
+
+// collectSettingReports merges the instance managers' reports on spec.serverSettings, so that a message can name a
+// setting once for all replicas that ignore it for the same cause.
+func collectSettingReports(running Running) settingReports {
+	wanted := running.Server.Spec.ServerSettings
+
+	reports := settingReports{replicasIgnoring: map[ag.IgnoredSetting][]string{}}
+	for _, name := range running.Server.Replicas {
+		switch manager := running.Managers[name]; {
+		case manager.Reach == ag.ReachOK && manager.Level < ag.LevelDayTwo && len(wanted) > 0:
+			reports.withOlderManager = append(reports.withOlderManager, name)
+		case manager.Settings == nil:
+			continue // the server is not running
+		case manager.Settings.Digest != config.OptionsDigest(wanted):
+			reports.notUpdated = append(reports.notUpdated, name)
+		default:
+			for _, setting := range manager.Settings.Ignored {
+				reports.replicasIgnoring[setting] = append(reports.replicasIgnoring[setting], name)
+				if !slices.Contains(reports.ignored, setting) {
+					reports.ignored = append(reports.ignored, setting)
+				}
+			}
+		}
+	}
+
+	return reports
 }
 
 // describeIgnoredSetting says why a value of spec.serverSettings is not in use on these replicas, and what to do.

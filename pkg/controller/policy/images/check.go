@@ -147,48 +147,57 @@ func (f Facts) guessImageInUse() string {
 
 // applyFinding accepts or refuses spec.image by what the probe has found. While the probe has no result, the verdict is
 // Unknown.
-func (v *Verdict) applyFinding(f Facts, found Finding) {
-	image := &v.Image
-	version := cmp.Or(found.Version, ag.VersionOfTag(f.Wanted))
+func (v *Verdict) applyFinding(f Facts, finding Finding) {
+	v.Image.Refused = ""
+	v.Image.RefusedVersion = ""
 
-	image.Refused = ""
-	image.RefusedVersion = ""
 	switch {
-	case found.PullFailure != "":
-		v.markRefused(v1alpha1.ReasonImagePullFailed, found.PullFailure)
-	case !found.Done && found.Pod == "":
+	case finding.PullFailure != "":
+		v.markRefused(v1alpha1.ReasonImagePullFailed, finding.PullFailure)
+	case !finding.Done && finding.Pod == "":
 		v.Status = metav1.ConditionUnknown
 		v.Reason = v1alpha1.ReasonCheckingImage
 		v.Message = "image " + f.Wanted + " is not checked yet"
-	case !found.Done:
+	case !finding.Done:
 		v.Status = metav1.ConditionUnknown
 		v.Reason = v1alpha1.ReasonCheckingImage
-		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", found.Pod, f.Wanted)
-	case found.NoServer:
-		image.Refused = f.Wanted
+		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", finding.Pod, f.Wanted)
+	case finding.NoServer:
+		v.Image.Refused = f.Wanted
 		v.markRefused(v1alpha1.ReasonNotSQLServer,
 			fmt.Sprintf("image %s does not contain SQL Server. Correct spec.image", f.Wanted))
+	default:
+		v.acceptOrRefuseVersion(f, finding)
+	}
+}
+
+// acceptOrRefuseVersion accepts spec.image, unless its SQL Server is an older major version than the primary's, or
+// lacks the edition of the spec. If the probe could not read the version, the image's tag supplies it.
+func (v *Verdict) acceptOrRefuseVersion(f Facts, finding Finding) {
+	version := cmp.Or(finding.Version, ag.VersionOfTag(f.Wanted))
+
+	switch {
 	case ag.NewerMajor(f.Primary.Version, version):
-		image.Refused = f.Wanted
-		image.RefusedVersion = version
+		v.Image.Refused = f.Wanted
+		v.Image.RefusedVersion = version
 		v.markRefused(v1alpha1.ReasonDowngrade,
 			fmt.Sprintf("image %s has %s, which cannot open the databases of %s. Set spec.image to %s or a newer one",
-				f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), image.Accepted))
+				f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), v.Image.Accepted))
 	// A missing edition is refused only for another major version, so that the version that runs still gets updates.
 	case ag.EditionOf(string(f.Edition), version).Absent && ag.Major(version) != ag.Major(f.Primary.Version):
-		image.Refused = f.Wanted
-		image.RefusedVersion = version
+		v.Image.Refused = f.Wanted
+		v.Image.RefusedVersion = version
 		v.markRefused(v1alpha1.ReasonEditionNotInVersion,
 			fmt.Sprintf("image %s has %s, which has no edition %s. Set spec.image back, or change the edition first",
 				f.Wanted, ag.ProductName(version), f.Edition))
 	default:
-		image.Previous = cmp.Or(image.Previous, image.Accepted)
-		image.Accepted = f.Wanted
-		image.Version = version
+		v.Image.Previous = cmp.Or(v.Image.Previous, v.Image.Accepted)
+		v.Image.Accepted = f.Wanted
+		v.Image.Version = version
 		v.markAccepted(f)
 
-		if found.Version == "" {
-			v.Message = fmt.Sprintf("image %s is accepted without a check: %s", f.Wanted, found.Unchecked)
+		if finding.Version == "" {
+			v.Message = fmt.Sprintf("image %s is accepted without a check: %s", f.Wanted, finding.Unchecked)
 		}
 	}
 }

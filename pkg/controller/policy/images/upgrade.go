@@ -97,29 +97,29 @@ func (u Upgrade) Apply(rollout workload.RolloutFacts, allOutdated []string) work
 	return rollout
 }
 
-// olderThanPrimary returns those of the outdated replicas that run an older major version than the primary. They get no
-// commits from the primary, so commits may be waiting for their upgrade.
-func (u Upgrade) olderThanPrimary(outdated []string) []string {
-	return slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
+// olderThanPrimary returns the outdated secondaries that run an older major version than the primary, and whose
+// upgrade has not begun. They get no commits from the primary, so commits may be waiting for their upgrade.
+func (u Upgrade) olderThanPrimary(outdatedReplicas []string) []string {
+	isOlder := func(name string) bool {
 		replica := u.Snapshot.Find(name)
-
-		isDataSecondary := replica != nil && replica.Mode != ag.ModeConfigurationOnly &&
-			replica.Local.Role != ag.RolePrimary
-		if !isDataSecondary {
-			return true
+		if replica == nil || replica.Mode == ag.ModeConfigurationOnly || replica.Local.Role == ag.RolePrimary {
+			return false
 		}
 
 		upgradeHasBegun := replica.Pod.Terminating || u.Images[name] == u.Image.Accepted
 
-		return upgradeHasBegun || !ag.NewerMajor(u.Group.Status.Version, replica.Local.Version)
-	})
+		return !upgradeHasBegun && ag.NewerMajor(u.Group.Status.Version, replica.Local.Version)
+	}
+
+	return slices.DeleteFunc(slices.Clone(outdatedReplicas), func(name string) bool { return !isOlder(name) })
 }
 
-// replicasAwaitingPerson returns the outdated replicas whose pods wait for a person, each with the reason
-// and the command.
+// replicasAwaitingPerson returns the outdated replicas whose pods the rollout must not replace until a person acts.
+// The map gives, for each replica, a message with the reason and the command to run.
 func (u Upgrade) replicasAwaitingPerson(rollout workload.RolloutFacts) map[string]string {
-	group := u.Group
-	kept := map[string]string{}
+	messages := map[string]string{}
+
+	// A secondary waits if its volume was already upgraded beyond the accepted image.
 	for _, name := range rollout.Outdated {
 		replica := u.Snapshot.Find(name)
 		if replica == nil || name == rollout.Holder {
@@ -127,27 +127,38 @@ func (u Upgrade) replicasAwaitingPerson(rollout workload.RolloutFacts) map[strin
 		}
 
 		if u.Images[name] != u.Image.Accepted && ag.NewerMajor(VersionOf(replica), u.Image.Version) {
-			kept[name] = fmt.Sprintf(
+			messages[name] = fmt.Sprintf(
 				"the volume of %s was upgraded to %s, and %s cannot open it. To rebuild the replica: %s",
 				name, ag.ProductName(VersionOf(replica)), ag.ProductName(u.Image.Version),
-				advice.For(group.Namespace, group.Name).Reinit(name),
+				advice.For(u.Group.Namespace, u.Group.Name).Reinit(name),
 			)
 		}
 	}
 
+	if why := u.whyPrimaryAwaitsPerson(rollout); why != "" {
+		messages[rollout.Holder] = why
+	}
+
+	return messages
+}
+
+// whyPrimaryAwaitsPerson returns why the rollout must not replace the primary's outdated pod, or "" if it may. With
+// spec.rollout.majorVersion Manual, only a person starts the step that upgrades the databases.
+func (u Upgrade) whyPrimaryAwaitsPerson(rollout workload.RolloutFacts) string {
+	group := u.Group
 	if !group.ManualMajorVersion() || !slices.Contains(rollout.Outdated, rollout.Holder) {
-		return kept
+		return ""
 	}
 
 	switch successor := u.Snapshot.Find(rollout.Successor); {
-	case successor.Upgrades(u.Snapshot.Find(rollout.Holder)):
-		kept[rollout.Holder] = fmt.Sprintf(
+	case successor.Upgrades(u.Snapshot.Find(rollout.Holder)): // the successor has a newer major version
+		return fmt.Sprintf(
 			"the switchover to %s cannot be undone, and spec.rollout.majorVersion is Manual. To switch over: %s",
 			ag.ProductName(successor.Local.Version), advice.For(group.Namespace, group.Name).Failover(),
 		)
-	case rollout.Alone && u.Image.Previous != "" && !rollout.PrimaryRestartRequested:
-		kept[rollout.Holder] = ManualUpgradeMessage(u.Image, group.Namespace, group.Name)
+	case rollout.Alone && u.Image.Previous != "" && !rollout.PrimaryRestartRequested: // a restart would upgrade
+		return ManualUpgradeMessage(u.Image, group.Namespace, group.Name)
 	}
 
-	return kept
+	return ""
 }

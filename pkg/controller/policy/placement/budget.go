@@ -50,38 +50,22 @@ type Timers struct {
 	lastRebuildPosition string
 }
 
-// Budget returns the group's disruption budget. It allows one eviction at a time, and none during a role change or
-// while a synchronous replica is catching up. Readiness alone is not enough: a pod is ready as soon as SQL Server
-// accepts logins, so a node upgrade would evict the primary before any replica can take over. A drain that a missing
-// replica has blocked for HoldLimit gets one more eviction.
+// Budget returns the group's disruption budget, and updates the timers. Usually one pod may be evicted at a time, but
+// none during a role change or while a synchronous replica catches up. Pod readiness alone would not do: a pod is ready
+// before its replica can take over, so a node upgrade would evict the primary too early.
 func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	// Both calls advance their timers, so both are always made.
 	blockEvictions := t.shouldBlockEvictions(f, now)
 	allowExtraEviction := t.shouldAllowExtraEviction(f, now)
 
-	budget := Budget{MinAvailable: f.Replicas - 1}
-	switch {
-	case allowExtraEviction:
+	// Missing replicas have blocked a drain for HoldLimit, so one more pod may go.
+	if allowExtraEviction {
 		return Budget{MinAvailable: f.Replicas - len(f.Missing) - 1}
-	case !blockEvictions:
-		// The usual budget of one eviction applies.
-	case f.Operation != "":
-		budget.MinAvailable = f.Replicas
-		budget.WhyAllEvictionsBlocked = "the operator holds evictions during the " + f.Operation
-	case f.Unknown:
-		budget.Keep = true
-		budget.Blocked = "no primary reports the state of the replicas, so the disruption budget stays as it is"
-	case len(f.Rebuild.Replicas) > 0:
-		budget.MinAvailable = f.Replicas
-		budget.WhyAllEvictionsBlocked = fmt.Sprintf("only one replica is synchronized: "+
-			"the operator holds evictions for the copies on %s, "+
-			"until they catch up or make no progress for %s",
-			humanize.Names(f.Rebuild.Replicas), humanize.Duration(HoldLimit))
-	default:
-		budget.MinAvailable = f.Replicas
-		budget.WhyAllEvictionsBlocked = fmt.Sprintf(
-			"the operator holds evictions until %s can take over, for at most %s after all pods are ready",
-			humanize.Names(f.Behind), humanize.Age(HoldLimit))
+	}
+
+	budget := Budget{MinAvailable: f.Replicas - 1}
+	if blockEvictions {
+		budget = blockingBudget(f)
 	}
 
 	if len(f.Missing) > 0 {
@@ -91,6 +75,33 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	}
 
 	return budget
+}
+
+// blockingBudget returns the disruption budget that allows no eviction, with the explanation. If the state of the
+// secondaries is unknown and no operation is in progress, it asks to keep the existing budget instead.
+func blockingBudget(f BudgetFacts) Budget {
+	var why string
+	switch {
+	case f.Operation != "":
+		why = "the operator holds evictions during the " + f.Operation
+	case f.Unknown:
+		return Budget{
+			MinAvailable: f.Replicas - 1,
+			Keep:         true,
+			Blocked:      "no primary reports the state of the replicas, so the disruption budget stays as it is",
+		}
+	case len(f.Rebuild.Replicas) > 0:
+		why = fmt.Sprintf("only one replica is synchronized: the operator holds evictions for the copies on %s, "+
+			"until they catch up or make no progress for %s",
+			humanize.Names(f.Rebuild.Replicas), humanize.Duration(HoldLimit))
+	default:
+		why = fmt.Sprintf(
+			"the operator holds evictions until %s can take over, for at most %s after all pods are ready",
+			humanize.Names(f.Behind), humanize.Age(HoldLimit),
+		)
+	}
+
+	return Budget{MinAvailable: f.Replicas, WhyAllEvictionsBlocked: why}
 }
 
 // shouldBlockEvictions reports whether to block all evictions, and updates the timer for that. Evictions are blocked

@@ -36,12 +36,14 @@ func Selects(selector *corev1.NodeSelector, node *corev1.Node) bool {
 	return matches
 }
 
-// Accepts reports whether the name, labels and taints of a node allow a pod.
+// Accepts reports whether the scheduler may put a pod on a node, judging by the pod's node selector, node affinity and
+// tolerations. It does not check whether the node has room.
 func Accepts(node *corev1.Node, pod corev1.PodSpec) bool {
 	matches, _ := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: pod}).Match(node)
 	preventsScheduling := func(t *corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule }
+	const withComparisonOperators = true // tolerations may use Lt and Gt
 	_, tainted := scheduling.FindMatchingUntoleratedTaint(
-		logr.Discard(), node.Spec.Taints, pod.Tolerations, preventsScheduling, true,
+		logr.Discard(), node.Spec.Taints, pod.Tolerations, preventsScheduling, withComparisonOperators,
 	)
 
 	return matches && !tainted

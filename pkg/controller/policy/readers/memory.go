@@ -80,17 +80,19 @@ type LabelChange struct {
 	On      bool
 }
 
-// PlanLabels returns the changes to the label serves-reads. Apply them in order: additions come first, so that the
-// Service always has an endpoint. Call Led once all are applied.
+// PlanLabels chooses the pods that the read-only Service must route to, and returns the changes to their label
+// serves-reads. It also updates the group's routing history. Apply the changes in order, and then call
+// NoteLabelsApplied.
 func (m *Memory) PlanLabels(
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	pods map[string]*corev1.Pod,
-	snap ag.Snapshot,
+	snapshot ag.Snapshot,
 	now time.Time,
 ) []LabelChange {
 	previous := m.historyOf(group.UID)
+	f := gatherFacts(group.Spec.ReadOnlyListener, pods, snapshot, previous, now)
+	chosen := chooseReaders(f)
 
-	f := gatherFacts(group.Spec.ReadOnlyListener, pods, snap, previous, now)
 	next := history{unfitAt: map[types.UID]time.Time{}, labeledAt: previous.labeledAt}
 	for _, candidate := range f.Replicas {
 		if !candidate.LastUnfitAt.IsZero() {
@@ -98,23 +100,28 @@ func (m *Memory) PlanLabels(
 		}
 	}
 
-	chosen := chooseReaders(f)
 	next.hasReturningSecondary = slices.ContainsFunc(f.Replicas, func(candidate replica) bool {
 		return candidate.canServeReads() && !chosen[candidate.Name]
 	})
 	m.storeHistory(group.UID, next)
 
-	// The first round adds labels, and the second removes them.
-	var marks []LabelChange
-	for _, on := range []bool{true, false} {
-		for _, candidate := range f.Replicas {
-			if chosen[candidate.Name] == on && candidate.ServesReads != on {
-				marks = append(marks, LabelChange{Replica: candidate.Name, On: on})
-			}
+	return labelChanges(f.Replicas, chosen)
+}
+
+// labelChanges returns the changes after which exactly the chosen replicas have the label serves-reads. Additions come
+// before removals, so that the Service always has an endpoint.
+func labelChanges(replicas []replica, chosenNames map[string]bool) []LabelChange {
+	var additions, removals []LabelChange
+	for _, candidate := range replicas {
+		switch isChosen := chosenNames[candidate.Name]; {
+		case isChosen && !candidate.ServesReads:
+			additions = append(additions, LabelChange{Replica: candidate.Name, On: true})
+		case !isChosen && candidate.ServesReads:
+			removals = append(removals, LabelChange{Replica: candidate.Name, On: false})
 		}
 	}
 
-	return marks
+	return append(additions, removals...)
 }
 
 // NoteLabelsApplied records when a group's pods first had the labels that PlanLabels chose. Later calls change nothing.
@@ -125,11 +132,12 @@ func (m *Memory) NoteLabelsApplied(group types.UID, now time.Time) {
 	}
 }
 
-// gatherFacts builds the facts for the data replicas that have a pod.
+// gatherFacts collects what chooseReaders needs to know about each data replica that has a pod: its labels, the state
+// of its databases, and when it was last unable to serve reads.
 func gatherFacts(
 	spec v1alpha1.ServiceSpec,
 	pods map[string]*corev1.Pod,
-	snap ag.Snapshot,
+	snapshot ag.Snapshot,
 	previous history,
 	now time.Time,
 ) facts {
@@ -138,8 +146,8 @@ func gatherFacts(
 		HasLagLimit:        spec.MaxLagSeconds != nil,
 		Now:                now,
 	}
-	for i := range snap.Replicas {
-		observed := &snap.Replicas[i]
+	for i := range snapshot.Replicas {
+		observed := &snapshot.Replicas[i]
 		pod := pods[observed.Name]
 		if pod == nil || observed.Mode == ag.ModeConfigurationOnly {
 			continue
@@ -163,16 +171,23 @@ func gatherFacts(
 		f.Replicas = append(f.Replicas, candidate)
 	}
 
-	// A new process has no history, so a secondary that does not serve waits for ReturnsAfter from now on. But if no
-	// replica has the label yet, the group is new or from an earlier release, and no secondary has to wait.
-	if previous.unfitAt == nil &&
-		slices.ContainsFunc(f.Replicas, func(candidate replica) bool { return candidate.ServesReads }) {
-		for i := range f.Replicas {
-			if candidate := &f.Replicas[i]; !candidate.ServesReads && !candidate.Primary {
-				candidate.LastUnfitAt = now
-			}
-		}
+	if isFirstPass := previous.unfitAt == nil; isFirstPass {
+		markUnlabeledAsUnfit(f.Replicas, now)
 	}
 
 	return f
+}
+
+// markUnlabeledAsUnfit records each secondary that does not serve reads as unfit at this moment, so that it must wait
+// for ReturnsAfter. A newly started operator does so, because it does not know when they were last unfit.
+func markUnlabeledAsUnfit(replicas []replica, now time.Time) {
+	if !slices.ContainsFunc(replicas, func(candidate replica) bool { return candidate.ServesReads }) {
+		return // the group is new or from an earlier release, so no secondary has to wait
+	}
+
+	for i := range replicas {
+		if !replicas[i].ServesReads && !replicas[i].Primary {
+			replicas[i].LastUnfitAt = now
+		}
+	}
 }

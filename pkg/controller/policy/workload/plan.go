@@ -42,16 +42,15 @@ type PodPlan struct {
 	Trouble *Trouble
 }
 
-// PlanPod decides what to do for one replica. It creates a pod for a volume only once the previous pod is proven to
-// have stopped (safety rule R8). Without that proof, if the previous pod's node is ready, the new pod is pinned to that
-// node, where the instance manager's lock on the data volume prevents two servers from running.
+// PlanPod decides what to do about one replica's pod: look after the existing one, create one, or wait. A new pod
+// needs a data PVC that exists and is not being deleted.
 func PlanPod(f PodFacts) PodPlan {
 	if f.Pod != nil {
 		return planExistingPod(f)
 	}
 
 	if f.Claim == nil && f.Hold {
-		return PodPlan{}
+		return PodPlan{} // no pod may be created now, so the missing PVC is no fault
 	}
 
 	if f.Claim == nil || f.Claim.DeletionTimestamp != nil {
@@ -64,22 +63,32 @@ func PlanPod(f PodFacts) PodPlan {
 		return PodPlan{Trouble: &Trouble{Reason: v1alpha1.ReasonVolumePending, Message: message}}
 	}
 
+	return planNewPod(f)
+}
+
+// planNewPod returns the plan for a replica that has a data PVC but no pod. Two servers must never share a volume, so
+// the new pod may run on any node only if the previous one is proven to have stopped (safety rule R8).
+func planNewPod(f PodFacts) PodPlan {
 	var plan PodPlan
+
+	// Record a new proof on the PVC.
 	proof := proofOfStop(f.Last, f.Node, f.End)
 	if proof != "" && f.Last.UID != "" && f.Last.Ended == "" {
-		next := f.Last
-		next.Ended = proof
-		plan.Record = &next
+		record := f.Last
+		record.Ended = proof
+		plan.Record = &record
 	}
+
+	// The previous pod's node is safe even without a proof, because the instance manager locks the data volume there.
+	// But if the volumes have recorded attachments or a stale mount there, the operator waits for their detach.
+	sameNodeIsSafe := f.Node.Ready && len(f.Last.Attachments) == 0 && !slices.Contains(f.Avoid, f.Last.Node)
 
 	switch {
 	case f.Hold:
 		// No pod may be created now.
 	case proof != "":
 		plan.Create = true
-	// Without a proof, the new pod can only run on the same node. If the volumes have recorded attachments or a stale
-	// mount there, the operator waits for their detach instead.
-	case f.Node.Ready && len(f.Last.Attachments) == 0 && !slices.Contains(f.Avoid, f.Last.Node):
+	case sameNodeIsSafe:
 		plan.Create = true
 		plan.Node = f.Last.Node
 	default:

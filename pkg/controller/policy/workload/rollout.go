@@ -61,19 +61,12 @@ type RolloutFacts struct {
 	AwaitingPerson map[string]string
 }
 
-// NextRollout returns the replica whose pod to replace now, or else what the rollout is waiting for.
-//
-// Pods are replaced one at a time: asynchronous replicas first, then the other secondaries, each from the
-// highest ordinal.
-// The primary is last. It is replaced only if another replica can take over (deleting its pod causes a switchover), if
-// it is the only replica with data, or if the settings let no replica take over and a person has requested the restart.
-//
-// An outdated secondary that is not ready, or that a person has named, is replaced even while the group
-// is unhealthy, so that a bad change can be corrected. A stranded one does not even wait for other pods,
-// because commits may be waiting for it.
-func NextRollout(f RolloutFacts) (replica, waits string) {
+// NextRollout returns the replica whose pod a rollout must replace now, or else what the rollout is waiting for. Both
+// are "" if no pod is outdated. Pods are replaced one at a time, the secondaries first and the primary last.
+func NextRollout(f RolloutFacts) (replica, whyWaiting string) {
 	switch {
 	case len(f.Stranded) > 0:
+		// This replica is too old to follow the primary. Commits may be waiting for it, so it waits for nothing.
 		return f.Stranded[0], ""
 	case len(f.Outdated) == 0:
 		return "", ""
@@ -81,14 +74,17 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 		return "", f.Busy
 	}
 
-	secondaries, whyKept := f.replaceableSecondaries()
+	// A secondary that is not ready, or that a person has named, is replaced even while the group is unhealthy. That
+	// way a bad change can be corrected.
+	secondaries, whyAwaitingPerson := f.replaceableSecondaries()
 	for _, name := range secondaries {
 		if slices.Contains(f.Broken, name) || name == f.RestartTarget {
 			return name, ""
 		}
 	}
 
-	if f.Alone && slices.Contains(f.Outdated, f.Holder) && whyKept == "" {
+	// A primary that is the only replica with data has no other replica to wait for.
+	if f.Alone && slices.Contains(f.Outdated, f.Holder) && whyAwaitingPerson == "" {
 		return f.Holder, ""
 	}
 
@@ -99,8 +95,18 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 		return "", "the operator is bringing a replica back"
 	case len(secondaries) > 0:
 		return secondaries[0], ""
-	case whyKept != "":
-		return "", whyKept
+	case whyAwaitingPerson != "":
+		return "", whyAwaitingPerson
+	}
+
+	return f.planPrimaryReplacement()
+}
+
+// planPrimaryReplacement returns the primary if a rollout may now replace its pod, or else why it must wait. Deleting
+// that pod causes a switchover, so another replica must be able to take over. If the settings allow no switchover, a
+// person must have requested the restart.
+func (f RolloutFacts) planPrimaryReplacement() (replica, whyWaiting string) {
+	switch {
 	case !slices.Contains(f.Outdated, f.Holder):
 		return "", "the primary is not known"
 	case f.Successor != "", f.WhyNoSwitchover != "" && f.PrimaryRestartRequested:
@@ -112,23 +118,30 @@ func NextRollout(f RolloutFacts) (replica, waits string) {
 	return "", "no replica can take over from " + f.Holder + " without data loss"
 }
 
-// replaceableSecondaries returns the outdated secondaries that can be replaced, in the order of the rollout. whyKept is
-// the reason of the first pod that waits for a person, counting the primary last, or "".
-func (f RolloutFacts) replaceableSecondaries() (names []string, whyKept string) {
-	for _, asynchronous := range []bool{true, false} {
-		for _, name := range slices.Backward(f.Replicas) {
-			isOutdatedSecondary := name != f.Holder && slices.Contains(f.Outdated, name)
-			if !isOutdatedSecondary || slices.Contains(f.Asynchronous, name) != asynchronous {
-				continue
-			}
+// replaceableSecondaries returns the outdated secondaries in the order of the rollout: the asynchronous ones first,
+// and within each kind from the highest ordinal. It leaves out those that wait for a person. whyAwaitingPerson is the
+// reason of the first such replica, or else of the primary, or "".
+func (f RolloutFacts) replaceableSecondaries() (names []string, whyAwaitingPerson string) {
+	var asynchronous, synchronous []string
+	for _, name := range slices.Backward(f.Replicas) {
+		if name == f.Holder || !slices.Contains(f.Outdated, name) {
+			continue
+		}
 
-			if f.AwaitingPerson[name] == "" {
-				names = append(names, name)
-			} else if whyKept == "" {
-				whyKept = f.AwaitingPerson[name]
-			}
+		if slices.Contains(f.Asynchronous, name) {
+			asynchronous = append(asynchronous, name)
+		} else {
+			synchronous = append(synchronous, name)
 		}
 	}
 
-	return names, cmp.Or(whyKept, f.AwaitingPerson[f.Holder])
+	for _, name := range slices.Concat(asynchronous, synchronous) {
+		if f.AwaitingPerson[name] == "" {
+			names = append(names, name)
+		} else if whyAwaitingPerson == "" {
+			whyAwaitingPerson = f.AwaitingPerson[name]
+		}
+	}
+
+	return names, cmp.Or(whyAwaitingPerson, f.AwaitingPerson[f.Holder])
 }

@@ -30,49 +30,64 @@ type summary struct {
 	whyIdle cause
 }
 
-// writeConditions sets the four conditions. Reconciling and Stalled exclude each other and are absent unless True,
-// as kstatus asks.
+// writeConditions sets Progressing, Degraded, Reconciling and Stalled from the summary. GitOps tools read the last two
+// by the kstatus convention: they exclude each other, and are absent unless True.
 func (s summary) writeConditions(list *[]metav1.Condition, generation int64, now time.Time) {
-	s.fault = cmp.Or(s.permanentFault, s.fault)
-	reconciling := cmp.Or(s.change, s.fault, s.postponedChange)
+	change := s.change
+	fault := cmp.Or(s.permanentFault, s.fault)
+	reconciling := cmp.Or(change, fault, s.postponedChange)
+	whyIdle := cmp.Or(s.whyIdle, cause{reason: v1alpha1.ReasonAsExpected, message: "no change is in progress"})
+
+	// Nothing progresses while a fault waits for a person.
 	if s.permanentFault.isSet() {
-		s.change = cause{}
+		change = cause{}
 		reconciling = cause{}
-		s.whyIdle = cause{
+		whyIdle = cause{
 			reason:  s.permanentFault.reason,
 			message: "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded,
 		}
 	}
 
-	// set makes a condition True if c is set. If not, it is False with whenFalse, or absent if that is not set either.
-	set := func(conditionType string, c, whenFalse cause) {
-		status := metav1.ConditionTrue
-		if !c.isSet() {
-			status = metav1.ConditionFalse
-			c = whenFalse
-		}
+	noFault := cause{reason: v1alpha1.ReasonAsExpected, message: "no failure is known"}
+	absent := cause{}
 
-		if !c.isSet() {
-			meta.RemoveStatusCondition(list, conditionType)
-			return
-		}
+	writer := conditionWriter{list: list, generation: generation, now: now}
+	writer.setFromCause(v1alpha1.ConditionProgressing, change, whyIdle)
+	writer.setFromCause(v1alpha1.ConditionDegraded, fault, noFault)
+	writer.setFromCause(v1alpha1.ConditionReconciling, reconciling, absent)
+	writer.setFromCause(v1alpha1.ConditionStalled, s.permanentFault, absent)
+}
 
-		meta.SetStatusCondition(list, metav1.Condition{
-			Type:               conditionType,
-			Status:             status,
-			Reason:             c.reason,
-			Message:            c.message,
-			ObservedGeneration: generation,
-			LastTransitionTime: metav1.NewTime(now),
-		})
+// conditionWriter sets conditions in a list, with the generation and the time of one pass.
+type conditionWriter struct {
+	list       *[]metav1.Condition
+	generation int64
+	now        time.Time
+}
+
+// setFromCause makes a condition True with the reason and message of trueCause, if that is set. Otherwise it makes the
+// condition False with those of falseCause. If neither is set, it removes the condition.
+func (w conditionWriter) setFromCause(conditionType string, trueCause, falseCause cause) {
+	status := metav1.ConditionTrue
+	chosen := trueCause
+	if !chosen.isSet() {
+		status = metav1.ConditionFalse
+		chosen = falseCause
 	}
-	set(v1alpha1.ConditionProgressing, s.change, cmp.Or(s.whyIdle, cause{
-		reason:  v1alpha1.ReasonAsExpected,
-		message: "no change is in progress",
-	}))
-	set(v1alpha1.ConditionDegraded, s.fault, cause{reason: v1alpha1.ReasonAsExpected, message: "no failure is known"})
-	set(v1alpha1.ConditionReconciling, reconciling, cause{})
-	set(v1alpha1.ConditionStalled, s.permanentFault, cause{})
+
+	if !chosen.isSet() {
+		meta.RemoveStatusCondition(w.list, conditionType)
+		return
+	}
+
+	meta.SetStatusCondition(w.list, metav1.Condition{
+		Type:               conditionType,
+		Status:             status,
+		Reason:             chosen.reason,
+		Message:            chosen.message,
+		ObservedGeneration: w.generation,
+		LastTransitionTime: metav1.NewTime(w.now),
+	})
 }
 
 // IsDerived reports whether a condition type is one of the four that only summarize a resource's other conditions.

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// OfUpgrade returns the warnings about a step to a newer major version that no person has confirmed. group has the
-// status that has just replaced before.
+// OfUpgrade returns the warnings about an upgrade to a newer major version that no person has confirmed, because such
+// an upgrade cannot be undone. It compares the group's new status with the one that was stored before.
 func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, group *v1alpha1.SQLServerAvailabilityGroup) []Event {
 	var events []Event
 	after := &group.Status
@@ -28,15 +28,16 @@ func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, group *v1alpha1
 		})
 	}
 
-	from, unrequested := lastPrimaryChange(group)
-	if unrequested && from != after.PrimaryReplica && ag.NewerMajor(after.Version, before.Version) {
+	// A failover to a replica with a newer major version has upgraded the databases.
+	formerPrimary, unrequested := lastPrimaryChange(group)
+	if unrequested && formerPrimary != after.PrimaryReplica && ag.NewerMajor(after.Version, before.Version) {
 		events = append(events, Event{
 			Kind:   corev1.EventTypeWarning,
 			Reason: v1alpha1.EventUpgradedByFailover,
 			Note: fmt.Sprintf(
 				"%s took over from %s and upgraded the databases to %s. That cannot be undone: "+
 					"the replicas with %s are upgraded next",
-				after.PrimaryReplica, from, ag.ProductName(after.Version), ag.ProductName(before.Version)),
+				after.PrimaryReplica, formerPrimary, ag.ProductName(after.Version), ag.ProductName(before.Version)),
 		})
 	}
 
@@ -62,5 +63,8 @@ func lastPrimaryChange(group *v1alpha1.SQLServerAvailabilityGroup) (formerPrimar
 
 	newest := group.Status.History[0]
 
-	return newest.From, newest.Kind != ag.ChangePlanned || (newest.RequestID == "" && group.ManualMajorVersion())
+	isUnplanned := newest.Kind != ag.ChangePlanned
+	hadNoRequest := newest.RequestID == ""
+
+	return newest.From, isUnplanned || (hadNoRequest && group.ManualMajorVersion())
 }

@@ -61,9 +61,13 @@ func (f Facts) observedReplica(name string) ag.Replica {
 	return ag.Replica{Name: name, Manager: f.Manager}
 }
 
-// listExpiries lists the certificates in use. A date that this pass has not seen stays as it is stored.
+// listExpiries returns when each certificate in use expires: three for each replica, and those of the certificate
+// authorities. If this pass has not seen a date, the stored one stays. A certificate without any known date is left
+// out.
 func (f Facts) listExpiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.CertificateExpiry {
 	var list []v1alpha1.CertificateExpiry
+
+	var noGuess time.Time
 
 	// add lists a certificate with the date that this pass has seen, or else the stored date, or else the guess.
 	add := func(kind v1alpha1.CertificateKind, name string, seen, guess time.Time) {
@@ -75,32 +79,33 @@ func (f Facts) listExpiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Cert
 			})
 		}
 	}
-	var authority time.Time
+	var authorityExpiry time.Time
 	for _, name := range f.Scope.Server.Replicas {
 		replica := f.observedReplica(name)
 		secret := f.Scope.Expiries.Secrets[name]
-		add(v1alpha1.CertificateEndpoint, name, replica.Local.EndpointCertExpiry, time.Time{})
+		add(v1alpha1.CertificateEndpoint, name, replica.Local.EndpointCertExpiry, noGuess)
 		// An older instance manager does not report which certificate its server serves. The first date that was
 		// seen in the Secret then counts.
 		add(v1alpha1.CertificateTDS, name, replica.Manager.ServesUntil, secret.TDS)
-		add(v1alpha1.CertificateManager, name, secret.Manager, time.Time{})
-		authority = firstNonZeroTime(authority, secret.Authority)
+		add(v1alpha1.CertificateManager, name, secret.Manager, noGuess)
+		authorityExpiry = firstNonZeroTime(authorityExpiry, secret.Authority)
 	}
 
 	if usersSecret := f.Scope.Server.Spec.AuthoritySecretName(); usersSecret != "" {
-		add(v1alpha1.CertificateServerAuthority, usersSecret, f.Scope.Expiries.ServerAuthority, time.Time{})
+		add(v1alpha1.CertificateServerAuthority, usersSecret, f.Scope.Expiries.ServerAuthority, noGuess)
 	}
 
 	name := v1alpha1.CASecretName(f.Scope.Server.Name)
-	add(v1alpha1.CertificateAuthority, name, authority, time.Time{})
+	add(v1alpha1.CertificateAuthority, name, authorityExpiry, noGuess)
 
-	previous := storedExpiry(stored, v1alpha1.CertificatePreviousAuthority, name)
+	// The authority's previous certificate is listed only until it expires.
+	previousExpiry := storedExpiry(stored, v1alpha1.CertificatePreviousAuthority, name)
 	if seen := f.Scope.Expiries.Previous; seen != nil {
-		previous = *seen
+		previousExpiry = *seen
 	}
 
-	if previous.After(f.Now) {
-		add(v1alpha1.CertificatePreviousAuthority, name, previous, time.Time{})
+	if previousExpiry.After(f.Now) {
+		add(v1alpha1.CertificatePreviousAuthority, name, previousExpiry, noGuess)
 	}
 
 	return list

@@ -59,14 +59,14 @@ func (f Facts) Fill(view server.View) {
 	}
 }
 
-// advanceRequest updates status.lastRequest for the kinds of one handler. It cancels a running request that is no
-// longer in the annotation, and then records the progress or the result of the request that is there.
-func (u statusUpdate) advanceRequest(h handler) {
+// advanceRequest updates status.lastRequest for the kinds of requests that one handler covers. It first cancels a
+// running request that has left the annotation. Then it stores the progress or the result of the request that is there.
+func (u statusUpdate) advanceRequest(kindHandler handler) {
 	// The annotation was read together with the status, so the result of a replaced request cannot overwrite that of
 	// its successor.
 	request, err := v1alpha1.ParseRequest(u.Meta().Annotations[v1alpha1.AnnotationRequest])
 	if err != nil {
-		return // it may still be the running request
+		return // an unreadable annotation may still hold the running request, so nothing is canceled
 	}
 
 	last := u.Status().LastRequest
@@ -75,29 +75,36 @@ func (u statusUpdate) advanceRequest(h handler) {
 		runningKind = v1alpha1.RequestKind(last.Kind)
 	}
 
-	canWithdraw := h.cancel != nil && slices.Contains(h.kinds, runningKind)
-	if canWithdraw && (request == nil || request.ID != last.ID) {
-		replaced := request != nil
-		last.Message = h.cancel(u, replaced)
+	canCancel := kindHandler.cancel != nil && slices.Contains(kindHandler.kinds, runningKind)
+	if canCancel && (request == nil || request.ID != last.ID) {
+		wasReplaced := request != nil
+		last.Message = kindHandler.cancel(u, wasReplaced) // last points into the status
 		last.Result = v1alpha1.RequestCancelled
 		last.CompletedAt = new(metav1.NewTime(u.Now))
 	}
 
-	if h.result == nil || request == nil || !slices.Contains(h.kinds, request.Kind) {
-		return
-	}
-
+	// A failover that may still be running needs status.lastRequest for its own result.
 	failoverMayBeRunning := runningKind == v1alpha1.RequestFailover &&
 		(u.Report == nil || u.Report.Authority.Operation != nil)
-	if h.yieldsToFailover && failoverMayBeRunning {
+	if kindHandler.yieldsToFailover && failoverMayBeRunning {
 		return
 	}
 
-	if server.Unanswered(request, last) == nil {
-		return // the request has its final result
+	u.answerRequest(kindHandler, request, last)
+}
+
+// answerRequest stores the progress or the result that the handler has for a request. It does nothing if the request
+// is nil, is of a kind that the handler does not cover, or already has its final result.
+func (u statusUpdate) answerRequest(kindHandler handler, request *v1alpha1.Request, lastResult *requestStatus) {
+	if kindHandler.result == nil || request == nil || !slices.Contains(kindHandler.kinds, request.Kind) {
+		return
 	}
 
-	if result := h.result(u, request); result != nil && result.ID == request.ID {
+	if server.Unanswered(request, lastResult) == nil {
+		return
+	}
+
+	if result := kindHandler.result(u, request); result != nil && result.ID == request.ID {
 		u.storeResult(result.DeepCopy())
 	}
 }
