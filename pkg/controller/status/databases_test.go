@@ -109,11 +109,21 @@ func TestLogsBackedUp_WarnsBeforeTheVolumeIsFull(t *testing.T) {
 
 	primary.Manager.UnsavedLogs = []ag.UnsavedLog{{Database: "orders", Percent: 30}}
 
-	if v, known := judgeLogsBackedUp(f); !known ||
-		v.reason != v1alpha1.ReasonLogBackupMissing ||
-		!strings.Contains(v.message, "volume of shop-0") ||
-		!strings.Contains(v.message, "orders (30 %)") {
-		t.Errorf("got %+v, %t", v, known)
+	verdict, isKnown := judgeLogsBackedUp(f)
+	if !isKnown {
+		t.Error("the verdict is not known")
+	}
+
+	if verdict.reason != v1alpha1.ReasonLogBackupMissing {
+		t.Errorf("the reason is %q, want %q", verdict.reason, v1alpha1.ReasonLogBackupMissing)
+	}
+
+	if !strings.Contains(verdict.message, "volume of shop-0") {
+		t.Errorf("the message %q lacks %q", verdict.message, "volume of shop-0")
+	}
+
+	if !strings.Contains(verdict.message, "orders (30 %)") {
+		t.Errorf("the message %q lacks %q", verdict.message, "orders (30 %)")
 	}
 
 	primary.Manager.Reach = ag.ReachTimeout

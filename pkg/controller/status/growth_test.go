@@ -138,11 +138,22 @@ func TestTheStatusTellsForWhatAGrowingVolumeWaits(t *testing.T) {
 	f.Scope.AddGrowing("shop-1", workload.GrowthText(f.Scope.Claims["shop-1"]))
 
 	s := statusOf(f)
-	if v := s.ReplicaStatuses[1].Volume; v == nil ||
-		v.Requested != "20Gi" ||
-		v.Capacity != "10Gi" ||
-		!strings.HasSuffix(v.Message, "no space") {
-		t.Errorf("%+v", v)
+
+	volume := s.ReplicaStatuses[1].Volume
+	if volume == nil {
+		t.Fatal("the status has no volume")
+	}
+
+	if volume.Requested != "20Gi" {
+		t.Errorf("the request is %q, want %q", volume.Requested, "20Gi")
+	}
+
+	if volume.Capacity != "10Gi" {
+		t.Errorf("the capacity is %q, want %q", volume.Capacity, "10Gi")
+	}
+
+	if !strings.HasSuffix(volume.Message, "no space") {
+		t.Errorf("the end of the message %q lacks %q", volume.Message, "no space")
 	}
 
 	if c := FindCondition(s.Conditions, v1alpha1.ConditionStorageResizing); c.Status != metav1.ConditionTrue ||

@@ -89,13 +89,26 @@ func TestPrimaryHealth_IsWrittenOnlyOnAChange(t *testing.T) {
 		f.Report.Snapshot.Replicas[0].Manager = ag.ManagerStatus{Reach: ag.ReachOK, Diagnostics: tt.d}
 
 		written := nextStatus(&f)
+
 		h := f.Group.Status.PrimaryHealth
-		if h.Replica != "shop-0" ||
-			h.State != tt.state ||
-			h.Component != tt.component ||
-			h.Failures != tt.failures ||
-			written != tt.written {
-			t.Errorf("check %d: got %+v, written: %v", i, h, written)
+		if h.Replica != "shop-0" {
+			t.Errorf("check %d: the replica is %q, want %q", i, h.Replica, "shop-0")
+		}
+
+		if h.State != tt.state {
+			t.Errorf("check %d: the state is %q, want %q", i, h.State, tt.state)
+		}
+
+		if h.Component != tt.component {
+			t.Errorf("check %d: the component is %q, want %q", i, h.Component, tt.component)
+		}
+
+		if h.Failures != tt.failures {
+			t.Errorf("check %d: the failure count is %d, want %d", i, h.Failures, tt.failures)
+		}
+
+		if written != tt.written {
+			t.Errorf("check %d: written is %t, want %t", i, written, tt.written)
 		}
 	}
 }
@@ -113,11 +126,20 @@ func TestHealthCheck_DisabledHasItsEffectOrSaysWhyNot(t *testing.T) {
 
 	s := statusOf(f)
 	ignored := FindCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored).Message
-	if !s.PrimaryHealth.Disabled ||
-		!strings.Contains(ignored, "kubectl mssql restart shop shop-1 -n sales") ||
-		strings.Count(ignored, "-n sales") != strings.Count(ignored, "kubectl ") ||
-		strings.Contains(ignored, "shop-0") {
-		t.Errorf("got %+v and %q", s.PrimaryHealth, ignored)
+	if !s.PrimaryHealth.Disabled {
+		t.Errorf("the health check is not shown as disabled: %+v", s.PrimaryHealth)
+	}
+
+	if !strings.Contains(ignored, "kubectl mssql restart shop shop-1 -n sales") {
+		t.Errorf("the message %q lacks %q", ignored, "kubectl mssql restart shop shop-1 -n sales")
+	}
+
+	if strings.Count(ignored, "-n sales") != strings.Count(ignored, "kubectl ") {
+		t.Errorf("not every command has the namespace once: %q", ignored)
+	}
+
+	if strings.Contains(ignored, "shop-0") {
+		t.Errorf("the message names shop-0: %q", ignored)
 	}
 }
 
@@ -150,8 +172,16 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 		s := &f.Group.Status
 		named := s.Phase == v1alpha1.PhaseDegraded &&
 			strings.HasPrefix(s.Reason, "shop-2 fell more than "+tt.says+" behind")
-		if written != tt.written || (tt.says != "" && !named) || (tt.says == "" && s.Phase != v1alpha1.PhaseHealthy) {
-			t.Errorf("%d s: got %s, %q, written: %v", tt.lag, s.Phase, s.Reason, written)
+		if tt.says != "" && !named {
+			t.Errorf("%d s: the lag is not named: %s, %q", tt.lag, s.Phase, s.Reason)
+		}
+
+		if tt.says == "" && s.Phase != v1alpha1.PhaseHealthy {
+			t.Errorf("%d s: the group is not healthy: %s, %q", tt.lag, s.Phase, s.Reason)
+		}
+
+		if written != tt.written {
+			t.Errorf("%d s: written is %t, want %t", tt.lag, written, tt.written)
 		}
 
 		if why := f.WhyUnhealthy(); why != "" {
@@ -173,12 +203,19 @@ func TestBootstrapFailed_NamesASecondaryThatDoesNotJoin(t *testing.T) {
 		}}
 
 		s := statusOf(f)
+
 		c := FindCondition(s.Conditions, v1alpha1.ConditionBootstrapFailed)
-		if c.Reason != want ||
-			s.Phase != v1alpha1.PhaseDegraded ||
-			(attempts == 3 &&
-				!strings.Contains(c.Message, "join shop-2 failed at least 3 times, the last time with: Msg 47106")) {
-			t.Errorf("%d attempts: got %s and %+v", attempts, s.Phase, c)
+		if c.Reason != want {
+			t.Errorf("%d attempts: the reason is %q, want %q", attempts, c.Reason, want)
+		}
+
+		if s.Phase != v1alpha1.PhaseDegraded {
+			t.Errorf("%d attempts: the phase is %q, want %q", attempts, s.Phase, v1alpha1.PhaseDegraded)
+		}
+
+		if attempts == 3 &&
+			!strings.Contains(c.Message, "join shop-2 failed at least 3 times, the last time with: Msg 47106") {
+			t.Errorf("the message does not name the failed join: %q", c.Message)
 		}
 	}
 }

@@ -93,13 +93,28 @@ func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 	f.Report.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachRefused}
 
 	s := statusOf(f).ReplicaStatuses[2]
-	if s.State != "fenced" ||
-		!s.Fenced ||
-		s.Fence == nil ||
-		s.Fence.By != "ann" ||
-		s.Fence.Reason != "disk" ||
-		s.Message != "fenced by ann: disk" {
-		t.Errorf("%+v", s)
+	if s.State != "fenced" {
+		t.Errorf("the state is %q, want %q", s.State, "fenced")
+	}
+
+	if !s.Fenced {
+		t.Error("the replica is not marked as fenced")
+	}
+
+	if s.Fence == nil {
+		t.Fatal("the status has no fence")
+	}
+
+	if s.Fence.By != "ann" {
+		t.Errorf("the author of the fence is %q, want %q", s.Fence.By, "ann")
+	}
+
+	if s.Fence.Reason != "disk" {
+		t.Errorf("the reason of the fence is %q, want %q", s.Fence.Reason, "disk")
+	}
+
+	if s.Message != "fenced by ann: disk" {
+		t.Errorf("the message is %q, want %q", s.Message, "fenced by ann: disk")
 	}
 
 	f.Group.Annotations = nil

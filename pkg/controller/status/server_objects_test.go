@@ -119,9 +119,22 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 				{Name: "ag1-1", Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: x.level, Objects: x.second}},
 				{Name: "ag1-2", Manager: ag.ManagerStatus{Reach: ag.ReachTimeout}},
 			}
+
 			v, known := judgeServerObjectsInSync(f)
-			if !known || v.status != x.status || v.reason != x.reason || !strings.Contains(v.message, x.says) {
-				t.Errorf("got %+v, %t", v, known)
+			if !known {
+				t.Error("the verdict is not known")
+			}
+
+			if v.status != x.status {
+				t.Errorf("the status is %q, want %q", v.status, x.status)
+			}
+
+			if v.reason != x.reason {
+				t.Errorf("the reason is %q, want %q", v.reason, x.reason)
+			}
+
+			if !strings.Contains(v.message, x.says) {
+				t.Errorf("the message %q lacks %q", v.message, x.says)
 			}
 		})
 	}

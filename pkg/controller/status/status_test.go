@@ -394,12 +394,40 @@ func TestWhatWasNotSeenIsEmptyAndNotOld(t *testing.T) {
 	s := statusOf(f)
 
 	r := s.ReplicaStatuses[1]
-	if r.Role != "" || r.SynchronizationState != "" || r.Connected || r.Reachable || r.State != "unreachable" {
-		t.Errorf("%+v", r)
+	if r.Role != "" {
+		t.Errorf("the role is %q, want %q", r.Role, "")
 	}
 
-	if s.PrimaryReplica != "shop-0" || s.ReadyReplicas != "3/3" || s.SafeTargets != "2" || s.AGID != "gid" {
-		t.Errorf("%+v", s)
+	if r.SynchronizationState != "" {
+		t.Errorf("the synchronization state is %q, want %q", r.SynchronizationState, "")
+	}
+
+	if r.Connected {
+		t.Error("the replica is shown as connected")
+	}
+
+	if r.Reachable {
+		t.Error("the replica is shown as reachable")
+	}
+
+	if r.State != "unreachable" {
+		t.Errorf("the state is %q, want %q", r.State, "unreachable")
+	}
+
+	if s.PrimaryReplica != "shop-0" {
+		t.Errorf("the primary is %q, want %q", s.PrimaryReplica, "shop-0")
+	}
+
+	if s.ReadyReplicas != "3/3" {
+		t.Errorf("readyReplicas is %q, want %q", s.ReadyReplicas, "3/3")
+	}
+
+	if s.SafeTargets != "2" {
+		t.Errorf("safeTargets is %q, want %q", s.SafeTargets, "2")
+	}
+
+	if s.AGID != "gid" {
+		t.Errorf("the group ID is %q, want %q", s.AGID, "gid")
 	}
 }
 

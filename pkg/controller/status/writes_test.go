@@ -102,9 +102,12 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 				t.Errorf("Available is %s, %s: %s", got.Status, got.Reason, got.Message)
 			}
 
-			if s.PrimaryReplica != "shop-0" ||
-				(f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded) {
-				t.Errorf("primary %q, phase %s", s.PrimaryReplica, s.Phase)
+			if s.PrimaryReplica != "shop-0" {
+				t.Errorf("the primary is %q, want %q", s.PrimaryReplica, "shop-0")
+			}
+
+			if f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded {
+				t.Errorf("the phase is %s, want Degraded", s.Phase)
 			}
 		})
 	}
@@ -134,11 +137,20 @@ func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 	pass(65*time.Second, func(*GroupFacts) {})
 	pass(70*time.Second, func(*GroupFacts) {})
 
-	if len(s.Outages) != 1 ||
-		s.OngoingOutage() != nil ||
-		s.Outages[0].StartedAt.Sub(statustest.Now) != 2*time.Second ||
-		s.Outages[0].EndedAt.Sub(statustest.Now) != 65*time.Second {
-		t.Errorf("outages %+v, want one from 2 s to 65 s", s.Outages)
+	if len(s.Outages) != 1 {
+		t.Fatalf("outages %+v, want one", s.Outages)
+	}
+
+	if s.OngoingOutage() != nil {
+		t.Fatalf("the outage has not ended: %+v", s.Outages)
+	}
+
+	if start := s.Outages[0].StartedAt.Sub(statustest.Now); start != 2*time.Second {
+		t.Errorf("the outage starts at %s, want 2s", start)
+	}
+
+	if end := s.Outages[0].EndedAt.Sub(statustest.Now); end != 65*time.Second {
+		t.Errorf("the outage ends at %s, want 1m5s", end)
 	}
 }
 

@@ -89,13 +89,28 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 		c.change(l)
 
 		got := l.SharedNodes()
-		if len(got) != 1 ||
-			got[0].Name != "n0" ||
-			strings.Join(got[0].Replicas, " ") != "a-0 a-2" ||
-			(got[0].Movable == "a-0") != (c.why == "") ||
-			got[0].Movable == "a-2" ||
-			!strings.Contains(got[0].Message, c.why) {
-			t.Errorf("%s: got %+v, want %q", name, got, c.why)
+		if len(got) != 1 {
+			t.Fatalf("%s: got %+v, want one shared node", name, got)
+		}
+
+		if got[0].Name != "n0" {
+			t.Errorf("%s: the node is %q, want %q", name, got[0].Name, "n0")
+		}
+
+		if strings.Join(got[0].Replicas, " ") != "a-0 a-2" {
+			t.Errorf("%s: the replicas are %q, want a-0 and a-2", name, got[0].Replicas)
+		}
+
+		if (got[0].Movable == "a-0") != (c.why == "") {
+			t.Errorf("%s: the movable replica is %q, but the obstacle is %q", name, got[0].Movable, c.why)
+		}
+
+		if got[0].Movable == "a-2" {
+			t.Errorf("%s: a-2 must not be movable", name)
+		}
+
+		if !strings.Contains(got[0].Message, c.why) {
+			t.Errorf("%s: the message %q lacks %q", name, got[0].Message, c.why)
 		}
 	}
 }

@@ -232,8 +232,20 @@ func TestAPodIsMadeOnlyAfterTheEndOfThePreviousOneIsProven(t *testing.T) {
 			ended = plan.Record.Ended
 		}
 
-		if plan.Create != c.create || plan.Node != c.node || reason != c.reason || ended != c.ended {
-			t.Errorf("%s: create=%v on %q, problem %q, recorded %q", name, plan.Create, plan.Node, reason, ended)
+		if plan.Create != c.create {
+			t.Errorf("%s: create is %t, want %t", name, plan.Create, c.create)
+		}
+
+		if plan.Node != c.node {
+			t.Errorf("%s: the node is %q, want %q", name, plan.Node, c.node)
+		}
+
+		if reason != c.reason {
+			t.Errorf("%s: the problem is %q, want %q", name, reason, c.reason)
+		}
+
+		if ended != c.ended {
+			t.Errorf("%s: the recorded proof is %q, want %q", name, ended, c.ended)
 		}
 	}
 }

@@ -32,11 +32,20 @@ func TestLoginNotices_HaveOneEventEach(t *testing.T) {
 		status = next
 	}
 
-	if len(events) != 2 ||
-		!strings.HasPrefix(events[0], "LoginDropped dropped on ag1-1") ||
-		!strings.Contains(events[0], "web, app") ||
-		!strings.Contains(events[1], "etl (replaced") {
-		t.Errorf("events: %q", events)
+	if len(events) != 2 {
+		t.Fatalf("want two events, got %q", events)
+	}
+
+	if !strings.HasPrefix(events[0], "LoginDropped dropped on ag1-1") {
+		t.Errorf("the start of the first event %q lacks %q", events[0], "LoginDropped dropped on ag1-1")
+	}
+
+	if !strings.Contains(events[0], "web, app") {
+		t.Errorf("the first event %q lacks %q", events[0], "web, app")
+	}
+
+	if !strings.Contains(events[1], "etl (replaced") {
+		t.Errorf("the second event %q lacks %q", events[1], "etl (replaced")
 	}
 
 	if len(status) != 0 {

@@ -286,10 +286,19 @@ func TestARequestRenewsBothCertificatesOnceAndRestartsNothing(t *testing.T) {
 	s.clock.Step(day)
 	s.pass()
 
-	if last := s.instance.Status.LastRequest; last.Result != v1alpha1.RequestDone ||
-		s.restarts > 0 ||
-		s.secret("demo-0-tls").ResourceVersion != after.ResourceVersion ||
-		s.secret("demo-ca").ResourceVersion != authority.ResourceVersion {
-		t.Errorf("%+v, %d restarts, or a Secret was written again", last, s.restarts)
+	if last := s.instance.Status.LastRequest; last.Result != v1alpha1.RequestDone {
+		t.Errorf("the request is not done: %+v", last)
+	}
+
+	if s.restarts > 0 {
+		t.Errorf("%d restarts, want none", s.restarts)
+	}
+
+	if s.secret("demo-0-tls").ResourceVersion != after.ResourceVersion {
+		t.Error("Secret demo-0-tls was written again")
+	}
+
+	if s.secret("demo-ca").ResourceVersion != authority.ResourceVersion {
+		t.Error("Secret demo-ca was written again")
 	}
 }
