@@ -14,14 +14,15 @@ import (
 )
 
 const (
-	// maxOutside is the number of databases outside the group that the status lists.
-	maxOutside = 50
+	// maxOutsideDatabases is the number of databases outside the group that the status lists.
+	maxOutsideDatabases = 50
 	// maxNamed is the number of databases that the message of a condition names.
 	maxNamed = 20
 )
 
-// outsideDatabases returns the databases that the primary lacks, followed by those that would be missing after a
-// failover. total counts all databases that belong in the group. known is false unless a primary responds.
+// outsideDatabases returns the databases that are not on every replica: first those that the primary lacks, then those
+// that a failover would lose. total counts all databases that belong in the group. known is false unless a primary
+// responds.
 func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total int, known bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 
@@ -30,8 +31,8 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 		return nil, 0, false
 	}
 
-	strays := strayDatabases(f)
-	outside = absentDatabases(f, primary, strays)
+	onSecondaries := strayDatabases(f)
+	outside = databasesMissingOnPrimary(f, primary, onSecondaries)
 	total = len(outside)
 
 	undeclared := objectsync.UndeclaredOutsideGroup(f.Report.Policy, primary)
@@ -42,29 +43,13 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 
 		total++
 
-		entry := v1alpha1.OutsideDatabase{Name: db.Name, Reason: v1alpha1.ReasonJoining}
-		switch {
-		case !db.InGroup && primary.Manager.Restores.Has(db.Name):
-			entry.Message = "it is being restored"
-		case !db.InGroup && slices.Contains(primary.Manager.RemovedDatabases, db.Name):
-			entry.Reason = v1alpha1.ReasonRemoved
-		case slices.Contains(undeclared, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db):
-			entry.Reason = v1alpha1.ReasonOnPrimaryOnly
-		case !db.InGroup, lacksCopy(f, db.Name):
-			if replica, reason, why := agops.FindBlockedCopy(f.Report.Memory, db.Name); replica != "" {
-				entry.Reason = cmp.Or(reason, entry.Reason)
-				entry.Message = "on " + replica + ", " + why
-			}
-		default:
-			continue // the database is in the group, and every connected replica has it
+		entry, isOutside := explainOutsideDatabase(f, primary, db, undeclared)
+		if !isOutside {
+			continue
 		}
 
 		if !db.InGroup {
-			others := strays.replicasWith(db.Name)
-			entry.Replicas = append([]string{primary.Name}, others...)
-			if entry.Message == "" && len(others) > 0 {
-				entry.Message = "a database of that name is also outside the group on " + strings.Join(others, ", ")
-			}
+			addReplicasWithDatabase(&entry, primary.Name, onSecondaries)
 		}
 
 		outside = append(outside, entry)
@@ -75,6 +60,46 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	}
 
 	return outside, total, true
+}
+
+// explainOutsideDatabase returns the status entry that says why a database of the primary is not on every replica. The
+// second result is false if the database is in the group, and every connected replica has it.
+func explainOutsideDatabase(
+	f GroupFacts,
+	primary *ag.Replica,
+	db ag.UserDatabase,
+	undeclaredDatabases []ag.UserDatabase,
+) (v1alpha1.OutsideDatabase, bool) {
+	entry := v1alpha1.OutsideDatabase{Name: db.Name, Reason: v1alpha1.ReasonJoining}
+	switch {
+	case !db.InGroup && primary.Manager.Restores.Has(db.Name):
+		entry.Message = "it is being restored"
+	case !db.InGroup && slices.Contains(primary.Manager.RemovedDatabases, db.Name):
+		entry.Reason = v1alpha1.ReasonRemoved
+	case slices.Contains(undeclaredDatabases, db) && !objectsync.JoinsUndeclared(f.Report.Policy, db):
+		entry.Reason = v1alpha1.ReasonOnPrimaryOnly
+	case !db.InGroup, isMissingOnConnectedReplica(f, db.Name):
+		// The database is joining. Say so if that is blocked on a replica.
+		if replica, reason, message := agops.FindBlockedCopy(f.Report.Memory, db.Name); replica != "" {
+			entry.Reason = cmp.Or(reason, entry.Reason)
+			entry.Message = "on " + replica + ", " + message
+		}
+	default:
+		return v1alpha1.OutsideDatabase{}, false
+	}
+
+	return entry, true
+}
+
+// addReplicasWithDatabase completes the entry of a database that the primary has outside the group. It lists the
+// primary, and the secondaries that also have a database of that name outside the group.
+func addReplicasWithDatabase(entry *v1alpha1.OutsideDatabase, primary string, onSecondaries strays) {
+	secondaries := onSecondaries.replicasWith(entry.Name)
+
+	entry.Replicas = append([]string{primary}, secondaries...)
+	if entry.Message == "" && len(secondaries) > 0 {
+		entry.Message = "a database of that name is also outside the group on " + strings.Join(secondaries, ", ")
+	}
 }
 
 // belongsInGroup reports whether a database of the primary is in the group or is expected to join it. An ignored
@@ -94,8 +119,8 @@ func (f GroupFacts) HasDatabasesOutside() bool {
 	return len(outside) > 0
 }
 
-// correctForInitScripts corrects the reason of a database that is outside the group because its init scripts have not
-// finished.
+// correctForInitScripts changes the entry of a database that is outside the group only because the init scripts of its
+// SQLServerDatabase object have not finished. The entry then says that the scripts have failed or are still running.
 func correctForInitScripts(f GroupFacts, entry *v1alpha1.OutsideDatabase) {
 	for i := range f.Databases {
 		object := &f.Databases[i]
@@ -120,9 +145,9 @@ func correctForInitScripts(f GroupFacts, entry *v1alpha1.OutsideDatabase) {
 	}
 }
 
-// judgeDatabasesJoined returns the verdict for DatabasesJoined, and whether it is known. The message lists all
-// databases that the primary lacks, and the most urgent kind of those that a failover would lose. The reason is that of
-// the first kind listed.
+// judgeDatabasesJoined returns the verdict for DatabasesJoined, and whether it is known. The condition is False while a
+// database is missing on a replica. The message groups such databases by cause, the most urgent cause first, and the
+// first cause is also the reason.
 func judgeDatabasesJoined(f GroupFacts) (Verdict, bool) {
 	outside, total, known := outsideDatabases(f)
 	if !known {
@@ -142,7 +167,8 @@ func judgeDatabasesJoined(f GroupFacts) (Verdict, bool) {
 		}
 
 		parts = append(parts, countOfDatabasesText(len(names), total)+kind.text+humanize.Some(names, maxNamed))
-		if !kind.absent {
+		// List every database that the primary lacks, but only the most urgent cause among the others.
+		if !kind.missingOnPrimary {
 			break
 		}
 	}
@@ -160,21 +186,21 @@ type outsideKind struct {
 	reason string
 	// text stands between the number of such databases and their names.
 	text string
-	// absent is true if the primary lacks a usable database, and false if only a failover would lose it.
-	absent bool
+	// missingOnPrimary is true if the primary lacks a usable database, and false if only a failover would lose it.
+	missingOnPrimary bool
 }
 
 // outsideKinds returns the kinds of databases outside the group, the most urgent first.
 func outsideKinds(primary string) []outsideKind {
 	return []outsideKind{
-		{reason: v1alpha1.ReasonStranded, text: " not on the primary " + primary + ": ", absent: true},
-		{reason: v1alpha1.ReasonDropped, text: " declared, but dropped or left behind: ", absent: true},
+		{reason: v1alpha1.ReasonStranded, text: " not on the primary " + primary + ": ", missingOnPrimary: true},
+		{reason: v1alpha1.ReasonDropped, text: " declared, but dropped or left behind: ", missingOnPrimary: true},
 		{
-			reason: v1alpha1.ReasonHistoryUnknown,
-			text:   " declared, but missing on " + primary + ", which is probably new: ",
-			absent: true,
+			reason:           v1alpha1.ReasonHistoryUnknown,
+			text:             " declared, but missing on " + primary + ", which is probably new: ",
+			missingOnPrimary: true,
 		},
-		{reason: v1alpha1.ReasonInitFailed, text: " left unfinished by init scripts: ", absent: true},
+		{reason: v1alpha1.ReasonInitFailed, text: " left unfinished by init scripts: ", missingOnPrimary: true},
 		{reason: v1alpha1.ReasonOnPrimaryOnly, text: " on " + primary + " only: "},
 		{reason: v1alpha1.ReasonRemoved, text: " on " + primary + " only, taken out of the group by a person: "},
 		{reason: v1alpha1.ReasonCopyInTheWay, text: " kept off a replica by another database of that name: "},
@@ -211,9 +237,8 @@ func judgeLogsBackedUp(f GroupFacts) (Verdict, bool) {
 	return judgeServerLogsBackedUp(primary.Name, primary.Manager)
 }
 
-// judgeServerLogsBackedUp returns the verdict that names a server's transaction logs that are filling the volume for
-// lack of log backups.
-// It returns false if the instance manager does not respond.
+// judgeServerLogsBackedUp returns the verdict for LogsBackedUp of one server. It is False if transaction logs fill the
+// volume because no log backup truncates them. The second result is false if the instance manager does not respond.
 func judgeServerLogsBackedUp(server string, manager ag.ManagerStatus) (Verdict, bool) {
 	if manager.Reach != ag.ReachOK {
 		return Verdict{}, false
@@ -234,25 +259,26 @@ func judgeServerLogsBackedUp(server string, manager ag.ManagerStatus) (Verdict, 
 			humanize.Some(logs, maxNamed)), true
 }
 
-// lacksCopy reports whether a connected data replica does not yet have a joined copy of the database.
-func lacksCopy(f GroupFacts, database string) bool {
+// isMissingOnConnectedReplica reports whether a connected data replica does not yet have a joined copy of the database.
+func isMissingOnConnectedReplica(f GroupFacts, database string) bool {
 	isJoinedCopy := func(db ag.Database) bool {
 		return db.Name == database && db.Joined && db.Sync != ag.SyncInitializing
 	}
 
-	return slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
-		isConnectedDataReplica := r.Mode != ag.ModeConfigurationOnly &&
-			r.SeenByPrimary != nil &&
-			r.SeenByPrimary.Connected
+	return slices.ContainsFunc(f.Report.Snapshot.Replicas, func(replica ag.Replica) bool {
+		isConnectedDataReplica := replica.Mode != ag.ModeConfigurationOnly &&
+			replica.SeenByPrimary != nil &&
+			replica.SeenByPrimary.Connected
 
-		return isConnectedDataReplica && !slices.ContainsFunc(r.SeenByPrimary.Databases, isJoinedCopy)
+		return isConnectedDataReplica && !slices.ContainsFunc(replica.SeenByPrimary.Databases, isJoinedCopy)
 	})
 }
 
-func countOfDatabasesText(n, total int) string {
-	if n == 1 {
+// countOfDatabasesText returns the beginning of a sentence, such as "2 of 5 databases are".
+func countOfDatabasesText(count, total int) string {
+	if count == 1 {
 		return fmt.Sprintf("1 of %d databases is", total)
 	}
 
-	return fmt.Sprintf("%d of %d databases are", n, total)
+	return fmt.Sprintf("%d of %d databases are", count, total)
 }

@@ -14,9 +14,9 @@ type stray struct{ database, replica string }
 
 type strays []stray
 
-// strayDatabases returns the stray databases of all secondaries. For a replica that does not respond, it
-// keeps the entries of the previous status: after a failover, the replica with the stranded database is
-// usually the one that is down.
+// strayDatabases returns the databases that exist on a secondary without being in the group. For a replica that does
+// not respond, it keeps the entries of the stored status. That matters after a failover, when such a database is
+// usually on the replica that is down.
 func strayDatabases(f GroupFacts) strays {
 	var found strays
 
@@ -28,6 +28,7 @@ func strayDatabases(f GroupFacts) strays {
 	for _, replica := range f.Report.Snapshot.Replicas {
 		switch {
 		case replica.Name == f.Holder():
+			continue
 		case replica.Local.Reach == ag.ReachOK:
 			for _, db := range replica.Local.UserDatabases {
 				if !db.InGroup && !replica.Manager.Restores.Has(db.Name) {
@@ -46,21 +47,21 @@ func strayDatabases(f GroupFacts) strays {
 	return found
 }
 
-// replicasWith returns the replicas that have a stray database of that name.
+// replicasWith returns the secondaries on which a database of that name exists outside the group.
 func (s strays) replicasWith(database string) []string {
-	var out []string
-	for _, x := range s {
-		if strings.EqualFold(x.database, database) && !slices.Contains(out, x.replica) {
-			out = append(out, x.replica)
+	var replicas []string
+	for _, entry := range s {
+		if strings.EqualFold(entry.database, database) && !slices.Contains(replicas, entry.replica) {
+			replicas = append(replicas, entry.replica)
 		}
 	}
 
-	return out
+	return replicas
 }
 
-// absentDatabases returns the databases that the primary lacks although another replica has them, or although a
-// SQLServerDatabase object declares them and they are reported missing.
-func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1alpha1.OutsideDatabase {
+// databasesMissingOnPrimary returns the databases that the primary should have but lacks, sorted by name. Either a
+// secondary has such a database outside the group, or a SQLServerDatabase object declares it.
+func databasesMissingOnPrimary(f GroupFacts, primary *ag.Replica, onSecondaries strays) []v1alpha1.OutsideDatabase {
 	var absent []v1alpha1.OutsideDatabase
 
 	addIfAbsent := func(entry v1alpha1.OutsideDatabase) {
@@ -74,8 +75,8 @@ func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1al
 			absent = append(absent, entry)
 		}
 	}
-	for _, found := range elsewhere {
-		replicas := elsewhere.replicasWith(found.database)
+	for _, found := range onSecondaries {
+		replicas := onSecondaries.replicasWith(found.database)
 		addIfAbsent(v1alpha1.OutsideDatabase{
 			Name:     found.database,
 			Reason:   v1alpha1.ReasonStranded,
@@ -84,22 +85,27 @@ func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1al
 		})
 	}
 
-	// Keep the entries of the previous status: an instance manager that has just started, or whose replica was just
-	// promoted, has not checked these databases yet.
-	missing := slices.Clone(primary.Manager.MissingDatabases)
-	for _, d := range f.Group.Status.OutsideDatabases {
-		if d.Reason == v1alpha1.ReasonDropped || d.Reason == v1alpha1.ReasonHistoryUnknown {
-			missing = append(missing, ag.MissingDatabase{Name: d.Name, Reason: d.Reason})
-		}
-	}
-
-	for _, d := range missing {
-		if objectsync.HasObject(f.Report.Policy, d.Name) {
-			addIfAbsent(v1alpha1.OutsideDatabase{Name: d.Name, Reason: d.Reason})
+	for _, db := range databasesReportedMissing(f, primary) {
+		if objectsync.HasObject(f.Report.Policy, db.Name) {
+			addIfAbsent(v1alpha1.OutsideDatabase{Name: db.Name, Reason: db.Reason})
 		}
 	}
 
 	slices.SortFunc(absent, func(a, b v1alpha1.OutsideDatabase) int { return strings.Compare(a.Name, b.Name) })
 
 	return absent
+}
+
+// databasesReportedMissing returns the databases that the primary's instance manager reports as missing, and those
+// that the stored status lists as missing. The stored ones count because an instance manager that has just started, or
+// whose replica was just promoted, has not checked them yet.
+func databasesReportedMissing(f GroupFacts, primary *ag.Replica) []ag.MissingDatabase {
+	missing := slices.Clone(primary.Manager.MissingDatabases)
+	for _, stored := range f.Group.Status.OutsideDatabases {
+		if stored.Reason == v1alpha1.ReasonDropped || stored.Reason == v1alpha1.ReasonHistoryUnknown {
+			missing = append(missing, ag.MissingDatabase{Name: stored.Name, Reason: stored.Reason})
+		}
+	}
+
+	return missing
 }

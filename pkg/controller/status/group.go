@@ -19,8 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// fillGroupStatus writes the facts into the status. It does not change the fields that the engine writes: its memory
-// and the history. Package requests writes the results of requests.
+// fillGroupStatus writes the facts of one pass into a group's status: the replicas, the primary, the backups, the
+// conditions and the phase. The order matters, because later steps read what earlier ones have written. It leaves the
+// engine's memory, the history and the results of requests alone.
 func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	status.ObservedGeneration = f.Group.Generation
 	status.ReplicaStatuses = replicaStatuses(f)
@@ -29,33 +30,21 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	fillOutages(f, status)
 
 	if f.Report != nil {
-		fillAuthority(f, status)
+		fillFromEngineReport(f, status)
 	}
 
 	status.PrimaryHealth = primaryHealth(f, status)
-
 	status.Backup = f.Backups.Status.DeepCopy()
-	primary := &ag.Replica{}
-	if f.Report != nil {
-		primary = cmp.Or(f.Report.Snapshot.Find(f.Holder()), primary)
-	}
+	fillGroupIntegrity(f, status)
 
-	expected := expectedDatabases(primary.Local.UserDatabases, status.Restore, f.Now)
-	status.Integrity = integrityStatus(status.Integrity, primary.Manager, status.RestoreTest, f.Now, expected...)
-
+	// A newly started operator has not looked at the nodes yet, so the stored values stay.
 	if !f.Unchecked {
 		status.Drain = drainStatus(f.Scope, status.Drain, f.Now, f.whyStaysOnNode)
 		status.SharedNodes = f.Scope.SharedNodes
 	}
 
-	restore := serverRestore{from: f.Group.Spec.RestoreFrom, status: status.Restore}
-	verdicts := groupConditions(f)
-	verdicts = withDrain(verdicts, status.Drain)
-	verdicts = withBackups(verdicts, f.Backups)
-	verdicts = restore.overrideVerdicts(verdicts)
-	setConditions(&status.Conditions, f.Group.Generation, f.Now, verdicts)
+	fillConditionsAndPhase(f, status)
 
-	status.Phase, status.Reason = restore.overridePhase(groupPhase(f, status.Conditions))
 	if f.Report != nil {
 		fillProgress(f, status)
 	} else {
@@ -63,13 +52,38 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	}
 }
 
-// fillAuthority writes the fields that follow from the engine's report: the databases outside the group, the primary,
-// and what the Lease records. It requires a Report.
-func fillAuthority(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// fillGroupIntegrity writes status.integrity, which names the primary's databases that have no recent integrity check.
+func fillGroupIntegrity(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	primary := &ag.Replica{} // an unknown primary counts as one that has reported nothing
+	if f.Report != nil {
+		primary = cmp.Or(f.Report.Snapshot.Find(f.Holder()), primary)
+	}
+
+	expected := expectedDatabases(primary.Local.UserDatabases, status.Restore, f.Now)
+	status.Integrity = integrityStatus(status.Integrity, primary.Manager, status.RestoreTest, f.Now, expected...)
+}
+
+// fillConditionsAndPhase sets a group's conditions, and derives its phase from them. While the group is being restored
+// from backups, the state of the restore takes precedence in both.
+func fillConditionsAndPhase(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	restore := serverRestore{from: f.Group.Spec.RestoreFrom, status: status.Restore}
+
+	verdicts := groupConditions(f)
+	verdicts = withBlockedDrain(verdicts, status.Drain)
+	verdicts = withBackupConditions(verdicts, f.Backups)
+	verdicts = restore.overrideVerdicts(verdicts)
+	setConditions(&status.Conditions, f.Group.Generation, f.Now, verdicts)
+
+	status.Phase, status.Reason = restore.overridePhase(groupPhase(f, status.Conditions))
+}
+
+// fillFromEngineReport writes the status fields that only the engine's report can supply: the databases outside the
+// group, the primary, and the content of the Lease. f.Report must not be nil.
+func fillFromEngineReport(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if outside, _, known := outsideDatabases(f); known {
-		status.OutsideDatabases = outside[:min(len(outside), maxOutside)]
+		status.OutsideDatabases = outside[:min(len(outside), maxOutsideDatabases)]
 		undeclared := objectsync.UndeclaredInGroup(f.Report.Policy, f.Report.Snapshot.Find(f.Holder()))
-		status.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutside)]
+		status.UndeclaredDatabases = undeclared[:min(len(undeclared), maxOutsideDatabases)]
 	}
 
 	status.LoginNotices = events.LoginNotices(status.LoginNotices, f.Report.Snapshot, f.Now)
@@ -104,7 +118,8 @@ func fillPrimary(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus
 	}
 }
 
-// fillLeaseRecord writes status.commitRule and status.authority. Both are nil while the Lease has no record.
+// fillLeaseRecord copies the content of the Lease into status.commitRule and status.authority. Both are nil while the
+// Lease has no record.
 func fillLeaseRecord(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	record := f.Report.Authority
 	if !record.Exists {
@@ -114,6 +129,7 @@ func fillLeaseRecord(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 		return
 	}
 
+	// With cluster type NONE the Lease has no commit rule, so the status shows what the primary reports.
 	if f.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
 		status.CommitRule = commitRuleOfPrimary(f, status.CommitRule)
 	} else {
@@ -134,6 +150,7 @@ func fillLeaseRecord(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 		status.Authority.MayHoldMore = slices.Clone(record.Notes.LostCommitHolders)
 	}
 
+	// List, once each, the former primaries that are not yet proven unable to write.
 	for _, unfenced := range record.UnfencedGrants {
 		if !slices.Contains(status.Authority.Unfenced, unfenced.Run.Replica) {
 			status.Authority.Unfenced = append(status.Authority.Unfenced, unfenced.Run.Replica)
@@ -156,6 +173,8 @@ func groupID(report *agops.Report) string {
 	return ""
 }
 
+// operationStatus converts the switchover or failover that the Lease records into its form in the status. It returns
+// nil if there is none.
 func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 	if op == nil {
 		return nil
@@ -177,49 +196,54 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 	return status
 }
 
-// groupPhase derives the phase and its explanation from the conditions.
+// groupPhase returns the phase of a group and its explanation, from the conditions of this pass.
 func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, string) {
 	condition := func(conditionType string) metav1.Condition { return FindCondition(conditions, conditionType) }
-	configured := condition(v1alpha1.ConditionConfigured)
 
-	if f.Scope.Paused {
+	switch {
+	case f.Scope.Paused:
 		return v1alpha1.PhasePaused, "the annotation " + v1alpha1.AnnotationPaused +
 			" stops all changes; the servers keep running"
+	case !f.Initialized():
+		return startingPhase(f, condition(v1alpha1.ConditionBootstrapFailed), condition(v1alpha1.ConditionConfigured))
+	case f.Report == nil:
+		return phaseWithoutReport(f, condition(v1alpha1.ConditionHealthy)), notCheckedText(f.Err)
 	}
 
-	if !f.Initialized() {
-		return startingPhase(f, condition(v1alpha1.ConditionBootstrapFailed), configured)
+	return phaseFromReport(f, condition(v1alpha1.ConditionFailoverBlocked), condition(v1alpha1.ConditionHealthy))
+}
+
+// phaseWithoutReport returns the phase of a group whose servers this pass could not check. The stored phase stays,
+// except that Healthy becomes Degraded once the condition Healthy has the reason NotChecked.
+func phaseWithoutReport(f GroupFacts, healthy metav1.Condition) v1alpha1.Phase {
+	if f.Group.Status.Phase == v1alpha1.PhaseHealthy && healthy.Reason == v1alpha1.ReasonNotChecked {
+		return v1alpha1.PhaseDegraded
 	}
 
-	if f.Report == nil {
-		// The servers were not checked in this pass.
-		if f.Group.Status.Phase == v1alpha1.PhaseHealthy &&
-			condition(v1alpha1.ConditionHealthy).Reason == v1alpha1.ReasonNotChecked {
-			return v1alpha1.PhaseDegraded, notCheckedText(f.Err)
-		}
+	return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded)
+}
 
-		return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded), notCheckedText(f.Err)
-	}
-
+// phaseFromReport returns the phase and its explanation for a group whose servers the engine has checked. A switchover
+// or failover in progress comes first, then a blocked failover, and then the group's health.
+func phaseFromReport(f GroupFacts, failoverBlocked, healthy metav1.Condition) (v1alpha1.Phase, string) {
 	// An operation whose promotion was refused shows as Blocked, not as in progress.
-	blocked := condition(v1alpha1.ConditionFailoverBlocked)
-	if op := f.Operation(); op != nil && blocked.Reason != ag.ReasonPromotionRefused {
+	if op := f.Operation(); op != nil && failoverBlocked.Reason != ag.ReasonPromotionRefused {
 		text := fmt.Sprintf("%s to %s: %s", OperationName(op.Kind), cmp.Or(op.Target, "unknown"), op.Phase)
 		switch op.Kind {
 		case ag.OperationSwitchover, ag.OperationHandover:
 			return v1alpha1.PhaseSwitchingOver, text
 		case ag.OperationFailover, ag.OperationForced:
 			return v1alpha1.PhaseFailingOver, text
-		case ag.OperationBootstrap:
+		case ag.OperationBootstrap: // has no phase of its own here
 		}
 	}
 
-	if blocked.Status == metav1.ConditionTrue {
-		return v1alpha1.PhaseBlocked, blocked.Message
+	if failoverBlocked.Status == metav1.ConditionTrue {
+		return v1alpha1.PhaseBlocked, failoverBlocked.Message
 	}
 
 	writes := f.Writes()
-	switch healthy := condition(v1alpha1.ConditionHealthy); {
+	switch {
 	case healthy.Status == metav1.ConditionTrue:
 		return v1alpha1.PhaseHealthy, healthy.Message
 	case writes.State != ag.WritesNoPrimary:
@@ -236,34 +260,35 @@ func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 	return v1alpha1.PhaseFailingOver, writes.Why
 }
 
-// startingPhase returns the phase and its explanation for a group that does not exist in SQL Server yet. failed and
-// configured are the conditions BootstrapFailed and Configured.
-func startingPhase(f GroupFacts, failed, configured metav1.Condition) (v1alpha1.Phase, string) {
+// startingPhase returns the phase and its explanation for a group that does not exist in SQL Server yet. It takes them
+// from the conditions BootstrapFailed and Configured, and from the number of ready pods.
+func startingPhase(f GroupFacts, bootstrapFailed, configured metav1.Condition) (v1alpha1.Phase, string) {
 	total := len(f.Group.Replicas())
 	switch {
-	case failed.Status == metav1.ConditionTrue:
-		return v1alpha1.PhaseFailed, failed.Message
+	case bootstrapFailed.Status == metav1.ConditionTrue:
+		return v1alpha1.PhaseFailed, bootstrapFailed.Message
 	case configured.Status == metav1.ConditionFalse && configured.Reason == v1alpha1.ReasonServerDoesNotStart:
 		return v1alpha1.PhaseFailed, configured.Message
 	case configured.Status == metav1.ConditionFalse:
 		return v1alpha1.PhasePending, configured.Message
 	case f.Scope.ReadyPods() < total:
 		return v1alpha1.PhaseStarting, fmt.Sprintf("%d of %d servers accept logins", f.Scope.ReadyPods(), total) +
-			awaitedText(f)
-	case len(f.setupBlocks()) > 0:
-		return v1alpha1.PhasePending, cannotCreate + strings.Join(f.setupBlocks(), "; ")
+			creationWaitText(f)
+	case len(f.setupBlockMessages()) > 0:
+		return v1alpha1.PhasePending, cannotCreatePrefix + strings.Join(f.setupBlockMessages(), "; ")
 	}
 
-	return v1alpha1.PhaseBootstrapping, "creating the availability group" + setupText(f)
+	return v1alpha1.PhaseBootstrapping, "creating the availability group" + creationErrorText(f)
 }
 
 // longStart is the age of a starting group after which its status says what it is waiting for. Earlier, that text would
 // change too often to be useful.
 const longStart = 2 * time.Minute
 
-// awaitedText returns what the creation of a group is waiting for, once it has taken longer than longStart. The typical
-// case is a group that was recreated on its old volumes and has a replica that does not start.
-func awaitedText(f GroupFacts) string {
+// creationWaitText returns a suffix for the status message that says what the creation of a group is waiting for. It
+// returns "" until the group is older than longStart. Typically, the group was recreated on its old volumes and one
+// replica does not start.
+func creationWaitText(f GroupFacts) string {
 	if f.Report == nil || len(f.Report.Setup.Waiting) == 0 || f.Now.Sub(f.Group.CreationTimestamp.Time) < longStart {
 		return ""
 	}
@@ -271,23 +296,24 @@ func awaitedText(f GroupFacts) string {
 	return "; waiting because " + strings.Join(f.Report.Setup.Waiting, "; ")
 }
 
-// setupBlocks returns the messages of everything that blocks creating the group, or joining a replica,
-// until a person acts.
-func (f GroupFacts) setupBlocks() []string {
+// setupBlockMessages returns one message for each obstacle that a person must remove before the group can be created,
+// or a replica can join it.
+func (f GroupFacts) setupBlockMessages() []string {
 	if f.Report == nil {
 		return nil
 	}
 
 	var messages []string
-	for _, b := range f.Report.Setup.Blocks {
-		messages = append(messages, b.Message)
+	for _, block := range f.Report.Setup.Blocks {
+		messages = append(messages, block.Message)
 	}
 
 	return messages
 }
 
-// setupText returns the error of the first step of the group's creation that has one, as the end of a message, or "".
-func setupText(f GroupFacts) string {
+// creationErrorText returns a suffix for the status message with the first error among the steps that create the group.
+// It returns "" if no step has an error.
+func creationErrorText(f GroupFacts) string {
 	if f.Report == nil {
 		return ""
 	}
@@ -320,7 +346,7 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 
 	// A group that is closed for a cutover has no route on purpose, and the status must say so.
 	if f.CutOff != nil {
-		if closed := closedVerdict(f.Group, f.CutOff.Verdict); closed != nil {
+		if closed := closedForCutoverVerdict(f.Group, f.CutOff.Verdict); closed != nil {
 			f.CutOff = &CutOff{Verdict: *closed}
 		}
 	}
@@ -328,38 +354,44 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	fillGroupStatus(f, status)
 	f.fillStorage(before, status)
 
+	// A newly started operator has not run the reconciler's phases yet.
 	if f.Unchecked {
-		keepUnchecked(before, status)
+		keepStoredPhaseFindings(before, status)
 	}
 
+	// CutOff is set while the write Service is not known to route to the primary.
 	if f.CutOff != nil {
 		f.CutOff.overrideStatus(f, before, status)
 	}
 
 	status.UnavailableDatabases = unavailableDatabases(
-		f.Scope, status.PrimaryReplica, f.managerOf(status.PrimaryReplica), status.UnavailableDatabases,
+		f.Scope, status.PrimaryReplica, f.managerStatusOf(status.PrimaryReplica), status.UnavailableDatabases,
 	)
+	// Derive Progressing, Degraded, Reconciling and Stalled from the finished status.
 	conditions.Group(status, before.Conditions, f.Now)
 }
 
-// keepUnchecked restores the previous values of the conditions and fields that depend on the findings of the phases.
-func keepUnchecked(before, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// keepStoredPhaseFindings copies from the stored status the conditions and fields that the reconciler's phases
+// determine, such as which pods are outdated. A newly started operator has not run these phases yet, and must not
+// overwrite the values with empty ones.
+func keepStoredPhaseFindings(stored, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	for _, conditionType := range []string{
 		v1alpha1.ConditionConfigured, v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange,
 		v1alpha1.ConditionSettingsIgnored,
 	} {
-		restoreCondition(before.Conditions, &status.Conditions, conditionType)
+		restoreCondition(stored.Conditions, &status.Conditions, conditionType)
 	}
 
-	for i := range min(len(before.ReplicaStatuses), len(status.ReplicaStatuses)) {
-		status.ReplicaStatuses[i].Outdated = before.ReplicaStatuses[i].Outdated
-		status.ReplicaStatuses[i].Volume = before.ReplicaStatuses[i].Volume
+	for i := range min(len(stored.ReplicaStatuses), len(status.ReplicaStatuses)) {
+		status.ReplicaStatuses[i].Outdated = stored.ReplicaStatuses[i].Outdated
+		status.ReplicaStatuses[i].Volume = stored.ReplicaStatuses[i].Volume
 	}
 }
 
-// restoreCondition resets a condition to its previous value, including its transition time.
-func restoreCondition(before []metav1.Condition, list *[]metav1.Condition, conditionType string) {
-	previous := meta.FindStatusCondition(before, conditionType)
+// restoreCondition resets one condition in list to its stored value, including its transition time. If the condition
+// was not stored, it is removed.
+func restoreCondition(stored []metav1.Condition, list *[]metav1.Condition, conditionType string) {
+	previous := meta.FindStatusCondition(stored, conditionType)
 	current := meta.FindStatusCondition(*list, conditionType)
 
 	switch {
@@ -372,9 +404,10 @@ func restoreCondition(before []metav1.Condition, list *[]metav1.Condition, condi
 	}
 }
 
-// OperationName returns the name of a kind of operation as messages show it.
-func OperationName(k ag.OperationKind) string {
-	switch k {
+// OperationName returns the name of a kind of operation as messages show it. A handover, which a stopping pod causes,
+// is shown as a switchover.
+func OperationName(kind ag.OperationKind) string {
+	switch kind {
 	case ag.OperationHandover:
 		return string(ag.OperationSwitchover)
 	case ag.OperationForced:
@@ -382,5 +415,5 @@ func OperationName(k ag.OperationKind) string {
 	case ag.OperationBootstrap, ag.OperationSwitchover, ag.OperationFailover:
 	}
 
-	return string(k)
+	return string(kind)
 }

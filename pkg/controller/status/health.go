@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// primaryHealth returns the result of the newest health check of the primary that the status names, or nil if there is
-// none. It has no value that changes while the result stays the same.
+// primaryHealth returns status.primaryHealth, the result of the newest health check of the primary. It returns nil if
+// the status names no primary. The time Since moves only when the result changes, so that a routine check does not
+// rewrite the status.
 func primaryHealth(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) *v1alpha1.PrimaryHealthStatus {
 	if status.PrimaryReplica == "" {
 		return nil
@@ -23,37 +24,38 @@ func primaryHealth(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStat
 		State:   v1alpha1.HealthUnknown,
 		Since:   metav1.NewTime(f.Now),
 	}
-	before := status.PrimaryHealth
+	stored := status.PrimaryHealth
 
-	samePrimary := before != nil && before.Replica == health.Replica
-	health.Disabled = samePrimary && before.Disabled
-	if manager := f.managerOf(health.Replica); manager != nil {
+	samePrimary := stored != nil && stored.Replica == health.Replica
+	health.Disabled = samePrimary && stored.Disabled
+	if manager := f.managerStatusOf(health.Replica); manager != nil {
 		health.Disabled = manager.HealthCheckOff
 		fillDiagnostics(health, manager.Diagnostics, f.Group.Spec.AutomaticFailover)
 	}
 
-	if samePrimary && before.State == health.State && before.Component == health.Component {
-		health.Since = before.Since
+	if samePrimary && stored.State == health.State && stored.Component == health.Component {
+		health.Since = stored.Since
 	}
 
 	return health
 }
 
-// managerOf returns what the replica's instance manager has reported in this pass, or nil.
-func (f GroupFacts) managerOf(replica string) *ag.ManagerStatus {
+// managerStatusOf returns what the replica's instance manager has reported in this pass, or nil.
+func (f GroupFacts) managerStatusOf(replica string) *ag.ManagerStatus {
 	if f.Report == nil {
 		return nil
 	}
 
-	if r := f.Report.Snapshot.Find(replica); r != nil && r.Manager.Reach == ag.ReachOK {
-		return &r.Manager
+	if observed := f.Report.Snapshot.Find(replica); observed != nil && observed.Manager.Reach == ag.ReachOK {
+		return &observed.Manager
 	}
 
 	return nil
 }
 
-// fillDiagnostics writes the state of the newest health check, and the component that caused a warning or an error. The
-// state stays Unknown if the check has failed to run or is older than two rounds of checks.
+// fillDiagnostics writes the result of the primary's newest health check (sp_server_diagnostics): the state of its
+// worst component and, for a warning or an error, which component that is. The state stays Unknown if the check has
+// failed to run, or is older than two rounds of checks.
 func fillDiagnostics(health *v1alpha1.PrimaryHealthStatus, check *ag.Diagnostics, spec v1alpha1.AutomaticFailoverSpec) {
 	round := time.Duration(spec.HealthCheckIntervalSeconds+spec.HealthCheckTimeoutSeconds) * time.Second
 	if check == nil || check.Ago > 2*round {
@@ -63,36 +65,41 @@ func fillDiagnostics(health *v1alpha1.PrimaryHealthStatus, check *ag.Diagnostics
 	// The count is capped, because it keeps rising on a server that is not killed, and each change would
 	// write the status.
 	health.Failures = int32(min(check.Failures, int(spec.HealthCheckFailures))) //nolint:gosec // at most an int32
-	// These are the states of sp_server_diagnostics; 0 is unknown.
+
+	if check.Error != "" {
+		return
+	}
+
+	// These are the states of a component; 0 is unknown.
 	const clean, warning, failed = 1, 2, 3
 	worst := max(check.System, check.Resource, check.QueryProcessing)
 	switch {
-	case check.Error != "":
-		return
 	case worst >= failed:
 		health.State = v1alpha1.HealthError
+		health.Component = worstComponent(check)
 	case worst == warning:
 		health.State = v1alpha1.HealthWarning
+		health.Component = worstComponent(check)
 	case min(check.System, check.Resource, check.QueryProcessing) == clean:
 		health.State = v1alpha1.HealthClean
-		return
-	default:
-		return
-	}
-
-	switch worst {
-	case check.System:
-		health.Component = "system"
-	case check.Resource:
-		health.Component = "resource"
-	default:
-		health.Component = "query_processing"
 	}
 }
 
-// healthCheckStaysOn returns a message for each data replica that ignores healthCheck: Disabled, because its instance
-// manager is too old to know that setting.
-func healthCheckStaysOn(f GroupFacts) []string {
+// worstComponent returns the name of the component with the worst state in a health check. A higher number is worse.
+func worstComponent(check *ag.Diagnostics) string {
+	switch max(check.System, check.Resource, check.QueryProcessing) {
+	case check.System:
+		return "system"
+	case check.Resource:
+		return "resource"
+	default:
+		return "query_processing"
+	}
+}
+
+// describeIgnoredHealthCheck returns a message for each data replica that still runs health checks although the spec
+// disables them. That happens if its instance manager is too old to know the setting.
+func describeIgnoredHealthCheck(f GroupFacts) []string {
 	group := f.Group
 	if f.Report == nil ||
 		group.Spec.AutomaticFailover.HealthCheck != v1alpha1.HealthCheckDisabled ||

@@ -60,7 +60,7 @@ func TestARestartIsRefusedWhenItCannotWorkOrItsAuthorSawAnotherPrimary(t *testin
 		},
 		"a replica that is gone is fenced": {order: v1alpha1.Request{}, change: fence("shop-9"), want: ""},
 	} {
-		g := threeInStep().Group
+		g := healthyGroupFacts().Group
 		g.Status.PrimaryReplica = "shop-0"
 		c.change(g)
 		c.order.ID = "r1"
@@ -87,19 +87,34 @@ func fence(replica string) func(*v1alpha1.SQLServerAvailabilityGroup) {
 
 func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	fence("shop-2")(f.Group)
 	f.Report.Snapshot.Replicas[2].Fenced = true
 	f.Report.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachRefused}
 
 	s := statusOf(f).ReplicaStatuses[2]
-	if s.State != "fenced" ||
-		!s.Fenced ||
-		s.Fence == nil ||
-		s.Fence.By != "ann" ||
-		s.Fence.Reason != "disk" ||
-		s.Message != "fenced by ann: disk" {
-		t.Errorf("%+v", s)
+	if s.State != "fenced" {
+		t.Errorf("the state is %q, want %q", s.State, "fenced")
+	}
+
+	if !s.Fenced {
+		t.Error("the replica is not marked as fenced")
+	}
+
+	if s.Fence == nil {
+		t.Fatal("the status has no fence")
+	}
+
+	if s.Fence.By != "ann" {
+		t.Errorf("the author of the fence is %q, want %q", s.Fence.By, "ann")
+	}
+
+	if s.Fence.Reason != "disk" {
+		t.Errorf("the reason of the fence is %q, want %q", s.Fence.Reason, "disk")
+	}
+
+	if s.Message != "fenced by ann: disk" {
+		t.Errorf("the message is %q, want %q", s.Message, "fenced by ann: disk")
 	}
 
 	f.Group.Annotations = nil
@@ -112,7 +127,7 @@ func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 func TestAnAnsweredRestartIsNotCarriedOutAgain(t *testing.T) {
 	t.Parallel()
 
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Group.Annotations = map[string]string{
 		v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart}.String(),
 	}

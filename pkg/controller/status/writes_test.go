@@ -91,7 +91,7 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			f := threeInStep()
+			f := healthyGroupFacts()
 			f.Group.Status = statusOf(f)
 			c.change(&f)
 
@@ -102,9 +102,12 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 				t.Errorf("Available is %s, %s: %s", got.Status, got.Reason, got.Message)
 			}
 
-			if s.PrimaryReplica != "shop-0" ||
-				(f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded) {
-				t.Errorf("primary %q, phase %s", s.PrimaryReplica, s.Phase)
+			if s.PrimaryReplica != "shop-0" {
+				t.Errorf("the primary is %q, want %q", s.PrimaryReplica, "shop-0")
+			}
+
+			if f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded {
+				t.Errorf("the phase is %s, want Degraded", s.Phase)
 			}
 		})
 	}
@@ -113,9 +116,9 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 // One outage lasts from the first waiting commit until commits work again, whatever is unknown in between.
 func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 	t.Parallel()
-	s := statusOf(threeInStep())
+	s := statusOf(healthyGroupFacts())
 	pass := func(after time.Duration, change func(*GroupFacts)) {
-		f := threeInStep()
+		f := healthyGroupFacts()
 		f.Group.Status = s
 		f.Now = statustest.Now.Add(after)
 		f.Report.Now = f.Now
@@ -134,11 +137,20 @@ func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 	pass(65*time.Second, func(*GroupFacts) {})
 	pass(70*time.Second, func(*GroupFacts) {})
 
-	if len(s.Outages) != 1 ||
-		s.OngoingOutage() != nil ||
-		s.Outages[0].StartedAt.Sub(statustest.Now) != 2*time.Second ||
-		s.Outages[0].EndedAt.Sub(statustest.Now) != 65*time.Second {
-		t.Errorf("outages %+v, want one from 2 s to 65 s", s.Outages)
+	if len(s.Outages) != 1 {
+		t.Fatalf("outages %+v, want one", s.Outages)
+	}
+
+	if s.OngoingOutage() != nil {
+		t.Fatalf("the outage has not ended: %+v", s.Outages)
+	}
+
+	if start := s.Outages[0].StartedAt.Sub(statustest.Now); start != 2*time.Second {
+		t.Errorf("the outage starts at %s, want 2s", start)
+	}
+
+	if end := s.Outages[0].EndedAt.Sub(statustest.Now); end != 65*time.Second {
+		t.Errorf("the outage ends at %s, want 1m5s", end)
 	}
 }
 
@@ -159,11 +171,11 @@ func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := statusOf(threeInStep())
+			s := statusOf(healthyGroupFacts())
 			now := statustest.Now
 
 			pass := func(change func(*GroupFacts)) {
-				f := threeInStep()
+				f := healthyGroupFacts()
 				now = now.Add(RouteGrace)
 				f.Group.Status = s
 				f.Now = now
@@ -190,7 +202,7 @@ func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 
 func TestAGroupThatIsBeingCreatedHasNoOutage(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := healthyGroupFacts()
 	f.Report.Memory.Initialized = false
 	f.Group.Status = v1alpha1.SQLServerAvailabilityGroupStatus{Conditions: []metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonNoPrimary},
@@ -206,7 +218,7 @@ func TestAGroupThatIsBeingCreatedHasNoOutage(t *testing.T) {
 func TestADoubtWithdrawsTheSafeTargets(t *testing.T) {
 	t.Parallel()
 
-	s := statusOf(threeInStep())
+	s := statusOf(healthyGroupFacts())
 	for _, step := range []struct {
 		replica, left string
 		ready         metav1.ConditionStatus

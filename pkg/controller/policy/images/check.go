@@ -54,14 +54,16 @@ func (v Verdict) BlocksRollout() bool {
 	return v.Status == metav1.ConditionFalse || v.Status == metav1.ConditionUnknown
 }
 
-// Check decides whether spec.image is accepted. Until it is, new pods get the image that was accepted before.
+// Check decides whether spec.image is accepted, and returns the next status.image with the condition ImageReady. A
+// changed image must pass a probe first. Until then, new pods get the image that was accepted before.
 func Check(f Facts) Verdict {
 	if !f.Started {
+		// no server has run yet, so there is no data to protect
 		return Verdict{Image: v1alpha1.ImageStatus{Accepted: f.Wanted}}
 	}
 
 	verdict := Verdict{Image: f.Recorded}
-	image := &verdict.Image
+	image := &verdict.Image // writes through image change the verdict
 	if image.Accepted == "" {
 		image.Accepted = f.guessImageInUse()
 	}
@@ -113,8 +115,8 @@ func adoptImageOfPrimary(image *v1alpha1.ImageStatus, f Facts) {
 	image.Version = primary.Version
 }
 
-// updatePreviousImage keeps the primary's image in Previous while the primary has yet to be upgraded to a newer major
-// version, and clears Previous otherwise.
+// updatePreviousImage maintains status.image.previous. During an upgrade to a newer major version, that field holds the
+// old image that the primary still runs. At any other time it is empty.
 func updatePreviousImage(image *v1alpha1.ImageStatus, f Facts) {
 	// If a person must start an upgrade, an image of unknown version is treated as a newer major version.
 	mayBeNewerMajor := f.Manual && image.Version == "" && image.Previous != ""
@@ -145,58 +147,69 @@ func (f Facts) guessImageInUse() string {
 
 // applyFinding accepts or refuses spec.image by what the probe has found. While the probe has no result, the verdict is
 // Unknown.
-func (v *Verdict) applyFinding(f Facts, found Finding) {
-	image := &v.Image
-	version := cmp.Or(found.Version, ag.VersionOfTag(f.Wanted))
+func (v *Verdict) applyFinding(f Facts, finding Finding) {
+	v.Image.Refused = ""
+	v.Image.RefusedVersion = ""
 
-	image.Refused = ""
-	image.RefusedVersion = ""
 	switch {
-	case found.PullFailure != "":
-		v.markRefused(v1alpha1.ReasonImagePullFailed, found.PullFailure)
-	case !found.Done && found.Pod == "":
+	case finding.PullFailure != "":
+		v.markRefused(v1alpha1.ReasonImagePullFailed, finding.PullFailure)
+	case !finding.Done && finding.Pod == "":
 		v.Status = metav1.ConditionUnknown
 		v.Reason = v1alpha1.ReasonCheckingImage
 		v.Message = "image " + f.Wanted + " is not checked yet"
-	case !found.Done:
+	case !finding.Done:
 		v.Status = metav1.ConditionUnknown
 		v.Reason = v1alpha1.ReasonCheckingImage
-		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", found.Pod, f.Wanted)
-	case found.NoServer:
-		image.Refused = f.Wanted
+		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", finding.Pod, f.Wanted)
+	case finding.NoServer:
+		v.Image.Refused = f.Wanted
 		v.markRefused(v1alpha1.ReasonNotSQLServer,
 			fmt.Sprintf("image %s does not contain SQL Server. Correct spec.image", f.Wanted))
+	default:
+		v.acceptOrRefuseVersion(f, finding)
+	}
+}
+
+// acceptOrRefuseVersion accepts spec.image, unless its SQL Server is an older major version than the primary's, or
+// lacks the edition of the spec. If the probe could not read the version, the image's tag supplies it.
+func (v *Verdict) acceptOrRefuseVersion(f Facts, finding Finding) {
+	version := cmp.Or(finding.Version, ag.VersionOfTag(f.Wanted))
+
+	switch {
 	case ag.NewerMajor(f.Primary.Version, version):
-		image.Refused = f.Wanted
-		image.RefusedVersion = version
+		v.Image.Refused = f.Wanted
+		v.Image.RefusedVersion = version
 		v.markRefused(v1alpha1.ReasonDowngrade,
 			fmt.Sprintf("image %s has %s, which cannot open the databases of %s. Set spec.image to %s or a newer one",
-				f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), image.Accepted))
+				f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), v.Image.Accepted))
 	// A missing edition is refused only for another major version, so that the version that runs still gets updates.
 	case ag.EditionOf(string(f.Edition), version).Absent && ag.Major(version) != ag.Major(f.Primary.Version):
-		image.Refused = f.Wanted
-		image.RefusedVersion = version
+		v.Image.Refused = f.Wanted
+		v.Image.RefusedVersion = version
 		v.markRefused(v1alpha1.ReasonEditionNotInVersion,
 			fmt.Sprintf("image %s has %s, which has no edition %s. Set spec.image back, or change the edition first",
 				f.Wanted, ag.ProductName(version), f.Edition))
 	default:
-		image.Previous = cmp.Or(image.Previous, image.Accepted)
-		image.Accepted = f.Wanted
-		image.Version = version
+		v.Image.Previous = cmp.Or(v.Image.Previous, v.Image.Accepted)
+		v.Image.Accepted = f.Wanted
+		v.Image.Version = version
 		v.markAccepted(f)
 
-		if found.Version == "" {
-			v.Message = fmt.Sprintf("image %s is accepted without a check: %s", f.Wanted, found.Unchecked)
+		if finding.Version == "" {
+			v.Message = fmt.Sprintf("image %s is accepted without a check: %s", f.Wanted, finding.Unchecked)
 		}
 	}
 }
 
-func (v *Verdict) markRefused(reason, why string) {
+// markRefused sets ImageReady to False. The message adds which image the servers keep.
+func (v *Verdict) markRefused(reason, message string) {
 	v.Status = metav1.ConditionFalse
 	v.Reason = reason
-	v.Message = why + "; the servers keep " + v.Image.Accepted
+	v.Message = message + "; the servers keep " + v.Image.Accepted
 }
 
+// markAccepted sets ImageReady to True. The message names the image, and its SQL Server version if that is known.
 func (v *Verdict) markAccepted(f Facts) {
 	v.Status = metav1.ConditionTrue
 

@@ -27,27 +27,28 @@ func LastPrimary(status *v1alpha1.SQLServerAvailabilityGroupStatus) string {
 
 // VersionOf returns the version of a replica's server. If that does not respond, its instance manager may
 // still know it.
-func VersionOf(r *ag.Replica) string {
-	if r.Local.Version == "" && r.Manager.Product != nil {
-		return r.Manager.Product.Version
+func VersionOf(replica *ag.Replica) string {
+	if replica.Local.Version == "" && replica.Manager.Product != nil {
+		return replica.Manager.Product.Version
 	}
 
-	return r.Local.Version
+	return replica.Local.Version
 }
 
 // ForPrimary returns the image for a new pod of the last primary, or of an instance. With manual upgrades, that stays
 // the previous image until a restart request asks for the upgrade, so that a crash or an eviction upgrades nothing.
 // restart is the restart request in progress for that pod, or nil.
-func ForPrimary(image v1alpha1.ImageStatus, manual bool, restart *v1alpha1.Request) string {
+func ForPrimary(image v1alpha1.ImageStatus, manualUpgrades bool, restart *v1alpha1.Request) string {
 	upgradeRequested := restart != nil && restart.Upgrade
-	if image.Previous != "" && manual && !upgradeRequested {
+	if image.Previous != "" && manualUpgrades && !upgradeRequested {
 		return image.Previous
 	}
 
 	return image.Accepted
 }
 
-// ManualUpgradeMessage returns the message that a server without a replica to take over is upgraded only on request.
+// ManualUpgradeMessage returns the message for an upgrade that waits for a person, because it cannot be undone. It has
+// the restart command that starts the upgrade. It is for a server that has no replica to switch over to.
 func ManualUpgradeMessage(image v1alpha1.ImageStatus, namespace, name string) string {
 	if image.Version == "" {
 		return fmt.Sprintf("the version in image %s could not be checked, and an upgrade to a newer major version "+
@@ -72,50 +73,53 @@ type Upgrade struct {
 	Operation bool
 }
 
-// Apply returns the facts of a rollout with what follows from the versions of the replicas. outdated lists all outdated
-// replicas, also those that wait for something else.
-func (u Upgrade) Apply(rollout workload.RolloutFacts, outdated []string) workload.RolloutFacts {
+// Apply returns the rollout's facts, completed with what follows from the replicas' versions: which secondaries are too
+// old to follow the primary, and which pods must wait for a person. allOutdated lists every outdated replica, including
+// those that the rollout postpones.
+func (u Upgrade) Apply(rollout workload.RolloutFacts, allOutdated []string) workload.RolloutFacts {
 	for i := range u.Snapshot.Replicas {
-		if r := &u.Snapshot.Replicas[i]; r.Mode == ag.ModeAsynchronous {
-			rollout.Asynchronous = append(rollout.Asynchronous, r.Name)
+		if replica := &u.Snapshot.Replicas[i]; replica.Mode == ag.ModeAsynchronous {
+			rollout.Asynchronous = append(rollout.Asynchronous, replica.Name)
 		}
 	}
 
+	// A switchover or failover needs the votes of all replicas, so none is replaced early during one.
 	if !u.Operation {
-		rollout.Stranded = u.olderThanPrimary(outdated)
+		rollout.Stranded = u.olderThanPrimary(allOutdated)
 	}
 
 	// A new replica starts with the primary's image, and is not ready until it is seeded. That does not make it broken.
 	rollout.Broken = slices.DeleteFunc(slices.Clone(rollout.Broken), func(name string) bool {
 		return u.Image.Previous != "" && u.Images[name] == u.Image.Previous && !slices.Contains(u.Failing, name)
 	})
-	rollout.AwaitingPerson = u.awaitingPerson(rollout)
+	rollout.AwaitingPerson = u.replicasAwaitingPerson(rollout)
 
 	return rollout
 }
 
-// olderThanPrimary returns those of the outdated replicas that run an older major version than the primary. They get no
-// commits from the primary, so commits may be waiting for their upgrade.
-func (u Upgrade) olderThanPrimary(outdated []string) []string {
-	return slices.DeleteFunc(slices.Clone(outdated), func(name string) bool {
+// olderThanPrimary returns the outdated secondaries that run an older major version than the primary, and whose
+// upgrade has not begun. They get no commits from the primary, so commits may be waiting for their upgrade.
+func (u Upgrade) olderThanPrimary(outdatedReplicas []string) []string {
+	isOlder := func(name string) bool {
 		replica := u.Snapshot.Find(name)
-
-		isDataSecondary := replica != nil && replica.Mode != ag.ModeConfigurationOnly &&
-			replica.Local.Role != ag.RolePrimary
-		if !isDataSecondary {
-			return true
+		if replica == nil || replica.Mode == ag.ModeConfigurationOnly || replica.Local.Role == ag.RolePrimary {
+			return false
 		}
 
 		upgradeHasBegun := replica.Pod.Terminating || u.Images[name] == u.Image.Accepted
 
-		return upgradeHasBegun || !ag.NewerMajor(u.Group.Status.Version, replica.Local.Version)
-	})
+		return !upgradeHasBegun && ag.NewerMajor(u.Group.Status.Version, replica.Local.Version)
+	}
+
+	return slices.DeleteFunc(slices.Clone(outdatedReplicas), func(name string) bool { return !isOlder(name) })
 }
 
-// awaitingPerson returns the outdated replicas whose pods wait for a person, each with the reason and the command.
-func (u Upgrade) awaitingPerson(rollout workload.RolloutFacts) map[string]string {
-	group := u.Group
-	kept := map[string]string{}
+// replicasAwaitingPerson returns the outdated replicas whose pods the rollout must not replace until a person acts.
+// The map gives, for each replica, a message with the reason and the command to run.
+func (u Upgrade) replicasAwaitingPerson(rollout workload.RolloutFacts) map[string]string {
+	messages := map[string]string{}
+
+	// A secondary waits if its volume was already upgraded beyond the accepted image.
 	for _, name := range rollout.Outdated {
 		replica := u.Snapshot.Find(name)
 		if replica == nil || name == rollout.Holder {
@@ -123,27 +127,38 @@ func (u Upgrade) awaitingPerson(rollout workload.RolloutFacts) map[string]string
 		}
 
 		if u.Images[name] != u.Image.Accepted && ag.NewerMajor(VersionOf(replica), u.Image.Version) {
-			kept[name] = fmt.Sprintf(
+			messages[name] = fmt.Sprintf(
 				"the volume of %s was upgraded to %s, and %s cannot open it. To rebuild the replica: %s",
 				name, ag.ProductName(VersionOf(replica)), ag.ProductName(u.Image.Version),
-				advice.For(group.Namespace, group.Name).Reinit(name),
+				advice.For(u.Group.Namespace, u.Group.Name).Reinit(name),
 			)
 		}
 	}
 
+	if why := u.whyPrimaryAwaitsPerson(rollout); why != "" {
+		messages[rollout.Holder] = why
+	}
+
+	return messages
+}
+
+// whyPrimaryAwaitsPerson returns why the rollout must not replace the primary's outdated pod, or "" if it may. With
+// spec.rollout.majorVersion Manual, only a person starts the step that upgrades the databases.
+func (u Upgrade) whyPrimaryAwaitsPerson(rollout workload.RolloutFacts) string {
+	group := u.Group
 	if !group.ManualMajorVersion() || !slices.Contains(rollout.Outdated, rollout.Holder) {
-		return kept
+		return ""
 	}
 
 	switch successor := u.Snapshot.Find(rollout.Successor); {
-	case successor.Upgrades(u.Snapshot.Find(rollout.Holder)):
-		kept[rollout.Holder] = fmt.Sprintf(
+	case successor.Upgrades(u.Snapshot.Find(rollout.Holder)): // the successor has a newer major version
+		return fmt.Sprintf(
 			"the switchover to %s cannot be undone, and spec.rollout.majorVersion is Manual. To switch over: %s",
 			ag.ProductName(successor.Local.Version), advice.For(group.Namespace, group.Name).Failover(),
 		)
-	case rollout.Alone && u.Image.Previous != "" && !rollout.PrimaryRestartRequested:
-		kept[rollout.Holder] = ManualUpgradeMessage(u.Image, group.Namespace, group.Name)
+	case rollout.Alone && u.Image.Previous != "" && !rollout.PrimaryRestartRequested: // a restart would upgrade
+		return ManualUpgradeMessage(u.Image, group.Namespace, group.Name)
 	}
 
-	return kept
+	return ""
 }

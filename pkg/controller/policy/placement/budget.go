@@ -21,8 +21,8 @@ type BudgetFacts struct {
 	Operation string
 	// Unknown is true if no primary reports the state of the secondaries.
 	Unknown bool
-	// Drained is true if a ready pod is on a node that is being drained. Last is true if the next eviction can take the
-	// last replica that is synchronized.
+	// Drained is true if a ready pod is on a node that is being drained. LastSynchronizedAtRisk is true if the next
+	// eviction can take the last replica that is synchronized.
 	Drained, LastSynchronizedAtRisk bool
 	// Rebuild is set while only one replica is synchronized.
 	Rebuild Rebuild
@@ -46,46 +46,30 @@ type Timers struct {
 	// drainBlockedSince is since when missingCount missing replicas have blocked a drain, or zero.
 	drainBlockedSince time.Time
 	missingCount      int
-	// position is the last Rebuild.Position.
-	position string
+	// lastRebuildPosition is the last Rebuild.Position.
+	lastRebuildPosition string
 }
 
-// Budget returns the group's disruption budget. It allows one eviction at a time, and none during a role change or
-// while a synchronous replica is catching up. Readiness alone is not enough: a pod is ready as soon as SQL Server
-// accepts logins, so a node upgrade would evict the primary before any replica can take over. A drain that a missing
-// replica has blocked for HoldLimit gets one more eviction.
+// Budget returns the group's disruption budget, and updates the timers. Usually one pod may be evicted at a time, but
+// none during a role change or while a synchronous replica catches up. Pod readiness alone would not do: a pod is ready
+// before its replica can take over, so a node upgrade would evict the primary too early.
 func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	// Both calls advance their timers, so both are always made.
 	blockEvictions := t.shouldBlockEvictions(f, now)
 	allowExtraEviction := t.shouldAllowExtraEviction(f, now)
 
-	budget := Budget{MinAvailable: f.Replicas - 1}
-	switch {
-	case allowExtraEviction:
+	// Missing replicas have blocked a drain for HoldLimit, so one more pod may go.
+	if allowExtraEviction {
 		return Budget{MinAvailable: f.Replicas - len(f.Missing) - 1}
-	case !blockEvictions:
-		// The usual budget of one eviction applies.
-	case f.Operation != "":
-		budget.MinAvailable = f.Replicas
-		budget.WhyAllEvictionsBlocked = "the operator holds evictions during the " + f.Operation
-	case f.Unknown:
-		budget.Keep = true
-		budget.Blocked = "no primary reports the state of the replicas, so the disruption budget stays as it is"
-	case len(f.Rebuild.Replicas) > 0:
-		budget.MinAvailable = f.Replicas
-		budget.WhyAllEvictionsBlocked = fmt.Sprintf("only one replica is synchronized: "+
-			"the operator holds evictions for the copies on %s, "+
-			"until they catch up or make no progress for %s",
-			humanize.Names(f.Rebuild.Replicas), humanize.Duration(HoldLimit))
-	default:
-		budget.MinAvailable = f.Replicas
-		budget.WhyAllEvictionsBlocked = fmt.Sprintf(
-			"the operator holds evictions until %s can take over, for at most %s after all pods are ready",
-			humanize.Names(f.Behind), humanize.Age(HoldLimit))
+	}
+
+	budget := Budget{MinAvailable: f.Replicas - 1}
+	if blockEvictions {
+		budget = blockingBudget(f)
 	}
 
 	if len(f.Missing) > 0 {
-		budget.Blocked = missingText(f)
+		budget.Blocked = missingReplicasText(f)
 	} else if budget.WhyAllEvictionsBlocked != "" {
 		budget.Blocked = budget.WhyAllEvictionsBlocked
 	}
@@ -93,8 +77,36 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	return budget
 }
 
-// shouldBlockEvictions reports whether there is a cause to block all evictions that has not used up its time. The time
-// runs only while all pods are ready, because otherwise the usual budget allows no eviction either.
+// blockingBudget returns the disruption budget that allows no eviction, with the explanation. If the state of the
+// secondaries is unknown and no operation is in progress, it asks to keep the existing budget instead.
+func blockingBudget(f BudgetFacts) Budget {
+	var why string
+	switch {
+	case f.Operation != "":
+		why = "the operator holds evictions during the " + f.Operation
+	case f.Unknown:
+		return Budget{
+			MinAvailable: f.Replicas - 1,
+			Keep:         true,
+			Blocked:      "no primary reports the state of the replicas, so the disruption budget stays as it is",
+		}
+	case len(f.Rebuild.Replicas) > 0:
+		why = fmt.Sprintf("only one replica is synchronized: the operator holds evictions for the copies on %s, "+
+			"until they catch up or make no progress for %s",
+			humanize.Names(f.Rebuild.Replicas), humanize.Duration(HoldLimit))
+	default:
+		why = fmt.Sprintf(
+			"the operator holds evictions until %s can take over, for at most %s after all pods are ready",
+			humanize.Names(f.Behind), humanize.Age(HoldLimit),
+		)
+	}
+
+	return Budget{MinAvailable: f.Replicas, WhyAllEvictionsBlocked: why}
+}
+
+// shouldBlockEvictions reports whether to block all evictions, and updates the timer for that. Evictions are blocked
+// during an operation, while a secondary catches up, and while the state of the secondaries is unknown, but for at most
+// HoldLimit.
 func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 	if len(f.Behind)+len(f.Rebuild.Replicas) == 0 && f.Operation == "" && !f.Unknown {
 		t.evictionsBlockedSince = time.Time{}
@@ -102,11 +114,12 @@ func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 	}
 
 	// Each progress of a rebuild starts the time again.
-	if position := f.Rebuild.Position; position != "" && position != t.position {
+	if position := f.Rebuild.Position; position != "" && position != t.lastRebuildPosition {
 		t.evictionsBlockedSince = now
-		t.position = position
+		t.lastRebuildPosition = position
 	}
 
+	// The time does not run while a rebuild is busy, or while a missing pod blocks evictions anyway.
 	if len(f.Missing) > 0 || t.evictionsBlockedSince.IsZero() || f.Rebuild.Busy {
 		t.evictionsBlockedSince = now
 	}
@@ -114,8 +127,9 @@ func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 	return now.Sub(t.evictionsBlockedSince) < HoldLimit
 }
 
-// shouldAllowExtraEviction reports whether missing replicas have blocked a drain for HoldLimit. Each further missing
-// replica starts the time again, so that a drain cannot take one pod after the other.
+// shouldAllowExtraEviction reports whether to allow an eviction although replicas are missing, and updates the timer
+// for that. It allows one when they have blocked a drain for HoldLimit. Each further missing replica starts the time
+// again, so that a drain cannot take one pod after the other.
 func (t *Timers) shouldAllowExtraEviction(f BudgetFacts, now time.Time) bool {
 	if !f.Drained || len(f.Missing) == 0 || !f.canSpareReplica() {
 		t.drainBlockedSince = time.Time{}
@@ -136,8 +150,8 @@ func (f BudgetFacts) canSpareReplica() bool {
 	return !f.LastSynchronizedAtRisk && f.Replicas-len(f.Missing) > 1
 }
 
-// missingText explains that missing replicas block evictions, and whether that ends by itself.
-func missingText(f BudgetFacts) string {
+// missingReplicasText explains that missing replicas block evictions, and whether that ends by itself.
+func missingReplicasText(f BudgetFacts) string {
 	text := humanize.Names(f.Missing) + " is not ready"
 	if len(f.Missing) > 1 {
 		text = humanize.Names(f.Missing) + " are not ready"

@@ -17,11 +17,15 @@ type Volumes struct {
 	Affinities []*corev1.NodeSelector
 }
 
-func (v Volumes) usableOn(n *corev1.Node) bool {
-	return !slices.ContainsFunc(v.Affinities, func(s *corev1.NodeSelector) bool { return !Selects(s, n) })
+// usableOn reports whether the node matches the node affinity of every volume.
+func (v Volumes) usableOn(node *corev1.Node) bool {
+	return !slices.ContainsFunc(v.Affinities, func(selector *corev1.NodeSelector) bool {
+		return !Selects(selector, node)
+	})
 }
 
-// Selects applies the scheduler's rule for the node affinity of a volume. A nil selector matches every node.
+// Selects reports whether a volume's node affinity allows the node, by the scheduler's rule. A nil selector allows
+// every node.
 func Selects(selector *corev1.NodeSelector, node *corev1.Node) bool {
 	if selector == nil {
 		return true
@@ -32,12 +36,14 @@ func Selects(selector *corev1.NodeSelector, node *corev1.Node) bool {
 	return matches
 }
 
-// Accepts reports whether the name, labels and taints of a node allow a pod.
+// Accepts reports whether the scheduler may put a pod on a node, judging by the pod's node selector, node affinity and
+// tolerations. It does not check whether the node has room.
 func Accepts(node *corev1.Node, pod corev1.PodSpec) bool {
 	matches, _ := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: pod}).Match(node)
 	preventsScheduling := func(t *corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule }
+	const withComparisonOperators = true // tolerations may use Lt and Gt
 	_, tainted := scheduling.FindMatchingUntoleratedTaint(
-		logr.Discard(), node.Spec.Taints, pod.Tolerations, preventsScheduling, true,
+		logr.Discard(), node.Spec.Taints, pod.Tolerations, preventsScheduling, withComparisonOperators,
 	)
 
 	return matches && !tainted

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// crowded has a-0 and the primary a-2 on n0, a-1 on n1, and nothing on n2.
-func crowded() *Layout {
+// layoutWithSharedNode has a-0 and the primary a-2 on n0, a-1 on n1, and nothing on n2.
+func layoutWithSharedNode() *Layout {
 	l := &Layout{Spec: &v1alpha1.ServerSpec{}, Pods: map[string]*corev1.Pod{}, Volumes: map[string]Volumes{}}
 	for replica, node := range map[string]string{"a-0": "n0", "a-1": "n1", "a-2": "n0"} {
 		l.Pods[replica], l.Volumes[replica] = &corev1.Pod{Spec: corev1.PodSpec{NodeName: node}}, Volumes{Known: true}
@@ -85,17 +85,32 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 		"a zonal volume":   {change: func(l *Layout) { l.Volumes["a-0"] = volumeOn("n0", "n2") }, why: ""},
 		"an unread volume": {change: func(l *Layout) { delete(l.Volumes, "a-0") }, why: "cannot tell"},
 	} {
-		l := crowded()
+		l := layoutWithSharedNode()
 		c.change(l)
 
 		got := l.SharedNodes()
-		if len(got) != 1 ||
-			got[0].Name != "n0" ||
-			strings.Join(got[0].Replicas, " ") != "a-0 a-2" ||
-			(got[0].Movable == "a-0") != (c.why == "") ||
-			got[0].Movable == "a-2" ||
-			!strings.Contains(got[0].Message, c.why) {
-			t.Errorf("%s: got %+v, want %q", name, got, c.why)
+		if len(got) != 1 {
+			t.Fatalf("%s: got %+v, want one shared node", name, got)
+		}
+
+		if got[0].Name != "n0" {
+			t.Errorf("%s: the node is %q, want %q", name, got[0].Name, "n0")
+		}
+
+		if strings.Join(got[0].Replicas, " ") != "a-0 a-2" {
+			t.Errorf("%s: the replicas are %q, want a-0 and a-2", name, got[0].Replicas)
+		}
+
+		if (got[0].Movable == "a-0") != (c.why == "") {
+			t.Errorf("%s: the movable replica is %q, but the obstacle is %q", name, got[0].Movable, c.why)
+		}
+
+		if got[0].Movable == "a-2" {
+			t.Errorf("%s: a-2 must not be movable", name)
+		}
+
+		if !strings.Contains(got[0].Message, c.why) {
+			t.Errorf("%s: the message %q lacks %q", name, got[0].Message, c.why)
 		}
 	}
 }
@@ -103,7 +118,7 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 func TestAPendingPodNamesTheDrainedNodeOfItsVolume(t *testing.T) {
 	t.Parallel()
 
-	l := crowded()
+	l := layoutWithSharedNode()
 	l.Nodes[1].Spec.Unschedulable = true
 	for _, c := range []struct {
 		volumes Volumes

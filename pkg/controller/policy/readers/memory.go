@@ -25,8 +25,8 @@ type history struct {
 	unfitAt map[types.UID]time.Time
 	// labeledAt is when the pods first had the chosen labels, or zero.
 	labeledAt time.Time
-	// returning is true if a secondary is fit again, and waits for ReturnsAfter.
-	returning bool
+	// hasReturningSecondary is true if a secondary is fit again, and waits for ReturnsAfter.
+	hasReturningSecondary bool
 }
 
 // Memory holds the routing history of all groups. The zero value is ready to use, and it is safe for concurrent use on
@@ -61,15 +61,18 @@ func (m *Memory) Forget(group types.UID) {
 	delete(m.groups, group)
 }
 
-// Settled reports whether Services can select by the label serves-reads.
+// Settled reports whether a group's pods have had their label serves-reads for LabelsSettle. Only then may a Service
+// begin to select by that label, or it would briefly have no endpoints.
 func (m *Memory) Settled(group types.UID, now time.Time) bool {
-	labeled := m.historyOf(group).labeledAt
-	return !labeled.IsZero() && now.Sub(labeled) >= LabelsSettle
+	labeledAt := m.historyOf(group).labeledAt
+	return !labeledAt.IsZero() && now.Sub(labeledAt) >= LabelsSettle
 }
 
-// HasReturningSecondary reports whether the result of Lead is going to change with time alone, because a secondary
-// waits for ReturnsAfter.
-func (m *Memory) HasReturningSecondary(group types.UID) bool { return m.historyOf(group).returning }
+// HasReturningSecondary reports whether a secondary can serve reads again and only waits for ReturnsAfter to pass. The
+// result of PlanLabels then changes with time alone.
+func (m *Memory) HasReturningSecondary(group types.UID) bool {
+	return m.historyOf(group).hasReturningSecondary
+}
 
 // LabelChange is an instruction to set or remove a label on a replica's pod.
 type LabelChange struct {
@@ -77,44 +80,51 @@ type LabelChange struct {
 	On      bool
 }
 
-// PlanLabels returns the changes to the label serves-reads. Apply them in order: additions come first, so that the
-// Service always has an endpoint. Call Led once all are applied.
+// PlanLabels chooses the pods that the read-only Service must route to, and returns the changes to their label
+// serves-reads. It also updates the group's routing history. Apply the changes in order, and then call
+// NoteLabelsApplied.
 func (m *Memory) PlanLabels(
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	pods map[string]*corev1.Pod,
-	snap ag.Snapshot,
+	snapshot ag.Snapshot,
 	now time.Time,
 ) []LabelChange {
 	previous := m.historyOf(group.UID)
+	f := gatherFacts(group.Spec.ReadOnlyListener, pods, snapshot, previous, now)
+	chosen := chooseReaders(f)
 
-	f := gatherFacts(group.Spec.ReadOnlyListener, pods, snap, previous, now)
 	next := history{unfitAt: map[types.UID]time.Time{}, labeledAt: previous.labeledAt}
 	for _, candidate := range f.Replicas {
-		if !candidate.Unfit.IsZero() {
-			next.unfitAt[pods[candidate.Name].UID] = candidate.Unfit
+		if !candidate.LastUnfitAt.IsZero() {
+			next.unfitAt[pods[candidate.Name].UID] = candidate.LastUnfitAt
 		}
 	}
 
-	chosen := chooseReaders(f)
-	next.returning = slices.ContainsFunc(f.Replicas, func(candidate replica) bool {
+	next.hasReturningSecondary = slices.ContainsFunc(f.Replicas, func(candidate replica) bool {
 		return candidate.canServeReads() && !chosen[candidate.Name]
 	})
 	m.storeHistory(group.UID, next)
 
-	// The first round adds labels, and the second removes them.
-	var marks []LabelChange
-	for _, on := range []bool{true, false} {
-		for _, candidate := range f.Replicas {
-			if chosen[candidate.Name] == on && candidate.Serves != on {
-				marks = append(marks, LabelChange{Replica: candidate.Name, On: on})
-			}
+	return labelChanges(f.Replicas, chosen)
+}
+
+// labelChanges returns the changes after which exactly the chosen replicas have the label serves-reads. Additions come
+// before removals, so that the Service always has an endpoint.
+func labelChanges(replicas []replica, chosenNames map[string]bool) []LabelChange {
+	var additions, removals []LabelChange
+	for _, candidate := range replicas {
+		switch isChosen := chosenNames[candidate.Name]; {
+		case isChosen && !candidate.ServesReads:
+			additions = append(additions, LabelChange{Replica: candidate.Name, On: true})
+		case !isChosen && candidate.ServesReads:
+			removals = append(removals, LabelChange{Replica: candidate.Name, On: false})
 		}
 	}
 
-	return marks
+	return append(additions, removals...)
 }
 
-// NoteLabelsApplied records that the pods have the labels that Lead chose.
+// NoteLabelsApplied records when a group's pods first had the labels that PlanLabels chose. Later calls change nothing.
 func (m *Memory) NoteLabelsApplied(group types.UID, now time.Time) {
 	if current := m.historyOf(group); current.labeledAt.IsZero() {
 		current.labeledAt = now
@@ -122,17 +132,22 @@ func (m *Memory) NoteLabelsApplied(group types.UID, now time.Time) {
 	}
 }
 
-// gatherFacts builds the facts for the data replicas that have a pod.
+// gatherFacts collects what chooseReaders needs to know about each data replica that has a pod: its labels, the state
+// of its databases, and when it was last unable to serve reads.
 func gatherFacts(
 	spec v1alpha1.ServiceSpec,
 	pods map[string]*corev1.Pod,
-	snap ag.Snapshot,
+	snapshot ag.Snapshot,
 	previous history,
 	now time.Time,
 ) facts {
-	f := facts{Fallback: spec.Fallback == v1alpha1.ReadFallbackPrimary, Limited: spec.MaxLagSeconds != nil, Now: now}
-	for i := range snap.Replicas {
-		observed := &snap.Replicas[i]
+	f := facts{
+		FallsBackToPrimary: spec.Fallback == v1alpha1.ReadFallbackPrimary,
+		HasLagLimit:        spec.MaxLagSeconds != nil,
+		Now:                now,
+	}
+	for i := range snapshot.Replicas {
+		observed := &snapshot.Replicas[i]
 		pod := pods[observed.Name]
 		if pod == nil || observed.Mode == ag.ModeConfigurationOnly {
 			continue
@@ -141,31 +156,38 @@ func gatherFacts(
 		role := pod.Labels[v1alpha1.LabelRole]
 
 		candidate := replica{
-			Name:     observed.Name,
-			Ready:    workload.Ready(pod),
-			Primary:  role == v1alpha1.RolePrimary,
-			Readable: role == v1alpha1.RoleSecondary && pod.Labels[v1alpha1.LabelReadable] == "true",
-			Copies:   copiesOf(observed.SeenByPrimary, spec.MaxLagSeconds),
-			Serves:   pod.Labels[v1alpha1.LabelServesReads] == "true",
-			Unfit:    previous.unfitAt[pod.UID],
+			Name:        observed.Name,
+			Ready:       workload.Ready(pod),
+			Primary:     role == v1alpha1.RolePrimary,
+			Readable:    role == v1alpha1.RoleSecondary && pod.Labels[v1alpha1.LabelReadable] == "true",
+			Copies:      copyStateOf(observed.SeenByPrimary, spec.MaxLagSeconds),
+			ServesReads: pod.Labels[v1alpha1.LabelServesReads] == "true",
+			LastUnfitAt: previous.unfitAt[pod.UID],
 		}
 		if !candidate.Primary && !candidate.canServeReads() && candidate.Copies != copiesUnknown {
-			candidate.Unfit = now
+			candidate.LastUnfitAt = now
 		}
 
 		f.Replicas = append(f.Replicas, candidate)
 	}
 
-	// A new process has no history, so a secondary that does not serve waits for ReturnsAfter from now on. But if no
-	// replica has the label yet, the group is new or from an earlier release, and no secondary has to wait.
-	if previous.unfitAt == nil &&
-		slices.ContainsFunc(f.Replicas, func(candidate replica) bool { return candidate.Serves }) {
-		for i := range f.Replicas {
-			if candidate := &f.Replicas[i]; !candidate.Serves && !candidate.Primary {
-				candidate.Unfit = now
-			}
-		}
+	if isFirstPass := previous.unfitAt == nil; isFirstPass {
+		markUnlabeledAsUnfit(f.Replicas, now)
 	}
 
 	return f
+}
+
+// markUnlabeledAsUnfit records each secondary that does not serve reads as unfit at this moment, so that it must wait
+// for ReturnsAfter. A newly started operator does so, because it does not know when they were last unfit.
+func markUnlabeledAsUnfit(replicas []replica, now time.Time) {
+	if !slices.ContainsFunc(replicas, func(candidate replica) bool { return candidate.ServesReads }) {
+		return // the group is new or from an earlier release, so no secondary has to wait
+	}
+
+	for i := range replicas {
+		if !replicas[i].ServesReads && !replicas[i].Primary {
+			replicas[i].LastUnfitAt = now
+		}
+	}
 }

@@ -107,7 +107,7 @@ func TestAPodHasEndedOnlyWhenItsKubeletSaysSoOfEveryContainer(t *testing.T) {
 		},
 		"ended, and a container is not known": {
 			pod:  testPod("a", "n", terminated(reasonStatusUnknown), deleting, failed),
-			want: endUnlessStarted,
+			want: endIfNeverStarted,
 		},
 		"evicted": {
 			pod:  testPod("a", "n", terminated("Error"), failed),
@@ -176,13 +176,13 @@ func TestAPodIsMadeOnlyAfterTheEndOfThePreviousOneIsProven(t *testing.T) {
 				Claim: claim,
 				Last:  LastPod{UID: "a", Node: "n", Unstarted: true},
 				Node:  silent,
-				End:   endUnlessStarted,
+				End:   endIfNeverStarted,
 			},
 			create: true,
 			ended:  "its node reported the end of its containers",
 		},
 		"a container was lost": {
-			facts:  PodFacts{Claim: claim, Last: last, Node: silent, End: endUnlessStarted},
+			facts:  PodFacts{Claim: claim, Last: last, Node: silent, End: endIfNeverStarted},
 			reason: v1alpha1.ReasonEndNotProven,
 		},
 		"deleted by force, node alive": {
@@ -232,8 +232,20 @@ func TestAPodIsMadeOnlyAfterTheEndOfThePreviousOneIsProven(t *testing.T) {
 			ended = plan.Record.Ended
 		}
 
-		if plan.Create != c.create || plan.Node != c.node || reason != c.reason || ended != c.ended {
-			t.Errorf("%s: create=%v on %q, problem %q, recorded %q", name, plan.Create, plan.Node, reason, ended)
+		if plan.Create != c.create {
+			t.Errorf("%s: create is %t, want %t", name, plan.Create, c.create)
+		}
+
+		if plan.Node != c.node {
+			t.Errorf("%s: the node is %q, want %q", name, plan.Node, c.node)
+		}
+
+		if reason != c.reason {
+			t.Errorf("%s: the problem is %q, want %q", name, reason, c.reason)
+		}
+
+		if ended != c.ended {
+			t.Errorf("%s: the recorded proof is %q, want %q", name, ended, c.ended)
 		}
 	}
 }
