@@ -21,6 +21,7 @@ func main() {
 	os.Exit(run())
 }
 
+// run parses the flags, deploys the operator, and returns the exit code.
 func run() int {
 	options := deploy.Options{Version: version.Get().Version, Streams: iostreams.System()}
 	var dir, ldflags, architectures string

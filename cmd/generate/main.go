@@ -30,7 +30,10 @@ func main() {
 	}
 }
 
+// run generates the files for the command in args[0]. It returns the usage as an error if the arguments match no
+// command.
 func run(args []string) error {
+	// The command tree is only documented and never run, so it gets streams in memory.
 	streams, _, _, _ := iostreams.Test()
 
 	root := cli.NewRoot("kubectl-mssql", streams)
@@ -62,7 +65,7 @@ func run(args []string) error {
 
 		return replaceDirectory(args[1], scripts)
 	case len(args) == 2 && args[0] == "package":
-		return errors.Join(writeChartArchive(args[1]), writeInstall(args[1]))
+		return errors.Join(writeChartArchive(args[1]), writeInstallYAML(args[1]))
 	case len(args) == 2 && args[0] == "scenario":
 		return extractScenario(args[1], os.Stdout)
 	}
@@ -76,14 +79,14 @@ func replaceDirectory(dir string, files map[string]string) error {
 		return err
 	}
 
-	old, err := os.ReadDir(dir)
+	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
 
-	for _, e := range old {
-		if _, stays := files[e.Name()]; !stays && !e.IsDir() {
-			if err := os.Remove(filepath.Join(dir, e.Name())); err != nil {
+	for _, entry := range entries {
+		if _, isWanted := files[entry.Name()]; !isWanted && !entry.IsDir() {
+			if err := os.Remove(filepath.Join(dir, entry.Name())); err != nil {
 				return err
 			}
 		}

@@ -12,7 +12,7 @@ import (
 
 // writeManifests writes deploy/install.yaml, the Helm chart and the reference of the API.
 func writeManifests() error {
-	if err := writeInstall("deploy"); err != nil {
+	if err := writeInstallYAML("deploy"); err != nil {
 		return err
 	}
 
@@ -28,7 +28,8 @@ func writeManifests() error {
 	return os.WriteFile("docs/reference/api.md", []byte(page), 0o644)
 }
 
-func writeInstall(dir string) error {
+// writeInstallYAML writes install.yaml, the manifests of an installation with the default options, into dir.
+func writeInstallYAML(dir string) error {
 	objects, err := manifests.Render(manifests.Default())
 	if err != nil {
 		return err
@@ -67,19 +68,20 @@ func writeChart(dir string) error {
 	return nil
 }
 
-// writeChartArchive leaves one archive in dir: a release takes whatever is there.
+// writeChartArchive writes the Helm chart's archive into dir. It removes the archives of other versions first, because
+// a release publishes every archive in dir.
 func writeChartArchive(dir string) error {
-	b, err := chart.Package()
+	archive, err := chart.Package()
 	if err != nil {
 		return err
 	}
 
-	older, err := filepath.Glob(filepath.Join(dir, chart.Name+"-*.tgz"))
+	oldArchives, err := filepath.Glob(filepath.Join(dir, chart.Name+"-*.tgz"))
 	if err != nil {
 		return err
 	}
 
-	for _, path := range older {
+	for _, path := range oldArchives {
 		if err := os.Remove(path); err != nil {
 			return err
 		}
@@ -89,5 +91,5 @@ func writeChartArchive(dir string) error {
 		return err
 	}
 
-	return os.WriteFile(filepath.Join(dir, chart.Name+"-"+version.Get().Version+".tgz"), b, 0o644)
+	return os.WriteFile(filepath.Join(dir, chart.Name+"-"+version.Get().Version+".tgz"), archive, 0o644)
 }

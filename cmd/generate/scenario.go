@@ -12,30 +12,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/report/scenario"
 )
 
-// largest scenario that is read: nine replicas with a thousand databases fit.
-const largest = 64 << 20
+// maxScenarioBytes scenario that is read: nine replicas with a thousand databases fit.
+const maxScenarioBytes = 64 << 20
 
-// extractScenario takes the captured decision out of a report and writes it as a test of the rules, with what the rules
-// of this tree say now.
-func extractScenario(file string, out io.Writer) error {
-	f, err := os.Open(file)
+// extractScenario reads the failover decision that kubectl mssql report has captured, and writes it to out as a test
+// case. The expected result is what the rules of this checkout decide.
+func extractScenario(reportPath string, out io.Writer) error {
+	report, err := os.Open(reportPath)
 	if err != nil {
 		return err
 	}
 
-	defer func() { _ = f.Close() }()
+	defer func() { _ = report.Close() }()
 
-	text, err := findScenario(f)
+	text, err := findScenario(report)
 	if err != nil {
-		return fmt.Errorf("%s: %w", file, err)
+		return fmt.Errorf("%s: %w", reportPath, err)
 	}
 
-	c, err := scenario.Parse(text)
+	decision, err := scenario.Parse(text)
 	if err != nil {
-		return fmt.Errorf("%s: %w", file, err)
+		return fmt.Errorf("%s: %w", reportPath, err)
 	}
 
-	text, err = scenario.Format(c)
+	text, err = scenario.Format(decision)
 	if err != nil {
 		return err
 	}
@@ -45,15 +45,16 @@ func extractScenario(file string, out io.Writer) error {
 	return err
 }
 
-func findScenario(f io.Reader) ([]byte, error) {
-	z, err := gzip.NewReader(f)
+// findScenario returns the file decision/scenario.txt of a report, which is a tar.gz archive.
+func findScenario(report io.Reader) ([]byte, error) {
+	unzipped, err := gzip.NewReader(report)
 	if err != nil {
 		return nil, err
 	}
 
-	r := tar.NewReader(z)
+	archive := tar.NewReader(unzipped)
 	for {
-		h, err := r.Next()
+		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {
 			return nil, errors.New("it holds no decision/scenario.txt: the servers could not be looked at")
 		}
@@ -62,8 +63,8 @@ func findScenario(f io.Reader) ([]byte, error) {
 			return nil, err
 		}
 
-		if path.Base(path.Dir(h.Name)) == "decision" && path.Base(h.Name) == "scenario.txt" {
-			return io.ReadAll(io.LimitReader(r, largest))
+		if path.Base(path.Dir(header.Name)) == "decision" && path.Base(header.Name) == "scenario.txt" {
+			return io.ReadAll(io.LimitReader(archive, maxScenarioBytes))
 		}
 	}
 }

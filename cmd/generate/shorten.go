@@ -18,20 +18,20 @@ import (
 // can only store an object of up to 256 KiB. Inside a type of Kubernetes, such as an affinity, the top-level fields
 // keep the first sentence of their description, and deeper fields keep none: kubectl explain pod.spec has them all.
 // Nothing but descriptions changes.
-func shortenCRDs(from, to string) error {
+func shortenCRDs(sourceDir, targetDir string) error {
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		return err
 	}
 
-	paths, err := filepath.Glob(filepath.Join(from, "*.yaml"))
+	paths, err := filepath.Glob(filepath.Join(sourceDir, "*.yaml"))
 	if err != nil {
 		return err
 	}
 
 	for _, path := range paths {
 		if err := shortenFile(
-			path, filepath.Join(to, filepath.Base(path)), scheme.KnownTypes(v1alpha1.GroupVersion),
+			path, filepath.Join(targetDir, filepath.Base(path)), scheme.KnownTypes(v1alpha1.GroupVersion),
 		); err != nil {
 			return fmt.Errorf("%s: %w", path, err)
 		}
@@ -40,8 +40,10 @@ func shortenCRDs(from, to string) error {
 	return nil
 }
 
-func shortenFile(from, to string, kinds map[string]reflect.Type) error {
-	text, err := os.ReadFile(from)
+// shortenFile copies one CRD, and shortens the descriptions of Kubernetes' own types in it. kinds has the Go type of
+// each kind, which shows where those types are.
+func shortenFile(sourcePath, targetPath string, kinds map[string]reflect.Type) error {
+	text, err := os.ReadFile(sourcePath)
 	if err != nil {
 		return err
 	}
@@ -66,7 +68,7 @@ func shortenFile(from, to string, kinds map[string]reflect.Type) error {
 		return err
 	}
 
-	return os.WriteFile(to, append([]byte("---\n"), text...), 0o644)
+	return os.WriteFile(targetPath, append([]byte("---\n"), text...), 0o644)
 }
 
 // shortenDescriptions walks the schema of a Go type, and shortens the descriptions inside the types of
@@ -85,15 +87,18 @@ func shortenDescriptions(schema map[string]any, typ reflect.Type) {
 	}
 }
 
+// shortenFields shortens the descriptions in the schema of a struct, in place. In a struct of Kubernetes, each field
+// keeps its first sentence and deeper fields keep no description. Other structs keep theirs, and are searched for
+// structs of Kubernetes.
 func shortenFields(schema map[string]any, typ reflect.Type) {
 	for i := range typ.NumField() {
-		f := typ.Field(i)
+		goField := typ.Field(i)
 
-		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		name, _, _ := strings.Cut(goField.Tag.Get("json"), ",")
 		field := childMap(childMap(schema, "properties"), name)
 		switch {
-		case f.Anonymous && name == "":
-			shortenDescriptions(schema, f.Type)
+		case goField.Anonymous && name == "":
+			shortenDescriptions(schema, goField.Type)
 		case strings.HasPrefix(typ.PkgPath(), "k8s.io/"):
 			if text, ok := field["description"].(string); ok {
 				field["description"] = firstSentence(text)
@@ -101,25 +106,29 @@ func shortenFields(schema map[string]any, typ reflect.Type) {
 
 			removeNestedDescriptions(field)
 		default:
-			shortenDescriptions(field, f.Type)
+			shortenDescriptions(field, goField.Type)
 		}
 	}
 }
 
+// removeNestedDescriptions deletes the descriptions of everything inside a schema, at any depth. The schema keeps its
+// own.
 func removeNestedDescriptions(schema map[string]any) {
-	below := []map[string]any{childMap(schema, "items"), childMap(schema, "additionalProperties")}
+	children := []map[string]any{childMap(schema, "items"), childMap(schema, "additionalProperties")}
 	for name := range childMap(schema, "properties") {
-		below = append(below, childMap(childMap(schema, "properties"), name))
+		children = append(children, childMap(childMap(schema, "properties"), name))
 	}
 
-	for _, s := range below {
-		if s != nil {
-			delete(s, "description")
-			removeNestedDescriptions(s)
+	for _, child := range children {
+		if child != nil {
+			delete(child, "description")
+			removeNestedDescriptions(child)
 		}
 	}
 }
 
+// firstSentence returns the text up to the first word that ends with a period, on one line. "e.g." and "i.e." do not
+// end a sentence.
 func firstSentence(text string) string {
 	words := strings.Fields(text)
 	for i, word := range words {
@@ -131,6 +140,7 @@ func firstSentence(text string) string {
 	return strings.Join(words, " ")
 }
 
+// childMap returns the map under a key, or nil if there is none.
 func childMap(m map[string]any, key string) map[string]any {
 	c, _ := m[key].(map[string]any)
 	return c

@@ -24,15 +24,18 @@ func main() {
 	os.Exit(run())
 }
 
+// run builds the command tree of the plugin, the operator and the instance manager, runs the command that the arguments
+// name, and returns its exit code.
 func run() int {
-	// Libraries log through klog, for example that a port-forward was cut; verbs tell what
-	// matters themselves. The operator sets its own logger.
+	// Discard the logs of libraries, such as that a port-forward was cut: the verbs report what matters themselves. The
+	// operator sets its own logger.
 	klog.SetLogger(logr.Discard())
 	streams := iostreams.System()
 
 	root := cli.NewRoot(os.Args[0], streams)
 	args := cli.Args(os.Args)
-	if len(args) > 1 && args[0] == "instance" && args[1] == "run" { // its memory counts against SQL Server's limit
+	if len(args) > 1 && args[0] == "instance" && args[1] == "run" {
+		// The instance manager shares SQL Server's memory limit, so it frees what only the plugin needs.
 		root.ResetCommands()
 		ui.DropTableCache()
 	}
@@ -41,7 +44,7 @@ func run() int {
 	root.AddCommand(instance.NewCommand(std), controller.NewCommand(std, cluster.PodDialer))
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	// The first Ctrl-C ends the watching in good order; a second one ends the process at once.
+	// The first Ctrl-C cancels ctx. stop then restores the default handling, so that a second one exits at once.
 	go func() {
 		<-ctx.Done()
 		stop()

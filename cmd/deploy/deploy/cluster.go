@@ -16,15 +16,16 @@ import (
 // cluster is the one that the plugin will install into.
 type cluster struct {
 	client client.Client
-	// context of the kubeconfig, and the name of its cluster there.
-	context, name string
+	// contextName of the kubeconfig, and the name of its cluster there.
+	contextName, name string
 	// operatorNamespace gets the operator. userNamespace is that of the context, where create puts a group by default.
 	operatorNamespace, userNamespace string
 	// isNamespaceExplicit is true when the user has named the operator's namespace.
 	isNamespaceExplicit bool
 }
 
-// connectToCluster reads the plugin's flags as the plugin will, so that both mean the same cluster.
+// connectToCluster returns a client and the namespaces for the cluster that the plugin's flags select. It parses the
+// flags as the plugin will, so that both use the same cluster.
 func connectToCluster(args []string) (cluster, error) {
 	config := genericclioptions.NewConfigFlags(true)
 	*config.Timeout = "15s"
@@ -33,7 +34,8 @@ func connectToCluster(args []string) (cluster, error) {
 	flags.ParseErrorsAllowlist.UnknownFlags = true
 	config.AddFlags(flags)
 
-	refused := []struct{ name, hint string }{
+	// These flags of the plugin conflict with make deploy. They are declared only so that they can be refused.
+	refusedFlags := []struct{ name, hint string }{
 		{
 			name: "image",
 			hint: "make deploy builds the image; to install another one, run kubectl mssql install --image IMAGE",
@@ -44,7 +46,7 @@ func connectToCluster(args []string) (cluster, error) {
 			hint: "make deploy would still push the image; run kubectl mssql upgrade --dry-run=server",
 		},
 	}
-	for _, flag := range refused {
+	for _, flag := range refusedFlags {
 		flags.String(flag.name, "", "")
 		flags.Lookup(flag.name).NoOptDefVal = "given"
 	}
@@ -54,12 +56,14 @@ func connectToCluster(args []string) (cluster, error) {
 			"cannot read ARGS: %w", err)
 	}
 
-	for _, flag := range refused {
+	for _, flag := range refusedFlags {
 		if flags.Changed(flag.name) {
 			return cluster{}, exit.Errorf(exit.Usage, flag.hint, "ARGS cannot contain --%s", flag.name)
 		}
 	}
 
+	// --namespace names the operator's namespace. It is then cleared, so that the clients report the namespace of the
+	// context.
 	target := cluster{
 		operatorNamespace:   cmp.Or(*config.Namespace, manifests.DefaultNamespace),
 		isNamespaceExplicit: *config.Namespace != "",
@@ -76,14 +80,14 @@ func connectToCluster(args []string) (cluster, error) {
 		return target, err
 	}
 
-	raw, err := config.ToRawKubeConfigLoader().RawConfig()
+	kubeconfig, err := config.ToRawKubeConfigLoader().RawConfig()
 	if err != nil {
 		return target, err
 	}
 
-	target.context = cmp.Or(*config.Context, raw.CurrentContext)
+	target.contextName = cmp.Or(*config.Context, kubeconfig.CurrentContext)
 	target.name = *config.ClusterName
-	if context := raw.Contexts[target.context]; context != nil {
+	if context := kubeconfig.Contexts[target.contextName]; context != nil {
 		target.name = cmp.Or(target.name, context.Cluster)
 	}
 

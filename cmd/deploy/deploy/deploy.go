@@ -53,23 +53,25 @@ type destination interface {
 // builder compiles binaries and shows the progress of the work on them.
 type builder struct {
 	*Options
-	report *ui.Progress
+	progress *ui.Progress
 }
 
+// compileWithProgress tells the user that compiling has begun, and returns the path of the compiled Linux binary.
 func (b builder) compileWithProgress(ctx context.Context, architecture string) (string, error) {
-	b.report.Step("compiling for linux/%s; the first time takes some minutes", architecture)
+	b.progress.Step("compiling for linux/%s; the first time takes some minutes", architecture)
 	return b.Compile(ctx, architecture)
 }
 
-// Run deploys. It asks the cluster and the registry before it compiles or stores anything, so that a mistake is
-// reported within seconds and leaves nothing behind.
-func Run(ctx context.Context, o Options) error {
-	report := ui.NewProgress(o.Streams, clock.RealClock{}, false)
-	defer report.Stop()
-	o.Registry = strings.TrimSpace(o.Registry)
-	o.PullSecret = strings.TrimSpace(o.PullSecret)
+// Run builds the operator's image, delivers it to the cluster, and installs or upgrades the operator. It checks the
+// cluster and the registry first, so that a mistake is reported within seconds and leaves nothing behind.
+func Run(ctx context.Context, options Options) error {
+	progress := ui.NewProgress(options.Streams, clock.RealClock{}, false)
+	defer progress.Stop()
+	options.Registry = strings.TrimSpace(options.Registry)
+	options.PullSecret = strings.TrimSpace(options.PullSecret)
 
-	err := o.runSteps(ctx, report)
+	err := options.runSteps(ctx, progress)
+	// A silent error comes from the plugin, which has already told the user what happened.
 	if err != nil && ctx.Err() != nil && !exit.IsSilent(err) {
 		return exit.Errorf(exit.Interrupted, "run the same command again to continue",
 			"interrupted before the operator was changed")
@@ -78,39 +80,40 @@ func Run(ctx context.Context, o Options) error {
 	return err
 }
 
-// runSteps checks the cluster and the destination, delivers the image, and then runs the plugin.
-func (o *Options) runSteps(ctx context.Context, report *ui.Progress) error {
+// runSteps does the work of a deployment. It checks the cluster and the image's destination, delivers the image, and
+// then runs the plugin's install or upgrade with that image.
+func (o *Options) runSteps(ctx context.Context, progress *ui.Progress) error {
 	target, err := connectToCluster(o.Args)
 	if err != nil {
 		return err
 	}
 
-	report.Step("looking at the cluster of context %s", target.context)
+	progress.Step("looking at the cluster of context %s", target.contextName)
 
 	args, err := o.pluginArgs(ctx, target)
 	if err != nil {
 		return err
 	}
 
-	imageDestination, secret, err := o.chooseDestination(ctx, target, report)
+	imageDestination, secretPlan, err := o.chooseDestination(ctx, target, progress)
 	if err != nil {
 		return err
 	}
 
-	report.Step("checking that the cluster takes the installation")
+	progress.Step("checking that the cluster takes the installation")
 
-	if err := o.dryRunPlugin(ctx, args, report); err != nil {
+	if err := o.dryRunPlugin(ctx, args, progress); err != nil {
 		return err
 	}
 
-	image, err := imageDestination.deliverOperatorImage(ctx, builder{Options: o, report: report})
+	image, err := imageDestination.deliverOperatorImage(ctx, builder{Options: o, progress: progress})
 	if err != nil {
 		return err
 	}
 
 	imageFlags := []string{"--image", image}
-	if secret != nil {
-		if err := secret.store(ctx, target.client, report); err != nil {
+	if secretPlan != nil {
+		if err := secretPlan.store(ctx, target.client, progress); err != nil {
 			return err
 		}
 
@@ -121,31 +124,34 @@ func (o *Options) runSteps(ctx context.Context, report *ui.Progress) error {
 		imageFlags = append(imageFlags, "--image-pull-policy", "IfNotPresent")
 	}
 
-	report.Stop()
-	// An interrupt reaches the plugin from the terminal, and the plugin says what is left.
+	progress.Stop()
+	// The image's flags follow the verb in args[0]. The plugin is not canceled from here: it gets an interrupt from the
+	// terminal itself, and then reports what is left to do.
 	return o.runPlugin(
 		context.WithoutCancel(ctx), slices.Insert(args, 1, imageFlags...), o.Streams.Out, o.Streams.ErrOut,
 	)
 }
 
 // pluginArgs returns the plugin's verb, followed by the user's flags. The verb is install, or upgrade if the namespace
-// already has an operator, because upgrade keeps the options of the last installation.
-func (o *Options) pluginArgs(ctx context.Context, c cluster) ([]string, error) {
-	operators, err := installation.Find(ctx, c.client)
+// already has an operator, because upgrade keeps the options of the last installation. It refuses a downgrade, and a
+// second operator whose namespace the user has not named.
+func (o *Options) pluginArgs(ctx context.Context, target cluster) ([]string, error) {
+	operators, err := installation.Find(ctx, target.client)
 	if err != nil {
 		return nil, exit.With(exit.Of(err),
 			"check that kubectl get nodes works; to use another context, add ARGS=--context=NAME", err)
 	}
 
 	i := slices.IndexFunc(operators, func(i installation.Installation) bool {
-		return i.Namespace == c.operatorNamespace
+		return i.Namespace == target.operatorNamespace
 	})
 	switch {
-	case i < 0 && len(operators) > 0 && !c.isNamespaceExplicit:
+	case i < 0 && len(operators) > 0 && !target.isNamespaceExplicit:
 		return nil, exit.Errorf(exit.Usage,
 			fmt.Sprintf("to upgrade it, add ARGS='-n %s'; to install a second one, name its namespace in the same way",
 				operators[0].Namespace),
-			"the operator of this cluster is in namespace %s, not in %s", operators[0].Namespace, c.operatorNamespace)
+			"the operator of this cluster is in namespace %s, not in %s",
+			operators[0].Namespace, target.operatorNamespace)
 	case i < 0:
 		return append([]string{"install"}, o.Args...), nil
 	}
@@ -160,7 +166,7 @@ func (o *Options) pluginArgs(ctx context.Context, c cluster) ([]string, error) {
 
 // dryRunPlugin runs the plugin's verb as a dry run, which finds wrong flags, missing permissions and conflicting
 // operators. It shows the plugin's messages only if the dry run fails.
-func (o *Options) dryRunPlugin(ctx context.Context, args []string, report *ui.Progress) error {
+func (o *Options) dryRunPlugin(ctx context.Context, args []string, progress *ui.Progress) error {
 	const wouldChange = 1 // the exit code of upgrade --dry-run
 	var stderr bytes.Buffer
 
@@ -176,17 +182,19 @@ func (o *Options) dryRunPlugin(ctx context.Context, args []string, report *ui.Pr
 		return nil
 	}
 
-	report.Stop()
+	progress.Stop()
 	fmt.Fprint(o.Streams.ErrOut, stderr.String())
 
 	return err
 }
 
-// chooseDestination checks where the image is to go, and prepares the pull Secret if one is named.
+// chooseDestination returns where the image goes: to the registry in the options, or, without one, directly into the
+// nodes of a local cluster. It checks that the destination is usable, and stores nothing. The plan is nil unless the
+// options name a pull Secret.
 func (o *Options) chooseDestination(
 	ctx context.Context,
-	c cluster,
-	report *ui.Progress,
+	target cluster,
+	progress *ui.Progress,
 ) (destination, *pullSecretPlan, error) {
 	if o.Registry == "" {
 		if o.PullSecret != "" {
@@ -194,7 +202,7 @@ func (o *Options) chooseDestination(
 				"PULL_SECRET needs a REGISTRY")
 		}
 
-		local, err := findLocal(ctx, c)
+		local, err := findLocalCluster(ctx, target)
 
 		return local, nil, err
 	}
@@ -204,7 +212,7 @@ func (o *Options) chooseDestination(
 		return nil, nil, err
 	}
 
-	report.Step("checking that you can push to %s", imageRegistry.repository)
+	progress.Step("checking that you can push to %s", imageRegistry.repository)
 
 	if err := imageRegistry.checkPushAccess(ctx, o.Logins); err != nil {
 		return nil, nil, err
@@ -214,12 +222,13 @@ func (o *Options) chooseDestination(
 		return imageRegistry, nil, nil
 	}
 
-	secret, err := planPullSecret(ctx, c, o.PullSecret, imageRegistry)
+	secretPlan, err := planPullSecret(ctx, target, o.PullSecret, imageRegistry)
 
-	return imageRegistry, secret, err
+	return imageRegistry, secretPlan, err
 }
 
-// runPlugin passes the plugin's output and exit code on.
+// runPlugin runs the plugin with the given arguments. If the plugin fails, the error carries its exit code and no
+// message, because the plugin has already written one to errOut.
 func (o *Options) runPlugin(ctx context.Context, args []string, out, errOut io.Writer) error {
 	cmd := exec.CommandContext(ctx, o.Plugin, args...)
 	cmd.Stdout = out
@@ -237,7 +246,8 @@ func (o *Options) runPlugin(ctx context.Context, args []string, out, errOut io.W
 	return nil
 }
 
-// GoBuild returns a Compile that runs go build in the current directory and keeps the binaries below dir.
+// GoBuild returns a function for Options.Compile. That function runs go build in the current directory, and returns the
+// path of a static Linux binary below dir.
 func GoBuild(dir, ldflags string) func(context.Context, string) (string, error) {
 	return func(ctx context.Context, architecture string) (string, error) {
 		binary := filepath.Join(dir, "linux-"+architecture, "kubectl-mssql")

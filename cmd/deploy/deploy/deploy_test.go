@@ -32,9 +32,9 @@ import (
 
 const password = "s3cret:with-colon"
 
-// bench is a cluster, a registry that wants a password, and a plugin that prints its arguments. Its tests are not
-// parallel: they execute scripts that they have just written, which fails while another goroutine forks.
-type bench struct {
+// fakeDeployment is a cluster, a registry that wants a password, and a plugin that prints its arguments. Its tests are
+// not parallel: they execute scripts that they have just written, which fails while another goroutine forks.
+type fakeDeployment struct {
 	Options
 	api      *clitest.API
 	host     string
@@ -60,9 +60,9 @@ func loginFile(key, user, password string) string {
 	return fmt.Sprintf(`{"auths":{%q:{"auth":%q}}}`, key, base64.StdEncoding.EncodeToString([]byte(user+":"+password)))
 }
 
-func newBench(t *testing.T) *bench {
+func newFakeDeployment(t *testing.T) *fakeDeployment {
 	t.Helper()
-	b := &bench{api: clitest.Start(t), dir: t.TempDir(), code: "one"}
+	b := &fakeDeployment{api: clitest.Start(t), dir: t.TempDir(), code: "one"}
 	images := server.New(server.Logger(log.New(io.Discard, "", 0)))
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if _, got, _ := r.BasicAuth(); got != password {
@@ -101,7 +101,7 @@ func newBench(t *testing.T) *bench {
 }
 
 // run returns the plugin's arguments, and all that the user reads.
-func (b *bench) run(t *testing.T) (plugin, said string, err error) {
+func (b *fakeDeployment) run(t *testing.T) (plugin, said string, err error) {
 	t.Helper()
 	streams, _, out, errOut := iostreams.Test()
 	b.Streams = streams
@@ -119,12 +119,12 @@ func (b *bench) run(t *testing.T) (plugin, said string, err error) {
 	return out.String(), said, err
 }
 
-func (b *bench) install(t *testing.T, image string) {
+func (b *fakeDeployment) install(t *testing.T, image string) {
 	t.Helper()
 	b.installIn(t, manifests.DefaultNamespace, image)
 }
 
-func (b *bench) installIn(t *testing.T, namespace, image string) {
+func (b *fakeDeployment) installIn(t *testing.T, namespace, image string) {
 	t.Helper()
 	o := manifests.Default()
 	o.Namespace = namespace
@@ -143,7 +143,7 @@ func (b *bench) installIn(t *testing.T, namespace, image string) {
 }
 
 func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
-	b := newBench(t)
+	b := newFakeDeployment(t)
 	b.PullSecret = "registry "
 	b.Args = append(b.Args, "--preflight=false")
 	b.api.Add(t, &corev1.Namespace{
@@ -211,7 +211,7 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 }
 
 func TestRun_CopiesNoLoginWhereAPersonHasMadeTheSecret(t *testing.T) {
-	b := newBench(t)
+	b := newFakeDeployment(t)
 	b.PullSecret = "registry"
 	b.api.Add(t, &corev1.Secret{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
@@ -230,69 +230,72 @@ func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 	gone.Close()
 
 	for what, c := range map[string]struct {
-		spoil func(*bench)
+		spoil func(*fakeDeployment)
 		want  string
 	}{
 		"no login": {
-			spoil: func(b *bench) { b.Logins = LoginFiles{} },
+			spoil: func(b *fakeDeployment) { b.Logins = LoginFiles{} },
 			want:  `without a login: the registry answers 401 Unauthorized, authentication required\nhint: log in first: docker login 127`,
 		},
 		"a wrong password": {
-			spoil: func(b *bench) {
+			spoil: func(b *fakeDeployment) {
 				write(t, filepath.Join(b.dir, "config.json"), loginFile(b.host, "ci", "s3cret-old"))
 			},
 			want: `with the login in .*config.json: the registry answers 401 .*\nhint: .*podman login 127`,
 		},
 		"a damaged file of logins": {
-			spoil: func(b *bench) { write(t, filepath.Join(b.dir, "config.json"), `{"auths": s3cret`) },
+			spoil: func(b *fakeDeployment) { write(t, filepath.Join(b.dir, "config.json"), `{"auths": s3cret`) },
 			want:  `config.json is not JSON`,
 		},
 		"a wrong registry": {
-			spoil: func(b *bench) { b.Registry = strings.TrimPrefix(gone.URL, "http://") },
+			spoil: func(b *fakeDeployment) { b.Registry = strings.TrimPrefix(gone.URL, "http://") },
 			want:  `cannot reach the registry .*connection refused\nhint: check REGISTRY`,
 		},
-		"a URL": {spoil: func(b *bench) { b.Registry = "https://" + b.host }, want: `is a URL`},
+		"a URL": {spoil: func(b *fakeDeployment) { b.Registry = "https://" + b.host }, want: `is a URL`},
 		"a login in the name": {
-			spoil: func(b *bench) { b.Registry = "https://ci:s3cret@" + b.host },
+			spoil: func(b *fakeDeployment) { b.Registry = "https://ci:s3cret@" + b.host },
 			want:  `cannot contain a login`,
 		},
-		"an account alone": {spoil: func(b *bench) { b.Registry = "team" }, want: `docker.io/ACCOUNT`},
-		"capitals":         {spoil: func(b *bench) { b.Registry = b.host + "/Team" }, want: `lower case`},
-		"a tag":            {spoil: func(b *bench) { b.Registry = b.host + "/team:1" }, want: `a tag`},
+		"an account alone": {spoil: func(b *fakeDeployment) { b.Registry = "team" }, want: `docker.io/ACCOUNT`},
+		"capitals":         {spoil: func(b *fakeDeployment) { b.Registry = b.host + "/Team" }, want: `lower case`},
+		"a tag":            {spoil: func(b *fakeDeployment) { b.Registry = b.host + "/team:1" }, want: `a tag`},
 		"another architecture": {
-			spoil: func(b *bench) { b.Architectures = []string{"x86_64"} },
+			spoil: func(b *fakeDeployment) { b.Architectures = []string{"x86_64"} },
 			want:  `ARCHS=amd64`,
 		},
-		"a password as the Secret": {spoil: func(b *bench) { b.PullSecret = password }, want: `not a password`},
+		"a password as the Secret": {
+			spoil: func(b *fakeDeployment) { b.PullSecret = password },
+			want:  `not a password`,
+		},
 		"a dry run": {
-			spoil: func(b *bench) { b.Args = append(b.Args, "--dry-run=server") },
+			spoil: func(b *fakeDeployment) { b.Args = append(b.Args, "--dry-run=server") },
 			want:  `would still push`,
 		},
 		"a mistyped flag": {
-			spoil: func(b *bench) {
+			spoil: func(b *fakeDeployment) {
 				b.PullSecret = "registry"
 				b.Args = append(b.Args, "--typo")
 			},
 			want: `unknown flag`,
 		},
 		"two slashes": {
-			spoil: func(b *bench) { b.Registry = b.host + "//team" },
+			spoil: func(b *fakeDeployment) { b.Registry = b.host + "//team" },
 			want:  `is not the name of a registry`,
 		},
 		"an operator elsewhere": {
-			spoil: func(b *bench) { b.installIn(t, "dba", "example.com/kubectl-mssql:0.2.0") },
+			spoil: func(b *fakeDeployment) { b.installIn(t, "dba", "example.com/kubectl-mssql:0.2.0") },
 			want:  `ARGS='-n dba'`,
 		},
 		"no registry": {
-			spoil: func(b *bench) { b.Registry = "" },
+			spoil: func(b *fakeDeployment) { b.Registry = "" },
 			want:  `need a registry .*\nhint: make deploy REGISTRY=`,
 		},
 		"a newer operator": {
-			spoil: func(b *bench) { b.install(t, "example.com/kubectl-mssql:0.4.0_0123456789ab") },
+			spoil: func(b *fakeDeployment) { b.install(t, "example.com/kubectl-mssql:0.4.0_0123456789ab") },
 			want:  `cannot downgrade the operator from version 0.4.0 to 0.3.0`,
 		},
 	} {
-		b := newBench(t)
+		b := newFakeDeployment(t)
 		c.spoil(b)
 
 		plugin, said, err := b.run(t)
@@ -307,7 +310,7 @@ func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 }
 
 func TestRun_CreatesNoNamespaceForAMistypedContext(t *testing.T) {
-	b := newBench(t)
+	b := newFakeDeployment(t)
 	b.PullSecret = "registry"
 	if _, said, err := b.run(t); err != nil ||
 		b.api.Get("namespaces", "", "sales") != nil ||
@@ -317,7 +320,7 @@ func TestRun_CreatesNoNamespaceForAMistypedContext(t *testing.T) {
 }
 
 func TestRun_PassesThePluginsExitCodeOn(t *testing.T) {
-	b := newBench(t)
+	b := newFakeDeployment(t)
 	write(t, b.Plugin, "#!/bin/sh\nexit 124\n")
 
 	if _, _, err := b.run(t); exit.Of(err) != exit.Timeout || !exit.IsSilent(err) {
@@ -348,7 +351,7 @@ func TestRun_LoadsTheImageIntoALocalCluster(t *testing.T) {
 			want: "image import --cluster dev",
 		},
 	} {
-		b := newBench(t)
+		b := newFakeDeployment(t)
 		b.Registry = ""
 		b.Args = []string{"--kubeconfig", write(t, filepath.Join(b.dir, "local"), fmt.Sprintf(
 			"{current-context: renamed, contexts: [{name: renamed, context: {cluster: k3d-dev}}], clusters: [{name: "+

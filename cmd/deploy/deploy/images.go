@@ -15,38 +15,42 @@ type Images struct {
 	cluster cluster
 	// One of these is set.
 	registry *registry
-	local    *local
+	local    *localCluster
 }
 
-// NewImages checks that the registry takes the user's login, or that the cluster needs no registry. It changes nothing.
-func NewImages(ctx context.Context, o Options, report *ui.Progress) (*Images, error) {
-	c, err := connectToCluster(o.Args)
+// NewImages prepares the delivery of images to a cluster. It checks that the registry accepts the user's login, or that
+// the cluster needs no registry, and changes nothing.
+func NewImages(ctx context.Context, options Options, progress *ui.Progress) (*Images, error) {
+	target, err := connectToCluster(options.Args)
 	if err != nil {
 		return nil, err
 	}
 
-	c.userNamespace = c.operatorNamespace
+	// Leave the namespace of the context out of the check: StorePullSecret names the namespace later.
+	target.userNamespace = target.operatorNamespace
 
-	to, _, err := o.chooseDestination(ctx, c, report)
+	imageDestination, _, err := options.chooseDestination(ctx, target, progress)
 	if err != nil {
 		return nil, err
 	}
 
-	i := &Images{builder: builder{Options: &o, report: report}, cluster: c}
-	i.registry, _ = to.(*registry)
-	i.local, _ = to.(*local)
+	images := &Images{builder: builder{Options: &options, progress: progress}, cluster: target}
+	// Exactly one of these two assertions succeeds.
+	images.registry, _ = imageDestination.(*registry)
+	images.local, _ = imageDestination.(*localCluster)
 
-	return i, nil
+	return images, nil
 }
 
-// Deliver returns the reference that pods use; its tag begins with label. All images share the operator's repository,
-// because some registries want each repository created first. dir can get an archive.
-func (i *Images) Deliver(ctx context.Context, label string, image v1.Image, dir string) (string, error) {
+// Deliver pushes an image to the registry, or loads it into the nodes of a local cluster through an archive in
+// archiveDir. It returns the reference that pods use. All images share the operator's repository and differ in
+// tagPrefix, because some registries require each repository to be created first.
+func (i *Images) Deliver(ctx context.Context, tagPrefix string, image v1.Image, archiveDir string) (string, error) {
 	if i.registry != nil {
-		return i.registry.pushManifest(ctx, i.builder, label, image)
+		return i.registry.pushManifest(ctx, i.builder, tagPrefix, image)
 	}
 
-	return i.local.loadImage(ctx, i.builder, label, image, dir)
+	return i.local.loadImage(ctx, i.builder, tagPrefix, image, archiveDir)
 }
 
 // StorePullSecret stores the user's login in one namespace, if the options name a pull Secret.
@@ -55,14 +59,14 @@ func (i *Images) StorePullSecret(ctx context.Context, namespace string) error {
 		return nil
 	}
 
-	c := i.cluster
-	c.operatorNamespace = namespace
-	c.userNamespace = namespace
+	target := i.cluster
+	target.operatorNamespace = namespace
+	target.userNamespace = namespace
 
-	secret, err := planPullSecret(ctx, c, i.builder.PullSecret, i.registry)
+	secretPlan, err := planPullSecret(ctx, target, i.builder.PullSecret, i.registry)
 	if err != nil {
 		return err
 	}
 
-	return secret.store(ctx, c.client, i.builder.report)
+	return secretPlan.store(ctx, target.client, i.builder.progress)
 }

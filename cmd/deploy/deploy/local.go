@@ -21,74 +21,76 @@ import (
 // loadTimeout bounds the copying of the image into all nodes.
 const loadTimeout = 10 * time.Minute
 
-// local is a cluster on this machine whose own tool copies an image into its nodes.
-type local struct {
+// localCluster is a cluster on this machine whose own tool copies an image into its nodes.
+type localCluster struct {
 	// tool and its args, which the archive's path follows.
 	tool         string
 	args, env    []string
 	architecture string
 }
 
-// findLocal recognizes kind, k3d and minikube.
-func findLocal(ctx context.Context, c cluster) (*local, error) {
+// findLocalCluster recognizes a cluster of kind, k3d or minikube by its nodes. It fails for any other cluster, and if
+// the tool that loads images is not installed.
+func findLocalCluster(ctx context.Context, target cluster) (*localCluster, error) {
 	var nodes corev1.NodeList
-	if err := c.client.List(ctx, &nodes); err != nil {
+	if err := target.client.List(ctx, &nodes); err != nil {
 		return nil, fmt.Errorf("list the nodes: %w", err)
 	}
 
 	for _, node := range nodes.Items {
-		loader := loaderOf(&node, c.name)
-		if loader == nil {
+		local := localClusterOf(&node, target.name)
+		if local == nil {
 			continue
 		}
 
-		if _, err := exec.LookPath(loader.tool); err != nil {
-			return nil, exit.Errorf(exit.Usage, "install "+loader.tool+", or add REGISTRY=registry.example.com/team",
+		if _, err := exec.LookPath(local.tool); err != nil {
+			return nil, exit.Errorf(exit.Usage, "install "+local.tool+", or add REGISTRY=registry.example.com/team",
 				"context %s is a cluster of %[2]s, but the program %[2]s, which loads images into it, is not in PATH",
-				c.context, loader.tool)
+				target.contextName, local.tool)
 		}
 
-		return loader, nil
+		return local, nil
 	}
 
 	return nil, exit.Errorf(exit.Usage, "make deploy REGISTRY=registry.example.com/team",
 		"the nodes of context %s need a registry to pull the image from: only kind, k3d and minikube work without one",
-		c.context)
+		target.contextName)
 }
 
-// loaderOf returns the tool that loads images into the node, or nil. It prefers the node's metadata to cluster, the
-// name in the kubeconfig, because people rename contexts.
-func loaderOf(node *corev1.Node, cluster string) *local {
-	loader := &local{architecture: node.Status.NodeInfo.Architecture}
+// localClusterOf returns the command that loads images into the node's cluster, or nil if the node is not one of kind,
+// minikube or k3d. It prefers the node's metadata to the cluster's name in the kubeconfig, because people rename
+// contexts.
+func localClusterOf(node *corev1.Node, kubeconfigName string) *localCluster {
+	local := &localCluster{architecture: node.Status.NodeInfo.Architecture}
 	// The provider ID of kind is kind://ENGINE/CLUSTER/NODE.
 	id, isKind := strings.CutPrefix(node.Spec.ProviderID, "kind://")
 	parts := strings.Split(id, "/")
 
 	profile := node.Labels["minikube.k8s.io/name"]
-	k3d, isK3d := strings.CutPrefix(cluster, "k3d-")
+	k3dName, isK3d := strings.CutPrefix(kubeconfigName, "k3d-")
 	switch {
 	case isKind && len(parts) == 3:
-		loader.tool = "kind"
-		loader.args = []string{"load", "image-archive", "--name", parts[1]}
+		local.tool = "kind"
+		local.args = []string{"load", "image-archive", "--name", parts[1]}
 		// kind would ask Docker wherever that is installed too
-		loader.env = []string{"KIND_EXPERIMENTAL_PROVIDER=" + parts[0]}
+		local.env = []string{"KIND_EXPERIMENTAL_PROVIDER=" + parts[0]}
 	case profile != "":
-		loader.tool = "minikube"
-		loader.args = []string{"image", "load", "--profile", profile}
-	case isK3d && strings.HasPrefix(node.Name, cluster+"-"):
-		loader.tool = "k3d"
-		loader.args = []string{"image", "import", "--cluster", k3d}
+		local.tool = "minikube"
+		local.args = []string{"image", "load", "--profile", profile}
+	case isK3d && strings.HasPrefix(node.Name, kubeconfigName+"-"):
+		local.tool = "k3d"
+		local.args = []string{"image", "import", "--cluster", k3dName}
 	default:
 		return nil
 	}
 
-	return loader
+	return local
 }
 
-// deliverOperatorImage loads the image under a tag that holds its digest: a node finds a loaded image by
-// its tag, not by a digest.
-func (l *local) deliverOperatorImage(ctx context.Context, b builder) (string, error) {
-	binary, err := b.compileWithProgress(ctx, l.architecture)
+// deliverOperatorImage builds the operator's image, loads it into the nodes, and returns its tag. The tag contains the
+// digest, because a node finds a loaded image only by its tag.
+func (l *localCluster) deliverOperatorImage(ctx context.Context, build builder) (string, error) {
+	binary, err := build.compileWithProgress(ctx, l.architecture)
 	if err != nil {
 		return "", err
 	}
@@ -98,20 +100,26 @@ func (l *local) deliverOperatorImage(ctx context.Context, b builder) (string, er
 		return "", err
 	}
 
-	return l.loadImage(ctx, b, b.Version, image, filepath.Dir(binary))
+	return l.loadImage(ctx, build, build.Version, image, filepath.Dir(binary))
 }
 
-// loadImage gives the nodes an image under a tag that begins with label.
-func (l *local) loadImage(ctx context.Context, b builder, label string, image v1.Image, dir string) (string, error) {
+// loadImage writes an image to an archive in archiveDir, and lets the cluster's tool copy it into the nodes. It returns
+// the image's name with a tag that begins with tagPrefix.
+func (l *localCluster) loadImage(
+	ctx context.Context,
+	build builder,
+	tagPrefix string,
+	image v1.Image,
+	archiveDir string,
+) (string, error) {
 	digest, err := image.Digest()
 	if err != nil {
 		return "", err
 	}
 
-	tag := manifests.LoadedRepository + ":" + manifests.BuildTag(label, digest.Hex)
-	// The archive lies beside the binary, because a tool that was installed as a snap cannot read the
-	// temporary directory.
-	archive, err := os.Create(filepath.Join(dir, "image.tar"))
+	tag := manifests.LoadedRepository + ":" + manifests.BuildTag(tagPrefix, digest.Hex)
+	// The archive is not in the temporary directory, because a tool that was installed as a snap cannot read that.
+	archive, err := os.Create(filepath.Join(archiveDir, "image.tar"))
 	if err != nil {
 		return "", err
 	}
@@ -120,16 +128,16 @@ func (l *local) loadImage(ctx context.Context, b builder, label string, image v1
 		return "", err
 	}
 
-	b.report.Step("loading the image into the nodes with %s", l.tool)
+	build.progress.Step("loading the image into the nodes with %s", l.tool)
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, l.tool, append(l.args, archive.Name())...)
 	// What the tool prints is always shown: k3d and minikube report some failures there and still exit with 0.
-	b.report.Stop()
+	build.progress.Stop()
 	cmd.Env = append(os.Environ(), l.env...)
 
-	cmd.Stdout = b.Streams.ErrOut
-	cmd.Stderr = b.Streams.ErrOut
+	cmd.Stdout = build.Streams.ErrOut
+	cmd.Stderr = build.Streams.ErrOut
 	if err := cmd.Run(); err != nil {
 		return "", exit.Errorf(exit.Unexpected, "its messages above say why; to repeat it: "+cmd.String(),
 			"%s cannot load the image: %w", l.tool, err)

@@ -21,8 +21,9 @@ import (
 // LoginFiles are files of Docker and Podman. The first that has a login for a repository counts.
 type LoginFiles []string
 
-// Logins returns the logins that docker login and podman login have stored, also in credential helpers. The library's
-// own keychain reads only the first file that exists, which hides Podman's logins on a machine that has Docker too.
+// Logins returns the files in which docker login and podman login store logins, in the order in which to search them.
+// The registry library's own keychain reads only the first file that exists, which hides Podman's logins on a machine
+// that has Docker too.
 func Logins(getenv func(string) string, home string) LoginFiles {
 	var files LoginFiles
 	if file := getenv("REGISTRY_AUTH_FILE"); file != "" {
@@ -49,7 +50,8 @@ type login struct {
 	file   string
 }
 
-// Resolve implements authn.Keychain.
+// Resolve returns the login's credentials for any registry, or anonymous access if there is no login. It implements
+// authn.Keychain.
 func (l login) Resolve(authn.Resource) (authn.Authenticator, error) {
 	if l.file == "" {
 		return authn.Anonymous, nil
@@ -58,8 +60,8 @@ func (l login) Resolve(authn.Resource) (authn.Authenticator, error) {
 	return authn.FromConfig(l.config), nil
 }
 
-// findLogin returns the first login for a repository. A file or a helper that fails is an error only when no
-// other has a login.
+// findLogin searches the files in order, and returns the first login for a repository, or the zero value. An unreadable
+// file or a failed credential helper is an error only if no other file has a login.
 func (files LoginFiles) findLogin(ctx context.Context, repository name.Repository) (login, error) {
 	type result struct {
 		login
@@ -69,9 +71,9 @@ func (files LoginFiles) findLogin(ctx context.Context, repository name.Repositor
 	go func() { // Docker's library gives a helper no deadline
 		var firstErr error
 		for _, file := range files {
-			l, err := loginIn(file, repository)
-			if l.file != "" {
-				found <- result{login: l}
+			candidate, err := readLoginFromFile(file, repository)
+			if candidate.file != "" {
+				found <- result{login: candidate}
 				return
 			}
 
@@ -91,7 +93,9 @@ func (files LoginFiles) findLogin(ctx context.Context, repository name.Repositor
 	}
 }
 
-func loginIn(file string, repository name.Repository) (login, error) {
+// readLoginFromFile returns the login that one file of Docker or Podman has for a repository. It returns the zero value
+// if the file does not exist, or has no such login.
+func readLoginFromFile(file string, repository name.Repository) (login, error) {
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return login{}, nil
@@ -104,36 +108,38 @@ func loginIn(file string, repository name.Repository) (login, error) {
 		return login{}, fmt.Errorf("%s is not JSON in UTF-8 with the logins under auths", file)
 	}
 
-	for _, key := range keysOf(repository) {
-		// Podman stores logins also for a path, and for Docker Hub under a key that Docker's own lookup rewrites.
+	for _, key := range loginKeys(repository) {
+		// Podman's logins are read directly, because their keys can have a path, or be one that Docker's lookup
+		// rewrites. For a plain host, Docker's lookup takes precedence: it also asks credential helpers.
 		found := logins.AuthConfigs[key]
 		if !strings.Contains(key, "/") {
-			docker, err := logins.GetAuthConfig(key)
+			dockerLogin, err := logins.GetAuthConfig(key)
 			if err != nil {
 				return login{}, fmt.Errorf("%s: %w", file, err)
 			}
 
-			if docker.Password != "" || docker.IdentityToken != "" || docker.RegistryToken != "" {
-				found = docker
+			if dockerLogin.Password != "" || dockerLogin.IdentityToken != "" || dockerLogin.RegistryToken != "" {
+				found = dockerLogin
 			}
 		}
 
-		c := authn.AuthConfig{
+		credentials := authn.AuthConfig{
 			Username:      found.Username,
 			Password:      found.Password,
 			IdentityToken: found.IdentityToken,
 			RegistryToken: found.RegistryToken,
 		}
-		if c != (authn.AuthConfig{}) {
-			return login{config: c, file: file}, nil
+		if credentials != (authn.AuthConfig{}) {
+			return login{config: credentials, file: file}, nil
 		}
 	}
 
 	return login{}, nil
 }
 
-// keysOf lists the keys under which a login for a repository may be stored, the longest path first.
-func keysOf(target authn.Resource) []string {
+// loginKeys lists the keys under which a login for a repository may be stored, the longest first. For example,
+// example.com/team/app is followed by example.com/team and example.com.
+func loginKeys(target authn.Resource) []string {
 	repository := target.String()
 	if target.RegistryStr() == name.DefaultRegistry {
 		repository = "docker.io" + strings.TrimPrefix(repository, name.DefaultRegistry)

@@ -19,13 +19,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// annotationDeployed marks the pull Secrets that make deploy created. It changes no others.
-const annotationDeployed = v1alpha1.Group + "/created-by-deploy"
+// annotationCreatedByDeploy marks the pull Secrets that make deploy created. It changes no others.
+const annotationCreatedByDeploy = v1alpha1.Group + "/created-by-deploy"
 
 // pullSecretPlan lists the pull Secrets that must be created or updated to give the nodes a login for a registry.
 type pullSecretPlan struct {
-	host  string
-	write []*corev1.Secret
+	host    string
+	toWrite []*corev1.Secret
 }
 
 // dockerConfig is the content of a pull Secret.
@@ -67,12 +67,12 @@ func planPullSecret(
 				ObjectMeta: metav1.ObjectMeta{
 					Namespace:   namespace,
 					Name:        name,
-					Annotations: map[string]string{annotationDeployed: "true"},
+					Annotations: map[string]string{annotationCreatedByDeploy: "true"},
 				},
 			}
 		case err != nil:
 			return nil, fmt.Errorf("read the Secret %s in namespace %s: %w", name, namespace, err)
-		case secret.Annotations[annotationDeployed] == "":
+		case secret.Annotations[annotationCreatedByDeploy] == "":
 			return plan, nil
 		}
 
@@ -101,7 +101,7 @@ func planPullSecret(
 
 		if !bytes.Equal(before, after) {
 			secret.Data = map[string][]byte{corev1.DockerConfigJsonKey: after}
-			plan.write = append(plan.write, secret)
+			plan.toWrite = append(plan.toWrite, secret)
 		}
 	}
 
@@ -109,13 +109,14 @@ func planPullSecret(
 }
 
 // store writes the planned Secrets.
-func (p *pullSecretPlan) store(ctx context.Context, c client.Client, report *ui.Progress) error {
-	for _, secret := range p.write {
-		if err := createOrUpdateSecret(ctx, c, secret); err != nil {
+func (p *pullSecretPlan) store(ctx context.Context, kube client.Client, progress *ui.Progress) error {
+	for _, secret := range p.toWrite {
+		if err := createOrUpdateSecret(ctx, kube, secret); err != nil {
 			return fmt.Errorf("store the Secret %s in namespace %s: %w", secret.Name, secret.Namespace, err)
 		}
 
-		report.Done("stored your login for %s in the Secret %s of namespace %s", p.host, secret.Name, secret.Namespace)
+		progress.Done("stored your login for %s in the Secret %s of namespace %s",
+			p.host, secret.Name, secret.Namespace)
 	}
 
 	return nil

@@ -36,28 +36,31 @@ type registry struct {
 	architectures []string
 }
 
+// newRegistry validates the user's REGISTRY and ARCHS, and returns the repository REGISTRY/kubectl-mssql. It does not
+// contact the registry.
 func newRegistry(text string, architectures []string) (*registry, error) {
-	const form = "write it as registry.example.com/team, in lower case and without https://, a tag or the image's name"
+	const formatHint = "write it as registry.example.com/team, in lower case and without https://, " +
+		"a tag or the image's name"
 
 	text = strings.TrimRight(text, "/")
 	host, _, _ := strings.Cut(text, "/")
 	switch {
 	case strings.Contains(text, "@"): // what stands before it may be a password
-		return nil, exit.Errorf(exit.Usage, form+"; logins come from docker login or podman login",
+		return nil, exit.Errorf(exit.Usage, formatHint+"; logins come from docker login or podman login",
 			"REGISTRY cannot contain a login or a digest")
 	case strings.Contains(text, "://"):
-		return nil, exit.Errorf(exit.Usage, form, "REGISTRY %q is a URL", text)
+		return nil, exit.Errorf(exit.Usage, formatHint, "REGISTRY %q is a URL", text)
 	case !strings.ContainsAny(host, ".:"):
-		return nil, exit.Errorf(exit.Usage, form+"; for Docker Hub, write docker.io/ACCOUNT",
+		return nil, exit.Errorf(exit.Usage, formatHint+"; for Docker Hub, write docker.io/ACCOUNT",
 			"REGISTRY %q does not begin with a registry's domain or port", text)
 	case len(architectures) == 0:
 		return nil, exit.Errorf(exit.Usage, "leave ARCHS out to build for amd64 and arm64", "ARCHS is empty")
 	}
 
-	for _, a := range architectures {
-		if a != "amd64" && a != "arm64" {
+	for _, architecture := range architectures {
+		if architecture != "amd64" && architecture != "arm64" {
 			return nil, exit.Errorf(exit.Usage, "use ARCHS=amd64, ARCHS=arm64 or ARCHS=amd64,arm64",
-				"the operator is not built for the architecture %q", a)
+				"the operator is not built for the architecture %q", architecture)
 		}
 	}
 
@@ -66,7 +69,7 @@ func newRegistry(text string, architectures []string) (*registry, error) {
 	var err error
 	r.parsed, err = name.NewRepository(r.repository)
 	if err != nil || strings.Contains(text, "//") || strings.Contains(text, "..") {
-		return nil, exit.Errorf(exit.Usage, form, "REGISTRY %q is not the name of a registry with a path", text)
+		return nil, exit.Errorf(exit.Usage, formatHint, "REGISTRY %q is not the name of a registry with a path", text)
 	}
 
 	return r, nil
@@ -77,8 +80,8 @@ func (r *registry) host() string {
 	return host
 }
 
-// checkPushAccess finds the user's login. It then begins an upload and cancels it, which shows that the registry
-// answers and takes the login.
+// checkPushAccess finds the user's login and keeps it in r.login for the push. It then begins an upload and cancels it,
+// which shows that the registry responds and accepts the login.
 func (r *registry) checkPushAccess(ctx context.Context, logins LoginFiles) error {
 	var err error
 	if r.login, err = logins.findLogin(ctx, r.parsed); err != nil {
@@ -96,31 +99,32 @@ func (r *registry) checkPushAccess(ctx context.Context, logins LoginFiles) error
 // contextTransport gives a deadline to the requests of a function that takes no context.
 type contextTransport struct{ ctx context.Context }
 
-func (w contextTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	return remote.DefaultTransport.RoundTrip(r.WithContext(w.ctx))
+// RoundTrip sends the request with the transport's context in place of its own, so that the context's deadline applies.
+func (t contextTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	return remote.DefaultTransport.RoundTrip(r.WithContext(t.ctx))
 }
 
 // deliverOperatorImage builds the image and pushes it under a new tag. A tag is never reused: pods of earlier builds
 // still name their images, and registries delete images that have lost their tag, or refuse to move a tag.
-func (r *registry) deliverOperatorImage(ctx context.Context, b builder) (string, error) {
+func (r *registry) deliverOperatorImage(ctx context.Context, build builder) (string, error) {
 	binaries := map[string]string{}
-	for _, a := range r.architectures {
-		binary, err := b.compileWithProgress(ctx, a)
+	for _, architecture := range r.architectures {
+		binary, err := build.compileWithProgress(ctx, architecture)
 		if err != nil {
 			return "", err
 		}
 
-		binaries[a] = binary
+		binaries[architecture] = binary
 	}
 
-	b.report.Step("building the image")
+	build.progress.Step("building the image")
 
 	index, err := operatorimage.Index(binaries)
 	if err != nil {
 		return "", err
 	}
 
-	return r.pushManifest(ctx, b, b.Version, index)
+	return r.pushManifest(ctx, build, build.Version, index)
 }
 
 // manifest is an image, or an index of images.
@@ -130,21 +134,26 @@ type manifest interface {
 }
 
 // pushManifest uploads an image or an index, unless the registry already has it, and returns the reference that pods
-// use. The tag begins with label.
-func (r *registry) pushManifest(ctx context.Context, b builder, label string, content manifest) (string, error) {
+// use. The tag consists of tagPrefix and the start of the digest.
+func (r *registry) pushManifest(
+	ctx context.Context,
+	build builder,
+	tagPrefix string,
+	content manifest,
+) (string, error) {
 	digest, err := content.Digest()
 	if err != nil {
 		return "", err
 	}
 
-	tag := r.parsed.Tag(manifests.BuildTag(label, digest.Hex))
+	tag := r.parsed.Tag(manifests.BuildTag(tagPrefix, digest.Hex))
 	image := fmt.Sprintf("%s:%s@%s", r.repository, tag.TagStr(), digest)
 	ctx, cancel := context.WithTimeout(ctx, pushTimeout)
 	defer cancel()
 
 	options := []remote.Option{remote.WithContext(ctx), remote.WithAuthFromKeychain(r.login)}
 	if existing, err := remote.Head(tag, options...); err == nil && existing.Digest == digest {
-		b.report.Done("unchanged: the registry already has %s", image)
+		build.progress.Done("unchanged: the registry already has %s", image)
 		return image, nil
 	}
 
@@ -154,7 +163,7 @@ func (r *registry) pushManifest(ctx context.Context, b builder, label string, co
 		defer close(progressDone)
 
 		for u := range updates { // the library closes the channel
-			b.report.Step("pushing the image: %d MB sent", u.Complete/1e7*10) // in steps of 10 MB
+			build.progress.Step("pushing the image: %d MB sent", u.Complete/1e7*10) // in steps of 10 MB
 		}
 	}()
 	err = remote.Push(tag, content, append(options, remote.WithProgress(updates))...)
@@ -164,12 +173,13 @@ func (r *registry) pushManifest(ctx context.Context, b builder, label string, co
 		return "", r.explainError(err)
 	}
 
-	b.report.Done("pushed %s", image)
+	build.progress.Done("pushed %s", image)
 
 	return image, nil
 }
 
-// explainError turns an error of the library into one sentence with a remedy.
+// explainError turns an error of the registry library into a message with a hint for the user. It returns nil and a
+// cancellation unchanged.
 func (r *registry) explainError(err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err

@@ -36,6 +36,8 @@ func WriteOCIArchive(w io.Writer, tag string, index v1.ImageIndex) error {
 	return nil
 }
 
+// writeLayout writes the index as an OCI layout into a temporary directory, because the library writes layouts only to
+// disk, and then packs that directory into w as a tar archive.
 func writeLayout(w io.Writer, tag string, index v1.ImageIndex) error {
 	dir, err := os.MkdirTemp("", program+"-image-")
 	if err != nil {
@@ -44,12 +46,12 @@ func writeLayout(w io.Writer, tag string, index v1.ImageIndex) error {
 
 	defer func() { _ = os.RemoveAll(dir) }()
 
-	path, err := layout.Write(dir, empty.Index)
+	ociLayout, err := layout.Write(dir, empty.Index)
 	if err != nil {
 		return err
 	}
 
-	if err := path.AppendIndex(index, layout.WithAnnotations(map[string]string{
+	if err := ociLayout.AppendIndex(index, layout.WithAnnotations(map[string]string{
 		"org.opencontainers.image.ref.name": tag,
 	})); err != nil {
 		return err

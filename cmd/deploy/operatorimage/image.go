@@ -20,11 +20,12 @@ import (
 )
 
 const (
-	program = "kubectl-mssql"
-	user    = 65532
+	program   = "kubectl-mssql"
+	nonRootID = 65532
 )
 
-// New returns the image for one architecture, as Go names it. It holds the binary and a user that is not root.
+// New returns the operator's image for one architecture, such as amd64. The image runs the given binary as a user that
+// is not root.
 func New(binary, architecture string) (v1.Image, error) {
 	files, err := buildLayer(binary)
 	if err != nil {
@@ -50,7 +51,7 @@ func New(binary, architecture string) (v1.Image, error) {
 			Entrypoint: []string{"/" + program},
 			Env:        []string{"HOME=/home/nonroot"},
 			WorkingDir: "/home/nonroot",
-			User:       fmt.Sprintf("%[1]d:%[1]d", user),
+			User:       fmt.Sprintf("%[1]d:%[1]d", nonRootID),
 		},
 	})
 	if err != nil {
@@ -94,13 +95,13 @@ func buildLayer(binary string) ([]byte, error) {
 		content []byte
 	}{
 		{Header: tar.Header{Name: "etc/", Mode: 0o755}},
-		{Header: tar.Header{Name: "etc/group", Mode: 0o644}, content: fmt.Appendf(nil, "nonroot:x:%d:\n", user)},
+		{Header: tar.Header{Name: "etc/group", Mode: 0o644}, content: fmt.Appendf(nil, "nonroot:x:%d:\n", nonRootID)},
 		{
 			Header:  tar.Header{Name: "etc/passwd", Mode: 0o644},
-			content: fmt.Appendf(nil, "nonroot:x:%[1]d:%[1]d:nonroot:/home/nonroot:/sbin/nologin\n", user),
+			content: fmt.Appendf(nil, "nonroot:x:%[1]d:%[1]d:nonroot:/home/nonroot:/sbin/nologin\n", nonRootID),
 		},
 		{Header: tar.Header{Name: "home/", Mode: 0o755}},
-		{Header: tar.Header{Name: "home/nonroot/", Mode: 0o700, Uid: user, Gid: user}},
+		{Header: tar.Header{Name: "home/nonroot/", Mode: 0o700, Uid: nonRootID, Gid: nonRootID}},
 		{Header: tar.Header{Name: program, Mode: 0o755}, content: code},
 		{Header: tar.Header{Name: "tmp/", Mode: 0o1777}},
 	} {

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// Markdown is the text of the page.
+// Markdown returns the text of the API reference: a list of the kinds, and then a section for each kind.
 func Markdown() (string, error) {
 	objects, err := manifests.CRDs()
 	if err != nil {
@@ -122,7 +122,8 @@ type table struct {
 	rules  []string
 }
 
-// addObject adds the rows of all fields of an object, sorted by name.
+// addObject adds the validation rules of an object, and the rows of its fields sorted by name. path is the object's own
+// path, and is empty for spec and status.
 func (t *table) addObject(path string, schema apiextensionsv1.JSONSchemaProps, typ reflect.Type) {
 	t.addValidationRules(schema)
 
@@ -153,6 +154,7 @@ func (t *table) addField(path string, schema apiextensionsv1.JSONSchemaProps, re
 
 	fmt.Fprintf(&t.rows, " %s |\n", escapeCell(markdownLine(schema.Description)))
 
+	// The fields inside a list are those of its elements, under a path such as "replicas[].name".
 	inner := schema
 	element := typ
 	for inner.Type == "array" && inner.Items != nil && inner.Items.Schema != nil {
@@ -179,6 +181,8 @@ func (t *table) addValidationRules(schema apiextensionsv1.JSONSchemaProps) {
 	}
 }
 
+// typeName returns the text of the column Type for a field, such as "list of string" or "integer, 1 to 9". typ is the
+// field's Go type, which shows whether Kubernetes defines it.
 func typeName(schema apiextensionsv1.JSONSchemaProps, typ reflect.Type) string {
 	switch {
 	case schema.Type == "array" && schema.Items != nil && schema.Items.Schema != nil:
@@ -254,6 +258,7 @@ func fieldType(typ reflect.Type, name string) reflect.Type {
 	return nil
 }
 
+// sliceElementType returns the element type of a slice or of a pointer to one, and nil for any other type.
 func sliceElementType(typ reflect.Type) reflect.Type {
 	for typ != nil && typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()

@@ -25,7 +25,8 @@ const Name = "kubectl-mssql"
 //go:embed all:files
 var files embed.FS
 
-// Files returns the chart, by path within its directory.
+// Files returns all files of the Helm chart, by path within its directory: the embedded ones, and the templates that
+// are generated from the operator's manifests.
 func Files() (map[string][]byte, error) {
 	out := map[string][]byte{}
 	d := manifests.Default()
@@ -36,8 +37,8 @@ func Files() (map[string][]byte, error) {
 		"Options":    d,
 	}
 
-	err := fs.WalkDir(files, "files", func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
+	err := fs.WalkDir(files, "files", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
 			return err
 		}
 
@@ -46,17 +47,17 @@ func Files() (map[string][]byte, error) {
 			return err
 		}
 
-		t, err := template.New(path).Delims("[[", "]]").Option("missingkey=error").Parse(string(text))
+		parsed, err := template.New(path).Delims("[[", "]]").Option("missingkey=error").Parse(string(text))
 		if err != nil {
 			return err
 		}
 
-		var b bytes.Buffer
-		if err := t.Execute(&b, defaults); err != nil {
+		var rendered bytes.Buffer
+		if err := parsed.Execute(&rendered, defaults); err != nil {
 			return err
 		}
 
-		out[strings.TrimPrefix(path, "files/")] = b.Bytes()
+		out[strings.TrimPrefix(path, "files/")] = rendered.Bytes()
 
 		return nil
 	})

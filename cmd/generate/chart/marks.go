@@ -47,21 +47,21 @@ func markedOptions() manifests.Options {
 
 // scalar is a mark within a line. An expression that is a whole value is quoted: a
 // namespace may consist of digits.
-type scalar struct{ mark, expression, quoted string }
+type scalar struct{ mark, expression, quoteFilter string }
 
 // scalars in the order in which they are replaced: the ends of names of cluster-wide
 // objects come before the namespace that they hold.
 var scalars = []scalar{
-	{mark: "-" + markNamespace, expression: `include "kubectl-mssql.suffix" $`, quoted: ""},
-	{mark: markNamespace, expression: "$.Release.Namespace", quoted: " | quote"},
-	{mark: markWatched, expression: "$namespace", quoted: " | quote"},
-	{mark: markImage, expression: `include "kubectl-mssql.image" $`, quoted: " | quote"},
-	{mark: markPullPolicy, expression: "$.Values.image.pullPolicy", quoted: ""},
-	{mark: markLogLevel, expression: "$.Values.logLevel", quoted: ""},
-	{mark: markChart, expression: `include "kubectl-mssql.chart" $`, quoted: " | quote"},
-	{mark: markService, expression: "$.Release.Service", quoted: ""},
-	{mark: markVersion, expression: "$.Chart.AppVersion", quoted: " | quote"},
-	{mark: fmt.Sprint(markReplicas), expression: "$.Values.replicas", quoted: ""},
+	{mark: "-" + markNamespace, expression: `include "kubectl-mssql.suffix" $`, quoteFilter: ""},
+	{mark: markNamespace, expression: "$.Release.Namespace", quoteFilter: " | quote"},
+	{mark: markWatched, expression: "$namespace", quoteFilter: " | quote"},
+	{mark: markImage, expression: `include "kubectl-mssql.image" $`, quoteFilter: " | quote"},
+	{mark: markPullPolicy, expression: "$.Values.image.pullPolicy", quoteFilter: ""},
+	{mark: markLogLevel, expression: "$.Values.logLevel", quoteFilter: ""},
+	{mark: markChart, expression: `include "kubectl-mssql.chart" $`, quoteFilter: " | quote"},
+	{mark: markService, expression: "$.Release.Service", quoteFilter: ""},
+	{mark: markVersion, expression: "$.Chart.AppVersion", quoteFilter: " | quote"},
+	{mark: fmt.Sprint(markReplicas), expression: "$.Values.replicas", quoteFilter: ""},
 }
 
 // block is a key with a list, a map or a condition as its value; without the value the
@@ -70,20 +70,20 @@ type block struct {
 	key   string
 	value any
 	mark  string
-	// write gives the lines of the key at an indentation.
-	write func(indent string) string
+	// helmLines gives the lines of the key at an indentation.
+	helmLines func(indent string) string
 }
 
 var blocks = []block{
-	asValue("imagePullSecrets", []any{map[string]any{"name": markPullSecret}}),
-	asValue("nodeSelector", map[string]any{markNodeLabel: "true"}),
-	asValue("tolerations", []any{map[string]any{"key": markTaint, "operator": "Exists"}}),
-	asValue("watchNamespaces", []any{markWatched}),
+	copiedValueBlock("imagePullSecrets", []any{map[string]any{"name": markPullSecret}}),
+	copiedValueBlock("nodeSelector", map[string]any{markNodeLabel: "true"}),
+	copiedValueBlock("tolerations", []any{map[string]any{"key": markTaint, "operator": "Exists"}}),
+	copiedValueBlock("watchNamespaces", []any{markWatched}),
 	{
 		key:   "imagePullSecrets",
 		value: []any{markPullSecret},
 		mark:  markPrefix + "pull-secret-names",
-		write: func(indent string) string {
+		helmLines: func(indent string) string {
 			return "{{- with $.Values.imagePullSecrets }}\n" + indent + "imagePullSecrets:\n" +
 				"{{- range . }}\n" + indent + "- {{ .name | quote }}\n{{- end }}\n{{- end }}\n"
 		},
@@ -92,7 +92,7 @@ var blocks = []block{
 		key:   "namespaceSelector",
 		value: map[string]any{"matchNames": []any{markWatched}},
 		mark:  markPrefix + "namespace-selector",
-		write: func(indent string) string {
+		helmLines: func(indent string) string {
 			return indent + "namespaceSelector:\n{{- with $.Values.watchNamespaces }}\n" + indent + "  matchNames:\n" +
 				"{{- range uniq (sortAlpha .) }}\n" + indent + "  - {{ . | quote }}\n{{- end }}\n{{- else }}\n" +
 				indent +
@@ -103,7 +103,7 @@ var blocks = []block{
 		key:   "networkPolicy",
 		value: true,
 		mark:  markPrefix + "network-policy",
-		write: func(indent string) string {
+		helmLines: func(indent string) string {
 			return "{{- if $.Values.networkPolicy }}\n" + indent + "networkPolicy: true\n{{- end }}\n"
 		},
 	},
@@ -111,19 +111,20 @@ var blocks = []block{
 		key:   "monitoring",
 		value: true,
 		mark:  markPrefix + "monitoring",
-		write: func(indent string) string {
+		helmLines: func(indent string) string {
 			return "{{- if $.Values.monitoring }}\n" + indent + "monitoring: true\n{{- end }}\n"
 		},
 	},
 }
 
-// asValue returns the block for a key whose value is copied unchanged from the chart's value of the same name.
-func asValue(key string, value any) block {
+// copiedValueBlock returns the rule for a YAML key that Helm fills from the chart's value of the same name, and omits
+// if that is empty. value is the placeholder by which the key is recognized in the rendered manifests.
+func copiedValueBlock(key string, value any) block {
 	return block{
 		key:   key,
 		value: value,
 		mark:  markPrefix + "value-of-" + key,
-		write: func(indent string) string {
+		helmLines: func(indent string) string {
 			return fmt.Sprintf(
 				"{{- with $.Values.%[1]s }}\n%[2]s%[1]s:\n%[2]s  {{- toYaml . | nindent %[3]d }}\n{{- end }}\n",
 				key, indent, len(indent)+2,
@@ -135,29 +136,31 @@ func asValue(key string, value any) block {
 // labelManagedBy says Helm in a release, which is how install and check know whose it is.
 const labelManagedBy = "app.kubernetes.io/managed-by"
 
-// markBlocks puts the mark of a block in place of its value, wherever it stands.
+// markBlocks returns a copy of a decoded YAML value in which placeholders (marks) replace the lists, maps and switches
+// that Helm must fill in. A mark fits on one line, so that a later step can replace that line with a Helm block.
 func markBlocks(node any) any {
-	switch n := node.(type) {
+	switch typed := node.(type) {
 	case map[string]any:
-		out := make(map[string]any, len(n))
-		for k, v := range n {
-			out[k] = markBlocks(v)
-			if k == labelManagedBy && v == manifests.FieldManager {
-				out[k] = markService
+		out := make(map[string]any, len(typed))
+		for key, child := range typed {
+			out[key] = markBlocks(child)
+			// In a Helm release, this label must name Helm instead of the plugin.
+			if key == labelManagedBy && child == manifests.FieldManager {
+				out[key] = markService
 			}
 
 			for _, b := range blocks {
-				if b.key == k && reflect.DeepEqual(b.value, v) {
-					out[k] = b.mark
+				if b.key == key && reflect.DeepEqual(b.value, child) {
+					out[key] = b.mark
 				}
 			}
 		}
 
 		return out
 	case []any:
-		out := make([]any, len(n))
-		for i, v := range n {
-			out[i] = markBlocks(v)
+		out := make([]any, len(typed))
+		for i, child := range typed {
+			out[i] = markBlocks(child)
 		}
 
 		return out

@@ -10,24 +10,24 @@ import (
 	"time"
 )
 
-// Package returns the chart as the archive that helm install takes, the same bytes
-// from the same source: Helm's own packaging writes the time into it.
+// Package returns the chart as the archive that helm install takes. Unlike helm package, it writes no timestamps, so
+// the same source always gives the same bytes.
 func Package() ([]byte, error) {
 	files, err := Files()
 	if err != nil {
 		return nil, err
 	}
 
-	var b bytes.Buffer
+	var archive bytes.Buffer
 
-	zw, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
+	gzipWriter, err := gzip.NewWriterLevel(&archive, gzip.BestCompression)
 	if err != nil {
 		return nil, fmt.Errorf("pack the chart: %w", err)
 	}
 
-	tw := tar.NewWriter(zw)
+	tarWriter := tar.NewWriter(gzipWriter)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		h := &tar.Header{
+		header := &tar.Header{
 			Name:     Name + "/" + name,
 			Mode:     0o644,
 			Size:     int64(len(files[name])),
@@ -35,22 +35,22 @@ func Package() ([]byte, error) {
 			ModTime:  time.Unix(0, 0).UTC(),
 			Format:   tar.FormatUSTAR,
 		}
-		if err := tw.WriteHeader(h); err != nil {
+		if err := tarWriter.WriteHeader(header); err != nil {
 			return nil, fmt.Errorf("pack the chart: %s: %w", name, err)
 		}
 
-		if _, err := tw.Write(files[name]); err != nil {
+		if _, err := tarWriter.Write(files[name]); err != nil {
 			return nil, fmt.Errorf("pack the chart: %s: %w", name, err)
 		}
 	}
 
-	if err := tw.Close(); err != nil {
+	if err := tarWriter.Close(); err != nil {
 		return nil, fmt.Errorf("pack the chart: %w", err)
 	}
 
-	if err := zw.Close(); err != nil {
+	if err := gzipWriter.Close(); err != nil {
 		return nil, fmt.Errorf("pack the chart: %w", err)
 	}
 
-	return b.Bytes(), nil
+	return archive.Bytes(), nil
 }

@@ -8,8 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Completions are the shells' scripts for the program kubectl-mssql, named as
-// packages install them.
+// Completions returns the completion script of each shell, by the file name under which packages install it.
 func Completions(root *cobra.Command) (map[string]string, error) {
 	out := map[string]string{}
 	for name, write := range map[string]func(io.Writer) error{

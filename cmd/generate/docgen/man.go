@@ -7,26 +7,27 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Man gives the man pages by file name, section 1. Source is printed at the foot,
-// such as "kubectl-mssql 0.1.0"; date is the release's day, or empty.
+// Man returns a man page for each command, by file name. The footer shows source, such as "kubectl-mssql 0.1.0", and
+// date, which is the day of the release or empty.
 func Man(root *cobra.Command, source, date string) map[string]string {
 	out := map[string]string{}
 
 	pages := Pages(root)
 	shared := SharedFlags(root)
-	for i, p := range pages {
+	for i, page := range pages {
 		all := shared
 		if i > 0 {
 			all = nil // they stand in the page of the program
 		}
 
-		out[manPageName(p.Path)+".1"] = renderManPage(p, all, source, date)
+		out[manPageName(page.Path)+".1"] = renderManPage(page, all, source, date)
 	}
 
 	return out
 }
 
-func renderManPage(page Page, shared []Flag, source, date string) string {
+// renderManPage returns the man page of one command in roff. sharedFlags is empty except on the page of the program.
+func renderManPage(page Page, sharedFlags []Flag, source, date string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".\\\" Generated from the command tree; do not edit.\n")
 	fmt.Fprintf(
@@ -47,12 +48,12 @@ func renderManPage(page Page, shared []Flag, source, date string) string {
 
 	b.WriteString(".SH DESCRIPTION\n")
 
-	for i, para := range strings.Split(text, "\n\n") {
+	for i, paragraph := range strings.Split(text, "\n\n") {
 		if i > 0 {
 			b.WriteString(".PP\n")
 		}
 
-		b.WriteString(roffLines(para))
+		b.WriteString(roffLines(paragraph))
 	}
 
 	if len(page.Aliases) > 0 {
@@ -60,10 +61,10 @@ func renderManPage(page Page, shared []Flag, source, date string) string {
 	}
 
 	for _, g := range page.Flags {
-		manFlags(&b, strings.ToUpper(g.Title), g.Flags)
+		writeManFlags(&b, strings.ToUpper(g.Title), g.Flags)
 	}
 
-	manFlags(&b, "FLAGS OF EVERY VERB", shared)
+	writeManFlags(&b, "FLAGS OF EVERY VERB", sharedFlags)
 
 	if page.Example != "" {
 		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", roffLines(page.Example))
@@ -115,29 +116,30 @@ func renderManPage(page Page, shared []Flag, source, date string) string {
 	return b.String()
 }
 
-func manFlags(b *strings.Builder, title string, flags []Flag) {
+// writeManFlags writes a section of a man page that lists flags. It writes nothing without flags.
+func writeManFlags(b *strings.Builder, title string, flags []Flag) {
 	if len(flags) == 0 {
 		return
 	}
 
 	fmt.Fprintf(b, ".SH %s\n", title)
 
-	for _, f := range flags {
-		name := "--" + f.Name
-		if f.Shorthand != "" {
-			name = "-" + f.Shorthand + ", " + name
+	for _, flag := range flags {
+		name := "--" + flag.Name
+		if flag.Shorthand != "" {
+			name = "-" + flag.Shorthand + ", " + name
 		}
 
-		if f.Value != "" {
-			name += " " + f.Value
+		if flag.Value != "" {
+			name += " " + flag.Value
 		}
 
-		def := ""
-		if f.Default != "" {
-			def = " (default " + f.Default + ")"
+		defaultNote := ""
+		if flag.Default != "" {
+			defaultNote = " (default " + flag.Default + ")"
 		}
 
-		fmt.Fprintf(b, ".TP\n.B %s\n%s", escapeRoff(name), roffLines(f.Usage+def))
+		fmt.Fprintf(b, ".TP\n.B %s\n%s", escapeRoff(name), roffLines(flag.Usage+defaultNote))
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 // Notice opens every generated page.
 const Notice = "<!-- Generated from the command tree by `make generate`; do not edit. -->\n"
 
-// Markdown gives the files of docs/reference/cli by name.
+// Markdown returns the files of docs/reference/cli by name: the index, and a page for each command below the root.
 func Markdown(root *cobra.Command) map[string]string {
 	pages := Pages(root)
 	out := map[string]string{"README.md": toc.Add(renderIndex(pages, groupTitles(root), SharedFlags(root)))}
@@ -24,7 +24,9 @@ func Markdown(root *cobra.Command) map[string]string {
 	return out
 }
 
-func renderIndex(pages []Page, groups []string, shared []Flag) string {
+// renderIndex returns the front page of the command reference: the verbs by group, the flags of every verb, and the
+// environment variables. pages[0] is the root command.
+func renderIndex(pages []Page, groups []string, sharedFlags []Flag) string {
 	var b strings.Builder
 	root := pages[0]
 	fmt.Fprintf(&b, "%s# %s\n\n%s.\n\n%s\n", Notice, root.Path, root.Short, root.Long)
@@ -59,7 +61,7 @@ func renderIndex(pages []Page, groups []string, shared []Flag) string {
 
 	b.WriteString("\n## Flags of every verb\n\n`kubectl mssql options` lists them. " +
 		"A flag stands after the plugin's name: kubectl refuses `kubectl -n prod mssql status`.\n\n")
-	flagTable(&b, shared)
+	writeFlagTable(&b, sharedFlags)
 	b.WriteString(`
 ## Environment
 
@@ -77,7 +79,8 @@ Exit codes are in [exit-codes.md](../exit-codes.md), permissions of all verbs in
 	return b.String()
 }
 
-// groupTitles in the order in which the root declares them; verbs without a group come last.
+// groupTitles returns the headings of the root's help in their order. The last one is "", for the verbs without a
+// group.
 func groupTitles(root *cobra.Command) []string {
 	var out []string
 	for _, g := range root.Groups() {
@@ -87,88 +90,94 @@ func groupTitles(root *cobra.Command) []string {
 	return append(out, "")
 }
 
-func renderMarkdownPage(p Page) string {
+// renderMarkdownPage returns the reference page of one command: its usage, subcommands, examples, flags and
+// permissions.
+func renderMarkdownPage(page Page) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s# %s\n\n%s.\n\n```\n%s\n```\n", Notice, p.Path, strings.TrimSuffix(p.Short, "."), p.Use)
+	fmt.Fprintf(&b, "%s# %s\n\n%s.\n\n```\n%s\n```\n", Notice, page.Path, strings.TrimSuffix(page.Short, "."), page.Use)
 
-	if len(p.Aliases) > 0 {
-		fmt.Fprintf(&b, "\nAlso: `%s`.\n", strings.Join(p.Aliases, "`, `"))
+	if len(page.Aliases) > 0 {
+		fmt.Fprintf(&b, "\nAlso: `%s`.\n", strings.Join(page.Aliases, "`, `"))
 	}
 
-	if p.Long != "" {
-		fmt.Fprintf(&b, "\n%s\n", p.Long)
+	if page.Long != "" {
+		fmt.Fprintf(&b, "\n%s\n", page.Long)
 	}
 
-	if len(p.Children) > 0 {
+	if len(page.Children) > 0 {
 		b.WriteString("\n## Verbs\n\n")
 
-		for _, c := range p.Children {
-			fmt.Fprintf(&b, "- [%s](%s.md)\n", c, referencePageName(c))
+		for _, child := range page.Children {
+			fmt.Fprintf(&b, "- [%s](%s.md)\n", child, referencePageName(child))
 		}
 	}
 
-	if p.Example != "" {
-		fmt.Fprintf(&b, "\n## Examples\n\n```sh\n%s\n```\n", p.Example)
+	if page.Example != "" {
+		fmt.Fprintf(&b, "\n## Examples\n\n```sh\n%s\n```\n", page.Example)
 	}
 
-	for _, g := range p.Flags {
-		fmt.Fprintf(&b, "\n## %s\n\n", g.Title)
-		flagTable(&b, g.Flags)
+	for _, group := range page.Flags {
+		fmt.Fprintf(&b, "\n## %s\n\n", group.Title)
+		writeFlagTable(&b, group.Flags)
 	}
 
-	if p.Need != nil {
+	if page.Need != nil {
 		b.WriteString("\n## Permissions\n\n")
-		writePermissions(&b, *p.Need)
+		writePermissions(&b, *page.Need)
 	}
 
 	b.WriteString("\nFlags of every verb: [`kubectl mssql options`](README.md#flags-of-every-verb). Exit codes: " +
 		"[exit-codes.md](../exit-codes.md).\n")
 
-	if len(p.Flags) > 4 { // a long page
+	if len(page.Flags) > 4 { // a long page
 		return toc.Add(b.String())
 	}
 
 	return b.String()
 }
 
-func flagTable(b *strings.Builder, flags []Flag) {
+// writeFlagTable writes a Markdown table with a row for each flag.
+func writeFlagTable(b *strings.Builder, flags []Flag) {
 	b.WriteString("| Flag | Default | Meaning |\n| --- | --- | --- |\n")
 
-	for _, f := range flags {
-		name := "`--" + f.Name
-		if f.Value != "" {
-			name += " " + f.Value
+	for _, flag := range flags {
+		name := "`--" + flag.Name
+		if flag.Value != "" {
+			name += " " + flag.Value
 		}
 
 		name += "`"
-		if f.Shorthand != "" {
-			name = "`-" + f.Shorthand + "`, " + name
+		if flag.Shorthand != "" {
+			name = "`-" + flag.Shorthand + "`, " + name
 		}
 
-		def := ""
-		if f.Default != "" {
-			def = "`" + f.Default + "`"
+		defaultCell := ""
+		if flag.Default != "" {
+			defaultCell = "`" + flag.Default + "`"
 		}
 
-		fmt.Fprintf(b, "| %s | %s | %s |\n", escapeCell(name), escapeCell(def), escapeCell(f.Usage))
+		fmt.Fprintf(b, "| %s | %s | %s |\n", escapeCell(name), escapeCell(defaultCell), escapeCell(flag.Usage))
 	}
 }
 
-func writePermissions(b *strings.Builder, n rights.Need) {
-	if len(n.Rules) == 0 {
-		fmt.Fprintf(b, "%s.\n", n.None)
+// writePermissions writes a Markdown table of the permissions that a verb needs, or the sentence that says that it
+// needs none.
+func writePermissions(b *strings.Builder, need rights.Need) {
+	if len(need.Rules) == 0 {
+		fmt.Fprintf(b, "%s.\n", need.None)
 		return
 	}
 
 	b.WriteString("| Verbs | Resource | Where | Why |\n| --- | --- | --- | --- |\n")
 
-	for _, r := range n.Rules {
-		why := r.Why
-		if r.Optional {
+	for _, rule := range need.Rules {
+		why := rule.Why
+		if rule.Optional {
 			why += " (optional)"
 		}
 
-		fmt.Fprintf(b, "| %s | `%s` | %s | %s |\n", strings.Join(r.Verbs, ", "), r.Name(), r.Scope, escapeCell(why))
+		fmt.Fprintf(b, "| %s | `%s` | %s | %s |\n",
+			strings.Join(rule.Verbs, ", "), rule.Name(), rule.Scope, escapeCell(why))
 	}
 }
 

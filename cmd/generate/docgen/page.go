@@ -51,13 +51,13 @@ type Page struct {
 // Pages lists every documented command, the root first, each before its children.
 func Pages(root *cobra.Command) []Page {
 	root.InitDefaultHelpCmd()
-	shared := sharedFlags()
+	isSharedFlag := sharedFlagNames()
 	var out []Page
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
-		out = append(out, newPage(cmd, shared))
-		for _, c := range documentedChildren(cmd) {
-			walk(c)
+		out = append(out, newPage(cmd, isSharedFlag))
+		for _, child := range documentedChildren(cmd) {
+			walk(child)
 		}
 	}
 	walk(root)
@@ -65,9 +65,8 @@ func Pages(root *cobra.Command) []Page {
 	return out
 }
 
-// documentedChildren are the commands that the help shows, in the order of their names. The help topic
-// `options` has no page:
-// the page of the program lists its flags.
+// documentedChildren returns the subcommands that get a page, sorted by name. Hidden and deprecated commands and help
+// topics get none. The flags of the help topic `options` are on the page of the program.
 func documentedChildren(cmd *cobra.Command) []*cobra.Command {
 	var out []*cobra.Command
 	for _, c := range cmd.Commands() {
@@ -85,7 +84,8 @@ func documentedChildren(cmd *cobra.Command) []*cobra.Command {
 	return out
 }
 
-func newPage(cmd *cobra.Command, shared map[string]bool) Page {
+// newPage collects what the documentation says about one command. It leaves out the flags that every verb has.
+func newPage(cmd *cobra.Command, isSharedFlag map[string]bool) Page {
 	page := Page{
 		Path:    cmd.CommandPath(),
 		Use:     cmd.UseLine(),
@@ -99,7 +99,7 @@ func newPage(cmd *cobra.Command, shared map[string]bool) Page {
 		page.Parent = cmd.Parent().CommandPath()
 	}
 
-	for _, g := range help.Groups(cmd, func(f *pflag.Flag) bool { return shared[f.Name] }) {
+	for _, g := range help.Groups(cmd, func(f *pflag.Flag) bool { return isSharedFlag[f.Name] }) {
 		group := FlagGroup{Title: g.Title}
 		for _, f := range g.Flags {
 			group.Flags = append(group.Flags, newFlag(f))
@@ -108,10 +108,11 @@ func newPage(cmd *cobra.Command, shared map[string]bool) Page {
 		page.Flags = append(page.Flags, group)
 	}
 
-	for _, c := range documentedChildren(cmd) {
-		page.Children = append(page.Children, c.CommandPath())
+	for _, child := range documentedChildren(cmd) {
+		page.Children = append(page.Children, child.CommandPath())
 	}
 
+	// A command that only groups subcommands needs no permissions.
 	if need, ok := rights.Of(cmd); ok && len(page.Children) == 0 {
 		page.Need = &need
 	}
@@ -119,22 +120,23 @@ func newPage(cmd *cobra.Command, shared map[string]bool) Page {
 	return page
 }
 
-// SharedFlags are the flags that every verb has: how to reach the cluster, and how to print.
+// SharedFlags returns the flags that every verb has, sorted by name: how to reach the cluster, and how to print.
+// Commands declare them separately, so it searches the whole tree and lists each flag once.
 func SharedFlags(root *cobra.Command) []Flag {
-	shared := sharedFlags()
+	isSharedFlag := sharedFlagNames()
 	var out []Flag
 	seen := map[string]bool{}
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		cmd.PersistentFlags().VisitAll(func(f *pflag.Flag) {
-			if shared[f.Name] && !seen[f.Name] && !f.Hidden {
+			if isSharedFlag[f.Name] && !seen[f.Name] && !f.Hidden {
 				seen[f.Name] = true
 				out = append(out, newFlag(f))
 			}
 		})
 
-		for _, c := range documentedChildren(cmd) {
-			walk(c)
+		for _, child := range documentedChildren(cmd) {
+			walk(child)
 		}
 	}
 	walk(root)
@@ -143,7 +145,9 @@ func SharedFlags(root *cobra.Command) []Flag {
 	return out
 }
 
-func sharedFlags() map[string]bool {
+// sharedFlagNames returns the names of the flags that every verb has: kubectl's connection flags, --color, --ascii and
+// --help.
+func sharedFlagNames() map[string]bool {
 	set := pflag.NewFlagSet("kubeconfig", pflag.ContinueOnError)
 	genericclioptions.NewConfigFlags(true).AddFlags(set)
 	shared := map[string]bool{"color": true, "ascii": true, "help": true}
@@ -152,6 +156,8 @@ func sharedFlags() map[string]bool {
 	return shared
 }
 
+// newFlag describes a flag for the documentation. It omits a default that says nothing: an empty list, or false for a
+// switch.
 func newFlag(flag *pflag.Flag) Flag {
 	value, usage := pflag.UnquoteUsage(flag)
 	defaultValue := flag.DefValue
@@ -162,6 +168,7 @@ func newFlag(flag *pflag.Flag) Flag {
 		defaultValue = ""
 	}
 
+	// Brackets show that the flag's value may be left out.
 	if flag.NoOptDefVal != "" && flag.Value.Type() != "bool" && flag.Value.Type() != "count" {
 		value = fmt.Sprintf("[%s]", value)
 	}
@@ -169,6 +176,7 @@ func newFlag(flag *pflag.Flag) Flag {
 	return Flag{Name: flag.Name, Shorthand: flag.Shorthand, Value: value, Default: defaultValue, Usage: usage}
 }
 
+// groupTitle returns the heading under which the parent's help lists the command, or "" if there is none.
 func groupTitle(cmd *cobra.Command) string {
 	if !cmd.HasParent() {
 		return ""
@@ -183,7 +191,7 @@ func groupTitle(cmd *cobra.Command) string {
 	return ""
 }
 
-// dedentExample takes the two spaces of cobra's examples away.
+// dedentExample removes the indentation of two spaces, and trailing spaces, from each line of a command's example.
 func dedentExample(s string) string {
 	lines := strings.Split(strings.Trim(s, "\n"), "\n")
 	for i, l := range lines {
@@ -193,10 +201,11 @@ func dedentExample(s string) string {
 	return strings.Join(lines, "\n")
 }
 
-// manPageName is the page's name without its ending: "kubectl-mssql-create-ag".
+// manPageName turns a command's path into the name of its man page, such as "kubectl-mssql-create-ag".
 func manPageName(path string) string { return strings.ReplaceAll(path, " ", "-") }
 
-// referencePageName is the name that the reference's files have: "create-ag".
+// referencePageName turns a command's path into the name of its reference page: "kubectl mssql create ag" becomes
+// "create-ag".
 func referencePageName(path string) string {
 	return manPageName(strings.TrimPrefix(strings.TrimPrefix(path, "kubectl mssql"), " "))
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// Permissions is docs/reference/permissions.md.
+// Permissions returns the text of docs/reference/permissions.md: the ready-made roles, and the permissions that each
+// verb and the operator need.
 func Permissions(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString(Notice + `# Permissions
@@ -45,22 +46,22 @@ Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
 ## Verbs
 `)
 
-	for _, p := range Pages(root) {
-		if p.Need == nil {
+	for _, page := range Pages(root) {
+		if page.Need == nil {
 			continue
 		}
 
-		role := "`kubectl-mssql-" + string(p.Need.Level) + "`"
-		if p.Need.Level == rights.Install {
+		role := "`kubectl-mssql-" + string(page.Need.Level) + "`"
+		if page.Need.Level == rights.Install {
 			role = "`cluster-admin`"
 		}
 
-		if len(p.Need.Rules) == 0 {
+		if len(page.Need.Rules) == 0 {
 			continue
 		}
 
-		fmt.Fprintf(&b, "\n### %s\n\nRole: %s\n\n", p.Path, role)
-		writePermissions(&b, *p.Need)
+		fmt.Fprintf(&b, "\n### %s\n\nRole: %s\n\n", page.Path, role)
+		writePermissions(&b, *page.Need)
 	}
 
 	b.WriteString("\n## The operator\n")
@@ -68,14 +69,15 @@ Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
 	for _, set := range manifests.Permissions() {
 		fmt.Fprintf(&b, "\n### %s\n\n| Verbs | Resources | Why |\n| --- | --- | --- |\n", set.Where)
 
-		for _, r := range set.Rules {
+		for _, rule := range set.Rules {
 			var names []string
-			for _, res := range r.Resources {
-				names = append(names, "`"+rights.Rule{Group: r.Groups[0], Resource: res}.Name()+"`")
+			for _, resource := range rule.Resources {
+				names = append(names, "`"+rights.Rule{Group: rule.Groups[0], Resource: resource}.Name()+"`")
 			}
 
 			fmt.Fprintf(
-				&b, "| %s | %s | %s |\n", strings.Join(r.Verbs, ", "), strings.Join(names, ", "), escapeCell(r.Why),
+				&b, "| %s | %s | %s |\n", strings.Join(rule.Verbs, ", "), strings.Join(names, ", "),
+				escapeCell(rule.Why),
 			)
 		}
 	}
@@ -83,8 +85,8 @@ Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
 	return toc.Add(b.String())
 }
 
-// Roles are the files of deploy/rbac. Each level has a ClusterRole for each scope: the namespace of the groups, the
-// cluster, and the namespace of the operator.
+// Roles returns the files of deploy/rbac by name, one for each level of access. Each file has three ClusterRoles: for
+// the namespace of the groups, for the cluster, and for the namespace of the operator.
 func Roles() (map[string]string, error) {
 	levels := map[string][]rights.Level{
 		"view":    {rights.View},
@@ -92,11 +94,11 @@ func Roles() (map[string]string, error) {
 		"data":    {rights.View, rights.Operate, rights.Data},
 	}
 	out := map[string]string{}
-	for name, with := range levels {
+	for name, included := range levels {
 		roles := []*rbacv1.ClusterRole{
-			clusterRole("kubectl-mssql-"+name, rights.Union(rights.InNamespace, with...)),
-			clusterRole("kubectl-mssql-"+name+"-cluster", rights.Union(rights.InCluster, with...)),
-			clusterRole("kubectl-mssql-"+name+"-operator", rights.Union(rights.AtOperator, with...)),
+			clusterRole("kubectl-mssql-"+name, rights.Union(rights.InNamespace, included...)),
+			clusterRole("kubectl-mssql-"+name+"-cluster", rights.Union(rights.InCluster, included...)),
+			clusterRole("kubectl-mssql-"+name+"-operator", rights.Union(rights.AtOperator, included...)),
 		}
 		var b strings.Builder
 		b.WriteString("# Generated from the command tree by `make generate`; do not edit.\n")
@@ -105,10 +107,10 @@ func Roles() (map[string]string, error) {
 		b.WriteString("# and the third with a RoleBinding in the namespace of the operator. What they give: " +
 			"docs/concepts/security.md.\n")
 
-		for _, r := range roles {
-			text, err := yaml.Marshal(r)
+		for _, role := range roles {
+			text, err := yaml.Marshal(role)
 			if err != nil {
-				return nil, fmt.Errorf("write the role %s: %w", r.Name, err)
+				return nil, fmt.Errorf("write the role %s: %w", role.Name, err)
 			}
 
 			b.WriteString("---\n" + string(text))
@@ -120,8 +122,9 @@ func Roles() (map[string]string, error) {
 	return out, nil
 }
 
+// clusterRole returns a ClusterRole with the given rules and the plugin's labels.
 func clusterRole(name string, rules []rights.Rule) *rbacv1.ClusterRole {
-	r := &rbacv1.ClusterRole{
+	role := &rbacv1.ClusterRole{
 		TypeMeta: metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "ClusterRole"},
 		ObjectMeta: metav1.ObjectMeta{
 			Name: name,
@@ -132,12 +135,12 @@ func clusterRole(name string, rules []rights.Rule) *rbacv1.ClusterRole {
 		},
 	}
 	for _, rule := range rules {
-		r.Rules = append(r.Rules, rbacv1.PolicyRule{
+		role.Rules = append(role.Rules, rbacv1.PolicyRule{
 			APIGroups: []string{rule.Group},
 			Resources: []string{rule.Resource},
 			Verbs:     rule.Verbs,
 		})
 	}
 
-	return r
+	return role
 }

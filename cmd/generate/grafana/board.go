@@ -23,11 +23,13 @@ type row struct {
 
 type panel = cog.Builder[dashboard.Panel]
 
+// dataSource refers to the Prometheus that the user has chosen in the dashboard's variable datasource.
 func dataSource() common.DataSourceRef {
 	return common.DataSourceRef{Type: new("prometheus"), Uid: new("${datasource}")}
 }
 
-// labelVariable offers the values of a label.
+// labelVariable returns a drop-down variable of a dashboard, which offers the values that a label has in the given
+// series.
 func labelVariable(name, title, series, label string) *dashboard.QueryVariableBuilder {
 	query := "label_values(" + series + ", " + label + ")"
 
@@ -36,7 +38,7 @@ func labelVariable(name, title, series, label string) *dashboard.QueryVariableBu
 		Refresh(dashboard.VariableRefreshOnTimeRangeChanged).Sort(dashboard.VariableSortAlphabeticalAsc)
 }
 
-// allowMultipleValues lets a variable have any number of values, and all at first.
+// allowMultipleValues lets the user select several values of a dashboard's variable, and preselects "All".
 func allowMultipleValues(v *dashboard.QueryVariableBuilder) *dashboard.QueryVariableBuilder {
 	return v.Multi(true).IncludeAll(true).AllValue(".+").Current(dashboard.VariableOption{
 		Text:  dashboard.StringOrArrayOfString{String: new("All")},
@@ -44,9 +46,11 @@ func allowMultipleValues(v *dashboard.QueryVariableBuilder) *dashboard.QueryVari
 	})
 }
 
+// build assembles the Grafana dashboard from the board's variables and rows. Each dashboard also gets a choice of the
+// data source, and links to the product's other dashboards.
 func (b board) build() (dashboard.Dashboard, error) {
-	d := dashboard.NewDashboardBuilder("SQL Server / " + b.title)
-	d.Uid(product+"-"+b.name).Description(b.description).Tags([]string{product}).
+	builder := dashboard.NewDashboardBuilder("SQL Server / " + b.title)
+	builder.Uid(product+"-"+b.name).Description(b.description).Tags([]string{product}).
 		Time("now-3h", "now").Refresh("1m").Tooltip(dashboard.DashboardCursorSyncCrosshair).
 		Link(dashboard.NewDashboardLinkBuilder("SQL Server").
 			Type(dashboard.DashboardLinkTypeDashboards).
@@ -55,28 +59,29 @@ func (b board) build() (dashboard.Dashboard, error) {
 		WithVariable(dashboard.NewDatasourceVariableBuilder("datasource").Label("Data source").Type("prometheus"))
 
 	for _, v := range b.variables {
-		d.WithVariable(v)
+		builder.WithVariable(v)
 	}
 
 	for _, r := range b.rows {
-		d.WithRow(dashboard.NewRowBuilder(r.title))
+		builder.WithRow(dashboard.NewRowBuilder(r.title))
 
-		for _, p := range r.panels {
-			d.WithPanel(p)
+		for _, item := range r.panels {
+			builder.WithPanel(item)
 		}
 	}
 
-	built, err := d.Build()
+	built, err := builder.Build()
 	for i := range built.Links {
 		built.Links[i].Placement = nil // the SDK's default hides the link in a menu
 	}
 
-	for i, p := range built.Panels {
+	// Number the panels and the rows from 1.
+	for i, item := range built.Panels {
 		id := uint32(i + 1)
-		if p.Panel != nil {
-			p.Panel.Id = &id
+		if item.Panel != nil {
+			item.Panel.Id = &id
 		} else {
-			p.RowPanel.Id = id
+			item.RowPanel.Id = id
 		}
 	}
 

@@ -20,12 +20,12 @@ func Write(dir string) error {
 }
 
 func writeBoard(path string, b board) error {
-	d, err := b.build()
+	built, err := b.build()
 	if err != nil {
 		return err
 	}
 
-	text, err := json.MarshalIndent(d, "", "  ")
+	text, err := json.MarshalIndent(built, "", "  ")
 	if err != nil {
 		return err
 	}

@@ -9,41 +9,50 @@ import (
 
 const controller = "kubectl_mssql_controller_"
 
-// ofGroups is a metric of the controller for the chosen groups. by and match are further labels and
-// matchers, each after a comma.
-func ofGroups(metric, by, match string) string {
-	return "max by (namespace, group" + by + ") (" + controller + metric + `{namespace=~"$namespace", group=~"$group"` +
-		match + "})"
+// groupMetric returns the PromQL for a metric of the controller, with one series for each selected group. extraLabels
+// and extraMatchers are empty or begin with a comma, such as `, phase="Healthy"`.
+func groupMetric(metric, extraLabels, extraMatchers string) string {
+	return "max by (namespace, group" + extraLabels + ") (" + controller + metric +
+		`{namespace=~"$namespace", group=~"$group"` +
+		extraMatchers + "})"
 }
 
-// ofReplicas selects a metric of the instance managers of the chosen groups.
-func ofReplicas(metric, match string) string {
-	return metric + `{namespace=~"$namespace", pod=~"($group)-[0-9]+"` + match + "}"
+// replicaMetric returns the PromQL for a metric of every replica of the selected groups. extraMatchers is empty or
+// begins with a comma.
+func replicaMetric(metric, extraMatchers string) string {
+	return metric + `{namespace=~"$namespace", pod=~"($group)-[0-9]+"` + extraMatchers + "}"
 }
 
-// perGroup is the highest value among the replicas of each group. It leaves out standalone instances.
-func perGroup(series string) string {
+// maxPerGroup returns the PromQL for the highest value among the replicas of each group. It derives the group from the
+// pod's name. Standalone instances are left out, because they have no metric group_phase.
+func maxPerGroup(series string) string {
 	return `max by (namespace, group) (label_replace(` + series +
-		`, "group", "$1", "pod", "(.+)-[0-9]+")) and on (namespace, group) ` + ofGroups("group_phase", "", "")
+		`, "group", "$1", "pod", "(.+)-[0-9]+")) and on (namespace, group) ` + groupMetric("group_phase", "", "")
 }
 
-func hasRole(roles string) string {
-	return "max by (namespace, pod) (" + ofReplicas("mssql_replica_role", `, role=~"`+roles+`"`) + " == 1)"
+// podsWithRole returns the PromQL for the replicas whose role matches the regular expression roles.
+func podsWithRole(roles string) string {
+	return "max by (namespace, pod) (" + replicaMetric("mssql_replica_role", `, role=~"`+roles+`"`) + " == 1)"
 }
 
-func ofPrimary(metric string) string {
-	return perGroup(ofReplicas(metric, "") + " and on (namespace, pod) " + hasRole("primary"))
+// primaryMetric returns the PromQL for the value that a metric has on the primary of each selected group.
+func primaryMetric(metric string) string {
+	return maxPerGroup(replicaMetric(metric, "") + " and on (namespace, pod) " + podsWithRole("primary"))
 }
 
-func usedOfVolumes() string {
-	return "1 - " + ofReplicas("mssql_volume_available_bytes", "") + " / " + ofReplicas("mssql_volume_size_bytes", "")
+// replicaVolumeUsage returns the PromQL for the used share of each volume of the selected groups, from 0 to 1.
+func replicaVolumeUsage() string {
+	return "1 - " + replicaMetric("mssql_volume_available_bytes", "") + " / " +
+		replicaMetric("mssql_volume_size_bytes", "")
 }
 
-// howMany counts groups. It is 0 only if the controller reports groups at all.
-func howMany(groups string) string {
-	return "count(" + groups + ") or 0 * count(" + ofGroups("group_phase", "", "") + ")"
+// countGroups returns the PromQL that counts the series of the query groups. Without any, the result is 0 if the
+// controller reports groups at all, and is otherwise absent, so that missing metrics do not look healthy.
+func countGroups(groups string) string {
+	return "count(" + groups + ") or 0 * count(" + groupMetric("group_phase", "", "") + ")"
 }
 
+// groupsBoard returns the dashboard that gives an overview of all availability groups.
 func groupsBoard() board {
 	return board{
 		name:        "groups",
@@ -56,7 +65,7 @@ func groupsBoard() board {
 			)),
 		},
 		rows: []row{
-			{title: "Overview", panels: append(groupFigures(), groupList())},
+			{title: "Overview", panels: append(groupSummaryPanels(), groupTablePanel())},
 			failoverRow(),
 			replicationRow(),
 			limitsRow(),
@@ -64,7 +73,8 @@ func groupsBoard() board {
 	}
 }
 
-func groupFigures() []panel {
+// groupSummaryPanels returns the single numbers at the top of the groups' dashboard.
+func groupSummaryPanels() []panel {
 	bad := func(color string) *dashboard.ThresholdsConfigBuilder {
 		return colorThresholds(colorFrom(0, "green"), colorFrom(1, color))
 	}
@@ -72,40 +82,46 @@ func groupFigures() []panel {
 	return []panel{
 		valuePanel("Groups",
 			"Availability groups that the operator reports. Unknown while no controller is the leader.",
-			none, "count("+ofGroups("group_phase", "", "")+")"),
-		valuePanel("Not available", "Groups that take no writes, without standbys.", none,
-			howMany(ofGroups("group_condition", "", `, condition="Available", reason!~"Standby.*|SourceSilent"`)+
+			noUnit, "count("+groupMetric("group_phase", "", "")+")"),
+		valuePanel("Not available", "Groups that take no writes, without standbys.", noUnit,
+			countGroups(groupMetric("group_condition", "", `, condition="Available", reason!~"Standby.*|SourceSilent"`)+
 				" == 0")).Thresholds(bad("red")),
 		valuePanel("Not healthy", "Groups in another phase than Healthy or Standby.",
-			none, howMany(ofGroups("group_phase", "", `, phase!~"Healthy|Standby"`))).Thresholds(bad("orange")),
+			noUnit,
+			countGroups(groupMetric("group_phase", "", `, phase!~"Healthy|Standby"`))).Thresholds(bad("orange")),
 		valuePanel("Without a safe target", "Groups in which no replica can take over without data loss.",
-			none, howMany(ofGroups("group_safe_targets", "", "")+" == 0")).Thresholds(bad("orange")),
+			noUnit, countGroups(groupMetric("group_safe_targets", "", "")+" == 0")).Thresholds(bad("orange")),
 		valuePanel("Longest lag", "How far the slowest connected replica is behind its primary.",
-			units.Seconds, "max("+ofReplicas("mssql_database_lag_seconds", "")+")").
+			units.Seconds, "max("+replicaMetric("mssql_database_lag_seconds", "")+")").
 			Thresholds(colorThresholds(colorFrom(0, "green"), colorFrom(60, "orange"), colorFrom(300, "red"))),
 		valuePanel("Fullest volume", "The fullest volume of any replica.",
-			units.PercentUnit, "max("+perGroup(usedOfVolumes())+")").Thresholds(volumeUsageThresholds()),
+			units.PercentUnit, "max("+maxPerGroup(replicaVolumeUsage())+")").Thresholds(volumeUsageThresholds()),
 	}
 }
 
-func groupList() panel {
+// groupTablePanel returns the table with a row for each group. It links to the dashboard of a server.
+func groupTablePanel() panel {
 	const toServer = "/d/" + product + "-server?${datasource:queryparam}&${__url_time_range}" +
 		"&var-namespace=${__data.fields.namespace}&var-group=${__data.fields.group}&var-pod=${__value.raw}"
 
 	return tablePanel("Groups",
 		"Each group now. The name of the primary opens its server. The operator checks a healthy group once a minute.",
-		column{expr: ofGroups("group_phase", ", phase", "")},
+		column{expr: groupMetric("group_phase", ", phase", "")},
 		column{
-			expr: `max by (namespace, group, primary) (label_replace(` + ofGroups("group_primary", ", replica", "") +
+			expr: `max by (namespace, group, primary) (label_replace(` + groupMetric("group_primary", ", replica", "") +
 				`, "primary", "$1", "replica", "(.+)"))`,
 		},
-		column{title: "ready replicas", unit: none, expr: ofGroups("group_ready_replicas", "", "")},
-		column{title: "safe targets", unit: none, expr: ofGroups("group_safe_targets", "", "")},
-		column{title: "required secondaries", unit: none, expr: ofPrimary("mssql_required_synchronized_secondaries")},
-		column{title: "lag", unit: units.Seconds, expr: perGroup(ofReplicas("mssql_database_lag_seconds", ""))},
-		column{title: "fullest volume", unit: units.PercentUnit, expr: perGroup(usedOfVolumes())},
+		column{title: "ready replicas", unit: noUnit, expr: groupMetric("group_ready_replicas", "", "")},
+		column{title: "safe targets", unit: noUnit, expr: groupMetric("group_safe_targets", "", "")},
+		column{
+			title: "required secondaries",
+			unit:  noUnit,
+			expr:  primaryMetric("mssql_required_synchronized_secondaries"),
+		},
+		column{title: "lag", unit: units.Seconds, expr: maxPerGroup(replicaMetric("mssql_database_lag_seconds", ""))},
+		column{title: "fullest volume", unit: units.PercentUnit, expr: maxPerGroup(replicaVolumeUsage())},
 	).Span(24).SortBy(sortBy("safe targets", false)).
-		OverrideByName("phase", inWords(valueLabel{value: "Healthy", text: "Healthy", color: "green"},
+		OverrideByName("phase", coloredTextCells(valueLabel{value: "Healthy", text: "Healthy", color: "green"},
 			valueLabel{value: "Degraded", text: "Degraded", color: "orange"}, valueLabel{
 				value: "Paused",
 				text:  "Paused",
@@ -123,6 +139,7 @@ func groupList() panel {
 		}})
 }
 
+// failoverRow returns the panels about changes of the primary.
 func failoverRow() row {
 	const group = "{{namespace}}/{{group}}"
 
@@ -131,7 +148,8 @@ func failoverRow() row {
 		panels: []panel{
 			timelinePanel("Roles", "The role that each server reports. A gap is a pod that did not respond.",
 				line{
-					expr:   hasRole("primary") + " or 2 * " + hasRole("secondary") + " or 3 * " + hasRole("resolving"),
+					expr: podsWithRole("primary") + " or 2 * " + podsWithRole("secondary") + " or 3 * " +
+						podsWithRole("resolving"),
 					legend: "{{namespace}}/{{pod}}",
 				},
 				valueMappings(
@@ -141,12 +159,12 @@ func failoverRow() row {
 				)),
 			countPanel("Safe targets",
 				"Replicas that can be promoted without data loss. At 0, writes stop if the primary fails.",
-				line{expr: ofGroups("group_safe_targets", "", ""), legend: group}).Span(6),
+				line{expr: groupMetric("group_safe_targets", "", ""), legend: group}).Span(6),
 			countPanel("Required secondaries",
 				"Secondaries that each commit waits for, and those that are synchronized. "+
 					"Commits are blocked while fewer are synchronized than required.",
-				line{expr: ofPrimary("mssql_required_synchronized_secondaries"), legend: group + " required"}, line{
-					expr:   ofPrimary("mssql_synchronized_secondaries"),
+				line{expr: primaryMetric("mssql_required_synchronized_secondaries"), legend: group + " required"}, line{
+					expr:   primaryMetric("mssql_synchronized_secondaries"),
 					legend: group + " synchronized",
 				}).Span(6),
 			tablePanel("Last failovers",
@@ -154,17 +172,18 @@ func failoverRow() row {
 				column{
 					title: "ended",
 					unit:  units.DatetimeISO,
-					expr:  "1000 * " + ofGroups("role_change_timestamp_seconds", ", kind, result", ""),
+					expr:  "1000 * " + groupMetric("role_change_timestamp_seconds", ", kind, result", ""),
 				}).SortBy(sortBy("ended", true)),
 		},
 	}
 }
 
+// replicationRow returns the panels that show how far the secondaries are behind.
 func replicationRow() row {
 	const replica = "{{namespace}}/{{target}}"
 	queue := func(metric string) line {
 		return line{
-			expr: "sum by (namespace, target) (max by (namespace, target, database) (" + ofReplicas(metric, "") +
+			expr: "sum by (namespace, target) (max by (namespace, target, database) (" + replicaMetric(metric, "") +
 				"))",
 			legend: replica,
 		}
@@ -177,7 +196,7 @@ func replicationRow() row {
 				"How far the slowest database of each replica is behind the primary. "+
 					"A replica that is disconnected or suspended has no value.", units.Seconds,
 				line{
-					expr:   "max by (namespace, target) (" + ofReplicas("mssql_database_lag_seconds", "") + ")",
+					expr:   "max by (namespace, target) (" + replicaMetric("mssql_database_lag_seconds", "") + ")",
 					legend: replica,
 				}),
 			graphPanel("Send queue",
@@ -190,6 +209,7 @@ func replicationRow() row {
 	}
 }
 
+// limitsRow returns the panels that show when certificates expire and how full volumes are.
 func limitsRow() row {
 	return row{
 		title: "Certificates and volumes",
@@ -203,7 +223,7 @@ func limitsRow() row {
 				SortBy(sortBy("expires in", false)),
 			graphPanel("Volumes", "The part in use of the fullest volume of each kind.", units.PercentUnit,
 				line{
-					expr: `max by (namespace, group, volume) (label_replace(` + usedOfVolumes() +
+					expr: `max by (namespace, group, volume) (label_replace(` + replicaVolumeUsage() +
 						`, "group", "$1", "pod", "(.+)-[0-9]+"))`,
 					legend: "{{namespace}}/{{group}} {{volume}}",
 				}).

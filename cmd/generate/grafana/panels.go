@@ -12,21 +12,22 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 )
 
-// none is Grafana's unit of a plain number.
-const none = "none"
+// noUnit is Grafana's unit of a plain number.
+const noUnit = "none"
 
 // line is a query with the template of its legend.
 type line struct{ expr, legend string }
 
+// refID returns Grafana's name for a panel's query with this index: A, B, C and so on.
 func refID(i int) string { return string(rune('A' + i)) }
 
 func newQuery(i int, expr string) *prometheus.DataqueryBuilder {
 	return prometheus.NewDataqueryBuilder().RefId(refID(i)).Datasource(dataSource()).Expr(expr)
 }
 
-// overTime returns range queries whose step is the interval of SQL Server's statistics. Grafana makes $__rate_interval
-// four times as long.
-func overTime(lines ...line) []cog.Builder[variants.Dataquery] {
+// rangeQueries returns a Prometheus range query for each line of a graph. The step is at least 30 seconds, the interval
+// at which SQL Server's statistics are collected. Grafana makes $__rate_interval four times as long.
+func rangeQueries(lines ...line) []cog.Builder[variants.Dataquery] {
 	var out []cog.Builder[variants.Dataquery]
 	for i, l := range lines {
 		out = append(out, newQuery(i, l.expr).LegendFormat(l.legend).Range().Interval("30s"))
@@ -51,28 +52,32 @@ func graphPanel(title, description, unit string, lines ...line) *timeseries.Pane
 		Description(description).
 		Unit(unit).
 		Datasource(dataSource()).
-		Targets(overTime(lines...)).
+		Targets(rangeQueries(lines...)).
 		Span(8).Height(8).Min(0).LineWidth(1).FillOpacity(10).ShowPoints(common.VisibilityModeNever).
 		Legend(legendOptions()).Tooltip(tooltipOptions(common.TooltipDisplayModeMulti))
 }
 
 // countPanel is a graph of whole numbers.
 func countPanel(title, description string, lines ...line) *timeseries.PanelBuilder {
-	return graphPanel(title, description, none, lines...).
+	return graphPanel(title, description, noUnit, lines...).
 		Decimals(0).
 		LineInterpolation(common.LineInterpolationStepAfter)
 }
 
 // timelinePanel returns a state timeline of full width, with a bar for each series.
-func timelinePanel(title, description string, l line, names []dashboard.ValueMapping) *statetimeline.PanelBuilder {
+func timelinePanel(
+	title, description string,
+	query line,
+	stateNames []dashboard.ValueMapping,
+) *statetimeline.PanelBuilder {
 	return statetimeline.NewPanelBuilder().Title(title).
 		Description(description).
-		Unit(none).
+		Unit(noUnit).
 		Datasource(dataSource()).
-		Targets(overTime(l)).
+		Targets(rangeQueries(query)).
 		Span(24).
 		Height(7).
-		Mappings(names).
+		Mappings(stateNames).
 		FillOpacity(80).
 		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassic)).
 		Legend(legendOptions()).Tooltip(tooltipOptions(common.TooltipDisplayModeSingle))
@@ -86,10 +91,11 @@ func valuePanel(title, description, unit, expr string) *stat.PanelBuilder {
 		TextMode(common.BigValueTextModeValue)
 }
 
-// legendPanel is like [valuePanel], but shows the legend of the query instead of its value.
-func legendPanel(title, description string, l line) *stat.PanelBuilder {
-	return stat.NewPanelBuilder().Title(title).Description(description).Unit(none).Datasource(dataSource()).
-		WithTarget(newQuery(0, l.expr).LegendFormat(l.legend).Instant()).
+// legendPanel returns a small panel that shows the legend of a query as its text, for facts that are in a label rather
+// than in a value.
+func legendPanel(title, description string, query line) *stat.PanelBuilder {
+	return stat.NewPanelBuilder().Title(title).Description(description).Unit(noUnit).Datasource(dataSource()).
+		WithTarget(newQuery(0, query.expr).LegendFormat(query.legend).Instant()).
 		Span(4).Height(4).NoValue("unknown").Thresholds(colorThresholds()).TextMode(common.BigValueTextModeName).
 		GraphMode(common.BigValueGraphModeNone).Orientation(common.VizOrientationAuto).
 		ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"lastNotNull"}))
@@ -100,13 +106,15 @@ func colorFrom(value float64, color string) dashboard.Threshold {
 	return dashboard.Threshold{Value: &value, Color: color}
 }
 
+// colorThresholds returns a panel's thresholds. Values below the first step have the ordinary text color.
 func colorThresholds(steps ...dashboard.Threshold) *dashboard.ThresholdsConfigBuilder {
 	return dashboard.NewThresholdsConfigBuilder().Mode(
 		dashboard.ThresholdsModeAbsolute,
 	).Steps(append([]dashboard.Threshold{{Color: "text"}}, steps...))
 }
 
-// volumeUsageThresholds has the limits of the condition StoragePressure and of the alert MSSQLVolumeFull.
+// volumeUsageThresholds colors the usage of a volume orange from 85% and red from 95%. Those are the limits of the
+// condition StoragePressure and of the alert MSSQLVolumeFull.
 func volumeUsageThresholds() *dashboard.ThresholdsConfigBuilder {
 	return colorThresholds(colorFrom(0, "green"), colorFrom(0.85, "orange"), colorFrom(0.95, "red"))
 }
@@ -114,51 +122,57 @@ func volumeUsageThresholds() *dashboard.ThresholdsConfigBuilder {
 // valueLabel is the text and the color of a value.
 type valueLabel struct{ value, text, color string }
 
-func valueMappings(all ...valueLabel) []dashboard.ValueMapping {
-	m := dashboard.NewValueMap()
-	for i, w := range all {
-		m.Options[w.value] = dashboard.ValueMappingResult{Text: &w.text, Color: &w.color, Index: new(int32(i))}
+// valueMappings returns the mapping with which Grafana shows each of the given values as a colored text.
+func valueMappings(labels ...valueLabel) []dashboard.ValueMapping {
+	valueMap := dashboard.NewValueMap()
+	for i, label := range labels {
+		valueMap.Options[label.value] = dashboard.ValueMappingResult{
+			Text:  &label.text,
+			Color: &label.color,
+			Index: new(int32(i)),
+		}
 	}
 
-	return []dashboard.ValueMapping{{ValueMap: m}}
+	return []dashboard.ValueMapping{{ValueMap: valueMap}}
 }
 
 // column is a query of a table. Its labels become columns, and so does its value if it has a title.
 type column struct{ title, unit, expr string }
 
-// organize has the options of Grafana's transformation of that name.
-type organize struct {
+// organizeOptions has the options of Grafana's transformation of that name.
+type organizeOptions struct {
 	Exclude map[string]bool   `json:"excludeByName"`
 	Rename  map[string]string `json:"renameByName"`
 }
 
-// tablePanel returns a table that is half of the dashboard wide. It has a row for each set of the labels that its
-// queries share.
+// tablePanel returns a table that is half of the dashboard wide, with one query for each column. Results with the same
+// labels share a row. A column without a title shows only the labels of its query.
 func tablePanel(title, description string, columns ...column) *table.PanelBuilder {
 	builder := table.NewPanelBuilder().Title(title).
 		Description(description).
-		Unit(none).
+		Unit(noUnit).
 		Datasource(dataSource()).
 		Span(12).
 		Height(8).
 		Filterable(true).
 		Align(common.FieldTextAlignmentAuto).
 		Thresholds(colorThresholds())
-	options := organize{Exclude: map[string]bool{"Time": true}, Rename: map[string]string{}}
+	options := organizeOptions{Exclude: map[string]bool{"Time": true}, Rename: map[string]string{}}
 	for i, c := range columns {
 		builder.WithTarget(newQuery(i, c.expr).Instant().Format(prometheus.PromQueryFormatTable))
 
-		value := "Value"
+		// Grafana names the column of a query's value "Value", or "Value #A" if there are several queries.
+		valueColumn := "Value"
 		if len(columns) > 1 {
-			value += " #" + refID(i)
+			valueColumn += " #" + refID(i)
 		}
 
 		if c.title == "" {
-			options.Exclude[value] = true
+			options.Exclude[valueColumn] = true
 			continue
 		}
 
-		options.Rename[value] = c.title
+		options.Rename[valueColumn] = c.title
 		builder.OverrideByName(c.title, []dashboard.DynamicConfigValue{{Id: "unit", Value: c.unit}})
 	}
 
@@ -175,10 +189,10 @@ func sortBy(title string, descending bool) []cog.Builder[common.TableSortByField
 	}
 }
 
-// inWords shows the values of a column as colored words.
-func inWords(all ...valueLabel) []dashboard.DynamicConfigValue {
+// coloredTextCells shows the values of a column as colored words.
+func coloredTextCells(labels ...valueLabel) []dashboard.DynamicConfigValue {
 	return []dashboard.DynamicConfigValue{
-		{Id: "mappings", Value: valueMappings(all...)},
+		{Id: "mappings", Value: valueMappings(labels...)},
 		{Id: "custom.cellOptions", Value: map[string]string{"type": "color-text"}},
 	}
 }

@@ -5,25 +5,29 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/units"
 )
 
-// ofPod selects a metric of the chosen server. match has further matchers, each after a comma.
-func ofPod(metric, match string) string {
-	return metric + `{namespace="$namespace", pod="$pod"` + match + "}"
+// serverMetric returns the PromQL for a metric of the selected server. extraMatchers is empty or begins with a comma.
+func serverMetric(metric, extraMatchers string) string {
+	return metric + `{namespace="$namespace", pod="$pod"` + extraMatchers + "}"
 }
 
-// gaugeExpr is a metric of the chosen server with only the given labels.
-func gaugeExpr(metric, by string) string { return "max by (" + by + ") (" + ofPod(metric, "") + ")" }
-
-// rateExpr is the increase of a counter per second. It aggregates last, because only the counter itself
-// shows a restart.
-func rateExpr(metric, by string) string {
-	return "max by (" + by + ") (rate(" + ofPod(metric, "") + "[$__rate_interval]))"
+// gaugeExpr returns the PromQL for a metric of the selected server, reduced to the given labels.
+func gaugeExpr(metric, labels string) string {
+	return "max by (" + labels + ") (" + serverMetric(metric, "") + ")"
 }
 
-func volumeUsageExpr(by string) string {
-	return "max by (" + by + ") (1 - " + ofPod("mssql_volume_available_bytes", "") + " / " +
-		ofPod("mssql_volume_size_bytes", "") + ")"
+// rateExpr returns the PromQL for a counter's increase per second on the selected server, reduced to the given labels.
+// It takes the rate first, because a counter's reset is visible only before the aggregation.
+func rateExpr(metric, labels string) string {
+	return "max by (" + labels + ") (rate(" + serverMetric(metric, "") + "[$__rate_interval]))"
 }
 
+// volumeUsageExpr returns the PromQL for the used share of the selected server's volumes, from 0 to 1.
+func volumeUsageExpr(labels string) string {
+	return "max by (" + labels + ") (1 - " + serverMetric("mssql_volume_available_bytes", "") + " / " +
+		serverMetric("mssql_volume_size_bytes", "") + ")"
+}
+
+// serverBoard returns the dashboard with the details of one SQL Server.
 func serverBoard() board {
 	return board{
 		name:  "server",
@@ -37,20 +41,22 @@ func serverBoard() board {
 			).Regex("/^(.+)-[0-9]+$/"),
 			labelVariable("pod", "Pod", `mssql_instance_phase{namespace="$namespace", pod=~"$group-[0-9]+"}`, "pod"),
 		},
-		rows: []row{overviewRow(), loadRow(), memoryRow(), storageRow(), transactionLog(), backupsRow()},
+		rows: []row{overviewRow(), loadRow(), memoryRow(), storageRow(), transactionLogRow(), backupsRow()},
 	}
 }
 
+// overviewRow returns the panels that sum up the state of the selected server.
 func overviewRow() row {
 	databases := "sum(" + gaugeExpr("mssql_database_state", "database, state") + ")"
-	notOnline := "sum(max by (database, state) (" + ofPod("mssql_database_state", `, state!="ONLINE"`) + ")) or 0 * " +
+	notOnline := "sum(max by (database, state) (" + serverMetric("mssql_database_state", `, state!="ONLINE"`) +
+		")) or 0 * " +
 		databases
 
 	return row{
 		title: "Overview",
 		panels: []panel{
 			valuePanel("Server", "Whether the instance manager's last login and query succeeded.",
-				none, gaugeExpr("mssql_up", "")).
+				noUnit, gaugeExpr("mssql_up", "")).
 				Mappings(valueMappings(valueLabel{value: "1", text: "up", color: "green"}, valueLabel{
 					value: "0",
 					text:  "down",
@@ -65,15 +71,16 @@ func overviewRow() row {
 				legend: "{{version}} {{edition}}",
 			}),
 			valuePanel("Connections", "User sessions, including those of the operator.",
-				none, "sum("+gaugeExpr("mssql_connections", "db")+")"),
+				noUnit, "sum("+gaugeExpr("mssql_connections", "db")+")"),
 			valuePanel("Databases not online", "Databases in another state than ONLINE, such as RESTORING or SUSPECT.",
-				none, notOnline).Thresholds(colorThresholds(colorFrom(0, "green"), colorFrom(1, "orange"))),
+				noUnit, notOnline).Thresholds(colorThresholds(colorFrom(0, "green"), colorFrom(1, "orange"))),
 			valuePanel("Fullest volume", "The part in use of the server's fullest volume.",
 				units.PercentUnit, volumeUsageExpr("")).Thresholds(volumeUsageThresholds()),
 		},
 	}
 }
 
+// loadRow returns the panels about the workload of the selected server.
 func loadRow() row {
 	return row{
 		title: "Load",
@@ -99,6 +106,7 @@ func loadRow() row {
 	}
 }
 
+// memoryRow returns the panels about the memory of the selected server.
 func memoryRow() row {
 	return row{
 		title: "Memory",
@@ -121,6 +129,7 @@ func memoryRow() row {
 	}
 }
 
+// storageRow returns the panels about the storage of the selected server.
 func storageRow() row {
 	const by, legend = "db, operation", "{{db}} {{operation}}"
 
@@ -148,7 +157,8 @@ func storageRow() row {
 	}
 }
 
-func transactionLog() row {
+// transactionLogRow returns the panels about the transaction logs of the selected server.
+func transactionLogRow() row {
 	return row{
 		title: "Transaction log",
 		panels: []panel{
@@ -169,7 +179,8 @@ func transactionLog() row {
 	}
 }
 
-// backupsRow are those of the whole group: their series move to the replica that takes them.
+// backupsRow returns the panels about backups. They cover the whole group of the selected server, because the metrics
+// come from whichever replica takes the backups.
 func backupsRow() row {
 	const off = "no backups by the operator"
 	of := func(metric, match string) string {
@@ -200,15 +211,19 @@ func backupsRow() row {
 				NoValue(off),
 			tablePanel("Newest backups", "When the newest backup of each type in the store finished.",
 				newest("full"), newest("differential"), newest("log")).
-				OverrideByRegexp("/^(full|log)$/", inWords(valueLabel{
+				OverrideByRegexp("/^(full|log)$/", coloredTextCells(valueLabel{
 					value: "0",
 					text:  "none",
 					color: "red",
-				})).OverrideByName("differential", inWords(valueLabel{value: "0", text: "none", color: "text"})),
+				})).OverrideByName("differential", coloredTextCells(valueLabel{
+				value: "0",
+				text:  "none",
+				color: "text",
+			})),
 			valuePanel("Waiting for upload", "Backups on the servers' volumes that are not in the store yet.",
 				units.BytesIEC, "sum(max by (pod) ("+spool+"))").Span(8),
 			valuePanel("Failures", "Failed backups and requests to the store since the instance managers started.",
-				none,
+				noUnit,
 				"sum(max by (pod, type, reason) ("+of("mssql_backup_failures_total", "")+")) or 0 * max("+spool+
 					")").Span(8),
 			valuePanel(

@@ -9,7 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
-// Markdown is docs/runbooks/README.md.
+// Markdown returns the text of docs/runbooks/README.md: every reason code by area, followed by the errors of SQL
+// Server.
 func Markdown() string {
 	var b strings.Builder
 	b.WriteString(`# Reason codes

@@ -8,32 +8,33 @@ import (
 )
 
 var (
-	section = regexp.MustCompile(`(?m)^## +(.*)$`)
-	linked  = regexp.MustCompile(`\[([^\]]*)\]\([^)]*\)`)
-	dropped = regexp.MustCompile(`[^\p{L}\p{N}\p{M} _-]`)
+	sectionHeading = regexp.MustCompile(`(?m)^## +(.*)$`)
+	markdownLink   = regexp.MustCompile(`\[([^\]]*)\]\([^)]*\)`)
+	notInAnchor    = regexp.MustCompile(`[^\p{L}\p{N}\p{M} _-]`)
 )
 
-// Anchor is what a link to a heading ends with, as GitHub makes it of the heading's text.
+// Anchor returns the fragment with which GitHub links to a heading: "Flags of every verb" becomes
+// "flags-of-every-verb".
 func Anchor(heading string) string {
-	heading = linked.ReplaceAllString(heading, "$1")
-	return strings.ReplaceAll(dropped.ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
+	heading = markdownLink.ReplaceAllString(heading, "$1")
+	return strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
 }
 
-// Add puts links to all sections of a page before the first one. Fenced code with
-// lines that look like sections is not expected.
+// Add inserts a list of links to all sections of a Markdown page, before the first section. It takes every line that
+// begins with "## " for a section, even in a code block.
 func Add(page string) string {
-	found := section.FindAllStringSubmatchIndex(page, -1)
-	if len(found) == 0 {
+	headings := sectionHeading.FindAllStringSubmatchIndex(page, -1)
+	if len(headings) == 0 {
 		return page
 	}
 
-	links := make([]string, len(found))
-	for i, at := range found {
-		title := page[at[2]:at[3]]
+	links := make([]string, len(headings))
+	for i, offsets := range headings {
+		title := page[offsets[2]:offsets[3]]
 		links[i] = fmt.Sprintf("[%s](#%s)", title, Anchor(title))
 	}
 
-	first := found[0][0]
+	firstHeading := headings[0][0]
 
-	return page[:first] + "**Contents:** " + strings.Join(links, " ·\n") + "\n\n" + page[first:]
+	return page[:firstHeading] + "**Contents:** " + strings.Join(links, " ·\n") + "\n\n" + page[firstHeading:]
 }
