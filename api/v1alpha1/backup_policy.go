@@ -6,7 +6,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
-// Location returns the place that the spec names. It is the zero value for nil.
+// Location converts the spec's S3 or Azure settings to the location of a backup store. It returns the zero value for a
+// nil spec.
 func (s *StoreSpec) Location() backup.Location {
 	switch {
 	case s == nil:
@@ -50,8 +51,9 @@ func (b *BackupSpec) Managed() bool {
 	return b != nil && cmp.Or(b.Mode, BackupManaged) == BackupManaged
 }
 
-// Policy returns the policy for servers in a time zone, with all defaults filled in, or nil without spec.backup. The
-// operator adds the archive, and the recipient unless the spec has recoveryPublicKey.
+// Policy converts spec.backup to the policy that instance managers follow, with all defaults filled in, or returns nil
+// without spec.backup. zone is the servers' time zone. The operator later adds the archive, and the public recovery key
+// (Recipient) if the spec has none.
 func (b *BackupSpec) Policy(zone string) *backup.Policy {
 	if b == nil {
 		return nil

@@ -1,7 +1,7 @@
 package v1alpha1
 
-// ConditionDatabasesBackedUp: every user database has a recent full backup in the backup history of a server. Backups
-// to the null device or to a temporary directory of the pod, and those that the operator takes so that a
+// ConditionDatabasesBackedUp is true if every user database has a recent full backup in the backup history of a server.
+// Backups to the null device or to a temporary directory of the pod, and those that the operator takes so that a
 // database can join, do not count.
 const ConditionDatabasesBackedUp = "DatabasesBackedUp"
 
@@ -11,8 +11,9 @@ const (
 	ReasonBackupsUnknown    = "BackupsUnknown"
 )
 
-// ConditionBackupsHealthy: the backups are in the store in time, nothing interferes with them, and restore tests
-// succeed. With the modes External and DiscardLog, it says only that no transaction log fills for lack of backups.
+// ConditionBackupsHealthy is true if the backups are in the store in time, nothing interferes with them,
+// and restore tests succeed. With the modes External and DiscardLog, it says only that no transaction log
+// fills for lack of backups.
 const ConditionBackupsHealthy = "BackupsHealthy"
 
 // Reasons of [ConditionBackupsHealthy] when it is false, in the order of their precedence.
@@ -25,13 +26,13 @@ const (
 
 // Reasons of [ConditionBackupsHealthy] and of the result of [RequestBackup].
 const (
-	// ReasonFirstBackupPending: a database has no full backup in the store yet. The condition is unknown.
+	// ReasonFirstBackupPending means that a database has no full backup in the store yet. The condition is unknown.
 	ReasonFirstBackupPending = "FirstBackupPending"
-	// ReasonManagerTooOld: a pod runs an instance manager that cannot take backups.
+	// ReasonManagerTooOld means that a pod runs an instance manager that cannot take backups.
 	ReasonManagerTooOld = "ManagerTooOld"
-	// ReasonBackupsNotManaged: a backup was requested of a server that has no store.
+	// ReasonBackupsNotManaged means that a backup was requested of a server that has no store.
 	ReasonBackupsNotManaged = "BackupsNotManaged"
-	// ReasonBackupFailed: a requested backup has failed.
+	// ReasonBackupFailed means that a requested backup has failed.
 	ReasonBackupFailed = "BackupFailed"
 )
 
@@ -62,8 +63,8 @@ const (
 	RecoveryKeyPublic  = "publicKey"
 )
 
-// BackupSecretName is the Secret that passes the store's credentials to the instance managers.
+// BackupSecretName returns the name of the Secret that passes the store's credentials to a server's instance managers.
 func BackupSecretName(name string) string { return name + "-backup" }
 
-// RecoverySecretName is the Secret with the recovery key. It outlives the server.
+// RecoverySecretName returns the name of the Secret with a server's recovery key. The Secret outlives the server.
 func RecoverySecretName(name string) string { return name + "-recovery" }

@@ -68,7 +68,8 @@ type CertificateExpiry struct {
 	Expires metav1.Time `json:"expires"`
 }
 
-// Since returns the time before which certificates are replaced on request. It is zero if there was no request.
+// Since returns when a rotation of the certificates was last requested, or the zero time. Certificates that were
+// created before then must be replaced.
 func (s *CertificatesStatus) Since() time.Time {
 	if s == nil || s.RequestedAt == nil {
 		return time.Time{}

@@ -2,41 +2,41 @@ package v1alpha1
 
 // Condition types. Every one has a way back to False.
 const (
-	// ConditionAvailable: an application can commit through the write Service now.
+	// ConditionAvailable is true if an application can commit through the write Service now.
 	ConditionAvailable = "Available"
-	// ConditionHealthy: every replica is synchronized and the group could lose its primary.
+	// ConditionHealthy is true if every replica is synchronized and the group could lose its primary.
 	ConditionHealthy = "Healthy"
-	// ConditionConfigured: the Secrets, names and images that the spec names are there and usable.
+	// ConditionConfigured is true if the Secrets, names and images that the spec names are there and usable.
 	ConditionConfigured = "Configured"
-	// ConditionBootstrapFailed: the circuit breaker of the bootstrap is open.
+	// ConditionBootstrapFailed is true if the circuit breaker of the bootstrap is open.
 	ConditionBootstrapFailed = "BootstrapFailed"
-	// ConditionFailoverReady: at least one replica can be promoted now without data loss.
+	// ConditionFailoverReady is true if at least one replica can be promoted now without data loss.
 	ConditionFailoverReady = "FailoverReady"
-	// ConditionFailoverBlocked: clients cannot write, and no replica can be promoted.
+	// ConditionFailoverBlocked is true if clients cannot write, and no replica can be promoted.
 	ConditionFailoverBlocked = "FailoverBlocked"
-	// ConditionRecoveryBlocked: a replica does not come back by itself.
+	// ConditionRecoveryBlocked is true if a replica does not come back by itself.
 	ConditionRecoveryBlocked = "RecoveryBlocked"
-	// ConditionPrimaryCutOff: the primary lives, but only its peers can see it.
+	// ConditionPrimaryCutOff is true if the primary lives, but only its peers can see it.
 	ConditionPrimaryCutOff = "PrimaryCutOffFromAPI"
-	// ConditionConfigurationCommitPending: a configuration commit waits for its quorum.
+	// ConditionConfigurationCommitPending is true if a configuration commit waits for its quorum.
 	ConditionConfigurationCommitPending = "ConfigurationCommitPending"
-	// ConditionStorageResizing: volumes are growing.
+	// ConditionStorageResizing is true if volumes are growing.
 	ConditionStorageResizing = "StorageResizing"
-	// ConditionRollingChange: pods are being replaced, one at a time and the primary last.
+	// ConditionRollingChange is true if pods are being replaced, one at a time and the primary last.
 	ConditionRollingChange = "RollingChange"
-	// ConditionDatabasesReady: every declared database is in the group on every replica.
+	// ConditionDatabasesReady is true if every declared database is in the group on every replica.
 	ConditionDatabasesReady = "DatabasesReady"
-	// ConditionReady: a database exists and is where it belongs; an application can log in. On groups and instances it
-	// is the same as Available.
+	// ConditionReady is true if a database exists and is where it belongs; an application can log in. On groups and
+	// instances it is the same as Available.
 	ConditionReady = "Ready"
-	// ConditionDatabasesJoined: every database on the primary is in the group, with a copy on every replica.
+	// ConditionDatabasesJoined is true if every database on the primary is in the group, with a copy on every replica.
 	ConditionDatabasesJoined = "DatabasesJoined"
-	// ConditionLogsBackedUp: no transaction log fills much of a volume for want of log backups.
+	// ConditionLogsBackedUp is true if no transaction log fills much of a volume for want of log backups.
 	ConditionLogsBackedUp = "LogsBackedUp"
-	// ConditionDefinitionOutdated: the CRD is older than the operator, so that new fields are dropped. A resource
-	// has it only once that was so.
+	// ConditionDefinitionOutdated is true if the CRD is older than the operator, so that new fields are dropped. A
+	// resource has it only once that was so.
 	ConditionDefinitionOutdated = "DefinitionOutdated"
-	// ConditionSettingsIgnored: settings of the spec have no effect. A resource has it only while that is so.
+	// ConditionSettingsIgnored is true if settings of the spec have no effect. A resource has it only while that is so.
 	ConditionSettingsIgnored = "SettingsIgnored"
 )
 

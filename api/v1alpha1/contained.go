@@ -1,9 +1,10 @@
 package v1alpha1
 
-// MachineKeySecretName holds what the replicas of a contained group have in common.
+// MachineKeySecretName returns the name of the Secret with the machine key and the password that all replicas of a
+// contained availability group share.
 func MachineKeySecretName(name string) string { return name + "-machine-key" }
 
-// The entries of that Secret.
+// Keys of the Secret [MachineKeySecretName].
 const (
 	// MachineKeyEntry is the file with which SQL Server opens the service master key in the group's master.
 	MachineKeyEntry = "key"

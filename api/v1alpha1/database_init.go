@@ -27,13 +27,13 @@ type ScriptKey struct {
 type InitPhase string
 
 const (
-	// InitRunning: the replica may have been told to create the database and run the scripts.
+	// InitRunning means that the replica may have been told to create the database and run the scripts.
 	InitRunning InitPhase = "Running"
-	// InitFailed: a script has failed or was interrupted.
+	// InitFailed means that a script has failed or was interrupted.
 	InitFailed InitPhase = "Failed"
-	// InitDone: all scripts have ended.
+	// InitDone means that all scripts have ended.
 	InitDone InitPhase = "Done"
-	// InitSkipped: the database is used as it is, without the scripts or without some of them.
+	// InitSkipped means that the database is used as it is, without the scripts or without some of them.
 	InitSkipped InitPhase = "Skipped"
 )
 
@@ -53,9 +53,9 @@ const RequestInit RequestKind = "init"
 
 // Reasons of a database with init scripts.
 const (
-	// ReasonInitBlocked: a script cannot be read or cannot run, or the group has created the database empty.
+	// ReasonInitBlocked means that a script cannot be read or cannot run, or the group has created the database empty.
 	ReasonInitBlocked = "InitBlocked"
-	// ReasonInitFailed: a script has failed or was interrupted. It is also the reason of an event.
+	// ReasonInitFailed means that a script has failed or was interrupted. It is also the reason of an event.
 	ReasonInitFailed = "InitFailed"
 )
 
@@ -64,8 +64,8 @@ const EventDatabaseInitialized = "DatabaseInitialized"
 
 // InitUnfinished reports whether a run of the init scripts has begun and not finished.
 func (d *SQLServerDatabase) InitUnfinished() bool {
-	s := d.Status.Init
-	return s != nil && (s.Phase == InitRunning || s.Phase == InitFailed)
+	initStatus := d.Status.Init
+	return initStatus != nil && (initStatus.Phase == InitRunning || initStatus.Phase == InitFailed)
 }
 
 // InitPending reports whether the database must not be used yet, because its init scripts may still have to run.

@@ -9,7 +9,8 @@ const MasterKeyPasswordKey = "masterKeyPassword"
 // Only a database with masterKeyPasswordSecretRef has the condition.
 const ConditionMasterKeyReady = "MasterKeyReady"
 
-// ReasonMasterKeyBlocked: the operator cannot create or open the master key of a database until a person acts.
+// ReasonMasterKeyBlocked means that the operator cannot create or open the master key of a database until
+// a person acts.
 const ReasonMasterKeyBlocked = "MasterKeyBlocked"
 
 // MasterKeySecretRef names the Secret with the password of a database's master key.

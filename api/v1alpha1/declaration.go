@@ -21,7 +21,8 @@ type Declaration struct {
 	Conditions         *[]metav1.Condition
 }
 
-// Declaration returns the parts of the database that it has in common with a login.
+// Declaration returns the fields that databases and logins have in common, so that the same code can handle both. Its
+// pointers refer to the database's own status.
 func (d *SQLServerDatabase) Declaration() Declaration {
 	return Declaration{
 		Kind:               "SQLServerDatabase",
@@ -38,7 +39,8 @@ func (d *SQLServerDatabase) Declaration() Declaration {
 	}
 }
 
-// Declaration returns the parts of the login that it has in common with a database.
+// Declaration returns the fields that logins and databases have in common, so that the same code can handle both. Its
+// pointers refer to the login's own status.
 func (l *SQLServerLogin) Declaration() Declaration {
 	return Declaration{
 		Kind:               "SQLServerLogin",

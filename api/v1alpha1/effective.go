@@ -15,7 +15,7 @@ func (g *SQLServerAvailabilityGroup) ReplicaName(ordinal int) string {
 	return fmt.Sprintf("%s-%d", g.Name, ordinal)
 }
 
-// ReplicaNames lists the names of Replicas.
+// ReplicaNames returns the names of the group's replicas, by ordinal.
 func (g *SQLServerAvailabilityGroup) ReplicaNames() []string {
 	names := make([]string, len(g.Replicas()))
 	for i := range names {
@@ -83,21 +83,22 @@ func (g *SQLServerAvailabilityGroup) ReadOnlyListenerName() string {
 
 // ReadOnlyListenerEnabled reports whether the group has a read-only Service, which is the default.
 func (g *SQLServerAvailabilityGroup) ReadOnlyListenerEnabled() bool {
-	on := g.Spec.ReadOnlyListener.Enabled
-	return on == nil || *on
+	enabled := g.Spec.ReadOnlyListener.Enabled
+	return enabled == nil || *enabled
 }
 
-// SAPasswordSecret names the Secret and key of the sa password.
-func (s *ServerSpec) SAPasswordSecret(owner string) (name, key string) {
+// SAPasswordSecret returns the Secret and key that hold the sa password: those in the spec, or else those that the
+// operator generates for the group or instance.
+func (s *ServerSpec) SAPasswordSecret(resourceName string) (name, key string) {
 	if s.SAPasswordSecretRef != nil {
 		return s.SAPasswordSecretRef.Name, s.SAPasswordSecretRef.Key
 	}
 
-	return DefaultSAPasswordSecretName(owner), SAPasswordKey
+	return DefaultSAPasswordSecretName(resourceName), SAPasswordKey
 }
 
-// MemoryLimitMB returns the setting memory.memorylimitmb for the container's memory limit; see [ServerMemoryMB]. It
-// returns 0 without a limit, even if there is a request, because the node's memory is then the limit.
+// MemoryLimitMB returns SQL Server's setting memory.memorylimitmb, which follows from the container's memory limit. It
+// returns 0 if the container has no limit, even with a memory request: SQL Server may then use the node's memory.
 func (s *ServerSpec) MemoryLimitMB() int64 {
 	limit, ok := s.Resources.Limits[corev1.ResourceMemory]
 	if !ok {
@@ -107,12 +108,12 @@ func (s *ServerSpec) MemoryLimitMB() int64 {
 	return ServerMemoryMB(limit.Value())
 }
 
-// ServerMemoryMB returns the MiB that SQL Server may use of a container's limit in bytes. That is 80 %, as SQL Server
-// itself would take, but it always leaves 128 MiB for the instance manager in the same container.
-func ServerMemoryMB(limit int64) int64 {
+// ServerMemoryMB returns how many MiB SQL Server may use in a container with the given memory limit. That is 80%, SQL
+// Server's own default, or less if the instance manager in the same container would not have 128 MiB left.
+func ServerMemoryMB(limitBytes int64) int64 {
 	const instanceManagerMiB = 128
 
-	limitMiB := limit / (1 << 20)
+	limitMiB := limitBytes / (1 << 20)
 
 	return min(limitMiB*8/10, limitMiB-instanceManagerMiB)
 }
@@ -120,13 +121,12 @@ func ServerMemoryMB(limit int64) int64 {
 // AutomaticFailoverEnabled reports whether automatic failover is on. It is on by default, and never with the cluster
 // type NONE.
 func (g *SQLServerAvailabilityGroup) AutomaticFailoverEnabled() bool {
-	on := g.Spec.AutomaticFailover.Enabled
-	return g.Spec.ClusterType != ClusterTypeNone && (on == nil || *on)
+	enabled := g.Spec.AutomaticFailover.Enabled
+	return g.Spec.ClusterType != ClusterTypeNone && (enabled == nil || *enabled)
 }
 
-// RestartsInPlace says which setting keeps the operator from moving the primary when the pod of this
-// replica is replaced, so that writes stop until SQL Server has restarted. It is empty if another
-// replica takes over.
+// RestartsInPlace returns why no other replica takes over when the primary's pod is replaced, or "" if one does.
+// Without a takeover, writes stop until SQL Server has restarted. The text names the setting that causes this.
 func (g *SQLServerAvailabilityGroup) RestartsInPlace(primary string) string {
 	handover := g.Spec.PreStopFailover.Enabled
 	switch {
@@ -136,8 +136,8 @@ func (g *SQLServerAvailabilityGroup) RestartsInPlace(primary string) string {
 		return "preStopFailover and automaticFailover are off"
 	}
 
-	for i, r := range g.Replicas() {
-		if g.ReplicaName(i) != primary && isSynchronous(r) && r.FailoverMode != FailoverManual {
+	for i, replica := range g.Replicas() {
+		if g.ReplicaName(i) != primary && isSynchronous(replica) && replica.FailoverMode != FailoverManual {
 			return ""
 		}
 	}
@@ -145,11 +145,11 @@ func (g *SQLServerAvailabilityGroup) RestartsInPlace(primary string) string {
 	return "no other replica has availabilityMode SynchronousCommit and failoverMode Automatic"
 }
 
-// SynchronousReplica is the first replica, other than the primary, to which a person can move the
-// primary without data loss; empty when there is none.
+// SynchronousReplica returns the first synchronous replica other than the primary, or "" if there is none. A switchover
+// to such a replica loses no data.
 func (g *SQLServerAvailabilityGroup) SynchronousReplica(primary string) string {
-	for i, r := range g.Replicas() {
-		if g.ReplicaName(i) != primary && isSynchronous(r) {
+	for i, replica := range g.Replicas() {
+		if g.ReplicaName(i) != primary && isSynchronous(replica) {
 			return g.ReplicaName(i)
 		}
 	}
@@ -157,8 +157,9 @@ func (g *SQLServerAvailabilityGroup) SynchronousReplica(primary string) string {
 	return ""
 }
 
-func isSynchronous(r AGReplicaSpec) bool {
-	return r.AvailabilityMode == SynchronousCommit || r.AvailabilityMode == ""
+// isSynchronous reports whether a replica has the mode SynchronousCommit, which is the default.
+func isSynchronous(replica AGReplicaSpec) bool {
+	return replica.AvailabilityMode == SynchronousCommit || replica.AvailabilityMode == ""
 }
 
 // Timing are the effective numbers of the write lease (docs/internals/failover.md).
@@ -166,12 +167,14 @@ type Timing struct {
 	Renew, Call, A, Q, L, M time.Duration
 }
 
-// D returns how long to wait until an unreachable primary can no longer write: the sum of its authority (A), the
-// timeout of a statement (Q), SQL Server's lease (L) and a margin (M).
+// D returns the failover wait: the time after which an unreachable primary can no longer write. It is the sum of how
+// long a proof of authority is valid (A), the timeout of a statement (Q), the write lease (L) and a margin (M).
 func (t Timing) D() time.Duration { return t.A + t.Q + t.L + t.M }
 
-// Effective fills what the spec leaves out from the profile.
+// Effective returns the timing of the spec's profile, overridden by the values that the spec sets itself.
 func (s TimingSpec) Effective() Timing {
+	// This is the profile Balanced. Renew is the interval between renewals of the Lease, and Call the timeout of one. A
+	// is how long a proof of authority is valid, Q the timeout of a statement, L the write lease, and M a margin.
 	timing := Timing{
 		Renew: 2 * time.Second,
 		Call:  1500 * time.Millisecond,
@@ -207,6 +210,7 @@ func (s TimingSpec) Effective() Timing {
 	override(&timing.L, s.LeaseSeconds, time.Second)
 	override(&timing.M, s.MarginMilliseconds, time.Millisecond)
 
+	// A renewal must time out before the next one begins.
 	if timing.Call >= timing.Renew {
 		timing.Call = timing.Renew * 3 / 4
 	}
@@ -214,7 +218,9 @@ func (s TimingSpec) Effective() Timing {
 	return timing
 }
 
-// Validate checks that the numbers fit together. The CRD does the same, but only when they change.
+// Validate checks that the durations fit together. The CRD checks the same, but only when they change. Renew is the
+// interval between renewals of the Lease, and Call is the timeout of one. The error messages name the spec's field for
+// each of the other durations.
 func (t Timing) Validate() error {
 	switch {
 	case t.Call >= t.Renew:

@@ -69,7 +69,7 @@ func (b *BackupSpec) Encrypts() bool { return b.Managed() && b.Encryption }
 // encryption, the operator creates another one.
 const AnnotationReplaceCertificate = "kubectl-mssql.io/replace-encryption-certificate"
 
-// ConditionEncrypted: databases and backups are encrypted as the spec asks. A server that asks for
+// ConditionEncrypted is true if databases and backups are encrypted as the spec asks. A server that asks for
 // neither does not have it.
 const ConditionEncrypted = "Encrypted"
 
@@ -80,16 +80,17 @@ const (
 	ReasonEncryptionBlocked   = "EncryptionBlocked"
 )
 
-// ConditionEncryptionKeysInSync: every data replica can open the encrypted databases of the group, and their backups. A
-// group that has never had such keys does not have the condition.
+// ConditionEncryptionKeysInSync is true if every data replica can open the encrypted databases of the group, and their
+// backups. A group that has never had such keys does not have the condition.
 const ConditionEncryptionKeysInSync = "EncryptionKeysInSync"
 
 const (
-	// ReasonCertificateMissing: a replica lacks a certificate that protects a database or backups.
+	// ReasonCertificateMissing means that a replica lacks a certificate that protects a database or backups.
 	ReasonCertificateMissing = "CertificateMissing"
-	// ReasonMasterKeyPasswordMissing: a replica cannot open the master key of a database.
+	// ReasonMasterKeyPasswordMissing means that a replica cannot open the master key of a database.
 	ReasonMasterKeyPasswordMissing = "MasterKeyPasswordMissing"
-	// ReasonMasterKeyMayNotOpen: that replica is the primary, and may have got the database from another server.
+	// ReasonMasterKeyMayNotOpen means that that replica is the primary, and may have got the database
+	// from another server.
 	ReasonMasterKeyMayNotOpen = "MasterKeyMayNotOpen"
 	// EventCertificateCopied names a certificate that the operator copied to a replica.
 	EventCertificateCopied = "CertificateCopied"

@@ -24,7 +24,8 @@ func (g *SQLServerAvailabilityGroup) ManualMajorVersion() bool {
 	return g.Spec.Rollout != nil && g.Spec.Rollout.MajorVersion == MajorVersionManual
 }
 
-// NeedsEverySecondary reports whether commits wait for as long as any synchronous secondary is down.
+// NeedsEverySecondary reports whether commits are blocked as soon as one synchronous secondary is down, until it is
+// back. That is so if all of them are required, and the spec does not let the operator lower that number.
 func (g *SQLServerAvailabilityGroup) NeedsEverySecondary() bool {
 	rule := g.Status.CommitRule
 	isNeverLowered := g.Spec.Durability == DurabilityRequired || g.Spec.RequiredSynchronizedSecondariesToCommit != nil
@@ -52,23 +53,24 @@ type ImageStatus struct {
 	RefusedVersion string `json:"refusedVersion,omitempty"`
 }
 
-// AcceptedOr returns the accepted image, or image if none is recorded. s may be nil.
-func (s *ImageStatus) AcceptedOr(image string) string {
+// AcceptedOr returns the image that the operator has accepted for the servers, or fallback if there is none. The
+// receiver may be nil.
+func (s *ImageStatus) AcceptedOr(fallback string) string {
 	if s == nil {
-		return image
+		return fallback
 	}
 
-	return cmp.Or(s.Accepted, image)
+	return cmp.Or(s.Accepted, fallback)
 }
 
 const (
-	// ConditionImageReady: spec.image can be pulled, and its SQL Server can open the databases.
+	// ConditionImageReady is true if spec.image can be pulled, and its SQL Server can open the databases.
 	ConditionImageReady = "ImageReady"
 
 	ReasonCheckingImage = "CheckingImage"
 	ReasonDowngrade     = "Downgrade"
 	ReasonNotSQLServer  = "NotSQLServer"
-	// ReasonEditionNotInVersion: the version of SQL Server in spec.image does not have spec.edition.
+	// ReasonEditionNotInVersion means that the version of SQL Server in spec.image does not have spec.edition.
 	ReasonEditionNotInVersion = "EditionNotInVersion"
 
 	EventMajorUpgrade       = "MajorUpgrade"

@@ -87,8 +87,9 @@ const (
 	AnnotationTrustNames = Group + "/trust-names"
 )
 
-// TrustsNames reports whether a person has asked that the import leaves newer files unread. On an object that the
-// plugin has created, the field alone does not show that, because the plugin of 0.4.0 sets it for --yes.
+// TrustsNames reports whether a person has asked that an import trusts the names of backup files, and so leaves newer
+// files unread. The plugin of 0.4.0 set the field trustNames for every --yes. An object that the plugin has created
+// therefore also needs an annotation that confirms it.
 func (d *SQLServerDatabase) TrustsNames() bool {
 	if d.Spec.ImportFrom == nil || !d.Spec.ImportFrom.TrustNames {
 		return false
@@ -121,15 +122,15 @@ type ImportUpload struct{}
 type ImportStage string
 
 const (
-	// ImportWaitingForFiles: the files of an upload have not all arrived.
+	// ImportWaitingForFiles means that the files of an upload have not all arrived.
 	ImportWaitingForFiles ImportStage = "WaitingForFiles"
-	// ImportChecking: the headers are being read.
+	// ImportChecking means that the headers are being read.
 	ImportChecking ImportStage = "Checking"
-	// ImportBlocked: the checks have found obstacles, which Ready names. They are repeated.
+	// ImportBlocked means that the checks have found obstacles, which Ready names. They are repeated.
 	ImportBlocked ImportStage = "Blocked"
-	// ImportRestoring: the backups that were there at the start are being restored.
+	// ImportRestoring means that the backups that were there at the start are being restored.
 	ImportRestoring ImportStage = "Restoring"
-	// ImportFollowing: the copy takes each new backup, and waits for the cutover.
+	// ImportFollowing means that the copy takes each new backup, and waits for the cutover.
 	ImportFollowing ImportStage = "Following"
 )
 
@@ -152,11 +153,11 @@ const (
 	ReasonImportFailed     = "ImportFailed"
 	// ReasonImportNeedsCertificate means that an import has begun, and its next backup needs another certificate.
 	ReasonImportNeedsCertificate = "ImportNeedsCertificate"
-	// ReasonFollowing: the copy has every backup in the source. ReasonImportGap: the source has newer
-	// ones that it cannot take.
+	// ReasonFollowing means that the copy has every backup in the source. ReasonImportGap means that the source has
+	// newer ones that it cannot take.
 	ReasonFollowing = "Following"
 	ReasonImportGap = "ImportGap"
-	// ReasonWaitingForLastBackup: a cutover waits for the backup of its statement.
+	// ReasonWaitingForLastBackup means that a cutover waits for the backup of its statement.
 	ReasonWaitingForLastBackup = "WaitingForLastBackup"
 	// ReasonNotFollowing is the reason of a cutover that is refused.
 	ReasonNotFollowing = "NotFollowing"
@@ -212,12 +213,12 @@ type ImportCutoverStatus struct {
 }
 
 // Same reports whether two values ask for the same import. Neither may be nil.
-func (f *DatabaseImportFrom) Same(o *DatabaseImportFrom) bool {
-	return f.Source == o.Source &&
-		f.Path == o.Path &&
-		f.Database == o.Database &&
-		f.Follow == o.Follow &&
-		f.CertificateSecret() == o.CertificateSecret()
+func (f *DatabaseImportFrom) Same(other *DatabaseImportFrom) bool {
+	return f.Source == other.Source &&
+		f.Path == other.Path &&
+		f.Database == other.Database &&
+		f.Follow == other.Follow &&
+		f.CertificateSecret() == other.CertificateSecret()
 }
 
 // CertificateSecret is the name in certificateSecretRef, or "".
@@ -245,7 +246,7 @@ func (f *DatabaseImportFrom) CertificateSecrets() []string {
 	return names
 }
 
-// Import returns the status of the newest restore if that is an import, and otherwise nil.
+// Import returns the status of the database's import, or nil if its newest restore is not an import.
 func (d *SQLServerDatabase) Import() *DatabaseImportStatus {
 	if d.Status.Restore == nil {
 		return nil

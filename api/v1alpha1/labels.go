@@ -28,7 +28,7 @@ const (
 // Annotations by which people and tools steer a resource. All of them may be
 // set with kubectl or by GitOps; the plugin has no other way in.
 const (
-	// AnnotationRequest carries one Request document (JSON): an order to be carried out once.
+	// AnnotationRequest carries one Request document (JSON): a request to be carried out once.
 	AnnotationRequest = Group + "/request"
 	// AnnotationFenced lists fenced replicas: a JSON array of FencedReplica.
 	AnnotationFenced = Group + "/fenced"
@@ -44,7 +44,7 @@ const (
 	AnnotationApplied = Group + "/applied"
 	// AnnotationNudged is on the write Service: when the controller last made Kubernetes look at it again.
 	AnnotationNudged = Group + "/nudged"
-	// AnnotationRestart is on a pod: the id of the restart order that it was made for or after.
+	// AnnotationRestart is on a pod: the id of the last restart request before it was created.
 	AnnotationRestart = Group + "/restart"
 	// AnnotationVolumeSize is on a pod: the size that its data volume's claim asked for when the
 	// pod was made. A volume that had to be mounted again to grow is so only once for each size.
@@ -54,7 +54,7 @@ const (
 	AnnotationLastPod = Group + "/last-pod"
 	// FinalizerDatabase keeps the object of a database with deletionPolicy Delete until it is dropped.
 	FinalizerDatabase = Group + "/database"
-	// FinalizerLogin does the same for a login.
+	// FinalizerLogin keeps the object of a login with deletionPolicy Delete until it is dropped.
 	FinalizerLogin = Group + "/login"
 	// AnnotationLogin is on a Secret that the operator made for a SQLServerLogin: the name of that object.
 	AnnotationLogin = Group + "/login"
@@ -91,28 +91,31 @@ const (
 	PortManager = 8443
 )
 
-// LeaseName is the name of the Lease that holds the authority over the named AG.
-func LeaseName(ag string) string { return ag + "-primary" }
+// LeaseName returns the name of a group's Lease, which records the replica that may write.
+func LeaseName(groupName string) string { return groupName + "-primary" }
 
-// OperatorSecretName holds the password of the login kubectl_mssql (key "password").
+// OperatorSecretName returns the name of the Secret with the password of the login kubectl_mssql (key "password").
 func OperatorSecretName(name string) string { return name + "-operator" }
 
-// CASecretName holds the certificate authority of one AG or instance (tls.crt, tls.key).
+// CASecretName returns the name of the Secret with the certificate authority of a group or an instance (tls.crt,
+// tls.key).
 func CASecretName(name string) string { return name + "-ca" }
 
-// CAConfigMapName publishes the certificate authority to clients (ca.crt, truststore.p12).
+// CAConfigMapName returns the name of the ConfigMap that publishes the certificate authority to clients (ca.crt,
+// truststore.p12).
 func CAConfigMapName(name string) string { return name + "-ca" }
 
-// DefaultSAPasswordSecretName holds a generated sa password when the spec names none (key "SA_PASSWORD").
+// DefaultSAPasswordSecretName returns the name of the Secret with the sa password that the operator generates if the
+// spec names none (key "SA_PASSWORD").
 func DefaultSAPasswordSecretName(name string) string { return name + "-sa" }
 
-// ReplicaTLSSecretName holds one replica's TDS and instance-manager certificates.
+// ReplicaTLSSecretName returns the name of the Secret with one replica's TDS and instance manager certificates.
 func ReplicaTLSSecretName(replica string) string { return replica + "-tls" }
 
-// ConfigMapName holds mssql.conf and the manager's settings.
+// ConfigMapName returns the name of the ConfigMap with mssql.conf and the instance manager's settings.
 func ConfigMapName(name string) string { return name + "-config" }
 
-// ServiceAccountName is the account of the pods of an AG or instance.
+// ServiceAccountName returns the name of the ServiceAccount of the pods of a group or an instance.
 func ServiceAccountName(name string) string { return name + "-mssql" }
 
 // TrustedKey is the key of the CA Secret with further certificates that operator and plugin accept above those of

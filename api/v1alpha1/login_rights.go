@@ -5,19 +5,19 @@ package v1alpha1
 type LoginRights string
 
 const (
-	// RightsAdditive leaves them in place. It is the default.
+	// RightsAdditive leaves rights that the spec does not list in place. It is the default.
 	RightsAdditive LoginRights = "Additive"
-	// RightsExact revokes those that the operator has granted.
+	// RightsExact revokes the unlisted rights that the operator has granted.
 	RightsExact LoginRights = "Exact"
 )
 
 // Reasons of a login's condition Ready.
 const (
-	// ReasonLoginRefused: the login belongs to the server or to the operator, or has rights on the server.
+	// ReasonLoginRefused means that the login belongs to the server or to the operator, or has rights on the server.
 	ReasonLoginRefused = "LoginRefused"
-	// ReasonSecretRefused: the spec names a Secret of the operator or of a server.
+	// ReasonSecretRefused means that the spec names a Secret of the operator or of a server.
 	ReasonSecretRefused = "SecretRefused"
-	// ReasonDatabaseUnsafe: statements in one of its databases cannot be confined to that database.
+	// ReasonDatabaseUnsafe means that statements in one of its databases cannot be confined to that database.
 	ReasonDatabaseUnsafe = "DatabaseUnsafe"
 )
 

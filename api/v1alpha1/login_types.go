@@ -156,7 +156,7 @@ func (l *SQLServerLogin) LoginName() string {
 	return l.Name
 }
 
-// ConnectionSecretName is the Secret that applications mount.
+// ConnectionSecretName returns the name of the Secret from which applications read the login's connection details.
 func (l *SQLServerLogin) ConnectionSecretName() string {
 	if l.Spec.Connection.SecretName != "" {
 		return l.Spec.Connection.SecretName
@@ -166,9 +166,9 @@ func (l *SQLServerLogin) ConnectionSecretName() string {
 }
 
 // PasswordSecret returns the Secret and key that hold the password, and whether the operator generates that Secret.
-func (l *SQLServerLogin) PasswordSecret() (name, key string, ours bool) {
-	if r := l.Spec.PasswordSecretRef; r != nil {
-		return r.Name, r.Key, false
+func (l *SQLServerLogin) PasswordSecret() (name, key string, isGenerated bool) {
+	if ref := l.Spec.PasswordSecretRef; ref != nil {
+		return ref.Name, ref.Key, false
 	}
 
 	return l.Name + "-password", "password", true

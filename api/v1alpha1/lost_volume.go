@@ -7,9 +7,9 @@ import (
 )
 
 const (
-	// ReasonVolumeLost: the volume of a server is gone, or is being deleted.
+	// ReasonVolumeLost means that the volume of a server is gone, or is being deleted.
 	ReasonVolumeLost = "VolumeLost"
-	// ReasonVolumeDamaged: a secondary has a database that is SUSPECT, or has damaged pages.
+	// ReasonVolumeDamaged means that a secondary has a database that is SUSPECT, or has damaged pages.
 	ReasonVolumeDamaged = "VolumeDamaged"
 	// EventVolumeReplaced names a PVC that the operator created or deleted to replace a lost volume.
 	EventVolumeReplaced = "VolumeReplaced"
@@ -35,10 +35,10 @@ type LostVolume struct {
 // ParseLostVolume reads the annotation AnnotationLost. It returns nil if there is none or if it is unreadable: the
 // operator then writes it again.
 func ParseLostVolume(annotations map[string]string) *LostVolume {
-	var l LostVolume
-	if err := json.Unmarshal([]byte(annotations[AnnotationLost]), &l); err != nil || l.Cause == "" {
+	var lost LostVolume
+	if err := json.Unmarshal([]byte(annotations[AnnotationLost]), &lost); err != nil || lost.Cause == "" {
 		return nil
 	}
 
-	return &l
+	return &lost
 }

@@ -4,9 +4,10 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // Reasons of status.drain, and of the condition RollingChange during a drain.
 const (
-	// ReasonNodeDraining: a pod is on a node that is being drained.
+	// ReasonNodeDraining means that a pod is on a node that is being drained.
 	ReasonNodeDraining = "NodeDraining"
-	// ReasonDrainWaits: the drain has been blocked for five minutes. It is also the reason of the event that says so.
+	// ReasonDrainWaits means that the drain has been blocked for five minutes. It is also the reason of
+	// the event that says so.
 	ReasonDrainWaits = "DrainWaits"
 )
 
@@ -36,8 +37,8 @@ type SharedNode struct {
 	Message string `json:"message,omitempty"`
 }
 
-// RollingOut reports whether the condition RollingChange says that the operator is changing pods. A blocked drain makes
-// the condition true as well, but the operator changes nothing for it.
-func RollingOut(c metav1.Condition) bool {
-	return c.Status == metav1.ConditionTrue && c.Reason != ReasonDrainWaits
+// RollingOut reports whether the condition RollingChange means that the operator is replacing pods. The condition is
+// also true while the drain of a node is blocked, but the operator then replaces nothing.
+func RollingOut(rollingChange metav1.Condition) bool {
+	return rollingChange.Status == metav1.ConditionTrue && rollingChange.Reason != ReasonDrainWaits
 }

@@ -13,9 +13,9 @@ import (
 type ScaleDownPolicy string
 
 const (
-	// ScaleDownConfirmed removes them only after a confirmed kubectl mssql scale.
+	// ScaleDownConfirmed removes unlisted replicas only after a confirmed kubectl mssql scale.
 	ScaleDownConfirmed ScaleDownPolicy = "Confirmed"
-	// ScaleDownAllowed removes them without a confirmation.
+	// ScaleDownAllowed removes unlisted replicas without a confirmation.
 	ScaleDownAllowed ScaleDownPolicy = "Allowed"
 )
 
@@ -65,8 +65,9 @@ type ScaleDownConsent struct {
 	AllowDataLoss bool `json:"allowDataLoss,omitempty"`
 }
 
-// ScaleDownConsent returns the confirmation in the annotation. It is zero if there is none, or if it is unreadable,
-// belongs to another resource or names a generation that does not exist yet.
+// ScaleDownConsent returns a person's confirmation that replicas may be removed, from the group's annotation. It
+// returns the zero value if the annotation is missing or unreadable, was copied from another resource, or names a
+// generation that does not exist yet.
 func (g *SQLServerAvailabilityGroup) ScaleDownConsent() ScaleDownConsent {
 	var consent ScaleDownConsent
 	text := g.Annotations[AnnotationScaleDown]
@@ -90,18 +91,19 @@ func (g *SQLServerAvailabilityGroup) KnownReplicas() []KnownReplica {
 	return g.Status.Memory.Replicas
 }
 
-// Replicas returns the replicas that the group has, by ordinal: those of the spec, followed by those that the spec no
-// longer lists and that stay or are being removed. While the spec's list is reordered, it returns the recorded list.
-// Use it instead of Spec.Replicas, and do not change the result.
+// Replicas returns the replicas that the group has, by ordinal. Use it instead of Spec.Replicas, and do not change the
+// result. It also includes the replicas that the spec no longer lists, until the operator has removed them.
 func (g *SQLServerAvailabilityGroup) Replicas() []AGReplicaSpec {
 	known := g.KnownReplicas()
-	list := slices.Clip(g.Spec.Replicas)
+	replicas := slices.Clip(g.Spec.Replicas)
+	// A reordered spec is ignored, so that all replicas come from the record.
 	if g.Reordered() != "" {
-		list = nil
+		replicas = nil
 	}
 
-	for _, recorded := range known[min(len(list), len(known)):] {
-		list = append(list, AGReplicaSpec{
+	// Add the recorded replicas whose ordinals lie beyond the list.
+	for _, recorded := range known[min(len(replicas), len(known)):] {
+		replicas = append(replicas, AGReplicaSpec{
 			Name:              recorded.DisplayName,
 			AvailabilityMode:  recorded.AvailabilityMode,
 			FailoverMode:      recorded.FailoverMode,
@@ -109,11 +111,12 @@ func (g *SQLServerAvailabilityGroup) Replicas() []AGReplicaSpec {
 		})
 	}
 
-	return list
+	return replicas
 }
 
-// Reordered describes the first entry of the spec that has changed its position, or returns "". A replica is identified
-// by its position, so such a list would give one replica's settings to another, or remove the wrong one.
+// Reordered describes the first entry of spec.replicas that has moved from its recorded position, or returns "". A
+// replica is identified by its position, so a reordered list would give one replica's settings to another, or remove
+// the wrong replica.
 func (g *SQLServerAvailabilityGroup) Reordered() string {
 	known := g.KnownReplicas()
 	for i, entry := range g.Spec.Replicas {
@@ -155,8 +158,8 @@ func isSameReplica(recorded KnownReplica, entry AGReplicaSpec) bool {
 
 func isWitness(m AvailabilityMode) bool { return m == ConfigurationOnly }
 
-// Leaves reports whether the replica with this ordinal is to be removed: the spec no longer lists it, and
-// spec.scaleDown or a person allows its removal and that of all higher ones.
+// Leaves reports whether the replica with this ordinal is to be removed from the group. That requires that the spec no
+// longer lists it, and that spec.scaleDown or a person's confirmation allows the removal.
 func (g *SQLServerAvailabilityGroup) Leaves(ordinal int) bool {
 	known := g.KnownReplicas()
 	if ordinal < len(g.Spec.Replicas) || ordinal >= len(known) || g.Reordered() != "" {
@@ -170,8 +173,8 @@ func (g *SQLServerAvailabilityGroup) Leaves(ordinal int) bool {
 	return g.ScaleDownConsent().coversOrdinal(known, ordinal)
 }
 
-// MayLoseFiles reports whether the replica with this ordinal is to be removed, and a person has agreed to lose the
-// files that it has outside its volumes. spec.scaleDown does not do that.
+// MayLoseFiles reports whether the replica with this ordinal may be removed although it has database files outside its
+// volumes, which are then lost. Only a person's confirmation allows that, and spec.scaleDown does not.
 func (g *SQLServerAvailabilityGroup) MayLoseFiles(ordinal int) bool {
 	if !g.Leaves(ordinal) {
 		return false
@@ -182,8 +185,9 @@ func (g *SQLServerAvailabilityGroup) MayLoseFiles(ordinal int) bool {
 	return consent.AllowDataLoss && consent.coversOrdinal(g.KnownReplicas(), ordinal)
 }
 
-// coversOrdinal reports whether the confirmation is for the replica with this ordinal, and for all higher ones. It does
-// not cover a replica that the spec has listed in the confirmation's generation or later.
+// coversOrdinal reports whether a person's confirmation of a scale-down applies to the replica with this ordinal, and
+// to all higher ones. It does not if the spec has listed one of them again since the confirmation, so that an old
+// confirmation cannot remove a new replica.
 func (c ScaleDownConsent) coversOrdinal(known []KnownReplica, ordinal int) bool {
 	wasListedSinceConsent := func(replica KnownReplica) bool { return replica.Generation >= c.Generation }
 	return ordinal >= c.Replicas && !slices.ContainsFunc(known[ordinal:], wasListedSinceConsent)

@@ -28,7 +28,7 @@ const (
 	RequestRestore RequestKind = "restore"
 	// RequestNamedBackup is a backup that gets a name, and is kept until a date.
 	RequestNamedBackup RequestKind = "named-backup"
-	// RequestReleaseBackup gives up a named backup before that date.
+	// RequestReleaseBackup stops keeping a named backup before its date.
 	RequestReleaseBackup RequestKind = "release-backup"
 )
 
@@ -78,7 +78,7 @@ type Request struct {
 	At     *metav1.Time `json:"at,omitempty"`
 }
 
-// ParseRequest reads the annotation; an empty text is no request.
+// ParseRequest parses the JSON in [AnnotationRequest]. It returns nil without an error for an empty text.
 func ParseRequest(text string) (*Request, error) {
 	if text == "" {
 		return nil, nil
@@ -96,7 +96,7 @@ func ParseRequest(text string) (*Request, error) {
 	return &request, nil
 }
 
-// String is the annotation's text.
+// String returns the request as JSON, for [AnnotationRequest].
 func (r Request) String() string {
 	b, err := json.Marshal(r)
 	if err != nil { // a struct of strings and numbers always marshals
@@ -114,18 +114,18 @@ type FencedReplica struct {
 	Since   *metav1.Time `json:"since,omitempty"`
 }
 
-// ParseFenced reads the annotation; an empty text is an empty list.
+// ParseFenced parses the JSON in [AnnotationFenced]. An empty text means that no replica is fenced.
 func ParseFenced(text string) ([]FencedReplica, error) {
 	if text == "" {
 		return nil, nil
 	}
 
-	var f []FencedReplica
-	if err := json.Unmarshal([]byte(text), &f); err != nil {
+	var fenced []FencedReplica
+	if err := json.Unmarshal([]byte(text), &fenced); err != nil {
 		return nil, fmt.Errorf("annotation %s is not a list of fenced replicas: %w", AnnotationFenced, err)
 	}
 
-	return f, nil
+	return fenced, nil
 }
 
 // PauseNote is the text of the annotation AnnotationPauseNote.

@@ -86,7 +86,8 @@ type RestoreTestStatus struct {
 	Rate *RestoreRate `json:"rate,omitempty"`
 }
 
-// Proofs returns the entries of all databases. The receiver can be nil.
+// Proofs returns what restore tests have shown about each database. It joins the two lists over which the status
+// spreads them. The receiver can be nil.
 func (s *RestoreTestStatus) Proofs() []ProvenDatabase {
 	if s == nil {
 		return nil
@@ -95,12 +96,12 @@ func (s *RestoreTestStatus) Proofs() []ProvenDatabase {
 	return slices.Concat(s.Databases, s.MoreDatabases)
 }
 
-// SetProofs stores the entries in Databases, and those that do not fit in MoreDatabases. The CRD of 0.3.0 refuses a
-// status with more than 200 entries in databases, whereas it merely drops the field that it does not know.
-func (s *RestoreTestStatus) SetProofs(all []ProvenDatabase) {
-	n := min(len(all), MostTestedDatabases)
-	s.Databases = all[:n:n]
-	s.MoreDatabases = all[n:]
+// SetProofs stores the results of restore tests: the first 200 in Databases, and the rest in MoreDatabases. Two lists
+// are needed because the CRD of 0.3.0 refuses a status with more entries in the first, but merely drops the second.
+func (s *RestoreTestStatus) SetProofs(proofs []ProvenDatabase) {
+	fitting := min(len(proofs), MostTestedDatabases)
+	s.Databases = proofs[:fitting:fitting]
+	s.MoreDatabases = proofs[fitting:]
 }
 
 // Measured speed of a restore.

@@ -59,7 +59,7 @@ const (
 // PhaseRestoring is the phase of a server while spec.restoreFrom is carried out.
 const PhaseRestoring Phase = "Restoring"
 
-// ConditionRestored: spec.restoreFrom was carried out, or has nothing to do. Only a resource that had
+// ConditionRestored is true if spec.restoreFrom was carried out, or has nothing to do. Only a resource that had
 // that field has it.
 const ConditionRestored = "Restored"
 

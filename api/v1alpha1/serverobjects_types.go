@@ -7,11 +7,11 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 type ServerObjectsMode string
 
 const (
-	// ServerObjectsReport only shows them in status.
+	// ServerObjectsReport only shows differing logins and jobs in the status.
 	ServerObjectsReport ServerObjectsMode = "Report"
-	// ServerObjectsSync makes them like the primary's, but for those that differed before the operator did so.
+	// ServerObjectsSync copies the primary's logins and jobs, except those that differed before copying began.
 	ServerObjectsSync ServerObjectsMode = "Sync"
-	// ServerObjectsOverwrite makes those like the primary's, too.
+	// ServerObjectsOverwrite also replaces the logins and jobs that differed before copying began.
 	ServerObjectsOverwrite ServerObjectsMode = "Overwrite"
 )
 
@@ -56,14 +56,14 @@ type RunningJobs struct {
 const (
 	EventLoginDropped  = "LoginDropped"
 	EventLoginReplaced = "LoginReplaced"
-	// EventJobInterrupted: jobs were running when their server stopped being the primary.
+	// EventJobInterrupted means that jobs were running when their server stopped being the primary.
 	EventJobInterrupted = "JobInterrupted"
 )
 
-// ConditionServerObjectsInSync: every replica has the logins and jobs of the primary.
+// ConditionServerObjectsInSync is true if every replica has the logins and jobs of the primary.
 const ConditionServerObjectsInSync = "ServerObjectsInSync"
 
-// Reasons of that condition.
+// Reasons of [ConditionServerObjectsInSync].
 const (
 	ReasonLoginsDiffer       = "LoginsDiffer"
 	ReasonSourceIncomplete   = "SourceIncomplete"
@@ -71,8 +71,9 @@ const (
 	ReasonManagerOutdated    = "ManagerOutdated"
 	ReasonJobsDiffer         = "JobsDiffer"
 	ReasonLoginChangeLost    = "LoginChangeLost"
-	// ReasonBackupJobsIdle: backup jobs run on the primary only, and the group prefers another replica for backups.
+	// ReasonBackupJobsIdle means that backup jobs run on the primary only, and the group prefers another
+	// replica for backups.
 	ReasonBackupJobsIdle = "BackupJobsIdle"
-	// ReasonCopyingFailed: the instance manager of a replica has tried for minutes to copy logins or jobs.
+	// ReasonCopyingFailed means that the instance manager of a replica has tried for minutes to copy logins or jobs.
 	ReasonCopyingFailed = "CopyingFailed"
 )

@@ -128,7 +128,7 @@ type AdditionalServiceSpec struct {
 	ServiceOptions `json:",inline"`
 }
 
-// Service gives the settings that it has in common with the others.
+// Service returns the fields that an additional Service has in common with the server's main Service.
 func (a AdditionalServiceSpec) Service() ServiceSpec {
 	return ServiceSpec{
 		Name:           a.Name,

@@ -17,9 +17,9 @@ const (
 // Available is false.
 const (
 	ReasonStandby = "Standby"
-	// ReasonStandbyBehind: the store has backups that the standby cannot take, or cannot be read.
+	// ReasonStandbyBehind means that the store has backups that the standby cannot take, or cannot be read.
 	ReasonStandbyBehind = "StandbyBehind"
-	// ReasonSourceSilent: the source has written no backup for longer than an idle server does.
+	// ReasonSourceSilent means that the source has written no backup for longer than an idle server does.
 	ReasonSourceSilent = "SourceSilent"
 	ReasonCuttingOver  = "CuttingOver"
 )
@@ -57,13 +57,14 @@ type CutoverRequest struct {
 	WithoutUnlisted bool `json:"withoutUnlisted,omitempty"`
 }
 
-// Following reports whether a server is a standby whose cutover has not begun.
-func Following(from *ServerRestoreFrom, s *ServerRestoreStatus) bool {
-	if s != nil && s.Standby != nil {
-		return Restoring(from, s) && !s.Standby.Opened
+// Following reports whether a server is a standby that still restores the backups of its source, because its cutover
+// has not begun. The arguments are the server's spec.restoreFrom and status.restore, and can be nil.
+func Following(restoreFrom *ServerRestoreFrom, status *ServerRestoreStatus) bool {
+	if status != nil && status.Standby != nil {
+		return Restoring(restoreFrom, status) && !status.Standby.Opened
 	}
 
-	return Restoring(from, s) && from != nil && from.Follow
+	return Restoring(restoreFrom, status) && restoreFrom != nil && restoreFrom.Follow
 }
 
 // AnnotationClosed closes a group or an instance for a cutover: its Services route to no pod, and its instance managers
@@ -74,11 +75,11 @@ const AnnotationClosed = Group + "/closed"
 type ClosureStage string
 
 const (
-	// ClosureBegun: the Services may still route clients.
+	// ClosureBegun means that the Services may still route clients.
 	ClosureBegun ClosureStage = "Begun"
-	// ClosureFinal: the Services are closed, so the primary takes the last backups.
+	// ClosureFinal means that the Services are closed, so the primary takes the last backups.
 	ClosureFinal ClosureStage = "Final"
-	// ClosureHandedOver: the standby has those backups, and may be open.
+	// ClosureHandedOver means that the standby has those backups, and may be open.
 	ClosureHandedOver ClosureStage = "HandedOver"
 )
 
@@ -93,22 +94,23 @@ type Closure struct {
 	Since      *metav1.Time `json:"since,omitempty"`
 }
 
-// Closed returns the closure in a resource's annotations, or nil. One that cannot be read counts as handed over.
+// Closed returns how far a server has been closed to clients for a cutover, or nil if its annotations do not close it.
+// An unreadable annotation counts as the last stage, in which the standby may already be open.
 func Closed(annotations map[string]string) *Closure {
 	text := annotations[AnnotationClosed]
 	if text == "" {
 		return nil
 	}
 
-	var c Closure
-	if json.Unmarshal([]byte(text), &c) != nil || c.ID == "" {
+	var closure Closure
+	if json.Unmarshal([]byte(text), &closure) != nil || closure.ID == "" {
 		return &Closure{ID: "unknown", Stage: ClosureHandedOver}
 	}
 
-	return &c
+	return &closure
 }
 
-// String is the annotation's text.
+// String returns the closure as JSON, for [AnnotationClosed].
 func (c Closure) String() string {
 	text, _ := json.Marshal(c) //nolint:errchkjson // strings and a time always marshal
 	return string(text)

@@ -10,12 +10,12 @@ type Phase string
 const (
 	PhasePending       Phase = "Pending"       // waiting for what the user or the cluster must provide
 	PhaseStarting      Phase = "Starting"      // servers are starting for the first time
-	PhaseBootstrapping Phase = "Bootstrapping" // the group is being made
+	PhaseBootstrapping Phase = "Bootstrapping" // the group is being created
 	PhaseRunning       Phase = "Running"       // an instance is up
 	PhaseHealthy       Phase = "Healthy"       // writable, every replica synchronized
 	PhaseDegraded      Phase = "Degraded"      // writable, something is missing
-	PhaseSwitchingOver Phase = "SwitchingOver" // a planned move is under way
-	PhaseFailingOver   Phase = "FailingOver"   // not writable, an automatic move is under way
+	PhaseSwitchingOver Phase = "SwitchingOver" // a switchover is in progress
+	PhaseFailingOver   Phase = "FailingOver"   // not writable, a failover is in progress
 	PhaseBlocked       Phase = "Blocked"       // not writable, and we may not act; the reason says what is missing
 	PhaseFailed        Phase = "Failed"        // cannot be brought up without a change by the user
 	PhasePaused        Phase = "Paused"
@@ -219,7 +219,7 @@ const (
 	RequestDone    = "Done"
 	RequestRefused = "Refused"
 	RequestFailed  = "Failed"
-	// RequestCancelled: its author took it back.
+	// RequestCancelled means that the request's author has withdrawn it.
 	RequestCancelled = "Cancelled"
 )
 

@@ -3,14 +3,15 @@ package v1alpha1
 import "k8s.io/apimachinery/pkg/api/resource"
 
 const (
-	// ConditionStoragePressure: a volume is at least 85% full. It turns False when every volume is below 80%. It is
-	// also True for ReasonDatabaseNearLimit.
+	// ConditionStoragePressure is true if a volume is at least 85% full. It turns False when every volume is below 80%.
+	// It is also True for ReasonDatabaseNearLimit.
 	ConditionStoragePressure = "StoragePressure"
-	// ReasonVolumeFilling: a volume is almost full. The message says whether it is being expanded.
+	// ReasonVolumeFilling means that a volume is almost full. The message says whether it is being expanded.
 	ReasonVolumeFilling = "VolumeFilling"
-	// ReasonGrowthLimitReached: a volume is almost full and has the largest size that the spec allows.
+	// ReasonGrowthLimitReached means that a volume is almost full and has the largest size that the spec allows.
 	ReasonGrowthLimitReached = "GrowthLimitReached"
-	// ReasonDatabaseNearLimit: the data files of a database have at least 80% of the size that the edition allows.
+	// ReasonDatabaseNearLimit means that the data files of a database have at least 80% of the size that
+	// the edition allows.
 	ReasonDatabaseNearLimit = "DatabaseNearLimit"
 )
 

@@ -14,17 +14,17 @@ type UnavailableDatabase struct {
 
 // Reasons for which clients cannot open a database, or reach an instance.
 const (
-	// ReasonDatabaseUnusable: it is SUSPECT, RECOVERY_PENDING or EMERGENCY.
+	// ReasonDatabaseUnusable means that a database is SUSPECT, RECOVERY_PENDING or EMERGENCY.
 	ReasonDatabaseUnusable = "DatabaseUnusable"
-	// ReasonDatabaseRecovering: SQL Server is recovering it, as after a crash.
+	// ReasonDatabaseRecovering means that SQL Server is recovering a database, as after a crash.
 	ReasonDatabaseRecovering = "DatabaseRecovering"
-	// ReasonDatabaseOffline: a person has taken it offline.
+	// ReasonDatabaseOffline means that a person has taken a database offline.
 	ReasonDatabaseOffline = "DatabaseOffline"
-	// ReasonNodeNotReady: the node of an instance is not Ready.
+	// ReasonNodeNotReady means that the node of an instance is not Ready.
 	ReasonNodeNotReady = "NodeNotReady"
 )
 
-// Message says so in one clause.
+// Message describes the database for a condition, such as "database orders is SUSPECT on demo-0".
 func (d UnavailableDatabase) Message() string {
 	return "database " + d.Name + " is " + d.State + " on " + d.Replica
 }

@@ -1,4 +1,4 @@
 package v1alpha1
 
-// ReasonNotChecked: a condition is Unknown, because the operator cannot read what it rests on.
+// ReasonNotChecked means that a condition is Unknown, because the operator cannot read what it depends on.
 const ReasonNotChecked = "NotChecked"

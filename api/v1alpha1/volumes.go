@@ -137,7 +137,8 @@ func (v *VolumesSpec) Of(kind VolumeKind) *VolumeSpec {
 	return map[VolumeKind]*VolumeSpec{VolumeLog: v.Log, VolumeTempDB: v.TempDB, VolumeBackup: v.Backup}[kind]
 }
 
-// AllVolumes returns the volumes of a server in the order of VolumeKinds.
+// AllVolumes returns the volumes that the spec asks for, with defaults filled in. The data volume always exists, and
+// comes first.
 func (s *StorageSpec) AllVolumes() []Volume {
 	data := Volume{Kind: VolumeData, Size: s.DataVolumeSize, StorageClassName: s.StorageClassName}
 	if data.Size.IsZero() {
@@ -163,7 +164,8 @@ func (s *StorageSpec) AllVolumes() []Volume {
 	return all
 }
 
-// VolumeFor returns the volume that holds the files of a kind: their own if it is set, and otherwise the data volume.
+// VolumeFor returns the volume that holds one kind of files, such as transaction logs: the volume of that kind if the
+// spec has one, and otherwise the data volume.
 func (s *StorageSpec) VolumeFor(kind VolumeKind) VolumeKind {
 	if s.Volumes.Of(kind) == nil {
 		return VolumeData
@@ -176,7 +178,7 @@ func (s *StorageSpec) VolumeFor(kind VolumeKind) VolumeKind {
 func (g *SQLServerAvailabilityGroup) VolumesOf(replica string) []Volume {
 	all := g.Spec.Storage.AllVolumes()
 	if i := slices.Index(g.ReplicaNames(), replica); i >= 0 && g.Replicas()[i].AvailabilityMode == ConfigurationOnly {
-		return all[:1]
+		return all[:1] // the data volume comes first
 	}
 
 	return all

@@ -4,11 +4,11 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // Reasons of the condition Available while a primary is running.
 const (
-	// ReasonCommitsBlocked: the primary acknowledges no commits.
+	// ReasonCommitsBlocked means that the primary acknowledges no commits.
 	ReasonCommitsBlocked = "CommitsBlocked"
-	// ReasonCommitsSlow: commits are waiting, and it is not known yet whether they will succeed.
+	// ReasonCommitsSlow means that commits are waiting, and it is not known yet whether they will succeed.
 	ReasonCommitsSlow = "CommitsSlow"
-	// ReasonServiceLeadsElsewhere: the write Service does not lead to the primary.
+	// ReasonServiceLeadsElsewhere means that the write Service does not route to the primary.
 	ReasonServiceLeadsElsewhere = "ServiceLeadsElsewhere"
 )
 
@@ -22,7 +22,8 @@ type Outage struct {
 	Cause string `json:"cause,omitempty"`
 }
 
-// OngoingOutage is the outage that has not ended yet, or nil.
+// OngoingOutage returns the outage that has not ended yet, or nil. That can only be the newest one, which is first in
+// the list.
 func (s *SQLServerAvailabilityGroupStatus) OngoingOutage() *Outage {
 	if len(s.Outages) == 0 || s.Outages[0].EndedAt != nil {
 		return nil
