@@ -207,8 +207,9 @@ func (a *API) AddYAML(text string) error {
 	return nil
 }
 
+// addObject stores one object as if it had been created.
 func (a *API) addObject(object *unstructured.Unstructured) error {
-	objectKind, ok := kindOf(object.GroupVersionKind())
+	objectKind, ok := findKindByGVK(object.GroupVersionKind())
 	if !ok {
 		return fmt.Errorf("the fake API server does not know the kind %s", object.GroupVersionKind())
 	}
@@ -249,7 +250,7 @@ func (a *API) Change(resource, namespace, name string, edit func(*unstructured.U
 		if k.resource == resource && k.namespace == namespace && k.name == name {
 			next := u.DeepCopy()
 			edit(next)
-			kind, _ := resourceOf(k.group, k.resource)
+			kind, _ := findKindByResource(k.group, k.resource)
 			a.storeLocked("update", kind, next, u)
 
 			return true
@@ -317,7 +318,7 @@ func (a *API) Writes() []Request {
 	return slices.DeleteFunc(a.Requests(), func(r Request) bool { return !r.IsWrite() })
 }
 
-// Forget drops the record of requests.
+// Forget clears the recorded requests, so that a test sees only those that follow.
 func (a *API) Forget() {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -31,6 +31,7 @@ func (a *API) Exec(pod string, p Program) {
 	a.programs[pod] = p
 }
 
+// serveExec handles pods/exec by running the program that the test has registered for the pod.
 func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Lock()
 	program := a.programs[c.Name]

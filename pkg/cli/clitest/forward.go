@@ -29,7 +29,7 @@ func (a *API) serveForward(w http.ResponseWriter, r *http.Request, c call) {
 		return
 	}
 
-	conn := upgradeForward(w, r, streamsTo(address))
+	conn := upgradeForward(w, r, newRelayHandler(address))
 	if conn == nil {
 		return
 	}
@@ -69,8 +69,8 @@ func upgradeForward(w http.ResponseWriter, r *http.Request, streams httpstream.N
 	return spdy.NewResponseUpgrader().UpgradeResponse(w, r, streams)
 }
 
-// streamsTo relays each pair of streams to an address.
-func streamsTo(address string) httpstream.NewStreamHandler {
+// newRelayHandler returns a handler for the streams of a port-forward, which relays each connection to a TCP address.
+func newRelayHandler(address string) httpstream.NewStreamHandler {
 	var mu sync.Mutex
 	failures := map[string]httpstream.Stream{}
 

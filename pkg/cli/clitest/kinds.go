@@ -21,6 +21,7 @@ func (k kind) gvk() schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: k.group, Version: k.version, Kind: k.kind}
 }
 
+// knownKinds returns the resources that the fake API server can serve.
 func knownKinds() []kind {
 	return []kind{
 		{
@@ -304,7 +305,8 @@ func knownKinds() []kind {
 	}
 }
 
-func kindOf(gvk schema.GroupVersionKind) (kind, bool) {
+// findKindByGVK looks up one of the kinds that the fake API server knows.
+func findKindByGVK(gvk schema.GroupVersionKind) (kind, bool) {
 	for _, k := range knownKinds() {
 		if k.gvk() == gvk {
 			return k, true
@@ -314,7 +316,8 @@ func kindOf(gvk schema.GroupVersionKind) (kind, bool) {
 	return kind{}, false
 }
 
-func resourceOf(group, resource string) (kind, bool) {
+// findKindByResource looks up one of the kinds that the fake API server knows, by its plural name.
+func findKindByResource(group, resource string) (kind, bool) {
 	for _, k := range knownKinds() {
 		if k.group == group && k.resource == resource {
 			return k, true
@@ -361,6 +364,7 @@ func (a *API) resourceList(group, version string) *metav1.APIResourceList {
 	return list
 }
 
+// groupList returns the discovery document that lists the served API groups, without the core group.
 func (a *API) groupList() *metav1.APIGroupList {
 	out := &metav1.APIGroupList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIGroupList"}}
 	var seen []string

@@ -96,7 +96,7 @@ func parseCall(r *http.Request, parts []string) (call, bool) {
 		return parsed, false
 	}
 
-	resourceKind, ok := resourceOf(parsed.Group, rest[0])
+	resourceKind, ok := findKindByResource(parsed.Group, rest[0])
 	if !ok {
 		return parsed, false
 	}
@@ -136,6 +136,7 @@ func parseCall(r *http.Request, parts []string) (call, bool) {
 	return parsed, true
 }
 
+// serveResource handles a request for a resource, given the segments of its path.
 func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []string) {
 	c, ok := parseCall(r, parts)
 	a.mu.Lock()
@@ -257,6 +258,7 @@ func (a *API) newSelector(r *http.Request, c call) func(*unstructured.Unstructur
 	}
 }
 
+// serveList responds with the stored objects that match the request.
 func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 	match := a.newSelector(r, c)
 	a.mu.Lock()
@@ -287,6 +289,7 @@ func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 	})
 }
 
+// serveDelete handles the deletion of one object.
 func (a *API) serveDelete(w http.ResponseWriter, c call, resource schema.GroupResource) {
 	a.mu.Lock()
 
@@ -311,6 +314,7 @@ func (a *API) serveDelete(w http.ResponseWriter, c call, resource schema.GroupRe
 	})
 }
 
+// serveWrite handles a request that creates, updates or patches an object.
 func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, resource schema.GroupResource) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
@@ -511,6 +515,7 @@ func (a *API) answerReview(c call, sent *unstructured.Unstructured) map[string]a
 	return sent.Object
 }
 
+// serveLog responds with the log that the test has set for a pod.
 func (a *API) serveLog(w http.ResponseWriter, r *http.Request, c call) {
 	a.mu.Lock()
 
@@ -530,6 +535,7 @@ func (a *API) serveLog(w http.ResponseWriter, r *http.Request, c call) {
 	_, _ = io.WriteString(w, text) // a client that is gone reads nothing
 }
 
+// servePage handles a request through the API server's proxy with the page that the test has set for the pod.
 func (a *API) servePage(w http.ResponseWriter, r *http.Request, c call) {
 	_, path, _ := strings.Cut(r.URL.Path, "/proxy")
 	a.mu.Lock()

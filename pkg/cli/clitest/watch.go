@@ -28,6 +28,7 @@ func (a *API) notifyWatchersLocked(event string, k kind, u *unstructured.Unstruc
 	}
 }
 
+// serveWatch streams the changes of the matching objects until the request ends.
 func (a *API) serveWatch(w http.ResponseWriter, r *http.Request, c call) {
 	watch := &watcher{kind: c.kind, match: a.newSelector(r, c), events: make(chan map[string]any, 256)}
 	a.mu.Lock()

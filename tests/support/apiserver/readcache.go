@@ -32,20 +32,21 @@ type collectionKey struct {
 
 // collection holds the answers about one resource in one namespace.
 type collection struct {
-	answers map[question]answer
+	responses map[readKey]cachedResponse
 	// writesBegun and writesEnded differ while a write is under way, and for good after one whose outcome is unknown.
 	writesBegun int
 	writesEnded int
 }
 
-type question struct {
+// readKey identifies a read whose response can be cached.
+type readKey struct {
 	// name is empty for a list.
 	name   string
 	url    string
 	accept string
 }
 
-type answer struct {
+type cachedResponse struct {
 	status int
 	header http.Header
 	body   []byte
@@ -117,7 +118,7 @@ func (c *ReadCache) collectionOf(target target) *collection {
 	}
 
 	if c.collections[target.collectionKey] == nil {
-		c.collections[target.collectionKey] = &collection{answers: map[question]answer{}}
+		c.collections[target.collectionKey] = &collection{responses: map[readKey]cachedResponse{}}
 	}
 
 	return c.collections[target.collectionKey]
@@ -127,7 +128,7 @@ func (c *ReadCache) write(next http.RoundTripper, request *http.Request, target 
 	c.mu.Lock()
 	objects := c.collectionOf(target)
 	objects.writesBegun++
-	maps.DeleteFunc(objects.answers, func(q question, a answer) bool {
+	maps.DeleteFunc(objects.responses, func(q readKey, a cachedResponse) bool {
 		switch {
 		case q.name == "":
 			return true
@@ -155,11 +156,11 @@ func (c *ReadCache) write(next http.RoundTripper, request *http.Request, target 
 }
 
 func (c *ReadCache) read(next http.RoundTripper, request *http.Request, target target) (*http.Response, error) {
-	asked := question{name: target.name, url: request.URL.RequestURI(), accept: request.Header.Get("Accept")}
+	asked := readKey{name: target.name, url: request.URL.RequestURI(), accept: request.Header.Get("Accept")}
 
 	c.mu.Lock()
 	objects := c.collectionOf(target)
-	known, isKnown := objects.answers[asked]
+	known, isKnown := objects.responses[asked]
 	writesBefore := objects.writesEnded
 	c.mu.Unlock()
 
@@ -179,11 +180,11 @@ func (c *ReadCache) read(next http.RoundTripper, request *http.Request, target t
 		return nil, err
 	}
 
-	fresh := answer{status: response.StatusCode, header: response.Header, body: body}
+	fresh := cachedResponse{status: response.StatusCode, header: response.Header, body: body}
 
 	c.mu.Lock()
 	if noWriteOverlapped := objects.writesBegun == writesBefore; noWriteOverlapped {
-		objects.answers[asked] = fresh
+		objects.responses[asked] = fresh
 	}
 
 	c.mu.Unlock()
@@ -191,7 +192,7 @@ func (c *ReadCache) read(next http.RoundTripper, request *http.Request, target t
 	return fresh.responseTo(request), nil
 }
 
-func (a answer) responseTo(request *http.Request) *http.Response {
+func (a cachedResponse) responseTo(request *http.Request) *http.Response {
 	return &http.Response{
 		StatusCode:    a.status,
 		Header:        a.header.Clone(),

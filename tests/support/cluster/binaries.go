@@ -172,7 +172,7 @@ func (b binaries) ensure(ctx context.Context, t toolset, names ...string) error 
 // ensureAll gets whatever a local cluster runs. Kubernetes comes first, because if it has to be compiled, the others
 // take packages from its build.
 func (b binaries) ensureAll(ctx context.Context, noSidecars bool) error {
-	for _, s := range []supply{b.clusterKubernetes(), b.etcd(), b.coredns()} {
+	for _, s := range []programSet{b.clusterKubernetes(), b.etcd(), b.coredns()} {
 		if _, err := b.obtain(ctx, s); err != nil {
 			return err
 		}

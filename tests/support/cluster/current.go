@@ -13,16 +13,16 @@ import (
 // cluster; the archive's path is its last argument.
 const EnvLoadImage = "CLUSTER_LOAD_IMAGE"
 
-// current is a cluster that somebody else made. It is never changed.
-type current struct{ options Options }
+// existingCluster is a cluster that the tests did not create. It is never changed.
+type existingCluster struct{ options Options }
 
-func newCurrent(o Options) *current { return &current{options: o} }
+func newExistingCluster(o Options) *existingCluster { return &existingCluster{options: o} }
 
-func (c *current) say(format string, args ...any) {
+func (c *existingCluster) say(format string, args ...any) {
 	fmt.Fprintf(c.options.Out, format+"\n", args...)
 }
 
-func (c *current) Up(ctx context.Context, _ int) error {
+func (c *existingCluster) Up(ctx context.Context, _ int) error {
 	if _, err := os.Stat(c.Kubeconfig()); err != nil {
 		return fmt.Errorf("CLUSTER=current uses a cluster that is there already: set KUBECONFIG to one file: %w", err)
 	}
@@ -41,12 +41,12 @@ func (c *current) Up(ctx context.Context, _ int) error {
 	return nil
 }
 
-func (c *current) Down(context.Context) error {
+func (c *existingCluster) Down(context.Context) error {
 	c.say("CLUSTER=current: the cluster of %s is not ours to take down", c.Kubeconfig())
 	return nil
 }
 
-func (c *current) Status(ctx context.Context) (Status, error) {
+func (c *existingCluster) Status(ctx context.Context) (Status, error) {
 	out := Status{Mode: ModeCurrent, Name: "current", Kubeconfig: c.Kubeconfig()}
 	for name, ready := range nodeConditions(ctx, c.Kubeconfig(), nil) {
 		out.Up = true
@@ -56,7 +56,7 @@ func (c *current) Status(ctx context.Context) (Status, error) {
 	return out, nil
 }
 
-func (c *current) Kubeconfig() string {
+func (c *existingCluster) Kubeconfig() string {
 	if c.options.Kubeconfig != "" {
 		return c.options.Kubeconfig
 	}
@@ -69,7 +69,7 @@ func (c *current) Kubeconfig() string {
 	return filepath.Join(home, ".kube", "config")
 }
 
-func (c *current) LoadImage(ctx context.Context, archive string) error {
+func (c *existingCluster) LoadImage(ctx context.Context, archive string) error {
 	command := os.Getenv(EnvLoadImage)
 	if command == "" {
 		c.say("CLUSTER=current: %s stays here; push it to a registry that the nodes can pull from, "+
@@ -89,8 +89,8 @@ func (c *current) LoadImage(ctx context.Context, archive string) error {
 	return nil
 }
 
-func (c *current) Logs(context.Context, string, io.Writer) error {
+func (c *existingCluster) Logs(context.Context, string, io.Writer) error {
 	return fmt.Errorf("logs of a component: %w", ErrNotSupported)
 }
 
-func (c *current) Faults() Faults { return nil }
+func (c *existingCluster) Faults() Faults { return nil }

@@ -124,7 +124,7 @@ func New(o Options) (Cluster, error) {
 	case ModeKind:
 		return newKind(o), nil
 	case ModeCurrent:
-		return newCurrent(o), nil
+		return newExistingCluster(o), nil
 	default:
 		return nil, fmt.Errorf("%s=%s: unknown kind of cluster, want %s, %s or %s",
 			EnvMode, o.Mode, ModeLocal, ModeKind, ModeCurrent)

@@ -40,14 +40,14 @@ func (o origin) missingPrograms(programs []string) []string {
 	})
 }
 
-// supply is a set of programs that must be of one version, with their origins in the order of preference.
-type supply struct {
+// programSet is a set of programs that must be of one version, with their origins in the order of preference.
+type programSet struct {
 	programs []string
 	origins  []origin
 }
 
 // cachedDir returns the folder of the first origin from which the cache has all programs.
-func (s supply) cachedDir() (dir string, found bool) {
+func (s programSet) cachedDir() (dir string, found bool) {
 	for _, o := range s.origins {
 		if len(o.missingPrograms(s.programs)) == 0 {
 			return o.dir, true
@@ -58,7 +58,7 @@ func (s supply) cachedDir() (dir string, found bool) {
 }
 
 // path returns where a program is after obtain. Before that, the file does not exist.
-func (s supply) path(program string) string {
+func (s programSet) path(program string) string {
 	dir, found := s.cachedDir()
 	if !found {
 		dir = s.origins[0].dir
@@ -69,7 +69,7 @@ func (s supply) path(program string) string {
 
 // obtain returns the folder that has the programs. Unless the cache has them, it tries one origin after the other,
 // and says in one line why it leaves one.
-func (b binaries) obtain(ctx context.Context, s supply) (string, error) {
+func (b binaries) obtain(ctx context.Context, s programSet) (string, error) {
 	names := strings.Join(s.programs, ", ")
 
 	var failures []error
@@ -172,10 +172,10 @@ func (b binaries) fromSource(t toolset, duration string) origin {
 }
 
 // kubernetesSupply has released programs of Kubernetes between those of conda-forge and the compiler.
-func (b binaries) kubernetesSupply(released origin, programs ...string) supply {
+func (b binaries) kubernetesSupply(released origin, programs ...string) programSet {
 	compiled := b.fromSource(kubernetesSource(), "about ten minutes")
 	if os.Getenv(EnvKubernetes) == "source" {
-		return supply{programs: programs, origins: []origin{compiled}}
+		return programSet{programs: programs, origins: []origin{compiled}}
 	}
 
 	packaged := b.fromCondaForge("kubernetes", readyMadeKubernetes, map[string]string{
@@ -187,18 +187,18 @@ func (b binaries) kubernetesSupply(released origin, programs ...string) supply {
 		"kubectl":                 "kubernetes-client",
 	})
 
-	return supply{programs: programs, origins: []origin{packaged, released, compiled}}
+	return programSet{programs: programs, origins: []origin{packaged, released, compiled}}
 }
 
-func (b binaries) envtestKubernetes() supply {
+func (b binaries) envtestKubernetes() programSet {
 	return b.kubernetesSupply(b.fromEnvtestRelease(), "kube-apiserver", "kubectl")
 }
 
-func (b binaries) clusterKubernetes() supply {
+func (b binaries) clusterKubernetes() programSet {
 	return b.kubernetesSupply(b.fromKubernetesRelease(), kubernetesCalls()...)
 }
 
-func (b binaries) etcd() supply {
+func (b binaries) etcd() programSet {
 	origins := []origin{
 		b.fromCondaForge("etcd", condaForgeEtcd, map[string]string{"etcd": "etcd"}),
 		b.fromEnvtestRelease(),
@@ -209,11 +209,11 @@ func (b binaries) etcd() supply {
 		origins = []origin{{title: "PATH", dir: filepath.Dir(installed), unavailable: installed + " has gone"}}
 	}
 
-	return supply{programs: []string{"etcd"}, origins: origins}
+	return programSet{programs: []string{"etcd"}, origins: origins}
 }
 
-func (b binaries) coredns() supply {
-	return supply{
+func (b binaries) coredns() programSet {
+	return programSet{
 		programs: []string{"coredns"},
 		origins: []origin{
 			b.fromCondaForge("coredns", condaForgeCoreDNS, map[string]string{"coredns": "coredns"}),

@@ -435,7 +435,7 @@ func TestClusterPrograms_AreCheckedAgainstThePublishedHashes(t *testing.T) {
 	t.Run("good files", func(t *testing.T) {
 		m := newMachine(t, func(map[string][]byte) {})
 
-		for _, s := range []supply{m.clusterKubernetes(), m.coredns()} {
+		for _, s := range []programSet{m.clusterKubernetes(), m.coredns()} {
 			if _, err := m.obtain(t.Context(), s); err != nil {
 				t.Fatal(err)
 			}

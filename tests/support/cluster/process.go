@@ -111,7 +111,7 @@ func (p process) kill() error {
 	return nil
 }
 
-type stat struct {
+type processStat struct {
 	state byte
 	start uint64
 }
@@ -121,10 +121,10 @@ func startTime(pid int) (uint64, error) {
 	return s.start, err
 }
 
-func procStat(pid int) (stat, error) {
+func procStat(pid int) (processStat, error) {
 	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
-		return stat{}, fmt.Errorf("read the start time of pid %d: %w", pid, err)
+		return processStat{}, fmt.Errorf("read the start time of pid %d: %w", pid, err)
 	}
 
 	return parseStat(data)
@@ -132,24 +132,24 @@ func procStat(pid int) (stat, error) {
 
 // parseStat reads state and starttime of proc_pid_stat(5). The command's name
 // may hold blanks and parentheses, hence the search for the last one.
-func parseStat(data []byte) (stat, error) {
+func parseStat(data []byte) (processStat, error) {
 	end := bytes.LastIndexByte(data, ')')
 	if end < 0 {
-		return stat{}, fmt.Errorf("parse a process's stat: no command name in %q", data)
+		return processStat{}, fmt.Errorf("parse a process's stat: no command name in %q", data)
 	}
 
 	f := strings.Fields(string(data[end+1:]))
 	// Field 3 of the manual page is f[0], field 22 is f[19].
 	if len(f) < 20 || len(f[0]) != 1 {
-		return stat{}, fmt.Errorf("parse a process's stat: too short: %q", data)
+		return processStat{}, fmt.Errorf("parse a process's stat: too short: %q", data)
 	}
 
 	start, err := strconv.ParseUint(f[19], 10, 64)
 	if err != nil {
-		return stat{}, fmt.Errorf("parse a process's start time: %w", err)
+		return processStat{}, fmt.Errorf("parse a process's start time: %w", err)
 	}
 
-	return stat{state: f[0][0], start: start}, nil
+	return processStat{state: f[0][0], start: start}, nil
 }
 
 func bootID() (string, error) {

@@ -133,7 +133,7 @@ func TestParseStat(t *testing.T) {
 	t.Parallel()
 
 	got, err := parseStat([]byte("42 (a ) b) S 1 42 42 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 777 8 9\n"))
-	if err != nil || got != (stat{state: 'S', start: 777}) {
+	if err != nil || got != (processStat{state: 'S', start: 777}) {
 		t.Errorf("a name with a parenthesis: got %v, %v", got, err)
 	}
 

@@ -11,15 +11,15 @@ import (
 	"sync"
 )
 
-// pairs goes through all pairs of the primes for one size of key: (1, 0), (2, 0), (2, 1), (3, 0) and so on.
-type pairs struct {
+// primePairs goes through all pairs of the primes for one size of key: (1, 0), (2, 0), (2, 1), (3, 0) and so on.
+type primePairs struct {
 	primes       []*big.Int
 	larger, less int
 }
 
 var (
 	mu     sync.Mutex
-	bySize = map[int]*pairs{}
+	bySize = map[int]*primePairs{}
 )
 
 // New gives a key that this process has not had before. It can stand in for [rsa.GenerateKey].
@@ -52,7 +52,7 @@ func next(bits int) (p, q *big.Int, err error) {
 
 	s := bySize[bits]
 	if s == nil {
-		s = &pairs{larger: 1}
+		s = &primePairs{larger: 1}
 		bySize[bits] = s
 	}
 

@@ -24,8 +24,8 @@ const (
 	annotationDefinitions = v1alpha1.Group + "/sandbox-created-crds"
 )
 
-// survey is what the user's cluster has.
-type survey struct {
+// clusterInventory is what the user's cluster already has.
+type clusterInventory struct {
 	// own are the namespaces that this sandbox has created, by name. taken is one of their names that
 	// somebody else uses.
 	own   map[string]*corev1.Namespace
@@ -38,8 +38,8 @@ type survey struct {
 	definitions, sandboxed bool
 }
 
-func (s *Sandbox) survey(ctx context.Context) (survey, error) {
-	found := survey{own: map[string]*corev1.Namespace{}}
+func (s *Sandbox) survey(ctx context.Context) (clusterInventory, error) {
+	found := clusterInventory{own: map[string]*corev1.Namespace{}}
 	var namespaces corev1.NamespaceList
 	if err := s.Client.List(ctx, &namespaces); err != nil {
 		return found, exit.Errorf(exit.Of(err),

@@ -68,7 +68,7 @@ type Sandbox struct {
 	// Cluster is nil on the user's cluster.
 	Cluster cluster.Cluster
 	// found and images are set only on the user's cluster.
-	found  survey
+	found  clusterInventory
 	images *deploy.Images
 
 	// architecture is that of all images, and of the nodes that run them.
