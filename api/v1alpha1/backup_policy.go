@@ -10,7 +10,7 @@ import (
 // nil spec.
 func (s *StoreSpec) Location() backup.Location {
 	switch {
-	case s == nil:
+	case s == nil: // no store
 	case s.S3 != nil:
 		return backup.Location{S3: &backup.S3{
 			Bucket:          s.S3.Bucket,
@@ -30,7 +30,7 @@ func (s *StoreSpec) Location() backup.Location {
 // Each is nil if the spec names none.
 func (s *StoreSpec) References() (secret *SecretReference, ca *ConfigMapKeyReference) {
 	switch {
-	case s == nil:
+	case s == nil: // no store
 	case s.S3 != nil:
 		secret = s.S3.CredentialsSecretRef
 		ca = s.S3.CAConfigMapRef

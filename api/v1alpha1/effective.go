@@ -128,11 +128,13 @@ func (g *SQLServerAvailabilityGroup) AutomaticFailoverEnabled() bool {
 // RestartsInPlace returns why no other replica takes over when the primary's pod is replaced, or "" if one does.
 // Without a takeover, writes stop until SQL Server has restarted. The text names the setting that causes this.
 func (g *SQLServerAvailabilityGroup) RestartsInPlace(primary string) string {
-	handover := g.Spec.PreStopFailover.Enabled
+	preStopFailover := g.Spec.PreStopFailover.Enabled
+	isPreStopFailoverOff := preStopFailover != nil && !*preStopFailover
+
 	switch {
 	case g.Spec.ClusterType == ClusterTypeNone:
 		return "spec.clusterType is NONE"
-	case handover != nil && !*handover && !g.AutomaticFailoverEnabled():
+	case isPreStopFailoverOff && !g.AutomaticFailoverEnabled():
 		return "preStopFailover and automaticFailover are off"
 	}
 

@@ -89,7 +89,7 @@ const (
 	ReasonCertificateMissing = "CertificateMissing"
 	// ReasonMasterKeyPasswordMissing means that a replica cannot open the master key of a database.
 	ReasonMasterKeyPasswordMissing = "MasterKeyPasswordMissing"
-	// ReasonMasterKeyMayNotOpen means that that replica is the primary, and may have got the database
+	// ReasonMasterKeyMayNotOpen means that the primary may not open the master key of a database that it got
 	// from another server.
 	ReasonMasterKeyMayNotOpen = "MasterKeyMayNotOpen"
 	// EventCertificateCopied names a certificate that the operator copied to a replica.

@@ -14,7 +14,7 @@ const (
 	// ConditionStalled is true if the resource does not reach its desired state until a person acts. Tools that use
 	// kstatus stop waiting and fail. A resource has it only while it is True.
 	ConditionStalled = "Stalled"
-	// ConditionProblemFound is true if the status of a group or an instance has problems, also such as do not degrade
+	// ConditionProblemFound is true if the status of a group or an instance has problems, even ones that do not degrade
 	// it. The message lists their reasons for kubectl get. A resource has it only while it is True.
 	ConditionProblemFound = "ProblemFound"
 

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/generate/docgen"
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/generate/grafana"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
@@ -41,22 +43,17 @@ func run(args []string) error {
 	case len(args) == 2 && args[0] == "embedded":
 		return errors.Join(shortenCRDs(args[1], "pkg/manifests/crd"), grafana.Write("deploy/dashboards"))
 	case len(args) == 1 && args[0] == "derived":
-		roles, err := docgen.Roles()
-		if err != nil {
-			return err
-		}
-
-		return errors.Join(writeManifests(), replaceDirectory("docs/reference/cli", docgen.Markdown(root)),
-			replaceDirectory("deploy/rbac", roles),
-			os.WriteFile("docs/reference/permissions.md", []byte(docgen.Permissions(root)), 0o644))
+		return writeDerivedFiles(root)
 	case len(args) == 4 && args[0] == "man":
+		dir := args[1]
+		version := args[2]
+
 		released, err := time.Parse(time.RFC3339, args[3])
 		if err != nil {
 			return fmt.Errorf("the release's time: %w", err)
 		}
 
-		return replaceDirectory(args[1],
-			docgen.Man(root, "kubectl-mssql "+args[2], released.UTC().Format("2006-01-02")))
+		return replaceDirectory(dir, docgen.Man(root, "kubectl-mssql "+version, released.UTC().Format("2006-01-02")))
 	case len(args) == 2 && args[0] == "completions":
 		scripts, err := docgen.Completions(root)
 		if err != nil {
@@ -71,6 +68,19 @@ func run(args []string) error {
 	}
 
 	return errors.New(usage)
+}
+
+// writeDerivedFiles writes the files of the repository that follow from the product's code: the manifests, the chart,
+// the roles and the reference pages.
+func writeDerivedFiles(root *cobra.Command) error {
+	roles, err := docgen.Roles()
+	if err != nil {
+		return err
+	}
+
+	return errors.Join(writeManifests(), replaceDirectory("docs/reference/cli", docgen.Markdown(root)),
+		replaceDirectory("deploy/rbac", roles),
+		os.WriteFile("docs/reference/permissions.md", []byte(docgen.Permissions(root)), 0o644))
 }
 
 // replaceDirectory makes the directory hold these files and no others.

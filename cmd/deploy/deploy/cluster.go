@@ -27,6 +27,45 @@ type cluster struct {
 // connectToCluster returns a client and the namespaces for the cluster that the plugin's flags select. It parses the
 // flags as the plugin will, so that both use the same cluster.
 func connectToCluster(args []string) (cluster, error) {
+	config, err := parseConnectionFlags(args)
+	if err != nil {
+		return cluster{}, err
+	}
+
+	// --namespace names the operator's namespace. It is then cleared, so that the clients report the namespace of the
+	// context.
+	target := cluster{
+		operatorNamespace:   cmp.Or(*config.Namespace, manifests.DefaultNamespace),
+		isNamespaceExplicit: *config.Namespace != "",
+	}
+	*config.Namespace = ""
+
+	clients := factory.New(config, "kubectl mssql")
+	if target.client, err = clients.Client(); err != nil {
+		return target, err
+	}
+
+	if target.userNamespace, _, err = clients.Namespace(); err != nil {
+		return target, err
+	}
+
+	kubeconfig, err := config.ToRawKubeConfigLoader().RawConfig()
+	if err != nil {
+		return target, err
+	}
+
+	target.contextName = cmp.Or(*config.Context, kubeconfig.CurrentContext)
+	target.name = *config.ClusterName
+	if context := kubeconfig.Contexts[target.contextName]; context != nil {
+		target.name = cmp.Or(target.name, context.Cluster)
+	}
+
+	return target, nil
+}
+
+// parseConnectionFlags reads kubectl's connection flags, such as --context, from the plugin's arguments. It ignores
+// other flags, except those that make deploy cannot pass on.
+func parseConnectionFlags(args []string) (*genericclioptions.ConfigFlags, error) {
 	config := genericclioptions.NewConfigFlags(true)
 	*config.Timeout = "15s"
 	flags := pflag.NewFlagSet("ARGS", pflag.ContinueOnError)
@@ -52,44 +91,15 @@ func connectToCluster(args []string) (cluster, error) {
 	}
 
 	if err := flags.Parse(args); err != nil {
-		return cluster{}, exit.Errorf(exit.Usage, "ARGS takes the flags of kubectl mssql install",
+		return nil, exit.Errorf(exit.Usage, "ARGS takes the flags of kubectl mssql install",
 			"cannot read ARGS: %w", err)
 	}
 
 	for _, flag := range refusedFlags {
 		if flags.Changed(flag.name) {
-			return cluster{}, exit.Errorf(exit.Usage, flag.hint, "ARGS cannot contain --%s", flag.name)
+			return nil, exit.Errorf(exit.Usage, flag.hint, "ARGS cannot contain --%s", flag.name)
 		}
 	}
 
-	// --namespace names the operator's namespace. It is then cleared, so that the clients report the namespace of the
-	// context.
-	target := cluster{
-		operatorNamespace:   cmp.Or(*config.Namespace, manifests.DefaultNamespace),
-		isNamespaceExplicit: *config.Namespace != "",
-	}
-	*config.Namespace = ""
-
-	clients := factory.New(config, "kubectl mssql")
-	var err error
-	if target.client, err = clients.Client(); err != nil {
-		return target, err
-	}
-
-	if target.userNamespace, _, err = clients.Namespace(); err != nil {
-		return target, err
-	}
-
-	kubeconfig, err := config.ToRawKubeConfigLoader().RawConfig()
-	if err != nil {
-		return target, err
-	}
-
-	target.contextName = cmp.Or(*config.Context, kubeconfig.CurrentContext)
-	target.name = *config.ClusterName
-	if context := kubeconfig.Contexts[target.contextName]; context != nil {
-		target.name = cmp.Or(target.name, context.Cluster)
-	}
-
-	return target, nil
+	return config, nil
 }

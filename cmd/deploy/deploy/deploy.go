@@ -142,8 +142,8 @@ func (o *Options) pluginArgs(ctx context.Context, target cluster) ([]string, err
 			"check that kubectl get nodes works; to use another context, add ARGS=--context=NAME", err)
 	}
 
-	i := slices.IndexFunc(operators, func(i installation.Installation) bool {
-		return i.Namespace == target.operatorNamespace
+	i := slices.IndexFunc(operators, func(operator installation.Installation) bool {
+		return operator.Namespace == target.operatorNamespace
 	})
 	switch {
 	case i < 0 && len(operators) > 0 && !target.isNamespaceExplicit:
@@ -156,9 +156,9 @@ func (o *Options) pluginArgs(ctx context.Context, target cluster) ([]string, err
 		return append([]string{"install"}, o.Args...), nil
 	}
 
-	onlyOfInstall := func(arg string) bool { return strings.HasPrefix(arg, "--preflight") }
+	isInstallOnlyFlag := func(arg string) bool { return strings.HasPrefix(arg, "--preflight") }
 
-	upgradeFlags := slices.DeleteFunc(slices.Clone(o.Args), onlyOfInstall)
+	upgradeFlags := slices.DeleteFunc(slices.Clone(o.Args), isInstallOnlyFlag)
 
 	return append([]string{"upgrade"}, upgradeFlags...),
 		installation.RefuseDowngrade(&operators[i], o.Version, cmdline.Program{Name: "kubectl mssql"})
@@ -232,8 +232,8 @@ func (o *Options) chooseDestination(
 func (o *Options) runPlugin(ctx context.Context, args []string, out, errOut io.Writer) error {
 	cmd := exec.CommandContext(ctx, o.Plugin, args...)
 	cmd.Stdout = out
-
 	cmd.Stderr = errOut
+
 	err := cmd.Run()
 	if err != nil && cmd.ProcessState != nil && cmd.ProcessState.ExitCode() > 0 {
 		return exit.Silent(exit.Code(cmd.ProcessState.ExitCode()))

@@ -135,9 +135,9 @@ func (l *localCluster) loadImage(
 	// What the tool prints is always shown: k3d and minikube report some failures there and still exit with 0.
 	build.progress.Stop()
 	cmd.Env = append(os.Environ(), l.env...)
-
 	cmd.Stdout = build.Streams.ErrOut
 	cmd.Stderr = build.Streams.ErrOut
+
 	if err := cmd.Run(); err != nil {
 		return "", exit.Errorf(exit.Unexpected, "its messages above say why; to repeat it: "+cmd.String(),
 			"%s cannot load the image: %w", l.tool, err)

@@ -73,7 +73,7 @@ func planPullSecret(
 		case err != nil:
 			return nil, fmt.Errorf("read the Secret %s in namespace %s: %w", name, namespace, err)
 		case secret.Annotations[annotationCreatedByDeploy] == "":
-			return plan, nil
+			return plan, nil // a person has provided this Secret
 		}
 
 		if login.Username == "" || login.Password == "" {
@@ -85,16 +85,9 @@ func planPullSecret(
 					"and nodes can use nothing else", name, imageRegistry.host())
 		}
 
-		// The logins of earlier registries stay, because running pods still name images there.
-		var config dockerConfig
 		before := secret.Data[corev1.DockerConfigJsonKey]
-		if json.Unmarshal(before, &config) != nil || config.Auths == nil {
-			config.Auths = map[string]authn.AuthConfig{}
-		}
 
-		config.Auths[imageRegistry.host()] = authn.AuthConfig{Username: login.Username, Password: login.Password}
-
-		after, err := json.Marshal(config)
+		after, err := addLogin(before, imageRegistry.host(), login)
 		if err != nil {
 			return nil, err
 		}
@@ -106,6 +99,19 @@ func planPullSecret(
 	}
 
 	return plan, nil
+}
+
+// addLogin returns the content of a pull Secret with the login for host added or replaced. The logins of other
+// registries stay, because running pods still name images there. Unreadable content is discarded.
+func addLogin(content []byte, host string, login authn.AuthConfig) ([]byte, error) {
+	var config dockerConfig
+	if json.Unmarshal(content, &config) != nil || config.Auths == nil {
+		config.Auths = map[string]authn.AuthConfig{}
+	}
+
+	config.Auths[host] = authn.AuthConfig{Username: login.Username, Password: login.Password}
+
+	return json.Marshal(config)
 }
 
 // store writes the planned Secrets.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/deploy/operatorimage"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -157,25 +158,30 @@ func (r *registry) pushManifest(
 		return image, nil
 	}
 
-	updates := make(chan v1.Update, 16)
-	progressDone := make(chan struct{})
-	go func() {
-		defer close(progressDone)
-
-		for u := range updates { // the library closes the channel
-			build.progress.Step("pushing the image: %d MB sent", u.Complete/1e7*10) // in steps of 10 MB
-		}
-	}()
-	err = remote.Push(tag, content, append(options, remote.WithProgress(updates))...)
-	<-progressDone
-
-	if err != nil {
+	if err := pushWithProgress(tag, content, options, build.progress); err != nil {
 		return "", r.explainError(err)
 	}
 
 	build.progress.Done("pushed %s", image)
 
 	return image, nil
+}
+
+// pushWithProgress uploads an image or an index, and shows how many megabytes have been sent.
+func pushWithProgress(tag name.Tag, content manifest, options []remote.Option, progress *ui.Progress) error {
+	updates := make(chan v1.Update, 16)
+	progressDone := make(chan struct{})
+	go func() {
+		defer close(progressDone)
+
+		for u := range updates { // the library closes the channel
+			progress.Step("pushing the image: %d MB sent", u.Complete/1e7*10) // in steps of 10 MB
+		}
+	}()
+	err := remote.Push(tag, content, append(options, remote.WithProgress(updates))...)
+	<-progressDone
+
+	return err
 }
 
 // explainError turns an error of the registry library into a message with a hint for the user. It returns nil and a
@@ -185,33 +191,45 @@ func (r *registry) explainError(err error) error {
 		return err
 	}
 
-	logIn := fmt.Sprintf("docker login %[1]s, or podman login %[1]s", r.host())
 	var registryErr *transport.Error
 	if !errors.As(err, &registryErr) {
-		var urlErr *url.Error
-		if errors.As(err, &urlErr) {
-			err = urlErr.Err
-		}
-
-		cause := oneLine(err.Error())
-		if errors.Is(err, context.DeadlineExceeded) {
-			cause = "it does not answer in time"
-		}
-
-		hint := "check REGISTRY, and that this machine can reach it"
-		if strings.Contains(cause, "x509: ") {
-			hint = "add the registry's certificate authority to those of this machine; on Linux, " +
-				"SSL_CERT_FILE can name its file"
-		}
-
-		return exit.Errorf(exit.Unexpected, hint, "cannot reach the registry %s: %s", r.host(), cause)
+		return r.explainUnreachable(err)
 	}
 
+	return r.explainRefusal(registryErr)
+}
+
+// explainUnreachable explains an error that came without a response from the registry, such as a timeout or an
+// untrusted certificate.
+func (r *registry) explainUnreachable(err error) error {
+	var urlErr *url.Error
+	if errors.As(err, &urlErr) {
+		err = urlErr.Err
+	}
+
+	cause := oneLine(err.Error())
+	if errors.Is(err, context.DeadlineExceeded) {
+		cause = "it does not answer in time"
+	}
+
+	hint := "check REGISTRY, and that this machine can reach it"
+	if strings.Contains(cause, "x509: ") {
+		hint = "add the registry's certificate authority to those of this machine; on Linux, " +
+			"SSL_CERT_FILE can name its file"
+	}
+
+	return exit.Errorf(exit.Unexpected, hint, "cannot reach the registry %s: %s", r.host(), cause)
+}
+
+// explainRefusal explains an error response of the registry. The hint depends on whether access was denied, and on
+// whether the user has a login.
+func (r *registry) explainRefusal(registryErr *transport.Error) error {
 	response := fmt.Sprintf("%d %s", registryErr.StatusCode, http.StatusText(registryErr.StatusCode))
 	if len(registryErr.Errors) > 0 {
 		response += ", " + oneLine(cmp.Or(registryErr.Errors[0].Message, string(registryErr.Errors[0].Code)))
 	}
 
+	logIn := fmt.Sprintf("docker login %[1]s, or podman login %[1]s", r.host())
 	denied := registryErr.StatusCode == http.StatusUnauthorized || registryErr.StatusCode == http.StatusForbidden
 	switch {
 	case denied && r.login.file == "":

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -30,16 +31,11 @@ func Markdown() (string, error) {
 
 	kinds := scheme.KnownTypes(v1alpha1.GroupVersion)
 
-	crds := make([]apiextensionsv1.CustomResourceDefinition, len(objects))
-	for i, o := range objects {
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &crds[i]); err != nil {
-			return "", fmt.Errorf("read the CRD %s: %w", o.GetName(), err)
-		}
+	crds, err := decodeAndSortCRDs(objects)
+	if err != nil {
+		return "", err
 	}
 
-	slices.SortFunc(crds, func(a, b apiextensionsv1.CustomResourceDefinition) int {
-		return strings.Compare(a.Spec.Names.Kind, b.Spec.Names.Kind)
-	})
 	var b strings.Builder
 	b.WriteString(preface)
 
@@ -55,6 +51,22 @@ func Markdown() (string, error) {
 	}
 
 	return b.String(), nil
+}
+
+// decodeAndSortCRDs converts CRDs to their Go type, and sorts them by the kind that they define.
+func decodeAndSortCRDs(objects []*unstructured.Unstructured) ([]apiextensionsv1.CustomResourceDefinition, error) {
+	crds := make([]apiextensionsv1.CustomResourceDefinition, len(objects))
+	for i, o := range objects {
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &crds[i]); err != nil {
+			return nil, fmt.Errorf("read the CRD %s: %w", o.GetName(), err)
+		}
+	}
+
+	slices.SortFunc(crds, func(a, b apiextensionsv1.CustomResourceDefinition) int {
+		return strings.Compare(a.Spec.Names.Kind, b.Spec.Names.Kind)
+	})
+
+	return crds, nil
 }
 
 const preface = `<!-- Generated from the CRDs by ` + "`make generate`" + `; do not edit. -->
@@ -88,31 +100,37 @@ func writeKind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition,
 
 		fmt.Fprintf(b, " · %s\n", strings.ToLower(string(crd.Spec.Scope)))
 
-		for _, part := range []string{"spec", "status"} {
-			schema, ok := root.Properties[part]
-			if !ok {
-				continue
-			}
-
-			fields := table{isSpec: part == "spec"}
-			fields.addObject("", schema, fieldType(typ, part))
-			fmt.Fprintf(b, "\n### %s %s\n\n", names.Kind, part)
-
-			if !fields.isSpec {
-				fmt.Fprintf(b, "Written by the operator.\n\n| Field | Type | Description |\n| --- | --- | --- |\n%s",
-					fields.rows.String())
-
-				continue
-			}
-
-			fields.addValidationRules(root)
-			fmt.Fprintf(b, "| Field | Type | Default | Description |\n| --- | --- | --- | --- |\n%s",
-				fields.rows.String())
-			fmt.Fprintf(b, "\nWhat the API server checks:\n\n%s", strings.Join(fields.rules, ""))
-		}
+		writeFieldTables(b, names.Kind, root, typ)
 	}
 
 	return nil
+}
+
+// writeFieldTables writes the table of a kind's spec, with the rules that the API server checks, and the table of its
+// status. root is the schema of the whole kind, and typ its Go type.
+func writeFieldTables(b *strings.Builder, kind string, root apiextensionsv1.JSONSchemaProps, typ reflect.Type) {
+	for _, part := range []string{"spec", "status"} {
+		schema, ok := root.Properties[part]
+		if !ok {
+			continue
+		}
+
+		fields := table{isSpec: part == "spec"}
+		fields.addObject("", schema, fieldType(typ, part))
+		fmt.Fprintf(b, "\n### %s %s\n\n", kind, part)
+
+		if !fields.isSpec {
+			fmt.Fprintf(b, "Written by the operator.\n\n| Field | Type | Description |\n| --- | --- | --- |\n%s",
+				fields.rows.String())
+
+			continue
+		}
+
+		fields.addValidationRules(root)
+		fmt.Fprintf(b, "| Field | Type | Default | Description |\n| --- | --- | --- | --- |\n%s",
+			fields.rows.String())
+		fmt.Fprintf(b, "\nWhat the API server checks:\n\n%s", strings.Join(fields.rules, ""))
+	}
 }
 
 // table collects the rows of one object and the rules of its fields.
@@ -143,7 +161,7 @@ func (t *table) addField(path string, schema apiextensionsv1.JSONSchemaProps, re
 	fmt.Fprintf(&t.rows, "| `%s` | %s |", path, escapeCell(typeName(schema, typ)))
 
 	switch {
-	case !t.isSpec:
+	case !t.isSpec: // the table of a status has no column Default
 	case required:
 		t.rows.WriteString(" required |")
 	case schema.Default != nil && string(schema.Default.Raw) != "{}":

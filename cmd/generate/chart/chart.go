@@ -28,13 +28,32 @@ var files embed.FS
 // Files returns all files of the Helm chart, by path within its directory: the embedded ones, and the templates that
 // are generated from the operator's manifests.
 func Files() (map[string][]byte, error) {
+	out, err := renderEmbeddedFiles()
+	if err != nil {
+		return nil, fmt.Errorf("write the chart: %w", err)
+	}
+
+	templates, err := objectTemplates()
+	if err != nil {
+		return nil, fmt.Errorf("write the chart: %w", err)
+	}
+
+	for name, text := range templates {
+		out["templates/"+name] = text
+	}
+
+	return out, nil
+}
+
+// renderEmbeddedFiles returns the files of the chart that are not generated, such as values.yaml, with the product's
+// defaults filled in. Their placeholders stand between [[ and ]], because {{ and }} belong to Helm.
+func renderEmbeddedFiles() (map[string][]byte, error) {
 	out := map[string][]byte{}
-	d := manifests.Default()
 	defaults := map[string]any{
 		"Version":    version.Get().Version,
 		"Repository": manifests.Repository,
 		"Namespace":  manifests.DefaultNamespace,
-		"Options":    d,
+		"Options":    manifests.Default(),
 	}
 
 	err := fs.WalkDir(files, "files", func(path string, entry fs.DirEntry, err error) error {
@@ -61,18 +80,6 @@ func Files() (map[string][]byte, error) {
 
 		return nil
 	})
-	if err != nil {
-		return nil, fmt.Errorf("write the chart: %w", err)
-	}
 
-	templates, err := objectTemplates()
-	if err != nil {
-		return nil, fmt.Errorf("write the chart: %w", err)
-	}
-
-	for name, text := range templates {
-		out["templates/"+name] = text
-	}
-
-	return out, nil
+	return out, err
 }

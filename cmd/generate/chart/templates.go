@@ -34,25 +34,15 @@ func objectTemplates() (map[string][]byte, error) {
 
 	isInClusterWide := objectKeys(clusterWideObjects)
 	isInNamespaced := objectKeys(namespacedObjects)
-	// For each optional value of the chart, this holds the objects that remain if the value is false.
-	remainsWithout := map[string]map[string]bool{}
-	for value, turnOff := range map[string]func(*manifests.Options){
-		"networkPolicy": func(o *manifests.Options) { o.NetworkPolicy = false },
-		"monitoring":    func(o *manifests.Options) { o.Monitoring = false },
-	} {
-		o := markedOptions()
-		turnOff(&o)
 
-		rest, err := manifests.Render(o)
-		if err != nil {
-			return nil, err
-		}
-
-		remainsWithout[value] = objectKeys(rest)
+	remainsWithout, err := objectsWithoutEachSwitch()
+	if err != nil {
+		return nil, err
 	}
 
 	templates := map[string][]byte{}
 
+	// add appends an object to its template, between the Helm lines that open and close its condition.
 	add := func(object *unstructured.Unstructured, before, after string) error {
 		text, err := objectTemplate(object)
 		if err != nil {
@@ -98,6 +88,7 @@ func objectTemplates() (map[string][]byte, error) {
 		}
 	}
 
+	// The remaining objects exist only if the operator watches all namespaces.
 	for _, object := range clusterWideObjects {
 		if isInNamespaced[objectKey(object)] {
 			continue
@@ -109,6 +100,28 @@ func objectTemplates() (map[string][]byte, error) {
 	}
 
 	return templates, nil
+}
+
+// objectsWithoutEachSwitch returns, for each of the chart's switches networkPolicy and monitoring, the keys of the
+// objects that remain if that switch is off. Any other object needs a Helm condition on the switch.
+func objectsWithoutEachSwitch() (map[string]map[string]bool, error) {
+	remainsWithout := map[string]map[string]bool{}
+	for value, turnOff := range map[string]func(*manifests.Options){
+		"networkPolicy": func(o *manifests.Options) { o.NetworkPolicy = false },
+		"monitoring":    func(o *manifests.Options) { o.Monitoring = false },
+	} {
+		o := markedOptions()
+		turnOff(&o)
+
+		remaining, err := manifests.Render(o)
+		if err != nil {
+			return nil, err
+		}
+
+		remainsWithout[value] = objectKeys(remaining)
+	}
+
+	return remainsWithout, nil
 }
 
 // templateFileName returns the name of the chart's template that holds an object.
@@ -233,20 +246,15 @@ func replaceMarks(text string) (string, error) {
 			return isKey && candidate.key == key && candidate.mark == value
 		})
 		switch {
-		case i >= 0:
+		case i >= 0: // the line stands for a whole list, map or switch
 			out.WriteString(blocks[i].helmLines(indent))
 			continue
 		case strings.HasPrefix(strings.TrimSpace(line), "- ") && strings.Contains(line, markWatched):
+			// A list item that names the watched namespaces is left out if there are none.
 			line = "{{- with $.Values.watchNamespaces }}\n" +
 				strings.ReplaceAll(line, markWatched, `{{ join "," (uniq (sortAlpha .)) }}`) + "\n{{- end }}"
 		default:
-			for _, s := range scalars {
-				if strings.HasSuffix(line, " "+s.mark) {
-					line = strings.TrimSuffix(line, s.mark) + "{{ " + s.expression + s.quoteFilter + " }}"
-				}
-
-				line = strings.ReplaceAll(line, s.mark, "{{ "+s.expression+" }}")
-			}
+			line = replaceScalarMarks(line)
 		}
 
 		if strings.Contains(line, markPrefix) {
@@ -257,4 +265,18 @@ func replaceMarks(text string) (string, error) {
 	}
 
 	return out.String(), nil
+}
+
+// replaceScalarMarks replaces the placeholders (marks) of single values in a line of YAML with Helm expressions. Only a
+// mark that is the whole value gets its filter for quoting.
+func replaceScalarMarks(line string) string {
+	for _, s := range scalars {
+		if strings.HasSuffix(line, " "+s.mark) {
+			line = strings.TrimSuffix(line, s.mark) + "{{ " + s.expression + s.quoteFilter + " }}"
+		}
+
+		line = strings.ReplaceAll(line, s.mark, "{{ "+s.expression+" }}")
+	}
+
+	return line
 }

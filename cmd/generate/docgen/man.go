@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rights"
 )
 
 // Man returns a man page for each command, by file name. The footer shows source, such as "kubectl-mssql 0.1.0", and
@@ -15,12 +17,13 @@ func Man(root *cobra.Command, source, date string) map[string]string {
 	pages := Pages(root)
 	shared := SharedFlags(root)
 	for i, page := range pages {
-		all := shared
-		if i > 0 {
-			all = nil // they stand in the page of the program
+		// Only the page of the program, which comes first, lists the flags of every verb.
+		var listedFlags []Flag
+		if i == 0 {
+			listedFlags = shared
 		}
 
-		out[manPageName(page.Path)+".1"] = renderManPage(page, all, source, date)
+		out[manPageName(page.Path)+".1"] = renderManPage(page, listedFlags, source, date)
 	}
 
 	return out
@@ -41,6 +44,30 @@ func renderManPage(page Page, sharedFlags []Flag, source, date string) string {
 	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escapeRoff(manPageName(page.Path)), escapeRoff(page.Short))
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escapeRoff(page.Use))
 
+	writeManDescription(&b, page)
+
+	for _, g := range page.Flags {
+		writeManFlags(&b, strings.ToUpper(g.Title), g.Flags)
+	}
+
+	writeManFlags(&b, "FLAGS OF EVERY VERB", sharedFlags)
+
+	if page.Example != "" {
+		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", roffLines(page.Example))
+	}
+
+	if page.Need != nil {
+		writeManPermissions(&b, *page.Need)
+	}
+
+	writeManSeeAlso(&b, page)
+
+	return b.String()
+}
+
+// writeManDescription writes the section of a man page with the command's long help, or else its summary, and its
+// aliases.
+func writeManDescription(b *strings.Builder, page Page) {
 	text := page.Long
 	if text == "" {
 		text = page.Short + "."
@@ -57,43 +84,37 @@ func renderManPage(page Page, sharedFlags []Flag, source, date string) string {
 	}
 
 	if len(page.Aliases) > 0 {
-		fmt.Fprintf(&b, ".PP\nAlso: %s.\n", escapeRoff(strings.Join(page.Aliases, ", ")))
+		fmt.Fprintf(b, ".PP\nAlso: %s.\n", escapeRoff(strings.Join(page.Aliases, ", ")))
+	}
+}
+
+// writeManPermissions writes the section of a man page that lists the permissions that a verb needs.
+func writeManPermissions(b *strings.Builder, need rights.Need) {
+	b.WriteString(".SH PERMISSIONS\n")
+
+	if len(need.Rules) == 0 {
+		fmt.Fprintf(b, "%s.\n", escapeRoff(need.None))
 	}
 
-	for _, g := range page.Flags {
-		writeManFlags(&b, strings.ToUpper(g.Title), g.Flags)
-	}
-
-	writeManFlags(&b, "FLAGS OF EVERY VERB", sharedFlags)
-
-	if page.Example != "" {
-		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", roffLines(page.Example))
-	}
-
-	if page.Need != nil {
-		b.WriteString(".SH PERMISSIONS\n")
-
-		if len(page.Need.Rules) == 0 {
-			fmt.Fprintf(&b, "%s.\n", escapeRoff(page.Need.None))
+	for _, rule := range need.Rules {
+		note := ""
+		if rule.Optional {
+			note = " (optional)"
 		}
 
-		for _, rule := range page.Need.Rules {
-			note := ""
-			if rule.Optional {
-				note = " (optional)"
-			}
-
-			fmt.Fprintf(
-				&b,
-				".TP\n.B %s\n%s, %s%s\n",
-				escapeRoff(strings.Join(rule.Verbs, ",")+" "+rule.Name()),
-				escapeRoff(string(rule.Scope)),
-				escapeRoff(rule.Why),
-				note,
-			)
-		}
+		fmt.Fprintf(
+			b,
+			".TP\n.B %s\n%s, %s%s\n",
+			escapeRoff(strings.Join(rule.Verbs, ",")+" "+rule.Name()),
+			escapeRoff(string(rule.Scope)),
+			escapeRoff(rule.Why),
+			note,
+		)
 	}
+}
 
+// writeManSeeAlso writes the section of a man page that refers to the command's parent and subcommands, if it has any.
+func writeManSeeAlso(b *strings.Builder, page Page) {
 	var seeAlso []string
 	if page.Parent != "" {
 		seeAlso = append(seeAlso, page.Parent)
@@ -109,11 +130,9 @@ func renderManPage(page Page, sharedFlags []Flag, source, date string) string {
 				comma = ""
 			}
 
-			fmt.Fprintf(&b, ".BR %s (1)%s\n", escapeRoff(manPageName(s)), comma)
+			fmt.Fprintf(b, ".BR %s (1)%s\n", escapeRoff(manPageName(s)), comma)
 		}
 	}
-
-	return b.String()
 }
 
 // writeManFlags writes a section of a man page that lists flags. It writes nothing without flags.

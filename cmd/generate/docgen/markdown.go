@@ -1,6 +1,7 @@
 package docgen
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -31,32 +32,8 @@ func renderIndex(pages []Page, groups []string, sharedFlags []Flag) string {
 	root := pages[0]
 	fmt.Fprintf(&b, "%s# %s\n\n%s.\n\n%s\n", Notice, root.Path, root.Short, root.Long)
 
-	group := "-"
-	for _, g := range groups {
-		for _, p := range pages[1:] {
-			if p.Parent != root.Path || p.Group != g {
-				continue
-			}
-
-			if group != g {
-				group = g
-
-				title := g
-				if title == "" {
-					title = "Other"
-				}
-
-				fmt.Fprintf(&b, "\n## %s\n\n| Verb | What it does |\n| --- | --- |\n", title)
-			}
-
-			fmt.Fprintf(
-				&b,
-				"| [%s](%s.md) | %s |\n",
-				referencePageName(p.Path),
-				referencePageName(p.Path),
-				escapeCell(p.Short),
-			)
-		}
+	for _, group := range groups {
+		writeVerbTable(&b, pages, group)
 	}
 
 	b.WriteString("\n## Flags of every verb\n\n`kubectl mssql options` lists them. " +
@@ -77,6 +54,25 @@ Exit codes are in [exit-codes.md](../exit-codes.md), permissions of all verbs in
 `)
 
 	return b.String()
+}
+
+// writeVerbTable writes the section of the index with the top-level verbs of one group of the help, if there are any.
+// pages[0] is the root command. The verbs whose group is "" are listed as Other.
+func writeVerbTable(b *strings.Builder, pages []Page, group string) {
+	hasHeading := false
+	for _, page := range pages[1:] {
+		if page.Parent != pages[0].Path || page.Group != group {
+			continue
+		}
+
+		if !hasHeading {
+			fmt.Fprintf(b, "\n## %s\n\n| Verb | What it does |\n| --- | --- |\n", cmp.Or(group, "Other"))
+			hasHeading = true
+		}
+
+		name := referencePageName(page.Path)
+		fmt.Fprintf(b, "| [%s](%s.md) | %s |\n", name, name, escapeCell(page.Short))
+	}
 }
 
 // groupTitles returns the headings of the root's help in their order. The last one is "", for the verbs without a
@@ -129,7 +125,7 @@ func renderMarkdownPage(page Page) string {
 	b.WriteString("\nFlags of every verb: [`kubectl mssql options`](README.md#flags-of-every-verb). Exit codes: " +
 		"[exit-codes.md](../exit-codes.md).\n")
 
-	if len(page.Flags) > 4 { // a long page
+	if len(page.Flags) > 4 { // with so many groups of flags, the page needs a list of contents
 		return toc.Add(b.String())
 	}
 

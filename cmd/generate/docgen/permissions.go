@@ -46,6 +46,36 @@ Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
 ## Verbs
 `)
 
+	writeVerbPermissions(&b, root)
+
+	b.WriteString("\n## The operator\n")
+
+	writeOperatorPermissions(&b)
+
+	return toc.Add(b.String())
+}
+
+// writeOperatorPermissions writes a table of the operator's permissions for each place in which it has some.
+func writeOperatorPermissions(b *strings.Builder) {
+	for _, set := range manifests.Permissions() {
+		fmt.Fprintf(b, "\n### %s\n\n| Verbs | Resources | Why |\n| --- | --- | --- |\n", set.Where)
+
+		for _, rule := range set.Rules {
+			var names []string
+			for _, resource := range rule.Resources {
+				names = append(names, "`"+rights.Rule{Group: rule.Groups[0], Resource: resource}.Name()+"`")
+			}
+
+			fmt.Fprintf(
+				b, "| %s | %s | %s |\n", strings.Join(rule.Verbs, ", "), strings.Join(names, ", "),
+				escapeCell(rule.Why),
+			)
+		}
+	}
+}
+
+// writeVerbPermissions writes a section for each verb that needs permissions: the role that has them, and their table.
+func writeVerbPermissions(b *strings.Builder, root *cobra.Command) {
 	for _, page := range Pages(root) {
 		if page.Need == nil {
 			continue
@@ -60,29 +90,9 @@ Only ` + "`database import`" + ` needs ` + "`pods/exec`" +
 			continue
 		}
 
-		fmt.Fprintf(&b, "\n### %s\n\nRole: %s\n\n", page.Path, role)
-		writePermissions(&b, *page.Need)
+		fmt.Fprintf(b, "\n### %s\n\nRole: %s\n\n", page.Path, role)
+		writePermissions(b, *page.Need)
 	}
-
-	b.WriteString("\n## The operator\n")
-
-	for _, set := range manifests.Permissions() {
-		fmt.Fprintf(&b, "\n### %s\n\n| Verbs | Resources | Why |\n| --- | --- | --- |\n", set.Where)
-
-		for _, rule := range set.Rules {
-			var names []string
-			for _, resource := range rule.Resources {
-				names = append(names, "`"+rights.Rule{Group: rule.Groups[0], Resource: resource}.Name()+"`")
-			}
-
-			fmt.Fprintf(
-				&b, "| %s | %s | %s |\n", strings.Join(rule.Verbs, ", "), strings.Join(names, ", "),
-				escapeCell(rule.Why),
-			)
-		}
-	}
-
-	return toc.Add(b.String())
 }
 
 // Roles returns the files of deploy/rbac by name, one for each level of access. Each file has three ClusterRoles: for

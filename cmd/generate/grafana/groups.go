@@ -120,7 +120,7 @@ func groupTablePanel() panel {
 		},
 		column{title: "lag", unit: units.Seconds, expr: maxPerGroup(replicaMetric("mssql_database_lag_seconds", ""))},
 		column{title: "fullest volume", unit: units.PercentUnit, expr: maxPerGroup(replicaVolumeUsage())},
-	).Span(24).SortBy(sortBy("safe targets", false)).
+	).Span(24).SortBy(sortBy("safe targets", ascending)).
 		OverrideByName("phase", coloredTextCells(valueLabel{value: "Healthy", text: "Healthy", color: "green"},
 			valueLabel{value: "Degraded", text: "Degraded", color: "orange"}, valueLabel{
 				value: "Paused",
@@ -173,7 +173,7 @@ func failoverRow() row {
 					title: "ended",
 					unit:  units.DatetimeISO,
 					expr:  "1000 * " + groupMetric("role_change_timestamp_seconds", ", kind, result", ""),
-				}).SortBy(sortBy("ended", true)),
+				}).SortBy(sortBy("ended", descending)),
 		},
 	}
 }
@@ -220,7 +220,7 @@ func limitsRow() row {
 				expr: `min by (namespace, server, kind) (` + controller +
 					`certificate_expiry_timestamp_seconds{namespace=~"$namespace", server=~"$group"}) - time()`,
 			}).
-				SortBy(sortBy("expires in", false)),
+				SortBy(sortBy("expires in", ascending)),
 			graphPanel("Volumes", "The part in use of the fullest volume of each kind.", units.PercentUnit,
 				line{
 					expr: `max by (namespace, group, volume) (label_replace(` + replicaVolumeUsage() +

@@ -183,9 +183,16 @@ func tablePanel(title, description string, columns ...column) *table.PanelBuilde
 	return builder.WithTransformation(dashboard.DataTransformerConfig{Id: "organize", Options: options})
 }
 
-func sortBy(title string, descending bool) []cog.Builder[common.TableSortByFieldState] {
+// The directions of [sortBy].
+const (
+	ascending  = false
+	descending = true
+)
+
+// sortBy sorts a table by the column with this title.
+func sortBy(title string, isDescending bool) []cog.Builder[common.TableSortByFieldState] {
 	return []cog.Builder[common.TableSortByFieldState]{
-		common.NewTableSortByFieldStateBuilder().DisplayName(title).Desc(descending),
+		common.NewTableSortByFieldStateBuilder().DisplayName(title).Desc(isDescending),
 	}
 }
 

@@ -174,7 +174,7 @@ func transactionLogRow() row {
 				column{expr: gaugeExpr("mssql_log_reuse_wait", "database, reason")},
 				column{title: "size", unit: units.BytesIEC, expr: gaugeExpr("mssql_log_size_bytes", "database")},
 				column{title: "in use", unit: units.PercentUnit, expr: gaugeExpr("mssql_log_used_ratio", "database")},
-			).SortBy(sortBy("size", true)),
+			).SortBy(sortBy("size", descending)),
 		},
 	}
 }
