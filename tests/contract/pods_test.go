@@ -66,11 +66,15 @@ func TestPods_AreWhatKubernetesTakes(t *testing.T) {
 		}
 
 		c := p.Spec.Containers[0]
-		if p.Spec.Hostname != s.Name() ||
-			s.URL() != "TCP://"+p.Spec.Hostname+"."+p.Spec.Subdomain+":5022" ||
-			p.Spec.Subdomain != service.Name ||
-			service.Spec.Selector["contract-site"] != p.Labels["contract-site"] {
-			t.Errorf("peers do not find %s: %+v", s.URL(), p.Spec)
+		switch {
+		case p.Spec.Hostname != s.Name():
+			t.Errorf("the host name is %v, want %v", p.Spec.Hostname, s.Name())
+		case s.URL() != "TCP://"+p.Spec.Hostname+"."+p.Spec.Subdomain+":5022":
+			t.Errorf("the URL %v does not name the pod %v.%v", s.URL(), p.Spec.Hostname, p.Spec.Subdomain)
+		case p.Spec.Subdomain != service.Name:
+			t.Errorf("the subdomain is %v, want the Service %v", p.Spec.Subdomain, service.Name)
+		case service.Spec.Selector["contract-site"] != p.Labels["contract-site"]:
+			t.Errorf("the Service selects %v, but the pod has %v", service.Spec.Selector, p.Labels)
 		}
 
 		if !slices.Contains(c.Env, corev1.EnvVar{Name: "MSSQL_SA_PASSWORD", Value: saPassword}) ||

@@ -230,8 +230,15 @@ func TestClaims_HaveNamesAndSources(t *testing.T) {
 	ids := map[string]bool{}
 	for _, topic := range Topics() {
 		for _, c := range topic.Claims {
-			if ids[c.ID] || c.Says == "" || c.Source == "" || c.needs() > siteSize {
-				t.Errorf("claim %q: %+v", c.ID, c)
+			switch {
+			case ids[c.ID]:
+				t.Errorf("claim %v is listed twice", c.ID)
+			case c.Says == "":
+				t.Errorf("claim %v says nothing", c.ID)
+			case c.Source == "":
+				t.Errorf("claim %v has no source", c.ID)
+			case c.needs() > siteSize:
+				t.Errorf("claim %v needs %v servers, more than a site has", c.ID, c.needs())
 			}
 
 			ids[c.ID] = true

@@ -335,13 +335,19 @@ func (c *changeScene) fence(t *testing.T, replicaName string, flags ...string) {
 
 	g := c.e.group(t, c.group)
 	r := replica(g, replicaName)
-	if !r.Fenced ||
-		r.Fence == nil ||
-		r.Fence.Reason != "a test" ||
-		r.Ready ||
-		r.FailoverReady ||
-		!strings.Contains(r.FailoverRefusal, "R12: it is fenced") {
-		t.Errorf("the status of the fenced replica: %+v", r)
+	switch {
+	case !r.Fenced:
+		t.Errorf("the replica is not fenced: %+v", r)
+	case r.Fence == nil:
+		t.Errorf("the status has no fence: %+v", r)
+	case r.Fence.Reason != "a test":
+		t.Errorf("the fence has another reason: %+v", r)
+	case r.Ready:
+		t.Errorf("the fenced replica is ready: %+v", r)
+	case r.FailoverReady:
+		t.Errorf("the fenced replica is ready for a failover: %+v", r)
+	case !strings.Contains(r.FailoverRefusal, "R12: it is fenced"):
+		t.Errorf("the refusal does not name the fence: %+v", r)
 	}
 
 	if g.Status.PrimaryReplica == replicaName {

@@ -84,11 +84,15 @@ func TestDeploy(t *testing.T) {
 		u.sh(t, readme[deploy]).must(t, 0)
 
 		again := u.sh(t, readme[deploy]).must(t, 0)
-		if strings.Count(again.stderr, "unchanged: ") != 2 ||
-			strings.Contains(again.stderr, "stored") ||
-			strings.Contains(again.stderr, "it is kept") ||
-			regexp.MustCompile(`(?m) (created|configured)$`).MatchString(again.stdout) {
-			t.Error("the second run has changed something")
+		switch {
+		case strings.Count(again.stderr, "unchanged: ") != 2:
+			t.Error("the second run did not report two things as unchanged")
+		case strings.Contains(again.stderr, "stored"):
+			t.Error("the second run stored a login")
+		case strings.Contains(again.stderr, "it is kept"):
+			t.Error("the second run reported something as kept")
+		case regexp.MustCompile(`(?m) (created|configured)$`).MatchString(again.stdout):
+			t.Error("the second run created or configured an object")
 		}
 	})
 	step("a group, a row, a switchover", func(t *testing.T) {
@@ -301,8 +305,15 @@ func (r result) says(t *testing.T, problem, remedy string) result {
 	t.Helper()
 
 	m := regexp.MustCompile(`(?m)^error: (.*)\nhint:  (.*)$`).FindAllStringSubmatch(r.stderr, -1)
-	if r.code == 0 || len(m) != 1 || !strings.Contains(m[0][1], problem) || !strings.Contains(m[0][2], remedy) {
-		t.Fatalf("exit code %d; want one error with %q and a hint with %q", r.code, problem, remedy)
+	switch {
+	case r.code == 0:
+		t.Fatalf("the command succeeded, want an error with %v", problem)
+	case len(m) != 1:
+		t.Fatalf("got %v errors with a hint, want one with %v", len(m), problem)
+	case !strings.Contains(m[0][1], problem):
+		t.Fatalf("the error is %v, want %v in it", m[0][1], problem)
+	case !strings.Contains(m[0][2], remedy):
+		t.Fatalf("the hint is %v, want %v in it", m[0][2], remedy)
 	}
 
 	return r

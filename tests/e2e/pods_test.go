@@ -277,9 +277,16 @@ func (s *scene) rotatesPassword(t *testing.T) {
 	plugin("rotate", "password", s.group)
 
 	second, previous := secret()
-	if r := s.client.check(t); second == first || previous != "" || r.LastError != "" || s.granted(t) {
-		t.Errorf("changed %v, previous kept %v, failover %v, last error %q",
-			second != first, previous != "", s.granted(t), r.LastError)
+	r := s.client.check(t)
+	switch {
+	case second == first:
+		t.Error("the password has not changed")
+	case previous != "":
+		t.Error("the previous password is kept")
+	case r.LastError != "":
+		t.Errorf("the client got an error: %v", r.LastError)
+	case s.granted(t):
+		t.Error("the rotation caused a failover")
 	}
 
 	// A fenced replica keeps the rotation open. Controller and primary are killed meanwhile.

@@ -221,9 +221,10 @@ func (m *mover) badFiles(t *testing.T) {
 		huge:                                                         "which can spare",
 	} {
 		r := m.verb(t, "import", file).tells(t, exit.Refused, sentence)
-		if early := sentence == "is a .bacpac export" ||
+		isKnownFromStart := sentence == "is a .bacpac export" ||
 			sentence == "is not a SQL Server backup" ||
-			file == huge; early && strings.Contains(r.stderr, "sending the files") {
+			file == huge
+		if isKnownFromStart && strings.Contains(r.stderr, "sending the files") {
 			t.Errorf("%s was sent, although its start tells", file)
 		}
 

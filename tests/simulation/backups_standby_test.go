@@ -74,12 +74,17 @@ func TestCI_AStandbyFollowsThroughTenSwitchovers(t *testing.T) {
 				time.Sleep(firstBackups) // in virtual time
 
 				r, restores, err := b.follow(key.String(), 12*every)
-				if err != nil ||
-					r.Standby == nil ||
-					r.Standby.State != backup.StandbyFollowing ||
-					time.Since(r.Until) > every ||
-					restores != int64(len(p.topology.databases())) {
-					t.Errorf("%d data backups were restored: %+v, %+v, %v", restores, r, r.Standby, err)
+				switch {
+				case err != nil:
+					t.Errorf("cannot follow: %v", err)
+				case r.Standby == nil:
+					t.Errorf("there is no standby: %+v", r)
+				case r.Standby.State != backup.StandbyFollowing:
+					t.Errorf("the standby is not following: %+v", r.Standby)
+				case time.Since(r.Until) > every:
+					t.Errorf("the standby is more than %v behind: %+v", every, r)
+				case restores != int64(len(p.topology.databases())):
+					t.Errorf("%v data backups were restored, want one for each database", restores)
 				}
 			}
 			if r := passes(t, p); r.promotions != 11 || r.exam.holes != (holeCounts{}) {

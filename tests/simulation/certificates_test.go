@@ -121,12 +121,15 @@ func TestCertificates_OldOnesAreDroppedAfterADay(t *testing.T) {
 		}
 	}
 
-	if len(before.certificates.stored) != 3 ||
-		after.status.Memory.Rotation != nil ||
-		after.certificates.refused > 0 ||
-		later.certificates.statements != after.certificates.statements {
-		t.Errorf("memory %+v, tally %+v, later %+v",
-			after.status.Memory.Rotation, after.certificates, later.certificates)
+	switch {
+	case len(before.certificates.stored) != 3:
+		t.Errorf("want three stored certificates before the rotation: %+v", before.certificates)
+	case after.status.Memory.Rotation != nil:
+		t.Errorf("the rotation has not ended: %+v", after.status.Memory.Rotation)
+	case after.certificates.refused > 0:
+		t.Errorf("certificates were refused: %+v", after.certificates)
+	case later.certificates.statements != after.certificates.statements:
+		t.Errorf("statements followed the rotation: %+v, later %+v", after.certificates, later.certificates)
 	}
 }
 
@@ -181,16 +184,23 @@ func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 
 	x := r.seen.Replicas[2]
 	created, _ := rotation.CreationTime(x.Local.EndpointCertificate, x.Name)
-	if r.failed() ||
-		m == nil ||
-		!strings.Contains(m.Error, "ag1-2 did not connect within 1m0s") ||
-		!strings.Contains(m.Error, "handshake failed") ||
-		!created.Before(r.status.Certificates.Since()) ||
-		!x.SeenByPrimary.Connected ||
-		r.gap > 2*time.Second ||
-		repaired(r) {
-		t.Fatalf("memory %+v, %s offers %s, longest gap %s\n%s",
-			m, x.Name, x.Local.EndpointCertificate, r.gap, r.text())
+	switch {
+	case r.failed():
+		t.Fatalf("the run has violations\n%s", r.text())
+	case m == nil:
+		t.Fatalf("the rotation is not recorded\n%s", r.text())
+	case !strings.Contains(m.Error, "ag1-2 did not connect within 1m0s"):
+		t.Fatalf("the error does not name the replica that did not connect: %+v\n%s", m, r.text())
+	case !strings.Contains(m.Error, "handshake failed"):
+		t.Fatalf("the error does not name the handshake: %+v\n%s", m, r.text())
+	case !created.Before(r.status.Certificates.Since()):
+		t.Fatalf("%v offers the new certificate %v\n%s", x.Name, x.Local.EndpointCertificate, r.text())
+	case !x.SeenByPrimary.Connected:
+		t.Fatalf("%v is not connected\n%s", x.Name, r.text())
+	case r.gap > 2*time.Second:
+		t.Fatalf("writes stopped for %v\n%s", r.gap, r.text())
+	case repaired(r):
+		t.Fatalf("a replica had to be repaired\n%s", r.text())
 	}
 
 	rotated(t, rotating(threeSync, failed+120*time.Second, distrust, fault{at: failed, what: "days-pass", nth: 1}))
@@ -224,8 +234,15 @@ func TestCertificates_TwelveYearsWithoutAFailedHandshake(t *testing.T) {
 	)
 
 	r := simulate(t, years(jumps), passwords(t), true)
-	if r.failed() || r.certificates.refused > 0 || r.certificates.statements == 0 || r.status.Memory.Rotation != nil {
-		t.Errorf("%+v, memory %+v\n%s", r.certificates, r.status.Memory.Rotation, r.text())
+	switch {
+	case r.failed():
+		t.Errorf("the run has violations\n%s", r.text())
+	case r.certificates.refused > 0:
+		t.Errorf("certificates were refused: %+v\n%s", r.certificates, r.text())
+	case r.certificates.statements == 0:
+		t.Errorf("no certificate was rotated\n%s", r.text())
+	case r.status.Memory.Rotation != nil:
+		t.Errorf("the rotation has not ended: %+v\n%s", r.status.Memory.Rotation, r.text())
 	}
 
 	p := years([]int{3640, 20})
@@ -261,11 +278,15 @@ func TestCertificates_AnAbsentReplicaHoldsUpTheOthersUntilTheLastWeek(t *testing
 
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
-		if r.failed() ||
-			r.promotions > 1 ||
-			x.Local.EndpointCertExpiry.Year() < 2019 ||
-			(x.Local.Role != ag.RolePrimary && !x.SeenByPrimary.Connected) {
-			t.Fatalf("%s offers a certificate until %s\n%s", x.Name, x.Local.EndpointCertExpiry, r.text())
+		switch {
+		case r.failed():
+			t.Fatalf("the run has violations\n%s", r.text())
+		case r.promotions > 1:
+			t.Fatalf("%v promotions, want at most one\n%s", r.promotions, r.text())
+		case x.Local.EndpointCertExpiry.Year() < 2019:
+			t.Fatalf("%v offers a certificate until %v\n%s", x.Name, x.Local.EndpointCertExpiry, r.text())
+		case x.Local.Role != ag.RolePrimary && !x.SeenByPrimary.Connected:
+			t.Fatalf("%v is not connected\n%s", x.Name, r.text())
 		}
 	}
 }
@@ -281,10 +302,13 @@ func TestCertificates_ExpiredOnesAreReplaced(t *testing.T) {
 
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
-		if r.failed() ||
-			r.certificates.refused == 0 ||
-			(x.Local.Role != ag.RolePrimary && (x.SeenByPrimary == nil || !x.SeenByPrimary.Connected)) {
-			t.Fatalf("%s does not follow\n%s", x.Name, r.text())
+		switch {
+		case r.failed():
+			t.Fatalf("the run has violations\n%s", r.text())
+		case r.certificates.refused == 0:
+			t.Fatalf("no certificate was refused\n%s", r.text())
+		case x.Local.Role != ag.RolePrimary && (x.SeenByPrimary == nil || !x.SeenByPrimary.Connected):
+			t.Fatalf("%v does not follow\n%s", x.Name, r.text())
 		}
 	}
 }

@@ -17,7 +17,14 @@ func TestThePrimaryLeavesAMarkedNodeOnce(t *testing.T) {
 
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	h := r.status.History
-	if r.failed() || len(h) != 2 || h[0].To != "ag1-2" || !strings.Contains(h[0].Cause, "is being drained") {
-		t.Errorf("want one switchover to ag1-2 after the bootstrap, got %+v\n%s", h, r.text())
+	switch {
+	case r.failed():
+		t.Errorf("the run has violations\n%s", r.text())
+	case len(h) != 2:
+		t.Errorf("want the bootstrap and one switchover, got %+v\n%s", h, r.text())
+	case h[0].To != "ag1-2":
+		t.Errorf("the switchover went to %v, want ag1-2\n%s", h[0].To, r.text())
+	case !strings.Contains(h[0].Cause, "is being drained"):
+		t.Errorf("the cause is %q, want the drain\n%s", h[0].Cause, r.text())
 	}
 }

@@ -190,8 +190,15 @@ func (c encryptionCase) check(t *testing.T, r result) {
 		}
 	}
 
-	if t.Failed() || r.failed() || r.gap > cmp.Or(c.gap, r.gap) || r.promotions <= moves {
-		t.Error(r.text())
+	switch {
+	case t.Failed():
+		t.Errorf("an earlier check has failed\n%s", r.text())
+	case r.failed():
+		t.Errorf("the run has violations\n%s", r.text())
+	case r.gap > cmp.Or(c.gap, r.gap):
+		t.Errorf("writes stopped for %v, want at most %v\n%s", r.gap, c.gap, r.text())
+	case r.promotions <= moves:
+		t.Errorf("%v promotions, want more than %v\n%s", r.promotions, moves, r.text())
 	}
 }
 
@@ -225,12 +232,17 @@ func TestEncryption_ARebuildFromTheStoreSpansARotation(t *testing.T) {
 	}
 	r := simulate(t, p, passwords(t), false)
 	// The restore at the end is on a server outside the group, which has no recovery key and must be refused.
-	if len(r.violations) != 1 ||
-		!strings.Contains(r.violations[0], "spare-0 lacks the certificate") ||
-		seen.restores != 1 ||
-		seen.seedings != 0 ||
-		seen.reason != "" {
-		t.Errorf("%+v\n%s", seen, r.text())
+	switch {
+	case len(r.violations) != 1:
+		t.Errorf("got %v violations, want 1\n%s", len(r.violations), r.text())
+	case !strings.Contains(r.violations[0], "spare-0 lacks the certificate"):
+		t.Errorf("the violation is not the missing certificate of spare-0\n%s", r.text())
+	case seen.restores != 1:
+		t.Errorf("%v restores, want 1\n%s", seen.restores, r.text())
+	case seen.seedings != 0:
+		t.Errorf("%v seedings, want none\n%s", seen.seedings, r.text())
+	case seen.reason != "":
+		t.Errorf("unexpected reason %v\n%s", seen.reason, r.text())
 	}
 }
 

@@ -17,12 +17,17 @@ func TestOrdinarySchedulesAreWhatTheClassSays(t *testing.T) {
 	drawn := map[string]bool{}
 	for seed := uint64(1); seed <= seeds; seed++ {
 		p := ordinaryPlan(seed)
-		if p.topology.k != nil ||
-			p.topology.require ||
-			p.topology.none ||
-			p.people != (people{drawn: true}) ||
-			len(p.released)+len(p.of020) > 0 {
-			t.Fatalf("seed %d has other settings than the default, or other managers: %+v", seed, p)
+		switch {
+		case p.topology.k != nil:
+			t.Fatalf("seed %v sets the required secondaries: %+v", seed, p)
+		case p.topology.require:
+			t.Fatalf("seed %v requires durability: %+v", seed, p)
+		case p.topology.none:
+			t.Fatalf("seed %v has the cluster type NONE: %+v", seed, p)
+		case p.people != (people{drawn: true}):
+			t.Fatalf("seed %v has other actions of people than the drawn ones: %+v", seed, p)
+		case len(p.released)+len(p.of020) > 0:
+			t.Fatalf("seed %v has instance managers of a release: %+v", seed, p)
 		}
 
 		if p.topology.name == topologies()[threeSync].name {

@@ -223,16 +223,25 @@ func (c rebuildCase) run(t *testing.T) {
 		return
 	}
 
-	if r.failed() ||
-		!traced ||
-		seen.restores != c.restores ||
-		seen.seedings != c.seedings ||
-		seen.refused ||
-		(c.pauses && r.exam.logPause < 15*time.Second) ||
-		!strings.Contains(seen.reason, c.reason) ||
-		(c.reason == "" && seen.reason != "") ||
-		(c.seedings == 0 && !c.holdsLog && seen.grown > 1<<30) {
-		t.Error(r.text())
+	switch {
+	case r.failed():
+		t.Errorf("the run has violations\n%s", r.text())
+	case !traced:
+		t.Errorf("the trace lacks the expected line\n%s", r.text())
+	case seen.restores != c.restores:
+		t.Errorf("%v restores, want %v\n%s", seen.restores, c.restores, r.text())
+	case seen.seedings != c.seedings:
+		t.Errorf("%v seedings, want %v\n%s", seen.seedings, c.seedings, r.text())
+	case seen.refused:
+		t.Errorf("a refusal was seen\n%s", r.text())
+	case c.pauses && r.exam.logPause < 15*time.Second:
+		t.Errorf("log backups paused for %v, want at least 15s\n%s", r.exam.logPause, r.text())
+	case !strings.Contains(seen.reason, c.reason):
+		t.Errorf("the reason is %q, want %q in it\n%s", seen.reason, c.reason, r.text())
+	case c.reason == "" && seen.reason != "":
+		t.Errorf("unexpected reason %q\n%s", seen.reason, r.text())
+	case c.seedings == 0 && !c.holdsLog && seen.grown > 1<<30:
+		t.Errorf("the log grew by %v bytes\n%s", seen.grown, r.text())
 	}
 }
 

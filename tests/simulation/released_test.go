@@ -91,8 +91,15 @@ func TestManagersOfAnEarlierReleaseAreDrawn(t *testing.T) {
 		}
 	}
 
-	if ways["none"] < 15 || ways["all"] < 15 || ways["one"] < 15 || ways["none"]+ways["all"]+ways["one"] != 100 {
-		t.Errorf("drawn: %v", ways)
+	switch {
+	case ways["none"] < 15:
+		t.Errorf("none was drawn fewer than 15 times: %v", ways)
+	case ways["all"] < 15:
+		t.Errorf("all was drawn fewer than 15 times: %v", ways)
+	case ways["one"] < 15:
+		t.Errorf("one was drawn fewer than 15 times: %v", ways)
+	case ways["none"]+ways["all"]+ways["one"] != 100:
+		t.Errorf("none, all and one do not add up to 100: %v", ways)
 	}
 }
 

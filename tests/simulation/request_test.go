@@ -53,15 +53,22 @@ func TestCI_ConsentToALossLapses(t *testing.T) {
 			t.Parallel()
 
 			r := simulate(t, tt.plan, passwords(t), testing.Verbose())
+
 			forced := slices.ContainsFunc(r.status.History, func(c v1alpha1.RoleChange) bool {
 				return c.Kind == ag.ChangeForced
 			})
-			if a := r.status.LastRequest; r.failed() ||
-				forced ||
-				a == nil ||
-				a.Result != tt.result ||
-				a.Reason != tt.reason {
-				t.Errorf("forced: %t; answer %+v, want %s %s\n%s", forced, a, tt.result, tt.reason, r.text())
+			a := r.status.LastRequest
+			switch {
+			case r.failed():
+				t.Errorf("the run has violations\n%s", r.text())
+			case forced:
+				t.Errorf("a failover was forced\n%s", r.text())
+			case a == nil:
+				t.Errorf("the request has no result\n%s", r.text())
+			case a.Result != tt.result:
+				t.Errorf("the result is %v, want %v\n%s", a.Result, tt.result, r.text())
+			case a.Reason != tt.reason:
+				t.Errorf("the reason is %v, want %v\n%s", a.Reason, tt.reason, r.text())
 			}
 		})
 	}

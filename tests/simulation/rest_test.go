@@ -56,12 +56,15 @@ func TestTenMinutesAtRestCostAPassAMinute(t *testing.T) {
 
 			before := r.passes[len(r.passes)-len(passes)-1]
 			last := passes[len(passes)-1]
-			if before.logins == 0 ||
-				before.writes == 0 ||
-				last.logins != before.logins ||
-				last.writes != before.writes {
-				t.Errorf("logins went from %d to %d, and writes other than renewals from %d to %d",
-					before.logins, last.logins, before.writes, last.writes)
+			switch {
+			case before.logins == 0:
+				t.Error("no logins were counted")
+			case before.writes == 0:
+				t.Error("no writes were counted")
+			case last.logins != before.logins:
+				t.Errorf("logins went from %v to %v", before.logins, last.logins)
+			case last.writes != before.writes:
+				t.Errorf("writes other than renewals went from %v to %v", before.writes, last.writes)
 			}
 		})
 	}
@@ -216,8 +219,15 @@ func TestAFalseReportCostsOneRest(t *testing.T) {
 
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	passes := r.passesFrom(at)
-	if r.failed() || len(passes) == 0 || passes[0].calm || passes[0].ended > at+time.Minute {
-		t.Errorf("passes %v\n%s", passes, r.text())
+	switch {
+	case r.failed():
+		t.Errorf("the run has violations\n%s", r.text())
+	case len(passes) == 0:
+		t.Errorf("no pass followed\n%s", r.text())
+	case passes[0].calm:
+		t.Errorf("the first pass was calm: %v\n%s", passes, r.text())
+	case passes[0].ended > at+time.Minute:
+		t.Errorf("the first pass ended more than a minute later: %v\n%s", passes, r.text())
 	}
 
 	if notice, replaced := noticed(

@@ -42,12 +42,16 @@ func (c scalingCase) run(t *testing.T) {
 	}
 
 	record, _ := kubestore.Decode(r.lease, "")
-	if n := len(r.status.Memory.Replicas); n != c.replicas ||
-		len(record.CommitRule.Members) > n ||
-		(c.promotions > 0 && r.promotions != c.promotions) ||
-		(c.gap > 0 && r.gap > c.gap) {
-		t.Fatalf("%d replicas, recorded %v, %d promotions, longest gap %s\n%s",
-			n, record.CommitRule.Names(), r.promotions, r.gap, r.text())
+	n := len(r.status.Memory.Replicas)
+	switch {
+	case n != c.replicas:
+		t.Fatalf("%v replicas, want %v\n%s", n, c.replicas, r.text())
+	case len(record.CommitRule.Members) > n:
+		t.Fatalf("the Lease records %v for %v replicas\n%s", record.CommitRule.Names(), n, r.text())
+	case c.promotions > 0 && r.promotions != c.promotions:
+		t.Fatalf("%v promotions, want %v\n%s", r.promotions, c.promotions, r.text())
+	case c.gap > 0 && r.gap > c.gap:
+		t.Fatalf("writes stopped for %v, want at most %v\n%s", r.gap, c.gap, r.text())
 	}
 
 	for _, want := range c.traced {

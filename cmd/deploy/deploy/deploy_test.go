@@ -188,13 +188,17 @@ func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 
 	uploads := b.uploads.Load()
 	plugin, said, err = b.run(t)
-	if err != nil ||
-		!strings.HasPrefix(plugin, "upgrade --image "+m[1]) ||
-		strings.Contains(plugin, "--preflight") ||
-		b.uploads.Load() != uploads ||
-		len(b.api.Writes()) > 0 {
-		t.Errorf("the second run: %v, %d uploads, wrote %v\n%s\n%s",
-			err, b.uploads.Load()-uploads, b.api.Writes(), plugin, said)
+	switch {
+	case err != nil:
+		t.Errorf("the second run failed: %v\n%v\n%v", err, plugin, said)
+	case !strings.HasPrefix(plugin, "upgrade --image "+m[1]):
+		t.Errorf("the second run did not upgrade to the same image\n%v\n%v", plugin, said)
+	case strings.Contains(plugin, "--preflight"):
+		t.Errorf("the second run passed --preflight to upgrade\n%v\n%v", plugin, said)
+	case b.uploads.Load() != uploads:
+		t.Errorf("the second run made %v uploads\n%v\n%v", b.uploads.Load()-uploads, plugin, said)
+	case len(b.api.Writes()) > 0:
+		t.Errorf("the second run wrote %v\n%v\n%v", b.api.Writes(), plugin, said)
 	}
 
 	b.code = "two"
@@ -299,12 +303,17 @@ func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 		c.spoil(b)
 
 		plugin, said, err := b.run(t)
-		if err == nil ||
-			!regexp.MustCompile(c.want).MatchString(said) ||
-			plugin != "" ||
-			b.compiled > 0 ||
-			len(b.api.Writes()) > 0 {
-			t.Errorf("%s: %v, %d compiled, plugin %q, want %s in\n%s", what, err, b.compiled, plugin, c.want, said)
+		switch {
+		case err == nil:
+			t.Errorf("%v: no error\n%v", what, said)
+		case !regexp.MustCompile(c.want).MatchString(said):
+			t.Errorf("%v: the output does not match %v\n%v", what, c.want, said)
+		case plugin != "":
+			t.Errorf("%v: the plugin ran: %v\n%v", what, plugin, said)
+		case b.compiled > 0:
+			t.Errorf("%v: %v binaries were compiled\n%v", what, b.compiled, said)
+		case len(b.api.Writes()) > 0:
+			t.Errorf("%v: the run wrote %v\n%v", what, b.api.Writes(), said)
 		}
 	}
 }
@@ -370,15 +379,21 @@ func TestRun_LoadsTheImageIntoALocalCluster(t *testing.T) {
 
 		plugin, said, err := b.run(t)
 		called, _ := os.ReadFile(filepath.Join(b.dir, tool+".called"))
-		if err != nil ||
-			string(called) != c.want+" "+filepath.Join(b.dir, "arm64", "image.tar")+"\n" ||
-			b.compiled != 1 ||
-			!strings.Contains(said, "engine=") ||
-			(tool == "kind" && !strings.Contains(said, "engine=podman")) ||
-			!regexp.MustCompile(
-				`^install --image local.invalid/kubectl-mssql:0.3.0_[0-9a-f]{12} --image-pull-policy IfNotPresent `,
-			).MatchString(plugin) {
-			t.Errorf("%s %s: %v\n%s\n%s", tool, called, err, plugin, said)
+		switch {
+		case err != nil:
+			t.Errorf("%v: %v\n%v", tool, err, said)
+		case string(called) != c.want+" "+filepath.Join(b.dir, "arm64", "image.tar")+"\n":
+			t.Errorf("%v: called with %q, want %q and the archive\n%v", tool, called, c.want, said)
+		case b.compiled != 1:
+			t.Errorf("%v: %v binaries were compiled, want 1\n%v", tool, b.compiled, said)
+		case !strings.Contains(said, "engine="):
+			t.Errorf("%v: the tool's output is not shown\n%v", tool, said)
+		case tool == "kind" && !strings.Contains(said, "engine=podman"):
+			t.Errorf("%v: the engine is not podman\n%v", tool, said)
+		case !regexp.MustCompile(
+			`^install --image local.invalid/kubectl-mssql:0.3.0_[0-9a-f]{12} --image-pull-policy IfNotPresent `,
+		).MatchString(plugin):
+			t.Errorf("%v: the plugin does not install the loaded image: %v\n%v", tool, plugin, said)
 		}
 	}
 }

@@ -126,10 +126,14 @@ func TestWriteArchive_HoldsTheBinaryAndAUserThatIsNotRoot(t *testing.T) {
 	}, nil))
 
 	config, all := must(image.ConfigFile()).Config, files(t, mutate.Extract(image))
-	if config.User != "65532:65532" ||
-		len(config.Entrypoint) != 1 ||
-		all[config.Entrypoint[0][1:]] != "code" ||
-		len(all) != 3 {
-		t.Errorf("%+v with the files %v", config, all)
+	switch {
+	case config.User != "65532:65532":
+		t.Errorf("the user is %v, want 65532:65532", config.User)
+	case len(config.Entrypoint) != 1:
+		t.Errorf("the entrypoint is %v, want one program", config.Entrypoint)
+	case all[config.Entrypoint[0][1:]] != "code":
+		t.Errorf("the entrypoint %v is not the binary: %+v", config.Entrypoint, all)
+	case len(all) != 3:
+		t.Errorf("want three files, got %+v", all)
 	}
 }

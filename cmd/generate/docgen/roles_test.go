@@ -63,10 +63,13 @@ func TestRoles_ForTheClusterReadNoDataOfOtherApplications(t *testing.T) {
 	t.Parallel()
 	eachRule(t, func(role string) bool { return strings.HasSuffix(role, "-cluster") },
 		func(role, resource string, verbs []string) {
-			if (writes(verbs) && resource != "selfsubjectaccessreviews") ||
-				slices.Contains([]string{"*", "secrets", "configmaps", "events"}, resource) ||
-				strings.HasPrefix(resource, "pods") {
-				t.Errorf("%s may %v %s", role, verbs, resource)
+			switch {
+			case writes(verbs) && resource != "selfsubjectaccessreviews":
+				t.Errorf("%v may write %v: %v", role, resource, verbs)
+			case slices.Contains([]string{"*", "secrets", "configmaps", "events"}, resource):
+				t.Errorf("%v may %v %v in all namespaces", role, verbs, resource)
+			case strings.HasPrefix(resource, "pods"):
+				t.Errorf("%v has access to pods in all namespaces: %v %v", role, verbs, resource)
 			}
 		})
 }

@@ -179,11 +179,16 @@ func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
 				t.Fatal(err)
 			}
 
-			if code != 0 ||
-				out != text+"\n" ||
-				!strings.Contains(errOut, "logged in to "+want.pod+" as "+web.Name) ||
-				strings.Contains(errOut, web.Password) {
-				t.Errorf("--for %s%s: exit %d\n%swant\n%s\n%s", d, flags, code, out, text, errOut)
+			switch {
+			case code != 0:
+				t.Errorf("--for %v%v: exit code %v\n%v%v", d, flags, code, out, errOut)
+			case out != text+"\n":
+				t.Errorf("--for %v%v: the output is not\n%v\n%v%v", d, flags, text, out, errOut)
+			case !strings.Contains(errOut, "logged in to "+want.pod+" as "+web.Name):
+				t.Errorf("--for %v%v: the login to %v as %v is not reported\n%v%v",
+					d, flags, want.pod, web.Name, out, errOut)
+			case strings.Contains(errOut, web.Password):
+				t.Errorf("--for %v%v: the password is printed\n%v%v", d, flags, out, errOut)
 			}
 		}
 	}

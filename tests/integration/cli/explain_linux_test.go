@@ -23,8 +23,13 @@ func TestSQL_PointsToTheExplanationOfAnError(t *testing.T) {
 		{env: nil, args: []string{"-Q", "SELECT * FROM nothere"}, hint: ""},
 	} {
 		code, _, errOut := runSQL(t, slices.Concat(env, c.env), c.args...)
-		if code == 0 || !strings.HasSuffix(errOut, c.hint) || (c.hint == "" && strings.Contains(errOut, "explain")) {
-			t.Errorf("%q: exit %d, %s", c.args, code, errOut)
+		switch {
+		case code == 0:
+			t.Errorf("%v: the command succeeded\n%v", c.args, errOut)
+		case !strings.HasSuffix(errOut, c.hint):
+			t.Errorf("%v: the error does not end with the hint %v\n%v", c.args, c.hint, errOut)
+		case c.hint == "" && strings.Contains(errOut, "explain"):
+			t.Errorf("%v: the error has a hint, want none\n%v", c.args, errOut)
 		}
 	}
 }

@@ -38,11 +38,17 @@ func TestHelp_NamesOnlyFlagsThatExist(t *testing.T) {
 				continue
 			}
 
-			if other, _, err := root.Find([]string{m[1]}); m[1] == "" ||
-				err != nil ||
-				other == root ||
-				!hasFlag(other, m[2]) {
-				t.Errorf("the help of %q names --%s, which does not exist", cmd.CommandPath(), m[2])
+			other, _, err := root.Find([]string{m[1]})
+			switch {
+			case m[1] == "":
+				t.Errorf("the help of %q names --%v, which does not exist", cmd.CommandPath(), m[2])
+			case err != nil:
+				t.Errorf("the help of %q names --%v, of the verb %v, which is not found: %v",
+					cmd.CommandPath(), m[2], m[1], err)
+			case other == root:
+				t.Errorf("the help of %q names --%v, of %v, which is not a verb", cmd.CommandPath(), m[2], m[1])
+			case !hasFlag(other, m[2]):
+				t.Errorf("the help of %q names --%v, which the verb %v does not have", cmd.CommandPath(), m[2], m[1])
 			}
 		}
 

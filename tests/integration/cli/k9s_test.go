@@ -30,9 +30,16 @@ func TestK9s_EveryPluginCallsAVerbWithItsFlags(t *testing.T) {
 
 	keys := map[string]string{}
 	for name, p := range file.Plugins {
-		if other := keys[p.ShortCut]; other != "" || p.ShortCut == "" || p.Description == "" || len(p.Scopes) == 0 {
-			t.Errorf("%s: shortcut %q (also of %q), description %q, scopes %v",
-				name, p.ShortCut, other, p.Description, p.Scopes)
+		other := keys[p.ShortCut]
+		switch {
+		case other != "":
+			t.Errorf("%v: the shortcut %v is also that of %v", name, p.ShortCut, other)
+		case p.ShortCut == "":
+			t.Errorf("%v: no shortcut", name)
+		case p.Description == "":
+			t.Errorf("%v: no description", name)
+		case len(p.Scopes) == 0:
+			t.Errorf("%v: no scopes", name)
 		}
 
 		keys[p.ShortCut] = name

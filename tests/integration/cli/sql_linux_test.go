@@ -91,11 +91,15 @@ func TestSQL_AnswersInThreeFormatsWithTypesThatPeopleMean(t *testing.T) {
 		t.Fatalf("exit %d, %v\n%s\n%s", code, err, out, errOut)
 	}
 
-	if len(doc.Results) != 2 ||
-		doc.Results[0].Rows[0]["price"] != 1.5 ||
-		doc.Results[0].Rows[0]["n"] != nil ||
-		doc.Results[0].Rows[0]["d"] != "2026-08-22" {
-		t.Errorf("%+v", doc)
+	switch {
+	case len(doc.Results) != 2:
+		t.Errorf("got %v results, want 2: %+v", len(doc.Results), doc)
+	case doc.Results[0].Rows[0]["price"] != 1.5:
+		t.Errorf("price is not the number 1.5: %+v", doc)
+	case doc.Results[0].Rows[0]["n"] != nil:
+		t.Errorf("n is not null: %+v", doc)
+	case doc.Results[0].Rows[0]["d"] != "2026-08-22":
+		t.Errorf("d is not the date 2026-08-22: %+v", doc)
 	}
 
 	if !strings.Contains(errOut, "hello") {
@@ -122,14 +126,20 @@ func TestSQL_TakesEveryName(t *testing.T) {
 
 		code, out, errOut := runSQL(t, append(env, "MSSQL_PASSWORD="+password), "--login", name, "-d", name, "-o",
 			"json", "-Q", "SELECT DB_NAME() AS db, SUSER_SNAME() AS login")
+
 		var doc struct {
 			Results []struct{ Rows []struct{ DB, Login string } }
 		}
-		if err := json.Unmarshal([]byte(out), &doc); err != nil ||
-			code != 0 ||
-			doc.Results[0].Rows[0].DB != name ||
-			doc.Results[0].Rows[0].Login != name {
-			t.Errorf("%s: exit %d, %v\n%s%s", name, code, err, out, errOut)
+		err := json.Unmarshal([]byte(out), &doc)
+		switch {
+		case err != nil:
+			t.Errorf("%v: the output is not JSON: %v\n%v%v", name, err, out, errOut)
+		case code != 0:
+			t.Errorf("%v: exit code %v\n%v%v", name, code, out, errOut)
+		case doc.Results[0].Rows[0].DB != name:
+			t.Errorf("%v: the session is in another database\n%v%v", name, out, errOut)
+		case doc.Results[0].Rows[0].Login != name:
+			t.Errorf("%v: the session has another login\n%v%v", name, out, errOut)
 		}
 	}
 }

@@ -54,10 +54,14 @@ func TestRestore_TurnsServiceBrokerOnWhereItWasOn(t *testing.T) {
 				}
 
 				notes := strings.Join(w.Restored(task).Notes, "\n")
-				if on := w.hasBroker(task.Name); on != c.want ||
-					!strings.Contains(notes, c.note) ||
-					(c.note == "" && notes != "") {
-					t.Errorf("on: %t, notes: %s", on, notes)
+				on := w.hasBroker(task.Name)
+				switch {
+				case on != c.want:
+					t.Errorf("the broker is on: %v, want %v", on, c.want)
+				case !strings.Contains(notes, c.note):
+					t.Errorf("the notes lack %v: %v", c.note, notes)
+				case c.note == "" && notes != "":
+					t.Errorf("want no notes, got %v", notes)
 				}
 			})
 		}

@@ -93,8 +93,13 @@ func TestImport_OfAMonthOfFiveDatabases_DownloadsLittleAndNothingTwice(t *testin
 		ratio := float64(bytes) / float64(a.Restore.TotalBytes)
 		t.Logf("%d downloads of %d of %d files, %.2f times the restored bytes", requests, len(files), total, ratio)
 
-		if requests != len(files) || (readAll && requests != total) || (!readAll && ratio > 1.2) {
-			t.Errorf("with readAll %t, the downloads are wrong", readAll)
+		switch {
+		case requests != len(files):
+			t.Errorf("with readAll %v: %v downloads of %v files, want one for each", readAll, requests, len(files))
+		case readAll && requests != total:
+			t.Errorf("with readAll %v: %v downloads, want all %v files", readAll, requests, total)
+		case !readAll && ratio > 1.2:
+			t.Errorf("with readAll %v: downloaded %v times the restored bytes, want at most 1.2", readAll, ratio)
 		}
 
 		if !readAll {

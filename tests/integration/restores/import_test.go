@@ -344,10 +344,15 @@ func importAnUpload(t *testing.T, m *move, startHasHeader bool) {
 	}
 
 	for size, obstacles := range map[int]int{len(content): 0, 3 * upload.HeadBytes / 2: 1} {
-		if p, err := m.Importer.Plan(t.Context(), send(size, upload.HeadBytes), "", ""); err != nil ||
-			(p.Database == sales) != startHasHeader ||
-			(len(p.Obstacles) > 0) != (startHasHeader && obstacles > 0) {
-			t.Errorf("plan for %d bytes: %+v, %v", size, p, err)
+		p, err := m.Importer.Plan(t.Context(), send(size, upload.HeadBytes), "", "")
+		switch {
+		case err != nil:
+			t.Errorf("plan for %v bytes: %v", size, err)
+		case (p.Database == sales) != startHasHeader:
+			t.Errorf("plan for %v bytes: the database is %v, and the start has a header: %v",
+				size, p.Database, startHasHeader)
+		case (len(p.Obstacles) > 0) != (startHasHeader && obstacles > 0):
+			t.Errorf("plan for %v bytes: unexpected or missing obstacles: %+v", size, p.Obstacles)
 		}
 	}
 
@@ -401,11 +406,16 @@ func TestImport_WithTheCertificateOfItsSource(t *testing.T) {
 	m.Must(m.Disk.Prepare("upload-" + u.ID))
 	m.Must(m.Disk.Write(u.Name(0), content))
 
-	if p, err := m.Importer.Plan(t.Context(), u, "", sales); err != nil ||
-		p.Database != sales ||
-		len(p.Obstacles) != 1 ||
-		p.Obstacles[0].Reason != backup.ObstacleCertificate {
-		t.Errorf("plan for an upload: %+v, %v", p, err)
+	p, err := m.Importer.Plan(t.Context(), u, "", sales)
+	switch {
+	case err != nil:
+		t.Errorf("plan for an upload: %v", err)
+	case p.Database != sales:
+		t.Errorf("plan for an upload: the database is %v, want %v", p.Database, sales)
+	case len(p.Obstacles) != 1:
+		t.Errorf("plan for an upload: want one obstacle, got %+v", p.Obstacles)
+	case p.Obstacles[0].Reason != backup.ObstacleCertificate:
+		t.Errorf("plan for an upload: the obstacle is not the certificate: %+v", p.Obstacles)
 	}
 
 	files := ag.CertificateTask{

@@ -25,12 +25,18 @@ func TestNamed_HasExactlyTheRowsOfItsBackup(t *testing.T) {
 	q, err := managerapi.ParsePlanQuery(managerapi.PlanQuery{Database: "orders", Backup: "old"}.Values())
 	w.Must(err)
 
-	if p, err := w.Plan(t.Context(), q); err != nil ||
-		p.Backup != "old" ||
-		p.LogFirst ||
-		p.Logs > 0 ||
-		len(p.Obstacles) > 0 {
-		t.Errorf("%+v, %v", p, err)
+	p, err := w.Plan(t.Context(), q)
+	switch {
+	case err != nil:
+		t.Errorf("cannot plan: %v", err)
+	case p.Backup != "old":
+		t.Errorf("the plan has the backup %v, want old", p.Backup)
+	case p.LogFirst:
+		t.Error("the plan takes a log backup first")
+	case p.Logs > 0:
+		t.Errorf("the plan restores %v log backups, want none", p.Logs)
+	case len(p.Obstacles) > 0:
+		t.Errorf("the plan has obstacles: %+v", p.Obstacles)
 	}
 
 	w.Restored(byName("old", "copy"))

@@ -33,18 +33,29 @@ func TestPlan_ChangesNothingAndIsLimited(t *testing.T) {
 	var p backup.RestorePlan
 	w.Must(json.Unmarshal(get().Body.Bytes(), &p))
 
-	if !p.Live ||
-		!p.LogFirst ||
-		!p.Until.Equal(w.moments[3]) ||
-		p.Logs != 1 ||
-		p.Differential.IsZero() ||
-		p.Bytes == 0 ||
-		p.EstimatedSeconds == 0 ||
-		p.Zone != "UTC" ||
-		len(p.Windows) != 1 ||
-		len(p.Obstacles) > 0 ||
-		!slices.Equal(p.Leftovers, []string{"ag1-2"}) {
-		t.Errorf("got %+v", p)
+	switch {
+	case !p.Live:
+		t.Errorf("the database is not live: %+v", p)
+	case !p.LogFirst:
+		t.Errorf("no log backup is taken first: %+v", p)
+	case !p.Until.Equal(w.moments[3]):
+		t.Errorf("the plan does not end at %v: %+v", w.moments[3], p)
+	case p.Logs != 1:
+		t.Errorf("want one log backup: %+v", p)
+	case p.Differential.IsZero():
+		t.Errorf("the plan has no differential backup: %+v", p)
+	case p.Bytes == 0:
+		t.Errorf("the plan has no size: %+v", p)
+	case p.EstimatedSeconds == 0:
+		t.Errorf("the plan has no estimate: %+v", p)
+	case p.Zone != "UTC":
+		t.Errorf("the zone is not UTC: %+v", p)
+	case len(p.Windows) != 1:
+		t.Errorf("want one window: %+v", p)
+	case len(p.Obstacles) > 0:
+		t.Errorf("the plan has obstacles: %+v", p)
+	case !slices.Equal(p.Leftovers, []string{"ag1-2"}):
+		t.Errorf("the leftovers are not those of ag1-2: %+v", p)
 	}
 
 	if !slices.Equal(before, w.memory.Keys()) || w.memory.Requests().Download > 0 {
@@ -57,7 +68,16 @@ func TestPlan_ChangesNothingAndIsLimited(t *testing.T) {
 	w.Drop("orders")
 
 	p, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", At: time.Now()})
-	if err != nil || p.Live || p.LogFirst || len(p.Obstacles) != 1 || !p.Obstacles[0].Before.Equal(p.Windows[0].Until) {
-		t.Errorf("after the last log of a dropped database: %+v, %v", p, err)
+	switch {
+	case err != nil:
+		t.Errorf("cannot plan: %v", err)
+	case p.Live:
+		t.Errorf("the dropped database is live: %+v", p)
+	case p.LogFirst:
+		t.Errorf("the plan takes a log backup of a dropped database: %+v", p)
+	case len(p.Obstacles) != 1:
+		t.Errorf("want one obstacle, got %+v", p.Obstacles)
+	case !p.Obstacles[0].Before.Equal(p.Windows[0].Until):
+		t.Errorf("the obstacle does not name the end of the window: %+v", p)
 	}
 }

@@ -76,12 +76,16 @@ func (w *world) clean(name string) {
 	w.t.Helper()
 
 	folders, err := w.Disk.List("")
-	if d := w.Run("%s", tsql.DatabaseFacts(name)); len(d) > 0 ||
-		len(folders) > 0 ||
-		err != nil ||
-		w.Objects.Get().Restores.Names().Has(name) {
-		w.t.Errorf("of %s are left: %d databases, in the spool %v (%v), notes %+v",
-			name, len(d), folders, err, w.Objects.Get().Restores.Names())
+	d := w.Run("%s", tsql.DatabaseFacts(name))
+	switch {
+	case len(d) > 0:
+		w.t.Errorf("the database %v is left", name)
+	case len(folders) > 0:
+		w.t.Errorf("folders of %v are left in the spool: %v", name, folders)
+	case err != nil:
+		w.t.Errorf("cannot list the spool: %v", err)
+	case w.Objects.Get().Restores.Names().Has(name):
+		w.t.Errorf("the note about %v is left", name)
 	}
 }
 
@@ -216,11 +220,16 @@ func TestRestore_LeavesWhatTheOutcomeSays(t *testing.T) {
 	}
 
 	beside, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "beside", Outside: true, Agreed: true})
-	if got := state("Beside"); beside ||
-		err != nil ||
-		got != "FULL sa false false 0\n" ||
-		w.Objects.Get().Restores.Names().Has("Beside") {
-		t.Errorf("after a person has added it: beside %v, %v, %s", beside, err, got)
+	got := state("Beside")
+	switch {
+	case beside:
+		t.Error("after a person has added it: BeforeTask returned true")
+	case err != nil:
+		t.Errorf("after a person has added it: %v", err)
+	case got != "FULL sa false false 0\n":
+		t.Errorf("after a person has added it: the database's state is %v", got)
+	case w.Objects.Get().Restores.Names().Has("Beside"):
+		t.Error("after a person has added it: the note about the restore is left")
 	}
 }
 

@@ -564,8 +564,15 @@ func TestRow22SeedingNeedsTheGrant(t *testing.T) {
 	c.until("b synchronised", 20*time.Second, func() bool { return a.sync(b) == "SYNCHRONIZED" })
 
 	rows := b.seeding()
-	if len(rows) != 1 || rows[0].CurrentState != "COMPLETED" || !rows[0].PerformedSeeding || rows[0].IsSource {
-		t.Fatalf("history on b: %+v", rows)
+	switch {
+	case len(rows) != 1:
+		t.Fatalf("want one seeding in the history on b: %+v", rows)
+	case rows[0].CurrentState != "COMPLETED":
+		t.Fatalf("the seeding has not completed in the history on b: %+v", rows)
+	case !rows[0].PerformedSeeding:
+		t.Fatalf("no seeding was performed in the history on b: %+v", rows)
+	case rows[0].IsSource:
+		t.Fatalf("b is the source in the history on b: %+v", rows)
 	}
 
 	if rows := a.seeding(); len(rows) != 1 || !rows[0].IsSource || rows[0].CurrentState != "COMPLETED" {
@@ -687,8 +694,11 @@ func TestRow26Diagnostics(t *testing.T) {
 		var names []string
 		for _, r := range rows {
 			names = append(names, r.ComponentName)
-			if (r.ComponentName == "resource" && r.State != 3) || (r.ComponentName == "system" && r.State != 1) {
-				t.Errorf("%s: state %d", r.ComponentName, r.State)
+			switch {
+			case r.ComponentName == "resource" && r.State != 3:
+				t.Errorf("the state of resource is %v, want 3", r.State)
+			case r.ComponentName == "system" && r.State != 1:
+				t.Errorf("the state of system is %v, want 1", r.State)
 			}
 		}
 

@@ -36,11 +36,16 @@ func TestPasswordHashesAreThoseOfRealServers(t *testing.T) {
 	}
 
 	hash := in.NewPasswordHash("Passw0rd!")
-	if len(hash) != 70 ||
-		hash[0] != 3 ||
-		!in.PasswordMatches(hash, "Passw0rd!") ||
-		in.PasswordMatches(hash, "passw0rd!") ||
-		server(0).PasswordMatches(hash, "Passw0rd!") {
-		t.Errorf("the format of 2025: %x", hash)
+	switch {
+	case len(hash) != 70:
+		t.Errorf("the hash has %v bytes, want 70", len(hash))
+	case hash[0] != 3:
+		t.Errorf("the hash has version %v, want 3", hash[0])
+	case !in.PasswordMatches(hash, "Passw0rd!"):
+		t.Error("the password does not match its hash")
+	case in.PasswordMatches(hash, "passw0rd!"):
+		t.Error("the password matches in another case")
+	case server(0).PasswordMatches(hash, "Passw0rd!"):
+		t.Error("an older server accepts the format of 2025")
 	}
 }

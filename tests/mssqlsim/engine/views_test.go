@@ -61,11 +61,16 @@ func TestNobodyMeasuresACopyThatGetsNothing(t *testing.T) {
 
 	c.run(time.Minute)
 
-	if r := a.copyOn(b); !r.IsSuspended ||
-		r.LogSendQueueSize.OK ||
-		r.SecondaryLagSeconds != engine.Some(int64(0)) ||
-		r.RedoQueueSize != before.RedoQueueSize {
-		t.Errorf("a suspended copy, behind for a minute: %+v", r)
+	r := a.copyOn(b)
+	switch {
+	case !r.IsSuspended:
+		t.Errorf("the copy is not suspended: %+v", r)
+	case r.LogSendQueueSize.OK:
+		t.Errorf("the send queue of a suspended copy is not NULL: %+v", r)
+	case r.SecondaryLagSeconds != engine.Some(int64(0)):
+		t.Errorf("the lag of a suspended copy is not 0: %+v", r)
+	case r.RedoQueueSize != before.RedoQueueSize:
+		t.Errorf("the redo queue of a suspended copy has changed: %+v", r)
 	}
 
 	d.kill()

@@ -255,12 +255,18 @@ func TestTedious_Protocol(t *testing.T) {
 		}
 	}
 
-	if e := answers[11]; len(e.Errors) != 1 ||
-		e.Errors[0].Number != 102 ||
-		e.Errors[0].Class != 15 ||
-		len(e.Infos) != 1 ||
-		e.Infos[0].Number != 41145 {
-		t.Errorf("errors %+v, infos %+v", e.Errors, e.Infos)
+	e := answers[11]
+	switch {
+	case len(e.Errors) != 1:
+		t.Errorf("want one error, got %+v", e.Errors)
+	case e.Errors[0].Number != 102:
+		t.Errorf("want error 102, got %+v", e.Errors)
+	case e.Errors[0].Class != 15:
+		t.Errorf("want class 15, got %+v", e.Errors)
+	case len(e.Infos) != 1:
+		t.Errorf("want one message, got %+v", e.Infos)
+	case e.Infos[0].Number != 41145:
+		t.Errorf("want message 41145, got %+v", e.Infos)
 	}
 
 	if e := answers[12]; len(e.Errors) != 1 || e.Errors[0].Code != "ECANCEL" {

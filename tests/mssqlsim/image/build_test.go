@@ -130,10 +130,17 @@ func TestBuild_TheSimulatorImage(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if c.OS != "linux" || c.Architecture != "amd64" || c.Config.User != "mssql" ||
-		!slices.Equal(c.Config.Cmd, []string{"/opt/mssql/bin/sqlservr"}) ||
-		!slices.Equal(c.RootFS.DiffIDs, []string{"sha256:" + hex.EncodeToString(sum[:])}) {
-		t.Errorf("configuration = %+v", c)
+	switch {
+	case c.OS != "linux":
+		t.Errorf("the system is %v, want linux", c.OS)
+	case c.Architecture != "amd64":
+		t.Errorf("the architecture is %v, want amd64", c.Architecture)
+	case c.Config.User != "mssql":
+		t.Errorf("the user is %v, want mssql", c.Config.User)
+	case !slices.Equal(c.Config.Cmd, []string{"/opt/mssql/bin/sqlservr"}):
+		t.Errorf("the command is %v, want sqlservr", c.Config.Cmd)
+	case !slices.Equal(c.RootFS.DiffIDs, []string{"sha256:" + hex.EncodeToString(sum[:])}):
+		t.Errorf("the layers are %v, want the digest of the one layer", c.RootFS.DiffIDs)
 	}
 
 	files := entries(t, strings.NewReader(layer))
@@ -162,12 +169,17 @@ func TestBuild_TheSimulatorImage(t *testing.T) {
 			continue
 		}
 
-		if h.Mode != want.mode ||
-			h.Uid != want.uid ||
-			h.Gid != want.gid ||
-			body(h) != want.body ||
-			h.Linkname != want.link {
-			t.Errorf("%s: mode %o, owner %d:%d, link %q", name, h.Mode, h.Uid, h.Gid, h.Linkname)
+		switch {
+		case h.Mode != want.mode:
+			t.Errorf("%v: mode %o, want %o", name, h.Mode, want.mode)
+		case h.Uid != want.uid:
+			t.Errorf("%v: user %v, want %v", name, h.Uid, want.uid)
+		case h.Gid != want.gid:
+			t.Errorf("%v: group %v, want %v", name, h.Gid, want.gid)
+		case body(h) != want.body:
+			t.Errorf("%v: the content differs", name)
+		case h.Linkname != want.link:
+			t.Errorf("%v: link %v, want %v", name, h.Linkname, want.link)
 		}
 	}
 }

@@ -91,8 +91,17 @@ func TestLogin_RefusalsReachTheClient(t *testing.T) {
 
 	var e driver.Error
 	err = db.PingContext(t.Context())
-	if !errors.As(err, &e) || e.Number != 18456 || e.Class != 14 || e.State != 1 || e.ServerName != "mssql-0" {
-		t.Fatalf("ping = %v", err)
+	switch {
+	case !errors.As(err, &e):
+		t.Fatalf("ping = %v, want an error of the server", err)
+	case e.Number != 18456:
+		t.Fatalf("number %v, want 18456", e.Number)
+	case e.Class != 14:
+		t.Fatalf("class %v, want 14", e.Class)
+	case e.State != 1:
+		t.Fatalf("state %v, want 1", e.State)
+	case e.ServerName != "mssql-0":
+		t.Fatalf("server %v, want mssql-0", e.ServerName)
 	}
 }
 
@@ -462,8 +471,17 @@ func TestMessages_ErrorsInfosAndLaterResults(t *testing.T) {
 
 	_, err := db.ExecContext(t.Context(), "MIXED")
 	var e driver.Error
-	if !errors.As(err, &e) || e.Number != 41158 || len(e.All) != 2 || e.All[0].Number != 1408 || e.All[0].State != 211 {
-		t.Errorf("MIXED = %#v", err)
+	switch {
+	case !errors.As(err, &e):
+		t.Errorf("MIXED = %v, want an error of the server", err)
+	case e.Number != 41158:
+		t.Errorf("number %v, want 41158", e.Number)
+	case len(e.All) != 2:
+		t.Errorf("want two errors, got %+v", e.All)
+	case e.All[0].Number != 1408:
+		t.Errorf("the first error is %v, want 1408", e.All[0].Number)
+	case e.All[0].State != 211:
+		t.Errorf("the first error has state %v, want 211", e.All[0].State)
 	}
 
 	if _, err := db.ExecContext(t.Context(), "INFO"); err != nil {

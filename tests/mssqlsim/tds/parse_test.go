@@ -53,8 +53,15 @@ func TestParseLogin7(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if l.User != "sä" || l.Password != "P@ss{}wörd" || !l.ReadOnlyIntent || !bytes.Equal(l.features[0x0A], []byte{1}) {
-		t.Errorf("login = %+v", l)
+	switch {
+	case l.User != "sä":
+		t.Errorf("the user is %v", l.User)
+	case l.Password != "P@ss{}wörd":
+		t.Errorf("the password is %v", l.Password)
+	case !l.ReadOnlyIntent:
+		t.Error("the intent is not read-only")
+	case !bytes.Equal(l.features[0x0A], []byte{1}):
+		t.Errorf("feature 0x0A is %v, want [1]", l.features[0x0A])
 	}
 
 	if text := l.String(); strings.Contains(text, "P@ss") {

@@ -95,8 +95,15 @@ func FuzzExecutor(f *testing.F) {
 		}
 
 		q, err = n.exec(s, tsql.Request{SQL: "IF @@TRANCOUNT > 0 ROLLBACK; SELECT 1 AS one"}, time.Hour)
-		if err != nil || q.err != nil || len(q.res.Sets) != 1 || len(q.res.Sets[0].Rows) != 1 {
-			t.Fatalf("the session does not answer any more: %v %v %+v", err, q.err, q.res)
+		switch {
+		case err != nil:
+			t.Fatalf("the session does not respond any more: %v", err)
+		case q.err != nil:
+			t.Fatalf("the next request failed: %v", q.err)
+		case len(q.res.Sets) != 1:
+			t.Fatalf("want one result set, got %+v", q.res)
+		case len(q.res.Sets[0].Rows) != 1:
+			t.Fatalf("want one row, got %+v", q.res)
 		}
 	})
 }

@@ -206,12 +206,18 @@ func TestLockTimeoutIs1222(t *testing.T) {
 	}
 
 	before := c.now
+
 	q, err = n.exec(s2, tsql.Request{SQL: "SET LOCK_TIMEOUT 2000; INSERT d.dbo.x VALUES (2)"}, time.Minute)
-	if m := (tsql.Message{}); err != nil ||
-		!errors.As(q.res.Err(), &m) ||
-		m.Number != 1222 ||
-		c.now.Sub(before) != 2*time.Second {
-		t.Errorf("after %v: %v %v, want 1222 after 2s", c.now.Sub(before), err, q.res.Err())
+	m := tsql.Message{}
+	switch {
+	case err != nil:
+		t.Errorf("cannot run the insert: %v", err)
+	case !errors.As(q.res.Err(), &m):
+		t.Errorf("got %v, want an error of the server", q.res.Err())
+	case m.Number != 1222:
+		t.Errorf("error %v, want 1222", m.Number)
+	case c.now.Sub(before) != 2*time.Second:
+		t.Errorf("the lock timed out after %v, want 2s", c.now.Sub(before))
 	}
 
 	if q, err = n.exec(s1, tsql.Request{SQL: "COMMIT"}, time.Minute); err != nil || q.res.Err() != nil {

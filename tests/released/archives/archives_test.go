@@ -68,8 +68,15 @@ func open(t *testing.T, release string) (*storetest.Memory, *archive.Archive) {
 		return err
 	})
 	all, listErr := archive.List(t.Context(), s)
-	if err != nil || listErr != nil || len(all) != 1 || all[0].Release != filepath.Base(release) {
-		t.Fatalf("%s has the archives %+v: %v, %v", release, all, err, listErr)
+	switch {
+	case err != nil:
+		t.Fatalf("%v: cannot load the files: %v", release, err)
+	case listErr != nil:
+		t.Fatalf("%v: cannot list the archives: %v", release, listErr)
+	case len(all) != 1:
+		t.Fatalf("%v: want one archive, got %+v", release, all)
+	case all[0].Release != filepath.Base(release):
+		t.Fatalf("%v: the archive is of release %v", release, all[0].Release)
 	}
 
 	a, err := archive.Open(t.Context(), s, all[0].ID)

@@ -59,8 +59,17 @@ func load(t *testing.T) config {
 		t.Fatal(err)
 	}
 
-	if c.Version != 2 || len(c.Builds) != 1 || len(c.Archives) != 1 || len(c.Nfpms) != 1 || len(c.Krews) != 1 {
-		t.Fatalf("the configuration has another shape: %+v", c)
+	switch {
+	case c.Version != 2:
+		t.Fatalf("the configuration has version %v, want 2", c.Version)
+	case len(c.Builds) != 1:
+		t.Fatalf("got %v builds, want 1", len(c.Builds))
+	case len(c.Archives) != 1:
+		t.Fatalf("got %v archives, want 1", len(c.Archives))
+	case len(c.Nfpms) != 1:
+		t.Fatalf("got %v nfpms, want 1", len(c.Nfpms))
+	case len(c.Krews) != 1:
+		t.Fatalf("got %v krews, want 1", len(c.Krews))
 	}
 
 	return c
@@ -93,11 +102,15 @@ func TestRelease_ArchivesHoldTheLicenceAndWindowsGetsAZip(t *testing.T) {
 		t.Error("no LICENSE at the root: krew refuses the archive")
 	}
 
-	if len(a.FormatOverrides) != 1 ||
-		a.FormatOverrides[0].Goos != "windows" ||
-		a.FormatOverrides[0].Formats[0] != "zip" ||
-		a.Formats[0] != "tar.gz" {
-		t.Errorf("formats %v, %+v", a.Formats, a.FormatOverrides)
+	switch {
+	case len(a.FormatOverrides) != 1:
+		t.Errorf("want one format override, got %+v", a.FormatOverrides)
+	case a.FormatOverrides[0].Goos != "windows":
+		t.Errorf("the override is not for Windows: %+v", a.FormatOverrides)
+	case a.FormatOverrides[0].Formats[0] != "zip":
+		t.Errorf("the format for Windows is not zip: %+v", a.FormatOverrides)
+	case a.Formats[0] != "tar.gz":
+		t.Errorf("the formats are %v, want tar.gz", a.Formats)
 	}
 }
 
@@ -150,7 +163,14 @@ func TestRelease_KrewEntryFitsItsRules(t *testing.T) {
 	t.Parallel()
 
 	k := load(t).Krews[0]
-	if k.Name != "mssql" || k.ShortDescription == "" || len(k.ShortDescription) > 50 || k.SkipUpload != true {
-		t.Errorf("%+v", k)
+	switch {
+	case k.Name != "mssql":
+		t.Errorf("the plugin's name is %v, want mssql", k.Name)
+	case k.ShortDescription == "":
+		t.Error("the short description is empty")
+	case len(k.ShortDescription) > 50:
+		t.Errorf("the short description has %v bytes, want at most 50", len(k.ShortDescription))
+	case k.SkipUpload != true:
+		t.Error("the upload is not skipped")
 	}
 }

@@ -45,8 +45,19 @@ func TestSettings_TheEnvironmentWinsOverTheFile(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if !s.eula || s.port != 1600 || s.ip != "127.0.0.1" || !s.forceEncryption || !s.hadr || s.memoryLimitMB != 3000 {
-		t.Errorf("settings = %+v", s)
+	switch {
+	case !s.eula:
+		t.Errorf("the EULA is not accepted: %+v", s)
+	case s.port != 1600:
+		t.Errorf("the port is not 1600: %+v", s)
+	case s.ip != "127.0.0.1":
+		t.Errorf("the address is not 127.0.0.1: %+v", s)
+	case !s.forceEncryption:
+		t.Errorf("encryption is not forced: %+v", s)
+	case !s.hadr:
+		t.Errorf("HADR is off: %+v", s)
+	case s.memoryLimitMB != 3000:
+		t.Errorf("the memory limit is not 3000: %+v", s)
 	}
 }
 

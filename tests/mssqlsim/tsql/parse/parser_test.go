@@ -118,8 +118,15 @@ func TestSyntaxErrorsHaveTheProductsNumberAndNearText(t *testing.T) {
 		{src: "SELECT [a", text: "Unclosed quotation mark after the character string 'a'.", number: 105, line: 1},
 	} {
 		_, err := parseBatch(c.src)
-		if err == nil || err.Msg.Number != c.number || err.Msg.Message != c.text || err.Line != c.line {
-			t.Errorf("%s\n  got  %+v\n  want %d line %d: %s", c.src, err, c.number, c.line, c.text)
+		switch {
+		case err == nil:
+			t.Errorf("%v: no error, want %v", c.src, c.number)
+		case err.Msg.Number != c.number:
+			t.Errorf("%v: error %v, want %v", c.src, err.Msg.Number, c.number)
+		case err.Msg.Message != c.text:
+			t.Errorf("%v: message %q, want %q", c.src, err.Msg.Message, c.text)
+		case err.Line != c.line:
+			t.Errorf("%v: line %v, want %v", c.src, err.Line, c.line)
 		}
 	}
 }
