@@ -72,9 +72,9 @@ func (c *ReadCache) Wrap(next http.RoundTripper) http.RoundTripper {
 		case !isCached:
 			return next.RoundTrip(request)
 		case request.Method != http.MethodGet:
-			return c.write(next, request, target)
+			return c.forwardWrite(next, request, target)
 		case target.subresource == "" && isPlainRead(request):
-			return c.read(next, request, target)
+			return c.readThroughCache(next, request, target)
 		default:
 			return next.RoundTrip(request)
 		}
@@ -124,7 +124,7 @@ func (c *ReadCache) collectionOf(target target) *collection {
 	return c.collections[target.collectionKey]
 }
 
-func (c *ReadCache) write(next http.RoundTripper, request *http.Request, target target) (*http.Response, error) {
+func (c *ReadCache) forwardWrite(next http.RoundTripper, request *http.Request, target target) (*http.Response, error) {
 	c.mu.Lock()
 	objects := c.collectionOf(target)
 	objects.writesBegun++
@@ -155,7 +155,11 @@ func (c *ReadCache) write(next http.RoundTripper, request *http.Request, target 
 	return response, err
 }
 
-func (c *ReadCache) read(next http.RoundTripper, request *http.Request, target target) (*http.Response, error) {
+func (c *ReadCache) readThroughCache(
+	next http.RoundTripper,
+	request *http.Request,
+	target target,
+) (*http.Response, error) {
 	asked := readKey{name: target.name, url: request.URL.RequestURI(), accept: request.Header.Get("Accept")}
 
 	c.mu.Lock()

@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 )
 
-// allocate chooses the address range and the ports of a new cluster and records
-// them. Clusters beside it count before they use theirs: two that start at the
-// same time must not choose the same.
-func (l *Local) allocate(ctx context.Context, boot string) (*state, error) {
+// allocateNetworkAndPorts chooses the address range and the ports of a new cluster, and records them. It also avoids
+// those that other clusters have recorded but do not use yet, so that two clusters that start together do not choose
+// the same.
+func (l *Local) allocateNetworkAndPorts(ctx context.Context, boot string) (*state, error) {
 	dir := filepath.Dir(l.layout.root)
 
 	unlock, err := lockDir(ctx, dir, func() {})
@@ -25,7 +25,7 @@ func (l *Local) allocate(ctx context.Context, boot string) (*state, error) {
 		return nil, err
 	}
 
-	others, taken, err := neighbours(dir)
+	others, taken, err := readOtherAllocations(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -61,8 +61,8 @@ func (p *ports) all() []*int {
 	return []*int{&p.API, &p.EtcdClient, &p.EtcdPeer, &p.ControllerManager, &p.Scheduler, &p.DNS, &p.DNSReady}
 }
 
-// neighbours reads what the clusters below dir have recorded.
-func neighbours(dir string) ([]netip.Prefix, []int, error) {
+// readOtherAllocations returns the address ranges and the ports that the clusters below dir have recorded.
+func readOtherAllocations(dir string) ([]netip.Prefix, []int, error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*", "state.json"))
 	if err != nil {
 		return nil, nil, fmt.Errorf("look for other clusters: %w", err)

@@ -20,11 +20,11 @@ func attacherTools() toolset {
 // AttachVolumes makes the controller manager and the real attacher attach each volume to its node before it is mounted.
 // Call it before any pod has a volume.
 func (l *Local) AttachVolumes(ctx context.Context) error {
-	if err := l.binaries().ensure(ctx, attacherTools(), "csi-attacher"); err != nil {
+	if err := l.binaries().buildMissing(ctx, attacherTools(), "csi-attacher"); err != nil {
 		return err
 	}
 
-	return l.locked(ctx, func(s *session) error {
+	return l.withLockedSession(ctx, func(s *session) error {
 		client, err := s.client()
 		if err != nil {
 			return err
@@ -42,10 +42,10 @@ func (l *Local) AttachVolumes(ctx context.Context) error {
 			return err
 		}
 
-		return s.control("csi-attacher", []string{
+		return s.startControlPlaneComponent("csi-attacher", []string{
 			s.plan.bins.path(attacherTools(), "csi-attacher"),
 			"--csi-address=" + s.layout.csiSocket(),
-			"--kubeconfig=" + s.layout.config("csi"),
+			"--kubeconfig=" + s.layout.userKubeconfig("csi"),
 			"--v=2",
 		})
 	})

@@ -111,9 +111,9 @@ func (b binaries) path(t toolset, name string) string {
 	return filepath.Join(b.binDir(t.name, t.version), name)
 }
 
-// ensure builds the named binaries of the toolset that the cache lacks, in the
+// buildMissing builds the named binaries of the toolset that the cache lacks, in the
 // given order. Two runs at once build nothing twice.
-func (b binaries) ensure(ctx context.Context, t toolset, names ...string) error {
+func (b binaries) buildMissing(ctx context.Context, t toolset, names ...string) error {
 	missing := func() []string {
 		var out []string
 		for _, n := range names {
@@ -147,7 +147,7 @@ func (b binaries) ensure(ctx context.Context, t toolset, names ...string) error 
 		return nil
 	}
 
-	if err := b.generate(ctx, t, dir); err != nil {
+	if err := b.writeToolsetModule(ctx, t, dir); err != nil {
 		return err
 	}
 
@@ -182,11 +182,11 @@ func (b binaries) ensureAll(ctx context.Context, noSidecars bool) error {
 		return nil
 	}
 
-	if err := b.ensure(ctx, provisionerTools(), "csi-provisioner"); err != nil {
+	if err := b.buildMissing(ctx, provisionerTools(), "csi-provisioner"); err != nil {
 		return err
 	}
 
-	return b.ensure(ctx, resizerTools(), "csi-resizer")
+	return b.buildMissing(ctx, resizerTools(), "csi-resizer")
 }
 
 // skipsOptimizations reports whether the toolset's foreign libraries are compiled without optimizations. Kubernetes
@@ -208,7 +208,7 @@ type moduleSource struct {
 	goMod, sums []byte
 }
 
-func (b binaries) fetch(ctx context.Context, t toolset, dir string) (moduleSource, error) {
+func (b binaries) downloadModule(ctx context.Context, t toolset, dir string) (moduleSource, error) {
 	out, err := goCommand(ctx, dir, nil, "mod", "download", "-json", t.module+"@"+t.version)
 	if err != nil {
 		return moduleSource{}, fmt.Errorf("fetch %s %s: %w", t.module, t.version, err)
@@ -232,18 +232,18 @@ func (b binaries) fetch(ctx context.Context, t toolset, dir string) (moduleSourc
 	return m, nil
 }
 
-// generate writes the go.mod (and main.go) of the toolset's own module. Its libraries are pinned to the versions that
-// the product requires, and the others to those of Kubernetes, so that the hundreds of packages that these programs
-// have in common are compiled once.
-func (b binaries) generate(ctx context.Context, t toolset, dir string) error {
+// writeToolsetModule writes the go.mod (and main.go) of the toolset's own module. Its libraries are pinned to the
+// versions that the product requires, and the others to those of Kubernetes, so that the hundreds of packages that
+// these programs have in common are compiled once.
+func (b binaries) writeToolsetModule(ctx context.Context, t toolset, dir string) error {
 	b.say("fetching the source of %s %s", t.name, t.version)
 
-	source, err := b.fetch(ctx, t, dir)
+	source, err := b.downloadModule(ctx, t, dir)
 	if err != nil {
 		return err
 	}
 
-	kubernetes, err := b.fetch(ctx, kubernetesSource(), dir)
+	kubernetes, err := b.downloadModule(ctx, kubernetesSource(), dir)
 	if err != nil {
 		return err
 	}

@@ -39,7 +39,7 @@ func openPKI(dir string, now time.Time) (*pki, error) {
 		return nil, fmt.Errorf("make the certificate authority: %w", err)
 	}
 
-	cert, key, err := p.read("ca")
+	cert, key, err := p.readCertificate("ca")
 	if err == nil {
 		p.cert = cert
 		p.key = key
@@ -57,7 +57,7 @@ func openPKI(dir string, now time.Time) (*pki, error) {
 		BasicConstraintsValid: true,
 		KeyUsage:              x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature | x509.KeyUsageCRLSign,
 	}
-	if p.cert, p.key, err = p.make("ca", template); err != nil {
+	if p.cert, p.key, err = p.createCertificate("ca", template); err != nil {
 		return nil, err
 	}
 
@@ -70,7 +70,7 @@ func (p *pki) keyFile(name string) string  { return filepath.Join(p.dir, name+".
 // issue makes the certificate and key files of one identity, unless they exist.
 // Organisations are groups to the API server, the common name is the user.
 func (p *pki) issue(name, commonName string, organisations []string, hosts ...string) error {
-	if _, _, err := p.read(name); err == nil {
+	if _, _, err := p.readCertificate(name); err == nil {
 		return nil
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -89,7 +89,7 @@ func (p *pki) issue(name, commonName string, organisations []string, hosts ...st
 		}
 	}
 
-	_, _, err := p.make(name, template)
+	_, _, err := p.createCertificate(name, template)
 
 	return err
 }
@@ -108,7 +108,7 @@ func (p *pki) signingKey(name string) error {
 	return p.writeKey(name, key)
 }
 
-func (p *pki) make(name string, template *x509.Certificate) (*x509.Certificate, crypto.Signer, error) {
+func (p *pki) createCertificate(name string, template *x509.Certificate) (*x509.Certificate, crypto.Signer, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, nil, fmt.Errorf("make the key of %s: %w", name, err)
@@ -163,7 +163,7 @@ func (p *pki) writeKey(name string, key *ecdsa.PrivateKey) error {
 	return writeFileAtomic(p.keyFile(name), pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: der}), 0o600)
 }
 
-func (p *pki) read(name string) (*x509.Certificate, crypto.Signer, error) {
+func (p *pki) readCertificate(name string) (*x509.Certificate, crypto.Signer, error) {
 	certPEM, err := os.ReadFile(p.certFile(name))
 	if err != nil {
 		return nil, nil, fmt.Errorf("read the certificate of %s: %w", name, err)
@@ -193,8 +193,8 @@ func (p *pki) read(name string) (*x509.Certificate, crypto.Signer, error) {
 	return cert, key, nil
 }
 
-// kubeconfig writes a kubeconfig with the named certificate inside.
-func (p *pki) kubeconfig(path, name, server string) error {
+// writeKubeconfig writes a kubeconfig with the named certificate inside.
+func (p *pki) writeKubeconfig(path, name, server string) error {
 	var parts [3][]byte
 	for i, f := range []string{p.certFile("ca"), p.certFile(name), p.keyFile(name)} {
 		data, err := os.ReadFile(f)

@@ -147,9 +147,9 @@ func (g cgroups) create(path string) ([]string, error) {
 	return g.dirs(path), nil
 }
 
-// prefer gives the cgroup the processor before other work on the machine, such as compilers. A whole
-// cluster that shares equally with each of those misses its own deadlines.
-func (g cgroups) prefer(path string) error {
+// raiseCPUPriority gives the cgroup priority over other work on the machine, such as compilers. With only an equal
+// share of the processor, the cluster would miss its own deadlines.
+func (g cgroups) raiseCPUPriority(path string) error {
 	root := g.v1["cpu"]
 
 	file := "cpu.shares"
@@ -274,7 +274,7 @@ func (g cgroups) kill(ctx context.Context, path string) error {
 			}
 
 			killed[pid] = process{Name: path, PID: pid, Start: s.start}
-			if !killed[pid].alive() {
+			if !killed[pid].isAlive() {
 				continue
 			}
 
@@ -315,8 +315,8 @@ func (g cgroups) kill(ctx context.Context, path string) error {
 	return ctx.Err()
 }
 
-// freeze stops or continues every process of the cgroup at once.
-func (g cgroups) freeze(path string, frozen bool) error {
+// setFrozen stops or continues every process of the cgroup at once.
+func (g cgroups) setFrozen(path string, frozen bool) error {
 	file := ""
 	word := ""
 	switch {
@@ -373,7 +373,7 @@ func (g cgroups) thawTree(path string) error {
 			return err
 		}
 
-		return g.freeze(rel, false)
+		return g.setFrozen(rel, false)
 	})
 	if err != nil {
 		return fmt.Errorf("thaw all of %s: %w", path, err)
@@ -382,8 +382,8 @@ func (g cgroups) thawTree(path string) error {
 	return nil
 }
 
-// frozen tells whether all processes of the cgroup have stopped.
-func (g cgroups) frozen(path string) (bool, error) {
+// isFrozen reports whether all processes of the cgroup have stopped.
+func (g cgroups) isFrozen(path string) (bool, error) {
 	if g.v1["freezer"] != "" {
 		data, err := os.ReadFile(filepath.Join(g.v1["freezer"], path, "freezer.state"))
 		if err != nil {

@@ -17,7 +17,9 @@ type plan struct {
 	programs clusterPrograms
 }
 
-func (p plan) kubernetes(name string) string { return filepath.Join(p.programs.kubernetesDir, name) }
+func (p plan) kubernetesProgramPath(name string) string {
+	return filepath.Join(p.programs.kubernetesDir, name)
+}
 
 // apiURL is the API server as nodes and pods reach it.
 func (p plan) apiURL() string { return fmt.Sprintf("https://%s:%d", p.network.gateway(), p.ports.API) }
@@ -44,7 +46,7 @@ func (p plan) etcdArgs() []string {
 
 func (p plan) apiserverArgs() []string {
 	return []string{
-		p.kubernetes("kube-apiserver"),
+		p.kubernetesProgramPath("kube-apiserver"),
 		fmt.Sprintf("--etcd-servers=http://127.0.0.1:%d", p.ports.EtcdClient),
 		"--bind-address=0.0.0.0", fmt.Sprintf("--secure-port=%d", p.ports.API),
 		"--advertise-address=" + p.network.gateway(),
@@ -70,8 +72,8 @@ func (p plan) apiserverArgs() []string {
 
 func (p plan) controllerManagerArgs() []string {
 	return []string{
-		p.kubernetes("kube-controller-manager"),
-		"--kubeconfig=" + p.layout.config("kube-controller-manager"),
+		p.kubernetesProgramPath("kube-controller-manager"),
+		"--kubeconfig=" + p.layout.userKubeconfig("kube-controller-manager"),
 		"--bind-address=127.0.0.1", fmt.Sprintf("--secure-port=%d", p.ports.ControllerManager),
 		"--use-service-account-credentials=true",
 		"--service-account-private-key-file=" + p.pkiFile("service-account.key"),
@@ -88,10 +90,10 @@ func (p plan) controllerManagerArgs() []string {
 
 func (p plan) schedulerArgs() []string {
 	return []string{
-		p.kubernetes("kube-scheduler"),
-		"--kubeconfig=" + p.layout.config("kube-scheduler"),
-		"--authentication-kubeconfig=" + p.layout.config("kube-scheduler"),
-		"--authorization-kubeconfig=" + p.layout.config("kube-scheduler"),
+		p.kubernetesProgramPath("kube-scheduler"),
+		"--kubeconfig=" + p.layout.userKubeconfig("kube-scheduler"),
+		"--authentication-kubeconfig=" + p.layout.userKubeconfig("kube-scheduler"),
+		"--authorization-kubeconfig=" + p.layout.userKubeconfig("kube-scheduler"),
 		"--bind-address=127.0.0.1", fmt.Sprintf("--secure-port=%d", p.ports.Scheduler),
 		"--leader-elect=false", "--v=1",
 	}
@@ -108,7 +110,7 @@ func (p plan) corefile() string {
         ttl 2
     }
 }
-`, p.ports.DNS, p.network.gateway(), p.ports.DNSReady, p.layout.config("coredns"))
+`, p.ports.DNS, p.network.gateway(), p.ports.DNSReady, p.layout.userKubeconfig("coredns"))
 }
 
 func (p plan) corednsArgs() []string {
@@ -126,7 +128,7 @@ func (p plan) csiControllerArgs() []string {
 func (p plan) provisionerArgs() []string {
 	return []string{
 		p.bins.path(provisionerTools(), "csi-provisioner"), "--csi-address=" + p.layout.csiSocket(),
-		"--kubeconfig=" + p.layout.config("csi"), "--volume-name-prefix=pvc", "--extra-create-metadata=false",
+		"--kubeconfig=" + p.layout.userKubeconfig("csi"), "--volume-name-prefix=pvc", "--extra-create-metadata=false",
 		"--retry-interval-start=500ms", "--timeout=30s", "--v=2",
 	}
 }
@@ -134,7 +136,7 @@ func (p plan) provisionerArgs() []string {
 func (p plan) resizerArgs() []string {
 	return []string{
 		p.bins.path(resizerTools(), "csi-resizer"), "--csi-address=" + p.layout.csiSocket(),
-		"--kubeconfig=" + p.layout.config("csi"), "--handle-volume-inuse-error=false",
+		"--kubeconfig=" + p.layout.userKubeconfig("csi"), "--handle-volume-inuse-error=false",
 		"--retry-interval-start=500ms", "--timeout=30s", "--v=2",
 	}
 }

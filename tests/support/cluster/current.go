@@ -18,7 +18,7 @@ type existingCluster struct{ options Options }
 
 func newExistingCluster(o Options) *existingCluster { return &existingCluster{options: o} }
 
-func (c *existingCluster) say(format string, args ...any) {
+func (c *existingCluster) printProgress(format string, args ...any) {
 	fmt.Fprintf(c.options.Out, format+"\n", args...)
 }
 
@@ -36,13 +36,13 @@ func (c *existingCluster) Up(ctx context.Context, _ int) error {
 		return fmt.Errorf("reach the cluster of %s: %w", c.Kubeconfig(), err)
 	}
 
-	c.say("CLUSTER=current: using the cluster of %s as it is", c.Kubeconfig())
+	c.printProgress("CLUSTER=current: using the cluster of %s as it is", c.Kubeconfig())
 
 	return nil
 }
 
 func (c *existingCluster) Down(context.Context) error {
-	c.say("CLUSTER=current: the cluster of %s is not ours to take down", c.Kubeconfig())
+	c.printProgress("CLUSTER=current: the cluster of %s is not ours to take down", c.Kubeconfig())
 	return nil
 }
 
@@ -72,7 +72,7 @@ func (c *existingCluster) Kubeconfig() string {
 func (c *existingCluster) LoadImage(ctx context.Context, archive string) error {
 	command := os.Getenv(EnvLoadImage)
 	if command == "" {
-		c.say("CLUSTER=current: %s stays here; push it to a registry that the nodes can pull from, "+
+		c.printProgress("CLUSTER=current: %s stays here; push it to a registry that the nodes can pull from, "+
 			"or set %s to a command that loads it", archive, EnvLoadImage)
 
 		return nil

@@ -163,7 +163,7 @@ func linkDown(cuts []Cut) bool {
 
 // Kill implements Faults.
 func (l *Local) Kill(ctx context.Context, node string) error {
-	return l.change(ctx, node, func(s *session, n *nodeState) error {
+	return l.changeNode(ctx, node, func(s *session, n *nodeState) error {
 		n.Killed = true
 		n.Frozen = false
 
@@ -175,7 +175,7 @@ func (l *Local) Kill(ctx context.Context, node string) error {
 			return err
 		}
 
-		l.say("%s is dead", node)
+		l.printProgress("%s is dead", node)
 
 		return nil
 	})
@@ -183,7 +183,7 @@ func (l *Local) Kill(ctx context.Context, node string) error {
 
 // Start implements Faults.
 func (l *Local) Start(ctx context.Context, node string) error {
-	return l.change(ctx, node, func(s *session, n *nodeState) error {
+	return l.changeNode(ctx, node, func(s *session, n *nodeState) error {
 		n.Killed = false
 
 		if err := s.save(); err != nil {
@@ -197,7 +197,7 @@ func (l *Local) Start(ctx context.Context, node string) error {
 		}
 
 		if len(n.Cuts) > 0 || n.Frozen {
-			l.say("%s runs, but is still cut off or frozen", node)
+			l.printProgress("%s runs, but is still cut off or frozen", node)
 			return nil
 		}
 
@@ -207,7 +207,7 @@ func (l *Local) Start(ctx context.Context, node string) error {
 
 // Freeze implements Faults.
 func (l *Local) Freeze(ctx context.Context, node string) error {
-	return l.change(ctx, node, func(s *session, n *nodeState) error {
+	return l.changeNode(ctx, node, func(s *session, n *nodeState) error {
 		if n.Killed {
 			return fmt.Errorf("freeze %s: it is dead; start it first", node)
 		}
@@ -219,12 +219,12 @@ func (l *Local) Freeze(ctx context.Context, node string) error {
 		}
 
 		path := s.plan.cgroup(node)
-		if err := s.cgroups.freeze(path, true); err != nil {
+		if err := s.cgroups.setFrozen(path, true); err != nil {
 			return err
 		}
 
 		err := waitFor(ctx, 10*time.Second, "the freezing of "+node, nil, func(context.Context) error {
-			frozen, err := s.cgroups.frozen(path)
+			frozen, err := s.cgroups.isFrozen(path)
 			if err == nil && !frozen {
 				err = errors.New("some processes still run")
 			}
@@ -235,7 +235,7 @@ func (l *Local) Freeze(ctx context.Context, node string) error {
 			return err
 		}
 
-		l.say("%s is frozen", node)
+		l.printProgress("%s is frozen", node)
 
 		return nil
 	})
@@ -243,13 +243,13 @@ func (l *Local) Freeze(ctx context.Context, node string) error {
 
 // Thaw implements Faults.
 func (l *Local) Thaw(ctx context.Context, node string) error {
-	return l.change(ctx, node, func(s *session, n *nodeState) error {
-		if err := s.cgroups.freeze(s.plan.cgroup(node), false); err != nil {
+	return l.changeNode(ctx, node, func(s *session, n *nodeState) error {
+		if err := s.cgroups.setFrozen(s.plan.cgroup(node), false); err != nil {
 			return err
 		}
 
 		n.Frozen = false
-		l.say("%s runs again", node)
+		l.printProgress("%s runs again", node)
 
 		return s.save()
 	})
@@ -262,7 +262,7 @@ func (l *Local) Partition(ctx context.Context, node string, cut Cut) error {
 		return fmt.Errorf("partition %s: %w", node, err)
 	}
 
-	return l.change(ctx, node, func(s *session, n *nodeState) error {
+	return l.changeNode(ctx, node, func(s *session, n *nodeState) error {
 		if n.Killed {
 			return fmt.Errorf("partition %s: it is dead; start it first", node)
 		}
@@ -279,7 +279,7 @@ func (l *Local) Partition(ctx context.Context, node string, cut Cut) error {
 			return err
 		}
 
-		l.say("%s is cut from %s (%s)", node, cut.From, cut.Direction)
+		l.printProgress("%s is cut from %s (%s)", node, cut.From, cut.Direction)
 
 		return nil
 	})
@@ -287,7 +287,7 @@ func (l *Local) Partition(ctx context.Context, node string, cut Cut) error {
 
 // Heal implements Faults.
 func (l *Local) Heal(ctx context.Context, node string) error {
-	return l.change(ctx, node, func(s *session, n *nodeState) error {
+	return l.changeNode(ctx, node, func(s *session, n *nodeState) error {
 		n.Cuts = nil
 
 		if err := s.save(); err != nil {
@@ -302,7 +302,7 @@ func (l *Local) Heal(ctx context.Context, node string) error {
 			return err
 		}
 
-		l.say("%s has its network back", node)
+		l.printProgress("%s has its network back", node)
 
 		return nil
 	})
@@ -310,7 +310,7 @@ func (l *Local) Heal(ctx context.Context, node string) error {
 
 // StopAPI implements Faults.
 func (l *Local) StopAPI(ctx context.Context) error {
-	return l.locked(ctx, func(s *session) error {
+	return l.withLockedSession(ctx, func(s *session) error {
 		p, ok := s.state.process(apiServer)
 		if !ok {
 			return errors.New("stop the API server: it does not run")
@@ -320,10 +320,10 @@ func (l *Local) StopAPI(ctx context.Context) error {
 			return err
 		}
 
-		l.say("the API server is down")
+		l.printProgress("the API server is down")
 
 		return waitFor(ctx, 10*time.Second, "the end of the API server", nil, func(context.Context) error {
-			if p.alive() {
+			if p.isAlive() {
 				return errors.New("it still runs")
 			}
 
@@ -334,7 +334,7 @@ func (l *Local) StopAPI(ctx context.Context) error {
 
 // StopKubelet kills a node's kubelet, and leaves its containers running. Start brings it back.
 func (l *Local) StopKubelet(ctx context.Context, node string) error {
-	return l.locked(ctx, func(s *session) error {
+	return l.withLockedSession(ctx, func(s *session) error {
 		p, ok := s.state.process("kubelet/" + node)
 		if !ok {
 			return fmt.Errorf("stop the kubelet of %s: it does not run", node)
@@ -346,12 +346,12 @@ func (l *Local) StopKubelet(ctx context.Context, node string) error {
 
 // StartAPI implements Faults.
 func (l *Local) StartAPI(ctx context.Context) error {
-	return l.locked(ctx, func(s *session) error {
+	return l.withLockedSession(ctx, func(s *session) error {
 		if err := s.startAPIServer(ctx); err != nil {
 			return err
 		}
 
-		l.say("the API server is up")
+		l.printProgress("the API server is up")
 
 		return nil
 	})
@@ -360,7 +360,7 @@ func (l *Local) StartAPI(ctx context.Context) error {
 // AddNode implements Faults.
 func (l *Local) AddNode(ctx context.Context) (string, error) {
 	var name string
-	err := l.locked(ctx, func(s *session) error {
+	err := l.withLockedSession(ctx, func(s *session) error {
 		index := 1
 		for s.state.node(index) != nil {
 			index++
@@ -381,14 +381,14 @@ func (l *Local) AddNode(ctx context.Context) (string, error) {
 	return name, err
 }
 
-// change runs f on the state of one node of a running cluster.
-func (l *Local) change(ctx context.Context, node string, f func(*session, *nodeState) error) error {
+// changeNode runs f on the state of one node of a running cluster.
+func (l *Local) changeNode(ctx context.Context, node string, f func(*session, *nodeState) error) error {
 	index, err := nodeIndex(node)
 	if err != nil {
 		return err
 	}
 
-	return l.locked(ctx, func(s *session) error {
+	return l.withLockedSession(ctx, func(s *session) error {
 		n := s.state.node(index)
 		if n == nil {
 			return fmt.Errorf("there is no %s in the cluster %s", node, l.options.Name)

@@ -93,7 +93,7 @@ func (k *kind) Up(ctx context.Context, nodes int) error {
 	}
 
 	if slices.Contains(clusters, k.options.Name) {
-		k.local.say("the kind cluster %s is there", k.options.Name)
+		k.local.printProgress("the kind cluster %s is there", k.options.Name)
 
 		_, err := k.run(ctx, "export", "kubeconfig", "--name", k.options.Name, "--kubeconfig", k.Kubeconfig())
 		if ready := slices.Collect(maps.Values(nodeConditions(ctx, k.Kubeconfig(), nil))); err == nil &&
@@ -118,7 +118,7 @@ func (k *kind) Up(ctx context.Context, nodes int) error {
 		return err
 	}
 
-	k.local.say("kind makes the cluster %s; the first time, it downloads its node image for some minutes",
+	k.local.printProgress("kind makes the cluster %s; the first time, it downloads its node image for some minutes",
 		k.options.Name)
 
 	_, err = k.run(ctx, "create", "cluster", "--name", k.options.Name, "--config", file, "--kubeconfig", k.Kubeconfig(),
@@ -127,7 +127,7 @@ func (k *kind) Up(ctx context.Context, nodes int) error {
 		return err
 	}
 
-	k.local.say("the cluster %s is up: export KUBECONFIG=%s", k.options.Name, k.Kubeconfig())
+	k.local.printProgress("the cluster %s is up: export KUBECONFIG=%s", k.options.Name, k.Kubeconfig())
 
 	return nil
 }

@@ -24,11 +24,11 @@ func (k *kind) findProgram(ctx context.Context) (string, error) {
 			return path, nil
 		}
 
-		k.local.say("using kind %s in place of %s: %s", kindVersion, path, oneLine(err.Error()))
+		k.local.printProgress("using kind %s in place of %s: %s", kindVersion, path, oneLine(err.Error()))
 	}
 
 	bins := k.local.binaries()
-	if err := bins.ensure(ctx, kindTools(), "kind"); err != nil {
+	if err := bins.buildMissing(ctx, kindTools(), "kind"); err != nil {
 		return "", err
 	}
 

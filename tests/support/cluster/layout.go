@@ -15,7 +15,7 @@ func (l layout) registries() string { return filepath.Join(l.root, "registries")
 func (l layout) etc(file string) string {
 	return filepath.Join(l.root, "etc", file)
 }
-func (l layout) config(user string) string { return l.etc(user + ".kubeconfig") }
+func (l layout) userKubeconfig(user string) string { return l.etc(user + ".kubeconfig") }
 func (l layout) log(component string) string {
 	return filepath.Join(l.root, "log", filepath.FromSlash(component)+".log")
 }

@@ -19,7 +19,7 @@ import (
 // LoadImage implements Cluster. The archive is kept, so that a node that comes
 // later or has been frozen gets it too; a newer archive of the same tag replaces it.
 func (l *Local) LoadImage(ctx context.Context, archive string) error {
-	return l.locked(ctx, func(s *session) error {
+	return l.withLockedSession(ctx, func(s *session) error {
 		tags, sum, err := inspectArchive(archive)
 		if err != nil {
 			return err
@@ -41,8 +41,8 @@ func (l *Local) LoadImage(ctx context.Context, archive string) error {
 		for i, n := range s.state.Nodes {
 			name := nodeName(n.Index)
 			holder, ok := s.state.process(holderName(name))
-			if !ok || !holder.alive() || n.Frozen {
-				l.say("%s gets %s when it runs again", name, tags[0])
+			if !ok || !holder.isAlive() || n.Frozen {
+				l.printProgress("%s gets %s when it runs again", name, tags[0])
 				continue
 			}
 
@@ -55,7 +55,7 @@ func (l *Local) LoadImage(ctx context.Context, archive string) error {
 			return err
 		}
 
-		l.say("loaded %s", strings.Join(tags, ", "))
+		l.printProgress("loaded %s", strings.Join(tags, ", "))
 
 		return nil
 	})

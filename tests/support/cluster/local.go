@@ -25,15 +25,15 @@ func newLocal(o Options) *Local {
 	return &Local{options: o, layout: layout{root: o.Root}, begin: time.Now(), out: &sync.Mutex{}}
 }
 
-// say prints one line of progress.
-func (l *Local) say(format string, args ...any) {
+// printProgress prints one line of progress.
+func (l *Local) printProgress(format string, args ...any) {
 	l.out.Lock()
 	defer l.out.Unlock()
 	fmt.Fprintf(l.options.Out, "[%4.0fs] %s\n", time.Since(l.begin).Seconds(), fmt.Sprintf(format, args...))
 }
 
 func (l *Local) binaries() binaries {
-	return binaries{cache: l.options.Cache, releases: publicReleases(), say: l.say}
+	return binaries{cache: l.options.Cache, releases: publicReleases(), say: l.printProgress}
 }
 
 // Kubeconfig implements Cluster.
@@ -72,12 +72,12 @@ func (l *Local) lock(ctx context.Context) (func(), error) {
 	}
 
 	return lockFile(ctx, l.layout.lock(), func() {
-		l.say("waiting for another operation on the cluster %s", l.options.Name)
+		l.printProgress("waiting for another operation on the cluster %s", l.options.Name)
 	})
 }
 
-// locked runs f on a cluster that is up.
-func (l *Local) locked(ctx context.Context, f func(*session) error) error {
+// withLockedSession runs f on a cluster that is up.
+func (l *Local) withLockedSession(ctx context.Context, f func(*session) error) error {
 	notUp := fmt.Errorf("the cluster %s is not up: run up first", l.options.Name)
 	// Without a cluster not even a lock is left behind.
 	if _, err := os.Stat(l.layout.state()); errors.Is(err, fs.ErrNotExist) {
@@ -99,7 +99,7 @@ func (l *Local) locked(ctx context.Context, f func(*session) error) error {
 		return notUp
 	}
 
-	s, err := l.session(st)
+	s, err := l.newSession(st)
 	if err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (l *Local) locked(ctx context.Context, f func(*session) error) error {
 	return f(s)
 }
 
-func (l *Local) session(st *state) (*session, error) {
+func (l *Local) newSession(st *state) (*session, error) {
 	groups, err := readCgroups()
 	if err != nil {
 		return nil, err
@@ -157,14 +157,14 @@ func (l *Local) Down(ctx context.Context) error {
 	return nil
 }
 
-// down does the work of Down, for who has the lock.
+// down does the work of Down. The caller holds the cluster's lock.
 func (l *Local) down(ctx context.Context) error {
 	groups, err := readCgroups()
 	if err != nil {
 		return err
 	}
 
-	l.say("taking the cluster %s down", l.options.Name)
+	l.printProgress("taking the cluster %s down", l.options.Name)
 
 	if err := groups.kill(ctx, l.options.Name); err != nil {
 		return err
@@ -194,7 +194,7 @@ func (l *Local) down(ctx context.Context) error {
 		return fmt.Errorf("take the cluster %s down: %w", l.options.Name, err)
 	}
 
-	l.say("nothing of the cluster %s is left", l.options.Name)
+	l.printProgress("nothing of the cluster %s is left", l.options.Name)
 
 	return nil
 }
@@ -252,7 +252,7 @@ func mountsBelow(root string) ([]string, error) {
 // Logs implements Cluster.
 func (l *Local) Logs(_ context.Context, component string, w io.Writer) error {
 	file := l.layout.log(component)
-	if !within(file, filepath.Join(l.layout.root, "log")) {
+	if !isWithin(file, filepath.Join(l.layout.root, "log")) {
 		return fmt.Errorf("%q is no component's name", component)
 	}
 

@@ -13,7 +13,7 @@ func parseMountsBelow(mountinfo, root string) []string {
 			continue
 		}
 
-		if point := unescape.Replace(f[4]); within(point, root) {
+		if point := unescape.Replace(f[4]); isWithin(point, root) {
 			out = append(out, point)
 		}
 	}

@@ -65,7 +65,7 @@ func (s *session) startNode(ctx context.Context, index int) error {
 	}
 
 	if fresh {
-		s.say("starting %s (%s)", name, s.plan.network.nodeIP(index))
+		s.printProgress("starting %s (%s)", name, s.plan.network.nodeIP(index))
 	}
 
 	daemon := func(component string, argv []string) error {
@@ -80,10 +80,11 @@ func (s *session) startNode(ctx context.Context, index int) error {
 		return err
 	}
 
-	err = waitFor(ctx, time.Minute, "containerd on "+name, s.gone("containerd/"+name), func(ctx context.Context) error {
-		_, err := run(ctx, "", append(enterNamespaces(holder.PID), "ctr", "version")...)
-		return err
-	})
+	err = waitFor(ctx, time.Minute, "containerd on "+name, s.exitCheck("containerd/"+name),
+		func(ctx context.Context) error {
+			_, err := run(ctx, "", append(enterNamespaces(holder.PID), "ctr", "version")...)
+			return err
+		})
 	if err != nil {
 		return err
 	}
@@ -113,7 +114,7 @@ func (s *session) ensureNamespaces(
 	holder, ok := s.state.process(holderName(name))
 	s.mu.Unlock()
 
-	if ok && holder.alive() {
+	if ok && holder.isAlive() {
 		if _, err := os.Stat(s.layout.node(name, "linked")); err == nil {
 			return holder, false, nil
 		}
@@ -161,7 +162,7 @@ func (s *session) ensureNamespaces(
 	s.mu.Unlock()
 
 	err = waitFor(ctx, 30*time.Second, "the namespaces of "+name,
-		s.gone(holderName(name)), func(context.Context) error {
+		s.exitCheck(holderName(name)), func(context.Context) error {
 			_, err := os.Stat(s.layout.node(name, "init"))
 			return err
 		})
@@ -169,7 +170,7 @@ func (s *session) ensureNamespaces(
 		return holder, false, err
 	}
 
-	if err := s.link(ctx, holder.PID, index); err != nil {
+	if err := s.connectNodeToBridge(ctx, holder.PID, index); err != nil {
 		return holder, false, err
 	}
 
@@ -184,8 +185,8 @@ func (s *session) ensureNamespaces(
 	return holder, true, nil
 }
 
-// link joins the node to the bridge.
-func (s *session) link(ctx context.Context, pid, index int) error {
+// connectNodeToBridge joins the node to the bridge.
+func (s *session) connectNodeToBridge(ctx context.Context, pid, index int) error {
 	n := s.plan.network
 
 	veth := n.nodeVeth(index)
@@ -212,7 +213,7 @@ func (s *session) link(ctx context.Context, pid, index int) error {
 func (s *session) applyCuts(ctx context.Context, n *nodeState) error {
 	name := nodeName(n.Index)
 	holder, ok := s.state.process(holderName(name))
-	if !ok || !holder.alive() {
+	if !ok || !holder.isAlive() {
 		return fmt.Errorf("change the network of %s: it does not run; start it first", name)
 	}
 
@@ -271,7 +272,7 @@ func (s *session) writeNodeConfig(name string, index int) error {
 		return err
 	}
 
-	if err := s.pki.kubeconfig(s.layout.config(name), name, s.plan.apiURL()); err != nil {
+	if err := s.pki.writeKubeconfig(s.layout.userKubeconfig(name), name, s.plan.apiURL()); err != nil {
 		return err
 	}
 

@@ -75,8 +75,8 @@ func (p plan) kubeletConfig(name string, index int) (string, error) {
 
 func (p plan) kubeletArgs(name string, index int) []string {
 	return []string{
-		p.kubernetes("kubelet"), "--config=" + p.layout.node(name, "kubelet.yaml"),
-		"--kubeconfig=" + p.layout.config(name), "--hostname-override=" + name,
+		p.kubernetesProgramPath("kubelet"), "--config=" + p.layout.node(name, "kubelet.yaml"),
+		"--kubeconfig=" + p.layout.userKubeconfig(name), "--hostname-override=" + name,
 		"--node-ip=" + p.network.nodeIP(index), "--v=1",
 	}
 }
@@ -89,7 +89,7 @@ func (p plan) kubeProxyConfig(name string) (string, error) {
 		"hostnameOverride": name,
 		"clusterCIDR":      p.network.podsCIDR(),
 		"detectLocalMode":  "ClusterCIDR",
-		"clientConnection": map[string]any{"kubeconfig": p.layout.config("kube-proxy")},
+		"clientConnection": map[string]any{"kubeconfig": p.layout.userKubeconfig("kube-proxy")},
 		"nftables":         map[string]any{"syncPeriod": "30s", "minSyncPeriod": "100ms"},
 		// The limits belong to the machine, not to a network namespace.
 		"conntrack": map[string]any{
@@ -108,7 +108,11 @@ func (p plan) kubeProxyConfig(name string) (string, error) {
 }
 
 func (p plan) kubeProxyArgs(name string) []string {
-	return []string{p.kubernetes("kube-proxy"), "--config=" + p.layout.node(name, "kube-proxy.yaml"), "--v=1"}
+	return []string{
+		p.kubernetesProgramPath("kube-proxy"),
+		"--config=" + p.layout.node(name, "kube-proxy.yaml"),
+		"--v=1",
+	}
 }
 
 func (p plan) containerdConfig(name, snapshotter string) string {

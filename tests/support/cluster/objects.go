@@ -205,7 +205,7 @@ func readySince(n *corev1.Node, since time.Time) (ready bool, why string) {
 // driver, and the default service account exists, without which no pod starts.
 // A report from before since does not count.
 func (s *session) waitNodesReady(ctx context.Context, since time.Time, names ...string) error {
-	s.say("waiting for %d node(s) to be Ready", len(names))
+	s.printProgress("waiting for %d node(s) to be Ready", len(names))
 
 	client, err := s.client()
 	if err != nil {
@@ -214,7 +214,9 @@ func (s *session) waitNodesReady(ctx context.Context, since time.Time, names ...
 
 	for _, name := range names {
 		gone := func() error {
-			return errors.Join(s.gone("kubelet/"+name)(), s.gone("kube-proxy/"+name)(), s.gone("csi-driver/"+name)())
+			return errors.Join(
+				s.exitCheck("kubelet/"+name)(), s.exitCheck("kube-proxy/"+name)(), s.exitCheck("csi-driver/"+name)(),
+			)
 		}
 
 		err := waitFor(ctx, 3*time.Minute, name, gone, func(ctx context.Context) error {

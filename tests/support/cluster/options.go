@@ -156,7 +156,7 @@ func (o Options) withDefaults() (Options, error) {
 
 	o.Root = root
 	for _, masked := range maskedDirs() {
-		if within(o.Root, masked) {
+		if isWithin(o.Root, masked) {
 			return o, fmt.Errorf(
 				"the cluster's root %s lies below %s, which every node has its own of: set %s to another place",
 				o.Root, masked, EnvRoot,
@@ -184,8 +184,8 @@ func (o Options) withDefaults() (Options, error) {
 	return o, nil
 }
 
-// within tells whether path is dir or below it.
-func within(path, dir string) bool {
+// isWithin reports whether path is dir or lies below it.
+func isWithin(path, dir string) bool {
 	rel, err := filepath.Rel(dir, path)
 	return err == nil && rel != ".." && !filepath.IsAbs(rel) && (len(rel) < 3 || rel[:3] != "../")
 }

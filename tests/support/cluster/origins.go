@@ -166,7 +166,7 @@ func (b binaries) fromSource(t toolset, duration string) origin {
 		title: fmt.Sprintf("the source of %s %s, which takes %s to compile", t.name, t.version, duration),
 		dir:   b.binDir(t.name, t.version),
 		fetch: func(ctx context.Context, _ string, programs []string) error {
-			return b.ensure(ctx, t, programs...)
+			return b.buildMissing(ctx, t, programs...)
 		},
 	}
 }

@@ -55,7 +55,7 @@ func TestWithin(t *testing.T) {
 		{path: "/", dir: "/a", want: false},
 		{path: "/a/../c", dir: "/a", want: false},
 	} {
-		if got := within(tc.path, tc.dir); got != tc.want {
+		if got := isWithin(tc.path, tc.dir); got != tc.want {
 			t.Errorf("within(%q, %q) = %t, want %t", tc.path, tc.dir, got, tc.want)
 		}
 	}
@@ -243,7 +243,7 @@ func TestPKI_IssuesOnceAndIsReadBack(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		cert, _, err := p.read("node1")
+		cert, _, err := p.readCertificate("node1")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -261,7 +261,7 @@ func TestPKI_IssuesOnceAndIsReadBack(t *testing.T) {
 		}
 
 		config := filepath.Join(dir, "kubeconfig")
-		if err := p.kubeconfig(config, "node1", "https://127.0.0.1:1"); err != nil {
+		if err := p.writeKubeconfig(config, "node1", "https://127.0.0.1:1"); err != nil {
 			t.Fatal(err)
 		}
 
@@ -322,7 +322,7 @@ func TestCgroups_ThawTreeReachesEveryLevel(t *testing.T) {
 	}
 
 	for _, d := range dirs {
-		if frozen, err := g.frozen(d); err != nil || frozen {
+		if frozen, err := g.isFrozen(d); err != nil || frozen {
 			t.Errorf("%s: frozen %t, %v", d, frozen, err)
 		}
 	}

@@ -86,8 +86,8 @@ func spawn(c command) (process, error) {
 	return process{Name: c.name, PID: cmd.Process.Pid, Start: start}, nil
 }
 
-// alive tells whether p still runs; a zombie does not.
-func (p process) alive() bool {
+// isAlive reports whether the process still runs. A zombie does not.
+func (p process) isAlive() bool {
 	if p.PID <= 1 {
 		return false
 	}
@@ -97,10 +97,9 @@ func (p process) alive() bool {
 	return err == nil && stat.start == p.Start && stat.state != 'Z' && stat.state != 'X'
 }
 
-// kill ends p and nothing else: it is silent when p has gone, whoever has its
-// pid now.
+// kill kills the process. It does nothing if the process has exited, even if another one now has its pid.
 func (p process) kill() error {
-	if !p.alive() {
+	if !p.isAlive() {
 		return nil
 	}
 

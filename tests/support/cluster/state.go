@@ -81,8 +81,8 @@ func (s *state) process(name string) (process, bool) {
 	return process{}, false
 }
 
-// put records p in place of an older process of the same name.
-func (s *state) put(p process) {
+// recordProcess records p in place of an older process of the same name.
+func (s *state) recordProcess(p process) {
 	s.Processes = slices.DeleteFunc(s.Processes, func(q process) bool { return q.Name == p.Name })
 	s.Processes = append(s.Processes, p)
 }

@@ -66,9 +66,9 @@ func TestState_RefusesAFileOfAnotherVersion(t *testing.T) {
 func TestState_KeepsOneProcessOfAName(t *testing.T) {
 	t.Parallel()
 	var s state
-	s.put(process{Name: "kubelet/node1", PID: 1})
-	s.put(process{Name: "kubelet/node11", PID: 2})
-	s.put(process{Name: "kubelet/node1", PID: 3})
+	s.recordProcess(process{Name: "kubelet/node1", PID: 1})
+	s.recordProcess(process{Name: "kubelet/node11", PID: 2})
+	s.recordProcess(process{Name: "kubelet/node1", PID: 3})
 
 	if p, ok := s.process("kubelet/node1"); !ok || p.PID != 3 {
 		t.Errorf("got %v, want the later one", p)
@@ -102,15 +102,15 @@ func TestProcess_IsNotTakenForAnotherWithItsPID(t *testing.T) {
 
 	other := mine
 	other.Start++
-	if !mine.alive() || other.alive() {
-		t.Errorf("alive: got %t and %t, want true and false", mine.alive(), other.alive())
+	if !mine.isAlive() || other.isAlive() {
+		t.Errorf("alive: got %t and %t, want true and false", mine.isAlive(), other.isAlive())
 	}
 
 	if err := other.kill(); err != nil {
 		t.Fatal(err)
 	}
 
-	if !mine.alive() {
+	if !mine.isAlive() {
 		t.Fatal("killing an earlier process with the same pid killed this one")
 	}
 
@@ -124,7 +124,7 @@ func TestProcess_IsNotTakenForAnotherWithItsPID(t *testing.T) {
 		t.Fatal("it outlived its kill")
 	}
 
-	if mine.alive() {
+	if mine.isAlive() {
 		t.Error("it is dead and shows as alive")
 	}
 }
@@ -216,7 +216,10 @@ func TestAllocate_GivesTwoClustersDifferentNetworksAndPorts(t *testing.T) {
 	octets := map[int]bool{}
 	taken := map[int]bool{}
 	for _, name := range []string{"a", "b", "c"} {
-		st, err := newLocal(Options{Name: name, Root: filepath.Join(dir, name)}).allocate(t.Context(), "boot")
+		st, err := newLocal(Options{
+			Name: name,
+			Root: filepath.Join(dir, name),
+		}).allocateNetworkAndPorts(t.Context(), "boot")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -53,7 +53,7 @@ func (l *Local) Status(ctx context.Context) (Status, error) {
 
 	out.Up = true
 	for _, p := range st.Processes {
-		out.Components = append(out.Components, ComponentStatus{Name: p.Name, PID: p.PID, Running: p.alive()})
+		out.Components = append(out.Components, ComponentStatus{Name: p.Name, PID: p.PID, Running: p.isAlive()})
 	}
 
 	slices.SortFunc(out.Components, func(a, b ComponentStatus) int { return strings.Compare(a.Name, b.Name) })
@@ -68,7 +68,7 @@ func (l *Local) Status(ctx context.Context) (Status, error) {
 			Cuts:    n.Cuts,
 			Address: network{Octet: st.Octet}.nodeIP(n.Index),
 		}
-		if h, ok := st.process(holderName(name)); !ok || !h.alive() {
+		if h, ok := st.process(holderName(name)); !ok || !h.isAlive() {
 			ns.State = "dead"
 		} else if n.Frozen {
 			ns.State = "frozen"

@@ -73,10 +73,10 @@ func (l *Local) Up(ctx context.Context, nodes int) error {
 		}
 	}
 
-	l.say("the cluster %s is up: export KUBECONFIG=%s", l.options.Name, l.Kubeconfig())
+	l.printProgress("the cluster %s is up: export KUBECONFIG=%s", l.options.Name, l.Kubeconfig())
 
 	if !haveFile("kubectl") {
-		l.say("there is a kubectl in %s", filepath.Dir(l.Kubectl()))
+		l.printProgress("there is a kubectl in %s", filepath.Dir(l.Kubectl()))
 	}
 
 	return nil
@@ -103,7 +103,7 @@ func (l *Local) openOrCreate(ctx context.Context) (*session, error) {
 			}
 		}
 
-		if st, err = l.allocate(ctx, boot); err != nil {
+		if st, err = l.allocateNetworkAndPorts(ctx, boot); err != nil {
 			return nil, err
 		}
 	case st.BootID != boot:
@@ -119,7 +119,7 @@ func (l *Local) openOrCreate(ctx context.Context) (*session, error) {
 		return nil, err
 	}
 
-	return l.session(st)
+	return l.newSession(st)
 }
 
 // prepare makes the bridge, the certificates, the kubeconfigs and the small
@@ -128,12 +128,12 @@ func (s *session) prepare(ctx context.Context) error {
 	n := s.plan.network
 	if data, err := os.ReadFile("/proc/sys/net/bridge/bridge-nf-call-iptables"); err == nil &&
 		strings.TrimSpace(string(data)) == "1" {
-		s.say("note: this machine filters bridges (br_netfilter); should nodes not reach each other, "+
+		s.printProgress("note: this machine filters bridges (br_netfilter); should nodes not reach each other, "+
 			"its FORWARD chain drops their packets: allow %s there, or use CLUSTER=kind", n.cidr())
 	}
 
 	if !linkExists(n.bridge()) {
-		s.say("making the bridge %s with %s", n.bridge(), n.cidr())
+		s.printProgress("making the bridge %s with %s", n.bridge(), n.cidr())
 
 		batch := fmt.Sprintf("link add %s type bridge\nlink set %s up\naddr add %s/24 dev %s\n",
 			n.bridge(), n.bridge(), n.gateway(), n.bridge())
@@ -150,7 +150,7 @@ func (s *session) prepare(ctx context.Context) error {
 		return err
 	}
 
-	if err := s.cgroups.prefer(s.plan.network.Name); err != nil {
+	if err := s.cgroups.raiseCPUPriority(s.plan.network.Name); err != nil {
 		return err
 	}
 
@@ -181,7 +181,7 @@ func (s *session) writeIdentities() error {
 		return err
 	}
 
-	if err := s.pki.kubeconfig(s.layout.kubeconfig(), "admin", s.plan.hostURL()); err != nil {
+	if err := s.pki.writeKubeconfig(s.layout.kubeconfig(), "admin", s.plan.hostURL()); err != nil {
 		return err
 	}
 
@@ -190,7 +190,7 @@ func (s *session) writeIdentities() error {
 			return err
 		}
 
-		if err := s.pki.kubeconfig(s.layout.config(i.name), i.name, s.plan.apiURL()); err != nil {
+		if err := s.pki.writeKubeconfig(s.layout.userKubeconfig(i.name), i.name, s.plan.apiURL()); err != nil {
 			return err
 		}
 	}
@@ -203,7 +203,7 @@ func (s *session) ensureRunning(c command) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if p, ok := s.state.process(c.name); ok && p.alive() {
+	if p, ok := s.state.process(c.name); ok && p.isAlive() {
 		return nil
 	}
 
@@ -214,24 +214,24 @@ func (s *session) ensureRunning(c command) error {
 		return err
 	}
 
-	s.state.put(p)
+	s.state.recordProcess(p)
 
 	return s.state.save(s.layout.state())
 }
 
-// control starts a component of the control plane.
-func (s *session) control(name string, argv []string) error {
+// startControlPlaneComponent starts a component of the control plane.
+func (s *session) startControlPlaneComponent(name string, argv []string) error {
 	return s.ensureRunning(command{name: name, argv: argv, cgroups: s.cgroups.dirs(s.plan.cgroup("control"))})
 }
 
-// gone is a waitFor condition: the error says that the component has ended.
-func (s *session) gone(name string) func() error {
+// exitCheck returns a condition for waitFor, which returns an error once the component has exited.
+func (s *session) exitCheck(name string) func() error {
 	return func() error {
 		s.mu.Lock()
 		p, ok := s.state.process(name)
 		s.mu.Unlock()
 
-		if ok && p.alive() {
+		if ok && p.isAlive() {
 			return nil
 		}
 
@@ -240,11 +240,11 @@ func (s *session) gone(name string) func() error {
 }
 
 func (s *session) startEtcd(ctx context.Context) error {
-	if err := s.control("etcd", s.plan.etcdArgs()); err != nil {
+	if err := s.startControlPlaneComponent("etcd", s.plan.etcdArgs()); err != nil {
 		return err
 	}
 
-	return waitFor(ctx, time.Minute, "etcd", s.gone("etcd"), func(ctx context.Context) error {
+	return waitFor(ctx, time.Minute, "etcd", s.exitCheck("etcd"), func(ctx context.Context) error {
 		return getOK(ctx, fmt.Sprintf("http://127.0.0.1:%d/health", s.plan.ports.EtcdClient))
 	})
 }
@@ -253,9 +253,9 @@ func (s *session) startEtcd(ctx context.Context) error {
 const apiServer = "kube-apiserver"
 
 func (s *session) startAPIServer(ctx context.Context) error {
-	s.say("starting the control plane")
+	s.printProgress("starting the control plane")
 
-	if err := s.control(apiServer, s.plan.apiserverArgs()); err != nil {
+	if err := s.startControlPlaneComponent(apiServer, s.plan.apiserverArgs()); err != nil {
 		return err
 	}
 
@@ -269,7 +269,7 @@ func (s *session) startAPIServer(ctx context.Context) error {
 		return err
 	}
 
-	return waitFor(ctx, 3*time.Minute, "the API server", s.gone(apiServer), func(ctx context.Context) error {
+	return waitFor(ctx, 3*time.Minute, "the API server", s.exitCheck(apiServer), func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 		defer cancel()
 
@@ -332,25 +332,25 @@ func (s *session) buildOwn(ctx context.Context) error {
 
 func (s *session) startControllers(context.Context) error {
 	return errors.Join(
-		s.control("kube-controller-manager", s.plan.controllerManagerArgs()),
-		s.control("kube-scheduler", s.plan.schedulerArgs()),
+		s.startControlPlaneComponent("kube-controller-manager", s.plan.controllerManagerArgs()),
+		s.startControlPlaneComponent("kube-scheduler", s.plan.schedulerArgs()),
 	)
 }
 
 func (s *session) startAddons(ctx context.Context) error {
 	csiController := s.plan.csiControllerArgs()
 	if s.state.NoSidecars {
-		csiController = append(csiController, "--provision-with="+s.layout.config("csi"))
+		csiController = append(csiController, "--provision-with="+s.layout.userKubeconfig("csi"))
 	}
 
 	if err := errors.Join(
-		s.control("coredns", s.plan.corednsArgs()),
-		s.control("csi-controller", csiController),
+		s.startControlPlaneComponent("coredns", s.plan.corednsArgs()),
+		s.startControlPlaneComponent("csi-controller", csiController),
 	); err != nil {
 		return err
 	}
 
-	err := waitFor(ctx, 30*time.Second, "the CSI controller", s.gone("csi-controller"),
+	err := waitFor(ctx, 30*time.Second, "the CSI controller", s.exitCheck("csi-controller"),
 		func(ctx context.Context) error {
 			return dial(ctx, "unix", s.layout.csiSocket())
 		})
@@ -359,8 +359,8 @@ func (s *session) startAddons(ctx context.Context) error {
 	}
 
 	return errors.Join(
-		s.control("csi-provisioner", s.plan.provisionerArgs()),
-		s.control("csi-resizer", s.plan.resizerArgs()),
+		s.startControlPlaneComponent("csi-provisioner", s.plan.provisionerArgs()),
+		s.startControlPlaneComponent("csi-resizer", s.plan.resizerArgs()),
 	)
 }
 
@@ -386,12 +386,12 @@ func (s *session) waitUsable(ctx context.Context) error {
 	}
 
 	for _, c := range components {
-		if err := s.gone(c)(); err != nil {
+		if err := s.exitCheck(c)(); err != nil {
 			return err
 		}
 	}
 
-	s.say("waiting for DNS")
+	s.printProgress("waiting for DNS")
 	resolver := &net.Resolver{
 		PreferGo: true,
 		Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
@@ -400,7 +400,7 @@ func (s *session) waitUsable(ctx context.Context) error {
 		},
 	}
 
-	return waitFor(ctx, time.Minute, "DNS", s.gone("coredns"), func(ctx context.Context) error {
+	return waitFor(ctx, time.Minute, "DNS", s.exitCheck("coredns"), func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 		defer cancel()
 

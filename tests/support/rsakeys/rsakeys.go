@@ -25,7 +25,7 @@ var (
 // New gives a key that this process has not had before. It can stand in for [rsa.GenerateKey].
 func New(bits int) (*rsa.PrivateKey, error) {
 	for {
-		p, q, err := next(bits)
+		p, q, err := nextPrimePair(bits)
 		if err != nil {
 			return nil, err
 		}
@@ -46,7 +46,7 @@ func New(bits int) (*rsa.PrivateKey, error) {
 	}
 }
 
-func next(bits int) (p, q *big.Int, err error) {
+func nextPrimePair(bits int) (p, q *big.Int, err error) {
 	mu.Lock()
 	defer mu.Unlock()
 

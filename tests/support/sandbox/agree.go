@@ -37,7 +37,7 @@ func (s *Sandbox) Agree(ctx context.Context) (err error) {
 	defer s.progress.Stop()
 	s.progress.Step("looking at the cluster of context %s", s.Context)
 
-	if s.found, err = s.survey(ctx); err != nil {
+	if s.found, err = s.takeInventory(ctx); err != nil {
 		return err
 	}
 
@@ -182,7 +182,8 @@ func (s *Sandbox) showPlan() {
 	row("undo", "%s", s.DownCommand())
 }
 
-// confirm takes the context's name in place of an answer, so that a script cannot agree to another cluster by accident.
+// confirm makes the user type the context's name instead of yes, so that a script cannot agree to another cluster by
+// accident.
 func (s *Sandbox) confirm() error {
 	repeat := "CONFIRM=" + advice.Quote(s.Context)
 	if s.Confirm != "" && s.Confirm != s.Context {

@@ -13,7 +13,7 @@ import (
 // Down removes the sandbox, and on the user's cluster asks first.
 func (s *Sandbox) Down(ctx context.Context) error {
 	if s.Cluster == nil {
-		found, err := s.survey(ctx)
+		found, err := s.takeInventory(ctx)
 		if err != nil {
 			return err
 		}
@@ -51,7 +51,7 @@ func (s *Sandbox) Remove(ctx context.Context) (err error) {
 
 	defer s.progress.Stop()
 
-	if s.found, err = s.survey(ctx); err != nil || len(s.found.own) == 0 {
+	if s.found, err = s.takeInventory(ctx); err != nil || len(s.found.own) == 0 {
 		return err
 	}
 
@@ -69,7 +69,7 @@ func (s *Sandbox) Remove(ctx context.Context) (err error) {
 	}
 
 	s.warnOfVolumes(ctx)
-	s.found, err = s.survey(ctx)
+	s.found, err = s.takeInventory(ctx)
 
 	return err
 }

@@ -38,7 +38,7 @@ type clusterInventory struct {
 	definitions, sandboxed bool
 }
 
-func (s *Sandbox) survey(ctx context.Context) (clusterInventory, error) {
+func (s *Sandbox) takeInventory(ctx context.Context) (clusterInventory, error) {
 	found := clusterInventory{own: map[string]*corev1.Namespace{}}
 	var namespaces corev1.NamespaceList
 	if err := s.Client.List(ctx, &namespaces); err != nil {

@@ -73,7 +73,7 @@ func (s *nodeServer) NodePublishVolume(
 		return nil, volumeError(err)
 	}
 
-	if err := s.enforce(v); err != nil {
+	if err := s.enforceCapacity(v); err != nil {
 		return nil, err
 	}
 
@@ -149,15 +149,16 @@ func (s *nodeServer) NodeExpandVolume(
 		return nil, volumeError(err)
 	}
 
-	if err := s.enforce(v); err != nil {
+	if err := s.enforceCapacity(v); err != nil {
 		return nil, err
 	}
 
 	return &csispec.NodeExpandVolumeResponse{CapacityBytes: v.NodeCapacityBytes}, nil
 }
 
-// enforce sizes the file system of a volume with ParameterEnforced. Like ext4, it is 5% smaller than its volume.
-func (s *nodeServer) enforce(v volume) error {
+// enforceCapacity sizes the file system of a volume with ParameterEnforced. Like ext4, it is 5% smaller
+// than its volume.
+func (s *nodeServer) enforceCapacity(v volume) error {
 	if !v.Enforced {
 		return nil
 	}

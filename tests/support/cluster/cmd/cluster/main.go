@@ -17,7 +17,7 @@ import (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
-	err := root().ExecuteContext(ctx)
+	err := newRootCommand().ExecuteContext(ctx)
 
 	// After an interrupt, the errors only name what was cut short.
 	if err != nil && ctx.Err() != nil {
@@ -32,7 +32,7 @@ func main() {
 	}
 }
 
-func root() *cobra.Command {
+func newRootCommand() *cobra.Command {
 	o := cluster.OptionsFromEnv()
 	o.Out = os.Stderr
 	cmd := &cobra.Command{
@@ -56,8 +56,8 @@ uses the cluster of KUBECONFIG and changes nothing about it.`,
 	return cmd
 }
 
-// with makes a command that needs the cluster.
-func with(
+// newClusterCommand makes a command that needs the cluster.
+func newClusterCommand(
 	o *cluster.Options,
 	use, short string,
 	args cobra.PositionalArgs,
@@ -81,7 +81,7 @@ func with(
 func upCommand(o *cluster.Options) *cobra.Command {
 	nodes := cluster.DefaultNodes
 	fresh := false
-	cmd := with(o, "up", "Make the cluster, or what is missing of it",
+	cmd := newClusterCommand(o, "up", "Make the cluster, or what is missing of it",
 		cobra.NoArgs, func(cmd *cobra.Command, c cluster.Cluster, _ []string) error {
 			if fresh {
 				return cluster.Fresh(cmd.Context(), c, nodes)
@@ -96,14 +96,14 @@ func upCommand(o *cluster.Options) *cobra.Command {
 }
 
 func downCommand(o *cluster.Options) *cobra.Command {
-	return with(o, "down", "Remove everything that up made",
+	return newClusterCommand(o, "down", "Remove everything that up made",
 		cobra.NoArgs, func(cmd *cobra.Command, c cluster.Cluster, _ []string) error {
 			return c.Down(cmd.Context())
 		})
 }
 
 func statusCommand(o *cluster.Options) *cobra.Command {
-	return with(o, "status", "Show nodes and components",
+	return newClusterCommand(o, "status", "Show nodes and components",
 		cobra.NoArgs, func(cmd *cobra.Command, c cluster.Cluster, _ []string) error {
 			s, err := c.Status(cmd.Context())
 			if err != nil {
@@ -115,7 +115,7 @@ func statusCommand(o *cluster.Options) *cobra.Command {
 }
 
 func loadCommand(o *cluster.Options) *cobra.Command {
-	return with(o, "load-image FILE.tar...", "Give docker-archives to every node",
+	return newClusterCommand(o, "load-image FILE.tar...", "Give docker-archives to every node",
 		cobra.MinimumNArgs(1), func(cmd *cobra.Command, c cluster.Cluster, files []string) error {
 			for _, f := range files {
 				if err := c.LoadImage(cmd.Context(), f); err != nil {
@@ -128,7 +128,7 @@ func loadCommand(o *cluster.Options) *cobra.Command {
 }
 
 func kubeconfigCommand(o *cluster.Options) *cobra.Command {
-	return with(o, "kubeconfig", "Print the path of the kubeconfig",
+	return newClusterCommand(o, "kubeconfig", "Print the path of the kubeconfig",
 		cobra.NoArgs, func(cmd *cobra.Command, c cluster.Cluster, _ []string) error {
 			_, err := fmt.Fprintln(cmd.OutOrStdout(), c.Kubeconfig())
 			return err
@@ -136,14 +136,15 @@ func kubeconfigCommand(o *cluster.Options) *cobra.Command {
 }
 
 func logsCommand(o *cluster.Options) *cobra.Command {
-	return with(o, "logs COMPONENT", "Print the log of a component, such as kube-apiserver or kubelet/node1",
+	return newClusterCommand(o, "logs COMPONENT",
+		"Print the log of a component, such as kube-apiserver or kubelet/node1",
 		cobra.ExactArgs(1), func(cmd *cobra.Command, c cluster.Cluster, args []string) error {
 			return c.Logs(cmd.Context(), args[0], cmd.OutOrStdout())
 		})
 }
 
 func buildCommand(o *cluster.Options) *cobra.Command {
-	return with(o, "build", "Install and compile what a local cluster needs, without starting it",
+	return newClusterCommand(o, "build", "Install and compile what a local cluster needs, without starting it",
 		cobra.NoArgs, func(cmd *cobra.Command, c cluster.Cluster, _ []string) error {
 			b, ok := c.(interface{ Build(context.Context) error })
 			if !ok {
@@ -175,7 +176,7 @@ func assetsCommand() *cobra.Command {
 
 func nodeCommand(o *cluster.Options) *cobra.Command {
 	cmd := &cobra.Command{Use: "node", Short: "Add, break and mend nodes"}
-	cmd.AddCommand(with(o, "add", "Add one node", cobra.NoArgs,
+	cmd.AddCommand(newClusterCommand(o, "add", "Add one node", cobra.NoArgs,
 		func(cmd *cobra.Command, c cluster.Cluster, _ []string) error {
 			f, err := faults(c)
 			if err != nil {
@@ -202,7 +203,7 @@ func nodeCommand(o *cluster.Options) *cobra.Command {
 		{verb: "thaw", short: "Let a frozen node run again", do: cluster.Faults.Thaw},
 		{verb: "heal", short: "Give the node its network back", do: cluster.Faults.Heal},
 	} {
-		cmd.AddCommand(with(o, v.verb+" NODE...", v.short, cobra.MinimumNArgs(1),
+		cmd.AddCommand(newClusterCommand(o, v.verb+" NODE...", v.short, cobra.MinimumNArgs(1),
 			func(cmd *cobra.Command, c cluster.Cluster, nodes []string) error {
 				f, err := faults(c)
 				for _, n := range nodes {
@@ -224,7 +225,7 @@ func partitionCommand(o *cluster.Options) *cobra.Command {
 	var from, direction string
 	var oneWay bool
 	var port uint16
-	cmd := with(o, "partition NODE", "Cut the node from a peer; cuts add up until heal",
+	cmd := newClusterCommand(o, "partition NODE", "Cut the node from a peer; cuts add up until heal",
 		cobra.ExactArgs(1), func(cmd *cobra.Command, c cluster.Cluster, args []string) error {
 			f, err := faults(c)
 			if err != nil {

@@ -23,7 +23,7 @@ import (
 	"time"
 )
 
-const patience = 2 * time.Second
+const requestTimeout = 2 * time.Second
 
 type probe struct {
 	dir  string
@@ -74,7 +74,7 @@ func (p *probe) run(ctx context.Context) error {
 		})
 	}
 
-	server := &http.Server{Addr: ":8080", Handler: mux, ReadHeaderTimeout: patience}
+	server := &http.Server{Addr: ":8080", Handler: mux, ReadHeaderTimeout: requestTimeout}
 	go func() {
 		<-ctx.Done()
 		_ = server.Close()
@@ -120,7 +120,7 @@ func (p *probe) file(r *http.Request) (string, error) {
 }
 
 func lookup(r *http.Request) (string, error) {
-	ctx, cancel := context.WithTimeout(r.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
 	defer cancel()
 	got, err := net.DefaultResolver.LookupHost(ctx, r.URL.Query().Get("name"))
 
@@ -128,7 +128,7 @@ func lookup(r *http.Request) (string, error) {
 }
 
 func get(r *http.Request) (string, error) {
-	ctx, cancel := context.WithTimeout(r.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
 	defer cancel()
 
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, r.URL.Query().Get("url"), nil)

@@ -34,7 +34,7 @@ func openDisk(dir, bucket string) (*disk, error) {
 	return d, errors.Join(os.RemoveAll(d.scratch), os.MkdirAll(d.scratch, 0o750), os.MkdirAll(d.objects, 0o750))
 }
 
-func (d *disk) file(key string) (string, error) {
+func (d *disk) pathOfKey(key string) (string, error) {
 	if !fs.ValidPath(key) || key == "." {
 		return "", gofakes3.ErrorMessage(gofakes3.ErrInvalidArgument, "the key is not a plain path")
 	}
@@ -46,8 +46,8 @@ func isAbsent(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
 
-// version stands in for the MD5 of the content.
-func version(info fs.FileInfo) []byte {
+// pseudoMD5 stands in for the MD5 of the content.
+func pseudoMD5(info fs.FileInfo) []byte {
 	sum := md5.Sum(fmt.Append(nil, info.Size(), info.ModTime().UnixNano()))
 	return sum[:]
 }
@@ -87,7 +87,7 @@ func (d *disk) ListBucket(
 					Key:          key,
 					Size:         info.Size(),
 					LastModified: gofakes3.NewContentTime(info.ModTime().UTC()),
-					ETag:         gofakes3.FormatETag(version(info)),
+					ETag:         gofakes3.FormatETag(pseudoMD5(info)),
 				})
 			}
 
@@ -114,7 +114,7 @@ func (d *disk) HeadObject(bucket, key string) (*gofakes3.Object, error) {
 }
 
 func (d *disk) GetObject(_, key string, wanted *gofakes3.ObjectRangeRequest) (*gofakes3.Object, error) {
-	file, err := d.file(key)
+	file, err := d.pathOfKey(key)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +129,7 @@ func (d *disk) GetObject(_, key string, wanted *gofakes3.ObjectRangeRequest) (*g
 	o := &gofakes3.Object{
 		Name:     key,
 		Size:     info.Size(),
-		Hash:     version(info),
+		Hash:     pseudoMD5(info),
 		Metadata: map[string]string{"Last-Modified": info.ModTime().UTC().Format(http.TimeFormat)},
 	}
 	if o.Range, err = wanted.Range(o.Size); err != nil {
@@ -155,7 +155,7 @@ func (d *disk) PutObject(
 	_ int64,
 	c *gofakes3.PutConditions,
 ) (gofakes3.PutObjectResult, error) {
-	file, err := d.file(key)
+	file, err := d.pathOfKey(key)
 	if c != nil {
 		err = gofakes3.ErrNotImplemented
 	}
@@ -196,7 +196,7 @@ func (d *disk) write(file string, from io.Reader) error {
 }
 
 func (d *disk) DeleteObject(_, key string) (gofakes3.ObjectDeleteResult, error) {
-	file, err := d.file(key)
+	file, err := d.pathOfKey(key)
 	if err != nil {
 		return gofakes3.ObjectDeleteResult{}, err
 	}

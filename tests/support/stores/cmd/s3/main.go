@@ -68,5 +68,5 @@ func newHandler(dir, bucket, keyID, secret string) (http.Handler, error) {
 		return nil, err
 	}
 
-	return authorized(keyID, secret, gofakes3.New(d, gofakes3.WithoutVersioning()).Server()), nil
+	return requireSignature(keyID, secret, gofakes3.New(d, gofakes3.WithoutVersioning()).Server()), nil
 }

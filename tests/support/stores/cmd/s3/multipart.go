@@ -25,8 +25,8 @@ func (d *disk) CreateMultipartUpload(_, key string, _ map[string]string) (gofake
 	return id, nil
 }
 
-// parts returns the directory of an upload.
-func (d *disk) parts(id gofakes3.UploadID) (string, error) {
+// partsDir returns the directory of an upload.
+func (d *disk) partsDir(id gofakes3.UploadID) (string, error) {
 	if _, ok := d.uploads.Load(id); !ok {
 		return "", gofakes3.ErrNoSuchUpload
 	}
@@ -35,7 +35,7 @@ func (d *disk) parts(id gofakes3.UploadID) (string, error) {
 }
 
 func (d *disk) UploadPart(_, _ string, id gofakes3.UploadID, number int, _ int64, from io.Reader) (string, error) {
-	dir, err := d.parts(id)
+	dir, err := d.partsDir(id)
 	if err != nil {
 		return "", err
 	}
@@ -48,7 +48,7 @@ func (d *disk) CompleteMultipartUpload(
 	id gofakes3.UploadID,
 	r *gofakes3.CompleteMultipartUploadRequest,
 ) (gofakes3.VersionID, string, error) {
-	dir, err := d.parts(id)
+	dir, err := d.partsDir(id)
 	if err != nil {
 		return "", "", err
 	}
@@ -72,7 +72,7 @@ func (d *disk) CompleteMultipartUpload(
 }
 
 func (d *disk) AbortMultipartUpload(_, _ string, id gofakes3.UploadID) error {
-	dir, err := d.parts(id)
+	dir, err := d.partsDir(id)
 	if err != nil {
 		return err
 	}

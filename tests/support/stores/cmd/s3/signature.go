@@ -15,8 +15,9 @@ var authorization = regexp.MustCompile(
 	`^AWS4-HMAC-SHA256 Credential=([^/]+)/([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\w+)$`,
 )
 
-// authorized checks signature version 4, which gofakes3 does not, so that a wrong key fails as it does at a real store.
-func authorized(keyID, secret string, next http.Handler) http.Handler {
+// requireSignature checks signature version 4, which gofakes3 does not, so that a wrong key fails as it
+// does at a real store.
+func requireSignature(keyID, secret string, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var code string
 		switch m := authorization.FindStringSubmatch(r.Header.Get("Authorization")); {
