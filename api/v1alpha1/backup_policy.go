@@ -6,10 +6,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
-// Location returns the place that the spec names. It is the zero value for nil.
+// Location converts the spec's S3 or Azure settings to the location of a backup store. It returns the zero value for a
+// nil spec.
 func (s *StoreSpec) Location() backup.Location {
 	switch {
-	case s == nil:
+	case s == nil: // no store
 	case s.S3 != nil:
 		return backup.Location{S3: &backup.S3{
 			Bucket:          s.S3.Bucket,
@@ -29,7 +30,7 @@ func (s *StoreSpec) Location() backup.Location {
 // Each is nil if the spec names none.
 func (s *StoreSpec) References() (secret *SecretReference, ca *ConfigMapKeyReference) {
 	switch {
-	case s == nil:
+	case s == nil: // no store
 	case s.S3 != nil:
 		secret = s.S3.CredentialsSecretRef
 		ca = s.S3.CAConfigMapRef
@@ -50,8 +51,9 @@ func (b *BackupSpec) Managed() bool {
 	return b != nil && cmp.Or(b.Mode, BackupManaged) == BackupManaged
 }
 
-// Policy returns the policy for servers in a time zone, with all defaults filled in, or nil without spec.backup. The
-// operator adds the archive, and the recipient unless the spec has recoveryPublicKey.
+// Policy converts spec.backup to the policy that instance managers follow, with all defaults filled in, or returns nil
+// without spec.backup. zone is the servers' time zone. The operator later adds the archive, and the public recovery key
+// (Recipient) if the spec has none.
 func (b *BackupSpec) Policy(zone string) *backup.Policy {
 	if b == nil {
 		return nil

@@ -19,13 +19,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// annotationDeployed marks the pull Secrets that make deploy created. It changes no others.
-const annotationDeployed = v1alpha1.Group + "/created-by-deploy"
+// annotationCreatedByDeploy marks the pull Secrets that make deploy created. It changes no others.
+const annotationCreatedByDeploy = v1alpha1.Group + "/created-by-deploy"
 
 // pullSecretPlan lists the pull Secrets that must be created or updated to give the nodes a login for a registry.
 type pullSecretPlan struct {
-	host  string
-	write []*corev1.Secret
+	host    string
+	toWrite []*corev1.Secret
 }
 
 // dockerConfig is the content of a pull Secret.
@@ -67,13 +67,13 @@ func planPullSecret(
 				ObjectMeta: metav1.ObjectMeta{
 					Namespace:   namespace,
 					Name:        name,
-					Annotations: map[string]string{annotationDeployed: "true"},
+					Annotations: map[string]string{annotationCreatedByDeploy: "true"},
 				},
 			}
 		case err != nil:
 			return nil, fmt.Errorf("read the Secret %s in namespace %s: %w", name, namespace, err)
-		case secret.Annotations[annotationDeployed] == "":
-			return plan, nil
+		case secret.Annotations[annotationCreatedByDeploy] == "":
+			return plan, nil // a person has provided this Secret
 		}
 
 		if login.Username == "" || login.Password == "" {
@@ -85,37 +85,44 @@ func planPullSecret(
 					"and nodes can use nothing else", name, imageRegistry.host())
 		}
 
-		// The logins of earlier registries stay, because running pods still name images there.
-		var config dockerConfig
 		before := secret.Data[corev1.DockerConfigJsonKey]
-		if json.Unmarshal(before, &config) != nil || config.Auths == nil {
-			config.Auths = map[string]authn.AuthConfig{}
-		}
 
-		config.Auths[imageRegistry.host()] = authn.AuthConfig{Username: login.Username, Password: login.Password}
-
-		after, err := json.Marshal(config)
+		after, err := addLogin(before, imageRegistry.host(), login)
 		if err != nil {
 			return nil, err
 		}
 
 		if !bytes.Equal(before, after) {
 			secret.Data = map[string][]byte{corev1.DockerConfigJsonKey: after}
-			plan.write = append(plan.write, secret)
+			plan.toWrite = append(plan.toWrite, secret)
 		}
 	}
 
 	return plan, nil
 }
 
+// addLogin returns the content of a pull Secret with the login for host added or replaced. The logins of other
+// registries stay, because running pods still name images there. Unreadable content is discarded.
+func addLogin(content []byte, host string, login authn.AuthConfig) ([]byte, error) {
+	var config dockerConfig
+	if json.Unmarshal(content, &config) != nil || config.Auths == nil {
+		config.Auths = map[string]authn.AuthConfig{}
+	}
+
+	config.Auths[host] = authn.AuthConfig{Username: login.Username, Password: login.Password}
+
+	return json.Marshal(config)
+}
+
 // store writes the planned Secrets.
-func (p *pullSecretPlan) store(ctx context.Context, c client.Client, report *ui.Progress) error {
-	for _, secret := range p.write {
-		if err := createOrUpdateSecret(ctx, c, secret); err != nil {
+func (p *pullSecretPlan) store(ctx context.Context, kube client.Client, progress *ui.Progress) error {
+	for _, secret := range p.toWrite {
+		if err := createOrUpdateSecret(ctx, kube, secret); err != nil {
 			return fmt.Errorf("store the Secret %s in namespace %s: %w", secret.Name, secret.Namespace, err)
 		}
 
-		report.Done("stored your login for %s in the Secret %s of namespace %s", p.host, secret.Name, secret.Namespace)
+		progress.Done("stored your login for %s in the Secret %s of namespace %s",
+			p.host, secret.Name, secret.Namespace)
 	}
 
 	return nil

@@ -25,41 +25,10 @@ const Name = "kubectl-mssql"
 //go:embed all:files
 var files embed.FS
 
-// Files returns the chart, by path within its directory.
+// Files returns all files of the Helm chart, by path within its directory: the embedded ones, and the templates that
+// are generated from the operator's manifests.
 func Files() (map[string][]byte, error) {
-	out := map[string][]byte{}
-	d := manifests.Default()
-	defaults := map[string]any{
-		"Version":    version.Get().Version,
-		"Repository": manifests.Repository,
-		"Namespace":  manifests.DefaultNamespace,
-		"Options":    d,
-	}
-
-	err := fs.WalkDir(files, "files", func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
-			return err
-		}
-
-		text, err := files.ReadFile(path)
-		if err != nil {
-			return err
-		}
-
-		t, err := template.New(path).Delims("[[", "]]").Option("missingkey=error").Parse(string(text))
-		if err != nil {
-			return err
-		}
-
-		var b bytes.Buffer
-		if err := t.Execute(&b, defaults); err != nil {
-			return err
-		}
-
-		out[strings.TrimPrefix(path, "files/")] = b.Bytes()
-
-		return nil
-	})
+	out, err := renderEmbeddedFiles()
 	if err != nil {
 		return nil, fmt.Errorf("write the chart: %w", err)
 	}
@@ -74,4 +43,43 @@ func Files() (map[string][]byte, error) {
 	}
 
 	return out, nil
+}
+
+// renderEmbeddedFiles returns the files of the chart that are not generated, such as values.yaml, with the product's
+// defaults filled in. Their placeholders stand between [[ and ]], because {{ and }} belong to Helm.
+func renderEmbeddedFiles() (map[string][]byte, error) {
+	out := map[string][]byte{}
+	defaults := map[string]any{
+		"Version":    version.Get().Version,
+		"Repository": manifests.Repository,
+		"Namespace":  manifests.DefaultNamespace,
+		"Options":    manifests.Default(),
+	}
+
+	err := fs.WalkDir(files, "files", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+
+		text, err := files.ReadFile(path)
+		if err != nil {
+			return err
+		}
+
+		parsed, err := template.New(path).Delims("[[", "]]").Option("missingkey=error").Parse(string(text))
+		if err != nil {
+			return err
+		}
+
+		var rendered bytes.Buffer
+		if err := parsed.Execute(&rendered, defaults); err != nil {
+			return err
+		}
+
+		out[strings.TrimPrefix(path, "files/")] = rendered.Bytes()
+
+		return nil
+	})
+
+	return out, err
 }

@@ -5,28 +5,32 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rights"
 )
 
-// Man gives the man pages by file name, section 1. Source is printed at the foot,
-// such as "kubectl-mssql 0.1.0"; date is the release's day, or empty.
+// Man returns a man page for each command, by file name. The footer shows source, such as "kubectl-mssql 0.1.0", and
+// date, which is the day of the release or empty.
 func Man(root *cobra.Command, source, date string) map[string]string {
 	out := map[string]string{}
 
 	pages := Pages(root)
 	shared := SharedFlags(root)
-	for i, p := range pages {
-		all := shared
-		if i > 0 {
-			all = nil // they stand in the page of the program
+	for i, page := range pages {
+		// Only the page of the program, which comes first, lists the flags of every verb.
+		var listedFlags []Flag
+		if i == 0 {
+			listedFlags = shared
 		}
 
-		out[manPageName(p.Path)+".1"] = renderManPage(p, all, source, date)
+		out[manPageName(page.Path)+".1"] = renderManPage(page, listedFlags, source, date)
 	}
 
 	return out
 }
 
-func renderManPage(page Page, shared []Flag, source, date string) string {
+// renderManPage returns the man page of one command in roff. sharedFlags is empty except on the page of the program.
+func renderManPage(page Page, sharedFlags []Flag, source, date string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".\\\" Generated from the command tree; do not edit.\n")
 	fmt.Fprintf(
@@ -40,6 +44,30 @@ func renderManPage(page Page, shared []Flag, source, date string) string {
 	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escapeRoff(manPageName(page.Path)), escapeRoff(page.Short))
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escapeRoff(page.Use))
 
+	writeManDescription(&b, page)
+
+	for _, g := range page.Flags {
+		writeManFlags(&b, strings.ToUpper(g.Title), g.Flags)
+	}
+
+	writeManFlags(&b, "FLAGS OF EVERY VERB", sharedFlags)
+
+	if page.Example != "" {
+		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", roffLines(page.Example))
+	}
+
+	if page.Need != nil {
+		writeManPermissions(&b, *page.Need)
+	}
+
+	writeManSeeAlso(&b, page)
+
+	return b.String()
+}
+
+// writeManDescription writes the section of a man page with the command's long help, or else its summary, and its
+// aliases.
+func writeManDescription(b *strings.Builder, page Page) {
 	text := page.Long
 	if text == "" {
 		text = page.Short + "."
@@ -47,52 +75,46 @@ func renderManPage(page Page, shared []Flag, source, date string) string {
 
 	b.WriteString(".SH DESCRIPTION\n")
 
-	for i, para := range strings.Split(text, "\n\n") {
+	for i, paragraph := range strings.Split(text, "\n\n") {
 		if i > 0 {
 			b.WriteString(".PP\n")
 		}
 
-		b.WriteString(roffLines(para))
+		b.WriteString(roffLines(paragraph))
 	}
 
 	if len(page.Aliases) > 0 {
-		fmt.Fprintf(&b, ".PP\nAlso: %s.\n", escapeRoff(strings.Join(page.Aliases, ", ")))
+		fmt.Fprintf(b, ".PP\nAlso: %s.\n", escapeRoff(strings.Join(page.Aliases, ", ")))
+	}
+}
+
+// writeManPermissions writes the section of a man page that lists the permissions that a verb needs.
+func writeManPermissions(b *strings.Builder, need rights.Need) {
+	b.WriteString(".SH PERMISSIONS\n")
+
+	if len(need.Rules) == 0 {
+		fmt.Fprintf(b, "%s.\n", escapeRoff(need.None))
 	}
 
-	for _, g := range page.Flags {
-		manFlags(&b, strings.ToUpper(g.Title), g.Flags)
-	}
-
-	manFlags(&b, "FLAGS OF EVERY VERB", shared)
-
-	if page.Example != "" {
-		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s.fi\n", roffLines(page.Example))
-	}
-
-	if page.Need != nil {
-		b.WriteString(".SH PERMISSIONS\n")
-
-		if len(page.Need.Rules) == 0 {
-			fmt.Fprintf(&b, "%s.\n", escapeRoff(page.Need.None))
+	for _, rule := range need.Rules {
+		note := ""
+		if rule.Optional {
+			note = " (optional)"
 		}
 
-		for _, rule := range page.Need.Rules {
-			note := ""
-			if rule.Optional {
-				note = " (optional)"
-			}
-
-			fmt.Fprintf(
-				&b,
-				".TP\n.B %s\n%s, %s%s\n",
-				escapeRoff(strings.Join(rule.Verbs, ",")+" "+rule.Name()),
-				escapeRoff(string(rule.Scope)),
-				escapeRoff(rule.Why),
-				note,
-			)
-		}
+		fmt.Fprintf(
+			b,
+			".TP\n.B %s\n%s, %s%s\n",
+			escapeRoff(strings.Join(rule.Verbs, ",")+" "+rule.Name()),
+			escapeRoff(string(rule.Scope)),
+			escapeRoff(rule.Why),
+			note,
+		)
 	}
+}
 
+// writeManSeeAlso writes the section of a man page that refers to the command's parent and subcommands, if it has any.
+func writeManSeeAlso(b *strings.Builder, page Page) {
 	var seeAlso []string
 	if page.Parent != "" {
 		seeAlso = append(seeAlso, page.Parent)
@@ -108,36 +130,35 @@ func renderManPage(page Page, shared []Flag, source, date string) string {
 				comma = ""
 			}
 
-			fmt.Fprintf(&b, ".BR %s (1)%s\n", escapeRoff(manPageName(s)), comma)
+			fmt.Fprintf(b, ".BR %s (1)%s\n", escapeRoff(manPageName(s)), comma)
 		}
 	}
-
-	return b.String()
 }
 
-func manFlags(b *strings.Builder, title string, flags []Flag) {
+// writeManFlags writes a section of a man page that lists flags. It writes nothing without flags.
+func writeManFlags(b *strings.Builder, title string, flags []Flag) {
 	if len(flags) == 0 {
 		return
 	}
 
 	fmt.Fprintf(b, ".SH %s\n", title)
 
-	for _, f := range flags {
-		name := "--" + f.Name
-		if f.Shorthand != "" {
-			name = "-" + f.Shorthand + ", " + name
+	for _, flag := range flags {
+		name := "--" + flag.Name
+		if flag.Shorthand != "" {
+			name = "-" + flag.Shorthand + ", " + name
 		}
 
-		if f.Value != "" {
-			name += " " + f.Value
+		if flag.Value != "" {
+			name += " " + flag.Value
 		}
 
-		def := ""
-		if f.Default != "" {
-			def = " (default " + f.Default + ")"
+		defaultNote := ""
+		if flag.Default != "" {
+			defaultNote = " (default " + flag.Default + ")"
 		}
 
-		fmt.Fprintf(b, ".TP\n.B %s\n%s", escapeRoff(name), roffLines(f.Usage+def))
+		fmt.Fprintf(b, ".TP\n.B %s\n%s", escapeRoff(name), roffLines(flag.Usage+defaultNote))
 	}
 }
 

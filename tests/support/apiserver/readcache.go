@@ -32,20 +32,21 @@ type collectionKey struct {
 
 // collection holds the answers about one resource in one namespace.
 type collection struct {
-	answers map[question]answer
+	responses map[readKey]cachedResponse
 	// writesBegun and writesEnded differ while a write is under way, and for good after one whose outcome is unknown.
 	writesBegun int
 	writesEnded int
 }
 
-type question struct {
+// readKey identifies a read whose response can be cached.
+type readKey struct {
 	// name is empty for a list.
 	name   string
 	url    string
 	accept string
 }
 
-type answer struct {
+type cachedResponse struct {
 	status int
 	header http.Header
 	body   []byte
@@ -71,9 +72,9 @@ func (c *ReadCache) Wrap(next http.RoundTripper) http.RoundTripper {
 		case !isCached:
 			return next.RoundTrip(request)
 		case request.Method != http.MethodGet:
-			return c.write(next, request, target)
+			return c.forwardWrite(next, request, target)
 		case target.subresource == "" && isPlainRead(request):
-			return c.read(next, request, target)
+			return c.readThroughCache(next, request, target)
 		default:
 			return next.RoundTrip(request)
 		}
@@ -117,17 +118,17 @@ func (c *ReadCache) collectionOf(target target) *collection {
 	}
 
 	if c.collections[target.collectionKey] == nil {
-		c.collections[target.collectionKey] = &collection{answers: map[question]answer{}}
+		c.collections[target.collectionKey] = &collection{responses: map[readKey]cachedResponse{}}
 	}
 
 	return c.collections[target.collectionKey]
 }
 
-func (c *ReadCache) write(next http.RoundTripper, request *http.Request, target target) (*http.Response, error) {
+func (c *ReadCache) forwardWrite(next http.RoundTripper, request *http.Request, target target) (*http.Response, error) {
 	c.mu.Lock()
 	objects := c.collectionOf(target)
 	objects.writesBegun++
-	maps.DeleteFunc(objects.answers, func(q question, a answer) bool {
+	maps.DeleteFunc(objects.responses, func(q readKey, a cachedResponse) bool {
 		switch {
 		case q.name == "":
 			return true
@@ -154,12 +155,16 @@ func (c *ReadCache) write(next http.RoundTripper, request *http.Request, target 
 	return response, err
 }
 
-func (c *ReadCache) read(next http.RoundTripper, request *http.Request, target target) (*http.Response, error) {
-	asked := question{name: target.name, url: request.URL.RequestURI(), accept: request.Header.Get("Accept")}
+func (c *ReadCache) readThroughCache(
+	next http.RoundTripper,
+	request *http.Request,
+	target target,
+) (*http.Response, error) {
+	asked := readKey{name: target.name, url: request.URL.RequestURI(), accept: request.Header.Get("Accept")}
 
 	c.mu.Lock()
 	objects := c.collectionOf(target)
-	known, isKnown := objects.answers[asked]
+	known, isKnown := objects.responses[asked]
 	writesBefore := objects.writesEnded
 	c.mu.Unlock()
 
@@ -179,11 +184,11 @@ func (c *ReadCache) read(next http.RoundTripper, request *http.Request, target t
 		return nil, err
 	}
 
-	fresh := answer{status: response.StatusCode, header: response.Header, body: body}
+	fresh := cachedResponse{status: response.StatusCode, header: response.Header, body: body}
 
 	c.mu.Lock()
 	if noWriteOverlapped := objects.writesBegun == writesBefore; noWriteOverlapped {
-		objects.answers[asked] = fresh
+		objects.responses[asked] = fresh
 	}
 
 	c.mu.Unlock()
@@ -191,7 +196,7 @@ func (c *ReadCache) read(next http.RoundTripper, request *http.Request, target t
 	return fresh.responseTo(request), nil
 }
 
-func (a answer) responseTo(request *http.Request) *http.Response {
+func (a cachedResponse) responseTo(request *http.Request) *http.Response {
 	return &http.Response{
 		StatusCode:    a.status,
 		Header:        a.header.Clone(),

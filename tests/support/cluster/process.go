@@ -86,8 +86,8 @@ func spawn(c command) (process, error) {
 	return process{Name: c.name, PID: cmd.Process.Pid, Start: start}, nil
 }
 
-// alive tells whether p still runs; a zombie does not.
-func (p process) alive() bool {
+// isAlive reports whether the process still runs. A zombie does not.
+func (p process) isAlive() bool {
 	if p.PID <= 1 {
 		return false
 	}
@@ -97,10 +97,9 @@ func (p process) alive() bool {
 	return err == nil && stat.start == p.Start && stat.state != 'Z' && stat.state != 'X'
 }
 
-// kill ends p and nothing else: it is silent when p has gone, whoever has its
-// pid now.
+// kill kills the process. It does nothing if the process has exited, even if another one now has its pid.
 func (p process) kill() error {
-	if !p.alive() {
+	if !p.isAlive() {
 		return nil
 	}
 
@@ -111,7 +110,7 @@ func (p process) kill() error {
 	return nil
 }
 
-type stat struct {
+type processStat struct {
 	state byte
 	start uint64
 }
@@ -121,10 +120,10 @@ func startTime(pid int) (uint64, error) {
 	return s.start, err
 }
 
-func procStat(pid int) (stat, error) {
+func procStat(pid int) (processStat, error) {
 	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
-		return stat{}, fmt.Errorf("read the start time of pid %d: %w", pid, err)
+		return processStat{}, fmt.Errorf("read the start time of pid %d: %w", pid, err)
 	}
 
 	return parseStat(data)
@@ -132,24 +131,24 @@ func procStat(pid int) (stat, error) {
 
 // parseStat reads state and starttime of proc_pid_stat(5). The command's name
 // may hold blanks and parentheses, hence the search for the last one.
-func parseStat(data []byte) (stat, error) {
+func parseStat(data []byte) (processStat, error) {
 	end := bytes.LastIndexByte(data, ')')
 	if end < 0 {
-		return stat{}, fmt.Errorf("parse a process's stat: no command name in %q", data)
+		return processStat{}, fmt.Errorf("parse a process's stat: no command name in %q", data)
 	}
 
 	f := strings.Fields(string(data[end+1:]))
 	// Field 3 of the manual page is f[0], field 22 is f[19].
 	if len(f) < 20 || len(f[0]) != 1 {
-		return stat{}, fmt.Errorf("parse a process's stat: too short: %q", data)
+		return processStat{}, fmt.Errorf("parse a process's stat: too short: %q", data)
 	}
 
 	start, err := strconv.ParseUint(f[19], 10, 64)
 	if err != nil {
-		return stat{}, fmt.Errorf("parse a process's start time: %w", err)
+		return processStat{}, fmt.Errorf("parse a process's start time: %w", err)
 	}
 
-	return stat{state: f[0][0], start: start}, nil
+	return processStat{state: f[0][0], start: start}, nil
 }
 
 func bootID() (string, error) {

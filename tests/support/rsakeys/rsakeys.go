@@ -11,21 +11,21 @@ import (
 	"sync"
 )
 
-// pairs goes through all pairs of the primes for one size of key: (1, 0), (2, 0), (2, 1), (3, 0) and so on.
-type pairs struct {
+// primePairs goes through all pairs of the primes for one size of key: (1, 0), (2, 0), (2, 1), (3, 0) and so on.
+type primePairs struct {
 	primes       []*big.Int
 	larger, less int
 }
 
 var (
 	mu     sync.Mutex
-	bySize = map[int]*pairs{}
+	bySize = map[int]*primePairs{}
 )
 
 // New gives a key that this process has not had before. It can stand in for [rsa.GenerateKey].
 func New(bits int) (*rsa.PrivateKey, error) {
 	for {
-		p, q, err := next(bits)
+		p, q, err := nextPrimePair(bits)
 		if err != nil {
 			return nil, err
 		}
@@ -46,13 +46,13 @@ func New(bits int) (*rsa.PrivateKey, error) {
 	}
 }
 
-func next(bits int) (p, q *big.Int, err error) {
+func nextPrimePair(bits int) (p, q *big.Int, err error) {
 	mu.Lock()
 	defer mu.Unlock()
 
 	s := bySize[bits]
 	if s == nil {
-		s = &pairs{larger: 1}
+		s = &primePairs{larger: 1}
 		bySize[bits] = s
 	}
 
