@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// Args returns the arguments for cobra. If the program was started as kubectl_complete-mssql, it turns them into a
-// completion request, so that a link of that name is all that completion needs.
+// Args returns the arguments for cobra. For shell completion, kubectl starts a program named kubectl_complete-mssql.
+// Args turns such a start into cobra's completion request, so a link of that name to the plugin is enough.
 func Args(argv []string) []string {
 	if len(argv) == 0 {
 		return nil
@@ -31,7 +31,7 @@ func Args(argv []string) []string {
 }
 
 // Execute runs the command that args name, prints any error with its hints, and returns the exit code.
-func Execute(ctx context.Context, root *cobra.Command, s *iostreams.IOStreams, args []string) exit.Code {
+func Execute(ctx context.Context, root *cobra.Command, streams *iostreams.IOStreams, args []string) exit.Code {
 	root.SetArgs(args)
 
 	err := root.ExecuteContext(ctx)
@@ -40,23 +40,26 @@ func Execute(ctx context.Context, root *cobra.Command, s *iostreams.IOStreams, a
 	}
 
 	code := exit.Of(err)
+	// Cobra has no error type for an unknown command.
 	if code == exit.Unexpected && strings.HasPrefix(err.Error(), "unknown command") {
 		code = exit.Usage
 	}
 
+	// The command has already printed its result.
 	if exit.IsSilent(err) {
 		return code
 	}
 
-	label := iostreams.Paint(s.ColorErr(), iostreams.StyleRed, "error:")
-	fmt.Fprintf(s.ErrOut, "%s %s\n", label, iostreams.EscapeText(err.Error()))
+	label := iostreams.Paint(streams.ColorErr(), iostreams.StyleRed, "error:")
+	fmt.Fprintf(streams.ErrOut, "%s %s\n", label, iostreams.EscapeText(err.Error()))
 
 	if hint := hintOf(err); hint != "" {
-		fmt.Fprintf(s.ErrOut, "hint:  %s\n", iostreams.EscapeText(hint))
+		fmt.Fprintf(streams.ErrOut, "hint:  %s\n", iostreams.EscapeText(hint))
 	}
 
-	if number := exit.ExplainableCode(err); number != "" {
-		fmt.Fprintf(s.ErrOut, "hint:  %s explain %s\n", root.DisplayName(), number)
+	// For a known error of SQL Server, such as Msg 976, suggest the verb explain.
+	if serverErrorCode := exit.ExplainableCode(err); serverErrorCode != "" {
+		fmt.Fprintf(streams.ErrOut, "hint:  %s explain %s\n", root.DisplayName(), serverErrorCode)
 	}
 
 	return code

@@ -191,7 +191,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 }
 
 // rejectUnknownVerb returns the argument check of the root command, where any argument is a verb that does not exist.
-func rejectUnknownVerb(name string) cobra.PositionalArgs {
+func rejectUnknownVerb(programName string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) == 0 {
 			return nil
@@ -203,7 +203,7 @@ func rejectUnknownVerb(name string) cobra.PositionalArgs {
 				"%[1]s connection-string NAME for an application"
 		}
 
-		return exit.Errorf(exit.Usage, fmt.Sprintf(hint, name), "unknown verb %q", args[0])
+		return exit.Errorf(exit.Usage, fmt.Sprintf(hint, programName), "unknown verb %q", args[0])
 	}
 }
 
@@ -222,10 +222,10 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 }
 
 // setColorMode checks the value of --color and applies it to the streams.
-func setColorMode(s *iostreams.IOStreams, color string) error {
+func setColorMode(streams *iostreams.IOStreams, color string) error {
 	switch mode := iostreams.ColorMode(color); mode {
 	case iostreams.ColorAuto, iostreams.ColorAlways, iostreams.ColorNever:
-		s.Color = mode
+		streams.Color = mode
 	default:
 		return exit.Errorf(exit.Usage, "use auto, always or never",
 			"--color must be auto, always or never, got %q", color)
@@ -235,21 +235,22 @@ func setColorMode(s *iostreams.IOStreams, color string) error {
 }
 
 // sendsRequests reports whether a command sends requests to the operator, so that the versions of plugin and operator
-// must be compatible. A dry run does not count, because one on the client needs no cluster.
-func sendsRequests(group string, c *cobra.Command) bool {
-	switch group {
+// must be compatible. It decides by the heading under which the help lists the verb. A dry run does not count, because
+// one on the client needs no cluster.
+func sendsRequests(helpGroup string, cmd *cobra.Command) bool {
+	switch helpGroup {
 	case groupOperator, groupInspect, groupData, groupShell:
 		return false
 	}
 
-	if c.Name() == "list" { // A list only reads, even below a verb that writes.
+	if cmd.Name() == "list" { // A list only reads, even below a verb that writes.
 		return false
 	}
 
-	dryRun := c.Flag("dry-run")
+	dryRun := cmd.Flag("dry-run")
 	isDryRun := dryRun != nil && dryRun.Value.String() != "" && dryRun.Value.String() != "false"
 
-	return c.Runnable() && !isDryRun
+	return cmd.Runnable() && !isDryRun
 }
 
 // markArgumentErrorsAsUsage wraps the argument check of cmd and of all its subcommands, so that an error without an

@@ -10,10 +10,10 @@ import (
 // discardControllerRuntimeLogs keeps controller-runtime from writing to the terminal. Without a logger, that library
 // prints a complaint after 30 seconds.
 //
-// Its logger is global and can be set only once. So it is set here, for the plugin's verbs, and not for the operator,
-// nor for a verb that runs within another one. The logger of klog can be set again, so main sets it.
+// Its logger is global and can be set only once. So only the plugin's verbs call this, and not the operator. The logger
+// of klog can be set again, so main sets that one.
 func discardControllerRuntimeLogs(s *iostreams.IOStreams) {
-	if !s.Process {
+	if !s.Process { // This verb runs within another one, not on the streams of the process.
 		return
 	}
 

@@ -27,12 +27,14 @@ func groupMetric(metric string) string {
 	return "max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_" + metric + ")"
 }
 
-// withNameLabel adds the label name, that of the group or instance, to series whose label pod names a replica.
+// withNameLabel wraps PromQL so that its series get the label "name", with the name of their group or instance. It
+// derives that from the label "pod": demo-0 gives demo.
 func withNameLabel(series string) string {
 	return `label_replace(` + series + `, "name", "$1", "pod", "(.+)-[0-9]+")`
 }
 
-// inPhase returns PromQL that is 1 for groups whose phase matches a regular expression, with the labels of groupMetric.
+// inPhase returns PromQL that is 1 for each group whose phase matches the regular expression phases. It drops the
+// labels of the controller's pod, so that the result can be joined with other metrics of the group.
 func inPhase(phases string) string {
 	return `max without (container, endpoint, instance, job, phase, pod)` +
 		` (kubectl_mssql_controller_group_phase{phase=~"` + phases + `"}) == 1`
@@ -90,8 +92,10 @@ const closedReasons = v1alpha1.ReasonStandby + "|" + v1alpha1.ReasonStandbyBehin
 	"|" + v1alpha1.ReasonClosedForCutover
 
 // standbyBehind returns the PromQL for a standby that has not caught up with its source for five minutes, or not since
-// its instance manager started. A standby without a pod has no series, so its last one counts for a day, while the
-// controller says that the restore has not ended.
+// its instance manager started.
+//
+// A standby without a pod exports no metric. So the second half of the query uses the last value of the past day, as
+// long as the controller reports that the restore has not ended.
 func standbyBehind() string {
 	const synced = "mssql_standby_synced_timestamp_seconds"
 	const unfinished = `{condition="Restored",reason!="` + v1alpha1.ReasonCuttingOver + `"}`
@@ -306,8 +310,9 @@ func allAlerts(o Options) []alert {
 	}
 }
 
-// certificateExpires returns the alert for a certificate that expires within days. It leaves out endpoint certificates,
-// which have an alert of their own. The range of five minutes bridges a change of the controllers' leader.
+// certificateExpires returns the alert for a certificate that expires within the given number of days. It leaves out
+// endpoint certificates, which have an alert of their own. The query looks back five minutes, so that the alert does
+// not end when another controller becomes the leader.
 func certificateExpires(days int, severity string) alert {
 	return alert{
 		name: "MSSQLCertificateExpires",
@@ -327,10 +332,11 @@ func certificateExpires(days int, severity string) alert {
 	}
 }
 
+// newPrometheusRule returns the PrometheusRule with all alerts of the installation, each with the link to its runbook.
 func newPrometheusRule(o Options) *unstructured.Unstructured {
-	var list []any
+	var rules []any
 	for _, a := range allAlerts(o) {
-		list = append(list, map[string]any{
+		rules = append(rules, map[string]any{
 			"alert":  a.name,
 			"expr":   a.expr,
 			"for":    a.pendingFor,
@@ -344,6 +350,6 @@ func newPrometheusRule(o Options) *unstructured.Unstructured {
 	}
 
 	return monitoringObject(o, "PrometheusRule", Name, map[string]any{
-		"groups": []any{map[string]any{"name": "kubectl-mssql", "rules": list}},
+		"groups": []any{map[string]any{"name": "kubectl-mssql", "rules": rules}},
 	})
 }

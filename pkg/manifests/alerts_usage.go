@@ -5,49 +5,58 @@ import "fmt"
 // These alerts aggregate the instance managers' series, so that they continue when a pod gets another address or a
 // series moves to a new primary.
 
-func volumeBytes(what string) string {
-	return "max by (namespace, pod, volume) (mssql_volume_" + what + "_bytes)"
+// volumeBytesQuery returns the PromQL for the bytes of each volume. measure is "size" or "available".
+func volumeBytesQuery(measure string) string {
+	return "max by (namespace, pod, volume) (mssql_volume_" + measure + "_bytes)"
 }
 
-func volumeUsed() string { return "(" + volumeBytes("size") + " - " + volumeBytes("available") + ")" }
+func usedBytesQuery() string {
+	return "(" + volumeBytesQuery("size") + " - " + volumeBytesQuery("available") + ")"
+}
 
-// volumeAlert returns an alert about how full a volume is. state ends its summary. It names the PVC in the same label
-// as MSSQLVolumeFills does, so that Alertmanager can group them.
-func volumeAlert(name, expr, wait, severity, state string) alert {
+// volumeAlert returns an alert about how full a volume is; expr must yield the fraction in use. The alert gets the
+// label persistentvolumeclaim, as MSSQLVolumeFills has, so that Alertmanager can group the alerts of one volume.
+func volumeAlert(name, expr, pendingFor, severity, summarySuffix string) alert {
 	return alert{
 		name:       name,
 		expr:       withNameLabel(`label_join(` + expr + `, "persistentvolumeclaim", "-", "volume", "pod")`),
-		pendingFor: wait,
+		pendingFor: pendingFor,
 		severity:   severity,
 		summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ $value | " +
-			"humanizePercentage }} full" + state,
+			"humanizePercentage }} full" + summarySuffix,
 		command: statusCommand,
 	}
 }
 
+// volumeFull returns the alert for a volume that has been more than 95% full for two minutes.
 func volumeFull() alert {
 	return volumeAlert(
-		"MSSQLVolumeFull", volumeUsed()+" / "+volumeBytes("size")+" > 0.95", "2m", "critical", ": writes may fail",
+		"MSSQLVolumeFull", usedBytesQuery()+" / "+volumeBytesQuery("size")+" > 0.95", "2m", "critical",
+		": writes may fail",
 	)
 }
 
-// volumeFilling forecasts the bytes in use, which an expansion does not change. It begins at half of the volume,
-// because the first load of a new one is no trend.
+// volumeFilling returns the alert for a volume that will be full within 24 hours at the rate of the last 6. It
+// forecasts the used bytes and not the free ones, which jump when the volume is expanded. A volume that is at most half
+// full is ignored, because the first load of a new volume is not a trend.
 func volumeFilling() alert {
-	expr := volumeUsed() + " / " + volumeBytes("size") + " > 0.5 and predict_linear(" + volumeUsed() +
-		"[6h:5m], 24 * 3600) > " + volumeBytes("size")
+	expr := usedBytesQuery() + " / " + volumeBytesQuery("size") + " > 0.5 and predict_linear(" + usedBytesQuery() +
+		"[6h:5m], 24 * 3600) > " + volumeBytesQuery("size")
 
 	return volumeAlert("MSSQLVolumeFilling", expr, "1h", "warning",
 		", and full within 24 hours at the rate of the last 6")
 }
 
-// logHeld returns the alert for transaction logs that cannot be truncated and take more than half of their volume. It
-// counts only the part of the logs that is in use: files stay large after a truncation, and LOG_BACKUP is the usual
-// state between two log backups. The reason is not a label, because it alternates while both reasons apply.
+// logHeld returns the alert for transaction logs that take more than half of their volume, and cannot be truncated
+// because they wait for a replica or a log backup.
+//
+// It measures only the used part of the logs, because the files stay large after a truncation, and waiting for the next
+// log backup is normal. The alert has no label for the cause, which alternates while both causes apply.
 func logHeld() alert {
 	const held = `sum by (namespace, pod) (max by (namespace, pod, database) (mssql_log_used_bytes)` +
 		` and on (namespace, pod, database)` +
 		` max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m]) > 0)`
+		// The logs are on the log volume if there is one, and otherwise on the data volume.
 	const volume = `(max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or max by (namespace, pod)` +
 		` (mssql_volume_size_bytes{volume="data"}))`
 

@@ -47,8 +47,8 @@ type ApplyOptions struct {
 	Report func(Applied)
 }
 
-// Apply sends the objects by server-side apply in the given order, and waits after
-// the CRDs until the API server serves them.
+// Apply applies the objects in the given order, with server-side apply. After the CRDs it waits until the API server
+// serves them, so that later objects can rely on them. On an error it also returns what it has applied so far.
 func Apply(
 	ctx context.Context,
 	c client.Client,
@@ -56,18 +56,18 @@ func Apply(
 	options ApplyOptions,
 ) ([]Applied, error) {
 	var done []Applied
-	crdsPending := false
+	mustWaitForCRDs := false
 	for _, object := range objects {
 		isCRD := object.GetKind() == "CustomResourceDefinition"
-		if crdsPending && !isCRD && !options.DryRun {
+		if mustWaitForCRDs && !isCRD && !options.DryRun {
 			if err := waitEstablished(ctx, c, objects); err != nil {
 				return done, err
 			}
 
-			crdsPending = false
+			mustWaitForCRDs = false
 		}
 
-		crdsPending = crdsPending || isCRD
+		mustWaitForCRDs = mustWaitForCRDs || isCRD
 
 		applied, err := applyOne(ctx, c, object, options)
 		if err != nil {
@@ -80,14 +80,15 @@ func Apply(
 		}
 	}
 
-	if crdsPending && !options.DryRun {
+	if mustWaitForCRDs && !options.DryRun {
 		return done, waitEstablished(ctx, c, objects)
 	}
 
 	return done, nil
 }
 
-// applyOne applies one object, and compares it with its earlier state to tell what has happened.
+// applyOne applies one object with server-side apply. It reads the object first, so that the result can say whether it
+// was created, changed or left unchanged.
 func applyOne(
 	ctx context.Context,
 	c client.Client,
@@ -115,6 +116,7 @@ func applyOne(
 		opts = append(opts, client.DryRunAll)
 	}
 
+	// Apply overwrites sent with the API server's response.
 	sent := object.DeepCopy()
 	if err := c.Apply(ctx, client.ApplyConfigurationFromUnstructured(sent), opts...); err != nil {
 		if options.DryRun && apierrors.IsNotFound(err) { // its namespace is not there yet
@@ -176,7 +178,8 @@ type Conflict struct {
 
 var managerName = regexp.MustCompile(`^conflict with "([^"]+)"`)
 
-// Conflicts lists the owners named by a refused server-side apply, sorted.
+// Conflicts returns the fields for which the API server refused a server-side apply, each with the field manager that
+// owns it. The list is sorted, and is nil for any other error.
 func Conflicts(err error) []Conflict {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) || status.Status().Details == nil {
@@ -190,8 +193,8 @@ func Conflicts(err error) []Conflict {
 		}
 
 		manager := cause.Message
-		if m := managerName.FindStringSubmatch(cause.Message); m != nil {
-			manager = m[1]
+		if match := managerName.FindStringSubmatch(cause.Message); match != nil {
+			manager = match[1]
 		}
 
 		conflicts = append(conflicts, Conflict{Manager: manager, Field: strings.TrimPrefix(cause.Field, ".")})
@@ -220,7 +223,9 @@ func waitEstablished(ctx context.Context, c client.Client, objects []*unstructur
 			continue
 		}
 
-		err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, time.Minute, true,
+		const checkImmediately = true
+
+		err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, time.Minute, checkImmediately,
 			func(ctx context.Context) (bool, error) {
 				var crd apiextensionsv1.CustomResourceDefinition
 				if err := c.Get(ctx, client.ObjectKey{Name: u.GetName()}, &crd); err != nil {

@@ -15,9 +15,9 @@ const labelDashboard = "grafana_dashboard"
 // IsDashboard reports whether an object is the ConfigMap of a Grafana dashboard.
 func IsDashboard(u *unstructured.Unstructured) bool { return u.GetLabels()[labelDashboard] != "" }
 
-// dashboardMaps returns a ConfigMap for each dashboard. The sidecar writes the keys of all ConfigMaps into one folder,
-// so each key has the product's name.
-func dashboardMaps(o Options) []runtime.Object {
+// dashboardConfigMaps returns a ConfigMap for each Grafana dashboard. Grafana's sidecar writes the dashboards of all
+// products into one folder, so each file name begins with kubectl-mssql.
+func dashboardConfigMaps(o Options) []runtime.Object {
 	var out []runtime.Object
 	for _, d := range dashboards.All() {
 		meta := objectMeta(o, "kubectl-mssql-dashboard-"+d.Name)

@@ -67,31 +67,33 @@ func Default() Options {
 	}
 }
 
-// SetRegistry moves the image to another registry (with or without a path), keeping
-// its last path element, tag and digest: "registry.example.com/mirror".
+// SetRegistry changes the image to come from another registry, and keeps its name, tag and digest. For example,
+// "example.com/mirror" turns ghcr.io/org/app:1.0 into example.com/mirror/app:1.0.
 func (o *Options) SetRegistry(registry string) {
-	last := o.Image[strings.LastIndex(o.Image, "/")+1:]
-	o.Image = strings.TrimSuffix(registry, "/") + "/" + last
+	nameAndTag := o.Image[strings.LastIndex(o.Image, "/")+1:]
+	o.Image = strings.TrimSuffix(registry, "/") + "/" + nameAndTag
 }
 
 // buildSuffix follows the version in the tag of an image that was built from a checkout. A tag cannot
 // hold the + of semantic versions.
 var buildSuffix = regexp.MustCompile(`_[0-9a-f]{12}$`)
 
-// BuildTag is the tag of one build of a version. hex is the image's digest without the name of its algorithm.
-func BuildTag(version, hex string) string { return version + "_" + hex[:12] }
+// BuildTag returns the image tag for one build of a version: the version and the first 12 digits of the image's digest,
+// as in 0.5.0_0123456789ab.
+func BuildTag(version, digestHex string) string { return version + "_" + digestHex[:12] }
 
-// IsPinned reports whether an image names one build, by its digest or by a BuildTag, so that no other
-// version can be derived from it.
+// IsPinned reports whether an image names one exact build, by a digest or by a tag from [BuildTag]. The image of
+// another version cannot be derived from such a name by changing the tag.
 func IsPinned(image string) bool {
 	return strings.Contains(image, "@") || buildSuffix.MatchString(image)
 }
 
-// ImageVersion is the image's tag without a leading v and without the suffix of a BuildTag; empty when there is no tag.
+// ImageVersion returns the version in an image's tag, or "" if it has no tag. For example, the tags v0.5.0 and
+// 0.5.0_0123456789ab both give 0.5.0.
 func ImageVersion(image string) string {
 	image, _, _ = strings.Cut(image, "@")
 	i := strings.LastIndex(image, ":")
-	if i <= strings.LastIndex(image, "/") {
+	if i <= strings.LastIndex(image, "/") { // There is no colon, or only that of the registry's port.
 		return ""
 	}
 
@@ -106,9 +108,9 @@ func (o *Options) watchedNamespaces() []string {
 	return slices.Compact(ns)
 }
 
-// clusterName returns the name of a cluster-wide object. An installation outside the default namespace appends its
+// clusterWideName returns the name of a cluster-wide object. An installation outside the default namespace appends its
 // namespace to base, so that several installations do not overwrite each other's objects.
-func (o *Options) clusterName(base string) string {
+func (o *Options) clusterWideName(base string) string {
 	if o.Namespace == DefaultNamespace {
 		return base
 	}

@@ -40,11 +40,12 @@ func Parse(text []byte) ([]*unstructured.Unstructured, error) {
 	return objects, nil
 }
 
+// splitYAML splits a YAML stream into its documents.
 func splitYAML(text []byte) ([][]byte, error) {
-	r := yamlutil.NewYAMLReader(bufio.NewReader(bytes.NewReader(text)))
+	reader := yamlutil.NewYAMLReader(bufio.NewReader(bytes.NewReader(text)))
 	var docs [][]byte
 	for {
-		d, err := r.Read()
+		doc, err := reader.Read()
 		if errors.Is(err, io.EOF) {
 			return docs, nil
 		}
@@ -53,6 +54,6 @@ func splitYAML(text []byte) ([][]byte, error) {
 			return nil, fmt.Errorf("read manifests: %w", err)
 		}
 
-		docs = append(docs, d)
+		docs = append(docs, doc)
 	}
 }

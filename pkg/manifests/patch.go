@@ -37,7 +37,8 @@ func applyPatches(objects []*unstructured.Unstructured, patches []string) error 
 	return nil
 }
 
-// applyPatch applies one patch in YAML to the first object with its kind, its name and, if it has one, its namespace.
+// applyPatch applies a user's patch, given as YAML, to the object of the installation that it names. The patch names
+// its object by kind and name, and optionally by namespace.
 func applyPatch(scheme *runtime.Scheme, objects []*unstructured.Unstructured, text string) error {
 	patch := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal([]byte(text), &patch.Object); err != nil {
@@ -66,18 +67,18 @@ func applyPatch(scheme *runtime.Scheme, objects []*unstructured.Unstructured, te
 	return fmt.Errorf("the installation has no %s %s", patch.GetKind(), patch.GetName())
 }
 
-// applyJSONMergePatch patches a kind of the Prometheus operator, which has no schema here. A list of the patch
-// replaces that of the object.
-func applyJSONMergePatch(u, patch *unstructured.Unstructured) error {
-	before, errBefore := json.Marshal(u.Object)
+// applyJSONMergePatch patches an object of the Prometheus operator in place. A strategic merge would need the Go type
+// of the object, which this program lacks. So a list in the patch replaces the object's whole list.
+func applyJSONMergePatch(object, patch *unstructured.Unstructured) error {
+	before, errBefore := json.Marshal(object.Object)
 
 	change, errChange := json.Marshal(patch.Object)
 	after, err := jsonpatch.MergePatch(before, change)
 	if err := cmp.Or(errBefore, errChange, err); err != nil {
-		return fmt.Errorf("patch %s: %w", Describe(u), err)
+		return fmt.Errorf("patch %s: %w", Describe(object), err)
 	}
 
-	return u.UnmarshalJSON(after)
+	return object.UnmarshalJSON(after)
 }
 
 // applyStrategicMergePatch patches an object of a built-in kind, and checks that the result is valid for that kind.
@@ -117,7 +118,7 @@ func applyStrategicMergePatch(scheme *runtime.Scheme, object, patch *unstructure
 		return fmt.Errorf("patch %s: the result is not a valid %s: %w", Describe(object), object.GetKind(), err)
 	}
 
-	if err := checkContainers(object.Object, patched); err != nil {
+	if err := checkContainersHaveImages(object.Object, patched); err != nil {
 		return fmt.Errorf("patch %s: %w", Describe(object), err)
 	}
 
@@ -126,9 +127,10 @@ func applyStrategicMergePatch(scheme *runtime.Scheme, object, patch *unstructure
 	return nil
 }
 
-// SplitPatches cuts a YAML stream into patches.
+// SplitPatches splits a YAML stream into one patch for each document. It skips empty documents, and rewrites the others
+// in a normal form, without comments and with sorted keys.
 func SplitPatches(text []byte) ([]string, error) {
-	if err := checkSpaces(string(text)); err != nil {
+	if err := checkNoInvisibleSpaces(string(text)); err != nil {
 		return nil, err
 	}
 

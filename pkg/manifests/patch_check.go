@@ -11,9 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// validateAgainstType reads an object, given as text and as fields, into its type. The JSON decoder goes first, because
-// only it names a field that has a value of the wrong type.
+// validateAgainstType returns an error if an object has a value of the wrong type, or a field that its Go type lacks.
+// The object is given twice, as JSON text and as a map, because each check needs its own form. typed is an empty value
+// of the Go type, and is overwritten.
 func validateAgainstType(text []byte, fields map[string]any, typed runtime.Object) error {
+	// Only the JSON decoder names the field that has a value of the wrong type.
 	decodeErr := json.Unmarshal(text, typed.DeepCopyObject())
 	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](decodeErr); ok {
 		advice := ""
@@ -27,32 +29,36 @@ func validateAgainstType(text []byte, fields map[string]any, typed runtime.Objec
 		return fmt.Errorf("%s must be of type %s, got a %s%s", typeErr.Field, typeErr.Type, typeErr.Value, advice)
 	}
 
-	return runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(fields, typed, true)
+	const rejectUnknownFields = true
+
+	return runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(fields, typed, rejectUnknownFields)
 }
 
-// checkContainers refuses a container without an image, which a patch adds when it misspells the name of one.
-func checkContainers(before, after map[string]any) error {
-	for _, list := range []string{"containers", "initContainers"} {
-		for _, c := range containersOf(after, list) {
-			if image, _ := c["image"].(string); image != "" {
+// checkContainersHaveImages returns an error if a patched Deployment has a container without an image. That happens
+// when a patch misspells a container's name, and so adds a new one. The error lists the original names.
+func checkContainersHaveImages(original, patched map[string]any) error {
+	for _, listName := range []string{"containers", "initContainers"} {
+		for _, container := range containersOf(patched, listName) {
+			if image, _ := container["image"].(string); image != "" {
 				continue
 			}
 
 			var names []string
-			for _, had := range containersOf(before, "containers") {
-				names = append(names, fmt.Sprint(had["name"]))
+			for _, existing := range containersOf(original, "containers") {
+				names = append(names, fmt.Sprint(existing["name"]))
 			}
 
 			return fmt.Errorf("container %q in %s has no image; to change an existing container, use its name: %s",
-				c["name"], list, strings.Join(names, ", "))
+				container["name"], listName, strings.Join(names, ", "))
 		}
 	}
 
 	return nil
 }
 
-func containersOf(object map[string]any, list string) (all []map[string]any) {
-	items, _, _ := unstructured.NestedSlice(object, "spec", "template", "spec", list)
+// containersOf returns the containers in a Deployment's pod template. listName is "containers" or "initContainers".
+func containersOf(object map[string]any, listName string) (all []map[string]any) {
+	items, _, _ := unstructured.NestedSlice(object, "spec", "template", "spec", listName)
 	for _, item := range items {
 		if c, ok := item.(map[string]any); ok {
 			all = append(all, c)
@@ -66,7 +72,9 @@ func containersOf(object map[string]any, list string) (all []map[string]any) {
 // copied from a web page often has them.
 var oddSpace = regexp.MustCompile(`^[ -]*(?:[\w./-]+: *)?([\x{a0}\x{2000}-\x{200b}\x{202f}\x{3000}])`)
 
-func checkSpaces(text string) error {
+// checkNoInvisibleSpaces returns an error for the first line of YAML that has a character such as a no-break space
+// where a space belongs. Text that is copied from a web page often has them.
+func checkNoInvisibleSpaces(text string) error {
 	for i, line := range strings.Split(text, "\n") {
 		if m := oddSpace.FindStringSubmatch(line); m != nil {
 			return fmt.Errorf(

@@ -19,7 +19,7 @@ func Permissions() []PermissionSet {
 	return []PermissionSet{
 		{Where: "In every watched namespace", Rules: toPermissions(namespacedRules())},
 		{Where: "In the cluster", Rules: toPermissions(clusterRules())},
-		{Where: "In its own namespace", Rules: toPermissions(ownRules())},
+		{Where: "In its own namespace", Rules: toPermissions(operatorNamespaceRules())},
 	}
 }
 

@@ -9,11 +9,11 @@ import (
 // RestoreTestClass returns the name of the PriorityClass for restore tests, for the installation in a namespace.
 func RestoreTestClass(namespace string) string {
 	o := Options{Namespace: namespace}
-	return o.clusterName("kubectl-mssql-restore-test")
+	return o.clusterWideName("kubectl-mssql-restore-test")
 }
 
-// restoreTestClass returns the PriorityClass with which ordinary pods can evict the pod of a restore test, and that pod
-// evicts none. Its value is still high enough for the cluster autoscaler to add a node for the pod.
+// restoreTestClass returns the PriorityClass for the temporary pods of restore tests. Ordinary pods can evict such a
+// pod, and it evicts none itself. The priority is still high enough for the cluster autoscaler to add a node for it.
 func restoreTestClass(o Options) *schedulingv1.PriorityClass {
 	return &schedulingv1.PriorityClass{
 		TypeMeta:         metav1.TypeMeta{APIVersion: schedulingv1.SchemeGroupVersion.String(), Kind: "PriorityClass"},

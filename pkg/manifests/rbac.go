@@ -19,7 +19,7 @@ type rule struct {
 	verbs     []string
 }
 
-// namespacedRules are needed in every watched namespace.
+// namespacedRules returns the permissions that the operator needs in every watched namespace, each with its reason.
 func namespacedRules() []rule {
 	return []rule{
 		{
@@ -135,7 +135,8 @@ func namespacedRules() []rule {
 	}
 }
 
-// clusterRules are needed once, for objects outside namespaces and for what must outlive a namespace's Role.
+// clusterRules returns the permissions that the operator needs in the whole cluster. They cover objects without a
+// namespace, such as nodes, and the cleanup in a namespace whose deletion has already removed the operator's Role.
 func clusterRules() []rule {
 	return []rule{
 		{
@@ -177,8 +178,8 @@ func clusterRules() []rule {
 	}
 }
 
-// ownRules are needed in the operator's own namespace.
-func ownRules() []rule {
+// operatorNamespaceRules returns the permissions that the operator needs in its own namespace, for leader election.
+func operatorNamespaceRules() []rule {
 	return []rule{
 		{
 			why:       "leader election",
@@ -195,7 +196,8 @@ func ownRules() []rule {
 	}
 }
 
-// userRoles returns the ClusterRoles for people and for other operators. This operator does not use them.
+// userRoles returns two ClusterRoles that the operator does not use itself. One lets users declare databases and
+// logins. The other lets Service Binding controllers read logins.
 func userRoles(o Options) []runtime.Object {
 	role := func(name string, labels map[string]string, rule rbacv1.PolicyRule) runtime.Object {
 		all := installationLabels(o)
@@ -203,7 +205,7 @@ func userRoles(o Options) []runtime.Object {
 
 		return &rbacv1.ClusterRole{
 			TypeMeta:   metav1.TypeMeta{APIVersion: rbacv1.SchemeGroupVersion.String(), Kind: "ClusterRole"},
-			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: all},
+			ObjectMeta: metav1.ObjectMeta{Name: o.clusterWideName(name), Labels: all},
 			Rules:      []rbacv1.PolicyRule{rule},
 		}
 	}

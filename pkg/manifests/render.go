@@ -54,7 +54,7 @@ func Render(options Options) ([]*unstructured.Unstructured, error) {
 
 	objects := append([]*unstructured.Unstructured{namespace}, crds...)
 
-	settings, err := settingsObject(options)
+	settings, err := settingsConfigMap(options)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func Render(options Options) ([]*unstructured.Unstructured, error) {
 	}
 
 	if options.Monitoring {
-		typed = append(typed, dashboardMaps(options)...)
+		typed = append(typed, dashboardConfigMaps(options)...)
 	}
 
 	for _, obj := range typed {
@@ -198,24 +198,25 @@ func controllerSelector() map[string]string {
 
 // installationLabels returns the labels of an object that belongs to this installation alone, unlike the shared CRDs.
 func installationLabels(o Options) map[string]string {
-	l := commonLabels()
-	l[LabelInstallation] = o.Namespace
+	labels := commonLabels()
+	labels[LabelInstallation] = o.Namespace
 
-	return l
+	return labels
 }
 
 func objectMeta(o Options, name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Name: name, Namespace: o.Namespace, Labels: installationLabels(o)}
 }
 
+// newNamespace returns the operator's namespace, which enforces the Pod Security level restricted.
 func newNamespace(o Options) *corev1.Namespace {
-	l := commonLabels()
+	labels := commonLabels()
 	// The operator's own pods need nothing that the restricted level forbids.
-	l["pod-security.kubernetes.io/enforce"] = "restricted"
+	labels["pod-security.kubernetes.io/enforce"] = "restricted"
 
 	return &corev1.Namespace{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"},
-		ObjectMeta: metav1.ObjectMeta{Name: o.Namespace, Labels: l},
+		ObjectMeta: metav1.ObjectMeta{Name: o.Namespace, Labels: labels},
 	}
 }
 
@@ -234,15 +235,15 @@ func operatorRoles(o Options) []runtime.Object {
 	clusterRole := func(name string, rules []rule) *rbacv1.ClusterRole {
 		return &rbacv1.ClusterRole{
 			TypeMeta:   metav1.TypeMeta{APIVersion: group + "/v1", Kind: "ClusterRole"},
-			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: installationLabels(o)},
+			ObjectMeta: metav1.ObjectMeta{Name: o.clusterWideName(name), Labels: installationLabels(o)},
 			Rules:      policyRules(rules),
 		}
 	}
 	clusterBinding := func(name string) *rbacv1.ClusterRoleBinding {
 		return &rbacv1.ClusterRoleBinding{
 			TypeMeta:   metav1.TypeMeta{APIVersion: group + "/v1", Kind: "ClusterRoleBinding"},
-			ObjectMeta: metav1.ObjectMeta{Name: o.clusterName(name), Labels: installationLabels(o)},
-			RoleRef:    rbacv1.RoleRef{APIGroup: group, Kind: "ClusterRole", Name: o.clusterName(name)},
+			ObjectMeta: metav1.ObjectMeta{Name: o.clusterWideName(name), Labels: installationLabels(o)},
+			RoleRef:    rbacv1.RoleRef{APIGroup: group, Kind: "ClusterRole", Name: o.clusterWideName(name)},
 			Subjects:   subject,
 		}
 	}
@@ -264,14 +265,14 @@ func operatorRoles(o Options) []runtime.Object {
 		}
 	}
 
-	objects := role(o.Namespace, Name+"-leader", ownRules())
+	objects := role(o.Namespace, Name+"-leader", operatorNamespaceRules())
 	objects = append(objects, clusterRole(Name+"-cluster", clusterRules()), clusterBinding(Name+"-cluster"))
 	if len(o.WatchNamespaces) == 0 {
 		return append(objects, clusterRole(Name, namespacedRules()), clusterBinding(Name))
 	}
 
 	for _, ns := range o.watchedNamespaces() {
-		objects = append(objects, role(ns, o.clusterName(Name), namespacedRules())...)
+		objects = append(objects, role(ns, o.clusterWideName(Name), namespacedRules())...)
 	}
 
 	return objects
@@ -280,8 +281,9 @@ func operatorRoles(o Options) []runtime.Object {
 // priorityClass keeps the controllers running when other pods are evicted, because failover depends on them.
 const priorityClass = "system-cluster-critical"
 
-// priorityQuota allows the priority class in the operator's namespace. Some clusters, those of GKE
-// among them, allow it only where a quota covers it. This one is as wide as that of kube-system there.
+// priorityQuota returns a ResourceQuota that lets the operator's pods use the priority class system-cluster-critical.
+// Some clusters, such as GKE, allow that class only in a namespace with a quota for it. The limit of a billion pods is
+// the one that GKE sets for kube-system.
 func priorityQuota(o Options) *corev1.ResourceQuota {
 	return &corev1.ResourceQuota{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ResourceQuota"},
@@ -297,6 +299,7 @@ func priorityQuota(o Options) *corev1.ResourceQuota {
 	}
 }
 
+// newDeployment returns the operator's Deployment. Its pods run without root, and on different nodes if possible.
 func newDeployment(o Options) *appsv1.Deployment {
 	var pullSecrets []corev1.LocalObjectReference
 	for _, s := range o.ImagePullSecrets {
@@ -338,6 +341,8 @@ func newDeployment(o Options) *appsv1.Deployment {
 	}
 }
 
+// newControllerContainer returns the container of the operator's pods. It runs "controller run" with the options of the
+// installation, and without any privileges.
 func newControllerContainer(o Options) corev1.Container {
 	args := []string{"controller", "run", "--operator-image=" + o.Image, "--log-level=" + o.LogLevel}
 	if o.ImagePullPolicy != "" {
@@ -394,6 +399,7 @@ func newControllerContainer(o Options) corev1.Container {
 	}
 }
 
+// newPodDisruptionBudget returns the budget that lets a drain evict only one of the operator's pods at a time.
 func newPodDisruptionBudget(o Options) *policyv1.PodDisruptionBudget {
 	one := intstr.FromInt32(1)
 
@@ -407,8 +413,8 @@ func newPodDisruptionBudget(o Options) *policyv1.PodDisruptionBudget {
 	}
 }
 
-// newNetworkPolicy admits only the kubelet's probes and metrics scrapers. The controllers' own
-// connections (API server, servers, instance managers) stay open.
+// newNetworkPolicy returns a policy that admits connections to the operator's pods only on the ports for health checks
+// and metrics. It does not restrict their outgoing connections.
 func newNetworkPolicy(o Options) *networkingv1.NetworkPolicy {
 	tcp := corev1.ProtocolTCP
 	port := func(name string) networkingv1.NetworkPolicyPort {

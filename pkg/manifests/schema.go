@@ -19,26 +19,28 @@ func SchemaOf(crd *unstructured.Unstructured, version string) map[string]any {
 	return nil
 }
 
-// MissingFields returns the sorted paths of the fields that the schema own has and the schema served lacks. The API
-// server drops these fields from every object that is written. Fields below a missing one are not listed.
-func MissingFields(own, served map[string]any) []string {
-	missing := missingFields("", own, served)
+// MissingFields compares the CRD schema that this release expects with the one that the cluster serves. It returns the
+// sorted paths of the fields that the cluster lacks, and would drop from every object that is written. Fields below a
+// missing one are not listed.
+func MissingFields(expected, served map[string]any) []string {
+	missing := missingFields("", expected, served)
 	slices.Sort(missing)
 
 	return missing
 }
 
-// missingFields is [MissingFields] for the parts of the two schemas at a path, without sorting.
-func missingFields(path string, own, served map[string]any) []string {
+// missingFields returns the paths of the fields that the expected schema has and the served schema lacks, at any depth.
+// Both schemas describe the field at path, which is "" for the whole object.
+func missingFields(path string, expected, served map[string]any) []string {
 	if keepsUnknown, _ := served["x-kubernetes-preserve-unknown-fields"].(bool); keepsUnknown {
 		return nil
 	}
 
-	ownProperties, _ := own["properties"].(map[string]any)
+	expectedProperties, _ := expected["properties"].(map[string]any)
 	servedProperties, _ := served["properties"].(map[string]any)
 
 	var missing []string
-	for name, property := range ownProperties {
+	for name, property := range expectedProperties {
 		fieldPath := name
 		if path != "" {
 			fieldPath = path + "." + name
@@ -50,18 +52,18 @@ func missingFields(path string, own, served map[string]any) []string {
 			continue
 		}
 
-		if ownField, ok := property.(map[string]any); ok {
-			missing = append(missing, missingFields(fieldPath, ownField, servedField)...)
+		if expectedField, ok := property.(map[string]any); ok {
+			missing = append(missing, missingFields(fieldPath, expectedField, servedField)...)
 		}
 	}
 
 	// The elements of a list or a map have the same path as the list or map.
 	for _, keyword := range []string{"items", "additionalProperties"} {
-		ownElement, isOwn := own[keyword].(map[string]any)
+		expectedElement, isExpected := expected[keyword].(map[string]any)
 		servedElement, isServed := served[keyword].(map[string]any)
 
-		if isOwn && isServed {
-			missing = append(missing, missingFields(path, ownElement, servedElement)...)
+		if isExpected && isServed {
+			missing = append(missing, missingFields(path, expectedElement, servedElement)...)
 		}
 	}
 

@@ -46,7 +46,9 @@ type Settings struct {
 	Options    Options
 }
 
-func settingsObject(o Options) (*corev1.ConfigMap, error) {
+// settingsConfigMap returns the ConfigMap that records the options and the version of an installation, for a later
+// upgrade.
+func settingsConfigMap(o Options) (*corev1.ConfigMap, error) {
 	text, err := yaml.Marshal(o)
 	if err != nil {
 		return nil, fmt.Errorf("write the settings of the installation: %w", err)
@@ -63,28 +65,30 @@ func settingsObject(o Options) (*corev1.ConfigMap, error) {
 	}, nil
 }
 
-// ReadSettings reads the ConfigMap of an installation.
-func ReadSettings(cm *corev1.ConfigMap) (Settings, error) {
-	s := Settings{Version: cm.Data[versionKey]}
-	if text, ok := cm.Data[requestAPIKey]; ok {
-		n, err := strconv.Atoi(text)
+// ReadSettings parses the ConfigMap in which install has recorded its version and options. It fails on an option that
+// this version does not know.
+func ReadSettings(configMap *corev1.ConfigMap) (Settings, error) {
+	settings := Settings{Version: configMap.Data[versionKey]}
+	if text, ok := configMap.Data[requestAPIKey]; ok {
+		requestAPI, err := strconv.Atoi(text)
 		if err != nil {
 			return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s is %q, not a number",
-				cm.Namespace, cm.Name, requestAPIKey, text)
+				configMap.Namespace, configMap.Name, requestAPIKey, text)
 		}
 
-		s.RequestAPI = n
+		settings.RequestAPI = requestAPI
 	}
 
-	text, ok := cm.Data[settingsKey]
+	text, ok := configMap.Data[settingsKey]
 	if !ok {
-		return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s is missing", cm.Namespace, cm.Name, settingsKey)
+		return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s is missing",
+			configMap.Namespace, configMap.Name, settingsKey)
 	}
 
-	if err := yaml.UnmarshalStrict([]byte(text), &s.Options); err != nil {
+	if err := yaml.UnmarshalStrict([]byte(text), &settings.Options); err != nil {
 		return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s was written by another version or edited: %w",
-			cm.Namespace, cm.Name, settingsKey, err)
+			configMap.Namespace, configMap.Name, settingsKey, err)
 	}
 
-	return s, nil
+	return settings, nil
 }

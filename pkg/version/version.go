@@ -30,6 +30,8 @@ func Get() Info { return cachedInfo() }
 // cachedInfo parses the build information only once, because an instance manager asks every two seconds.
 var cachedInfo = sync.OnceValue(readInfo)
 
+// readInfo returns the version, commit and date that the linker has set. If the linker has set no commit, it uses what
+// Go has recorded in the binary.
 func readInfo() Info {
 	info := Info{
 		Version:   version,

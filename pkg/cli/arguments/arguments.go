@@ -9,29 +9,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// OneName accepts exactly one argument, a name. The error says what it is the name of, such as "group or instance".
-func OneName(of string) cobra.PositionalArgs {
-	return Between(1, 1, of+" name")
+// OneName returns a check that accepts exactly one argument, a name. Its error mentions the kind of thing that is to be
+// named, such as "group or instance".
+func OneName(kind string) cobra.PositionalArgs {
+	return Between(1, 1, kind+" name")
 }
 
-// Between accepts from least to most arguments. The error describes them with what, such as "group name, replica".
-func Between(least, most int, what string) cobra.PositionalArgs {
-	expected := fmt.Sprintf("%d to %d arguments", least, most)
+// Between returns a check that accepts minCount to maxCount arguments. Its error includes their description, as in
+// "expected 2 arguments (group name, replica), got 1".
+func Between(minCount, maxCount int, description string) cobra.PositionalArgs {
+	expected := fmt.Sprintf("%d to %d arguments", minCount, maxCount)
 	switch {
-	case least == most && most == 1:
+	case minCount == maxCount && maxCount == 1:
 		expected = "1 argument"
-	case least == most:
-		expected = fmt.Sprintf("%d arguments", most)
-	case least == 0:
-		expected = fmt.Sprintf("at most %d argument", most)
+	case minCount == maxCount:
+		expected = fmt.Sprintf("%d arguments", maxCount)
+	case minCount == 0:
+		expected = fmt.Sprintf("at most %d argument", maxCount)
 	}
 
 	return func(cmd *cobra.Command, args []string) error {
-		if len(args) >= least && len(args) <= most {
+		if len(args) >= minCount && len(args) <= maxCount {
 			return nil
 		}
 
 		return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), "expected %s (%s), got %d",
-			expected, what, len(args))
+			expected, description, len(args))
 	}
 }

@@ -21,11 +21,12 @@ type singleValue struct {
 	flag *pflag.Flag
 }
 
-// Set accepts the same value again, because shell completion parses a command line twice.
-func (o *singleValue) Set(text string) error {
-	if o.flag.Changed && text != o.String() {
-		return fmt.Errorf("it takes one value, and already has %q", o.String())
+// Set stores the flag's value, and fails if the flag already has a different one. The same value is accepted again,
+// because shell completion parses a command line twice.
+func (v *singleValue) Set(text string) error {
+	if v.flag.Changed && text != v.String() {
+		return fmt.Errorf("it takes one value, and already has %q", v.String())
 	}
 
-	return o.Value.Set(text)
+	return v.Value.Set(text)
 }

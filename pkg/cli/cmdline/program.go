@@ -26,7 +26,8 @@ type Program struct {
 	Cluster string
 }
 
-// Command returns the command line for a verb. The arguments are quoted, so they may contain any character.
+// Command returns a command line of the plugin for a hint, with the namespace and the cluster flags of the current run.
+// The arguments are quoted, so they may contain any character.
 func (p Program) Command(verb string, args ...string) string {
 	// For a verb about the operator, -n is the operator's namespace, so the context's namespace would be wrong.
 	isAboutOperator := slices.Contains([]string{"install", "upgrade", "uninstall"}, verb)
@@ -34,7 +35,7 @@ func (p Program) Command(verb string, args ...string) string {
 
 	namespace := p.Namespace
 	if namespace == "" && !isAboutOperator && !coversAllNamespaces {
-		namespace = p.Default
+		namespace = p.Default // the namespace of the kubeconfig's context
 	}
 
 	if namespace != "" {
@@ -44,8 +45,11 @@ func (p Program) Command(verb string, args ...string) string {
 	return p.Name + " " + verb + QuoteAll(args) + p.Cluster
 }
 
-// TrailingFlags returns the flags that every command ends with, or "", so that line wrapping can keep such a command
-// whole. It has -n only if no other flag is set, because commands about the operator leave -n out.
+// TrailingFlags returns flags that every suggested command ends with, or "". Line wrapping recognizes a command by
+// them, and does not break it.
+//
+// These are the cluster flags, such as " --context prod". Only if there are none does it return " -n NAMESPACE", which
+// is less reliable because commands about the operator leave -n out.
 func (p Program) TrailingFlags() string {
 	if namespace := cmp.Or(p.Namespace, p.Default); p.Cluster == "" && namespace != "" {
 		return QuoteAll([]string{"-n", namespace})
@@ -60,15 +64,15 @@ func (p Program) In(namespace string) Program {
 	return p
 }
 
-// CommandWithoutNamespace is Command without the -n of the current run, for a verb whose -n means
-// something else. For install, upgrade and uninstall, -n is the operator's namespace; for all other verbs
-// it is that of the groups and instances.
+// CommandWithoutNamespace returns the command line for a verb, and does not pass on the -n of the current run. It is
+// for a hint at a verb whose -n means something else: for install, upgrade and uninstall it is the operator's
+// namespace, and for all other verbs that of the groups and instances.
 func (p Program) CommandWithoutNamespace(verb string, args ...string) string {
 	return p.In("").Command(verb, args...)
 }
 
-// Install says how to install the operator into the program's namespace. A bare install would not do: no
-// image is published.
+// Install returns a hint that says how to install the operator into the program's namespace. No image of the operator
+// is published, so the user must either build one with make deploy or name one with --image.
 func (p Program) Install() string {
 	deploy := "make deploy REGISTRY=YOUR-REGISTRY"
 

@@ -12,9 +12,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 )
 
-// Backups completes --database and --archive of a verb whose first argument names a server, from that server's backups.
-// A database that was dropped is offered too.
+// Backups adds shell completion for the flags --database and --archive. The values come from the backups of the server
+// that the first argument names, so a database that was dropped is offered too.
 func Backups(cmd *cobra.Command, f factory.Factory) {
+	// register makes source supply the values of a flag, once the server has been loaded.
 	register := func(flag string, source func(context.Context, *change.Call) ([]cobra.Completion, error)) {
 		_ = cmd.RegisterFlagCompletionFunc(flag,
 			func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
@@ -33,7 +34,9 @@ func Backups(cmd *cobra.Command, f factory.Factory) {
 			})
 	}
 	register("database", func(ctx context.Context, call *change.Call) (names []cobra.Completion, err error) {
-		timeline, err := backups.Timeline(ctx, call, "")
+		const noSpecificDatabase = ""
+
+		timeline, err := backups.Timeline(ctx, call, noSpecificDatabase)
 		for _, database := range timeline.Databases {
 			names = append(names, database.Name)
 		}

@@ -44,8 +44,8 @@ func Names(f factory.Factory, kinds Kinds) cobra.CompletionFunc {
 	}
 }
 
-// completeFrom calls source with the Timeout and returns its words that begin with prefix. If source fails, the shell
-// also shows the reason.
+// completeFrom completes a word from the cluster. It gets the candidates from source, which has [Timeout] to respond,
+// and returns those that begin with the typed prefix. If source fails, the shell also shows the reason.
 func completeFrom(
 	cmd *cobra.Command,
 	prefix string,
@@ -74,6 +74,7 @@ func completeFrom(
 	return matches, cobra.ShellCompDirectiveNoFileComp
 }
 
+// describeFailure returns one line that tells the user why a completion has nothing to offer.
 func describeFailure(err error) string {
 	switch {
 	case apierrors.IsForbidden(err):
@@ -176,7 +177,7 @@ func Tree(root *cobra.Command, f factory.Factory, flags *genericclioptions.Confi
 }
 
 // addCompletions adds the completions for the arguments and flags of one command.
-func addCompletions(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigFlags) {
+func addCompletions(cmd *cobra.Command, f factory.Factory, kubeconfigFlags *genericclioptions.ConfigFlags) {
 	placeholders := usagePlaceholders(cmd.Use)
 
 	hasOwnCompletion := cmd.ValidArgsFunction != nil || len(cmd.ValidArgs) > 0
@@ -185,7 +186,7 @@ func addCompletions(cmd *cobra.Command, f factory.Factory, flags *genericcliopti
 	}
 
 	addServerFlagCompletions(cmd, f, placeholders)
-	addKubeconfigFlagCompletions(cmd, f, flags)
+	addKubeconfigFlagCompletions(cmd, f, kubeconfigFlags)
 
 	fixedValues := map[string][]cobra.Completion{
 		"color":   {"auto", "always", "never"},
@@ -242,7 +243,8 @@ func completeArguments(f factory.Factory, placeholders []string) cobra.Completio
 	}
 }
 
-// addServerFlagCompletions completes the flags whose values depend on the group or instance that the user has named.
+// addServerFlagCompletions adds completion for --to, --replica, --database and --login. Their values are looked up in
+// the group or instance that the user has typed for the usage line's placeholder NAME.
 func addServerFlagCompletions(cmd *cobra.Command, f factory.Factory, placeholders []string) {
 	register := func(flag string, list func(ctx context.Context, serverName string) ([]cobra.Completion, error)) {
 		registerIfDefined(cmd, flag,
@@ -336,7 +338,7 @@ func isCreateCommand(cmd *cobra.Command) bool {
 	return cmd.Name() == "create"
 }
 
-// kindsOf returns the kinds of resources that a verb accepts.
+// kindsOf returns whether a verb's NAME can only be a group, or an instance too.
 func kindsOf(cmd *cobra.Command) Kinds {
 	switch cmd.Name() {
 	case "failover", "switchover", "history", "cancel", "scale", "reinit":
@@ -357,6 +359,8 @@ func typedServerName(placeholders, args []string) string {
 	return ""
 }
 
+// listNamespaces returns the sorted names of the cluster's namespaces. If they cannot be listed, it returns those that
+// the kubeconfig's contexts name.
 func listNamespaces(
 	ctx context.Context,
 	f factory.Factory,

@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-// Imports completes the first argument with the name of a server, and the second with its databases whose
-// import has not succeeded.
+// Imports returns the completion for a verb that acts on a database import. It offers server names for the first
+// argument. For the second, it offers that server's databases whose import has not succeeded yet.
 func Imports(f factory.Factory) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) != 1 {
@@ -30,7 +30,7 @@ func Imports(f factory.Factory) cobra.CompletionFunc {
 			for i := range databases.Items {
 				database := &databases.Items[i]
 
-				unfinished := status.ImportOf(database)
+				unfinished := status.ImportOf(database) // nil without an import, or after its success
 				if unfinished != nil && database.Spec.ServerRef.Name == args[0] {
 					names = append(names, cobra.CompletionWithDesc(unfinished.Database, unfinished.Reason))
 				}

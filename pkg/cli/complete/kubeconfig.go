@@ -29,6 +29,7 @@ func (k kubeconfig) clusterNames() []string { return slices.Sorted(maps.Keys(k.r
 
 func (k kubeconfig) userNames() []string { return slices.Sorted(maps.Keys(k.raw.AuthInfos)) }
 
+// contextNamespaces returns the namespaces that the contexts name, sorted and without duplicates.
 func (k kubeconfig) contextNamespaces() []string {
 	seen := map[string]bool{}
 	for _, c := range k.raw.Contexts {

@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// listPendingRequests returns the IDs of the requests in the namespace that the operator has not answered, each with
-// its kind and its group or instance.
+// listPendingRequests returns the IDs of the requests in the namespace that have no final result yet. The shell shows
+// each ID with the kind of the request and the name of its group or instance.
 func listPendingRequests(ctx context.Context, f factory.Factory) ([]cobra.Completion, error) {
 	c, namespace, err := clientAndNamespace(f)
 	if err != nil {
@@ -21,8 +21,8 @@ func listPendingRequests(ctx context.Context, f factory.Factory) ([]cobra.Comple
 	}
 
 	var ids []cobra.Completion
-	addIfPending := func(resource client.Object, last *v1alpha1.LastRequestStatus) {
-		if request := server.Unanswered(server.Request(resource), last); request != nil {
+	addIfPending := func(resource client.Object, lastResult *v1alpha1.LastRequestStatus) {
+		if request := server.Unanswered(server.Request(resource), lastResult); request != nil {
 			ids = append(ids, cobra.CompletionWithDesc(request.ID, string(request.Kind)+" of "+resource.GetName()))
 		}
 	}

@@ -139,7 +139,8 @@ func fetchPrimaryReport(
 	return &report
 }
 
-// describeReplica returns the text that the shell shows next to the name of a replica. The report may be nil.
+// describeReplica returns the text that the shell shows next to the name of a replica: its state, its lag, and what
+// refuses a failover to it. The lag comes from the primary's report, which may be nil.
 func describeReplica(replica v1alpha1.ReplicaStatus, report *managerapi.Report) string {
 	text := replica.State
 	if text == "" {
@@ -163,6 +164,7 @@ func describeReplica(replica v1alpha1.ReplicaStatus, report *managerapi.Report) 
 
 	if replica.FailoverRefusal != "" && !replica.FailoverReady {
 		refusedBy := replica.FailoverRefusal
+		// If the refusal names a safety rule, such as R12, show only the rule.
 		if rule, _ := ag.SplitRefusal(refusedBy); rule != "" {
 			refusedBy = string(rule)
 		}
@@ -174,45 +176,46 @@ func describeReplica(replica v1alpha1.ReplicaStatus, report *managerapi.Report) 
 }
 
 // listOutsideDatabases returns the databases that a group does not have on every replica, each with the reason.
-func listOutsideDatabases(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
-	g, err := getGroup(ctx, f, name)
+func listOutsideDatabases(ctx context.Context, f factory.Factory, groupName string) ([]cobra.Completion, error) {
+	group, err := getGroup(ctx, f, groupName)
 	if err != nil {
 		return nil, err
 	}
 
-	var out []cobra.Completion
-	for _, d := range g.Status.OutsideDatabases {
-		out = append(out, cobra.CompletionWithDesc(d.Name, d.Reason))
+	var names []cobra.Completion
+	for _, database := range group.Status.OutsideDatabases {
+		names = append(names, cobra.CompletionWithDesc(database.Name, database.Reason))
 	}
 
-	return out, nil
+	return names, nil
 }
 
-// listDatabases returns master and the databases that a group's spec, its status or its primary names.
-func listDatabases(ctx context.Context, f factory.Factory, name string) ([]cobra.Completion, error) {
-	if name == "" {
+// listDatabases returns the sorted names of a group's databases, including master. It collects them from the spec, the
+// status and the primary's report.
+func listDatabases(ctx context.Context, f factory.Factory, groupName string) ([]cobra.Completion, error) {
+	if groupName == "" {
 		return nil, errors.New("type the name first")
 	}
 
-	group, err := getGroup(ctx, f, name)
+	group, err := getGroup(ctx, f, groupName)
 	if err != nil {
 		return nil, err
 	}
 
 	found := map[string]bool{"master": true}
-	for _, d := range group.Spec.Databases {
-		found[d.Name] = true
+	for _, database := range group.Spec.Databases {
+		found[database.Name] = true
 	}
 
-	for _, r := range group.Status.ReplicaStatuses {
-		for _, d := range r.Databases {
-			found[d.Name] = true
+	for _, replica := range group.Status.ReplicaStatuses {
+		for _, database := range replica.Databases {
+			found[database.Name] = true
 		}
 	}
 
 	if report := fetchPrimaryReport(ctx, f, group); report != nil {
-		for _, c := range report.Copies {
-			found[c.Database] = true
+		for _, databaseCopy := range report.Copies {
+			found[databaseCopy.Database] = true
 		}
 	}
 

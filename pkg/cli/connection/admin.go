@@ -52,14 +52,16 @@ func AsAdmin(ctx context.Context, call *change.Call) (*Admin, error) {
 	return admin, nil
 }
 
-// Exec runs a guarded batch on a replica.
+// Exec runs a T-SQL batch on a replica as sa. The batch must have a guard, which makes it do nothing if it arrives too
+// late or the replica has changed. Exec then returns an error.
 func (a *Admin) Exec(ctx context.Context, replica, batch string) error {
 	return a.withSession(ctx, replica, func(ctx context.Context, c mssql.Conn) error {
 		return mssql.ExecGuarded(ctx, c, batch)
 	})
 }
 
-// Database returns the row of [tsql.DatabaseFacts] on a replica, or nil.
+// Database queries a replica for the state of a database. It returns the row of [tsql.DatabaseFacts], or nil if there
+// is none.
 func (a *Admin) Database(ctx context.Context, replica, name string) (row *mssql.Row, err error) {
 	err = a.withSession(ctx, replica, func(ctx context.Context, c mssql.Conn) (err error) {
 		row, err = mssql.FirstRow(c.Query(ctx, tsql.DatabaseFacts(name)))

@@ -91,29 +91,31 @@ func Read(ctx context.Context, call *change.Call, login *v1alpha1.SQLServerLogin
 	return conn, nil
 }
 
-// Find reads the connection of the login with this name, or of the only one.
-func Find(ctx context.Context, c *change.Call, login string, readOnly bool) (*Connection, error) {
-	l, err := declared.FindLogin(ctx, c, login)
+// Find returns how an application connects to the call's server with a declared login. An empty loginName selects the
+// server's only login.
+func Find(ctx context.Context, call *change.Call, loginName string, readOnly bool) (*Connection, error) {
+	login, err := declared.FindLogin(ctx, call, loginName)
 	if err != nil {
 		return nil, err
 	}
 
-	return Read(ctx, c, l, readOnly)
+	return Read(ctx, call, login, readOnly)
 }
 
-// UseExternalAddress changes the address to one for an application outside the cluster. That application finds the
-// certificates in its current directory, and must still expect the name inside the cluster in the certificate.
+// UseExternalAddress adapts the connection to an application outside the cluster, which connects to host and port. The
+// server's certificate still has the name inside the cluster, so the driver is told to expect that name.
 func (c *Connection) UseExternalAddress(host string, port int32) {
 	c.Host = host
 	c.Port = port
 	c.CertificateName = c.certificateHost
-	c.Dir = "."
+	c.Dir = "." // The application cannot mount the Secret, so it keeps the CA in its current directory.
 }
 
 // loginTimeout limits a login, including the tunnel in [Connection.TryLogin].
 const loginTimeout = 20 * time.Second
 
-// TryLogin logs in to a pod as the application will: with the same login, database, CA and name of the server.
+// TryLogin tests the connection Secret: it logs in to a pod through a tunnel, and disconnects. It uses the same login,
+// database, CA and certificate name as the application will.
 func (c *Connection) TryLogin(ctx context.Context, config *rest.Config, pod string, port int32) error {
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(c.caPEM) {

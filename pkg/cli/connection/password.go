@@ -14,8 +14,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/passwordflaw"
 )
 
-// CheckPasswordSecret refuses a password with a byte order mark, and warns of other invisible characters. It accepts a
-// Secret that is missing or that the user may not read, because the operator checks it too.
+// CheckPasswordSecret checks the password in one key of a Secret for characters that the user cannot see. It returns an
+// error if the password has a byte order mark or is not text, and prints a warning for any other flaw.
+//
+// It accepts a Secret that is missing or that the user may not read, because the operator checks it too.
 func CheckPasswordSecret(
 	ctx context.Context, c client.Reader, streams *iostreams.IOStreams, name client.ObjectKey, key string,
 ) error {

@@ -29,7 +29,8 @@ type Route struct {
 	program            cmdline.Program
 }
 
-// RouteOf returns the route to the server that accepts writes or, with readOnly, to the readable secondaries.
+// RouteOf returns the Service and port through which applications reach the call's group or instance. For a group, that
+// is the Service of the primary or, with readOnly, that of the readable secondaries.
 func RouteOf(call *change.Call, readOnly bool) (Route, error) {
 	route := Route{
 		Client:             call.Client,
@@ -60,6 +61,7 @@ func RouteOf(call *change.Call, readOnly bool) (Route, error) {
 // Host returns the Service's name inside the cluster, which is also in the servers' certificates.
 func (r Route) Host() string { return r.Service + "." + r.Namespace + ".svc" }
 
+// getService reads the route's Service. If there is none, the error tells the user the likely causes.
 func (r Route) getService(ctx context.Context) (*corev1.Service, error) {
 	service := &corev1.Service{}
 

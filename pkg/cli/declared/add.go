@@ -19,15 +19,15 @@ type Add[T interface {
 	Object func(context.Context) (existing, desired T, err error)
 	// Plan adds the lines that are specific to the kind.
 	Plan func(*change.Result, *change.Plan, T)
-	// ConfigMaps returns the ConfigMaps that belong to the manifest, and Before writes them. Both can be nil.
+	// ConfigMaps returns the ConfigMaps that belong to the manifest, and WriteConfigMaps writes them. Both can be nil.
 	ConfigMaps      func(T) []*corev1.ConfigMap
 	WriteConfigMaps func(context.Context, T) error
 	// WaitForOperator waits until the operator has reconciled the object.
 	WaitForOperator func(ctx context.Context, r *change.Result, o T, existed bool) error
 }
 
-// Run creates or updates the object that declares name for the call's server. With --dry-run=client and -o yaml or json
-// it prints only the manifest, for use in Git.
+// Run creates or updates the SQLServerDatabase or SQLServerLogin for the database or login with this name. With
+// --dry-run=client and -o yaml or json it only prints the manifest, for use in Git.
 func (a Add[T]) Run(ctx context.Context, call *change.Call, name string) error {
 	if call.DryRun == change.DryRunClient && call.Output.JSONOrYAML() {
 		return a.printManifest(ctx, call)
@@ -38,7 +38,8 @@ func (a Add[T]) Run(ctx context.Context, call *change.Call, name string) error {
 	})
 }
 
-// printManifest prints the desired object, in a List with its ConfigMaps if the kind has any.
+// printManifest prints the manifest that the subcommand add would apply, and changes nothing. If this kind of object
+// comes with ConfigMaps, it prints them and the object together as one List.
 func (a Add[T]) printManifest(ctx context.Context, call *change.Call) error {
 	if err := call.Validate(); err != nil {
 		return err
@@ -63,7 +64,9 @@ func (a Add[T]) printManifest(ctx context.Context, call *change.Call) error {
 		manifest = map[string]any{"apiVersion": "v1", "kind": "List", "items": append(items, manifest)}
 	}
 
-	return call.Output.Write(call.Streams.Out, manifest, false)
+	const compact = false
+
+	return call.Output.Write(call.Streams.Out, manifest, compact)
 }
 
 // planAndApply shows the plan, creates or updates the object, and waits until the operator has reconciled it.

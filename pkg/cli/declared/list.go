@@ -17,10 +17,10 @@ import (
 )
 
 // New returns a verb that only groups its subcommands.
-func New(what, short string, subcommands ...*cobra.Command) *cobra.Command {
+func New(verb, summary string, subcommands ...*cobra.Command) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   what,
-		Short: short,
+		Use:   verb,
+		Short: summary,
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -67,6 +67,7 @@ func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Comma
 	return cmd
 }
 
+// printItems prints the databases or logins of the call's server: as a table, or in the format that -o selects.
 func (l List[T]) printItems(ctx context.Context, call *change.Call, output *ui.Output) error {
 	if err := output.Validate(); err != nil {
 		return err
@@ -91,11 +92,13 @@ func (l List[T]) printItems(ctx context.Context, call *change.Call, output *ui.O
 
 	switch {
 	case !output.Text():
+		const compact = false
+
 		return output.Write(call.Streams.Out, document[T]{
 			APIVersion: cmdline.APIVersion,
 			Kind:       l.Kind,
 			Items:      items,
-		}, false, names...)
+		}, compact, names...)
 	case len(rows) == 0:
 		fmt.Fprintf(call.Streams.ErrOut, "%s %s\n", call.Name, l.EmptyMessage)
 		return nil

@@ -97,8 +97,8 @@ func FindLogin(ctx context.Context, call *change.Call, name string) (*v1alpha1.S
 // inProgressReasons lists the reasons for which a login is not ready yet but needs no action from the user.
 var inProgressReasons = []string{"LoginInProgress", "WaitingForDatabase"}
 
-// WhyLoginIsStuck returns why a login cannot become ready without the user's action. It returns "" if the
-// login is ready or in progress.
+// WhyLoginIsStuck returns the message of a login's condition Ready if the login cannot become ready without the user's
+// action. It returns "" if the login is ready, or the operator is still working on it.
 func WhyLoginIsStuck(ready *metav1.Condition) string {
 	if ready == nil || ready.Status != metav1.ConditionFalse || slices.Contains(inProgressReasons, ready.Reason) {
 		return ""

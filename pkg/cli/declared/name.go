@@ -12,29 +12,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// NewName returns the object name and the spec.name for a name that is not declared yet, as [change.ObjectName] does.
-// If another object in the namespace has that name, it appends a checksum of the server and the name. all must be an
-// empty list of the kind.
+// NewName chooses metadata.name and spec.name for the object that will declare a new database or login. It derives both
+// from the name in SQL Server. If the namespace already has an object of that name, it appends a checksum to make the
+// object's name unique.
+//
+// The type of emptyList selects the kind of object. NewName fills it with the existing objects.
 func NewName(
 	ctx context.Context,
 	call *change.Call,
-	all client.ObjectList,
+	emptyList client.ObjectList,
 	name string,
 ) (objectName, specName string, err error) {
-	if err := change.ListObjects(ctx, call.Client, call.Namespace, "objects", all); err != nil {
+	if err := change.ListObjects(ctx, call.Client, call.Namespace, "objects", emptyList); err != nil {
 		return "", "", err
 	}
 
 	objectName, specName = change.ObjectName(name)
 
-	taken := false
-	err = meta.EachListItem(all, func(item runtime.Object) error {
-		o, ok := item.(client.Object)
-		taken = taken || (ok && o.GetName() == objectName)
+	isTaken := false
+	err = meta.EachListItem(emptyList, func(item runtime.Object) error {
+		object, ok := item.(client.Object)
+		isTaken = isTaken || (ok && object.GetName() == objectName)
 
 		return nil
 	})
-	if !taken {
+	if !isTaken {
 		return objectName, specName, err
 	}
 

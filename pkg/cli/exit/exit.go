@@ -69,20 +69,20 @@ func Silent(code Code) error {
 
 var errSilent = errors.New("")
 
-// IsSilent reports whether an error is not printed.
+// IsSilent reports whether err comes from [Silent]: it only sets the exit code, and must not be printed.
 func IsSilent(err error) bool { return errors.Is(err, errSilent) }
 
 // Of maps any error to its exit code.
 func Of(err error) Code {
-	var e *Error
-	var coded interface{ ExitCode() int }
+	var exitErr *Error
+	var processErr interface{ ExitCode() int }
 	switch {
 	case err == nil:
 		return OK
-	case errors.As(err, &e):
-		return e.Code
-	case errors.As(err, &coded): // the instance manager passes its server's code on
-		return Code(coded.ExitCode())
+	case errors.As(err, &exitErr):
+		return exitErr.Code
+	case errors.As(err, &processErr): // the instance manager passes its server's code on
+		return Code(processErr.ExitCode())
 	case apierrors.IsForbidden(err):
 		return Forbidden
 	case apierrors.IsNotFound(err):

@@ -8,8 +8,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ExplainableCode returns the code, such as "Msg 976", of the first SQL Server error in err that the verb explain
-// knows, or "". It takes the first because later errors of a batch often only say that the batch has failed.
+// ExplainableCode returns a code that the user can pass to the verb explain, such as "Msg 976". It returns "" if err
+// has no SQL Server error that explain knows.
+//
+// A batch can raise several errors. The first known one is taken, because later ones often only say that the batch has
+// failed.
 func ExplainableCode(err error) string {
 	serverErr, ok := errors.AsType[*ag.Error](err)
 	if !ok {

@@ -2,20 +2,21 @@ package factory
 
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 
-// Pinned returns the name of the context in use, or "", and a Program whose commands name it even if no flag does. It
-// is for commands that are copied hours later, when the current context may be another one.
-func (k *Kube) Pinned() (context string, p cmdline.Program) {
-	p = k.Program()
-	if c := k.flags.Context; c != nil && *c != "" {
-		return *c, p
+// Pinned returns the name of the kubeconfig context in use, or "" if there is none. It also returns a Program that adds
+// --context to every command that it suggests. Such a command still addresses this cluster when it is pasted hours
+// later, after the current context has changed.
+func (k *Kube) Pinned() (contextName string, program cmdline.Program) {
+	program = k.Program()
+	if contextFlag := k.flags.Context; contextFlag != nil && *contextFlag != "" {
+		return *contextFlag, program
 	}
 
-	raw, err := k.flags.ToRawKubeConfigLoader().RawConfig()
-	if err != nil || raw.CurrentContext == "" {
-		return "", p
+	kubeconfig, err := k.flags.ToRawKubeConfigLoader().RawConfig()
+	if err != nil || kubeconfig.CurrentContext == "" {
+		return "", program
 	}
 
-	p.Cluster = cmdline.QuoteAll([]string{"--context", raw.CurrentContext}) + p.Cluster
+	program.Cluster = cmdline.QuoteAll([]string{"--context", kubeconfig.CurrentContext}) + program.Cluster
 
-	return raw.CurrentContext, p
+	return kubeconfig.CurrentContext, program
 }

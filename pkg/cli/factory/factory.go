@@ -71,7 +71,8 @@ func (k *Kube) Name() string { return k.name }
 // Clock implements Factory.
 func (k *Kube) Clock() clock.WithTicker { return clock.RealClock{} }
 
-// Namespace implements Factory.
+// Namespace returns the value of -n, or else the context's namespace, or else "default". The bool reports whether -n
+// was given.
 func (k *Kube) Namespace() (string, bool, error) {
 	ns, explicit, err := k.flags.ToRawKubeConfigLoader().Namespace()
 	if err != nil {
@@ -81,7 +82,7 @@ func (k *Kube) Namespace() (string, bool, error) {
 	return ns, explicit, nil
 }
 
-// RESTConfig implements Factory.
+// RESTConfig returns the client configuration that the kubeconfig and the flags describe.
 func (k *Kube) RESTConfig() (*rest.Config, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -100,7 +101,8 @@ func (k *Kube) restConfig() (*rest.Config, error) {
 		return nil, noClusterError(err)
 	}
 
-	if config.Host == "http://localhost:8080" && k.namesNoCluster() {
+	// client-go falls back to this address if nothing is configured.
+	if config.Host == "http://localhost:8080" && k.isNoClusterConfigured() {
 		return nil, noClusterError(errors.New("neither --kubeconfig, KUBECONFIG nor ~/.kube/config names one"))
 	}
 
@@ -118,13 +120,14 @@ func (k *Kube) restConfig() (*rest.Config, error) {
 	return config, nil
 }
 
-// namesNoCluster reports whether the address is the library's default, because no kubeconfig or flag names a cluster.
-func (k *Kube) namesNoCluster() bool {
+// isNoClusterConfigured reports whether the kubeconfig has no cluster and --server is not set.
+func (k *Kube) isNoClusterConfigured() bool {
 	raw, err := k.flags.ToRawKubeConfigLoader().RawConfig()
 	return err == nil && len(raw.Clusters) == 0 && (k.flags.APIServer == nil || *k.flags.APIServer == "")
 }
 
-// Client implements Factory.
+// Client returns the Kubernetes client, which it creates on the first call. While the API server is starting, the
+// client says so, instead of reporting that a kind does not exist.
 func (k *Kube) Client() (client.Client, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -216,18 +219,19 @@ type presetMapper struct {
 	isServerStarting func() bool
 }
 
-// RESTMapping implements meta.RESTMapper.
-func (m presetMapper) RESTMapping(gk schema.GroupKind, versions ...string) (*meta.RESTMapping, error) {
-	if got, err := m.known.RESTMapping(gk, versions...); err == nil {
-		return got, nil
+// RESTMapping finds the API resource of a kind: among the preset kinds, or else by asking the API server. A server that
+// is still starting does not know all kinds yet, so its "no match" is replaced by an error that says to try again.
+func (m presetMapper) RESTMapping(kind schema.GroupKind, versions ...string) (*meta.RESTMapping, error) {
+	if mapping, err := m.known.RESTMapping(kind, versions...); err == nil {
+		return mapping, nil
 	}
 
-	got, err := m.RESTMapper.RESTMapping(gk, versions...)
+	mapping, err := m.RESTMapper.RESTMapping(kind, versions...)
 	if meta.IsNoMatchError(err) && m.isServerStarting() {
 		return nil, startingError()
 	}
 
-	return got, err
+	return mapping, err
 }
 
 // Scheme returns a scheme with the built-in kinds of Kubernetes, CRDs, and the operator's kinds.

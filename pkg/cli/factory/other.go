@@ -2,8 +2,8 @@ package factory
 
 import "k8s.io/cli-runtime/pkg/genericclioptions"
 
-// Other returns a Factory for another context of the same kubeconfig. Flags that name a server or a user belong to the
-// first cluster, so they are left out.
+// Other returns a Factory for another context of the same kubeconfig. It does not copy flags such as --server and
+// --user, because they are meant for the current cluster.
 func (k *Kube) Other(context, namespace string) Factory {
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = k.flags.KubeConfig

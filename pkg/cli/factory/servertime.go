@@ -14,7 +14,8 @@ type serverClock struct {
 	receivedAt time.Time // when it came, by this machine's monotonic clock
 }
 
-// ServerTime implements Factory.
+// ServerTime estimates the API server's current time: the Date header of its latest response, plus the time since then.
+// It returns false before the first response.
 func (c *serverClock) ServerTime() (time.Time, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -38,8 +39,8 @@ type dateRecorder struct {
 	clock *serverClock
 }
 
-// RoundTrip implements http.RoundTripper. It ignores the response of a proxied pod, which carries the time of the pod's
-// node.
+// RoundTrip sends the request, and records the Date header of the response as the API server's time. It ignores a
+// response that was proxied from a pod, which carries the time of the pod's node.
 func (d dateRecorder) RoundTrip(request *http.Request) (*http.Response, error) {
 	resp, err := d.next.RoundTrip(request)
 	if err != nil || strings.Contains(request.URL.Path, "/proxy") {

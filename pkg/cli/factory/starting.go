@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// startingError returns the error for an API server that is starting, and does not serve custom resources yet. The
-// errors "the operator is not installed" and "there is no such group" would be untrue, and their advice would do harm.
+// startingError returns the error for an API server that is starting, and does not serve custom resources yet. Without
+// it, the user would be told wrongly that the operator is not installed, or that a group does not exist.
 func startingError() error {
 	return exit.Errorf(exit.Unexpected, "it is not ready yet: try again in a moment", "the API server is starting")
 }
@@ -27,7 +27,7 @@ type startingClient struct {
 	isServerStarting func() bool
 }
 
-// Get implements client.Reader.
+// Get reads an object. If its kind is not served because the API server is starting, the error says so.
 func (c startingClient) Get(
 	ctx context.Context,
 	key client.ObjectKey,
@@ -37,7 +37,7 @@ func (c startingClient) Get(
 	return c.explainIfStarting(c.Client.Get(ctx, key, obj, opts...))
 }
 
-// List implements client.Reader.
+// List lists objects. If their kind is not served because the API server is starting, the error says so.
 func (c startingClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	return c.explainIfStarting(c.Client.List(ctx, list, opts...))
 }
@@ -53,13 +53,13 @@ func (c startingClient) explainIfStarting(err error) error {
 
 // isKindNotServed reports whether err is the plain 404 of an unknown URL, as opposed to that of a missing object.
 func isKindNotServed(err error) bool {
-	var s apierrors.APIStatus
-	if !apierrors.IsNotFound(err) || !errors.As(err, &s) || s.Status().Details == nil {
+	var statusErr apierrors.APIStatus
+	if !apierrors.IsNotFound(err) || !errors.As(err, &statusErr) || statusErr.Status().Details == nil {
 		return false
 	}
 
-	return slices.ContainsFunc(s.Status().Details.Causes, func(c metav1.StatusCause) bool {
-		return c.Type == metav1.CauseTypeUnexpectedServerResponse
+	return slices.ContainsFunc(statusErr.Status().Details.Causes, func(cause metav1.StatusCause) bool {
+		return cause.Type == metav1.CauseTypeUnexpectedServerResponse
 	})
 }
 

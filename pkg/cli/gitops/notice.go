@@ -49,41 +49,44 @@ type Metadata struct {
 	Namespace string `json:"namespace"`
 }
 
-// SpecPatch returns the JSON merge patch from one object's spec to the other's, or nil if the two are equal.
-func SpecPatch(seen, want client.Object) (json.RawMessage, error) {
-	text, err := client.MergeFrom(seen).Data(want)
+// SpecPatch returns the JSON merge patch that turns the current spec into the desired one, or nil if they are equal.
+func SpecPatch(current, desired client.Object) (json.RawMessage, error) {
+	text, err := client.MergeFrom(current).Data(desired)
 	if err != nil {
-		return nil, fmt.Errorf("compare the spec of %s: %w", seen.GetName(), err)
+		return nil, fmt.Errorf("compare the spec of %s: %w", current.GetName(), err)
 	}
 
 	return jsonMembers(text)["spec"], nil
 }
 
-// OfPatch returns the notice for a change of a spec, or nil if the spec stays or no tool manages the object.
-func OfPatch(kind string, seen, want client.Object) (*Notice, error) {
-	owner := OwnerOf(seen)
-	patch, err := SpecPatch(seen, want)
+// OfPatch returns a notice that tells the user to make a change of a spec in Git too, because Argo CD, Flux or Helm
+// manages the object and may undo the change. It returns nil if the spec is unchanged or no such tool manages the
+// object.
+func OfPatch(kind string, current, desired client.Object) (*Notice, error) {
+	owner := OwnerOf(current)
+	patch, err := SpecPatch(current, desired)
 	if owner == nil || patch == nil {
 		return nil, err
 	}
 
-	oldSpec, err := specOf(seen)
+	oldSpec, err := specOf(current)
 	if err != nil {
 		return nil, err
 	}
 
-	effect := owner.describeRevert(seen)
-	if mark := owner.findExemption(seen); mark != "" {
-		effect = "it keeps this change only while the object has " + mark
+	effect := owner.describeRevert(current)
+	if exemption := owner.findFluxExemption(current); exemption != "" {
+		effect = "it keeps this change only while the object has " + exemption
 	} else if onlyAddsFields(oldSpec, patch) {
 		effect = "it keeps the new fields, but they are lost if it recreates or replaces the object"
 	}
 
-	return owner.newNotice(Patch, kind, seen, patch, "%s manages %s: %s. Make the same change in %s",
-		owner, seen.GetName(), effect, owner.manifestSource()), nil
+	return owner.newNotice(Patch, kind, current, patch, "%s manages %s: %s. Make the same change in %s",
+		owner, current.GetName(), effect, owner.manifestSource()), nil
 }
 
-// OfCreation returns the notice for a new object, or nil if no tool manages its server.
+// OfCreation returns a notice that tells the user to add a new object to Git, because Argo CD, Flux or Helm manages the
+// object's group or instance. It returns nil if no such tool manages that server.
 func OfCreation(kind string, object, server client.Object) (*Notice, error) {
 	owner := OwnerOf(server)
 	if owner == nil {
@@ -105,17 +108,20 @@ func OfCreation(kind string, object, server client.Object) (*Notice, error) {
 		owner, server.GetName(), object.GetName(), where), nil
 }
 
-// OfDeletion returns the notice for the deletion of an object, or nil if no tool manages it.
-func OfDeletion(kind string, o client.Object) *Notice {
-	owner := OwnerOf(o)
+// OfDeletion returns a notice that tells the user to remove an object from Git too, because Argo CD, Flux or Helm could
+// create it again. It returns nil if no such tool manages the object.
+func OfDeletion(kind string, object client.Object) *Notice {
+	owner := OwnerOf(object)
 	if owner == nil {
 		return nil
 	}
 
-	return owner.newNotice(Delete, kind, o, nil, "%s manages %s, and can create it again. Remove it from %s",
-		owner, o.GetName(), owner.manifestSource())
+	return owner.newNotice(Delete, kind, object, nil, "%s manages %s, and can create it again. Remove it from %s",
+		owner, object.GetName(), owner.manifestSource())
 }
 
+// newNotice returns a notice about an action on an object that this tool manages. The format and its arguments say what
+// the tool does to the change. The spec is what belongs in Git, or nil for a deletion.
 func (o *Owner) newNotice(
 	action Action,
 	kind string,
@@ -138,10 +144,10 @@ func (o *Owner) newNotice(
 	}
 }
 
-// Write prints the manifest as YAML under a heading. It prints nothing for a deletion.
+// Write prints the YAML that the user should put into Git, under a heading. It prints nothing for a deletion.
 func (n *Notice) Write(w io.Writer) {
 	text, err := yaml.Marshal(n.Manifest)
-	if err != nil || n.Action == Delete { // the spec is JSON from a marshaler
+	if err != nil || n.Action == Delete { // Marshal does not fail, because the spec is valid JSON.
 		return
 	}
 
@@ -178,10 +184,10 @@ func jsonMembers(text json.RawMessage) map[string]json.RawMessage {
 	return members
 }
 
-// onlyAddsFields reports whether a merge patch keeps every value of the original. Such a change survives, because no
-// tool removes a field that its manifest never had.
+// onlyAddsFields reports whether a JSON merge patch only adds fields, at any depth, and changes or removes none. A
+// GitOps tool does not undo such a patch, because it never removes a field that its manifest did not have.
 func onlyAddsFields(original, patch json.RawMessage) bool {
-	if original == nil {
+	if original == nil { // The field is new.
 		return true
 	}
 

@@ -40,7 +40,8 @@ type Owner struct {
 	Kind, Namespace, Name string
 }
 
-// Object names the tool's own object, or is empty.
+// Object returns the kind and name of the tool's own object, such as "Application team/shop", or "" if the name is not
+// known.
 func (o *Owner) Object() string {
 	switch {
 	case o.Name == "":
@@ -61,20 +62,21 @@ func (o *Owner) String() string {
 	return string(o.Tool) + " (" + o.Object() + ")"
 }
 
-// OwnerOf returns the tool that manages an object, or nil. It trusts labels and annotations first, and
-// then field managers.
+// OwnerOf returns the tool that manages an object (Argo CD, Flux or Helm), or nil. It trusts labels and annotations
+// first, and then the field managers, which record who has written the object.
 func OwnerOf(object metav1.Object) *Owner {
-	marked := MarkedOwner(object)
+	ownerByLabels := MarkedOwner(object)
 	// Argo CD ignores a tracking ID that was copied from another object.
-	if marked != nil && marked.Tool == ArgoCD && hasCopiedTrackingID(object) {
-		marked = helmOwner(object)
+	if ownerByLabels != nil && ownerByLabels.Tool == ArgoCD && hasCopiedTrackingID(object) {
+		ownerByLabels = helmOwner(object)
 	}
 
-	if marked != nil && marked.Tool != Helm {
-		return marked
+	if ownerByLabels != nil && ownerByLabels.Tool != Helm {
+		return ownerByLabels
 	}
 
-	// Argo CD before 3.0 tracks by a label that most charts set too, and it renders charts with Helm's label.
+	// Helm's label is not conclusive, because a chart that Argo CD has rendered has it too. Argo CD before 3.0 has no
+	// label of its own either, so only the field managers reveal it.
 	switch {
 	case hasFieldManager(object, "argocd-controller", "argocd-application-controller"):
 		return argoApplication(object.GetLabels()["app.kubernetes.io/instance"])
@@ -82,11 +84,11 @@ func OwnerOf(object metav1.Object) *Owner {
 		return &Owner{Tool: Flux, Kind: HelmRelease}
 	case hasFieldManager(object, "kustomize-controller"):
 		return &Owner{Tool: Flux, Kind: Kustomization}
-	case marked == nil && hasFieldManager(object, "helm"):
+	case ownerByLabels == nil && hasFieldManager(object, "helm"):
 		return &Owner{Tool: Helm, Kind: Release}
 	}
 
-	return marked
+	return ownerByLabels
 }
 
 // hasCopiedTrackingID reports whether the object has a tracking ID of Argo CD that names another object. A complete ID
@@ -99,8 +101,8 @@ func hasCopiedTrackingID(object metav1.Object) bool {
 	return isComplete && !namesThisObject
 }
 
-// MarkedOwner is OwnerOf by labels and annotations alone. Flux and Argo CD take precedence over Helm,
-// because they install charts.
+// MarkedOwner returns the tool that an object's labels and annotations name as its manager, or nil. Flux and Argo CD
+// take precedence over Helm, because they install Helm charts themselves.
 func MarkedOwner(object metav1.Object) *Owner {
 	labels := object.GetLabels()
 	app, _, _ := strings.Cut(object.GetAnnotations()[argoTracking], ":")
@@ -128,8 +130,8 @@ func MarkedOwner(object metav1.Object) *Owner {
 	return helmOwner(object)
 }
 
-// argoApplication reads Argo CD's name for an Application, which is NAMESPACE_NAME for one outside Argo
-// CD's own namespace.
+// argoApplication returns the Owner for an Application of Argo CD. Argo CD writes the instance as NAME, or as
+// NAMESPACE_NAME if the Application is outside Argo CD's own namespace.
 func argoApplication(instance string) *Owner {
 	if namespace, name, ok := strings.Cut(instance, "_"); ok {
 		return &Owner{Tool: ArgoCD, Kind: Application, Namespace: namespace, Name: name}
@@ -160,8 +162,8 @@ func hasFieldManager(o metav1.Object, managers ...string) bool {
 	})
 }
 
-// findExemption returns the annotation or label that keeps Flux from applying an object again, or "".
-func (o *Owner) findExemption(object metav1.Object) string {
+// findFluxExemption returns the annotation or label that keeps Flux from applying an object again, or "".
+func (o *Owner) findFluxExemption(object metav1.Object) string {
 	if o.Kind != Kustomization {
 		return ""
 	}
@@ -180,12 +182,14 @@ func (o *Owner) findExemption(object metav1.Object) string {
 	return ""
 }
 
-// hasAnnotationOrLabel reports whether an object has an annotation or a label; Flux accepts both.
+// hasAnnotationOrLabel reports whether an object has the key with this value, in any case of letters, as an annotation
+// or as a label. Flux accepts its settings in both places.
 func hasAnnotationOrLabel(object metav1.Object, key, value string) bool {
 	return strings.EqualFold(object.GetAnnotations()[key], value) || strings.EqualFold(object.GetLabels()[key], value)
 }
 
-// describeRevert says what the tool does when a value of its manifest was changed in the cluster.
+// describeRevert returns a clause for the user that says when this tool will undo a change that was made directly in
+// the cluster.
 func (o *Owner) describeRevert(object metav1.Object) string {
 	switch o.Kind {
 	case Application:
@@ -201,6 +205,7 @@ func (o *Owner) describeRevert(object metav1.Object) string {
 			"otherwise an upgrade can"
 	}
 
+	// What is left is a release of Helm itself.
 	return "with Helm 4, the next upgrade fails with a conflict if the chart has other values; " +
 		"Helm 3 sets the chart's values when they change"
 }

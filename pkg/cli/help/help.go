@@ -80,17 +80,18 @@ func checkVerbExists(root *cobra.Command, args []string) error {
 	return exit.Errorf(exit.Usage, hint, "%s has no verb %q", found.CommandPath(), unmatched[0])
 }
 
-// firstExamples is the first example of each verb below a command, without its comment.
+// firstExamples returns examples for a command that has none of its own: the first example of each subcommand, without
+// its comment line.
 func firstExamples(cmd *cobra.Command) string {
-	var out []string
-	for _, c := range cmd.Commands() {
-		lines := strings.Split(strings.ReplaceAll(c.Example, "\\\n", ""), "\n")
-		if i := slices.IndexFunc(lines, func(l string) bool { return !strings.HasPrefix(l, "  #") }); i >= 0 {
-			out = append(out, lines[i])
+	var examples []string
+	for _, subcommand := range cmd.Commands() {
+		lines := strings.Split(strings.ReplaceAll(subcommand.Example, "\\\n", ""), "\n")
+		if i := slices.IndexFunc(lines, func(line string) bool { return !strings.HasPrefix(line, "  #") }); i >= 0 {
+			examples = append(examples, lines[i])
 		}
 	}
 
-	return strings.Join(out, "\n")
+	return strings.Join(examples, "\n")
 }
 
 // printCommand prints the whole help screen of a command, without the shared flags.
@@ -186,23 +187,24 @@ func describeFlag(flag *pflag.Flag) tableRow {
 	return tableRow{name: shorthand + "--" + nameAndType, description: description}
 }
 
-// printPermissions prints the permissions that a verb needs, or those of all verbs below it.
+// printPermissions prints the Kubernetes permissions that a verb needs. For a verb with subcommands, it prints those of
+// each subcommand.
 func (w screen) printPermissions(cmd *cobra.Command) {
 	if need, ok := rights.Of(cmd); ok && !cmd.HasSubCommands() {
 		fmt.Fprintf(w, "Permissions of %s:\n", cmd.CommandPath())
 
 		if len(need.Rules) == 0 {
-			fmt.Fprintf(w, "  %s\n", need.None)
+			fmt.Fprintf(w, "  %s\n", need.None) // None says why the verb needs no permission.
 		}
 
-		for _, r := range need.Rules {
-			w.printWrapped("  ", "      ", "", strings.Fields(r.String()))
+		for _, rule := range need.Rules {
+			w.printWrapped("  ", "      ", "", strings.Fields(rule.String()))
 		}
 	}
 
-	for _, c := range cmd.Commands() {
-		if c.IsAvailableCommand() {
-			w.printPermissions(c)
+	for _, subcommand := range cmd.Commands() {
+		if subcommand.IsAvailableCommand() {
+			w.printPermissions(subcommand)
 		}
 	}
 }
@@ -237,13 +239,14 @@ func (w screen) printParagraph(paragraph string) {
 	w.printWrapped("", "", "", strings.Fields(paragraph))
 }
 
-// printWrapped prints line followed by the words, and wraps between words at the width of the screen. Each line that
-// continues gets the ending, and the next one starts with the indent.
-func (w screen) printWrapped(line, indent, ending string, words []string) {
+// printWrapped prints the words, and starts a new line wherever the screen's width is reached. The first line begins
+// with the text in line, and the others with indent. All lines but the last end with continuationMark, such as a
+// shell's backslash.
+func (w screen) printWrapped(line, indent, continuationMark string, words []string) {
 	for i, word := range words {
 		word = strings.TrimSpace(word)
-		if i > 0 && utf8.RuneCountInString(line+word+ending) > w.width {
-			fmt.Fprintln(w, strings.TrimRight(line, " ")+ending)
+		if i > 0 && utf8.RuneCountInString(line+word+continuationMark) > w.width {
+			fmt.Fprintln(w, strings.TrimRight(line, " ")+continuationMark)
 			line = indent
 		}
 

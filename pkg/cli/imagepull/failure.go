@@ -57,10 +57,10 @@ func Of(pod *corev1.Pod) (Failure, bool) {
 			failure := Failure{
 				Namespace: pod.Namespace,
 				Node:      pod.Spec.NodeName,
-				Image:     cmp.Or(imageOf(pod, container.Name), container.Image),
+				Image:     cmp.Or(imageInSpec(pod, container.Name), container.Image),
 				Init:      i == 0,
 			}
-			failure.Answer = extractAnswer(waiting.Message, failure.Image)
+			failure.Answer = extractRegistryAnswer(waiting.Message, failure.Image)
 			switch waiting.Reason {
 			case "ErrImagePull", "ImagePullBackOff", "RegistryUnavailable":
 				failure.Cause = causeOf(failure.Answer)
@@ -84,7 +84,8 @@ func Of(pod *corev1.Pod) (Failure, bool) {
 	return Failure{}, false
 }
 
-func imageOf(pod *corev1.Pod, container string) string {
+// imageInSpec returns the image that the pod's spec names for a container or an init container, or "".
+func imageInSpec(pod *corev1.Pod, container string) string {
 	for _, list := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
 		for _, c := range list {
 			if c.Name == container {
@@ -102,8 +103,8 @@ func (f Failure) Error() string {
 		f.Node, f.Image, cmp.Or(f.Answer, "the kubelet has not reported why"))
 }
 
-// Retrying returns the progress line for the time in which the node tries again. It omits an answer with a known cause,
-// because the command's final error prints that answer.
+// Retrying returns the progress line that a command shows while the node tries the pull again. The line includes the
+// registry's answer only if the cause is unknown. Otherwise the command's final error prints it.
 func (f Failure) Retrying() string {
 	if f.Cause != Unknown {
 		return "a node could not pull an image and tries once more"
@@ -112,7 +113,8 @@ func (f Failure) Retrying() string {
 	return f.Error() + "; it keeps trying"
 }
 
-// Registry is the host that the node asks for the image.
+// Registry returns the host of the image's registry. As in Docker, the first part of an image's name is a host only if
+// it has a dot or a port, or is localhost. Any other image comes from docker.io.
 func (f Failure) Registry() string {
 	host, _, hasPath := strings.Cut(f.Image, "/")
 	if !hasPath || (!strings.ContainsAny(host, ".:") && host != "localhost") {
@@ -135,13 +137,13 @@ var repeatedRequest = regexp.MustCompile(
 	`^(?:pulling from host \S+ failed with status code \[[^]]*\]|unexpected status from \w+ request to \S+): `,
 )
 
-// extractAnswer returns what the registry or the network said, without the text that the kubelet and the container
-// runtime have added to the message.
-func extractAnswer(message, image string) string {
+// extractRegistryAnswer returns what the registry or the network said, without the text that the kubelet and the
+// container runtime have added to the message.
+func extractRegistryAnswer(message, image string) string {
 	text := runtimePrefixes.ReplaceAllString(strings.Join(strings.Fields(message), " "), "")
 	text = repeatedRequest.ReplaceAllString(text, "the registry answers: ")
-	// containerd repeats the reference before "not found", with the registry that it has filled in and
-	// without the tag of a digest.
+	// containerd writes "REFERENCE: not found". The reference may differ from image, because containerd fills in the
+	// registry, and drops the tag before a digest.
 	if reference, rest, ok := strings.Cut(text, ": "); ok && rest == "not found" && !strings.Contains(reference, " ") {
 		return "the registry answers: not found"
 	}
@@ -177,6 +179,7 @@ var causePatterns = []struct {
 	},
 }
 
+// causeOf classifies the answer of a registry by the first pattern that matches it.
 func causeOf(answer string) Cause {
 	for _, c := range causePatterns {
 		if c.words.MatchString(answer) {

@@ -11,15 +11,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// ServerPods lists the pods of a group or instance. They only explain a wait, so a user who may not list
-// them gets none.
-func ServerPods(ctx context.Context, c client.Reader, obj client.Object) []corev1.Pod {
+// ServerPods lists the pods of a group or instance. It returns nil on any error, such as a missing permission, because
+// callers use the pods only to explain why they are still waiting.
+func ServerPods(ctx context.Context, c client.Reader, server client.Object) []corev1.Pod {
 	var pods corev1.PodList
-	if err := c.List(ctx, &pods, client.InNamespace(obj.GetNamespace()), client.MatchingLabels{
-		v1alpha1.LabelInstance: obj.GetName(),
+	if err := c.List(ctx, &pods, client.InNamespace(server.GetNamespace()), client.MatchingLabels{
+		v1alpha1.LabelInstance: server.GetName(),
 	}); err != nil {
 		return nil
 	}
 
-	return slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool { return !metav1.IsControlledBy(&p, obj) })
+	return slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool { return !metav1.IsControlledBy(&p, server) })
 }

@@ -14,13 +14,14 @@ const deployRemedy = "build and push the image from a checkout with make deploy 
 const loadAgainRemedy = "the image was not loaded into this node; run make deploy again, and read what kind, " +
 	"k3d or minikube prints"
 
-// ForOperator is the remedy when the controllers' image cannot be pulled.
+// ForOperator returns what the user should do when a node cannot pull the image of the operator's own pods.
 func (f Failure) ForOperator(program cmdline.Program) string {
 	switch {
+	// make deploy loads such an image directly into the nodes, so no registry has it.
 	case strings.HasPrefix(f.Image, manifests.LoadedRepository+":"):
 		return loadAgainRemedy
 	case strings.HasPrefix(f.Image, manifests.Repository+":") && f.Cause != Untrusted:
-		// The registry asks for a login also for a version that was never published.
+		// This is the default image. Its registry asks for a login even if the version was never published.
 		return deployRemedy
 	case f.Cause == Denied && len(f.Secrets) == 0:
 		return "the registry needs a login: add PULL_SECRET=registry to make deploy, or add --image-pull-secret " +
@@ -34,8 +35,8 @@ func (f Failure) ForOperator(program cmdline.Program) string {
 	return deployRemedy
 }
 
-// ForServer is the remedy when a pod of a group or instance cannot pull one of its images. The resource exists by then,
-// so the remedy changes it. resource is its name for kubectl, such as sqlag/demo.
+// ForServer returns what the user should do when a node cannot pull an image for a pod of a group or instance. The
+// resource already exists, so the advice is to patch it. resource is its name for kubectl, such as sqlag/demo.
 func (f Failure) ForServer(program cmdline.Program, resource string) string {
 	setImage := patchCommand(program, f.Namespace, resource, `"image":"IMAGE"`)
 	switch {
@@ -47,6 +48,7 @@ func (f Failure) ForServer(program cmdline.Program, resource string) string {
 			f.createSecretCommand(program, "registry") + "; " + NameSecret(program, f.Namespace, resource, "registry")
 	case f.Cause == Denied:
 		return f.wrongSecretRemedy(program)
+		// The init container runs the operator's image, not that of SQL Server.
 	case f.Init && (f.Cause == Unreachable || f.Cause == Untrusted):
 		return f.networkRemedy() + "; the pods of SQL Server need the operator's image too"
 	case f.Init:
@@ -59,24 +61,25 @@ func (f Failure) ForServer(program cmdline.Program, resource string) string {
 	return "correct the value of --image with: " + setImage
 }
 
-// NameSecret is the command that gives a group or instance a pull Secret.
-func NameSecret(p cmdline.Program, namespace, resource, secret string) string {
-	return patchCommand(p, namespace, resource, fmt.Sprintf(`"imagePullSecrets":[{"name":%q}]`, secret))
+// NameSecret returns the kubectl command that sets the image pull Secret of a group or instance.
+func NameSecret(program cmdline.Program, namespace, resource, secret string) string {
+	return patchCommand(program, namespace, resource, fmt.Sprintf(`"imagePullSecrets":[{"name":%q}]`, secret))
 }
 
-func patchCommand(p cmdline.Program, namespace, resource, spec string) string {
-	return p.Kubectl(`-n %s patch %s --type merge -p '{"spec":{%s}}'`, namespace, resource, spec)
+func patchCommand(program cmdline.Program, namespace, resource, spec string) string {
+	return program.Kubectl(`-n %s patch %s --type merge -program '{"spec":{%s}}'`, namespace, resource, spec)
 }
 
-func (f Failure) wrongSecretRemedy(p cmdline.Program) string {
+// wrongSecretRemedy returns the advice for a pod that names pull Secrets, and was still denied by the registry.
+func (f Failure) wrongSecretRemedy(program cmdline.Program) string {
 	return fmt.Sprintf(
 		"the Secret %s in namespace %s is missing or has no valid login for %s; delete it if it exists, then run: %s",
-		strings.Join(f.Secrets, " or "), f.Namespace, f.Registry(), f.createSecretCommand(p, f.Secrets[0]),
+		strings.Join(f.Secrets, " or "), f.Namespace, f.Registry(), f.createSecretCommand(program, f.Secrets[0]),
 	)
 }
 
-func (f Failure) createSecretCommand(p cmdline.Program, name string) string {
-	return p.Kubectl(
+func (f Failure) createSecretCommand(program cmdline.Program, name string) string {
+	return program.Kubectl(
 		"-n %s create secret docker-registry %s --docker-server=%s --docker-username=USER --docker-password=PASSWORD",
 		f.Namespace, name, f.Registry(),
 	)

@@ -34,7 +34,8 @@ const (
 	Hopeless
 )
 
-// Observe records the present state of the pods, and returns the failure with the worst verdict.
+// Observe looks for failed image pulls in the pods, and returns the most serious one with its verdict. It remembers
+// since when each pod has been failing, because some failures count as hopeless only once they have lasted.
 func (w *Watch) Observe(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 	previouslyFailing := w.failing
 	w.failing = map[types.UID]ongoingFailure{}
@@ -48,6 +49,7 @@ func (w *Watch) Observe(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 			continue
 		}
 
+		// If the same pull was already failing at the previous call, keep its start time.
 		current := ongoingFailure{Failure: failure, since: now}
 		if previous, ok := previouslyFailing[pod.UID]; ok && previous.Image == failure.Image {
 			current.since = previous.since

@@ -16,17 +16,19 @@ func IsControl(r rune) bool {
 	return unicode.IsControl(r) || overridesDirection
 }
 
-// EscapeLine returns a text that a terminal shows on one line, and does not act on. Tabs stay.
+// EscapeLine makes a text safe to print as one line on a terminal. It replaces line breaks and other control characters
+// with escapes such as \n and \x1b. Tabs stay.
 func EscapeLine(text string) string { return escapeExcept(text, "\t") }
 
-// EscapeText is [EscapeLine] for a text that can have several lines.
+// EscapeText makes a text safe to print on a terminal. It replaces control characters with escapes such as \x1b. Tabs
+// and line breaks stay.
 func EscapeText(text string) string { return escapeExcept(text, "\t", "\n", "\r\n") }
 
-// escapeExcept writes control characters, and bytes that are not UTF-8, as Go does in a string: \x1b. The allowed
+// escapeExcept replaces control characters, and bytes that are not UTF-8, with Go's escapes, such as \x1b. The allowed
 // sequences stay as they are.
 func escapeExcept(text string, allowed ...string) string {
 	var escaped strings.Builder
-	copied := 0
+	copiedUpTo := 0
 
 	for i := 0; i < len(text); {
 		r, size := utf8.DecodeRuneInString(text[i:])
@@ -42,17 +44,17 @@ func escapeExcept(text string, allowed ...string) string {
 			continue
 		}
 
-		escaped.WriteString(text[copied:i])
+		escaped.WriteString(text[copiedUpTo:i])
 		escaped.WriteString(strings.Trim(strconv.Quote(text[i:i+size]), `"`))
 		i += size
-		copied = i
+		copiedUpTo = i
 	}
 
-	if copied == 0 {
+	if copiedUpTo == 0 { // Nothing needed an escape.
 		return text
 	}
 
-	return escaped.String() + text[copied:]
+	return escaped.String() + text[copiedUpTo:]
 }
 
 // prefixLength returns the length of the first of some prefixes that a text begins with, or 0.
@@ -66,9 +68,10 @@ func prefixLength(text string, prefixes []string) int {
 	return 0
 }
 
-// EscapeOutput makes Out and ErrOut escape all that is written to them, as [EscapeText] does, so that no verb can pass
-// a control character of a server to the terminal. Where a stream has color, the styles of [Paint] stay. Output for
-// programs must be written to [Verbatim].
+// EscapeOutput wraps Out and ErrOut so that they escape control characters. That way no text from a server can control
+// the user's terminal. The plugin's own color codes still pass if the stream has color.
+//
+// Output for programs must bypass the escaping with [Verbatim].
 func (s *IOStreams) EscapeOutput() {
 	s.Out = &escapingWriter{to: Verbatim(s.Out), hasColor: s.ColorOut}
 	s.ErrOut = &escapingWriter{to: Verbatim(s.ErrOut), hasColor: s.ColorErr}
@@ -89,6 +92,8 @@ type escapingWriter struct {
 	hasColor func() bool
 }
 
+// Write writes p with its control characters escaped. Tabs and line breaks pass, and so do color codes if the stream
+// has color.
 func (w *escapingWriter) Write(p []byte) (int, error) {
 	allowed := []string{"\t", "\n", "\r\n"}
 	if w.hasColor() {

@@ -77,16 +77,18 @@ func (s *IOStreams) ColorOut() bool { return s.hasColor(s.StdoutTTY) }
 // ColorErr reports whether standard error has color.
 func (s *IOStreams) ColorErr() bool { return s.hasColor(s.StderrTTY) }
 
-func (s *IOStreams) hasColor(tty bool) bool {
+// hasColor reports whether a stream gets color. Unless --color decides, a terminal does, if the environment does not
+// forbid it.
+func (s *IOStreams) hasColor(isTerminal bool) bool {
 	switch s.Color {
 	case ColorAlways:
 		return true
 	case ColorNever:
 		return false
-	case ColorAuto:
+	case ColorAuto: // decided below
 	}
 
-	return tty && !s.NoColor
+	return isTerminal && !s.NoColor
 }
 
 // CanPrompt reports whether the user can be asked.

@@ -13,7 +13,7 @@ const (
 	MarkPending
 )
 
-// Mark gives the sign for this stream's character set.
+// Mark returns the symbol that opens a line, such as ✔, or its replacement if the output must be ASCII.
 func (s *IOStreams) Mark(m Mark) string {
 	unicode := [...]string{"✔", "!", "✖", "▸", "·"}
 
@@ -25,7 +25,7 @@ func (s *IOStreams) Mark(m Mark) string {
 	return unicode[m]
 }
 
-// Plain maps the signs in a text to ASCII when the stream asks for it.
+// Plain replaces symbols such as ✔ and … in a text if the output must be ASCII.
 func (s *IOStreams) Plain(text string) string {
 	if !s.ASCII {
 		return text
@@ -59,11 +59,11 @@ var styleCodes = []string{
 	string(StyleCyan), string(StyleMagenta), string(StyleBlue), resetStyle,
 }
 
-// Paint adds color to a text if on is true.
-func Paint(on bool, st Style, text string) string {
-	if !on || st == StyleNone || text == "" {
+// Paint wraps a text in the terminal codes of a style. Without useColor it returns the text unchanged.
+func Paint(useColor bool, style Style, text string) string {
+	if !useColor || style == StyleNone || text == "" {
 		return text
 	}
 
-	return string(st) + text + resetStyle
+	return string(style) + text + resetStyle
 }

@@ -24,7 +24,8 @@ func Wrap(text string, width int, clusterFlags string) string {
 	return strings.Join(wrapped, "\n")
 }
 
-// wrapLine is [Wrap] for a single line.
+// wrapLine breaks one line at spaces into lines of at most width columns, and indents the continuations. It does not
+// break a kubectl command that has clusterFlags, because half a command, if pasted, would act on another cluster.
 func wrapLine(line string, width int, clusterFlags string) []string {
 	indent := len(line) - len(strings.TrimLeft(line, " ")) + continuationIndent
 	var wrapped []string
@@ -56,7 +57,7 @@ func findCommand(line, flags string) int {
 	return strings.LastIndex(beforeFlags, "kubectl ")
 }
 
-// visibleWidth counts the runes outside of color codes.
+// visibleWidth counts the runes of a text without its color codes, which run from ESC to the letter m.
 func visibleWidth(text string) int {
 	width := 0
 	inColorCode := false
@@ -74,7 +75,8 @@ func visibleWidth(text string) int {
 	return width
 }
 
-// lastSpace returns the byte offset of the last space at which the text can be broken to fit the width, or 0.
+// lastSpace returns the byte offset of the last space at which the text can be broken to fit the width, or 0. Color
+// codes, which run from ESC to the letter m, take no columns.
 func lastSpace(text string, width int) int {
 	column := 0
 

@@ -137,21 +137,20 @@ func requesterOf(cause string) string {
 	return who
 }
 
-// DisplayKind returns the kind of the change for display. A planned change is shown as "switchover", while documents
-// keep the stored value.
-func (x Change) DisplayKind() string {
-	if x.Kind == ag.ChangePlanned {
+// DisplayKind returns the kind of the role change as people see it. The stored kind "planned" is shown as "switchover".
+func (c Change) DisplayKind() string {
+	if c.Kind == ag.ChangePlanned {
 		return "switchover"
 	}
 
-	return x.Kind
+	return c.Kind
 }
 
-// Took formats TookSeconds, or returns "?".
-func (x Change) Took() string {
-	if x.TookSeconds == nil {
+// Took returns how long the role change took, such as "8s", or "?" if that is not known.
+func (c Change) Took() string {
+	if c.TookSeconds == nil {
 		return "?"
 	}
 
-	return humanize.Duration(time.Duration(*x.TookSeconds * float64(time.Second)))
+	return humanize.Duration(time.Duration(*c.TookSeconds * float64(time.Second)))
 }

@@ -15,41 +15,47 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// ConfirmYesNo asks y/N unless yes is set, and returns nil if the user agrees. It never reads an answer from a pipe:
-// without a terminal it returns an error that suggests the flags in repeat.
-func ConfirmYesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
-	if yes {
+// ConfirmYesNo asks "Proceed? [y/N]", and returns nil if the user agrees or has passed --yes. It never reads an answer
+// from a pipe. Without a terminal, its error tells the user to run the command again with confirmFlags.
+func ConfirmYesNo(streams *iostreams.IOStreams, hasYesFlag bool, confirmFlags string) error {
+	if hasYesFlag {
 		return nil
 	}
 
-	if !s.CanPrompt() {
-		return noTerminalError(repeat)
+	if !streams.CanPrompt() {
+		return noTerminalError(confirmFlags)
 	}
 
-	return askForConfirmation(s, "Proceed? [y/N] ", "y", "Y", "yes")
+	return askForConfirmation(streams, "Proceed? [y/N] ", "y", "Y", "yes")
 }
 
-// ConfirmTyped asks the user to type word, and returns nil if the answer matches. It does not ask if yes
-// is set and given, the value of --confirm, equals word. Otherwise, without a terminal, it returns an
-// error that suggests the flags in repeat.
-func ConfirmTyped(s *iostreams.IOStreams, yes bool, given, word, question, repeat string) error {
-	if given != "" && given != word {
-		return exit.Errorf(exit.NotConfirmed, "use "+repeat, "--confirm is %q, it must be %q", given, word)
+// ConfirmTyped makes the user confirm a dangerous action by typing expectedWord, and returns nil if the answer matches.
+//
+// A script confirms in advance with both --yes and --confirm, whose value is confirmValue. If it has not, and there is
+// no terminal, the error tells the user to run the command again with confirmFlags.
+func ConfirmTyped(
+	streams *iostreams.IOStreams,
+	hasYesFlag bool,
+	confirmValue, expectedWord, question, confirmFlags string,
+) error {
+	if confirmValue != "" && confirmValue != expectedWord {
+		return exit.Errorf(exit.NotConfirmed, "use "+confirmFlags, "--confirm is %q, it must be %q",
+			confirmValue, expectedWord)
 	}
 
-	if yes && given == word {
+	if hasYesFlag && confirmValue == expectedWord {
 		return nil
 	}
 
-	if !s.CanPrompt() {
-		return noTerminalError(repeat)
+	if !streams.CanPrompt() {
+		return noTerminalError(confirmFlags)
 	}
 
-	return askForConfirmation(s, question, word)
+	return askForConfirmation(streams, question, expectedWord)
 }
 
-func noTerminalError(repeat string) error {
-	return exit.Errorf(exit.NotConfirmed, "run the command again with "+repeat,
+func noTerminalError(confirmFlags string) error {
+	return exit.Errorf(exit.NotConfirmed, "run the command again with "+confirmFlags,
 		"not confirmed: there is no terminal to ask on")
 }
 
@@ -73,12 +79,12 @@ func askForConfirmation(streams *iostreams.IOStreams, question string, accepted 
 // ErrInterrupted is returned by Prompt after Ctrl-C or SIGTERM.
 var ErrInterrupted = errors.New("interrupted")
 
-// Prompt prints a question and returns the result of read. Ctrl-C does not interrupt a read from a terminal, so Prompt
-// then returns ErrInterrupted and leaves read running.
-func Prompt(s *iostreams.IOStreams, question string, read func() (string, error)) (string, error) {
+// Prompt prints a question, and returns the answer that read delivers. After Ctrl-C or SIGTERM it returns
+// ErrInterrupted. A read from a terminal cannot be canceled, so read runs in a goroutine, which is then left behind.
+func Prompt(streams *iostreams.IOStreams, question string, read func() (string, error)) (string, error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	fmt.Fprint(s.ErrOut, question)
+	fmt.Fprint(streams.ErrOut, question)
 	type typed struct {
 		text string
 		err  error

@@ -24,26 +24,28 @@ type Output struct {
 	textFormats []string
 }
 
-// NewOutput creates an Output. texts names the command's additional text formats, such as "wide".
-func NewOutput(texts ...string) *Output {
-	p := genericclioptions.NewPrintFlags("")
-	p.NamePrintFlags = nil // a document is not a Kubernetes object, so Write prints the names itself
-	p.JSONYamlPrintFlags.ShowManagedFields = true
+// NewOutput creates the holder of a command's flags -o and --template. textFormats names the command's own formats for
+// people, such as "wide".
+func NewOutput(textFormats ...string) *Output {
+	printFlags := genericclioptions.NewPrintFlags("")
+	printFlags.NamePrintFlags = nil // a document is not a Kubernetes object, so Write prints the names itself
+	printFlags.JSONYamlPrintFlags.ShowManagedFields = true
 
-	return &Output{printFlags: p, textFormats: texts}
+	return &Output{printFlags: printFlags, textFormats: textFormats}
 }
 
-// AddTo registers the flags and the completion of their values.
-func (f *Output) AddTo(cmd *cobra.Command) {
+// AddTo adds the flags -o and --template to a command, with shell completion for the formats.
+func (o *Output) AddTo(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVarP(f.printFlags.OutputFormat, "output", "o", "", "Output format: "+strings.Join(f.Formats(), ", "))
-	flags.StringVar(f.printFlags.TemplatePrinterFlags.TemplateArgument, "template", "",
+	flags.StringVarP(o.printFlags.OutputFormat, "output", "o", "", "Output format: "+strings.Join(o.Formats(), ", "))
+	flags.StringVar(o.printFlags.TemplatePrinterFlags.TemplateArgument, "template", "",
 		"Template text or file for -o go-template, go-template-file, jsonpath, jsonpath-file")
 	allowMissingKeys := true
 
-	f.printFlags.TemplatePrinterFlags.AllowMissingKeys = &allowMissingKeys
+	o.printFlags.TemplatePrinterFlags.AllowMissingKeys = &allowMissingKeys
 	completions := []cobra.Completion{}
-	for _, format := range f.Formats() {
+	for _, format := range o.Formats() {
+		// Complete "jsonpath=…" as "jsonpath=", so that the user can type the template.
 		if strings.HasSuffix(format, "=…") {
 			format = strings.TrimSuffix(format, "…")
 		}
@@ -56,34 +58,34 @@ func (f *Output) AddTo(cmd *cobra.Command) {
 }
 
 // Formats lists the accepted formats, for help and error messages.
-func (f *Output) Formats() []string {
-	return append(slices.Clone(f.textFormats), "json", "yaml", "name", "jsonpath=…", "go-template=…")
+func (o *Output) Formats() []string {
+	return append(slices.Clone(o.textFormats), "json", "yaml", "name", "jsonpath=…", "go-template=…")
 }
 
 // Format is the value of -o.
-func (f *Output) Format() string { return *f.printFlags.OutputFormat }
+func (o *Output) Format() string { return *o.printFlags.OutputFormat }
 
 // Set selects a format without a command line.
-func (f *Output) Set(format string) { *f.printFlags.OutputFormat = format }
+func (o *Output) Set(format string) { *o.printFlags.OutputFormat = format }
 
 // Text reports whether the output is for people: no format, or one of the command's own.
-func (f *Output) Text() bool { return f.Format() == "" || slices.Contains(f.textFormats, f.Format()) }
+func (o *Output) Text() bool { return o.Format() == "" || slices.Contains(o.textFormats, o.Format()) }
 
 // JSONOrYAML reports whether whole documents are written.
-func (f *Output) JSONOrYAML() bool { return f.Format() == "json" || f.Format() == "yaml" }
+func (o *Output) JSONOrYAML() bool { return o.Format() == "json" || o.Format() == "yaml" }
 
 // Validate refuses an unknown format before anything is read or changed.
-func (f *Output) Validate() error {
-	if f.Text() || f.JSONOrYAML() || f.Format() == "name" {
+func (o *Output) Validate() error {
+	if o.Text() || o.JSONOrYAML() || o.Format() == "name" {
 		return nil
 	}
 
-	if _, err := f.printFlags.ToPrinter(); err != nil {
+	if _, err := o.printFlags.ToPrinter(); err != nil {
 		if genericclioptions.IsNoCompatiblePrinterError(err) {
-			err = fmt.Errorf("unknown output format %q", f.Format())
+			err = fmt.Errorf("unknown output format %q", o.Format())
 		}
 
-		return exit.With(exit.Usage, "use one of: "+strings.Join(f.Formats(), ", "), err)
+		return exit.With(exit.Usage, "use one of: "+strings.Join(o.Formats(), ", "), err)
 	}
 
 	return nil
@@ -91,10 +93,10 @@ func (f *Output) Validate() error {
 
 // Write writes the document in the selected format. With compact, JSON takes one line and YAML starts with a separator,
 // for streams of documents. names holds the TYPE/NAME lines that -o name prints.
-func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) error {
+func (o *Output) Write(w io.Writer, doc any, compact bool, names ...string) error {
 	w = iostreams.Verbatim(w)
 
-	switch f.Format() {
+	switch o.Format() {
 	case "name":
 		for _, n := range names {
 			if _, err := fmt.Fprintln(w, iostreams.EscapeLine(n)); err != nil {
@@ -127,9 +129,9 @@ func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) erro
 		return err
 	}
 
-	printer, err := f.printFlags.ToPrinter()
+	printer, err := o.printFlags.ToPrinter()
 	if err != nil {
-		return f.Validate()
+		return o.Validate()
 	}
 
 	text, err := json.Marshal(doc)

@@ -22,7 +22,7 @@ type Progress struct {
 	quiet   bool
 
 	mu       sync.Mutex
-	spin     *spinner.Spinner
+	spinner  *spinner.Spinner
 	lastText string
 	// currentStep is what the spinner shows; it is read by the spinner's own goroutine.
 	currentStep atomic.Pointer[step]
@@ -46,47 +46,48 @@ func NewProgress(s *iostreams.IOStreams, c clock.PassiveClock, quiet bool) *Prog
 	return &Progress{streams: s, clock: c, quiet: quiet}
 }
 
-// Step shows the current step. The same text again prints nothing.
-func (r *Progress) Step(format string, args ...any) {
+// Step shows what the command is doing now: next to a spinner on a terminal, and as a line of its own elsewhere. It
+// does nothing if the text has not changed.
+func (p *Progress) Step(format string, args ...any) {
 	text := iostreams.EscapeText(fmt.Sprintf(format, args...))
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 
-	if r.quiet || text == r.lastText {
+	if p.quiet || text == p.lastText {
 		return
 	}
 
-	r.lastText = text
-	if !r.streams.StderrTTY {
-		r.printLine(iostreams.MarkRunning, iostreams.StyleNone, text)
+	p.lastText = text
+	if !p.streams.StderrTTY {
+		p.printLine(iostreams.MarkRunning, iostreams.StyleNone, text)
 		return
 	}
 
-	r.currentStep.Store(&step{text: text, since: r.clock.Now()})
+	p.currentStep.Store(&step{text: text, since: p.clock.Now()})
 
-	if r.spin != nil {
+	if p.spinner != nil {
 		return
 	}
 
 	frames := spinner.CharSets[brailleSpinner]
-	if r.streams.ASCII {
+	if p.streams.ASCII {
 		frames = spinner.CharSets[asciiSpinner]
 	}
 
-	r.spin = spinner.New(frames, spinnerInterval, r.spinnerOutput())
-	r.spin.PreUpdate = func(s *spinner.Spinner) {
-		if current := r.currentStep.Load(); current != nil {
-			s.Suffix = " " + current.text + formatElapsed(r.clock.Since(current.since))
+	p.spinner = spinner.New(frames, spinnerInterval, p.spinnerOutput())
+	p.spinner.PreUpdate = func(s *spinner.Spinner) {
+		if current := p.currentStep.Load(); current != nil {
+			s.Suffix = " " + current.text + formatElapsed(p.clock.Since(current.since))
 		}
 	}
-	r.spin.Suffix = " " + text
-	r.spin.Start()
+	p.spinner.Suffix = " " + text
+	p.spinner.Start()
 }
 
 // spinnerOutput directs the spinner to standard error. A file needs WithWriterFile: with WithWriter the spinner checks
 // whether standard output is a terminal, and stays hidden if that is piped.
-func (r *Progress) spinnerOutput() spinner.Option {
-	w := iostreams.Verbatim(r.streams.ErrOut) // the spinner moves the cursor
+func (p *Progress) spinnerOutput() spinner.Option {
+	w := iostreams.Verbatim(p.streams.ErrOut) // the spinner moves the cursor
 	if f, ok := w.(*os.File); ok {
 		return spinner.WithWriterFile(f)
 	}
@@ -104,57 +105,58 @@ func formatElapsed(d time.Duration) string {
 }
 
 // Done ends the present step with a check mark.
-func (r *Progress) Done(format string, args ...any) {
-	r.endStep(iostreams.MarkOK, iostreams.StyleGreen, format, args...)
+func (p *Progress) Done(format string, args ...any) {
+	p.endStep(iostreams.MarkOK, iostreams.StyleGreen, format, args...)
 }
 
 // Warn prints a warning. It removes the spinner until the next Step.
-func (r *Progress) Warn(format string, args ...any) {
-	r.endStep(iostreams.MarkWarn, iostreams.StyleYellow, format, args...)
+func (p *Progress) Warn(format string, args ...any) {
+	p.endStep(iostreams.MarkWarn, iostreams.StyleYellow, format, args...)
 }
 
 // Fail ends the present step with a cross.
-func (r *Progress) Fail(format string, args ...any) {
-	r.endStep(iostreams.MarkBad, iostreams.StyleRed, format, args...)
+func (p *Progress) Fail(format string, args ...any) {
+	p.endStep(iostreams.MarkBad, iostreams.StyleRed, format, args...)
 }
 
 // Stop removes the spinner.
-func (r *Progress) Stop() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.stopLocked()
+func (p *Progress) Stop() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.stopLocked()
 }
 
-func (r *Progress) stopLocked() {
-	if r.spin != nil {
-		r.spin.Stop()
-		r.spin = nil
+// stopLocked removes the spinner and forgets the current step. The caller holds p.mu.
+func (p *Progress) stopLocked() {
+	if p.spinner != nil {
+		p.spinner.Stop()
+		p.spinner = nil
 	}
 
-	r.lastText = ""
+	p.lastText = ""
 }
 
 // endStep removes the spinner and prints a line with the mark. A quiet Progress omits the lines that report success.
-func (r *Progress) endStep(mark iostreams.Mark, style iostreams.Style, format string, args ...any) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.stopLocked()
+func (p *Progress) endStep(mark iostreams.Mark, style iostreams.Style, format string, args ...any) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.stopLocked()
 
-	if r.quiet && mark == iostreams.MarkOK {
+	if p.quiet && mark == iostreams.MarkOK {
 		return
 	}
 
-	r.printLine(mark, style, iostreams.EscapeText(fmt.Sprintf(format, args...)))
+	p.printLine(mark, style, iostreams.EscapeText(fmt.Sprintf(format, args...)))
 }
 
 // printLine writes one line, with a timestamp if standard error is not a terminal.
-func (r *Progress) printLine(mark iostreams.Mark, style iostreams.Style, text string) {
+func (p *Progress) printLine(mark iostreams.Mark, style iostreams.Style, text string) {
 	stamp := ""
-	if !r.streams.StderrTTY {
-		stamp = humanize.RFC3339(r.clock.Now()) + " "
+	if !p.streams.StderrTTY {
+		stamp = humanize.RFC3339(p.clock.Now()) + " "
 	}
 
 	fmt.Fprintf(
-		r.streams.ErrOut, "%s%s %s\n", stamp, iostreams.Paint(r.streams.ColorErr(), style, r.streams.Mark(mark)), text,
+		p.streams.ErrOut, "%s%s %s\n", stamp, iostreams.Paint(p.streams.ColorErr(), style, p.streams.Mark(mark)), text,
 	)
 }

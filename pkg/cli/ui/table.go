@@ -28,7 +28,7 @@ type Table struct {
 	Paint func(column, cell string, row int) string
 }
 
-// Keep returns a copy with only the columns for which the function returns true.
+// Keep returns a copy of the table with only the columns whose header shouldKeep accepts.
 func (t Table) Keep(shouldKeep func(string) bool) Table {
 	out := t
 
@@ -48,7 +48,8 @@ func (t Table) Keep(shouldKeep func(string) bool) Table {
 	return out
 }
 
-// withEscapedCells returns a copy in which no cell can leave its row or its column.
+// withEscapedCells returns a copy of the table in which line breaks, tabs and other control characters are escaped, so
+// that no cell can break the layout.
 func (t Table) withEscapedCells() Table {
 	rows := make([][]string, len(t.Rows))
 	for i, row := range t.Rows {
@@ -109,7 +110,8 @@ func rowWidth(columnWidths []int) int {
 	return total
 }
 
-// widestShrinkableColumn returns the index of the widest column that may be truncated further, or -1.
+// widestShrinkableColumn returns the index of the widest column that may be truncated further, or -1. A column is never
+// made narrower than its header, and those listed in t.Whole are never truncated.
 func (t Table) widestShrinkableColumn(widths []int) int {
 	const minColumnWidth = 6
 
@@ -218,5 +220,6 @@ func WriteTable(w io.Writer, header []string, rows [][]string) error {
 	return nil
 }
 
-// DropTableCache frees the 640 KiB that the library for tables allocates at the start of every process.
+// DropTableCache frees the 640 KiB that the library for tables allocates at the start of every process. The instance
+// manager calls it, because its memory counts against SQL Server's limit.
 func DropTableCache() { twwidth.SetCacheCapacity(0) }

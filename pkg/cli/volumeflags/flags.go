@@ -26,44 +26,48 @@ type VolumeRequest struct {
 	Class         string
 }
 
-// AddForResize adds the flags for the sizes and the limits.
-func (f *Flags) AddForResize(fl *pflag.FlagSet) {
-	f.addLimits(fl)
+// AddForResize adds the flags of the verb resize: for each kind of volume its size, and the limit of its automatic
+// expansion.
+func (f *Flags) AddForResize(flags *pflag.FlagSet) {
+	f.addLimits(flags)
 
-	for kind, t := range f.values {
-		fl.StringVar(&t.size, kind.SizeFlag(), "", fmt.Sprintf("Size of each %s volume; it can only grow", kind))
+	for kind, values := range f.values {
+		flags.StringVar(&values.size, kind.SizeFlag(), "",
+			fmt.Sprintf("Size of each %s volume; it can only grow", kind))
 	}
 }
 
-// AddForCreate adds the flags for the limits, and for the size and StorageClass of each volume but the data volume.
-func (f *Flags) AddForCreate(fl *pflag.FlagSet) {
-	f.addLimits(fl)
+// AddForCreate adds the volume flags of the verb create. Each kind of volume gets a flag for the limit of its automatic
+// expansion. The optional volumes for logs, tempdb and backups also get flags for their size and StorageClass.
+func (f *Flags) AddForCreate(flags *pflag.FlagSet) {
+	f.addLimits(flags)
 
 	for kind, what := range map[v1alpha1.VolumeKind]string{
 		v1alpha1.VolumeLog:    "transaction logs, which cannot be added later",
 		v1alpha1.VolumeTempDB: "tempdb",
 		v1alpha1.VolumeBackup: "backup files",
 	} {
-		fl.StringVar(&f.values[kind].size, kind.SizeFlag(), "",
+		flags.StringVar(&f.values[kind].size, kind.SizeFlag(), "",
 			"Size of a separate volume for "+what+"; by default none")
-		fl.StringVar(&f.values[kind].class, kind.SizeFlag()+"-class", "",
+		flags.StringVar(&f.values[kind].class, kind.SizeFlag()+"-class", "",
 			fmt.Sprintf("StorageClass of the %s volume; by default that of the data volume", kind))
 	}
 }
 
 // addLimits initializes f.values, and adds a flag for the limit of automatic expansion of each kind of volume.
-func (f *Flags) addLimits(fl *pflag.FlagSet) {
+func (f *Flags) addLimits(flags *pflag.FlagSet) {
 	f.values = map[v1alpha1.VolumeKind]*flagValues{}
 	for _, kind := range v1alpha1.VolumeKinds() {
 		f.values[kind] = &flagValues{}
-		fl.StringVar(&f.values[kind].maxSize, kind.MaxSizeFlag(), "",
+		flags.StringVar(&f.values[kind].maxSize, kind.MaxSizeFlag(), "",
 			fmt.Sprintf("Size up to which each %s volume is expanded automatically", kind))
 	}
 }
 
-// Parse returns a wish for each volume that a flag concerns, in the order of api.VolumeKinds.
+// Parse returns what the flags ask of each kind of volume, in the order of [v1alpha1.VolumeKinds]. It leaves out a kind
+// for which no flag was given.
 func (f *Flags) Parse() ([]VolumeRequest, error) {
-	var wishes []VolumeRequest
+	var requests []VolumeRequest
 	var err error
 
 	for _, kind := range v1alpha1.VolumeKinds() {
@@ -72,22 +76,23 @@ func (f *Flags) Parse() ([]VolumeRequest, error) {
 			continue
 		}
 
-		wish := VolumeRequest{Kind: kind, Class: values.class}
-		if wish.Size, err = ParseSize(kind.SizeFlag(), values.size); err != nil {
+		request := VolumeRequest{Kind: kind, Class: values.class}
+		if request.Size, err = ParseSize(kind.SizeFlag(), values.size); err != nil {
 			return nil, err
 		}
 
-		if wish.MaxSize, err = ParseSize(kind.MaxSizeFlag(), values.maxSize); err != nil {
+		if request.MaxSize, err = ParseSize(kind.MaxSizeFlag(), values.maxSize); err != nil {
 			return nil, err
 		}
 
-		wishes = append(wishes, wish)
+		requests = append(requests, request)
 	}
 
-	return wishes, nil
+	return requests, nil
 }
 
-// ParseSize reads the value of a flag for a size. It returns nil for an empty one.
+// ParseSize parses the value of a size flag, such as 50Gi. It returns nil if the value is empty. It refuses a small
+// number without a unit, because that would mean bytes.
 func ParseSize(flag, text string) (*resource.Quantity, error) {
 	if text == "" {
 		return nil, nil
@@ -115,11 +120,12 @@ func ParseSize(flag, text string) (*resource.Quantity, error) {
 }
 
 // CheckLimit returns an error with this exit code if a volume would be larger than its limit of automatic growth.
-func CheckLimit(code exit.Code, v v1alpha1.Volume) error {
-	if v.MaxSize == nil || v.MaxSize.Cmp(v.Size) >= 0 {
+func CheckLimit(code exit.Code, volume v1alpha1.Volume) error {
+	if volume.MaxSize == nil || volume.MaxSize.Cmp(volume.Size) >= 0 {
 		return nil
 	}
 
-	return exit.Errorf(code, fmt.Sprintf("use at least --%s %s", v.Kind.MaxSizeFlag(), &v.Size),
-		"the %s volume of %s would be larger than its limit of automatic growth, %s", v.Kind, &v.Size, v.MaxSize)
+	return exit.Errorf(code, fmt.Sprintf("use at least --%s %s", volume.Kind.MaxSizeFlag(), &volume.Size),
+		"the %s volume of %s would be larger than its limit of automatic growth, %s",
+		volume.Kind, &volume.Size, volume.MaxSize)
 }

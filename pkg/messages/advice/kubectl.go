@@ -5,7 +5,7 @@ import "strings"
 // Object builds kubectl's own commands for an object.
 type Object struct{ namespace, kind, name string }
 
-// On returns the builder for an object, or for several whose names are separated by spaces.
+// On returns a builder of kubectl commands for an object. name may be several names, separated by spaces.
 func On(namespace, kind, name string) Object {
 	return Object{namespace: namespace, kind: kind, name: name}
 }
@@ -21,7 +21,7 @@ func kubectlCommand(namespace string, args ...string) string {
 // Delete deletes the object.
 func (o Object) Delete() string { return o.kubectlCommand("delete") }
 
-// RemoveField removes a field of its spec.
+// RemoveField returns the command that removes a field from the object's spec.
 func (o Object) RemoveField(field string) string {
 	return o.kubectlCommand("patch") + ` --type merge -p '{"spec":{"` + field + `":null}}'`
 }
@@ -48,7 +48,7 @@ func (o Object) Confirm(key string) string { return o.kubectlCommand("annotate",
 // RemoveAnnotation removes an annotation.
 func (o Object) RemoveAnnotation(key string) string { return o.kubectlCommand("annotate", key+"-") }
 
-// Request writes a request into an annotation.
+// Request returns the command that sends the operator a request, by writing it into the annotation with this key.
 func (o Object) Request(key, id, kind string) string {
 	return o.kubectlCommand("annotate", key+`='{"id":"`+id+`","kind":"`+kind+`"}'`, "--overwrite")
 }
@@ -58,17 +58,17 @@ func DeletePVCAndPod(namespace, claim, pod string) string {
 	return kubectlCommand(namespace, "delete", "pvc/"+claim, "pod/"+pod)
 }
 
-// InspectPVCs shows why PVCs have no volume.
+// InspectPVCs returns the commands that show why PVCs have no volume.
 func InspectPVCs(namespace, claims string) string {
 	return "kubectl get storageclass; " + kubectlCommand(namespace, "describe pvc", claims)
 }
 
-// SaveFile copies a file of a pod to FILE.
+// SaveFile returns the command that copies a file from a pod to a local file, for which it has the placeholder FILE.
 func SaveFile(namespace, pod, path string) string {
 	return kubectlCommand(namespace, "exec", pod) + " -- cat " + path + " > FILE"
 }
 
-// SecretFromFile creates a Secret from FILE.
+// SecretFromFile returns the command that creates a Secret from a local file, for which it has the placeholder FILE.
 func SecretFromFile(namespace, name, key string) string {
 	return kubectlCommand(namespace, "create secret generic", name) + " --from-file=" + key + "=FILE"
 }
@@ -81,7 +81,7 @@ func SecretFromLiteral(namespace, name, key string) string {
 // Uncordon lets a node take pods again.
 func Uncordon(node string) string { return "kubectl uncordon " + node }
 
-// TaintOutOfService confirms that a node is powered off.
+// TaintOutOfService returns the command with which an administrator confirms that a node is powered off.
 func TaintOutOfService(node string) string {
 	return "kubectl taint node " + node + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 }

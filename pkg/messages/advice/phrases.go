@@ -64,7 +64,8 @@ const (
 	UnderWay = "under way: "
 )
 
-// PodTerminating is the cause of a handover from a primary whose pod was deleted. The operator finds evictions by it.
+// PodTerminating returns the cause that is recorded when a primary hands over its role because its pod was deleted. The
+// operator recognizes evictions by this text, so it must not be reworded.
 func PodTerminating(replica string) string { return "the pod of " + replica + " is terminating" }
 
 // RejectsBackupPolicy reports whether the message of the condition Configured says that spec.backup cannot be used.
@@ -72,7 +73,8 @@ func RejectsBackupPolicy(message string) bool {
 	return strings.Contains(message, NoBackups) || strings.Contains(message, PolicyStays)
 }
 
-// CutHint splits a message at a [Hint] with a command of the plugin, of which it returns the arguments before -n.
+// CutHint splits a message that ends with a suggested command of the plugin. For example, "full; hint: COMMAND -n prod"
+// gives the text "full", and as args the verb and arguments of the command. Without such a hint, args is "".
 func CutHint(message string) (text, args string) {
 	text, args, _ = strings.Cut(message, "; "+Hint+plugin)
 	args, _, _ = strings.Cut(args, " -n ")
@@ -80,7 +82,8 @@ func CutHint(message string) (text, args string) {
 	return text, args
 }
 
-// BeforeAddDatabase returns a message up to the sentence that suggests [Server.AddDatabase].
+// BeforeAddDatabase returns a message without its closing advice to run the verb "database add". That verb shows the
+// message in its own plan, where the advice would be pointless.
 func BeforeAddDatabase(message string) string {
 	text, _, found := strings.Cut(message, " mssql database add ")
 	if i := strings.LastIndex(text, ". "); found && i >= 0 {
@@ -90,12 +93,13 @@ func BeforeAddDatabase(message string) string {
 	return text
 }
 
-// OrTo adds a second choice to a [Server.ForceFailover].
+// OrTo appends a second possible target to a suggested command for a forced failover.
 func OrTo(command, replica string) string { return command + ", or --to " + replica }
 
 var forceCommand = regexp.MustCompile(`--to (\S+) --allow-data-loss=unlimited(?:, or --to ([\w.-]+))?`)
 
-// ForceTargets are the replicas to which the message of a block offers a forced failover, in its order.
+// ForceTargets returns the replicas that a message suggests as targets of a forced failover, in the order of the
+// message. It finds them in text such as "--to demo-1 --allow-data-loss=unlimited, or --to demo-2".
 func ForceTargets(message string) []string {
 	var names []string
 	for _, match := range forceCommand.FindAllStringSubmatch(message, -1) {

@@ -20,6 +20,7 @@ type Server struct{ namespace, name string }
 func For(namespace, name string) Server { return Server{namespace: namespace, name: name} }
 
 // pluginCommand returns the command line "kubectl mssql VERB NAME ARGS -n NAMESPACE". It does not quote the arguments.
+// For the zero Server it writes the placeholder NAME, and leaves -n out.
 func (s Server) pluginCommand(verb string, args ...string) string {
 	if s != (Server{}) {
 		args = append(args, "-n", cmp.Or(s.namespace, "NAMESPACE"))
@@ -39,23 +40,24 @@ func (s Server) CreateMoving(edition, image string) string {
 	return s.createInstance(edition, image) + " --move-on-node-loss"
 }
 
-// CreateStandby creates a standby of an instance in the same namespace. The user fills in the store and its Secret.
-func (s Server) CreateStandby(edition, image, source, keySecret string) string {
-	return s.createInstance(edition, image) + " --restore-follow --restore-server " + source +
-		" --restore-from s3://BUCKET/PREFIX --restore-secret SECRET --recovery-key-secret " + keySecret
+// CreateStandby returns the command that creates this server as a standby of another instance. The user fills in the
+// placeholders for the backup store and its Secret.
+func (s Server) CreateStandby(edition, image, sourceName, recoveryKeySecret string) string {
+	return s.createInstance(edition, image) + " --restore-follow --restore-server " + sourceName +
+		" --restore-from s3://BUCKET/PREFIX --restore-secret SECRET --recovery-key-secret " + recoveryKeySecret
 }
 
 func (s Server) createInstance(edition, image string) string {
 	return s.Create("instance") + " --edition " + quoteWord(edition) + " --image " + Quote(image)
 }
 
-// StandbyName suggests a name for the standby of a server. The name differs from the source's, and has at most the 13
+// StandbyName suggests a name for the standby of a server, such as demo-dr for demo. The name has at most the 13
 // characters that create accepts.
 func StandbyName(source string) string {
 	const maxStemLength = 10
 
 	stem := strings.TrimRight(source[:min(len(source), maxStemLength)], "-")
-	if source == stem+"-dr" {
+	if source == stem+"-dr" { // The standby must not get the name of its source.
 		return stem + "-d2"
 	}
 
@@ -71,8 +73,8 @@ func (s Server) Logs() string { return s.pluginCommand("logs") }
 // Resume ends a pause.
 func (s Server) Resume() string { return s.pluginCommand("resume") }
 
-// CutOverWithout opens a standby in a planned cutover that abandons some databases. The user fills in the source's
-// context.
+// CutOverWithout returns the command for a planned cutover to a standby that abandons the given databases. The user
+// fills in the kubeconfig context of the source.
 func (s Server) CutOverWithout(databases []string) string {
 	args := []string{"--source-context", "CONTEXT"}
 	for _, database := range databases {
@@ -82,7 +84,7 @@ func (s Server) CutOverWithout(databases []string) string {
 	return s.pluginCommand("cutover", args...)
 }
 
-// GivesUp reports whether a message has a command of [Server.CutOverWithout] that names the database.
+// GivesUp reports whether a message suggests a cutover that abandons the database, with "--without DATABASE".
 func GivesUp(message, database string) bool {
 	return strings.Contains(message+" ", " --without "+quoteWord(database)+" ")
 }
@@ -113,8 +115,8 @@ func (s Server) FailoverTo(replica string) string {
 	return s.pluginCommand("failover", "--to", replica)
 }
 
-// ForceFailover promotes a replica and accepts any data loss. The namespace precedes the flags, because [ForceTargets]
-// expects the alternative of [OrTo] directly after them.
+// ForceFailover returns the command that promotes a replica and accepts any data loss. Its flags come last, after -n,
+// so that a caller can append ", or --to OTHER" and [ForceTargets] finds both replicas.
 func (s Server) ForceFailover(replica string) string {
 	return s.Failover() + " --to " + replica + " --allow-data-loss=unlimited"
 }
@@ -124,12 +126,14 @@ func (s Server) Scale(replicas int) string {
 	return s.pluginCommand("scale", "--replicas", strconv.Itoa(replicas))
 }
 
-// Resize enlarges the volumes that the flag names.
-func (s Server) Resize(flag, size string) string { return s.pluginCommand("resize", "--"+flag, size) }
+// Resize returns the command that enlarges volumes. sizeFlag selects their kind, such as "storage" or "log-storage".
+func (s Server) Resize(sizeFlag, size string) string {
+	return s.pluginCommand("resize", "--"+sizeFlag, size)
+}
 
-// RotatePassword gives a login a new password.
+// RotatePassword returns the command that gives a login a new password.
 func (s Server) RotatePassword(login string) string {
-	return s.pluginCommand("rotate password", quoteUnless(login, "_-.@"))
+	return s.pluginCommand("rotate password", quoteUnlessPlain(login, "_-.@"))
 }
 
 // ImportLogin copies a login from the source of an import.
@@ -147,10 +151,10 @@ func (s Server) InitAgain(database string) string {
 	return s.pluginCommand("database init", quoteWord(database), "--again")
 }
 
-// ImportDatabase sends backup files.
+// ImportDatabase returns the command that imports a database from a backup file, for which it has the placeholder FILE.
 func (s Server) ImportDatabase() string { return s.pluginCommand("database import", "FILE") }
 
-// CutOverDatabase opens a database that follows its source.
+// CutOverDatabase returns the command that ends the log shipping of an imported database, and opens it.
 func (s Server) CutOverDatabase(database string) string {
 	return s.pluginCommand("database cutover", quoteWord(database))
 }
@@ -196,7 +200,8 @@ func (s Server) Query(replica, statement string) string {
 	return s.pluginCommand("sql") + " --replica " + replica + " -Q " + quoteWord(statement)
 }
 
-// PlainQuery runs a statement in which a shell expands nothing. The replica is empty for an instance.
+// PlainQuery returns the command that runs a T-SQL statement on a replica, or on an instance if replica is "". The
+// statement is put in double quotes without escaping, so it must contain nothing that a shell expands.
 func (s Server) PlainQuery(replica, statement string) string {
 	session := s.pluginCommand("sql")
 	if replica != "" {

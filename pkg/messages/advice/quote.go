@@ -8,19 +8,20 @@ import (
 )
 
 // Quote quotes an argument, if necessary, so that a POSIX shell passes it on unchanged.
-func Quote(text string) string { return cmp.Or(quoteUnless(text, "_-.@:/%+="), "''") }
+func Quote(text string) string { return cmp.Or(quoteUnlessPlain(text, "_-.@:/%+="), "''") }
 
-// quoteWord is a stricter [Quote] for names and statements. It leaves an empty text empty.
-func quoteWord(text string) string { return quoteUnless(text, "_-.") }
+// quoteWord quotes a name or a statement for a shell, unless it has only letters, digits and the characters "_-.". An
+// empty text stays empty.
+func quoteWord(text string) string { return quoteUnlessPlain(text, "_-.") }
 
-// quoteUnless quotes a text for a shell, unless it consists only of ASCII letters, digits and the characters in marks.
-func quoteUnless(text, marks string) string {
-	if strings.Trim(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"+marks) == "" {
+// quoteUnlessPlain quotes a text for a shell, unless it consists only of ASCII letters, digits and safePunctuation.
+func quoteUnlessPlain(text, safePunctuation string) string {
+	if strings.Trim(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"+safePunctuation) == "" {
 		return text
 	}
 
-	// Between plain quotes, a line break could pass for another line of output, and an escaped one would
-	// be another name.
+	// Plain quotes cannot hold a control character safely: a real line break would look like another line of output,
+	// and the shell would not turn an escaped one back into a line break.
 	if strings.ContainsFunc(text, unicode.IsControl) {
 		return quoteWithEscapes(text)
 	}
@@ -28,7 +29,8 @@ func quoteUnless(text, marks string) string {
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
-// quoteWithEscapes uses the quotes $'…' of bash, zsh and POSIX.1-2024, with each byte of a control character in octal.
+// quoteWithEscapes quotes a text as $'…', which bash, zsh and POSIX.1-2024 know. It writes control characters, single
+// quotes and backslashes as octal escapes, such as \012.
 func quoteWithEscapes(text string) string {
 	var quoted strings.Builder
 

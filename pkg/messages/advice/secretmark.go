@@ -4,7 +4,8 @@ import "strings"
 
 // The commands in this file never print the value or pass it as an argument, and a second run changes nothing.
 
-// RemoveMarkFromSecret removes the byte order mark of UTF-8 from a key of a Secret. In base64, the mark is "77u/".
+// RemoveMarkFromSecret returns a shell pipeline that removes the UTF-8 byte order mark from one key of a Secret. The
+// pipeline edits the value in base64, where the mark is "77u/".
 func RemoveMarkFromSecret(namespace, name, key string) string {
 	return joinPipeline(
 		kubectlCommand(namespace, "get secret", name)+" -o json",
@@ -13,8 +14,9 @@ func RemoveMarkFromSecret(namespace, name, key string) string {
 	)
 }
 
-// ConvertSecretFromUTF16 converts a key of a Secret from UTF-16 with a byte order mark to UTF-8 without one. In
-// base64, both marks of UTF-16 begin with a slash, and no text in UTF-8 does.
+// ConvertSecretFromUTF16 returns a shell pipeline that converts one key of a Secret from UTF-16 to UTF-8. The pipeline
+// is safe to run twice: its grep passes only base64 that begins with a slash, as both byte order marks of UTF-16 do and
+// UTF-8 never does.
 func ConvertSecretFromUTF16(namespace, name, key string) string {
 	return joinPipeline(
 		kubectlCommand(namespace, "get secret", name)+" -o jsonpath='{.data."+strings.ReplaceAll(key, ".", `\.`)+"}'",

@@ -44,10 +44,10 @@ type Entry struct {
 	Do   []string `json:"do"`
 }
 
-// Area of the entry.
+// Area returns the subject area of the entry, which is the first digit of its code: 2 for MSSQL2012.
 func (e Entry) Area() Area { return Area(e.Code[len("MSSQL")] - '0') }
 
-// All lists every entry by code.
+// All returns the explanations of all problem codes, sorted by code.
 func All() []Entry {
 	all := slices.Concat(
 		healthyEntries(),
@@ -94,9 +94,8 @@ func All() []Entry {
 // catalog is All, built once: the status of a fleet looks up thousands of codes.
 var catalog = sync.OnceValue(All)
 
-// Find gives the entry of a code, its number, a reason, a rule or a title, in any case of letters:
-// "MSSQL2012", "2012", "PromiseMissing", "Secondaries not detached" and "r12" are all found.
-// A title is also found when it is written like a reason: "SecondariesNotDetached".
+// Find looks up an explanation by its code ("MSSQL2012" or "2012"), its name ("PromiseMissing" or "R12") or its title
+// ("Secondaries not detached"). It ignores case, and the spaces in a title.
 func Find(query string) (Entry, bool) {
 	query = strings.TrimSpace(query)
 	all := catalog()
@@ -129,15 +128,15 @@ func Code(name string) string {
 	return e.Code
 }
 
-// FirstCode is the code of the first of these names that has one.
+// FirstCode returns the code of the first of these reasons or rules that has one, or "".
 func FirstCode(names ...string) string {
-	for _, n := range names {
-		if n == "" {
+	for _, name := range names {
+		if name == "" {
 			continue
 		}
 
-		if c := Code(n); c != "" {
-			return c
+		if code := Code(name); code != "" {
+			return code
 		}
 	}
 

@@ -24,8 +24,8 @@ func ServerErrorNumber(text string) (int, bool) {
 	return n, err == nil
 }
 
-// ServerError returns the entry for an error number of SQL Server. These entries are not among [All]: their numbers are
-// Microsoft's, and some equal the digits of a code.
+// ServerError returns the explanation of an error number of SQL Server, if there is one. These explanations are kept
+// apart from the project's own, because a number of Microsoft's can equal the digits of an MSSQL code.
 func ServerError(number int) (Entry, bool) {
 	all := ServerErrors()
 	if i := slices.IndexFunc(all, func(e Entry) bool { return e.Code == serverErrorCode(number) }); i >= 0 {

@@ -1,6 +1,6 @@
 package reasons
 
-// backupEntries: taking backups, and their store. Codes from 3060 to 3079.
+// backupEntries explains the problems with taking backups, and with their store. Codes from 3060 to 3079.
 func backupEntries() []Entry {
 	return []Entry{
 		{

@@ -1,6 +1,6 @@
 package reasons
 
-// certificateEntries: expiry and rotation. Codes from 3170 to 3179.
+// certificateEntries explains the expiry and rotation of certificates. Codes from 3170 to 3179.
 func certificateEntries() []Entry {
 	dates := "See all dates: kubectl mssql status NAME -v"
 

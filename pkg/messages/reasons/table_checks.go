@@ -1,6 +1,7 @@
 package reasons
 
-// checkEntries: what `check` looks at. 50 before an installation, 51 the installation, 52 a group.
+// checkEntries explains the findings of the verb check. Codes 50xx are for the cluster before an installation, 51xx for
+// the installation, and 52xx for a group.
 func checkEntries() []Entry {
 	return []Entry{
 		{

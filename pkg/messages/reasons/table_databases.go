@@ -1,6 +1,6 @@
 package reasons
 
-// databaseEntries: backups of databases, and databases that are not where they belong. Codes from 3040 to 3059.
+// databaseEntries explains missing backups, and databases that are not where they belong. Codes from 3040 to 3059.
 func databaseEntries() []Entry {
 	return []Entry{
 		{

@@ -1,6 +1,6 @@
 package reasons
 
-// healthyEntries: nothing is wrong, or a change is in progress.
+// healthyEntries explains the reasons that mean that nothing is wrong, or that a change is in progress.
 func healthyEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME -w"}
 	nothing := []string{"No action needed."}
@@ -157,7 +157,7 @@ func healthyEntries() []Entry {
 const nodeGone = "If the Node no longer exists and its machine is certainly gone: " +
 	"kubectl annotate pvc data-REPLICA kubectl-mssql.io/last-pod-"
 
-// environmentEntries: the spec, its Secrets, the cluster around it.
+// environmentEntries explains the problems with a spec, its Secrets, and the cluster around it.
 func environmentEntries() []Entry {
 	status := []string{"kubectl mssql status NAME -v"}
 

@@ -1,6 +1,7 @@
 package reasons
 
-// failoverEntries: who may write, who may be promoted, and what requests are refused.
+// failoverEntries explains why a primary may not write, why a replica may not be promoted, and why a request is
+// refused.
 func failoverEntries() []Entry {
 	const (
 		force       = "kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited"
@@ -437,7 +438,7 @@ func failoverEntries() []Entry {
 	}
 }
 
-// replicaEntries: one replica, its copies of databases.
+// replicaEntries explains the problems of a single replica and of its copies of the databases.
 func replicaEntries() []Entry {
 	return []Entry{
 		{

@@ -1,7 +1,7 @@
 package reasons
 
-// importEntries: creating a database from the backup files of another server. Codes from 3550 to 3559,
-// and 3740 to 3749.
+// importEntries explains the reasons reported while creating a database from the backup files of another server. Codes
+// from 3550 to 3559, and 3740 to 3749.
 func importEntries() []Entry {
 	const status = "See status.restore: kubectl get sqldb OBJECT -o yaml"
 	const cancel = "To cancel the import, delete the object or remove its spec.importFrom. " +

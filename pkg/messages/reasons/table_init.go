@@ -1,6 +1,6 @@
 package reasons
 
-// initScriptEntries: scripts that run once in a new database. Codes from 3590 to 3599.
+// initScriptEntries explains the problems with scripts that run once in a new database. Codes from 3590 to 3599.
 func initScriptEntries() []Entry {
 	const status = "See the message of the condition Ready: kubectl get sqldb OBJECT -o yaml"
 

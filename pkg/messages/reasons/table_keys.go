@@ -1,6 +1,7 @@
 package reasons
 
-// encryptionKeyEntries: the certificates and master keys of encrypted databases. Codes from 3620 to 3629.
+// encryptionKeyEntries explains the problems with the certificates and master keys of encrypted
+// databases. Codes from 3620 to 3629.
 func encryptionKeyEntries() []Entry {
 	return []Entry{
 		{

@@ -1,6 +1,6 @@
 package reasons
 
-// loginEntries: what keeps applications from logging in after a failover.
+// loginEntries explains what keeps applications from logging in after a failover.
 func loginEntries() []Entry {
 	differences := []string{
 		"The condition ServerObjectsInSync of the group names the replica, the login and the difference.",

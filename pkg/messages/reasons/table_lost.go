@@ -1,6 +1,6 @@
 package reasons
 
-// lostVolumeEntries: volumes that are lost or damaged. Codes from 3190 to 3199.
+// lostVolumeEntries explains what to do about volumes that are lost or damaged. Codes from 3190 to 3199.
 func lostVolumeEntries() []Entry {
 	const rebuild = "kubectl mssql reinit NAME REPLICA"
 

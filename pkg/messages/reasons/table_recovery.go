@@ -1,6 +1,6 @@
 package reasons
 
-// recoveryEntries: restoring a whole group or instance. Codes from 3090 to 3099.
+// recoveryEntries explains the reasons reported while restoring a whole group or instance. Codes from 3090 to 3099.
 func recoveryEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME"}
 	const recreate = "If spec.restoreFrom is wrong, delete the resource and create it again. " +

@@ -1,6 +1,6 @@
 package reasons
 
-// restoreEntries: restoring a database. Codes from 3080 to 3089.
+// restoreEntries explains the reasons reported while restoring a database. Codes from 3080 to 3089.
 func restoreEntries() []Entry {
 	return []Entry{
 		{

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// ruleEntries are the safety rules R1–R22 in a sentence or two; docs/internals/failover.md
-// tells how they work together.
+// ruleEntries explains each of the safety rules R1–R22 in a sentence or two. docs/internals/failover.md tells how they
+// work together.
 func ruleEntries() []Entry {
 	text := [...]struct{ title, summary, do string }{
 		{
@@ -157,7 +157,7 @@ func ruleEntries() []Entry {
 	return out
 }
 
-// pluginEntries: what the plugin itself could not do.
+// pluginEntries explains what the plugin itself could not do.
 func pluginEntries() []Entry {
 	return []Entry{
 		{

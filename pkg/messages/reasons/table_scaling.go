@@ -1,6 +1,7 @@
 package reasons
 
-// scalingEntries: the number of replicas changes, or the spec's list is not followed.
+// scalingEntries explains the reasons reported while replicas are added or removed, or while spec.replicas is not
+// applied.
 func scalingEntries() []Entry {
 	status := []string{"kubectl mssql status NAME"}
 

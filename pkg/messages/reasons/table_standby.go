@@ -1,6 +1,6 @@
 package reasons
 
-// standbyEntries: a standby in another cluster, and its cutover. Codes from 3260 to 3269.
+// standbyEntries explains the states of a standby in another cluster, and its cutover. Codes from 3260 to 3269.
 func standbyEntries() []Entry {
 	status := []string{"kubectl mssql status NAME"}
 

@@ -1,6 +1,6 @@
 package reasons
 
-// versionEntries: a new image, and upgrades of SQL Server.
+// versionEntries explains the reasons reported for a new image, and during an upgrade of SQL Server.
 func versionEntries() []Entry {
 	image := []string{"kubectl mssql status NAME -v"}
 

@@ -32,10 +32,11 @@ var (
 		"remove them, because the private key opens only without them")
 )
 
-// NewCertificateTask reads the data of a Secret with the keys certificate, privateKey and password.
+// NewCertificateTask turns the data of a Secret into the task of installing its certificate in SQL Server. It checks
+// that the keys certificate, privateKey and password are present, have usable formats, and belong together.
 //
-// A password that does not open the private key here is left to SQL Server, whose encryption of keys is not
-// documented for every version and character.
+// A password that fails to decrypt the private key here is not an error. SQL Server's encryption of keys is not fully
+// documented, so the server decides.
 func NewCertificateTask(data map[string][]byte) (ag.CertificateTask, error) {
 	for _, name := range []string{certificateKey, privateKeyKey, passwordKey} {
 		if len(data[name]) == 0 {
@@ -63,6 +64,8 @@ func NewCertificateTask(data map[string][]byte) (ag.CertificateTask, error) {
 	return ag.CertificateTask{Certificate: certificate, PrivateKey: keyFile.key, Password: ag.Password(password)}, nil
 }
 
+// checkFormats returns an error unless certificateFile holds a certificate and keyFile a private key, in formats that
+// SQL Server can read. The error names the key of the Secret that is wrong.
 func checkFormats(certificateFile, keyFile file) error {
 	hasCertificate := len(certificateFile.certificates) > 0
 
@@ -78,10 +81,10 @@ func checkFormats(certificateFile, keyFile file) error {
 	return nil
 }
 
-// readPassword returns the password of the private key from the content of the Secret's key. It refuses one that opens
-// the key only without the blanks or quotes around it.
+// readPassword extracts the password of a private key from a value of a Secret. If the password works only without the
+// blanks or quotes around it, the error tells the user to remove them.
 func readPassword(content []byte, key pvk) (string, error) {
-	// What opens the key is the password, even if it has a tab.
+	// Accept any text that decrypts the key, even one with a tab, which SecretLine would refuse.
 	if verbatim := strings.TrimRight(string(content), "\r\n"); key.opensWith(verbatim) {
 		return verbatim, nil
 	}
@@ -98,8 +101,8 @@ func readPassword(content []byte, key pvk) (string, error) {
 	return password, nil
 }
 
-// chooseCertificate returns the certificate of the key, wherever it stands in a chain. Without the key's modulus it
-// returns the first.
+// chooseCertificate returns the certificate of a chain that belongs to a private key. It recognizes the certificate by
+// the key's RSA modulus. If the key could not be decrypted, modulus is nil and the first certificate matches.
 func chooseCertificate(certificates [][]byte, modulus []byte) ([]byte, error) {
 	i := slices.IndexFunc(certificates, func(der []byte) bool { return bytes.Contains(der, modulus) })
 	if i < 0 {
@@ -109,7 +112,8 @@ func chooseCertificate(certificates [][]byte, modulus []byte) ([]byte, error) {
 	return certificates[i], nil
 }
 
-// PasswordHint returns a clause to add to SQL Server's refusal of a private key, or "".
+// PasswordHint returns advice to append to the error when SQL Server refuses a private key. It returns "" unless the
+// password has blanks or quotes around it, which are then the likely cause.
 func PasswordHint(password ag.Password) string {
 	if withoutPadding(string(password)) == string(password) {
 		return ""

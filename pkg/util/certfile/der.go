@@ -23,8 +23,8 @@ func certificatesIn(content []byte) [][]byte {
 	}
 }
 
-// isCertificate checks only the outline of RFC 5280, section 4.1. crypto/x509 refuses certificates that SQL Server
-// may accept, such as those with a negative serial number.
+// isCertificate reports whether der has the outline of an X.509 certificate (RFC 5280, section 4.1). It does not use
+// crypto/x509, which refuses certificates that SQL Server may accept, such as those with a negative serial number.
 func isCertificate(der cryptobyte.String) bool {
 	var certificate, signed cryptobyte.String
 	if !der.ReadASN1(&certificate, asn1.SEQUENCE) || !certificate.ReadASN1(&signed, asn1.SEQUENCE) {
@@ -50,29 +50,32 @@ func isDERKey(content cryptobyte.String) bool {
 		return false
 	}
 
+	// A plain key begins with its version. An encrypted key has its algorithm, and then its data.
 	return key.PeekASN1Tag(asn1.INTEGER) || skipElements(&key, asn1.SEQUENCE, asn1.OCTET_STRING)
 }
 
-// isPFX looks for the version 3 of RFC 7292.
+// isPFX reports whether content is a PFX file (RFC 7292), which begins with the version number 3.
 func isPFX(content []byte) bool {
 	return sequenceBeginsWith(content, "\x02\x01\x03")
 }
 
-// isPKCS7 looks for the identifier of signed data, 1.2.840.113549.1.7.2.
+// isPKCS7 reports whether content is a PKCS #7 file (.p7b), which begins with the object identifier of signed data,
+// 1.2.840.113549.1.7.2.
 func isPKCS7(content []byte) bool {
 	return sequenceBeginsWith(content, "\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x02")
 }
 
-// sequenceBeginsWith reports whether content is an ASN.1 SEQUENCE with a long or indefinite length whose first bytes
-// are first. Indefinite lengths belong to BER, but some programs write them into these containers.
-func sequenceBeginsWith(content []byte, first string) bool {
+// sequenceBeginsWith reports whether content is an ASN.1 SEQUENCE whose body begins with prefix. It reads the header
+// itself, because some programs write an indefinite length, which a DER parser refuses.
+func sequenceBeginsWith(content []byte, prefix string) bool {
+	// The second byte is 0x80 plus the number of length bytes that follow. Less means a body too short to matter.
 	if len(content) < 2 || content[0] != byte(asn1.SEQUENCE) || content[1] < 0x80 {
 		return false
 	}
 
-	header := 2 + int(content[1]-0x80)
+	headerLength := 2 + int(content[1]-0x80)
 
-	return len(content) > header && bytes.HasPrefix(content[header:], []byte(first))
+	return len(content) > headerLength && bytes.HasPrefix(content[headerLength:], []byte(prefix))
 }
 
 // skipElements skips one element for each tag, and reports whether s had them all in that order.

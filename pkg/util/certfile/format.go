@@ -50,6 +50,8 @@ type file struct {
 	unusable error
 }
 
+// whyNoCertificate returns the error for a file that should hold a certificate and does not. It says what the file is
+// instead, if that is known.
 func (f file) whyNoCertificate() error {
 	switch {
 	case f.key != nil, errors.Is(f.unusable, errKeyFormat):
@@ -61,6 +63,8 @@ func (f file) whyNoCertificate() error {
 	return errNoCertificate
 }
 
+// whyNoKey returns the error for a file that should hold a private key in PVK and does not. It says what the file is
+// instead, if that is known.
 func (f file) whyNoKey() error {
 	switch {
 	case f.unusable != nil:
@@ -72,14 +76,15 @@ func (f file) whyNoKey() error {
 	return errNoKey
 }
 
-// recognizeFile finds out what a file is from its content, because a Secret keeps no file names.
+// recognizeFile returns the certificates or the private key in a file, or why SQL Server cannot use its format. It
+// decides by the content, because a Secret keeps no file names.
 func recognizeFile(content []byte) file {
 	if certificates := certificatesIn(content); len(certificates) > 0 {
 		return file{certificates: certificates}
 	}
 
 	switch {
-	case isPVK(content) && pvk(content).isWhole():
+	case isPVK(content) && pvk(content).isComplete():
 		return file{key: content}
 	case isPVK(content):
 		return file{unusable: errCutShort}
@@ -98,15 +103,16 @@ func recognizeFile(content []byte) file {
 
 const pemBegin = "-----BEGIN "
 
-// recognizeText reads content as PEM or as base64. It returns an empty file if it is neither.
+// recognizeText returns what a text file holds in PEM or in base64. The result is empty if the file is neither.
 func recognizeText(content []byte) file {
 	text, err := textfile.SecretText(content)
 
 	switch {
-	case err == nil:
+	case err == nil: // The text is decoded, and is examined below.
 	case bytes.Contains(content, []byte(pemBegin)):
 		text = string(content) // PEM is ASCII, whatever the encoding of the remarks around it.
 	case bytes.Contains(bytes.ReplaceAll(content, []byte{0}, nil), []byte(pemBegin)):
+		// This is PEM with zero bytes, as in UTF-16 without a byte order mark.
 		return file{unusable: err}
 	default:
 		return file{}
@@ -125,6 +131,8 @@ func recognizeText(content []byte) file {
 	return recognizeFile(decoded)
 }
 
+// recognizePEM collects the certificates of all PEM blocks in a text. It also records a private key or a PKCS #7 block
+// as unusable, because SQL Server cannot read those.
 func recognizePEM(text string) file {
 	var found file
 
@@ -142,7 +150,8 @@ func recognizePEM(text string) file {
 	return found
 }
 
-// withPlainLines removes indentation, and the byte order marks of files that were joined.
+// withPlainLines prepares PEM text for encoding/pem, which finds a block only at the start of a line. It removes
+// indentation, and the byte order marks of files that were joined.
 func withPlainLines(text string) []byte {
 	isSeparator := func(r rune) bool { return r == '\r' || r == '\n' || r == '\ufeff' }
 

@@ -29,27 +29,29 @@ const (
 
 func isPVK(content []byte) bool { return bytes.HasPrefix(content, []byte(pvkMagic)) }
 
-func numberAt(content []byte, offset int) int64 {
+func uint32At(content []byte, offset int) int64 {
 	return int64(binary.LittleEndian.Uint32(content[offset:]))
 }
 
-// isWhole reports whether the key is as long as its header says. The other methods must be called only if it is.
-func (k pvk) isWhole() bool {
+// isComplete reports whether the PVK file is as long as its header says. The other methods must be called only if it
+// is.
+func (k pvk) isComplete() bool {
 	if len(k) < pvkHeaderBytes {
 		return false
 	}
 
-	blobBytes := numberAt(k, blobLengthAt)
+	blobBytes := uint32At(k, blobLengthAt)
 
-	return blobBytes > blobHeaderBytes && int64(len(k)) >= pvkHeaderBytes+numberAt(k, saltLengthAt)+blobBytes
+	return blobBytes > blobHeaderBytes && int64(len(k)) >= pvkHeaderBytes+uint32At(k, saltLengthAt)+blobBytes
 }
 
 func (k pvk) opensWith(password string) bool { return k.decryptModulus(password) != nil }
 
-// decryptModulus returns the public part of an encrypted RSA key, as a certificate has it. It returns nil unless the
-// password opens such a key.
+// decryptModulus decrypts the RSA key with a password, and returns its modulus, which the matching certificate contains
+// too. It returns nil if the password is wrong or the key is not an RSA key.
 func (k pvk) decryptModulus(password string) []byte {
-	blobAt := pvkHeaderBytes + numberAt(k, saltLengthAt)
+	// The salt lies between the header and the blob. The RC4 key is the SHA-1 of salt and password.
+	blobAt := pvkHeaderBytes + uint32At(k, saltLengthAt)
 	digest := sha1.Sum(slices.Concat(k[pvkHeaderBytes:blobAt], []byte(password))) //nolint:gosec // see the import
 
 	cipher, err := rc4.NewCipher(digest[:rc4KeyBytes]) //nolint:gosec // see the import
@@ -60,17 +62,18 @@ func (k pvk) decryptModulus(password string) []byte {
 	key := bytes.Clone(k[blobAt+blobHeaderBytes:])
 	cipher.XORKeyStream(key, key)
 
+	// A wrong password yields random bytes instead of the magic.
 	if len(key) < rsaHeaderBytes || !bytes.HasPrefix(key, []byte(rsaMagic)) {
 		return nil
 	}
 
-	end := rsaHeaderBytes + numberAt(key, rsaBitsAt)/8
+	end := rsaHeaderBytes + uint32At(key, rsaBitsAt)/8
 	if end > int64(len(key)) {
 		return nil
 	}
 
 	modulus := key[rsaHeaderBytes:end]
-	slices.Reverse(modulus)
+	slices.Reverse(modulus) // PVK is little-endian, and a certificate is big-endian.
 
 	return modulus
 }

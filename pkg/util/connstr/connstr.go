@@ -132,9 +132,9 @@ func (t Target) ifIntegrated(value string) string {
 // and the login has none.
 const master = "master"
 
-// goDatabase is the database for Go's driver, which refuses read-only intent without one. Microsoft's
-// newer sqlcmd has this driver.
-func (t Target) goDatabase() string {
+// databaseForGoDriver returns the database to name for Go's driver, which Microsoft's newer sqlcmd uses too. That
+// driver refuses a read-only connection without a database, so master is the default there.
+func (t Target) databaseForGoDriver() string {
 	if t.ReadOnly {
 		return cmp.Or(t.Database, master)
 	}
@@ -142,9 +142,10 @@ func (t Target) goDatabase() string {
 	return t.Database
 }
 
+// goURL returns the connection URL for Go's driver, go-mssqldb.
 func (t Target) goURL() string {
 	var query pairs
-	query.addIfSet("database", escapeForURL(t.goDatabase()))
+	query.addIfSet("database", escapeForURL(t.databaseForGoDriver()))
 	query.addIfSet("authenticator", t.ifIntegrated("krb5"))
 	query.addIfSet("encrypt", "true")
 	query.addIfSet("certificate", escapeForURL(t.pathOf(FileCAPEM)))
@@ -157,8 +158,9 @@ func (t Target) goURL() string {
 	return t.urlPrefix("sqlserver") + "?" + strings.Join(query, "&")
 }
 
-// pythonURL is SQLAlchemy's URL. It names the parts and not the whole ODBC string (odbc_connect), because SQLAlchemy
-// before 2.1 decodes that twice, so that a + in a password becomes a blank.
+// pythonURL returns the connection URL for SQLAlchemy. It passes each setting as a parameter of its own. The
+// alternative, a whole ODBC string in odbc_connect, is decoded twice before SQLAlchemy 2.1, which turns a + in a
+// password into a blank.
 func (t Target) pythonURL() string {
 	var query pairs
 	// Without a database, SQLAlchemy takes the host for the name of a DSN.
@@ -185,6 +187,7 @@ func (p *pairs) addIfSet(key, value string) {
 	}
 }
 
+// dotnetString returns the connection string for .NET, with retries so that an application reconnects after a failover.
 func (t Target) dotnetString() string {
 	var settings pairs
 	settings.addIfSet("Server", fmt.Sprintf("tcp:%s,%d", t.Host, t.Port))
@@ -208,6 +211,7 @@ func (t Target) dotnetString() string {
 	return strings.Join(settings, ";")
 }
 
+// odbcString returns the connection string for ODBC, with encryption and retries.
 func (t Target) odbcString() string {
 	settings := pairs{"Driver=" + quoteInBraces(odbcDriver)}
 	settings.addIfSet("Server", fmt.Sprintf("%s,%d", t.Host, t.Port)) // FreeTDS takes tcp: for a part of the name
@@ -227,6 +231,7 @@ func (t Target) odbcString() string {
 	return strings.Join(settings, ";")
 }
 
+// jdbcURL returns the connection URL for JDBC. It has no login or password, which Java passes as properties.
 func (t Target) jdbcURL() string {
 	settings := pairs{fmt.Sprintf("jdbc:sqlserver://%s:%d", t.Host, t.Port)}
 	if !strings.ContainsAny(t.Database, "{}") { // older drivers cannot escape a brace
@@ -254,13 +259,15 @@ func (t Target) jdbcURL() string {
 	return strings.Join(settings, ";")
 }
 
+// sqlcmdCommand returns a sqlcmd command line that connects with encryption (-N). It has no password, which sqlcmd
+// reads from the environment.
 func (t Target) sqlcmdCommand() string {
 	command := fmt.Sprintf("sqlcmd -S tcp:%s,%d -N", t.Host, t.Port)
 	if t.CertificateName != "" {
 		command += " -F " + t.CertificateName
 	}
 
-	if database := t.goDatabase(); database != "" {
+	if database := t.databaseForGoDriver(); database != "" {
 		command += " -d " + quoteForShell(database)
 	}
 

@@ -17,13 +17,14 @@ var (
 		"merge them with ktutil (rkt for each file, then wkt)")
 )
 
-// formatMark begins each keytab. base64Mark is the same in base64, with the first bits of an entry's size.
+// keytabMagic begins each keytab. keytabMagicInBase64 is the same in base64, with the first bits of an entry's size.
 const (
-	formatMark = "\x05\x02"
-	base64Mark = "BQI"
+	keytabMagic         = "\x05\x02"
+	keytabMagicInBase64 = "BQI"
 )
 
-// textualDamage returns how a keytab was turned into text, or nil.
+// textualDamage returns an error if a keytab, which is binary, was encoded in base64 or saved as text. The error tells
+// the user how to repair it.
 func textualDamage(file []byte) error {
 	isUTF16 := bytes.HasPrefix(file, []byte("\xff\xfe")) || bytes.HasPrefix(file, []byte("\xfe\xff"))
 	hasUTF8Mark := bytes.HasPrefix(file, []byte("\ufeff"))
@@ -41,8 +42,10 @@ func textualDamage(file []byte) error {
 	return nil
 }
 
-// isBase64 reports whether a file is a keytab in base64, in UTF-8 or UTF-16, also below the line that certutil adds.
+// isBase64 reports whether a file is a keytab that was encoded in base64. The text may be UTF-8 or UTF-16, and may
+// begin with the "-----BEGIN" line that certutil adds.
 func isBase64(file []byte) bool {
+	// Without its invalid bytes and zero bytes, UTF-16 reads as ASCII.
 	text := bytes.ReplaceAll(bytes.ToValidUTF8(file, nil), []byte{0}, nil)
 	text = bytes.TrimLeft(text, "\ufeff \r\n")
 
@@ -50,5 +53,5 @@ func isBase64(file []byte) bool {
 		_, text, _ = bytes.Cut(text, []byte("\n"))
 	}
 
-	return bytes.HasPrefix(text, []byte(base64Mark))
+	return bytes.HasPrefix(text, []byte(keytabMagicInBase64))
 }

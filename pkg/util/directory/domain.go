@@ -29,7 +29,8 @@ type Domain struct {
 	KeyVersion int64 `json:"keyVersion"`
 }
 
-// Parse reads the text of FileDomain. It returns nil for any other.
+// Parse decodes the Active Directory settings in domain.json. It returns nil if the text is invalid or names no
+// account.
 func Parse(text []byte) *Domain {
 	var d Domain
 	if json.Unmarshal(text, &d) != nil || d.Account == "" {
@@ -39,7 +40,7 @@ func Parse(text []byte) *Domain {
 	return &d
 }
 
-// Mounted returns the domain of a pod that mounts the Secret at dir, or nil.
+// Mounted returns the Active Directory settings from the Secret that is mounted at dir, or nil if there are none.
 func Mounted(dir string) *Domain {
 	text, _ := os.ReadFile(filepath.Join(dir, FileDomain))
 	return Parse(text)
@@ -52,7 +53,7 @@ func (d *Domain) AccountName() string {
 	return cmp.Or(d.ShortName, firstLabel) + `\` + d.Account
 }
 
-// Files returns the data of the Secret.
+// Files returns the data of the Secret that pods mount for Active Directory: the keytab, krb5.conf and domain.json.
 func (d *Domain) Files(keytab []byte) map[string][]byte {
 	text, _ := json.Marshal(d) // every field can be marshaled
 	return map[string][]byte{FileKeytab: keytab, FileKrb5: []byte(d.Krb5Conf()), FileDomain: text}
@@ -81,16 +82,16 @@ default_ccache_name = ""
 `, d.Realm, strings.ToLower(d.Realm), Dir+"/"+FileKeytab, kdcs)
 }
 
-// Settings returns those of mssql.conf for the Secret at dir.
+// Settings returns the settings of mssql.conf that turn on Active Directory logins. dir is where the keytab is mounted.
 func (d *Domain) Settings(dir string) map[string]string {
-	s := map[string]string{
+	settings := map[string]string{
 		"network.kerberoskeytabfile":  filepath.Join(dir, FileKeytab),
 		"network.privilegedadaccount": d.Account,
 		"network.disablesssd":         "true",
 	}
 	if len(d.Controllers) > 0 {
-		s["network.enablekdcfromkrb5conf"] = "true"
+		settings["network.enablekdcfromkrb5conf"] = "true"
 	}
 
-	return s
+	return settings
 }

@@ -19,27 +19,28 @@ const Service = "MSSQLSvc/"
 type entry struct {
 	name, realm string
 	version     uint32
-	aes         bool
+	isAES       bool
 }
 
 // aesBytes has the length of a key for each AES encryption type that Active Directory uses.
 var aesBytes = map[uint16]int{17: 16, 18: 32, 19: 16, 20: 32}
 
-// readEntries reads version 2 of MIT's keytab file format. The error says how a file is damaged.
+// readEntries parses a Kerberos keytab (MIT's format, version 2), which is a magic number followed by entries that each
+// begin with their size. The error says how a file is damaged.
 func readEntries(file cryptobyte.String) (all []entry, _ error) {
 	if err := textualDamage(file); err != nil {
 		return nil, err
 	}
 
-	if !bytes.HasPrefix(file, []byte(formatMark)) {
+	if !bytes.HasPrefix(file, []byte(keytabMagic)) {
 		return nil, errDamaged
 	}
 
-	file.Skip(len(formatMark))
+	file.Skip(len(keytabMagic))
 
 	for !file.Empty() {
-		// As the size of an entry, the mark would mean more than 80 MB.
-		if bytes.HasPrefix(file, []byte(formatMark)) {
+		// The magic here starts a second keytab. It cannot be the size of an entry, which would be over 80 MB.
+		if bytes.HasPrefix(file, []byte(keytabMagic)) {
 			return nil, errJoined
 		}
 
@@ -73,15 +74,17 @@ func readEntries(file cryptobyte.String) (all []entry, _ error) {
 	return all, nil
 }
 
+// readEntry parses one entry of a keytab: the principal, the key version, and the type of the key. It returns false if
+// the record is cut short.
 func readEntry(record cryptobyte.String) (_ entry, isWhole bool) {
 	var realm, part, key cryptobyte.String
-	var parts, keyType uint16
-	if !record.ReadUint16(&parts) || !record.ReadUint16LengthPrefixed(&realm) {
+	var partCount, keyType uint16
+	if !record.ReadUint16(&partCount) || !record.ReadUint16LengthPrefixed(&realm) {
 		return entry{}, false
 	}
 
 	var name []string
-	for range parts {
+	for range partCount {
 		if !record.ReadUint16LengthPrefixed(&part) {
 			return entry{}, false
 		}
@@ -98,18 +101,18 @@ func readEntry(record cryptobyte.String) (_ entry, isWhole bool) {
 	}
 
 	var longVersion uint32
-	record.ReadUint32(&longVersion) // optional
+	record.ReadUint32(&longVersion) // An optional 32-bit version overrides the 8-bit one.
 
 	return entry{
 		name:    strings.Join(name, "/"),
 		realm:   string(realm),
 		version: cmp.Or(longVersion, uint32(shortVersion)),
-		aes:     len(key) > 0 && len(key) == aesBytes[keyType],
+		isAES:   len(key) > 0 && len(key) == aesBytes[keyType],
 	}, true
 }
 
-// listNames returns the principals of the entries as a short text.
-func listNames(all []entry) string {
+// listPrincipals returns the principals of the entries as a short text.
+func listPrincipals(all []entry) string {
 	var names []string
 	for _, e := range all {
 		names = append(names, fmt.Sprintf("%.80q", e.name+"@"+e.realm))
@@ -120,33 +123,35 @@ func listNames(all []entry) string {
 	return humanize.Shorten(cmp.Or(humanize.Names(slices.Compact(names)), "none"), 250)
 }
 
-// ReadKeytab returns the newest key version of the account, and the service principal names that have AES
-// keys of that version.
-// The error continues a sentence about the keytab, and ends with the remedy.
+// ReadKeytab checks that SQL Server can use a keytab for an Active Directory account. It returns the account's newest
+// key version, and the service principal names (MSSQLSvc/…) that have an AES key of that version.
+//
+// The error is worded to follow "the keytab …", and ends with the remedy.
 func ReadKeytab(file []byte, realm, account string) (version int64, services []string, err error) {
 	all, err := readEntries(file)
 	if err != nil {
 		return 0, nil, err
 	}
 
+	// The account needs an AES key in its newest version.
 	accountKeys := slices.DeleteFunc(slices.Clone(all), func(e entry) bool {
 		return e.name != account || e.realm != realm
 	})
 	if len(accountKeys) == 0 {
 		return 0, nil, fmt.Errorf(
 			"has no key of %s@%s (it has %s); add one with the realm in capitals, or spell account as the keytab does",
-			account, realm, listNames(all),
+			account, realm, listPrincipals(all),
 		)
 	}
 
 	newest := slices.MaxFunc(accountKeys, func(a, b entry) int { return cmp.Compare(a.version, b.version) }).version
-	if !slices.Contains(accountKeys, entry{name: account, realm: realm, version: newest, aes: true}) {
+	if !slices.Contains(accountKeys, entry{name: account, realm: realm, version: newest, isAES: true}) {
 		return 0, nil, fmt.Errorf("has no AES key of %s in version %d; create it again with aes256-cts-hmac-sha1-96",
 			account, newest)
 	}
 
 	for _, e := range all {
-		isCurrentAESKey := e.realm == realm && e.version == newest && e.aes
+		isCurrentAESKey := e.realm == realm && e.version == newest && e.isAES
 		if strings.HasPrefix(e.name, Service) && isCurrentAESKey {
 			services = append(services, strings.ToValidUTF8(e.name, "?"))
 		}
@@ -155,7 +160,7 @@ func ReadKeytab(file []byte, realm, account string) (version int64, services []s
 	if len(services) == 0 {
 		return 0, nil, fmt.Errorf("has no AES key of a name %sHOST:PORT in version %d (it has %s); "+
 			"add one for each name that clients use, with %s in exactly these letters and the realm in capitals",
-			Service, newest, listNames(all), Service)
+			Service, newest, listPrincipals(all), Service)
 	}
 
 	return int64(newest), slices.Compact(slices.Sorted(slices.Values(services))), nil

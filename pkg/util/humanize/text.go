@@ -15,26 +15,27 @@ func Names(names []string) string {
 	return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
 }
 
-// CutEnd truncates a text to n runes, of which the last is an ellipsis.
-func CutEnd(s string, n int) string {
-	r := []rune(s)
-	if len(r) <= n || n < 3 {
-		return s
+// CutEnd truncates a text to maxRunes, of which the last is an ellipsis. A limit below 3 leaves the text unchanged.
+func CutEnd(text string, maxRunes int) string {
+	runes := []rune(text)
+	if len(runes) <= maxRunes || maxRunes < 3 {
+		return text
 	}
 
-	return string(r[:n-1]) + "…"
+	return string(runes[:maxRunes-1]) + "…"
 }
 
-// CutMiddle truncates a text to n runes by replacing its middle with an ellipsis.
-func CutMiddle(s string, n int) string {
-	r := []rune(s)
-	if len(r) <= n || n < 3 {
-		return s
+// CutMiddle truncates a text to maxRunes by replacing its middle with an ellipsis. A limit below 3 leaves the text
+// unchanged.
+func CutMiddle(text string, maxRunes int) string {
+	runes := []rune(text)
+	if len(runes) <= maxRunes || maxRunes < 3 {
+		return text
 	}
 
-	head := n / 2
+	head := maxRunes / 2
 
-	return string(r[:head]) + "…" + string(r[len(r)-(n-head-1):])
+	return string(runes[:head]) + "…" + string(runes[len(runes)-(maxRunes-head-1):])
 }
 
 // Shorten keeps at most limit bytes of a text, and marks the cut.
@@ -55,7 +56,7 @@ func Some(names []string, limit int) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
 }
 
-// First returns the first items, and one that counts the rest: "a", "b", "and 3 more".
+// First shortens a list to limit items, and appends one that counts the rest: "a", "b", "and 3 more".
 func First(items []string, limit int) []string {
 	if len(items) <= limit {
 		return items

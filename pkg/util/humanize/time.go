@@ -7,8 +7,8 @@ import (
 
 const day = 24 * time.Hour
 
-// Seconds formats a number of seconds as Age does.
-func Seconds(v int64) string { return Age(time.Duration(v) * time.Second) }
+// Seconds formats a number of seconds as a short duration, such as 5m10s.
+func Seconds(seconds int64) string { return Age(time.Duration(seconds) * time.Second) }
 
 // Age formats a duration: 8s, 5m10s, 3h12m, 1d12h, 41d.
 func Age(d time.Duration) string {
@@ -33,7 +33,7 @@ func Age(d time.Duration) string {
 	return fmt.Sprintf("%dd", int(d/day))
 }
 
-// Duration is [Age] for a limit, which must not be rounded to nothing: 300ms.
+// Duration formats a duration such as a timeout. Unlike [Age], it shows less than a second as 300ms and not as 0s.
 func Duration(d time.Duration) string {
 	if d > 0 && d < time.Second {
 		return d.Round(time.Millisecond).String()
@@ -48,13 +48,13 @@ func ExactIn(t time.Time, zone *time.Location) string {
 	return t.In(zone).Format("2006-01-02T15:04:05.999Z07:00")
 }
 
-// Exact is [ExactIn] in UTC: "2026-12-17T14:02:31.25Z".
+// Exact formats a time in UTC, to the millisecond: "2026-12-17T14:02:31.25Z".
 func Exact(t time.Time) string { return ExactIn(t, time.UTC) }
 
-// Stamp is [ExactIn], rounded down to the second.
+// Stamp formats a time in a zone, rounded down to the second: "2026-12-17T15:02:31+01:00".
 func Stamp(t time.Time, zone *time.Location) string { return ExactIn(t.Truncate(time.Second), zone) }
 
-// RFC3339 is [Stamp] in UTC: "2026-12-17T14:02:31Z".
+// RFC3339 formats a time in UTC, rounded down to the second: "2026-12-17T14:02:31Z".
 func RFC3339(t time.Time) string { return Stamp(t, time.UTC) }
 
 // Zone names the zone of now, and its offset unless that is zero: "UTC", "CET (UTC+01:00)".
@@ -66,7 +66,7 @@ func Zone(now time.Time) string {
 	return now.Format("MST (UTC-07:00)")
 }
 
-// Instant returns a time for a document: in UTC, or nil if it is zero.
+// Instant returns a time for JSON or YAML output: in UTC, or nil if it is zero, so that it is written as null.
 func Instant(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil

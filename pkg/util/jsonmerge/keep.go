@@ -20,58 +20,65 @@ import (
 	"strings"
 )
 
-// Marshal returns the JSON text of v, which is to replace the text old, together with the members of old that v's type
-// does not know. A member that the type knows is as v has it, also when v leaves it out. Nothing is taken over from a
-// text that is not a JSON object or list.
-func Marshal[T ~string | ~[]byte](old T, v any) ([]byte, error) {
-	next, err := json.Marshal(v)
+// Marshal encodes a value as JSON that replaces the stored oldJSON. It carries over the members of oldJSON that the
+// value's type has no field for, so that an older release does not erase what a newer one has written.
+//
+// A member that has a field comes from the value alone, and is dropped if the value omits it. Nothing is carried over
+// if oldJSON is not an object or a list.
+func Marshal[T ~string | ~[]byte](oldJSON T, value any) ([]byte, error) {
+	newJSON, err := json.Marshal(value)
 	if err != nil {
-		return nil, fmt.Errorf("write %T: %w", v, err)
+		return nil, fmt.Errorf("write %T: %w", value, err)
 	}
 
-	goType := reflect.TypeOf(v)
-	if len(old) == 0 || goType == nil || knowsAllMembers(goType, []byte(old)) {
-		return next, nil
+	goType := reflect.TypeOf(value)
+	if len(oldJSON) == 0 || goType == nil || knowsAllMembers(goType, []byte(oldJSON)) {
+		return newJSON, nil
 	}
 
-	return mergeValue(goType, []byte(old), next), nil
+	return mergeValue(goType, []byte(oldJSON), newJSON), nil
 }
 
-// knowsAllMembers reports whether the type t has a field for every member of the text. That is nearly always so, and
-// then nothing needs to be merged.
-func knowsAllMembers(t reflect.Type, text []byte) bool {
+// knowsAllMembers reports whether a Go type has a field for every member of the JSON text. That is nearly always so,
+// and then nothing needs to be merged.
+func knowsAllMembers(goType reflect.Type, text []byte) bool {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 
-	return d.Decode(reflect.New(t).Interface()) == nil
+	return d.Decode(reflect.New(goType).Interface()) == nil
 }
 
 var unmarshaler = reflect.TypeFor[json.Unmarshaler]()
 
-// mergeValue returns next with the unknown members of old. Both are JSON for a value of type t.
-func mergeValue(t reflect.Type, old, next json.RawMessage) json.RawMessage {
-	for t.Kind() == reflect.Pointer {
-		t = t.Elem()
+// mergeValue returns newJSON plus those members of oldJSON that goType has no field for. It looks into structs and
+// slices; for any other type it returns newJSON.
+func mergeValue(goType reflect.Type, oldJSON, newJSON json.RawMessage) json.RawMessage {
+	for goType.Kind() == reflect.Pointer {
+		goType = goType.Elem()
 	}
 
 	switch {
-	case reflect.PointerTo(t).Implements(unmarshaler): // one value, such as a time
-	case t.Kind() == reflect.Struct:
-		return mergeObject(t, old, next)
-	case t.Kind() == reflect.Slice:
-		return mergeList(t.Elem(), old, next)
+	// A type that decodes itself, such as a time, stays as it is.
+	case reflect.PointerTo(goType).Implements(unmarshaler):
+	case goType.Kind() == reflect.Struct:
+		return mergeObject(goType, oldJSON, newJSON)
+	case goType.Kind() == reflect.Slice:
+		return mergeList(goType.Elem(), oldJSON, newJSON)
 	}
 
-	return next
+	return newJSON
 }
 
-// mergeObject is mergeValue for a struct. It returns next unchanged if old is not an object with the same identity.
-func mergeObject(structType reflect.Type, old, next json.RawMessage) json.RawMessage {
+// mergeObject returns the object newJSON plus those members of oldJSON that structType has no field for. It returns
+// newJSON unchanged if the two describe different things, which their fields with the tag keep:"id" show.
+func mergeObject(structType reflect.Type, oldJSON, newJSON json.RawMessage) json.RawMessage {
 	var oldMembers, members map[string]json.RawMessage
 
-	areObjects := json.Unmarshal(old, &oldMembers) == nil && json.Unmarshal(next, &members) == nil && members != nil
-	if !areObjects || identityOf(structType, old) != identityOf(structType, next) {
-		return next
+	areObjects := json.Unmarshal(oldJSON, &oldMembers) == nil &&
+		json.Unmarshal(newJSON, &members) == nil &&
+		members != nil
+	if !areObjects || identityOf(structType, oldJSON) != identityOf(structType, newJSON) {
+		return newJSON
 	}
 
 	changed := false
@@ -79,7 +86,7 @@ func mergeObject(structType reflect.Type, old, next json.RawMessage) json.RawMes
 		value := oldMembers[name]
 
 		// An unknown member is copied. A known one has its new value, but can contain unknown members itself.
-		if knownName, fieldType := fieldOf(structType, name); knownName != "" {
+		if knownName, fieldType := findFieldForMember(structType, name); knownName != "" {
 			newValue, isWritten := members[knownName]
 			if !isWritten {
 				continue
@@ -93,23 +100,24 @@ func mergeObject(structType reflect.Type, old, next json.RawMessage) json.RawMes
 		members[name] = value
 	}
 
-	return encodeIfChanged(members, changed, next)
+	return encodeIfChanged(members, changed, newJSON)
 }
 
-// mergeList is mergeValue for a slice of structs. It merges each new element with the first unused old element that has
-// the same identity.
-func mergeList(elementType reflect.Type, old, next json.RawMessage) json.RawMessage {
+// mergeList returns the list newJSON, in which each object has regained the members that elementType has no field for.
+// They come from the object of oldJSON that has the same values in the fields with the tag keep:"id". Each old object
+// is used at most once.
+func mergeList(elementType reflect.Type, oldJSON, newJSON json.RawMessage) json.RawMessage {
 	for elementType.Kind() == reflect.Pointer {
 		elementType = elementType.Elem()
 	}
 
 	if elementType.Kind() != reflect.Struct {
-		return next
+		return newJSON
 	}
 
 	var oldElements, elements []json.RawMessage
-	if json.Unmarshal(old, &oldElements) != nil || json.Unmarshal(next, &elements) != nil || elements == nil {
-		return next
+	if json.Unmarshal(oldJSON, &oldElements) != nil || json.Unmarshal(newJSON, &elements) != nil || elements == nil {
+		return newJSON
 	}
 
 	oldByID := map[string][]json.RawMessage{}
@@ -129,19 +137,19 @@ func mergeList(elementType reflect.Type, old, next json.RawMessage) json.RawMess
 		}
 	}
 
-	return encodeIfChanged(elements, changed, next)
+	return encodeIfChanged(elements, changed, newJSON)
 }
 
-// encodeIfChanged returns the JSON of merged if the merge has changed anything, and otherwise next as it was written.
-// That way, repeating a write gives the same text.
-func encodeIfChanged(merged any, changed bool, next json.RawMessage) json.RawMessage {
+// encodeIfChanged returns the JSON of merged, or newJSON if the merge has changed nothing. Encoding again could reorder
+// the members, and a repeated write must give the same text.
+func encodeIfChanged(merged any, changed bool, newJSON json.RawMessage) json.RawMessage {
 	if !changed {
-		return next
+		return newJSON
 	}
 
 	text, err := json.Marshal(merged)
 	if err != nil { // This does not happen, because the parts were parsed from JSON.
-		return next
+		return newJSON
 	}
 
 	return text
@@ -169,9 +177,9 @@ func identityOf(structType reflect.Type, object json.RawMessage) string {
 	return string(encodeIfChanged(idValues, idValues != nil, nil))
 }
 
-// fieldOf returns the JSON name and the type of the field into which encoding/json reads a member, or "" and nil. Like
-// that package, it compares names without regard to case.
-func fieldOf(structType reflect.Type, member string) (string, reflect.Type) {
+// findFieldForMember returns the JSON name and the type of the field into which encoding/json reads a member, or "" and
+// nil. Like that package, it compares names without regard to case.
+func findFieldForMember(structType reflect.Type, member string) (string, reflect.Type) {
 	for _, field := range reflect.VisibleFields(structType) {
 		tag := field.Tag.Get("json")
 

@@ -16,8 +16,8 @@ import (
 
 const byteOrderMark = "\ufeff"
 
-// Describe completes "the password …" with the way in which it differs from what a person sees in an editor. It
-// returns "" for visible characters with spaces only between them. It never quotes the password.
+// Describe says what is invisible in a password, such as "ends with a line end". The text is worded to follow "the
+// password …", and never quotes it. It is "" if the password has only visible characters and inner spaces.
 func Describe(password string) string {
 	switch {
 	case password == "":
@@ -33,17 +33,17 @@ func Describe(password string) string {
 	var flaws []string
 
 	if first, _ := utf8.DecodeRuneInString(password); isBlank(first) {
-		flaws = append(flaws, "begins with "+nameOf(first))
+		flaws = append(flaws, "begins with "+describeCharacter(first))
 	}
 
 	inner := strings.TrimFunc(password, isBlank)
 	if i := strings.IndexFunc(inner, isInvisible); i >= 0 {
 		r, _ := utf8.DecodeRuneInString(inner[i:])
-		flaws = append(flaws, "contains "+nameOf(r))
+		flaws = append(flaws, "contains "+describeCharacter(r))
 	}
 
 	if last, _ := utf8.DecodeLastRuneInString(password); isBlank(last) {
-		flaws = append(flaws, "ends with "+nameOf(last))
+		flaws = append(flaws, "ends with "+describeCharacter(last))
 	}
 
 	return humanize.Names(flaws)
@@ -53,7 +53,7 @@ func isInvisible(r rune) bool { return !unicode.IsPrint(r) }
 
 func isBlank(r rune) bool { return r == ' ' || isInvisible(r) }
 
-func nameOf(r rune) string {
+func describeCharacter(r rune) string {
 	names := map[rune]string{'\ufeff': "a byte order mark", ' ': "a space", '\n': "a line end", '\r': "a line end"}
 
 	return cmp.Or(names[r], "an invisible character")
@@ -71,7 +71,8 @@ type Flaw struct {
 	secret, key string
 }
 
-// InSecret returns the flaw of the password in the content of a Secret's key, or nil.
+// InSecret checks the password in one key of a Secret for invisible characters and a wrong encoding. It returns nil if
+// there is no such flaw. For a byte order mark, the flaw includes a command that removes it.
 func InSecret(namespace, secret, key string, content []byte) *Flaw {
 	password := textfile.SharedPassword(content)
 
@@ -92,7 +93,7 @@ func InSecret(namespace, secret, key string, content []byte) *Flaw {
 	return flaw
 }
 
-// HasMark reports whether the password begins with a byte order mark, which no person intends.
+// HasMark reports whether the password begins with a byte order mark. Only that flaw has a command to repair it.
 func (f *Flaw) HasMark() bool { return f.Command != "" }
 
 // Finding says where the password is, and what is wrong with it.
@@ -109,7 +110,8 @@ func (f *Flaw) Remedy() string {
 	return "Write the password into the Secret again, as one line of UTF-8"
 }
 
-// InUse is the message for a login that has the password with its flaw.
+// InUse returns the warning for a login that already uses the flawed password. It says what a correction of the Secret
+// means for applications.
 func (f *Flaw) InUse(login string) string {
 	return fmt.Sprintf("%s, which clients must send too. When you correct the Secret, %s gets the corrected password, "+
 		"and applications must read it again. %s", f.Finding(), login, f.Remedy())

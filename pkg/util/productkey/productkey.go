@@ -22,7 +22,8 @@ func Parse(value []byte) string {
 	return key
 }
 
-// Read is [Parse] with the cause, which completes a sentence that begins with the name of the Secret's key.
+// Read returns the product key in the value of a Secret, without blanks or quotes around it. The error never quotes the
+// value, and is worded to follow the name of the Secret's key.
 func Read(value []byte) (string, error) {
 	key, err := textfile.SecretToken(value)
 	if err != nil {
@@ -39,15 +40,15 @@ func Read(value []byte) (string, error) {
 // Redact replaces everything that has the form of a product key.
 func Redact(text string) string { return keyPattern.ReplaceAllString(text, "[redacted]") }
 
-// Copy copies lines until from ends, with product keys redacted. It ignores write errors, so that the
-// writer of from never blocks.
-func Copy(to io.Writer, from io.Reader) {
+// Copy copies source to destination line by line, and redacts product keys. It keeps reading after a write error, so
+// that the process that writes to source never blocks.
+func Copy(destination io.Writer, source io.Reader) {
 	const longestLine = 1 << 20
 
-	lines := bufio.NewReaderSize(from, longestLine)
+	lines := bufio.NewReaderSize(source, longestLine)
 	for {
 		line, err := lines.ReadSlice('\n')
-		_, _ = io.WriteString(to, Redact(string(line)))
+		_, _ = io.WriteString(destination, Redact(string(line)))
 
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
 			return

@@ -26,11 +26,12 @@ var (
 	errLongLine    = fmt.Errorf("it is longer than %s", humanize.Size(maxLine))
 )
 
-// Lines returns the lines of a file with their line ends, decoded as by [Decode]. It holds one line at a time.
-// An error ends the sequence.
-func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, error] {
+// Lines returns the lines of a file as UTF-8, with their line ends, and holds only one in memory at a time. A byte
+// order mark decides the encoding; without one it is encodingName, or UTF-8 if that is "". fileName is for error
+// messages. An error ends the sequence.
+func Lines(fileName string, reader io.Reader, encodingName string) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
-		file, err := openDecoded(name, r, cmp.Or(encodingName, utf8Name))
+		file, err := openDecoded(fileName, reader, cmp.Or(encodingName, utf8Name))
 		if err != nil {
 			yield("", err)
 			return
@@ -38,7 +39,7 @@ func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, erro
 
 		for number := 1; ; number++ {
 			text, readErr := readLine(file.text)
-			if readErr != nil {
+			if readErr != nil { // The file has ended, or cannot be read further.
 				file.yieldRest(text, number, readErr, yield)
 				return
 			}
@@ -50,30 +51,31 @@ func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, erro
 	}
 }
 
-// yieldRest yields the text that follows the last line feed, and readErr unless that is the end of the file. number is
-// that of the first line in text.
-func (f *decodedFile) yieldRest(text string, number int, readErr error, yield func(string, error) bool) {
-	// Only in a file without any line feed does a carriage return end a line.
-	if number == 1 {
+// yieldRest ends the sequence of a file's lines after a read has returned readErr, which is usually io.EOF. It yields
+// the text that follows the last line feed, or the error if the read has really failed.
+func (f *decodedFile) yieldRest(text string, lineNumber int, readErr error, yield func(string, error) bool) {
+	// If this is still the first line, the file has no line feed at all. Carriage returns then separate its lines.
+	if lineNumber == 1 {
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}
 
 	for strings.Contains(text, "\n") {
 		end := strings.IndexByte(text, '\n') + 1
-		if !f.yieldLine(text[:end], number, nil, yield) {
+		if !f.yieldLine(text[:end], lineNumber, nil, yield) {
 			return
 		}
 
 		text = text[end:]
-		number++
+		lineNumber++
 	}
 
 	if text != "" || !errors.Is(readErr, io.EOF) {
-		f.yieldLine(text, number, readErr, yield)
+		f.yieldLine(text, lineNumber, readErr, yield)
 	}
 }
 
-// yieldLine yields a line, or the error that checkLine finds in it. It reports whether the sequence continues.
+// yieldLine passes a line to yield, or an error if the line could not be read or is not text. It reports whether the
+// sequence continues.
 func (f *decodedFile) yieldLine(line string, number int, readErr error, yield func(string, error) bool) bool {
 	if err := f.checkLine(line, number, readErr); err != nil {
 		yield("", err)
@@ -125,7 +127,7 @@ func openDecoded(name string, r io.Reader, encodingName string) (*decodedFile, e
 	return file, nil
 }
 
-// readLine is ReadString with a limit.
+// readLine reads up to and including the next line feed. It fails on a line that is longer than maxLine.
 func readLine(r *bufio.Reader) (string, error) {
 	var line strings.Builder
 	for line.Len() <= maxLine {
@@ -140,7 +142,8 @@ func readLine(r *bufio.Reader) (string, error) {
 	return "", errLongLine
 }
 
-// checkLine refuses a line that is not text, or whose reading ended with another error than the end of the file.
+// checkLine returns an error if a line could not be read, or is not text in the file's encoding. In the second case the
+// error includes a guess at the real encoding.
 func (f *decodedFile) checkLine(line string, number int, readErr error) error {
 	undecodable := errors.Is(readErr, errUndecodable)
 	if readErr != nil && !undecodable && !errors.Is(readErr, io.EOF) {
@@ -155,6 +158,7 @@ func (f *decodedFile) checkLine(line string, number int, readErr error) error {
 
 	notText := &Error{Name: f.name, Line: number, Encoding: f.encoding, hasZeroByte: hasZeroByte && isValidUTF8}
 	switch {
+	// In UTF-16, each ASCII character has a zero byte, which comes first in big-endian order.
 	case notText.hasZeroByte && f.startsWithZero:
 		notText.Guess = "utf-16be"
 	case notText.hasZeroByte:
@@ -172,7 +176,8 @@ type strictDecoder struct {
 	encoding encoding.Encoding
 }
 
-// Transform implements [transform.Transformer].
+// Transform decodes src into dst as UTF-8. The wrapped decoder silently writes U+FFFD for bytes that it cannot read;
+// Transform returns errUndecodable instead.
 func (s strictDecoder) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
 	written, read, err = s.Transformer.Transform(dst, src, atEOF)
 

@@ -21,7 +21,9 @@ var (
 // SecretText decodes a key or certificate that only this program reads, from a file or a Secret. The text is UTF-8,
 // with or without a byte order mark, or UTF-16 with one.
 func SecretText(content []byte) (string, error) {
-	text, err := Decode("", content, "")
+	const noFileName, defaultEncoding = "", ""
+
+	text, err := Decode(noFileName, content, defaultEncoding)
 
 	switch {
 	case err == nil && !strings.ContainsRune(text, 0):
@@ -33,8 +35,8 @@ func SecretText(content []byte) (string, error) {
 	}
 }
 
-// SecretLine decodes a password or key of one line as [SecretText] does, and drops the line breaks at its end.
-// Blanks and quotes stay, because they can be part of a password.
+// SecretLine decodes a one-line password or key from UTF-8 or UTF-16, and drops the line breaks at its end. Blanks and
+// quotes stay, because they can be part of a password.
 func SecretLine(content []byte) (string, error) {
 	text, err := SecretText(content)
 	if err != nil {
@@ -55,7 +57,8 @@ func SecretLine(content []byte) (string, error) {
 	return line, nil
 }
 
-// SecretToken decodes a key that never has blanks or quotes at its ends, as [SecretText] does, and drops those.
+// SecretToken decodes a token, such as a product key, from UTF-8 or UTF-16. It removes all blanks and pairs of quotes
+// around the token, because they cannot be part of it.
 func SecretToken(content []byte) (string, error) {
 	token, err := SecretText(content)
 	if err != nil {
@@ -71,6 +74,7 @@ func SecretToken(content []byte) (string, error) {
 
 func isPadding(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' }
 
+// removeQuotes removes one pair of straight or typographic quotes around a text, and reports whether there was one.
 func removeQuotes(text string) (_ string, quoted bool) {
 	for _, quotes := range [][2]string{{`"`, `"`}, {`'`, `'`}, {"“", "”"}, {"‘", "’"}, {"„", "“"}, {"«", "»"}} {
 		rest, opened := strings.CutPrefix(text, quotes[0])
@@ -84,9 +88,9 @@ func removeQuotes(text string) (_ string, quoted bool) {
 	return text, false
 }
 
-// SecretASCII returns the lines of a format that is ASCII and has its own check against damage, such as PEM or a
-// recovery key. It drops all other characters and the blanks around each line. The encoding of comments therefore does
-// not matter, and joined files can each have their own.
+// SecretASCII cleans up a text that should be pure ASCII, such as PEM or a recovery key. It drops all other characters,
+// and the blanks around each line. So comments may have any encoding, even a different one in each of several joined
+// files. Use it only for formats that detect damage themselves.
 func SecretASCII(content []byte) string {
 	text, err := SecretText(content)
 	if err != nil {
@@ -101,6 +105,7 @@ func SecretASCII(content []byte) string {
 	return strings.Join(lines, "\n")
 }
 
+// keepASCII is a mapping for strings.Map that drops zero bytes and all characters outside ASCII.
 func keepASCII(r rune) rune {
 	if r == 0 || r > unicode.MaxASCII {
 		return -1
@@ -109,8 +114,8 @@ func keepASCII(r rune) rune {
 	return r
 }
 
-// SecretPEM returns certificates or keys in the form that encoding/pem needs. That package silently skips a block
-// that does not begin its line, as after a byte order mark or in files that were joined without a line break.
+// SecretPEM cleans up PEM text so that each block begins its own line. encoding/pem silently skips any other block,
+// such as one after a byte order mark, or in files that were joined without a line break. Binary content is an error.
 func SecretPEM(content []byte) ([]byte, error) {
 	const begin = "-----BEGIN "
 
@@ -127,8 +132,9 @@ func startsAsASN1(content []byte) bool {
 	return len(content) > 1 && content[0] == 0x30 && content[1] >= 0x80
 }
 
-// SharedPassword returns a password that applications read too. It drops one line break at the end, such as echo
-// leaves, and decodes nothing: every release must find the same password in the same Secret.
+// SharedPassword returns the password in a value of a Secret that applications read too. It only drops one line break
+// at the end, such as echo leaves. It does no other cleanup, because every release must find the same password in the
+// same Secret.
 func SharedPassword(content []byte) string {
 	return strings.TrimSuffix(strings.TrimSuffix(string(content), "\n"), "\r")
 }

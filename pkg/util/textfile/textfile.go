@@ -41,12 +41,13 @@ var byteOrderMarks = []struct{ bytes, encoding string }{
 
 const utf8Name = "UTF-8"
 
-// Decode returns the text of a file without its byte order mark. That mark decides the encoding. Without one, the
-// encoding is encodingName, or UTF-8 if that is "". name is for messages. The error is an [*Error], or
-// that of [CheckEncoding].
-func Decode(name string, b []byte, encodingName string) (string, error) {
+// Decode returns the content of a file as UTF-8 text. A byte order mark decides the encoding, and is dropped. Without
+// one, the encoding is encodingName, or UTF-8 if that is "".
+//
+// If the content is not text in that encoding, the error is an [*Error] that names fileName and the line.
+func Decode(fileName string, content []byte, encodingName string) (string, error) {
 	var text strings.Builder
-	for line, err := range Lines(name, bytes.NewReader(b), encodingName) {
+	for line, err := range Lines(fileName, bytes.NewReader(content), encodingName) {
 		if err != nil {
 			return "", err
 		}
@@ -84,6 +85,7 @@ var codePages = map[string]string{
 // gbk; those of IANA, which add the code pages of the Windows console, such as cp850; and the numbers of code pages.
 func findEncoding(given string) (encoding.Encoding, error) {
 	name := given
+	// Translate a code page, written as 65001 or cp65001, into a name.
 	if number := strings.TrimPrefix(strings.ToLower(name), "cp"); strings.Trim(number, "0123456789") == "" {
 		name = cmp.Or(codePages[number], "cp"+number)
 	}
