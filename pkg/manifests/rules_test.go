@@ -145,13 +145,24 @@ func TestDashboards_AreComplete(t *testing.T) {
 				continue
 			}
 
-			if p.Description == "" ||
-				p.FieldConfig.Defaults.Unit == "" ||
-				p.Datasource.UID != "${datasource}" ||
-				len(p.Targets) == 0 ||
-				p.GridPos.X+p.GridPos.W > 24 {
-				t.Errorf("%s: a panel needs a description, a unit, the chosen data source, "+
-					"a query and room in its line: %+v", d.Title, p)
+			if p.Description == "" {
+				t.Errorf("%s: a panel has no description: %+v", d.Title, p)
+			}
+
+			if p.FieldConfig.Defaults.Unit == "" {
+				t.Errorf("%s: a panel has no unit: %+v", d.Title, p)
+			}
+
+			if p.Datasource.UID != "${datasource}" {
+				t.Errorf("%s: a panel does not use the chosen data source: %+v", d.Title, p)
+			}
+
+			if len(p.Targets) == 0 {
+				t.Errorf("%s: a panel has no query: %+v", d.Title, p)
+			}
+
+			if p.GridPos.X+p.GridPos.W > 24 {
+				t.Errorf("%s: a panel does not fit in its line: %+v", d.Title, p)
 			}
 
 			for _, q := range p.Targets {

@@ -66,8 +66,16 @@ func TestOfPatch_NamesTheToolAndWhatItDoes(t *testing.T) {
 		want.Spec.Name = "Other"
 
 		n, err := gitops.OfPatch("SQLServerLogin", seen, want)
-		if err != nil || (n == nil) != (says == "") || (n != nil && !strings.Contains(n.Effect, says)) {
-			t.Errorf("%s: got %+v, %v; want %q", marks, n, err, says)
+		if err != nil {
+			t.Errorf("%s: %v", marks, err)
+		}
+
+		if (n == nil) != (says == "") {
+			t.Errorf("%s: the notice is %+v, want one only for the effect %q", marks, n, says)
+		}
+
+		if n != nil && !strings.Contains(n.Effect, says) {
+			t.Errorf("%s: the effect is %q, want %q in it", marks, n.Effect, says)
 		}
 	}
 }

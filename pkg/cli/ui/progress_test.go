@@ -41,11 +41,21 @@ func TestQuietTellsOnlyWhatNeedsAttention(t *testing.T) {
 	r.Warn("c")
 	r.Fail("d")
 
-	if got := errOut.String(); strings.Contains(got, "a") ||
-		strings.Contains(got, "b") ||
-		!strings.Contains(got, "c") ||
-		!strings.Contains(got, "d") {
-		t.Errorf("%q", got)
+	got := errOut.String()
+	if strings.Contains(got, "a") {
+		t.Errorf("the step is printed: %q", got)
+	}
+
+	if strings.Contains(got, "b") {
+		t.Errorf("the success is printed: %q", got)
+	}
+
+	if !strings.Contains(got, "c") {
+		t.Errorf("the warning is missing: %q", got)
+	}
+
+	if !strings.Contains(got, "d") {
+		t.Errorf("the failure is missing: %q", got)
 	}
 }
 

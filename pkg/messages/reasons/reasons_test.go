@@ -33,9 +33,20 @@ func TestEveryEntryIsWholeAndItsCodeUnique(t *testing.T) {
 
 		codes[e.Code], names[strings.ToLower(e.Name)] = e.Name, e.Code
 		title := strings.ToLower(withoutSpaces(e.Title))
-		if other, ok := titles[title]; ok || title == "" || strings.HasSuffix(title, ".") || len(e.Title) > 50 {
-			t.Errorf("%s %s has the title %q: it needs a short one of its own, without a period (%s)",
-				e.Code, e.Name, e.Title, other)
+		if other, ok := titles[title]; ok {
+			t.Errorf("%s %s has the same title as %s: %q", e.Code, e.Name, other, e.Title)
+		}
+
+		if title == "" {
+			t.Errorf("%s %s has no title", e.Code, e.Name)
+		}
+
+		if strings.HasSuffix(title, ".") {
+			t.Errorf("the title of %s %s ends with a period: %q", e.Code, e.Name, e.Title)
+		}
+
+		if len(e.Title) > 50 {
+			t.Errorf("the title of %s %s is longer than 50 bytes: %q", e.Code, e.Name, e.Title)
 		}
 
 		titles[title] = e.Code

@@ -38,13 +38,24 @@ func TestGoReadsWhatIsWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if got.Host != want.Host ||
-		got.Port != 1433 ||
-		got.Database != want.Database ||
-		got.User != want.Login ||
-		got.Password != want.Password {
-		t.Errorf("read\n%q %q %q, want\n%q %q %q",
-			got.Database, got.User, got.Password, want.Database, want.Login, want.Password)
+	if got.Port != 1433 {
+		t.Errorf("the port is %d, want 1433", got.Port)
+	}
+
+	if got.Host != want.Host {
+		t.Errorf("the host is %q, want %q", got.Host, want.Host)
+	}
+
+	if got.Database != want.Database {
+		t.Errorf("the database is %q, want %q", got.Database, want.Database)
+	}
+
+	if got.User != want.Login {
+		t.Errorf("the login is %q, want %q", got.User, want.Login)
+	}
+
+	if got.Password != want.Password {
+		t.Errorf("the password is %q, want %q", got.Password, want.Password)
 	}
 
 	if got.Encryption != msdsn.EncryptionRequired {

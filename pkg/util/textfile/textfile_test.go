@@ -119,8 +119,20 @@ func TestDecode_NamesTheLineThatItCannotRead(t *testing.T) {
 	} {
 		got, err := Decode("a.sql", []byte(tc.bytes), tc.encoding)
 		var e *Error
-		if !errors.As(err, &e) || e.Error() != tc.want || e.Guess != tc.guess || got != "" {
-			t.Errorf("%s: %q, %v", name, got, err)
+		if !errors.As(err, &e) {
+			t.Fatalf("%s: the error is %v, want an *Error", name, err)
+		}
+
+		if e.Error() != tc.want {
+			t.Errorf("%s: the error is %q, want %q", name, e.Error(), tc.want)
+		}
+
+		if e.Guess != tc.guess {
+			t.Errorf("%s: the guess is %q, want %q", name, e.Guess, tc.guess)
+		}
+
+		if got != "" {
+			t.Errorf("%s: the text is %q, want none", name, got)
 		}
 	}
 }
