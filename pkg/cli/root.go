@@ -131,17 +131,30 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		return cmd
 	}
 
-	root.AddGroup(
-		&cobra.Group{ID: groupOperator, Title: "Operator:"},
-		&cobra.Group{ID: groupCreate, Title: "Create:"},
-		&cobra.Group{ID: groupInspect, Title: "Inspect:"},
-		&cobra.Group{ID: groupFailover, Title: "Fail over and restart:"},
-		&cobra.Group{ID: groupFence, Title: "Fence and pause:"},
-		&cobra.Group{ID: groupChange, Title: "Change:"},
-		&cobra.Group{ID: groupData, Title: "Data:"},
-		&cobra.Group{ID: groupShell, Title: "Shell:"},
-	)
+	addHelpGroups(root)
 
+	addVerbs(root, name, f, s, pluginVerb)
+
+	shell := completion.New(argv0, filepath.SplitList(os.Getenv("PATH")), name, s)
+	shell.GroupID = groupShell
+	root.AddCommand(shell)
+	complete.Tree(root, f, kubeconfigFlags)
+	root.SetHelpCommandGroupID(groupShell)
+	help.AddTo(root, s, sharedFlags)
+	markArgumentErrorsAsUsage(root)
+
+	return root
+}
+
+// addVerbs adds the verbs of the plugin to the root command. It passes each through pluginVerb, which puts the verb
+// under a heading of the help, and gives it the shared flags.
+func addVerbs(
+	root *cobra.Command,
+	name string,
+	f *factory.Kube,
+	s *iostreams.IOStreams,
+	pluginVerb func(cmd *cobra.Command, group string) *cobra.Command,
+) {
 	root.AddCommand(
 		pluginVerb(install.New(f, s), groupOperator),
 		pluginVerb(upgrade.New(f, s), groupOperator),
@@ -178,16 +191,20 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		pluginVerb(reinit.New(f, s), groupChange),
 		pluginVerb(rotate.New(f, s), groupChange),
 	)
+}
 
-	shell := completion.New(argv0, filepath.SplitList(os.Getenv("PATH")), name, s)
-	shell.GroupID = groupShell
-	root.AddCommand(shell)
-	complete.Tree(root, f, kubeconfigFlags)
-	root.SetHelpCommandGroupID(groupShell)
-	help.AddTo(root, s, sharedFlags)
-	markArgumentErrorsAsUsage(root)
-
-	return root
+// addHelpGroups adds the headings under which the help lists the verbs.
+func addHelpGroups(root *cobra.Command) {
+	root.AddGroup(
+		&cobra.Group{ID: groupOperator, Title: "Operator:"},
+		&cobra.Group{ID: groupCreate, Title: "Create:"},
+		&cobra.Group{ID: groupInspect, Title: "Inspect:"},
+		&cobra.Group{ID: groupFailover, Title: "Fail over and restart:"},
+		&cobra.Group{ID: groupFence, Title: "Fence and pause:"},
+		&cobra.Group{ID: groupChange, Title: "Change:"},
+		&cobra.Group{ID: groupData, Title: "Data:"},
+		&cobra.Group{ID: groupShell, Title: "Shell:"},
+	)
 }
 
 // rejectUnknownVerb returns the argument check of the root command, where any argument is a verb that does not exist.

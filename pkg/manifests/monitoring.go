@@ -29,18 +29,12 @@ const instancePort = 8080
 
 // monitoringObjects returns the PodMonitors for the controllers and the instance managers, and the alerting rules.
 func monitoringObjects(o Options) []*unstructured.Unstructured {
-	controllers := map[string]any{}
-	for k, v := range controllerSelector() {
-		controllers[k] = v
-	}
+	return []*unstructured.Unstructured{controllerPodMonitor(o), serverPodMonitor(o), newPrometheusRule(o)}
+}
 
-	controller := newPodMonitor(o, Name, map[string]any{"matchLabels": controllers}, map[string]any{
-		"port":     "metrics",
-		"path":     "/metrics",
-		"interval": "15s",
-		// Its series carry the group's namespace, which must not become that of the pod.
-		"honorLabels": true,
-	})
+// serverPodMonitor returns the PodMonitor with which Prometheus scrapes the instance managers. Their pods do not
+// declare the metrics port, so it selects the port tds and rewrites the address.
+func serverPodMonitor(o Options) *unstructured.Unstructured {
 	servers := map[string]any{
 		"matchLabels": map[string]any{v1alpha1.LabelName: v1alpha1.AppName},
 		"matchExpressions": []any{
@@ -61,7 +55,23 @@ func monitoringObjects(o Options) []*unstructured.Unstructured {
 	spec, _ := instances.Object["spec"].(map[string]any)
 	spec["namespaceSelector"] = watchedSelector(o)
 
-	return []*unstructured.Unstructured{controller, instances, newPrometheusRule(o)}
+	return instances
+}
+
+// controllerPodMonitor returns the PodMonitor with which Prometheus scrapes the operator's pods.
+func controllerPodMonitor(o Options) *unstructured.Unstructured {
+	controllers := map[string]any{}
+	for k, v := range controllerSelector() {
+		controllers[k] = v
+	}
+
+	return newPodMonitor(o, Name, map[string]any{"matchLabels": controllers}, map[string]any{
+		"port":     "metrics",
+		"path":     "/metrics",
+		"interval": "15s",
+		// The label namespace names the group's namespace. Prometheus must not replace it with the pod's.
+		"honorLabels": true,
+	})
 }
 
 // watchedSelector selects the namespaces of this installation, so that two installations do not scrape a server twice.

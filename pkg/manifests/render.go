@@ -59,6 +59,29 @@ func Render(options Options) ([]*unstructured.Unstructured, error) {
 		return nil, err
 	}
 
+	for _, obj := range workloadObjects(options, settings) {
+		converted, err := toUnstructured(obj)
+		if err != nil {
+			return nil, err
+		}
+
+		objects = append(objects, converted)
+	}
+
+	if options.Monitoring {
+		objects = append(objects, monitoringObjects(options)...)
+	}
+
+	if err := applyPatches(objects, options.Patches); err != nil {
+		return nil, fmt.Errorf("render the installation: %w", err)
+	}
+
+	return objects, nil
+}
+
+// workloadObjects returns the objects of built-in kinds that run the operator, in the order in which they are applied:
+// its settings, account and roles first, and then its Deployment.
+func workloadObjects(options Options, settings *corev1.ConfigMap) []runtime.Object {
 	typed := []runtime.Object{settings, newServiceAccount(options)}
 	typed = append(typed, operatorRoles(options)...)
 
@@ -78,24 +101,7 @@ func Render(options Options) ([]*unstructured.Unstructured, error) {
 		typed = append(typed, dashboardConfigMaps(options)...)
 	}
 
-	for _, obj := range typed {
-		converted, err := toUnstructured(obj)
-		if err != nil {
-			return nil, err
-		}
-
-		objects = append(objects, converted)
-	}
-
-	if options.Monitoring {
-		objects = append(objects, monitoringObjects(options)...)
-	}
-
-	if err := applyPatches(objects, options.Patches); err != nil {
-		return nil, fmt.Errorf("render the installation: %w", err)
-	}
-
-	return objects, nil
+	return typed
 }
 
 // crdsAsJSON converts the embedded CRDs once, because parsing their YAML is most of the work of Render.

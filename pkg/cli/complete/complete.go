@@ -101,20 +101,13 @@ func listServerNames(ctx context.Context, f factory.Factory, kinds Kinds) ([]cob
 
 	var names []cobra.Completion
 	var firstErr error
+
 	if kinds != Instances {
 		var groups v1alpha1.SQLServerAvailabilityGroupList
-		if err := c.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
-			firstErr = err
-		}
+		firstErr = c.List(ctx, &groups, client.InNamespace(namespace))
 
 		for i := range groups.Items {
-			group := &groups.Items[i]
-			description := "group, " + strings.ToLower(string(group.Status.Phase))
-			if group.Status.PrimaryReplica != "" {
-				description += ", primary " + group.Status.PrimaryReplica
-			}
-
-			names = append(names, cobra.CompletionWithDesc(group.Name, strings.TrimSuffix(description, ", ")))
+			names = append(names, groupCompletion(&groups.Items[i]))
 		}
 	}
 
@@ -125,15 +118,30 @@ func listServerNames(ctx context.Context, f factory.Factory, kinds Kinds) ([]cob
 		}
 
 		for i := range instances.Items {
-			instance := &instances.Items[i]
-			names = append(names, cobra.CompletionWithDesc(instance.Name,
-				strings.TrimSuffix("instance, "+strings.ToLower(string(instance.Status.Phase)), ", ")))
+			names = append(names, instanceCompletion(&instances.Items[i]))
 		}
 	}
 
 	slices.Sort(names)
 
 	return names, firstErr
+}
+
+// groupCompletion returns the name of a group, with its phase and primary for the shell to show next to it.
+func groupCompletion(group *v1alpha1.SQLServerAvailabilityGroup) cobra.Completion {
+	description := "group, " + strings.ToLower(string(group.Status.Phase))
+	if group.Status.PrimaryReplica != "" {
+		description += ", primary " + group.Status.PrimaryReplica
+	}
+
+	return cobra.CompletionWithDesc(group.Name, strings.TrimSuffix(description, ", "))
+}
+
+// instanceCompletion returns the name of an instance, with its phase for the shell to show next to it.
+func instanceCompletion(instance *v1alpha1.SQLServerInstance) cobra.Completion {
+	description := "instance, " + strings.ToLower(string(instance.Status.Phase))
+
+	return cobra.CompletionWithDesc(instance.Name, strings.TrimSuffix(description, ", "))
 }
 
 func clientAndNamespace(f factory.Factory) (client.Client, string, error) {
@@ -188,6 +196,11 @@ func addCompletions(cmd *cobra.Command, f factory.Factory, kubeconfigFlags *gene
 	addServerFlagCompletions(cmd, f, placeholders)
 	addKubeconfigFlagCompletions(cmd, f, kubeconfigFlags)
 
+	addFixedFlagCompletions(cmd)
+}
+
+// addFixedFlagCompletions completes the values of --color and --dry-run.
+func addFixedFlagCompletions(cmd *cobra.Command) {
 	fixedValues := map[string][]cobra.Completion{
 		"color":   {"auto", "always", "never"},
 		"dry-run": {"none", "client", "server"},

@@ -60,7 +60,7 @@ func listReplicas(
 	}
 
 	group, err := getGroup(ctx, f, name)
-	if apierrors.IsNotFound(err) {
+	if apierrors.IsNotFound(err) { // The name may be that of an instance.
 		c, ns, clientErr := clientAndNamespace(f)
 		if clientErr != nil {
 			return nil, clientErr
@@ -76,6 +76,17 @@ func listReplicas(
 		return nil, err
 	}
 
+	return listGroupReplicas(ctx, f, group, accepts), nil
+}
+
+// listGroupReplicas returns the replicas in a group's spec that the filter accepts, each with its state. It includes a
+// replica that has no status yet.
+func listGroupReplicas(
+	ctx context.Context,
+	f factory.Factory,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	accepts replicaFilter,
+) []cobra.Completion {
 	statusByName := map[string]v1alpha1.ReplicaStatus{}
 	for _, replica := range group.Status.ReplicaStatuses {
 		statusByName[replica.Name] = replica
@@ -93,7 +104,7 @@ func listReplicas(
 		}
 	}
 
-	return names, nil
+	return names
 }
 
 func getGroup(ctx context.Context, f factory.Factory, name string) (*v1alpha1.SQLServerAvailabilityGroup, error) {

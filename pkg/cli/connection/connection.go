@@ -51,19 +51,14 @@ func Read(ctx context.Context, call *change.Call, login *v1alpha1.SQLServerLogin
 
 	err := call.Client.Get(ctx, client.ObjectKey{Namespace: call.Namespace, Name: conn.Secret}, &secret)
 	if apierrors.IsNotFound(err) {
-		why := "the operator has not created it yet"
-		if ready := change.ReadyOf(login); ready != nil && ready.Status != "True" {
-			why = ready.Message
-		}
-
-		return nil, exit.Errorf(exit.Refused, call.Command("login list", call.Name),
-			"login %s has no connection Secret %s: %s", login.LoginName(), conn.Secret, why)
+		return nil, missingSecretError(call, login, conn.Secret)
 	}
 
 	if err != nil {
 		return nil, fmt.Errorf("read the connection Secret %s: %w", conn.Secret, err)
 	}
 
+	// The address of the readable secondaries is in the keys ro-host and ro-port.
 	keyPrefix := ""
 	if readOnly {
 		keyPrefix = "ro-"
@@ -89,6 +84,18 @@ func Read(ctx context.Context, call *change.Call, login *v1alpha1.SQLServerLogin
 	conn.certificateHost = conn.Host
 
 	return conn, nil
+}
+
+// missingSecretError returns the error for a login whose connection Secret does not exist. If the login is not ready,
+// its status supplies the reason.
+func missingSecretError(call *change.Call, login *v1alpha1.SQLServerLogin, secretName string) error {
+	why := "the operator has not created it yet"
+	if ready := change.ReadyOf(login); ready != nil && ready.Status != "True" {
+		why = ready.Message
+	}
+
+	return exit.Errorf(exit.Refused, call.Command("login list", call.Name),
+		"login %s has no connection Secret %s: %s", login.LoginName(), secretName, why)
 }
 
 // Find returns how an application connects to the call's server with a declared login. An empty loginName selects the

@@ -11,48 +11,58 @@ import (
 // Requirements returns what an application needs besides its connection string, one item a line: files,
 // environment variables and properties.
 func (c *Connection) Requirements(driver connstr.Driver) []string {
-	var needs []string
-	add := func(format string, args ...any) { needs = append(needs, fmt.Sprintf(format, args...)) }
-
 	caFile := connstr.FileCA
-	switch {
-	case driver == connstr.JDBC:
+	switch driver {
+	case connstr.JDBC:
 		caFile = connstr.FileTrustStore
-	case driver == connstr.Go:
+	case connstr.Go:
 		caFile = connstr.FileCAPEM
+	default: // The other drivers read ca.crt.
 	}
 
-	// An application outside the cluster cannot mount the CA, so it gets a command that downloads the file.
-	outside := c.CertificateName != ""
-
-	switch {
-	case outside && driver == connstr.JDBC:
-		add(`%s: %s | base64 -d > %[1]s`,
-			caFile,
-			c.program.Kubectl(`get configmap %s -n %s -o jsonpath='{.binaryData.truststore\.p12}'`,
-				v1alpha1.CASecretName(c.Server), c.Namespace))
-	case outside:
-		add(`%s: %s | base64 -d > %[1]s`,
-			caFile, c.program.Kubectl(`get secret %s -n %s -o jsonpath='{.data.ca\.crt}'`, c.Secret, c.Namespace))
-	case driver == connstr.JDBC:
-		add("Secret %s and %s of ConfigMap %s, mounted together at %s",
-			c.Secret, caFile, v1alpha1.CASecretName(c.Server), c.Dir)
-	default:
-		add("Secret %s, mounted at %s", c.Secret, c.Dir)
-	}
+	caSource := c.describeCASource(driver, caFile)
+	caVariable := fmt.Sprintf("environment variable SSL_CERT_FILE=%s/%s", c.Dir, caFile)
 
 	switch driver {
-	case connstr.Go:
+	case connstr.Go: // Its string has both the password and the path of the CA.
+		return []string{caSource}
 	case connstr.JDBC:
-		add("properties user and password, from the keys username and password of Secret %s", c.Secret)
+		return []string{
+			caSource,
+			fmt.Sprintf("properties user and password, from the keys username and password of Secret %s", c.Secret),
+		}
 	case connstr.Sqlcmd:
-		add("environment variable SQLCMDPASSWORD, from the key password of Secret %s", c.Secret)
-		fallthrough
+		return []string{
+			caSource,
+			fmt.Sprintf("environment variable SQLCMDPASSWORD, from the key password of Secret %s", c.Secret),
+			caVariable,
+		}
 	default:
-		add("environment variable SSL_CERT_FILE=%s/%s", c.Dir, caFile)
+		return []string{caSource, caVariable}
 	}
+}
 
-	return needs
+// describeCASource tells the user how the application gets caFile, with which it verifies the server's certificate.
+// Inside the cluster the application mounts the file. For one outside, the text has a command that downloads it.
+func (c *Connection) describeCASource(driver connstr.Driver, caFile string) string {
+	isOutsideCluster := c.CertificateName != "" // Only an external address differs from the name in the certificate.
+
+	switch {
+	case isOutsideCluster && driver == connstr.JDBC:
+		download := c.program.Kubectl(`get configmap %s -n %s -o jsonpath='{.binaryData.truststore\.p12}'`,
+			v1alpha1.CASecretName(c.Server), c.Namespace)
+
+		return fmt.Sprintf(`%s: %s | base64 -d > %[1]s`, caFile, download)
+	case isOutsideCluster:
+		download := c.program.Kubectl(`get secret %s -n %s -o jsonpath='{.data.ca\.crt}'`, c.Secret, c.Namespace)
+
+		return fmt.Sprintf(`%s: %s | base64 -d > %[1]s`, caFile, download)
+	case driver == connstr.JDBC:
+		return fmt.Sprintf("Secret %s and %s of ConfigMap %s, mounted together at %s",
+			c.Secret, caFile, v1alpha1.CASecretName(c.Server), c.Dir)
+	default:
+		return fmt.Sprintf("Secret %s, mounted at %s", c.Secret, c.Dir)
+	}
 }
 
 // Print writes the string to standard output, and what else the application needs to standard error.

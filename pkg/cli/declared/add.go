@@ -69,7 +69,8 @@ func (a Add[T]) printManifest(ctx context.Context, call *change.Call) error {
 	return call.Output.Write(call.Streams.Out, manifest, compact)
 }
 
-// planAndApply shows the plan, creates or updates the object, and waits until the operator has reconciled it.
+// planAndApply shows the plan, creates or updates the object that declares a database or login, and waits until the
+// operator has reconciled it.
 func (a Add[T]) planAndApply(ctx context.Context, call *change.Call, result *change.Result) error {
 	if err := call.LoadAny(ctx); err != nil {
 		return err
@@ -85,56 +86,79 @@ func (a Add[T]) planAndApply(ctx context.Context, call *change.Call, result *cha
 	}
 
 	var none T
-	declaration := desired.Declaration()
-	exists := existing != none
-	changed := !equality.Semantic.DeepEqual(existing, desired)
-
-	plan := &change.Plan{
-		Title: fmt.Sprintf("Add %s %s to %s/%s", declaration.What, result.Target, call.Namespace, call.Name),
-		Level: change.Reversible,
-	}
-	switch {
-	case !exists:
-		plan.Add("object", "%s is created, of the kind %s", desired.GetName(), declaration.Kind)
-	case changed:
-		plan.Add("object", "%s declares it, and is changed", desired.GetName())
-	default:
-		plan.Add("object", "%s declares it", desired.GetName())
+	update := objectUpdate[T]{
+		existing: existing,
+		desired:  desired,
+		exists:   existing != none,
+		differs:  !equality.Semantic.DeepEqual(existing, desired),
 	}
 
-	a.Plan(result, plan, desired)
-
-	if exists {
-		err = call.PlanSpec(plan, existing, desired)
-	} else {
-		err = call.PlanCreation(plan, desired)
-	}
-
+	plan, err := a.buildPlan(call, result, update)
 	if err != nil {
 		return err
 	}
 
-	applied, err := call.Apply(result, plan, "", func() error {
-		if a.WriteConfigMaps != nil {
-			if err := a.WriteConfigMaps(ctx, desired); err != nil {
-				return err
-			}
-		}
+	const noPreview = ""
 
-		switch {
-		case !changed:
-			return nil
-		case !exists:
-			return call.Create(ctx, desired)
-		}
-
-		return call.PatchObject(ctx, desired, existing)
-	})
-	if !applied {
+	applied, err := call.Apply(result, plan, noPreview, func() error { return a.writeObjects(ctx, call, update) })
+	if !applied { // It was a dry run, or it failed.
 		return err
 	}
 
 	result.Plan = plan.Lines
 
-	return a.WaitForOperator(ctx, result, desired, exists)
+	return a.WaitForOperator(ctx, result, desired, update.exists)
+}
+
+// objectUpdate is an object as it is in the cluster, if it exists, and as it should be.
+type objectUpdate[T any] struct {
+	existing, desired T
+	exists, differs   bool
+}
+
+// buildPlan returns the plan that the user sees before a database or login is added. It says whether the declaring
+// object is created, changed or left as it is.
+func (a Add[T]) buildPlan(call *change.Call, result *change.Result, update objectUpdate[T]) (*change.Plan, error) {
+	desired := update.desired
+	declaration := desired.Declaration()
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Add %s %s to %s/%s", declaration.What, result.Target, call.Namespace, call.Name),
+		Level: change.Reversible,
+	}
+
+	switch {
+	case !update.exists:
+		plan.Add("object", "%s is created, of the kind %s", desired.GetName(), declaration.Kind)
+	case update.differs:
+		plan.Add("object", "%s declares it, and is changed", desired.GetName())
+	default:
+		plan.Add("object", "%s declares it", desired.GetName())
+	}
+
+	a.Plan(result, plan, desired) // adds the lines that are specific to databases or to logins
+
+	if update.exists {
+		return plan, call.PlanSpec(plan, update.existing, desired)
+	}
+
+	return plan, call.PlanCreation(plan, desired)
+}
+
+// writeObjects writes the object's ConfigMaps, if its kind has any. It then creates or patches the object, unless that
+// is already as desired.
+func (a Add[T]) writeObjects(ctx context.Context, call *change.Call, update objectUpdate[T]) error {
+	if a.WriteConfigMaps != nil {
+		if err := a.WriteConfigMaps(ctx, update.desired); err != nil {
+			return err
+		}
+	}
+
+	switch {
+	case !update.differs:
+		return nil
+	case !update.exists:
+		return call.Create(ctx, update.desired)
+	}
+
+	return call.PatchObject(ctx, update.desired, update.existing)
 }

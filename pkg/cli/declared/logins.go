@@ -57,11 +57,6 @@ func FindLogin(ctx context.Context, call *change.Call, name string) (*v1alpha1.S
 		return nil, err
 	}
 
-	names := make([]string, 0, len(logins))
-	for i := range logins {
-		names = append(names, logins[i].LoginName())
-	}
-
 	if name == "" && len(logins) == 1 {
 		return &logins[0], nil
 	}
@@ -77,20 +72,32 @@ func FindLogin(ctx context.Context, call *change.Call, name string) (*v1alpha1.S
 		}
 	}
 
+	return nil, noLoginSelectedError(call, name, logins)
+}
+
+// noLoginSelectedError returns the error for a name that matches none of a server's logins, or for an empty name if the
+// server does not have exactly one. Its hint lists the logins, or says how to add the first.
+func noLoginSelectedError(call *change.Call, name string, logins []v1alpha1.SQLServerLogin) error {
 	const accessFlags = " --database DATABASE --role ROLE"
+
+	names := make([]string, 0, len(logins))
+	for i := range logins {
+		names = append(names, logins[i].LoginName())
+	}
+
 	switch {
 	case name != "" && len(logins) > 0:
-		return nil, exit.Errorf(exit.NotFound, "logins: "+strings.Join(names, ", "), "%s has no declared login %s",
+		return exit.Errorf(exit.NotFound, "logins: "+strings.Join(names, ", "), "%s has no declared login %s",
 			call.Name, name)
 	case name != "":
-		return nil, exit.Errorf(exit.NotFound, call.Command("login add", call.Name, name)+accessFlags,
+		return exit.Errorf(exit.NotFound, call.Command("login add", call.Name, name)+accessFlags,
 			"%s has no declared login %s", call.Name, name)
 	case len(logins) == 0:
-		return nil, exit.Errorf(exit.NotFound, call.Command("login add", call.Name, "LOGIN")+accessFlags,
+		return exit.Errorf(exit.NotFound, call.Command("login add", call.Name, "LOGIN")+accessFlags,
 			"%s has no declared login for applications", call.Name)
 	}
 
-	return nil, exit.Errorf(exit.Usage, "logins: "+strings.Join(names, ", "),
+	return exit.Errorf(exit.Usage, "logins: "+strings.Join(names, ", "),
 		"%s has %d logins: choose one with --login", call.Name, len(logins))
 }
 

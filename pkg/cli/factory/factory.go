@@ -181,6 +181,17 @@ func newRESTMapper(config *rest.Config) (meta.RESTMapper, error) {
 		return nil, err
 	}
 
+	known := commonKindsMapper()
+
+	return presetMapper{
+		RESTMapper:       dynamic,
+		known:            known,
+		isServerStarting: func() bool { return isServerStarting(config, httpClient) },
+	}, nil
+}
+
+// commonKindsMapper returns a mapper for common built-in kinds of Kubernetes. It needs no request to the API server.
+func commonKindsMapper() *meta.DefaultRESTMapper {
 	known := meta.NewDefaultRESTMapper(nil)
 	for scope, kinds := range map[meta.RESTScope][]schema.GroupVersionKind{
 		meta.RESTScopeNamespace: {
@@ -203,11 +214,7 @@ func newRESTMapper(config *rest.Config) (meta.RESTMapper, error) {
 		}
 	}
 
-	return presetMapper{
-		RESTMapper:       dynamic,
-		known:            known,
-		isServerStarting: func() bool { return isServerStarting(config, httpClient) },
-	}, nil
+	return known
 }
 
 // presetMapper maps the known kinds itself, and asks the API server about all others. It keeps the server's errors

@@ -3,12 +3,31 @@ package factory
 import (
 	"net/url"
 
+	"k8s.io/cli-runtime/pkg/genericclioptions"
+
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
-// Program implements Factory.
+// Program returns the formatter for the commands that hints suggest. They repeat the namespace and the connection flags
+// of this run, so that they address the same cluster.
 func (k *Kube) Program() cmdline.Program {
 	flags := k.flags
+
+	program := cmdline.Program{Name: k.name, Cluster: cmdline.QuoteAll(clusterArguments(flags))}
+	if flags.Namespace != nil {
+		program.Namespace = *flags.Namespace
+	}
+
+	if program.Namespace == "" {
+		program.Default, _, _ = k.Namespace() // without a kubeconfig there is none
+	}
+
+	return program
+}
+
+// clusterArguments returns the connection flags that the user has set, such as --context, as arguments for another
+// command. It leaves out secrets: --token, and the password in a URL.
+func clusterArguments(flags *genericclioptions.ConfigFlags) []string {
 	var clusterArgs []string
 	for _, option := range []struct {
 		flag  string
@@ -50,16 +69,7 @@ func (k *Kube) Program() cmdline.Program {
 		clusterArgs = append(clusterArgs, "--insecure-skip-tls-verify")
 	}
 
-	program := cmdline.Program{Name: k.name, Cluster: cmdline.QuoteAll(clusterArgs)}
-	if flags.Namespace != nil {
-		program.Namespace = *flags.Namespace
-	}
-
-	if program.Namespace == "" {
-		program.Default, _, _ = k.Namespace() // without a kubeconfig there is none
-	}
-
-	return program
+	return clusterArgs
 }
 
 // withoutPassword removes the user and the password from a URL. It returns any other value unchanged.

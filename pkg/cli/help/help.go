@@ -37,22 +37,9 @@ func AddTo(root *cobra.Command, streams *iostreams.IOStreams, shared *pflag.Flag
 		verb.Example = cmp.Or(verb.Example, firstExamples(verb))
 	}
 
-	options := &cobra.Command{
-		Use:   "options",
-		Short: "List the flags that every verb accepts",
-		Long: "Every verb that works with a cluster accepts these flags. Put them after the plugin's name: " +
-			"kubectl refuses flags that stand before it.",
-	}
-	options.PersistentFlags().AddFlagSet(shared)
-	root.AddCommand(options)
+	options := addOptionsTopic(root, shared)
 
-	root.InitDefaultHelpCmd()
-	help, _, _ := root.Find([]string{"help"})
-	help.Long = ""
-	help.Example = "  " + help.CommandPath() + " install --permissions"
-	showPermissions := help.Flags().Bool("permissions", false,
-		"List the permissions of the Kubernetes API that the verb needs")
-	help.Args = func(_ *cobra.Command, args []string) error { return checkVerbExists(root, args) }
+	showPermissions := setUpHelpVerb(root)
 
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		out := screen{Writer: cmd.OutOrStdout(), width: min(cmp.Or(streams.Width, maxWidth), maxWidth)}
@@ -66,6 +53,34 @@ func AddTo(root *cobra.Command, streams *iostreams.IOStreams, shared *pflag.Flag
 			out.printCommand(cmd, shared)
 		}
 	})
+}
+
+// setUpHelpVerb makes cobra's verb help refuse unknown verbs, and gives it the flag --permissions. It returns the value
+// of that flag.
+func setUpHelpVerb(root *cobra.Command) *bool {
+	root.InitDefaultHelpCmd()
+	help, _, _ := root.Find([]string{"help"})
+	help.Long = ""
+	help.Example = "  " + help.CommandPath() + " install --permissions"
+	showPermissions := help.Flags().Bool("permissions", false,
+		"List the permissions of the Kubernetes API that the verb needs")
+	help.Args = func(_ *cobra.Command, args []string) error { return checkVerbExists(root, args) }
+
+	return showPermissions
+}
+
+// addOptionsTopic adds the help topic "options", which lists the flags that all verbs share.
+func addOptionsTopic(root *cobra.Command, shared *pflag.FlagSet) *cobra.Command {
+	options := &cobra.Command{
+		Use:   "options",
+		Short: "List the flags that every verb accepts",
+		Long: "Every verb that works with a cluster accepts these flags. Put them after the plugin's name: " +
+			"kubectl refuses flags that stand before it.",
+	}
+	options.PersistentFlags().AddFlagSet(shared)
+	root.AddCommand(options)
+
+	return options
 }
 
 // checkVerbExists returns a usage error if the arguments of help name an unknown verb.
@@ -111,7 +126,6 @@ func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 	}
 
 	usage := cmd.UseLine()
-	root := cmd.Root().CommandPath()
 	if cmd.HasAvailableSubCommands() {
 		usage = cmd.CommandPath() + " [command]"
 	}
@@ -122,6 +136,36 @@ func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 		fmt.Fprintf(w, "\nAliases:\n  %s\n", cmd.NameAndAliases())
 	}
 
+	w.printSubcommands(cmd)
+
+	w.printFlags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) == f })
+	w.printFurtherHelp(cmd, usage, shared)
+}
+
+// printFurtherHelp ends a help screen with the commands that tell more: about subcommands, permissions and the shared
+// flags.
+func (w screen) printFurtherHelp(cmd *cobra.Command, usage string, shared *pflag.FlagSet) {
+	root := cmd.Root().CommandPath()
+
+	fmt.Fprintln(w)
+
+	if cmd.HasAvailableSubCommands() {
+		w.printParagraph(fmt.Sprintf(`Use "%s --help" for the examples and flags of a verb.`, usage))
+	} else if need, _ := rights.Of(cmd); len(need.Rules) > 0 {
+		w.printParagraph(fmt.Sprintf(`Use "%s help %s --permissions" for the permissions that it needs.`,
+			root, rights.Path(cmd)))
+	}
+
+	hasSharedFlags := cmd.Flag("kubeconfig") == shared.Lookup("kubeconfig")
+	if hasSharedFlags || !cmd.HasParent() {
+		w.printParagraph(fmt.Sprintf(`Use "%s options" for the flags of every verb, such as --namespace and --context.`,
+			root))
+	}
+}
+
+// printSubcommands prints a table of subcommands for each group of a command. Those without a group come last, under
+// "Verbs:".
+func (w screen) printSubcommands(cmd *cobra.Command) {
 	for _, group := range slices.Concat(cmd.Groups(), []*cobra.Group{{Title: "Verbs:"}}) {
 		var rows []tableRow
 		for _, verb := range cmd.Commands() {
@@ -132,21 +176,6 @@ func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 		}
 
 		w.printTable(group.Title, rows)
-	}
-
-	w.printFlags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) == f })
-	fmt.Fprintln(w)
-
-	if cmd.HasAvailableSubCommands() {
-		w.printParagraph(fmt.Sprintf(`Use "%s --help" for the examples and flags of a verb.`, usage))
-	} else if need, _ := rights.Of(cmd); len(need.Rules) > 0 {
-		w.printParagraph(fmt.Sprintf(`Use "%s help %s --permissions" for the permissions that it needs.`,
-			root, rights.Path(cmd)))
-	}
-
-	if cmd.Flag("kubeconfig") == shared.Lookup("kubeconfig") || !cmd.HasParent() {
-		w.printParagraph(fmt.Sprintf(`Use "%s options" for the flags of every verb, such as --namespace and --context.`,
-			root))
 	}
 }
 

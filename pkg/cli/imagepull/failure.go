@@ -43,45 +43,57 @@ type Failure struct {
 	Cause  Cause
 }
 
-// Of returns the first container of the pod whose image cannot be pulled.
+// Of returns the failed image pull of a pod, and false if there is none. It takes the first container that has one,
+// beginning with the init containers.
 func Of(pod *corev1.Pod) (Failure, bool) {
-	for i, statuses := range [][]corev1.ContainerStatus{
-		pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses,
-	} {
-		for _, container := range statuses {
-			waiting := container.State.Waiting
-			if waiting == nil {
-				continue
-			}
+	for _, container := range pod.Status.InitContainerStatuses {
+		if failure, ok := containerFailure(pod, container); ok {
+			failure.Init = true
+			return failure, true
+		}
+	}
 
-			failure := Failure{
-				Namespace: pod.Namespace,
-				Node:      pod.Spec.NodeName,
-				Image:     cmp.Or(imageInSpec(pod, container.Name), container.Image),
-				Init:      i == 0,
-			}
-			failure.Answer = extractRegistryAnswer(waiting.Message, failure.Image)
-			switch waiting.Reason {
-			case "ErrImagePull", "ImagePullBackOff", "RegistryUnavailable":
-				failure.Cause = causeOf(failure.Answer)
-			case "ErrImageNeverPull":
-				failure.Cause = NotOnNode
-				failure.Answer = "the pull policy is Never, and the image is not on the node"
-			case "InvalidImageName":
-				failure.Cause = InvalidName
-			default:
-				continue
-			}
-
-			for _, s := range pod.Spec.ImagePullSecrets {
-				failure.Secrets = append(failure.Secrets, s.Name)
-			}
-
+	for _, container := range pod.Status.ContainerStatuses {
+		if failure, ok := containerFailure(pod, container); ok {
 			return failure, true
 		}
 	}
 
 	return Failure{}, false
+}
+
+// containerFailure returns why a container's image cannot be pulled. It returns false if the container is not waiting,
+// or waits for something else.
+func containerFailure(pod *corev1.Pod, container corev1.ContainerStatus) (Failure, bool) {
+	waiting := container.State.Waiting
+	if waiting == nil {
+		return Failure{}, false
+	}
+
+	failure := Failure{
+		Namespace: pod.Namespace,
+		Node:      pod.Spec.NodeName,
+		Image:     cmp.Or(imageInSpec(pod, container.Name), container.Image),
+	}
+	failure.Answer = extractRegistryAnswer(waiting.Message, failure.Image)
+
+	switch waiting.Reason {
+	case "ErrImagePull", "ImagePullBackOff", "RegistryUnavailable":
+		failure.Cause = causeOf(failure.Answer)
+	case "ErrImageNeverPull":
+		failure.Cause = NotOnNode
+		failure.Answer = "the pull policy is Never, and the image is not on the node"
+	case "InvalidImageName":
+		failure.Cause = InvalidName
+	default:
+		return Failure{}, false
+	}
+
+	for _, secret := range pod.Spec.ImagePullSecrets {
+		failure.Secrets = append(failure.Secrets, secret.Name)
+	}
+
+	return failure, true
 }
 
 // imageInSpec returns the image that the pod's spec names for a container or an init container, or "".

@@ -86,42 +86,48 @@ func Build(group *v1alpha1.SQLServerAvailabilityGroup) Document {
 	}
 
 	for _, recorded := range group.Status.History {
-		change := Change{
-			Kind:      recorded.Kind,
-			Result:    recorded.Result,
-			From:      recorded.From,
-			To:        recorded.To,
-			By:        requesterOf(recorded.Cause),
-			Cause:     recorded.Cause,
-			RequestID: recorded.RequestID,
-			Epoch:     recorded.Epoch,
-			Started:   humanize.Instant(recorded.StartedAt.Time),
-			Completed: humanize.Instant(recorded.CompletedAt.Time),
-			Loss:      "none",
-			Steps:     []Step{},
-		}
-		if change.Kind == ag.ChangeForced {
-			change.Loss = "accepted"
-		}
-
-		if change.Started != nil && change.Completed != nil {
-			took := max(0, change.Completed.Sub(*change.Started).Seconds())
-			change.TookSeconds = &took
-		}
-
-		for _, step := range recorded.Timeline {
-			after := 0.0
-			if change.Started != nil {
-				after = max(0, step.At.Sub(*change.Started).Seconds())
-			}
-
-			change.Steps = append(change.Steps, Step{At: step.At.UTC(), AfterSeconds: after, What: step.What})
-		}
-
-		document.Items = append(document.Items, change)
+		document.Items = append(document.Items, newChange(recorded))
 	}
 
 	return document
+}
+
+// newChange converts a role change in a group's status into its form for output. It adds who requested the change,
+// whether data loss was accepted, and the seconds from the start to each step and to the end.
+func newChange(recorded v1alpha1.RoleChange) Change {
+	change := Change{
+		Kind:      recorded.Kind,
+		Result:    recorded.Result,
+		From:      recorded.From,
+		To:        recorded.To,
+		By:        requesterOf(recorded.Cause),
+		Cause:     recorded.Cause,
+		RequestID: recorded.RequestID,
+		Epoch:     recorded.Epoch,
+		Started:   humanize.Instant(recorded.StartedAt.Time),
+		Completed: humanize.Instant(recorded.CompletedAt.Time),
+		Loss:      "none",
+		Steps:     []Step{},
+	}
+	if change.Kind == ag.ChangeForced {
+		change.Loss = "accepted"
+	}
+
+	if change.Started != nil && change.Completed != nil {
+		took := max(0, change.Completed.Sub(*change.Started).Seconds())
+		change.TookSeconds = &took
+	}
+
+	for _, step := range recorded.Timeline {
+		after := 0.0
+		if change.Started != nil {
+			after = max(0, step.At.Sub(*change.Started).Seconds())
+		}
+
+		change.Steps = append(change.Steps, Step{At: step.At.UTC(), AfterSeconds: after, What: step.What})
+	}
+
+	return change
 }
 
 // requesterOf returns who requested a role change, or "" if it was not requested. The cause of a requested change is

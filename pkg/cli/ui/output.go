@@ -129,9 +129,15 @@ func (o *Output) Write(w io.Writer, doc any, compact bool, names ...string) erro
 		return err
 	}
 
+	return o.writeWithTemplate(w, doc)
+}
+
+// writeWithTemplate writes a document in the format jsonpath or go-template. It uses kubectl's printers, which need a
+// Kubernetes object, so it converts the document through JSON.
+func (o *Output) writeWithTemplate(w io.Writer, doc any) error {
 	printer, err := o.printFlags.ToPrinter()
 	if err != nil {
-		return o.Validate()
+		return o.Validate() // It returns the same error, with a hint.
 	}
 
 	text, err := json.Marshal(doc)

@@ -69,6 +69,12 @@ func (p *Progress) Step(format string, args ...any) {
 		return
 	}
 
+	p.startSpinner(text)
+}
+
+// startSpinner shows a spinner with the text. At each frame, the spinner shows the current step and how long that has
+// taken. The caller holds p.mu.
+func (p *Progress) startSpinner(text string) {
 	frames := spinner.CharSets[brailleSpinner]
 	if p.streams.ASCII {
 		frames = spinner.CharSets[asciiSpinner]

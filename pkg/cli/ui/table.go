@@ -70,13 +70,7 @@ func (t Table) fitToWidth() Table {
 		return t
 	}
 
-	widths := make([]int, len(t.Header))
-	for i, header := range t.Header {
-		widths[i] = utf8.RuneCountInString(header)
-		for _, row := range t.Rows {
-			widths[i] = max(widths[i], utf8.RuneCountInString(row[i]))
-		}
-	}
+	widths := t.columnWidths()
 
 	for rowWidth(widths) > t.Width {
 		widest := t.widestShrinkableColumn(widths)
@@ -96,6 +90,19 @@ func (t Table) fitToWidth() Table {
 	}
 
 	return fitted
+}
+
+// columnWidths returns the width that each column needs for its header and its longest cell.
+func (t Table) columnWidths() []int {
+	widths := make([]int, len(t.Header))
+	for i, header := range t.Header {
+		widths[i] = utf8.RuneCountInString(header)
+		for _, row := range t.Rows {
+			widths[i] = max(widths[i], utf8.RuneCountInString(row[i]))
+		}
+	}
+
+	return widths
 }
 
 // rowWidth returns the width of a row with these columns, including the gaps and the indent.
@@ -128,37 +135,13 @@ func (t Table) widestShrinkableColumn(widths []int) int {
 	return widest
 }
 
-// String renders the table.
+// String renders the table, indented by two spaces. It escapes and truncates the cells before it colors them, so that
+// no color code is cut.
 func (t Table) String() string {
 	t = t.withEscapedCells().fitToWidth()
-	align := make([]tw.Align, 0, len(t.Header))
-	for _, header := range t.Header {
-		if slices.Contains(t.Right, header) {
-			align = append(align, tw.AlignRight)
-		} else {
-			align = append(align, tw.AlignLeft)
-		}
-	}
-
 	var rendered strings.Builder
-	padding := tw.CellPadding{Global: tw.Padding{Left: "", Right: "  ", Overwrite: true}}
-	table := tablewriter.NewTable(&rendered,
-		tablewriter.WithRenderer(renderer.NewBlueprint(tw.Rendition{
-			Borders:  tw.BorderNone,
-			Settings: tw.Settings{Lines: tw.LinesNone, Separators: tw.SeparatorsNone},
-		})),
-		tablewriter.WithConfig(tablewriter.Config{
-			Header: tw.CellConfig{
-				Formatting: tw.CellFormatting{AutoFormat: tw.Off, AutoWrap: tw.WrapNone},
-				Alignment:  tw.CellAlignment{PerColumn: align},
-				Padding:    padding,
-			},
-			Row: tw.CellConfig{
-				Formatting: tw.CellFormatting{AutoWrap: tw.WrapNone},
-				Alignment:  tw.CellAlignment{PerColumn: align},
-				Padding:    padding,
-			},
-		}))
+	table := t.newTableWriter(&rendered)
+
 	table.Header(t.Header)
 
 	for i, row := range t.Rows {
@@ -184,6 +167,39 @@ func (t Table) String() string {
 	}
 
 	return out.String()
+}
+
+// newTableWriter returns a table writer without borders or wrapping, whose columns are two spaces apart. The columns
+// listed in t.Right are right-aligned.
+func (t Table) newTableWriter(out io.Writer) *tablewriter.Table {
+	align := make([]tw.Align, 0, len(t.Header))
+	for _, header := range t.Header {
+		if slices.Contains(t.Right, header) {
+			align = append(align, tw.AlignRight)
+		} else {
+			align = append(align, tw.AlignLeft)
+		}
+	}
+
+	padding := tw.CellPadding{Global: tw.Padding{Left: "", Right: "  ", Overwrite: true}}
+
+	return tablewriter.NewTable(out,
+		tablewriter.WithRenderer(renderer.NewBlueprint(tw.Rendition{
+			Borders:  tw.BorderNone,
+			Settings: tw.Settings{Lines: tw.LinesNone, Separators: tw.SeparatorsNone},
+		})),
+		tablewriter.WithConfig(tablewriter.Config{
+			Header: tw.CellConfig{
+				Formatting: tw.CellFormatting{AutoFormat: tw.Off, AutoWrap: tw.WrapNone},
+				Alignment:  tw.CellAlignment{PerColumn: align},
+				Padding:    padding,
+			},
+			Row: tw.CellConfig{
+				Formatting: tw.CellFormatting{AutoWrap: tw.WrapNone},
+				Alignment:  tw.CellAlignment{PerColumn: align},
+				Padding:    padding,
+			},
+		}))
 }
 
 // trimTrailingSpaces removes the trailing spaces of a line, including those before a final color reset.

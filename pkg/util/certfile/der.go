@@ -37,10 +37,12 @@ func isCertificate(der cryptobyte.String) bool {
 	}
 
 	// The serial number is followed by algorithm, issuer, validity, subject and public key.
-	return skipElements(
+	hasSignedFields := skipElements(
 		&signed, asn1.INTEGER, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE, asn1.SEQUENCE,
-	) &&
-		skipElements(&certificate, asn1.SEQUENCE, asn1.BIT_STRING)
+	)
+
+	// After the signed part come the algorithm of the signature, and the signature itself.
+	return hasSignedFields && skipElements(&certificate, asn1.SEQUENCE, asn1.BIT_STRING)
 }
 
 // isDERKey reports whether content is a private key of PKCS #1 or PKCS #8, encrypted or not.

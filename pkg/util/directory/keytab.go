@@ -150,12 +150,7 @@ func ReadKeytab(file []byte, realm, account string) (version int64, services []s
 			account, newest)
 	}
 
-	for _, e := range all {
-		isCurrentAESKey := e.realm == realm && e.version == newest && e.isAES
-		if strings.HasPrefix(e.name, Service) && isCurrentAESKey {
-			services = append(services, strings.ToValidUTF8(e.name, "?"))
-		}
-	}
+	services = servicesWithAESKey(all, realm, newest)
 
 	if len(services) == 0 {
 		return 0, nil, fmt.Errorf("has no AES key of a name %sHOST:PORT in version %d (it has %s); "+
@@ -164,4 +159,18 @@ func ReadKeytab(file []byte, realm, account string) (version int64, services []s
 	}
 
 	return int64(newest), slices.Compact(slices.Sorted(slices.Values(services))), nil
+}
+
+// servicesWithAESKey returns the service principal names of SQL Server that have an AES key of this version in the
+// realm.
+func servicesWithAESKey(entries []entry, realm string, version uint32) []string {
+	var services []string
+	for _, e := range entries {
+		isCurrentAESKey := e.realm == realm && e.version == version && e.isAES
+		if strings.HasPrefix(e.name, Service) && isCurrentAESKey {
+			services = append(services, strings.ToValidUTF8(e.name, "?"))
+		}
+	}
+
+	return services
 }

@@ -155,26 +155,32 @@ func encodeIfChanged(merged any, changed bool, newJSON json.RawMessage) json.Raw
 	return text
 }
 
-// identityOf returns the values of an object's fields with the tag keep:"id", as a JSON list. It returns "" if the type
-// has no such field, or the object cannot be decoded.
+// identityOf returns a key by which an old and a new JSON object can be matched: the values of the fields with the tag
+// keep:"id", as a JSON list. It returns "" if the type has no such field, or the object cannot be decoded.
 func identityOf(structType reflect.Type, object json.RawMessage) string {
-	var idValues []any
+	idFields := slices.DeleteFunc(reflect.VisibleFields(structType), func(field reflect.StructField) bool {
+		return field.Tag.Get("keep") != "id"
+	})
+	if len(idFields) == 0 {
+		return ""
+	}
 
 	decoded := reflect.New(structType)
-	for _, field := range reflect.VisibleFields(structType) {
-		if field.Tag.Get("keep") != "id" {
-			continue
-		}
+	if json.Unmarshal(object, decoded.Interface()) != nil {
+		return ""
+	}
 
-		// The object is decoded only once, and only if it has an identity.
-		if idValues == nil && json.Unmarshal(object, decoded.Interface()) != nil {
-			return ""
-		}
-
+	idValues := make([]any, 0, len(idFields))
+	for _, field := range idFields {
 		idValues = append(idValues, decoded.Elem().FieldByIndex(field.Index).Interface())
 	}
 
-	return string(encodeIfChanged(idValues, idValues != nil, nil))
+	identity, err := json.Marshal(idValues)
+	if err != nil {
+		return ""
+	}
+
+	return string(identity)
 }
 
 // findFieldForMember returns the JSON name and the type of the field into which encoding/json reads a member, or "" and
