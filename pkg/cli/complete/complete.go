@@ -44,8 +44,8 @@ func Names(f factory.Factory, kinds Kinds) cobra.CompletionFunc {
 	}
 }
 
-// completeFrom calls source with the Timeout and returns its words that begin with prefix. If source fails, the shell
-// also shows the reason.
+// completeFrom completes a word from the cluster. It gets the candidates from source, which has [Timeout] to respond,
+// and returns those that begin with the typed prefix. If source fails, the shell also shows the reason.
 func completeFrom(
 	cmd *cobra.Command,
 	prefix string,
@@ -74,6 +74,7 @@ func completeFrom(
 	return matches, cobra.ShellCompDirectiveNoFileComp
 }
 
+// describeFailure returns one line that tells the user why a completion has nothing to offer.
 func describeFailure(err error) string {
 	switch {
 	case apierrors.IsForbidden(err):
@@ -100,20 +101,13 @@ func listServerNames(ctx context.Context, f factory.Factory, kinds Kinds) ([]cob
 
 	var names []cobra.Completion
 	var firstErr error
+
 	if kinds != Instances {
 		var groups v1alpha1.SQLServerAvailabilityGroupList
-		if err := c.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
-			firstErr = err
-		}
+		firstErr = c.List(ctx, &groups, client.InNamespace(namespace))
 
 		for i := range groups.Items {
-			group := &groups.Items[i]
-			description := "group, " + strings.ToLower(string(group.Status.Phase))
-			if group.Status.PrimaryReplica != "" {
-				description += ", primary " + group.Status.PrimaryReplica
-			}
-
-			names = append(names, cobra.CompletionWithDesc(group.Name, strings.TrimSuffix(description, ", ")))
+			names = append(names, groupCompletion(&groups.Items[i]))
 		}
 	}
 
@@ -124,15 +118,30 @@ func listServerNames(ctx context.Context, f factory.Factory, kinds Kinds) ([]cob
 		}
 
 		for i := range instances.Items {
-			instance := &instances.Items[i]
-			names = append(names, cobra.CompletionWithDesc(instance.Name,
-				strings.TrimSuffix("instance, "+strings.ToLower(string(instance.Status.Phase)), ", ")))
+			names = append(names, instanceCompletion(&instances.Items[i]))
 		}
 	}
 
 	slices.Sort(names)
 
 	return names, firstErr
+}
+
+// groupCompletion returns the name of a group, with its phase and primary for the shell to show next to it.
+func groupCompletion(group *v1alpha1.SQLServerAvailabilityGroup) cobra.Completion {
+	description := "group, " + strings.ToLower(string(group.Status.Phase))
+	if group.Status.PrimaryReplica != "" {
+		description += ", primary " + group.Status.PrimaryReplica
+	}
+
+	return cobra.CompletionWithDesc(group.Name, strings.TrimSuffix(description, ", "))
+}
+
+// instanceCompletion returns the name of an instance, with its phase for the shell to show next to it.
+func instanceCompletion(instance *v1alpha1.SQLServerInstance) cobra.Completion {
+	description := "instance, " + strings.ToLower(string(instance.Status.Phase))
+
+	return cobra.CompletionWithDesc(instance.Name, strings.TrimSuffix(description, ", "))
 }
 
 func clientAndNamespace(f factory.Factory) (client.Client, string, error) {
@@ -176,7 +185,7 @@ func Tree(root *cobra.Command, f factory.Factory, flags *genericclioptions.Confi
 }
 
 // addCompletions adds the completions for the arguments and flags of one command.
-func addCompletions(cmd *cobra.Command, f factory.Factory, flags *genericclioptions.ConfigFlags) {
+func addCompletions(cmd *cobra.Command, f factory.Factory, kubeconfigFlags *genericclioptions.ConfigFlags) {
 	placeholders := usagePlaceholders(cmd.Use)
 
 	hasOwnCompletion := cmd.ValidArgsFunction != nil || len(cmd.ValidArgs) > 0
@@ -185,8 +194,13 @@ func addCompletions(cmd *cobra.Command, f factory.Factory, flags *genericcliopti
 	}
 
 	addServerFlagCompletions(cmd, f, placeholders)
-	addKubeconfigFlagCompletions(cmd, f, flags)
+	addKubeconfigFlagCompletions(cmd, f, kubeconfigFlags)
 
+	addFixedFlagCompletions(cmd)
+}
+
+// addFixedFlagCompletions completes the values of --color and --dry-run.
+func addFixedFlagCompletions(cmd *cobra.Command) {
 	fixedValues := map[string][]cobra.Completion{
 		"color":   {"auto", "always", "never"},
 		"dry-run": {"none", "client", "server"},
@@ -242,7 +256,8 @@ func completeArguments(f factory.Factory, placeholders []string) cobra.Completio
 	}
 }
 
-// addServerFlagCompletions completes the flags whose values depend on the group or instance that the user has named.
+// addServerFlagCompletions adds completion for --to, --replica, --database and --login. Their values are looked up in
+// the group or instance that the user has typed for the usage line's placeholder NAME.
 func addServerFlagCompletions(cmd *cobra.Command, f factory.Factory, placeholders []string) {
 	register := func(flag string, list func(ctx context.Context, serverName string) ([]cobra.Completion, error)) {
 		registerIfDefined(cmd, flag,
@@ -336,7 +351,7 @@ func isCreateCommand(cmd *cobra.Command) bool {
 	return cmd.Name() == "create"
 }
 
-// kindsOf returns the kinds of resources that a verb accepts.
+// kindsOf returns whether a verb's NAME can only be a group, or an instance too.
 func kindsOf(cmd *cobra.Command) Kinds {
 	switch cmd.Name() {
 	case "failover", "switchover", "history", "cancel", "scale", "reinit":
@@ -357,6 +372,8 @@ func typedServerName(placeholders, args []string) string {
 	return ""
 }
 
+// listNamespaces returns the sorted names of the cluster's namespaces. If they cannot be listed, it returns those that
+// the kubeconfig's contexts name.
 func listNamespaces(
 	ctx context.Context,
 	f factory.Factory,

@@ -37,22 +37,9 @@ func AddTo(root *cobra.Command, streams *iostreams.IOStreams, shared *pflag.Flag
 		verb.Example = cmp.Or(verb.Example, firstExamples(verb))
 	}
 
-	options := &cobra.Command{
-		Use:   "options",
-		Short: "List the flags that every verb accepts",
-		Long: "Every verb that works with a cluster accepts these flags. Put them after the plugin's name: " +
-			"kubectl refuses flags that stand before it.",
-	}
-	options.PersistentFlags().AddFlagSet(shared)
-	root.AddCommand(options)
+	options := addOptionsTopic(root, shared)
 
-	root.InitDefaultHelpCmd()
-	help, _, _ := root.Find([]string{"help"})
-	help.Long = ""
-	help.Example = "  " + help.CommandPath() + " install --permissions"
-	showPermissions := help.Flags().Bool("permissions", false,
-		"List the permissions of the Kubernetes API that the verb needs")
-	help.Args = func(_ *cobra.Command, args []string) error { return checkVerbExists(root, args) }
+	showPermissions := setUpHelpVerb(root)
 
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
 		out := screen{Writer: cmd.OutOrStdout(), width: min(cmp.Or(streams.Width, maxWidth), maxWidth)}
@@ -68,6 +55,34 @@ func AddTo(root *cobra.Command, streams *iostreams.IOStreams, shared *pflag.Flag
 	})
 }
 
+// setUpHelpVerb makes cobra's verb help refuse unknown verbs, and gives it the flag --permissions. It returns the value
+// of that flag.
+func setUpHelpVerb(root *cobra.Command) *bool {
+	root.InitDefaultHelpCmd()
+	help, _, _ := root.Find([]string{"help"})
+	help.Long = ""
+	help.Example = "  " + help.CommandPath() + " install --permissions"
+	showPermissions := help.Flags().Bool("permissions", false,
+		"List the permissions of the Kubernetes API that the verb needs")
+	help.Args = func(_ *cobra.Command, args []string) error { return checkVerbExists(root, args) }
+
+	return showPermissions
+}
+
+// addOptionsTopic adds the help topic "options", which lists the flags that all verbs share.
+func addOptionsTopic(root *cobra.Command, shared *pflag.FlagSet) *cobra.Command {
+	options := &cobra.Command{
+		Use:   "options",
+		Short: "List the flags that every verb accepts",
+		Long: "Every verb that works with a cluster accepts these flags. Put them after the plugin's name: " +
+			"kubectl refuses flags that stand before it.",
+	}
+	options.PersistentFlags().AddFlagSet(shared)
+	root.AddCommand(options)
+
+	return options
+}
+
 // checkVerbExists returns a usage error if the arguments of help name an unknown verb.
 func checkVerbExists(root *cobra.Command, args []string) error {
 	found, unmatched, _ := root.Find(args)
@@ -80,17 +95,18 @@ func checkVerbExists(root *cobra.Command, args []string) error {
 	return exit.Errorf(exit.Usage, hint, "%s has no verb %q", found.CommandPath(), unmatched[0])
 }
 
-// firstExamples is the first example of each verb below a command, without its comment.
+// firstExamples returns examples for a command that has none of its own: the first example of each subcommand, without
+// its comment line.
 func firstExamples(cmd *cobra.Command) string {
-	var out []string
-	for _, c := range cmd.Commands() {
-		lines := strings.Split(strings.ReplaceAll(c.Example, "\\\n", ""), "\n")
-		if i := slices.IndexFunc(lines, func(l string) bool { return !strings.HasPrefix(l, "  #") }); i >= 0 {
-			out = append(out, lines[i])
+	var examples []string
+	for _, subcommand := range cmd.Commands() {
+		lines := strings.Split(strings.ReplaceAll(subcommand.Example, "\\\n", ""), "\n")
+		if i := slices.IndexFunc(lines, func(line string) bool { return !strings.HasPrefix(line, "  #") }); i >= 0 {
+			examples = append(examples, lines[i])
 		}
 	}
 
-	return strings.Join(out, "\n")
+	return strings.Join(examples, "\n")
 }
 
 // printCommand prints the whole help screen of a command, without the shared flags.
@@ -110,7 +126,6 @@ func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 	}
 
 	usage := cmd.UseLine()
-	root := cmd.Root().CommandPath()
 	if cmd.HasAvailableSubCommands() {
 		usage = cmd.CommandPath() + " [command]"
 	}
@@ -121,6 +136,36 @@ func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 		fmt.Fprintf(w, "\nAliases:\n  %s\n", cmd.NameAndAliases())
 	}
 
+	w.printSubcommands(cmd)
+
+	w.printFlags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) == f })
+	w.printFurtherHelp(cmd, usage, shared)
+}
+
+// printFurtherHelp ends a help screen with the commands that tell more: about subcommands, permissions and the shared
+// flags.
+func (w screen) printFurtherHelp(cmd *cobra.Command, usage string, shared *pflag.FlagSet) {
+	root := cmd.Root().CommandPath()
+
+	fmt.Fprintln(w)
+
+	if cmd.HasAvailableSubCommands() {
+		w.printParagraph(fmt.Sprintf(`Use "%s --help" for the examples and flags of a verb.`, usage))
+	} else if need, _ := rights.Of(cmd); len(need.Rules) > 0 {
+		w.printParagraph(fmt.Sprintf(`Use "%s help %s --permissions" for the permissions that it needs.`,
+			root, rights.Path(cmd)))
+	}
+
+	hasSharedFlags := cmd.Flag("kubeconfig") == shared.Lookup("kubeconfig")
+	if hasSharedFlags || !cmd.HasParent() {
+		w.printParagraph(fmt.Sprintf(`Use "%s options" for the flags of every verb, such as --namespace and --context.`,
+			root))
+	}
+}
+
+// printSubcommands prints a table of subcommands for each group of a command. Those without a group come last, under
+// "Verbs:".
+func (w screen) printSubcommands(cmd *cobra.Command) {
 	for _, group := range slices.Concat(cmd.Groups(), []*cobra.Group{{Title: "Verbs:"}}) {
 		var rows []tableRow
 		for _, verb := range cmd.Commands() {
@@ -131,21 +176,6 @@ func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 		}
 
 		w.printTable(group.Title, rows)
-	}
-
-	w.printFlags(cmd, func(f *pflag.Flag) bool { return shared.Lookup(f.Name) == f })
-	fmt.Fprintln(w)
-
-	if cmd.HasAvailableSubCommands() {
-		w.printParagraph(fmt.Sprintf(`Use "%s --help" for the examples and flags of a verb.`, usage))
-	} else if need, _ := rights.Of(cmd); len(need.Rules) > 0 {
-		w.printParagraph(fmt.Sprintf(`Use "%s help %s --permissions" for the permissions that it needs.`,
-			root, rights.Path(cmd)))
-	}
-
-	if cmd.Flag("kubeconfig") == shared.Lookup("kubeconfig") || !cmd.HasParent() {
-		w.printParagraph(fmt.Sprintf(`Use "%s options" for the flags of every verb, such as --namespace and --context.`,
-			root))
 	}
 }
 
@@ -186,23 +216,24 @@ func describeFlag(flag *pflag.Flag) tableRow {
 	return tableRow{name: shorthand + "--" + nameAndType, description: description}
 }
 
-// printPermissions prints the permissions that a verb needs, or those of all verbs below it.
+// printPermissions prints the Kubernetes permissions that a verb needs. For a verb with subcommands, it prints those of
+// each subcommand.
 func (w screen) printPermissions(cmd *cobra.Command) {
 	if need, ok := rights.Of(cmd); ok && !cmd.HasSubCommands() {
 		fmt.Fprintf(w, "Permissions of %s:\n", cmd.CommandPath())
 
 		if len(need.Rules) == 0 {
-			fmt.Fprintf(w, "  %s\n", need.None)
+			fmt.Fprintf(w, "  %s\n", need.None) // None says why the verb needs no permission.
 		}
 
-		for _, r := range need.Rules {
-			w.printWrapped("  ", "      ", "", strings.Fields(r.String()))
+		for _, rule := range need.Rules {
+			w.printWrapped("  ", "      ", "", strings.Fields(rule.String()))
 		}
 	}
 
-	for _, c := range cmd.Commands() {
-		if c.IsAvailableCommand() {
-			w.printPermissions(c)
+	for _, subcommand := range cmd.Commands() {
+		if subcommand.IsAvailableCommand() {
+			w.printPermissions(subcommand)
 		}
 	}
 }
@@ -237,13 +268,14 @@ func (w screen) printParagraph(paragraph string) {
 	w.printWrapped("", "", "", strings.Fields(paragraph))
 }
 
-// printWrapped prints line followed by the words, and wraps between words at the width of the screen. Each line that
-// continues gets the ending, and the next one starts with the indent.
-func (w screen) printWrapped(line, indent, ending string, words []string) {
+// printWrapped prints the words, and starts a new line wherever the screen's width is reached. The first line begins
+// with the text in line, and the others with indent. All lines but the last end with continuationMark, such as a
+// shell's backslash.
+func (w screen) printWrapped(line, indent, continuationMark string, words []string) {
 	for i, word := range words {
 		word = strings.TrimSpace(word)
-		if i > 0 && utf8.RuneCountInString(line+word+ending) > w.width {
-			fmt.Fprintln(w, strings.TrimRight(line, " ")+ending)
+		if i > 0 && utf8.RuneCountInString(line+word+continuationMark) > w.width {
+			fmt.Fprintln(w, strings.TrimRight(line, " ")+continuationMark)
 			line = indent
 		}
 

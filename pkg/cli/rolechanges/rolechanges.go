@@ -86,42 +86,48 @@ func Build(group *v1alpha1.SQLServerAvailabilityGroup) Document {
 	}
 
 	for _, recorded := range group.Status.History {
-		change := Change{
-			Kind:      recorded.Kind,
-			Result:    recorded.Result,
-			From:      recorded.From,
-			To:        recorded.To,
-			By:        requesterOf(recorded.Cause),
-			Cause:     recorded.Cause,
-			RequestID: recorded.RequestID,
-			Epoch:     recorded.Epoch,
-			Started:   humanize.Instant(recorded.StartedAt.Time),
-			Completed: humanize.Instant(recorded.CompletedAt.Time),
-			Loss:      "none",
-			Steps:     []Step{},
-		}
-		if change.Kind == ag.ChangeForced {
-			change.Loss = "accepted"
-		}
-
-		if change.Started != nil && change.Completed != nil {
-			took := max(0, change.Completed.Sub(*change.Started).Seconds())
-			change.TookSeconds = &took
-		}
-
-		for _, step := range recorded.Timeline {
-			after := 0.0
-			if change.Started != nil {
-				after = max(0, step.At.Sub(*change.Started).Seconds())
-			}
-
-			change.Steps = append(change.Steps, Step{At: step.At.UTC(), AfterSeconds: after, What: step.What})
-		}
-
-		document.Items = append(document.Items, change)
+		document.Items = append(document.Items, newChange(recorded))
 	}
 
 	return document
+}
+
+// newChange converts a role change in a group's status into its form for output. It adds who requested the change,
+// whether data loss was accepted, and the seconds from the start to each step and to the end.
+func newChange(recorded v1alpha1.RoleChange) Change {
+	change := Change{
+		Kind:      recorded.Kind,
+		Result:    recorded.Result,
+		From:      recorded.From,
+		To:        recorded.To,
+		By:        requesterOf(recorded.Cause),
+		Cause:     recorded.Cause,
+		RequestID: recorded.RequestID,
+		Epoch:     recorded.Epoch,
+		Started:   humanize.Instant(recorded.StartedAt.Time),
+		Completed: humanize.Instant(recorded.CompletedAt.Time),
+		Loss:      "none",
+		Steps:     []Step{},
+	}
+	if change.Kind == ag.ChangeForced {
+		change.Loss = "accepted"
+	}
+
+	if change.Started != nil && change.Completed != nil {
+		took := max(0, change.Completed.Sub(*change.Started).Seconds())
+		change.TookSeconds = &took
+	}
+
+	for _, step := range recorded.Timeline {
+		after := 0.0
+		if change.Started != nil {
+			after = max(0, step.At.Sub(*change.Started).Seconds())
+		}
+
+		change.Steps = append(change.Steps, Step{At: step.At.UTC(), AfterSeconds: after, What: step.What})
+	}
+
+	return change
 }
 
 // requesterOf returns who requested a role change, or "" if it was not requested. The cause of a requested change is
@@ -137,21 +143,20 @@ func requesterOf(cause string) string {
 	return who
 }
 
-// DisplayKind returns the kind of the change for display. A planned change is shown as "switchover", while documents
-// keep the stored value.
-func (x Change) DisplayKind() string {
-	if x.Kind == ag.ChangePlanned {
+// DisplayKind returns the kind of the role change as people see it. The stored kind "planned" is shown as "switchover".
+func (c Change) DisplayKind() string {
+	if c.Kind == ag.ChangePlanned {
 		return "switchover"
 	}
 
-	return x.Kind
+	return c.Kind
 }
 
-// Took formats TookSeconds, or returns "?".
-func (x Change) Took() string {
-	if x.TookSeconds == nil {
+// Took returns how long the role change took, such as "8s", or "?" if that is not known.
+func (c Change) Took() string {
+	if c.TookSeconds == nil {
 		return "?"
 	}
 
-	return humanize.Duration(time.Duration(*x.TookSeconds * float64(time.Second)))
+	return humanize.Duration(time.Duration(*c.TookSeconds * float64(time.Second)))
 }

@@ -28,7 +28,7 @@ type Table struct {
 	Paint func(column, cell string, row int) string
 }
 
-// Keep returns a copy with only the columns for which the function returns true.
+// Keep returns a copy of the table with only the columns whose header shouldKeep accepts.
 func (t Table) Keep(shouldKeep func(string) bool) Table {
 	out := t
 
@@ -48,7 +48,8 @@ func (t Table) Keep(shouldKeep func(string) bool) Table {
 	return out
 }
 
-// withEscapedCells returns a copy in which no cell can leave its row or its column.
+// withEscapedCells returns a copy of the table in which line breaks, tabs and other control characters are escaped, so
+// that no cell can break the layout.
 func (t Table) withEscapedCells() Table {
 	rows := make([][]string, len(t.Rows))
 	for i, row := range t.Rows {
@@ -69,13 +70,7 @@ func (t Table) fitToWidth() Table {
 		return t
 	}
 
-	widths := make([]int, len(t.Header))
-	for i, header := range t.Header {
-		widths[i] = utf8.RuneCountInString(header)
-		for _, row := range t.Rows {
-			widths[i] = max(widths[i], utf8.RuneCountInString(row[i]))
-		}
-	}
+	widths := t.columnWidths()
 
 	for rowWidth(widths) > t.Width {
 		widest := t.widestShrinkableColumn(widths)
@@ -97,6 +92,19 @@ func (t Table) fitToWidth() Table {
 	return fitted
 }
 
+// columnWidths returns the width that each column needs for its header and its longest cell.
+func (t Table) columnWidths() []int {
+	widths := make([]int, len(t.Header))
+	for i, header := range t.Header {
+		widths[i] = utf8.RuneCountInString(header)
+		for _, row := range t.Rows {
+			widths[i] = max(widths[i], utf8.RuneCountInString(row[i]))
+		}
+	}
+
+	return widths
+}
+
 // rowWidth returns the width of a row with these columns, including the gaps and the indent.
 func rowWidth(columnWidths []int) int {
 	const gap = 2
@@ -109,7 +117,8 @@ func rowWidth(columnWidths []int) int {
 	return total
 }
 
-// widestShrinkableColumn returns the index of the widest column that may be truncated further, or -1.
+// widestShrinkableColumn returns the index of the widest column that may be truncated further, or -1. A column is never
+// made narrower than its header, and those listed in t.Whole are never truncated.
 func (t Table) widestShrinkableColumn(widths []int) int {
 	const minColumnWidth = 6
 
@@ -126,37 +135,13 @@ func (t Table) widestShrinkableColumn(widths []int) int {
 	return widest
 }
 
-// String renders the table.
+// String renders the table, indented by two spaces. It escapes and truncates the cells before it colors them, so that
+// no color code is cut.
 func (t Table) String() string {
 	t = t.withEscapedCells().fitToWidth()
-	align := make([]tw.Align, 0, len(t.Header))
-	for _, header := range t.Header {
-		if slices.Contains(t.Right, header) {
-			align = append(align, tw.AlignRight)
-		} else {
-			align = append(align, tw.AlignLeft)
-		}
-	}
-
 	var rendered strings.Builder
-	padding := tw.CellPadding{Global: tw.Padding{Left: "", Right: "  ", Overwrite: true}}
-	table := tablewriter.NewTable(&rendered,
-		tablewriter.WithRenderer(renderer.NewBlueprint(tw.Rendition{
-			Borders:  tw.BorderNone,
-			Settings: tw.Settings{Lines: tw.LinesNone, Separators: tw.SeparatorsNone},
-		})),
-		tablewriter.WithConfig(tablewriter.Config{
-			Header: tw.CellConfig{
-				Formatting: tw.CellFormatting{AutoFormat: tw.Off, AutoWrap: tw.WrapNone},
-				Alignment:  tw.CellAlignment{PerColumn: align},
-				Padding:    padding,
-			},
-			Row: tw.CellConfig{
-				Formatting: tw.CellFormatting{AutoWrap: tw.WrapNone},
-				Alignment:  tw.CellAlignment{PerColumn: align},
-				Padding:    padding,
-			},
-		}))
+	table := t.newTableWriter(&rendered)
+
 	table.Header(t.Header)
 
 	for i, row := range t.Rows {
@@ -182,6 +167,39 @@ func (t Table) String() string {
 	}
 
 	return out.String()
+}
+
+// newTableWriter returns a table writer without borders or wrapping, whose columns are two spaces apart. The columns
+// listed in t.Right are right-aligned.
+func (t Table) newTableWriter(out io.Writer) *tablewriter.Table {
+	align := make([]tw.Align, 0, len(t.Header))
+	for _, header := range t.Header {
+		if slices.Contains(t.Right, header) {
+			align = append(align, tw.AlignRight)
+		} else {
+			align = append(align, tw.AlignLeft)
+		}
+	}
+
+	padding := tw.CellPadding{Global: tw.Padding{Left: "", Right: "  ", Overwrite: true}}
+
+	return tablewriter.NewTable(out,
+		tablewriter.WithRenderer(renderer.NewBlueprint(tw.Rendition{
+			Borders:  tw.BorderNone,
+			Settings: tw.Settings{Lines: tw.LinesNone, Separators: tw.SeparatorsNone},
+		})),
+		tablewriter.WithConfig(tablewriter.Config{
+			Header: tw.CellConfig{
+				Formatting: tw.CellFormatting{AutoFormat: tw.Off, AutoWrap: tw.WrapNone},
+				Alignment:  tw.CellAlignment{PerColumn: align},
+				Padding:    padding,
+			},
+			Row: tw.CellConfig{
+				Formatting: tw.CellFormatting{AutoWrap: tw.WrapNone},
+				Alignment:  tw.CellAlignment{PerColumn: align},
+				Padding:    padding,
+			},
+		}))
 }
 
 // trimTrailingSpaces removes the trailing spaces of a line, including those before a final color reset.
@@ -218,5 +236,6 @@ func WriteTable(w io.Writer, header []string, rows [][]string) error {
 	return nil
 }
 
-// DropTableCache frees the 640 KiB that the library for tables allocates at the start of every process.
+// DropTableCache frees the 640 KiB that the library for tables allocates at the start of every process. The instance
+// manager calls it, because its memory counts against SQL Server's limit.
 func DropTableCache() { twwidth.SetCacheCapacity(0) }
