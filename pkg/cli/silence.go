@@ -13,7 +13,7 @@ import (
 // Its logger is global and can be set only once. So only the plugin's verbs call this, and not the operator. The logger
 // of klog can be set again, so main sets that one.
 func discardControllerRuntimeLogs(s *iostreams.IOStreams) {
-	if !s.Process { // This verb runs within another one, not on the streams of the process.
+	if !s.IsProcessStreams { // This verb runs within another one, not on the streams of the process.
 		return
 	}
 

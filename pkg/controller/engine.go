@@ -53,7 +53,7 @@ func newEngineSystem(
 		Rotate:       true, // replace endpoint certificates
 		KeepManagers: true, // keep the connections to instance managers between passes
 		Dial:         dial,
-		FailoverOnly: leader.InDoubt, // true while this process may no longer be the leader
+		FailoverOnly: leader.IsLeadershipInDoubt, // true while this process may no longer be the leader
 		IdleInterval: options.IdleInterval,
 		PollBySQL:    options.PollBySQL,
 		Wake:         groupScheduler.Wake,

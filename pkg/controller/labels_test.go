@@ -166,7 +166,7 @@ func TestTheMomentThatAServiceNeedsToFollowIsNoFaultOfItsOwn(t *testing.T) {
 
 	for recent, want := range map[bool]string{true: "FailingOver NoPrimary", false: "Degraded ServiceLeadsElsewhere"} {
 		f := threeInStep()
-		f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "not yet"), Recent: recent}
+		f.MissingRoute = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "not yet"), WithinGrace: recent}
 		s := &v1alpha1.SQLServerAvailabilityGroupStatus{
 			Phase: v1alpha1.PhaseFailingOver,
 			Conditions: []metav1.Condition{

@@ -173,7 +173,7 @@ func TestThePolicyOfANamespaceIsAProblemForAPerson(t *testing.T) {
 			want: false,
 		},
 	} {
-		if got := kube.Rejected(c.err); got != c.want {
+		if got := kube.IsRejected(c.err); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

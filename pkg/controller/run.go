@@ -169,15 +169,15 @@ func Setup(mgr ctrl.Manager, options Options, clk clock.Clock) error {
 
 	// The Lease watch wakes a group that gets no passes now if the renewals of its Lease are overdue.
 	alarm := leasewatch.Alarm{
-		Unattended: groupScheduler.GroupsWithoutPasses,
-		Live:       mgr.GetAPIReader(),
-		Wake:       groupScheduler.WakeOverdue,
+		GroupsWithoutPasses: groupScheduler.GroupsWithoutPasses,
+		Live:                mgr.GetAPIReader(),
+		Wake:                groupScheduler.WakeOverdue,
 	}
 	if err := mgr.Add(leasewatch.New(mgr.GetCache(), system.Engine, clk, mgr.Elected(), alarm)); err != nil {
 		return err
 	}
 
-	if err := setupDatabasesAndLogins(mgr, system.Tasks, clk, groupScheduler.GroupsWait); err != nil {
+	if err := setupDatabasesAndLogins(mgr, system.Tasks, clk, groupScheduler.HasWaitingGroups); err != nil {
 		return fmt.Errorf("set up the controllers of databases and logins: %w", err)
 	}
 

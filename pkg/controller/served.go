@@ -40,7 +40,12 @@ func runInPermittedNamespaces(
 		return err
 	}
 
-	rightsWatch := namespaces.Watch{Client: cli, Names: options.sortedNamespaces(), Every: checkInterval, Log: log}
+	rightsWatch := namespaces.Watch{
+		Client:       cli,
+		Names:        options.sortedNamespaces(),
+		PollInterval: checkInterval,
+		Log:          log,
+	}
 	options.Namespaces = rightsWatch.Served(ctx) // only those with rights
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -25,7 +25,7 @@ const crdRecheck = 15 * time.Second
 func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, areGroupsWaiting func() bool) error {
 	recorder := mgr.GetEventRecorder(eventSource)
 	// After a start of the operator, groups get their first pass before databases and logins that need nothing.
-	start := &declared.Start{Clock: clk, GroupsWait: areGroupsWaiting}
+	start := &declared.Start{Clock: clk, AreGroupsWaiting: areGroupsWaiting}
 
 	reconcilers := map[string]interface{ SetupWithManager(ctrl.Manager) error }{
 		"SQLServerDatabase": &database.Reconciler{

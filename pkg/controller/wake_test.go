@@ -34,7 +34,7 @@ func (e *restingEngine) Passed(*agops.Report) idle.Verdict {
 	e.rests.Add(1)
 	e.glancing.Store(true)
 
-	return idle.Verdict{For: time.Hour}
+	return idle.Verdict{IdleFor: time.Hour}
 }
 
 func (e *restingEngine) Stop(ag.Key) { e.glancing.Store(false) }

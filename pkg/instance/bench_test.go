@@ -106,7 +106,7 @@ func newManagerFixtureOf(t testing.TB, dir string) *managerFixture {
 	}
 	b.sql = &fixtureServer{
 		role:       ag.RolePrimary,
-		leaseUntil: time.Now().Add(cfg.Timing.L.Duration),
+		leaseUntil: time.Now().Add(cfg.Timing.WriteLease.Duration),
 		lease:      true,
 		k:          1,
 		sync:       map[string]bool{"ag1-1": true, "ag1-2": true},
@@ -612,7 +612,7 @@ func (a *fixtureAPI) put(next ag.Authority) {
 
 	l.Name = a.cfg.Lease
 	l.Namespace = a.cfg.Namespace
-	if err := kubestore.Encode(l, next, a.cfg.Timing.L.Duration); err != nil {
+	if err := kubestore.Encode(l, next, a.cfg.Timing.WriteLease.Duration); err != nil {
 		panic(err)
 	}
 

@@ -33,7 +33,7 @@ func (m *manager) applyClosedAnnotation(annotations map[string]string) {
 // saveServerObjects writes the logins and jobs to this server's backup store now. A cutover needs that, so that the
 // standby gets the newest ones.
 func (m *manager) saveServerObjects(ctx context.Context) error {
-	ownStore, err := m.site.Own()
+	ownStore, err := m.site.OpenOwnStore()
 	if err != nil {
 		return err
 	}

@@ -100,10 +100,10 @@ func TestDatabases_OneThatIsGoneSaysWhy(t *testing.T) {
 			}
 		}
 		// Its object has seen it on the servers that the group had before.
-		g.waits(0, ag.DatabaseTask{Name: "t", Seen: true}, ag.ReasonHistoryUnknown, "the server is probably new")
+		g.waits(0, ag.DatabaseTask{Name: "t", SeenBefore: true}, ag.ReasonHistoryUnknown, "the server is probably new")
 		missing(ag.MissingDatabase{Name: "t", Reason: ag.ReasonHistoryUnknown})
 
-		if a := g.declare(0, ag.DatabaseTask{Name: "t", Seen: true, Agreed: true}); a.State != ag.TaskDone {
+		if a := g.declare(0, ag.DatabaseTask{Name: "t", SeenBefore: true, PersonAgreed: true}); a.State != ag.TaskDone {
 			t.Fatalf("a person asks for it: %+v", a.Error)
 		}
 
@@ -111,16 +111,17 @@ func TestDatabases_OneThatIsGoneSaysWhy(t *testing.T) {
 		g.synchronized(0)
 
 		g.run(0, "ALTER AVAILABILITY GROUP ag1 REMOVE DATABASE t", "DROP DATABASE t")
-		g.waits(0, ag.DatabaseTask{Name: "t", Seen: true}, ag.ReasonDropped, "it was dropped")
+		g.waits(0, ag.DatabaseTask{Name: "t", SeenBefore: true}, ag.ReasonDropped, "it was dropped")
 		missing(ag.MissingDatabase{Name: "t", Reason: ag.ReasonDropped})
 
 		// `database add` asks for consent on this reason, and so need not wait.
 		g.run(0, "CREATE DATABASE t")
-		g.waits(0, ag.DatabaseTask{Name: "t", Seen: true}, ag.ReasonJoinNeedsConsent, "ten minutes old")
+		g.waits(0, ag.DatabaseTask{Name: "t", SeenBefore: true}, ag.ReasonJoinNeedsConsent, "ten minutes old")
 		missing()
 
 		// The next primary has only the copy that the dropped database left.
 		g.failover(0, 1)
-		g.waits(1, ag.DatabaseTask{Name: "t", Agreed: true}, ag.ReasonCopyInTheWay, "ag1-0 has a database t that opens")
+		g.waits(1, ag.DatabaseTask{Name: "t", PersonAgreed: true}, ag.ReasonCopyInTheWay,
+			"ag1-0 has a database t that opens")
 	})
 }

@@ -41,7 +41,7 @@ func TestDatabases_NoEmptyOneTakesThePlaceOfOneOnAnotherReplica(t *testing.T) {
 		}
 		// The server compares the names, and a person who asks for the database does not want an empty one either.
 		for _, agreed := range []bool{false, true} {
-			refused(ag.DatabaseTask{Name: "CRM", Agreed: agreed}, ag.ReasonOnAnotherReplica,
+			refused(ag.DatabaseTask{Name: "CRM", PersonAgreed: agreed}, ag.ReasonOnAnotherReplica,
 				"ag1-0 has a database crm", "--to ag1-0", "database add", "DROP DATABASE [crm]", "MODIFY NAME")
 		}
 
@@ -78,7 +78,7 @@ func TestDatabases_OneIsCreatedWhenEveryReplicaHasAnswered(t *testing.T) {
 			t.Fatalf("got %+v", a)
 		}
 
-		a = g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true})
+		a = g.declare(0, ag.DatabaseTask{Name: "orders", PersonAgreed: true})
 		if a.State != ag.TaskDone {
 			t.Errorf("a person asks for it: %+v", a.Error)
 		}
@@ -106,7 +106,7 @@ func TestDatabases_WhoTookTheLogThatACopyNeeds(t *testing.T) {
 		g.declared(0, "app")
 		g.run(0, "BACKUP LOG [app] TO DISK = N'NUL'")
 		g.works("the answer to the copy that has come", func() error {
-			a := g.declare(1, ag.DatabaseTask{Name: "app", Copy: true})
+			a := g.declare(1, ag.DatabaseTask{Name: "app", OnSecondary: true})
 			text := "no error"
 			if a.Error != nil {
 				text = a.Error.Message

@@ -109,7 +109,7 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func
 		m := g.manage(i)
 		if !leases {
 			m.Config.Lease = ""
-			m.Config.External = false
+			m.Config.IsClusterTypeExternal = false
 		}
 
 		g.run(i, tsql.SetGroupOwner("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
@@ -339,7 +339,7 @@ func (g *databaseGroup) failover(from, to int) {
 		return slices.Equal(a.Databases, b.Databases)
 	})
 
-	if g.managers[0].Config.External {
+	if g.managers[0].Config.IsClusterTypeExternal {
 		g.run(from, "ALTER AVAILABILITY GROUP [ag1] OFFLINE")
 		g.api.put(g.promotion(to))
 		g.run(to,
@@ -355,7 +355,7 @@ func (g *databaseGroup) failover(from, to int) {
 			"SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1") == "PRIMARY"
 	})
 
-	if g.managers[0].Config.External {
+	if g.managers[0].Config.IsClusterTypeExternal {
 		g.until("the old one follows", func() bool {
 			return g.try(from, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)") == nil
 		})

@@ -180,7 +180,7 @@ func TestDatabases_APersonChangesADeclaredOneAtAnyMoment(t *testing.T) {
 					p.restore()
 				}
 
-				if a := g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true}); a.State != ag.TaskDone &&
+				if a := g.declare(0, ag.DatabaseTask{Name: "orders", PersonAgreed: true}); a.State != ag.TaskDone &&
 					!p.grouped {
 					t.Errorf("the person asks for it in the end: %+v", a)
 				}
@@ -206,7 +206,7 @@ func (g *databaseGroup) keepDeclared(name string) (stop func()) {
 				Kind:     ag.TaskDatabase,
 				AGUID:    g.managers[0].Config.UID,
 				Epoch:    g.epoch(),
-				Database: &ag.DatabaseTask{Group: "ag1", Name: name, Seen: true},
+				Database: &ag.DatabaseTask{Group: "ag1", Name: name, SeenBefore: true},
 			}
 			if _, err := (handler{g.managers[0]}).Task(ctx, t); err != nil {
 				g.t.Errorf("ask for %s: %v", name, err)
@@ -303,7 +303,7 @@ func TestDatabases_OfAStandaloneInstance(t *testing.T) {
 		m := g.manage(0)
 		m.Config.Group = ""
 		m.Config.Lease = ""
-		m.Config.External = false
+		m.Config.IsClusterTypeExternal = false
 		m.Config.Replicas = nil
 		ctx, cancel := context.WithCancel(context.Background())
 		var tasks sync.WaitGroup
@@ -328,10 +328,10 @@ func TestDatabases_OfAStandaloneInstance(t *testing.T) {
 			}
 		}
 		wants("it is created", ag.DatabaseTask{}, "", "1")
-		wants("it is there", ag.DatabaseTask{Seen: true}, "", "1")
+		wants("it is there", ag.DatabaseTask{SeenBefore: true}, "", "1")
 		g.run(0, "DROP DATABASE "+tsql.Ident(name))
-		wants("a person has dropped it", ag.DatabaseTask{Seen: true}, ag.ReasonDropped, "0")
-		wants("a person asks for it", ag.DatabaseTask{Seen: true, Agreed: true}, "", "1")
+		wants("a person has dropped it", ag.DatabaseTask{SeenBefore: true}, ag.ReasonDropped, "0")
+		wants("a person asks for it", ag.DatabaseTask{SeenBefore: true, PersonAgreed: true}, "", "1")
 		wants("its object is deleted", ag.DatabaseTask{Delete: true}, "", "0")
 		wants("and applied again", ag.DatabaseTask{}, "", "1")
 	})
@@ -348,7 +348,7 @@ func TestDatabases_ASuspectOneOfAnInstanceIsReportedAndCounted(t *testing.T) {
 		m := g.manage(0)
 		m.Config.Group = ""
 		m.Config.Lease = ""
-		m.Config.External = false
+		m.Config.IsClusterTypeExternal = false
 		m.Config.Replicas = nil
 		g.run(0, "CREATE DATABASE fine")
 		g.run(0, "CREATE DATABASE shop")

@@ -22,7 +22,7 @@ func (m *manager) detachedVolumeLoop(ctx context.Context) {
 
 	var pause time.Duration // the first check is immediate
 	for local.Sleep(ctx, pause) {
-		if movesOnNodeLoss := m.CurrentConfig().Moves; !movesOnNodeLoss {
+		if movesOnNodeLoss := m.CurrentConfig().MovesOnNodeLoss; !movesOnNodeLoss {
 			pause = configInterval
 			continue
 		}

@@ -73,8 +73,8 @@ func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 		t.Errorf("the stored epoch is %d, want 6", p.Epoch)
 	}
 
-	if p.Rule != 4 {
-		t.Errorf("the stored rule is %d, want 4", p.Rule)
+	if p.CommitRuleNumber != 4 {
+		t.Errorf("the stored rule is %d, want 4", p.CommitRuleNumber)
 	}
 }
 

@@ -120,7 +120,7 @@ func (g *featureGroup) startLoops() {
 		for _, loop := range []func(context.Context){
 			m.guard.WriteLeaseLoop, m.guard.LeaseLoop, m.commitRule.RuleLoop, m.taskLoop, m.databases.RecordLoop,
 			m.backups.Loop, m.restorer.Loop, m.recoverer.Loop, m.replacer.Loop, m.seeder.Loop,
-			m.copier.CopyLoop, m.copier.InsideLoop, m.copier.WindowsTaskLoop,
+			m.copier.CopyLoop, m.copier.ContainedGroupLoop, m.copier.WindowsTaskLoop,
 			m.keys.Loop, m.encryptor.Loop, m.closer.Loop,
 		} {
 			running.Go(func() { loop(ctx) })

@@ -118,7 +118,7 @@ func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, fenc
 	m.View.Update(func(v *local.View) {
 		v.Phase = local.PhaseFenced
 		v.Alive = false
-		v.Accepted = false
+		v.HasAcceptedLogin = false
 		v.LoginProblem = "this replica is fenced"
 		v.LocalKnown = false
 		v.LocalProblem = "this replica is fenced"

@@ -48,7 +48,7 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 	status.ServerState = string(view.Phase)
 	status.Problems = view.Problems
 	status.CutOffFrom = view.CutOffFrom
-	status.ReachablePeers = view.Reaches
+	status.ReachablePeers = view.ReachablePeers
 
 	// A replica of a group reports this problem in status.Objects instead.
 	if view.OwnLoginProblem != "" && m.Config.Group == "" {
@@ -82,7 +82,7 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 
 	// The problems of the other parts. Clip keeps append from writing into the slice of the view.
 	status.Problems = append(slices.Clip(status.Problems), view.OwnersHeld...)
-	status.Problems = append(status.Problems, m.copier.InsideProblems()...)
+	status.Problems = append(status.Problems, m.copier.ContainedGroupProblems()...)
 	releasedVolumes, mountProblems := m.mounts.Status()
 	status.ReleasedVolumes = releasedVolumes
 	status.Problems = append(status.Problems, mountProblems...)
@@ -112,7 +112,7 @@ func (m *manager) addStorageStatus(status *ag.ManagerStatus) {
 		status.Volumes[i].AwaitedBytes = m.site.AwaitedSize(volume.Kind)
 	}
 
-	status.Restores = m.Objects.Get().Unmanaged()
+	status.Restores = m.Objects.Get().UnmanagedDatabases()
 	status.RecoveredDatabases = m.recoverer.ToJoin()
 }
 
@@ -143,7 +143,7 @@ func (h handler) Seen(_ context.Context, seen managerapi.Seen) error {
 // secondaries are to restore from the backup store.
 func (h handler) Databases(context.Context) ag.DatabaseRecord {
 	record := h.m.databases.Record()
-	record.Wanted = h.m.seeder.Wanted()
+	record.Wanted = h.m.seeder.WantedCopies()
 
 	return record
 }

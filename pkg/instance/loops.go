@@ -109,7 +109,7 @@ func (m *manager) allLoops(inGroup bool) []loop {
 		{name: "log held for secondaries", run: m.meter.HeldLogLoop, enabled: inGroup, awaited: awaited, set: podOnly},
 		{
 			name:    "logins inside a contained group",
-			run:     m.copier.InsideLoop,
+			run:     m.copier.ContainedGroupLoop,
 			enabled: inGroup,
 			awaited: awaited,
 			set:     podOnly,

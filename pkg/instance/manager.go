@@ -175,7 +175,7 @@ func (m *manager) newMaintainer() *databases.Maintainer {
 		Busy:               m.tasks.Databases,
 		Recovered:          func(task ag.DatabaseTask) bool { return m.recoverer.AllowsJoin(task) },
 		Admit: func(ctx context.Context, name string) ([]string, error) {
-			return m.copier.Admit(ctx, name)
+			return m.copier.CopyLoginsIntoContainedGroup(ctx, name)
 		},
 		AwaitCertificate: func(ctx context.Context, name string) error {
 			return m.keys.AwaitCertificate(ctx, name, m.databases.AskOtherReplicas)
@@ -188,14 +188,16 @@ func (m *manager) newMaintainer() *databases.Maintainer {
 // encrypts databases.
 func (m *manager) assembleBackups() {
 	m.saver = serverbackup.NewSaver(m.Server, serverbackup.Deps{
-		Epoch:    func() int64 { return m.guard.State().GrantedEpoch },
-		ObjectOf: func(sid string) string { return cmp.Or(m.copier.ObjectOf(sid), m.recoverer.LoginObjectName(sid)) },
-		Restores: func() ag.Restores { return m.Objects.Get().Copies() },
+		Epoch: func() int64 { return m.guard.State().GrantedEpoch },
+		LoginResourceOf: func(sid string) string {
+			return cmp.Or(m.copier.LoginObjectNameOf(sid), m.recoverer.LoginObjectName(sid))
+		},
+		Restores: func() ag.Restores { return m.Objects.Get().ExtraDatabases() },
 		Closing:  func() *serverset.Closing { return m.closer.Closing() },
 	})
 	m.backups = backups.NewScheduler(m.Server, m.site, backups.Deps{
 		LeaseState:      m.guard.State,
-		Busy:            m.tasks.Databases,
+		BusyDatabases:   m.tasks.Databases,
 		Keys:            m.keys.Status,
 		SaveCertificate: m.saver.SaveCertificate,
 		Hooks: []backups.Hook{
@@ -205,7 +207,7 @@ func (m *manager) assembleBackups() {
 		Seeding:    seederProxy{m},
 	})
 	m.encryptor = encryption.New(m.Server, encryption.Deps{
-		Certificates:    m.keys.Names,
+		Certificates:    m.keys.ReadCertificateNames,
 		NeedsFullBackup: m.backups.OwesFullWithTDE,
 		HasPlainFull:    m.backups.HasFullWithoutTDE,
 		Joining:         m.tasks.Databases,
@@ -276,7 +278,7 @@ func (m *manager) newReplacer() *replace.Replacer {
 		HoldsLease:           m.guard.HoldsLease,
 		Restore:              m.restorer.Ask,
 		BackUp:               m.backups.BackUp,
-		Retire:               m.databases.Retire,
+		Retire:               m.databases.RecordReplacedAsDeleted,
 		ReplicasWithDatabase: m.databases.FindReplicasWithDatabase,
 		Restored:             m.databases.RecordRestored,
 	})

@@ -673,7 +673,7 @@ func TestRun_SecretsAreWhereTheyBelong(t *testing.T) {
 	for _, err := range []error{
 		os.MkdirAll(filepath.Join(o.DataDir, "data"), 0o770),
 		os.WriteFile(filepath.Join(o.DataDir, "data", "master.mdf"), nil, 0o600),
-		volume.FirstStartDone(o),
+		volume.MarkFirstStartDone(o),
 		os.Remove(filepath.Join(o.DataDir, "started.json")),
 	} {
 		if err != nil {

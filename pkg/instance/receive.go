@@ -45,7 +45,7 @@ func Receive(ctx context.Context, options config.Options, streams genericiooptio
 	if _, err := os.Stat(options.VolumeDir(v1alpha1.VolumeBackup)); err == nil {
 		twoVolumeSpool := spool.NewSplit(options)
 		isInSpec := slices.Contains(cfg.Volumes, v1alpha1.VolumeBackup)
-		twoVolumeSpool.SetLeaving(!isInSpec)
+		twoVolumeSpool.SetBackupVolumeRemoved(!isInSpec)
 
 		receiver.Disk = twoVolumeSpool
 		if isInSpec {

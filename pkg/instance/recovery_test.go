@@ -105,7 +105,7 @@ func (n *newServers) start() {
 		}
 
 		if m.Config.Contained {
-			loops = append(loops, m.databases.RecordLoop, m.copier.InsideLoop)
+			loops = append(loops, m.databases.RecordLoop, m.copier.ContainedGroupLoop)
 		}
 
 		for _, loop := range loops {
@@ -287,11 +287,11 @@ func saveNow(t *testing.T, m *manager, s *storetest.Memory) {
 	t.Helper()
 
 	saver := serverbackup.NewSaver(m.Server, serverbackup.Deps{
-		Epoch:    func() int64 { return 0 },
-		ObjectOf: m.copier.ObjectOf,
-		Restores: func() ag.Restores { return ag.Restores{} },
+		Epoch:           func() int64 { return 0 },
+		LoginResourceOf: m.copier.LoginObjectNameOf,
+		Restores:        func() ag.Restores { return ag.Restores{} },
 	})
-	own, err := m.site.Own()
+	own, err := m.site.OpenOwnStore()
 	if err == nil {
 		err = saver.Save(t.Context(), own)
 	}

@@ -343,7 +343,7 @@ func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			withPreparedManager(t, func(b *managerFixture) {
-				b.m.Config.Commit.K = tt.k
+				b.m.Config.Commit.ExplicitRequiredSecondaries = tt.k
 				b.m.Config.Commit.Required = true
 			}, func(t *testing.T, b *managerFixture) {
 				b.sql.with(func(s *fixtureServer) { s.k = tt.k })
@@ -482,11 +482,11 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		b := newManagerFixture(t, dir)
-		q := b.m.Config.Timing.Q
-		b.m.Config.Timing.Q.Duration = time.Minute // the first time limit of the reader
+		q := b.m.Config.Timing.StatementTimeout
+		b.m.Config.Timing.StatementTimeout.Duration = time.Minute // the first time limit of the reader
 		s := b.m.NewSession()
 		r := b.m.NewDatabaseReader()
-		b.m.Config.Timing.Q = q
+		b.m.Config.Timing.StatementTimeout = q
 		read := func() (local.State, bool) {
 			t.Helper()
 
@@ -575,7 +575,7 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 			t.Errorf("killed: %v", k)
 		}
 
-		if got, want := b.m.stateFile.Get().Authority.Rule, b.api.record().CommitRule.Number; got != want {
+		if got, want := b.m.stateFile.Get().Authority.CommitRuleNumber, b.api.record().CommitRule.Number; got != want {
 			t.Errorf("the disk has rule number %d, not %d", got, want)
 		}
 	})
@@ -905,7 +905,7 @@ func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 			}
 		}
 
-		if got := b.m.stateFile.Get().Authority.Rule; got != b.api.record().CommitRule.Number {
+		if got := b.m.stateFile.Get().Authority.CommitRuleNumber; got != b.api.record().CommitRule.Number {
 			t.Errorf("persisted rule number %d, recorded %d", got, b.api.record().CommitRule.Number)
 		}
 	})

@@ -75,7 +75,7 @@ func startStoreInstance(t *testing.T) *storeGroup {
 	alone := func(b *managerFixture) {
 		b.m.Config.Group = ""
 		b.m.Config.Lease = ""
-		b.m.Config.External = false
+		b.m.Config.IsClusterTypeExternal = false
 	}
 	g.databaseGroup = &databaseGroup{
 		t:       t,
@@ -223,7 +223,7 @@ func replacementOn(g *storeGroup, outside bool) *replacement {
 	t.Helper()
 
 	r := &replacement{storeGroup: g, stops: make([]func(), len(g.managers))}
-	if a := r.declare(0, ag.DatabaseTask{Name: "orders", Outside: outside}); a.State != ag.TaskDone {
+	if a := r.declare(0, ag.DatabaseTask{Name: "orders", StaysOutsideGroup: outside}); a.State != ag.TaskDone {
 		t.Fatal(a.Error)
 	}
 

@@ -121,7 +121,7 @@ func TestReport_SaysWhyItHasNoNumbers(t *testing.T) {
 	withManager(t, func(t *testing.T, b *managerFixture) {
 		b.run(10 * time.Second)
 		b.m.View.Update(func(v *local.View) {
-			v.Accepted = false
+			v.HasAcceptedLogin = false
 			v.LoginProblem = "still recovering"
 		})
 

@@ -136,7 +136,7 @@ func TestRestore_ADroppedDatabaseComesBackAndIsProtectedAgain(t *testing.T) {
 		printed := func(want string) string {
 			t.Helper()
 
-			a := g.declare(0, ag.DatabaseTask{Name: "orders", Seen: true})
+			a := g.declare(0, ag.DatabaseTask{Name: "orders", SeenBefore: true})
 			if a.Error == nil || !strings.Contains(a.Error.Message, want) {
 				t.Fatalf("got %+v, %v; want %q", a, a.Error, want)
 			}
@@ -169,13 +169,21 @@ func TestRestore_ACopyIsLeftAloneUntilAPersonAddsIt(t *testing.T) {
 			t.Errorf("it has %s rows, so the log was not backed up first", rows)
 		}
 
-		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Seen: true}); a.State != ag.TaskDone ||
+		if a := g.declare(0, ag.DatabaseTask{
+			Name:              "copy",
+			StaysOutsideGroup: true,
+			SeenBefore:        true,
+		}); a.State != ag.TaskDone ||
 			!a.Beside ||
 			!slices.Equal(g.managers[0].buildStatus().Restores.InspectionCopies, []string{"copy"}) {
 			t.Errorf("got %+v, and the status %+v", a, g.managers[0].buildStatus().Restores)
 		}
 
-		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Agreed: true}); a.State != ag.TaskDone ||
+		if a := g.declare(0, ag.DatabaseTask{
+			Name:              "copy",
+			StaysOutsideGroup: true,
+			PersonAgreed:      true,
+		}); a.State != ag.TaskDone ||
 			a.Beside ||
 			g.ask(0, tsql.IsRestoredCopy("copy")) != "" {
 			t.Fatalf("got %+v, %v", a, a.Error)

@@ -165,7 +165,7 @@ func newManager(
 
 	// The reaper starts and collects the child processes: sqlservr, and the one that transfers backup files.
 	reaper := sqlservr.NewReaper()
-	reaper.Until = server.UntilNextRound
+	reaper.UntilNextRound = server.UntilNextRound
 	if err := reaper.RelaxTimers(); err != nil {
 		log.Debug("The instance manager takes more CPU than it must", "err", err.Error())
 	}

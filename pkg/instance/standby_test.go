@@ -132,7 +132,7 @@ func reaches(set chain.Set) func(backup.RecoveryReport) bool {
 	return func(r backup.RecoveryReport) bool {
 		return r.Standby.State == backup.StandbyFollowing &&
 			slices.ContainsFunc(r.Databases, func(d backup.RecoveredDatabase) bool {
-				return d.Name == set.Database && !d.Until.Before(set.Reach().Truncate(1e6))
+				return d.Name == set.Database && !d.Until.Before(set.RestorableUntil().Truncate(1e6))
 			})
 	}
 }
@@ -261,7 +261,7 @@ func TestStandby_StartsAgainAfterAGap_AndOpensWithoutTheStore(t *testing.T) {
 		p.until("the standby names the gap", func(r backup.RecoveryReport) bool {
 			return r.Standby.State == backup.StandbyBehind &&
 				strings.Contains(r.Standby.Problem, "orders: a log backup is missing") &&
-				r.Until.Before(lost.Reach())
+				r.Until.Before(lost.RestorableUntil())
 		})
 		p.full("orders")
 		p.source.run(0, "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'")

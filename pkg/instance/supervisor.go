@@ -315,31 +315,31 @@ func (m *manager) buildStopInput(requestedAt, sigtermSentAt time.Duration, waitF
 	now := m.Clock.Now().Mono
 	view := m.View.Snapshot()
 	input := lease.StopInput{
-		Server:      view.ForLease(),
-		Handover:    waitForSwitchover && m.HasLease() && m.Config.PreStop.Enabled,
-		HandoverMax: m.Config.PreStop.Timeout.Duration,
-		SinceSignal: now - requestedAt,
-		StopMax:     m.Config.StopTimeout.Duration,
+		Server:          view.ServerForLeaseRules(),
+		HandoverEnabled: waitForSwitchover && m.HasLease() && m.Config.PreStop.Enabled,
+		HandoverMax:     m.Config.PreStop.Timeout.Duration,
+		SinceSignal:     now - requestedAt,
+		StopMax:         m.Config.StopTimeout.Duration,
 	}
 
 	input.Server.Running = true // the caller detects the exit through Process.Ended
-	input.Aside = m.commitRule.MustWaitForStepAside(view)
+	input.MustStepAside = m.commitRule.MustWaitForStepAside(view)
 	if sigtermSentAt > 0 {
-		input.Stopping = max(now-sigtermSentAt, 1) // never 0, which means "not yet"
+		input.StoppingFor = max(now-sigtermSentAt, 1) // never 0, which means "not yet"
 	}
 
 	if m.HasLease() {
 		state := m.guard.State()
 
-		input.Holder = state.Record != nil && state.Record.Holder.IsSameRun(state.Self)
-		input.APIAway = now - view.APIOK // the time since the API server last responded
+		input.IsHolder = state.Record != nil && state.Record.Holder.IsSameRun(state.Self)
+		input.APIUnreachableFor = now - view.APIRespondedAt // the time since the API server last responded
 		switch {
 		case state.Record == nil: // The Lease has not been read, so there is nothing to correct.
 		case m.isNeededByOperation(state.Record.Operation):
 			// The switchover still needs this server, so it is treated as the primary.
-			input.Holder = true
+			input.IsHolder = true
 			input.Server.Role = ag.RolePrimary
-		case input.Holder && view.LostKnown && state.RecordSent <= view.LostAt:
+		case input.IsHolder && view.PrimaryLostKnown && state.RecordSent <= view.PrimaryLostAt:
 			// The server has just lost the primary role, and the Lease record is older than that. The next read may
 			// show the operation that caused it.
 			input.Server.Role = ag.RolePrimary
@@ -349,7 +349,7 @@ func (m *manager) buildStopInput(requestedAt, sigtermSentAt time.Duration, waitF
 	// A switchover needs another synchronous replica as its target.
 	for _, replica := range m.Replicas() {
 		if replica.Mode == ag.ModeSynchronous && replica.Name != m.Identity.Pod {
-			input.Targets++
+			input.SwitchoverTargets++
 		}
 	}
 

@@ -53,7 +53,7 @@ var taskKinds = map[ag.TaskKind]taskKind{
 	},
 	ag.TaskDatabase: {
 		namesGroup: true,
-		needsLease: func(t ag.Task) bool { return !t.Database.Copy },
+		needsLease: func(t ag.Task) bool { return !t.Database.OnSecondary },
 		runQueued: func(ctx context.Context, m *manager, t ag.Task, progress func(string, int)) (ag.TaskAnswer, error) {
 			return m.runDatabaseTask(ctx, *t.Database, progress)
 		},
@@ -94,7 +94,9 @@ var taskKinds = map[ag.TaskKind]taskKind{
 	},
 	ag.TaskBackup: {
 		needsSpool: true,
-		answer:     func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.backups.AskTask(t) },
+		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+			return m.backups.StartOrPollTask(t)
+		},
 	},
 	ag.TaskProof: {
 		needsSpool: true,
@@ -266,7 +268,7 @@ func (m *manager) createOrJoinGroup(ctx context.Context, request ag.MemberTask, 
 	err = agops.MakeMember(ctx, conn, clock.RealClock{}, request, m.Timing().StatementTimeout, owner, reportStep)
 	if err == nil && request.Create {
 		// A new group has no databases yet, so its empty record of databases is complete.
-		err = m.databases.BeginRecord()
+		err = m.databases.MarkRecordComplete()
 	}
 
 	return err

@@ -109,7 +109,7 @@ func inTasks(t *testing.T, server mssql.Conn, scenario func(b *managerFixture)) 
 		defer cancel()
 		b.run(5 * time.Second)
 
-		if err := b.m.databases.BeginRecord(); err != nil {
+		if err := b.m.databases.MarkRecordComplete(); err != nil {
 			t.Fatal(err)
 		}
 
@@ -375,7 +375,7 @@ func TestTask_LargeDatabasesThatPeopleAddHoldUpNoOthers(t *testing.T) {
 	inTasks(t, p, func(b *managerFixture) {
 		large := func(name string) ag.TaskAnswer {
 			task := databaseTask(name)
-			task.Database.Agreed = true
+			task.Database.PersonAgreed = true
 
 			return b.ask(task)
 		}
@@ -425,7 +425,7 @@ func TestTask_ADatabaseIsMadeOnlyWhereTheLeaseIsHeld(t *testing.T) {
 			b.t.Errorf("answered %+v", a)
 		}
 
-		task.Database.Copy = true
+		task.Database.OnSecondary = true
 		if a := b.ask(task); a.State != ag.TaskRunning {
 			b.t.Errorf("a secondary answered %+v", a)
 		}
@@ -448,7 +448,7 @@ func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 	}
 
 	b.m.Config.Lease = ""
-	b.m.Config.External = false
+	b.m.Config.IsClusterTypeExternal = false
 	for _, task := range []ag.Task{create, database} {
 		task.AGUID = b.m.Config.UID
 		if why := b.m.whyNotRunTask(task); why != "" {

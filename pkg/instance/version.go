@@ -53,7 +53,7 @@ func (m *manager) checkUpgradeAndRecordLater(program volume.Program) error {
 		}
 	}
 	// The login check calls this function when the server has opened its system databases.
-	m.Responded.Store(&recordProgram)
+	m.OnSystemDatabasesOpen.Store(&recordProgram)
 
 	return nil
 }

@@ -88,17 +88,17 @@ func (c *ChangeCounter) wakeWaiters() {
 	c.wakeUp = make(chan struct{})
 }
 
-// Measured records when SQL Server was last read, and wakes the waiting change polls. If that reading has found a
+// RecordReading records when SQL Server was last read, and wakes the waiting change polls. If that reading has found a
 // change, call Raise first.
-func (c *ChangeCounter) Measured(at time.Duration) {
+func (c *ChangeCounter) RecordReading(at time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.measuredAt = max(c.measuredAt, at)
 	c.wakeWaiters()
 }
 
-// Now returns the current count without waiting.
-func (c *ChangeCounter) Now() ag.ChangePoll {
+// Current returns the current count without waiting.
+func (c *ChangeCounter) Current() ag.ChangePoll {
 	poll, _ := c.readState()
 	return poll
 }

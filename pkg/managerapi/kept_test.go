@@ -117,7 +117,7 @@ func onLink(t *testing.T, test func(*testing.T, *link)) {
 		wg.Go(func() {
 			for ; ctx.Err() == nil; time.Sleep(2 * time.Second) {
 				if !l.stuck.Load() {
-					l.counter.Measured(now())
+					l.counter.RecordReading(now())
 				}
 			}
 		})
@@ -221,7 +221,7 @@ func TestKept_EndsWithTheAuthority(t *testing.T) {
 
 func TestGlance_IsHeldUntilSomethingChanges(t *testing.T) {
 	onLink(t, func(t *testing.T, l *link) {
-		before := l.counter.Now()
+		before := l.counter.Current()
 		expect := func(what string, change int64, unchanged bool, after time.Duration) {
 			t.Helper()
 

@@ -429,10 +429,10 @@ func (b *Bench) Make(g Group) *AG {
 	}
 
 	b.Do(0, tsql.CreateGroup(tsql.Group{
-		Name:     a.Name,
-		External: !g.None,
-		Lease:    g.Lease,
-		First:    b.Replica(0, ag.ModeSynchronous),
+		Name:                  a.Name,
+		IsClusterTypeExternal: !g.None,
+		Lease:                 g.Lease,
+		First:                 b.Replica(0, ag.ModeSynchronous),
 	}, time.Time{}))
 
 	if g.Lease > 0 {

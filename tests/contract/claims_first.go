@@ -23,10 +23,10 @@ func first() []Claim {
 			},
 			Try: func(b *Bench) Answer {
 				create := tsql.CreateGroup(tsql.Group{
-					Name:     b.Unique("ag"),
-					External: true,
-					Lease:    15 * time.Second,
-					First:    b.Replica(0, ag.ModeSynchronous),
+					Name:                  b.Unique("ag"),
+					IsClusterTypeExternal: true,
+					Lease:                 15 * time.Second,
+					First:                 b.Replica(0, ag.ModeSynchronous),
 				}, time.Time{})
 
 				r := b.As(0, productLogin, productPassword, create)
@@ -72,10 +72,10 @@ func first() []Claim {
 			Source: "dry run Q1",
 			Try: func(b *Bench) Answer {
 				r := b.Try(0, tsql.CreateGroup(tsql.Group{
-					Name:     b.Unique("ag"),
-					External: true,
-					Lease:    10 * time.Second,
-					First:    b.Replica(0, ag.ModeSynchronous),
+					Name:                  b.Unique("ag"),
+					IsClusterTypeExternal: true,
+					Lease:                 10 * time.Second,
+					First:                 b.Replica(0, ag.ModeSynchronous),
 				}, time.Time{}))
 
 				return either(r.OK(), "%v", r)

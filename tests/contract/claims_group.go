@@ -418,9 +418,9 @@ func groups() []Claim {
 				return refused(
 					b.Try(0, withoutGuard(
 						tsql.CreateGroup(tsql.Group{
-							Name:     a.Name,
-							External: true,
-							First:    b.Replica(0, ag.ModeSynchronous),
+							Name:                  a.Name,
+							IsClusterTypeExternal: true,
+							First:                 b.Replica(0, ag.ModeSynchronous),
 						}, time.Time{}),
 						"CREATE AVAILABILITY",
 					)),

@@ -32,7 +32,11 @@ func images() []Claim {
 		first := b.Replica(0, ag.ModeSynchronous)
 		first.Readable = false
 
-		return tsql.CreateGroup(tsql.Group{Name: b.Unique("ag"), External: true, First: first}, time.Time{})
+		return tsql.CreateGroup(tsql.Group{
+			Name:                  b.Unique("ag"),
+			IsClusterTypeExternal: true,
+			First:                 first,
+		}, time.Time{})
 	}
 
 	return []Claim{
@@ -241,9 +245,9 @@ func images() []Claim {
 				b.Up(0)
 
 				r := b.Try(0, tsql.CreateGroup(tsql.Group{
-					Name:     "ag",
-					External: true,
-					First:    b.Replica(0, ag.ModeSynchronous),
+					Name:                  "ag",
+					IsClusterTypeExternal: true,
+					First:                 b.Replica(0, ag.ModeSynchronous),
 				}, time.Time{}))
 				switch {
 				case r.Has(35221):

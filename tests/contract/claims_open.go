@@ -477,10 +477,10 @@ func roles() []Claim {
 			Try: func(b *Bench) Answer {
 				a := &AG{b: b, Name: b.Unique("ag"), n: 1}
 				b.Do(0, tsql.CreateGroup(tsql.Group{
-					Name:     a.Name,
-					External: true,
-					Lease:    3 * time.Second,
-					First:    b.Replica(0, ag.ModeSynchronous),
+					Name:                  a.Name,
+					IsClusterTypeExternal: true,
+					Lease:                 3 * time.Second,
+					First:                 b.Replica(0, ag.ModeSynchronous),
 				}, time.Time{}))
 
 				if b.Soon(6*time.Second, func() bool { return a.Lease(0) == 0 }) {
@@ -720,9 +720,9 @@ func roles() []Claim {
 			Try: func(b *Bench) Answer {
 				create := withoutGuard(
 					tsql.CreateGroup(tsql.Group{
-						Name:     b.Unique("ag"),
-						External: true,
-						First:    b.Replica(0, ag.ModeSynchronous),
+						Name:                  b.Unique("ag"),
+						IsClusterTypeExternal: true,
+						First:                 b.Replica(0, ag.ModeSynchronous),
 					}, time.Time{}),
 					"CREATE AVAILABILITY",
 				)
@@ -738,9 +738,9 @@ func roles() []Claim {
 			Try: func(b *Bench) Answer {
 				create := func(n int) Reply {
 					return b.Try(0, tsql.CreateGroup(tsql.Group{
-						Name:     strings.Repeat("a", n),
-						External: true,
-						First:    b.Replica(0, ag.ModeSynchronous),
+						Name:                  strings.Repeat("a", n),
+						IsClusterTypeExternal: true,
+						First:                 b.Replica(0, ag.ModeSynchronous),
 					}, time.Time{}))
 				}
 				long := create(65)

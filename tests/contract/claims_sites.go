@@ -120,9 +120,9 @@ func contained() []Claim {
 				b.contained(1)
 
 				r := b.Try(0, tsql.CreateGroup(tsql.Group{
-					Name:     b.Unique("ag"),
-					External: true,
-					First:    b.Replica(0, ag.ModeSynchronous),
+					Name:                  b.Unique("ag"),
+					IsClusterTypeExternal: true,
+					First:                 b.Replica(0, ag.ModeSynchronous),
 				}, time.Time{}))
 				if r.OK() {
 					return reads("yes", "")
@@ -155,7 +155,7 @@ func (b *Bench) contained(replicas int) *AG {
 
 // create is the product's statement with more options.
 func (a *AG) create(options string) string {
-	group := tsql.Group{Name: a.Name, External: true, First: a.b.Replica(0, ag.ModeSynchronous)}
+	group := tsql.Group{Name: a.Name, IsClusterTypeExternal: true, First: a.b.Replica(0, ag.ModeSynchronous)}
 
 	return strings.Replace(
 		withoutGuard(tsql.CreateGroup(group, time.Time{}), "CREATE AVAILABILITY"), "WITH (", "WITH ("+options+", ", 1,
@@ -320,9 +320,9 @@ func (b *Bench) span(replicas int) *span {
 	s := &span{name: b.Unique("across"), other: b.Unique("ag"), far: replicas, size: replicas + 1}
 	s.a = b.Make(Group{Replicas: replicas, Databases: 1})
 	b.Do(s.far, tsql.CreateGroup(tsql.Group{
-		Name:     s.other,
-		External: true,
-		First:    b.Replica(s.far, ag.ModeSynchronous),
+		Name:                  s.other,
+		IsClusterTypeExternal: true,
+		First:                 b.Replica(s.far, ag.ModeSynchronous),
 	}, time.Time{}))
 	member := func(group string, i int) string {
 		return fmt.Sprintf("N'%s' WITH (LISTENER_URL = N'%s', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, "+

@@ -73,7 +73,7 @@ func (d spoolDisk) List(folder string) (files []spool.File, _ error) {
 		name, _, inFolder := strings.Cut(strings.TrimPrefix(p, prefix), "/")
 		if len(files) == 0 || files[len(files)-1].Name != name {
 			content, _ := d.files.ReadFile(prefix + name) // a folder has none
-			files = append(files, spool.File{Name: name, Bytes: engine.Length(content), Folder: inFolder})
+			files = append(files, spool.File{Name: name, Bytes: engine.Length(content), IsFolder: inFolder})
 		}
 	}
 

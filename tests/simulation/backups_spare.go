@@ -53,7 +53,7 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 	own.Name = "spare"
 	own.Group = ""
 	own.Lease = ""
-	own.External = false
+	own.IsClusterTypeExternal = false
 	own.Replicas = nil
 	ports.Policy = func() *backup.Policy { return policy }
 

@@ -290,7 +290,7 @@ func (i *injector) laterRelease() {
 
 	record.ChangeCount++
 	l := copyLease(a.lease)
-	if err := kubestore.Encode(l, record, i.c.config.Timing.L.Duration); err != nil {
+	if err := kubestore.Encode(l, record, i.c.config.Timing.WriteLease.Duration); err != nil {
 		i.c.violation("a later release cannot write the record: %v", err)
 		return
 	}

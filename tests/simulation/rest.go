@@ -129,7 +129,7 @@ func (q *queue) passed(r *agops.Report, err error) time.Duration {
 
 	var v idle.Verdict
 	if err == nil {
-		v = q.rest.Passed(r)
+		v = q.rest.AfterPass(r)
 	} else {
 		q.rest.Stop(groupKey)
 	}
@@ -143,15 +143,15 @@ func (q *queue) passed(r *agops.Report, err error) time.Duration {
 
 	q.c.recordPass(r, err)
 
-	if v.For > 0 {
-		q.w.say(q.name, "rests for %s", v.For.Round(time.Second))
+	if v.IdleFor > 0 {
+		q.w.say(q.name, "rests for %s", v.IdleFor.Round(time.Second))
 		q.restsSince = q.w.now()
 		q.renew = r.Policy.Timing.RenewInterval
 	} else if v.Why != "" && q.c.faults.plan.rest > 2*time.Second {
 		q.w.say(q.name, "awake: %s", v.Why)
 	}
 
-	return v.For
+	return v.IdleFor
 }
 
 // wait returns when the next pass is due; false means that the process has died. It takes mu.

@@ -71,7 +71,7 @@ func (c *cluster) recordPass(r *agops.Report, err error) {
 	c.resting.tally.passes++
 	record := passRecord{ended: c.w.now(), logins: int(c.resting.logins.Load()), writes: c.resting.writes}
 	if err == nil {
-		record.calm = idle.Judge(r, idle.DefaultInterval).For > 0
+		record.calm = idle.Judge(r, idle.DefaultInterval).IdleFor > 0
 		if r.Writes().State == ag.WritesOK {
 			record.primary = r.Pass().Holder()
 		}

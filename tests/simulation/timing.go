@@ -90,7 +90,7 @@ func (c *cluster) rollTiming(r agops.Report) {
 
 func (c *cluster) otherTiming(r agops.Report) (names []string) {
 	for _, x := range r.Snapshot.Replicas {
-		if x.Manager.OtherTiming(c.config.Timing.AG()) {
+		if x.Manager.HasOtherTiming(c.config.Timing.AG()) {
 			names = append(names, x.Name)
 		}
 	}

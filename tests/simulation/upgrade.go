@@ -164,11 +164,11 @@ func (u *upgrade) passed(r agops.Report) {
 	}
 
 	versions := images.Upgrade{
-		Group:     u.c.api.group,
-		Image:     v1alpha1.ImageStatus{Accepted: strconv.Itoa(u.new), Version: versionOf(u.new)},
-		Images:    map[string]string{},
-		Snapshot:  r.Snapshot,
-		Operation: r.Authority.Operation != nil,
+		Group:               u.c.api.group,
+		Image:               v1alpha1.ImageStatus{Accepted: strconv.Itoa(u.new), Version: versionOf(u.new)},
+		Images:              map[string]string{},
+		Snapshot:            r.Snapshot,
+		OperationInProgress: r.Authority.Operation != nil,
 	}
 	for _, n := range u.c.nodes {
 		versions.Images[n.name] = strconv.Itoa(u.image[n])
@@ -180,21 +180,21 @@ func (u *upgrade) passed(r agops.Report) {
 func (c *cluster) rolloutFacts(r agops.Report, outdated []string) workload.RolloutFacts {
 	g, holder := c.api.group, r.Pass().Holder()
 	facts := workload.RolloutFacts{
-		Replicas:   g.ReplicaNames(),
-		Outdated:   outdated,
-		Holder:     holder,
-		Successor:  r.Decision.Successor,
-		Recovering: len(r.Memory.Recoveries) > 0,
-		Alone:      len(c.nodes) == 1,
+		Replicas:                 g.ReplicaNames(),
+		Outdated:                 outdated,
+		Holder:                   holder,
+		Successor:                r.Decision.Successor,
+		Recovering:               len(r.Memory.Recoveries) > 0,
+		PrimaryIsOnlyDataReplica: len(c.nodes) == 1,
 	}
 	if r.Authority.Operation != nil || len(r.Outcomes) > 0 {
-		facts.Busy = "the group is changing"
+		facts.WhyBusy = "the group is changing"
 	}
 
 	for _, n := range c.nodes {
 		seen := r.Snapshot.Find(n.name)
 		if n.terminating || seen == nil || seen.Pod.UID != n.podUID {
-			facts.Busy = n.name + " is being replaced"
+			facts.WhyBusy = n.name + " is being replaced"
 			continue
 		}
 
@@ -203,14 +203,14 @@ func (c *cluster) rolloutFacts(r agops.Report, outdated []string) workload.Rollo
 		}
 
 		if r.Writes().State != ag.WritesOK || (n.name != holder && !caughtUp(seen)) {
-			facts.Unhealthy = n.name + " is not synchronized"
+			facts.WhyUnhealthy = n.name + " is not synchronized"
 		}
 	}
 
 	// The reconciler always waits for this. The other classes do not, which is harder on the handover.
 	ready := slices.ContainsFunc(r.Decision.Readiness, func(x ag.Readiness) bool { return x.CanBePromoted })
 	if c.faults.plan.size != nil && len(r.Authority.CommitRule.Members) > 1 && !ready {
-		facts.Unhealthy = "no replica can take over"
+		facts.WhyUnhealthy = "no replica can take over"
 	}
 
 	return facts

@@ -167,6 +167,6 @@ func TestPlan_SaysWhetherALaterLogBackupCanCoverTheMoment(t *testing.T) {
 		_, err := c.in.plan("orders", hour(c.at))
 
 		failure, refused := errors.AsType[*chain.Unreachable](err)
-		expect(t, name, refused && failure.Passed == c.passed, true)
+		expect(t, name, refused && failure.WaitingIsUseless == c.passed, true)
 	}
 }

@@ -50,15 +50,15 @@ func TestModel_ListingsGiveWhatManifestsGive(t *testing.T) {
 			}
 		}
 
-		from := w.Moment()
+		from := w.RandomMoment()
 		moments := []time.Time{{}}
 		for range 8 {
-			moments = append(moments, w.Moment())
+			moments = append(moments, w.RandomMoment())
 		}
 
 		for range 2 {
 			for _, at := range moments {
-				if err := sameRestore(f, w, w.NameAt(at), at); err != nil {
+				if err := sameRestore(f, w, w.RandomNameAt(at), at); err != nil {
 					t.Fatalf("seed %d at %v, kept from %v: %v", seed, at, from, err)
 				}
 

@@ -147,8 +147,8 @@ func (a *Archive) readNamed(ctx context.Context, name string) (Named, error) {
 	return named, nil
 }
 
-// Names lists the names of the archive's named backups.
-func (a *Archive) Names(ctx context.Context) (names []string, err error) {
+// NamedBackupNames lists the names of the archive's named backups.
+func (a *Archive) NamedBackupNames(ctx context.Context) (names []string, err error) {
 	for object, err := range a.listSorted(ctx, store.Query{Prefix: namedFolder}) {
 		if err != nil {
 			return nil, err
@@ -164,7 +164,7 @@ func (a *Archive) Names(ctx context.Context) (names []string, err error) {
 
 // noSuchNameError returns the error for a named backup that does not exist. The error lists the names that do.
 func (a *Archive) noSuchNameError(ctx context.Context, name string) error {
-	names, err := a.Names(ctx)
+	names, err := a.NamedBackupNames(ctx)
 	if err != nil {
 		return err
 	}
@@ -249,7 +249,7 @@ func (a *Archive) Listing(
 ) (backup.Listing, []*Problem, error) {
 	var listing backup.Listing
 
-	names, err := a.Names(ctx)
+	names, err := a.NamedBackupNames(ctx)
 	if err != nil {
 		return listing, nil, err
 	}
@@ -277,7 +277,7 @@ func (a *Archive) Listing(
 	listing.Timeline = timeline
 
 	// An archive without a trace of a certificate is spared a request for each full backup.
-	mayNeedCertificates := saved.Any() || r.sawCertificate || len(droppedCertificates) > 0
+	mayNeedCertificates := saved.MayHaveAny() || r.sawCertificate || len(droppedCertificates) > 0
 	if err != nil || !mayNeedCertificates {
 		return listing, problems, err
 	}

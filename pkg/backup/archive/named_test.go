@@ -47,7 +47,7 @@ func TestNamed_OutlivesTheRetentionAndItsDatabase(t *testing.T) {
 	expect(t, "deleted sets, one less than without the name", must(f.Prune(ctx, twoDays())).Sets, 35+7)
 	expect(t, "the oldest moment", f.steps("db0", hour(240)), before)
 	policy := retention(start.Add(100*day), 2)
-	policy.Gone = func(archive.Database) bool { return true }
+	policy.IsGone = func(archive.Database) bool { return true }
 	expect(t, "notes", len(must(f.Prune(ctx, policy)).Notes), 0)
 	expect(t, "after the database is gone", f.namedSteps(), "d0x0")
 

@@ -102,7 +102,9 @@ func TestNext_CostsTwoListingsAtRest_AndOutlivesRetention(t *testing.T) {
 	f.store.Remove(f.key("catalog", old.ID))
 
 	c := must(f.Next(t.Context(), chain.Position{Last: old}, nil))
-	if !c.Newer.IsZero() || !c.Head.Reach().Equal(must(f.plan("db0", time.Time{})).Until) || c.Head.Epoch <= old.Epoch {
+	if !c.Newer.IsZero() ||
+		!c.Head.RestorableUntil().Equal(must(f.plan("db0", time.Time{})).Until) ||
+		c.Head.Epoch <= old.Epoch {
 		t.Errorf("from %s through failovers: %s, %s", old.ID, c.Head.ID, c.Reason)
 	}
 }

@@ -359,7 +359,7 @@ func (o *outline) planFromListing(folder string, req Request) *attempt {
 		}
 
 		// Merged log backups can span the moment, so the end of the first one counts too.
-		for _, reach := range []time.Time{listed.first.endTime(), listed.set.Reach()} {
+		for _, reach := range []time.Time{listed.first.endTime(), listed.set.RestorableUntil()} {
 			if req.At.IsZero() || !reach.After(req.At) {
 				result.newestReach = laterOf(result.newestReach, reach)
 			}

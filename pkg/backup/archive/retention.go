@@ -19,12 +19,12 @@ type Retention struct {
 	Now time.Time
 	// Days is for how long every moment stays restorable.
 	Days int
-	// Waiting is the age of the oldest backup that the caller has yet to store. Its parts and its file stay, even after
-	// a long outage.
-	Waiting time.Duration
-	// Gone reports whether a database is proven gone: every replica responds, none has that name and family in any
+	// OldestUnstoredAge is the age of the oldest backup that the caller has yet to store. Its parts and its file stay,
+	// even after a long outage.
+	OldestUnstoredAge time.Duration
+	// IsGone reports whether a database is proven gone: every replica responds, none has that name and family in any
 	// state, and it is not excluded. All others keep their newest chain. Nil means that none is gone.
-	Gone func(Database) bool
+	IsGone func(Database) bool
 	// Confirm is called after each listing and before its deletions. Its error ends the run. It must prove that the
 	// caller is still the primary.
 	Confirm func(context.Context) error
@@ -117,7 +117,7 @@ func (p *pruner) pruneArchive(ctx context.Context) error {
 		return err
 	}
 
-	if _, err := p.store.AbortUploads(ctx, p.Key(dataFolder), p.Now.Add(-day-p.Waiting)); err != nil {
+	if _, err := p.store.AbortUploads(ctx, p.Key(dataFolder), p.Now.Add(-day-p.OldestUnstoredAge)); err != nil {
 		p.result.Notes = append(p.result.Notes, "unfinished uploads stay: "+err.Error())
 	}
 
@@ -128,7 +128,7 @@ func (p *pruner) pruneArchive(ctx context.Context) error {
 // that the others need.
 // It fails if a document cannot be read, because that backup can need any set.
 func (p *pruner) pruneNamedBackups(ctx context.Context) error {
-	names, err := p.Names(ctx)
+	names, err := p.NamedBackupNames(ctx)
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 		return nil
 	}
 
-	for _, why := range kept.Held {
+	for _, why := range kept.KeptWhole {
 		p.result.Notes = append(p.result.Notes, fmt.Sprintf("old backups of %s stay: %v", why.Database, why))
 	}
 
@@ -209,7 +209,7 @@ func (p *pruner) existingDatabases(history *outline) []string {
 		}
 
 		seen[database.Name] = true
-		if p.Gone == nil || !p.Gone(database) {
+		if p.IsGone == nil || !p.IsGone(database) {
 			names = append(names, database.Name)
 		}
 	}
@@ -265,7 +265,7 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outlin
 		}
 
 		allPieces = append(allPieces, listed)
-		if slices.ContainsFunc(kept.Held, func(held *chain.Unreachable) bool {
+		if slices.ContainsFunc(kept.KeptWhole, func(held *chain.Unreachable) bool {
 			return held.Database == listed.set.Database
 		}) {
 			keepsEverything = true
@@ -303,7 +303,7 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outlin
 		strayCutoff = p.restorableFrom
 	}
 
-	strayCutoff = strayCutoff.Add(-p.Waiting) // A store can date a file by the start of its upload.
+	strayCutoff = strayCutoff.Add(-p.OldestUnstoredAge) // A store can date a file by the start of its upload.
 
 	// While the file of some set is missing, all files without a manifest stay.
 	lacksFiles := slices.ContainsFunc(p.sortedProblems(), func(problem *Problem) bool {

@@ -14,7 +14,7 @@ func (p *pruner) withoutLastCertificateCopies(ctx context.Context, expired []Ser
 	}
 
 	saved, err := p.SavedCertificates(ctx, SavedCertificates{})
-	if err != nil || !saved.Any() {
+	if err != nil || !saved.MayHaveAny() {
 		return expired, err
 	}
 

@@ -101,8 +101,8 @@ func (a *Archive) readSavedSet(ctx context.Context, object ServerObject) (savedS
 	return saved, nil
 }
 
-// Any reports whether the archive has any saved certificate, or may have one.
-func (s SavedCertificates) Any() bool {
+// MayHaveAny reports whether the archive has any saved certificate, or may have one.
+func (s SavedCertificates) MayHaveAny() bool {
 	return slices.ContainsFunc(s.sets, func(set savedSet) bool {
 		return set.mayHaveUnlisted || len(set.thumbprints) > 0
 	})

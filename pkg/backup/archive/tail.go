@@ -173,14 +173,14 @@ func (t *Tail) Add(set chain.Set) {
 }
 
 func compareByAge(a, b chain.Set) int {
-	return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), a.Reach().Compare(b.Reach()))
+	return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), a.RestorableUntil().Compare(b.RestorableUntil()))
 }
 
 // addToChain records a set as restorable, or as a log backup that does not continue a restorable set yet. It then
 // checks which of the waiting log backups have become restorable. The GUIDs of the set must be hashed.
 func (t *Tail) addToChain(set chain.Set) {
 	// The manifest can record an idle time before a hole, which extends the restorable time.
-	if quiet := set.QuietLog(); quiet != nil && !set.Damaged {
+	if quiet := set.IdleTimeLog(); quiet != nil && !set.Damaged {
 		if quiet.End.After(t.restorableUntil) && t.holeBefore(*quiet) == nil {
 			quiet.ID = "" // chain.FindHoleBefore leaves out the sets with the ID of the log that it examines.
 			t.markRestorable(*quiet)
@@ -211,7 +211,7 @@ func (t *Tail) addToChain(set chain.Set) {
 
 func (t *Tail) markRestorable(set chain.Set) {
 	t.restorable = insertKeepingNewest(t.restorable, set)
-	t.restorableUntil = laterOf(t.restorableUntil, set.Reach())
+	t.restorableUntil = laterOf(t.restorableUntil, set.RestorableUntil())
 }
 
 // insertKeepingNewest inserts a set into sets, which are sorted by age, and drops the oldest beyond maxTailSets.

@@ -35,9 +35,9 @@ func FindHoleBefore(restorable Archive, newLog Set) *Hole {
 	h := newHistory(Archive{Sets: sets, Terms: restorable.Terms}, []string{newLog.ID})
 	line := h.lineEndingIn(branchOf(&newLog))
 
-	hole := &Hole{Reason: NoFullBackup, Until: newLog.Reach()}
+	hole := &Hole{Reason: NoFullBackup, Until: newLog.RestorableUntil()}
 	for _, set := range h.sets {
-		hole.From = laterOf(hole.From, set.Reach())
+		hole.From = laterOf(hole.From, set.RestorableUntil())
 
 		switch {
 		case !h.belongsToLine(line, set):

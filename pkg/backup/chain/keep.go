@@ -10,9 +10,9 @@ import (
 type Kept struct {
 	// IDs has the sets to keep.
 	IDs map[string]bool
-	// Held has an error for each database that keeps all its sets, because the restore that would prove its older sets
-	// unneeded cannot be planned.
-	Held []*Unreachable
+	// KeptWhole has an error for each database that keeps all its sets, because the restore that would prove its older
+	// sets unneeded cannot be planned.
+	KeptWhole []*Unreachable
 }
 
 // Keep chooses the sets that retention must keep, so that every moment since retentionStart stays restorable. The
@@ -128,7 +128,7 @@ func (k *Kept) keepRouteTo(h *history, database string, at time.Time) *Unreachab
 
 // keepAllOfDatabase keeps every set of the database whose restore cannot be planned, and records the failure.
 func (k *Kept) keepAllOfDatabase(archive Archive, failure *Unreachable) {
-	k.Held = append(k.Held, failure)
+	k.KeptWhole = append(k.KeptWhole, failure)
 	for i := range archive.Sets {
 		if archive.Sets[i].Database == failure.Database {
 			k.IDs[archive.Sets[i].ID] = true

@@ -10,8 +10,8 @@ import (
 type history struct {
 	// sets are the usable sets, sorted by epoch and then by reach.
 	sets []*Set
-	// quietLogs marks the sets that are no real backups, but come from [Set.QuietLog]. They count only for a restore to
-	// a given moment.
+	// quietLogs marks the sets that are no real backups, but come from [Set.IdleTimeLog]. They count only
+	// for a restore to a given moment.
 	quietLogs map[*Set]bool
 	// fullsByGUID has the full backups that can be the base of a differential.
 	fullsByGUID map[string]*Set
@@ -90,7 +90,7 @@ func newHistory(archive Archive, refusedIDs []string) *history {
 		}
 
 		h.sets = append(h.sets, set)
-		if quietLog := set.QuietLog(); quietLog != nil {
+		if quietLog := set.IdleTimeLog(); quietLog != nil {
 			h.sets = append(h.sets, quietLog)
 			h.quietLogs[quietLog] = true
 		}
@@ -117,7 +117,7 @@ func isUnusable(set *Set, refusedIDs []string) bool {
 func compareByAge(a, b *Set) int {
 	return cmp.Or(
 		cmp.Compare(a.Epoch, b.Epoch),
-		a.Reach().Compare(b.Reach()),
+		a.RestorableUntil().Compare(b.RestorableUntil()),
 		a.LastLSN.Compare(b.LastLSN),
 		cmp.Compare(a.ID, b.ID),
 	)

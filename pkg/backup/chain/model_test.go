@@ -43,7 +43,7 @@ func describe(a chain.Archive) string {
 // check asks a world for restores, before and after retention.
 func (c *counts) check(w *chaintest.World) error {
 	c.histories++
-	from := w.Moment()
+	from := w.RandomMoment()
 	kept := chain.Keep(w.Archive, w.Names, from)
 	after := chain.Archive{Terms: w.Archive.Terms}
 	after.Sets = slices.DeleteFunc(slices.Clone(w.Archive.Sets), func(s chain.Set) bool { return !kept.IDs[s.ID] })
@@ -51,8 +51,8 @@ func (c *counts) check(w *chaintest.World) error {
 	c.deleted += len(w.Archive.Sets) - len(after.Sets)
 	windows := map[string][]chain.Window{}
 	for i := range 25 {
-		at := w.Moment()
-		name := w.NameAt(at)
+		at := w.RandomMoment()
+		name := w.RandomNameAt(at)
 		if i == 0 {
 			at = time.Time{}
 		}
@@ -90,7 +90,7 @@ func (c *counts) restore(
 			return nil, false, err
 		}
 
-		if w.Possible(name, at) {
+		if w.CanRestore(name, at) {
 			c.possible++
 			if gap != nil && gap.Reason != chain.BulkLogged && gap.Reason != chain.DoubledHour {
 				c.falseGaps++
@@ -211,8 +211,8 @@ func TestModel_CatchesTheRemovalOfEachRule(t *testing.T) {
 		for seed := range long.Pick(60, 2000) {
 			w := seeded(seed)
 			for range 10 {
-				at := w.Moment()
-				name := w.NameAt(at)
+				at := w.RandomMoment()
+				name := w.RandomNameAt(at)
 				if r, err := chain.PlanWithout(rule == "terms", rule == "forks", w.Archive, name, at); err == nil {
 					restores++
 

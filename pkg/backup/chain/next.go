@@ -65,7 +65,7 @@ func Next(archive Archive, position Position, refusedIDs []string) Continuation 
 		set := &archive.Sets[i]
 		isUnusableLog := set.Kind == Log && isUnusable(set, refusedIDs) && set.Database == lastRestored.Database
 		if isUnusableLog && !h.isFromDeposedPrimary(set) && isNewerThan(set, &result.Head) {
-			unusableLogReach = laterOf(unusableLogReach, set.Reach())
+			unusableLogReach = laterOf(unusableLogReach, set.RestorableUntil())
 		}
 	}
 
@@ -81,7 +81,7 @@ func Next(archive Archive, position Position, refusedIDs []string) Continuation 
 	}
 
 	// Tell the caller about commits that only an unusable log backup has.
-	if result.Newer.IsZero() && unusableLogReach.After(result.Head.Reach()) {
+	if result.Newer.IsZero() && unusableLogReach.After(result.Head.RestorableUntil()) {
 		result.Newer = unusableLogReach
 		result.Reason = MissingLog
 	}
@@ -124,7 +124,7 @@ func (h *history) continueToNewest(position Position, candidates []*Set, gapReas
 		}
 
 		if result.Newer.IsZero() {
-			result.Newer = candidate.Reach()
+			result.Newer = candidate.RestorableUntil()
 			result.Reason = reason
 		}
 	}

@@ -68,7 +68,7 @@ func (h *history) planRestore(database string, at time.Time) (Restore, error) {
 	}
 
 	wantsLatest := at.IsZero()
-	restore := Restore{Until: found.head.Reach()}
+	restore := Restore{Until: found.head.RestorableUntil()}
 	if !wantsLatest && !at.After(restore.Until) {
 		restore.Until = at
 	}
@@ -103,9 +103,9 @@ func (h *history) planRestore(database string, at time.Time) (Restore, error) {
 func (h *history) newestReachAfter(lastRestored *Set, database string) time.Time {
 	var newest time.Time
 	for _, set := range h.sets {
-		isNewer := set.Epoch >= lastRestored.Epoch && set.Reach().After(lastRestored.Reach())
+		isNewer := set.Epoch >= lastRestored.Epoch && set.RestorableUntil().After(lastRestored.RestorableUntil())
 		if set.Database == database && isNewer && !h.isFromDeposedPrimary(set) {
-			newest = laterOf(newest, set.Reach())
+			newest = laterOf(newest, set.RestorableUntil())
 		}
 	}
 
@@ -233,7 +233,7 @@ func (h *history) lastSharedMoment(oldPrimarysSet *Set, forcedEpoch int64, start
 	shared := h.terms[oldPrimarysSet.Epoch].since
 	for _, set := range h.sets {
 		if isSameDatabase(set) && set.Epoch == oldPrimarysSet.Epoch && !endsAboveStart(set) {
-			shared = laterOf(shared, set.Reach())
+			shared = laterOf(shared, set.RestorableUntil())
 		}
 	}
 
@@ -269,7 +269,7 @@ func (l *line) lastSurvivingMoment(epoch int64, start termStart, database string
 			// A set of another name counts only while nothing else is known, because it shows only that the line had
 			// begun. A restored copy that fails over before its first log backup seems to continue its source.
 			if set.Epoch < epoch && (set.Database == database || survived.IsZero()) {
-				survived = laterOf(survived, set.Reach())
+				survived = laterOf(survived, set.RestorableUntil())
 			}
 		}
 	}
@@ -303,7 +303,8 @@ func restoreNotes(restore Restore, database string, at time.Time, failoverNotes 
 	for _, step := range slices.Backward(restore.Steps) {
 		if set := step.Set; set.Database != database {
 			return append(notes,
-				fmt.Sprintf("this database still had the name %s at %s", set.Database, humanize.Exact(set.Reach())))
+				fmt.Sprintf("this database still had the name %s at %s",
+					set.Database, humanize.Exact(set.RestorableUntil())))
 		}
 	}
 

@@ -278,7 +278,7 @@ func TestKeep(t *testing.T) {
 			}
 		}
 
-		if len(kept.Held) > 0 {
+		if len(kept.KeptWhole) > 0 {
 			got = append(got, "held")
 		}
 

@@ -96,10 +96,10 @@ type Quiet struct {
 	Until time.Time `json:"until"`
 }
 
-// QuietLog returns an imaginary, empty log backup for the idle time that the set records, or nil if it records none. A
-// plan uses the result to prove that nothing was committed in that time, but never restores it. The result has the ID
+// IdleTimeLog returns an imaginary, empty log backup for the idle time that the set records, or nil if it records none.
+// A plan uses the result to prove that nothing was committed in that time, but never restores it. The result has the ID
 // of the real set, so that retention keeps that set while a plan needs the proof.
-func (s *Set) QuietLog() *Set {
+func (s *Set) IdleTimeLog() *Set {
 	quiet := s.Quiet
 	if quiet.Until.IsZero() || quiet.Until.After(s.End) {
 		return nil
@@ -154,9 +154,9 @@ func (s *Set) Certificates() []string {
 	return thumbprints
 }
 
-// Reach returns the latest moment to which the set restores. That is the finish of a backup inside which a restore
-// cannot stop: a full, differential or bulk-logged one.
-func (s *Set) Reach() time.Time {
+// RestorableUntil returns the latest moment to which the set restores. That is the finish of a backup inside which a
+// restore cannot stop: a full, differential or bulk-logged one.
+func (s *Set) RestorableUntil() time.Time {
 	if s.Kind != Log || s.BulkLogged {
 		return s.Finish
 	}

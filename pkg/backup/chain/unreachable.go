@@ -52,8 +52,8 @@ type Unreachable struct {
 	Reason Reason
 	// Before and After are the nearest moments that can be restored. Each is zero if there is none.
 	Before, After time.Time
-	// Passed is true if no log backup that is still to be taken can cover the moment.
-	Passed bool
+	// WaitingIsUseless is true if no log backup that is still to be taken can cover the moment.
+	WaitingIsUseless bool
 }
 
 func (e *Unreachable) Error() string {
@@ -88,7 +88,12 @@ func (e *Unreachable) MergeNearestMoments(other *Unreachable) {
 // explainUnreachable builds the error for a moment that cannot be restored. It adds the nearest moments that can, and
 // uses them to make the reason of the failed search more precise.
 func (h *history) explainUnreachable(database string, at time.Time, reason Reason) *Unreachable {
-	failure := &Unreachable{Database: database, At: at, Reason: reason, Passed: h.isWaitingUseless(database, at)}
+	failure := &Unreachable{
+		Database:         database,
+		At:               at,
+		Reason:           reason,
+		WaitingIsUseless: h.isWaitingUseless(database, at),
+	}
 
 	windows := h.findWindows(database)
 	for _, window := range windows {

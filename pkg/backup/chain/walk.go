@@ -27,7 +27,7 @@ func (g goal) isReachedBy(set *Set) bool {
 // isReachedUnderAnyNameBy reports whether a set is a log backup that goes up to the goal's moment or beyond, whatever
 // name its database had. A backup of a primary that had been replaced by that moment does not count.
 func (g goal) isReachedUnderAnyNameBy(set *Set) bool {
-	return set.Kind == Log && set.Epoch >= g.minEpoch && !set.Reach().Before(g.at)
+	return set.Kind == Log && set.Epoch >= g.minEpoch && !set.RestorableUntil().Before(g.at)
 }
 
 // route is a sequence of sets that restores a database to a moment.
@@ -122,7 +122,7 @@ func (h *history) findNewestRouteExcept(database string, skip func(*Set) bool) (
 			continue
 		}
 
-		endOfLog := goal{database: database, at: set.Reach(), minEpoch: set.Epoch, toEndOfLog: true}
+		endOfLog := goal{database: database, at: set.RestorableUntil(), minEpoch: set.Epoch, toEndOfLog: true}
 		if found, reason := h.findRouteOnLine(h.lineEndingIn(branchOf(set)), endOfLog); reason == "" {
 			return found, true
 		}
@@ -139,13 +139,15 @@ func (h *history) isRealBackupOfPrimary(set *Set) bool {
 
 // isFromDeposedPrimary reports whether a set was taken after another replica had become the primary. Such a set does
 // not show what the database had at that time.
-func (h *history) isFromDeposedPrimary(set *Set) bool { return set.Epoch < h.epochAt(set.Reach()) }
+func (h *history) isFromDeposedPrimary(set *Set) bool {
+	return set.Epoch < h.epochAt(set.RestorableUntil())
+}
 
 // findSimpleRecoveryRoute returns the route to the last full or differential backup before a moment, provided that the
 // database was in SIMPLE recovery then, and so had no log backups.
 func (h *history) findSimpleRecoveryRoute(database string, at time.Time) (route, bool) {
 	for _, set := range slices.Backward(h.sets) {
-		if set.Database != database || set.Reach().After(at) {
+		if set.Database != database || set.RestorableUntil().After(at) {
 			continue
 		}
 

@@ -51,7 +51,7 @@ func (h *history) findWindows(database string) []Window {
 func (h *history) splitTimeByPlan() []Window {
 	var edges []time.Time
 	for _, set := range h.sets {
-		edges = append(edges, set.Reach(), set.Finish)
+		edges = append(edges, set.RestorableUntil(), set.Finish)
 	}
 
 	for _, term := range h.terms {

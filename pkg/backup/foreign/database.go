@@ -104,9 +104,9 @@ func (d *Database) Backup(id string) *Backup {
 	return nil
 }
 
-// Locate refreshes the last restored set in an import's position from the current backups. The times of backups are
-// adjusted to rise with their LSNs, so they can change as files come and go.
-func (d *Database) Locate(position chain.Position) chain.Position {
+// RefreshPosition refreshes the last restored set in an import's position from the current backups. The times of
+// backups are adjusted to rise with their LSNs, so they can change as files come and go.
+func (d *Database) RefreshPosition(position chain.Position) chain.Position {
 	if b := d.Backup(position.Last.ID); b != nil {
 		position.Last = b.Set
 	}

@@ -13,8 +13,8 @@ import (
 // Target is the server that imports.
 type Target struct {
 	Replica string
-	// Grouped is true if the database will join an availability group, and Follow if it first follows its source.
-	Grouped, Follow bool
+	// JoinsGroup is true if the database will join an availability group, and Follow if it first follows its source.
+	JoinsGroup, Follow bool
 	// FullText and ContainedAuthentication say what the server has.
 	FullText, ContainedAuthentication bool
 }
@@ -63,13 +63,13 @@ func (d *Database) CheckFeatures(steps []chain.Step, target Target) (obstacles [
 			d.Name, humanize.Some(first.Containers, maxNamesInMessage)))
 	}
 
-	if last.RecoveryModel != "FULL" && target.Grouped {
+	if last.RecoveryModel != "FULL" && target.JoinsGroup {
 		notes = append(notes, fmt.Sprintf("%s is in %s recovery, and gets FULL when it joins the group; "+
 			"its transaction log then grows until it is backed up",
 			d.Name, last.RecoveryModel))
 	}
 
-	if last.ReadOnly && target.Grouped {
+	if last.ReadOnly && target.JoinsGroup {
 		notes = append(notes, d.Name+" is read-only, and becomes read-write, because a group takes no other database")
 	}
 

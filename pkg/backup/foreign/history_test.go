@@ -252,7 +252,7 @@ func TestContinue_StaysWithItsHistory(t *testing.T) {
 		},
 	} {
 		d := NewCatalog(c.files).Continue(c.wanted, at.Last)
-		next := chain.Next(d.Archive(), d.Locate(at), nil)
+		next := chain.Next(d.Archive(), d.RefreshPosition(at), nil)
 		gap := strings.Trim(fmt.Sprint(d.Gap(next.Head)), "[]")
 
 		awaits := d.WhyNotReadyForCutover("cutover 1", next.Head)

@@ -27,7 +27,7 @@ const (
 type Search struct {
 	// Wanted and NewName are as for [Catalog.Choose]. Last is the newest set of an import that has begun, or nil.
 	Wanted, NewName string
-	Last            *chain.Set
+	LastRestored    *chain.Set
 	// All reads every file.
 	All bool
 	// TrustNames spares the newer files that are named like another database's backups. Follow does too, because the
@@ -37,8 +37,8 @@ type Search struct {
 
 // Reading is the state of a [Search].
 type Reading struct {
-	// Next are the files to read before the search is asked again. Without any it has ended.
-	Next []*File
+	// NextFiles are the files to read before the search is asked again. Without any it has ended.
+	NextFiles []*File
 	// Useful has the keys of the files that were read and may be restored.
 	Useful map[string]bool
 	// Note counts the files that were not read, or is empty.
@@ -72,8 +72,8 @@ func (s Search) Step(files []File) Reading {
 	state.sortNewestFirst()
 
 	database, _ := catalog.Choose(s.Wanted, s.NewName)
-	if s.Last != nil {
-		database = catalog.Continue(s.Wanted, *s.Last)
+	if s.LastRestored != nil {
+		database = catalog.Continue(s.Wanted, *s.LastRestored)
 	}
 
 	if database == nil {
@@ -83,8 +83,8 @@ func (s Search) Step(files []File) Reading {
 	reading := state.chooseNextFiles(catalog, database)
 
 	unread := unreadFiles(state.files, nil)
-	if len(reading.Next) == 0 && s.All {
-		reading.Next = unread
+	if len(reading.NextFiles) == 0 && s.All {
+		reading.NextFiles = unread
 	} else if len(unread) > 0 {
 		reading.Note = fmt.Sprintf("%d of %d files were not read, because their names and times suggest older "+
 			"backups or other databases%s. "+
@@ -183,7 +183,7 @@ func (s *searchState) chooseNextFiles(catalog *Catalog, database *Database) (rea
 
 	// A database that was chosen as the only one is a guess until all files are read, or all have its name.
 	lacksDatabaseName := func(f *File) bool { return !hasWord(strings.ToLower(f.Key), strings.ToLower(database.Name)) }
-	isGuess := s.Last == nil &&
+	isGuess := s.LastRestored == nil &&
 		len(catalog.historiesMatching(name)) == 0 &&
 		slices.ContainsFunc(s.files, lacksDatabaseName)
 
@@ -207,7 +207,7 @@ func (s *searchState) chooseNextFiles(catalog *Catalog, database *Database) (rea
 	for _, b := range database.backups {
 		if last.LastLSN.Less(b.LastLSN) {
 			reading.markUseful(&b.Set)
-			lacksFullBackup = lacksFullBackup || (s.Last == nil && database.lacksBaseOf(b))
+			lacksFullBackup = lacksFullBackup || (s.LastRestored == nil && database.lacksBaseOf(b))
 		}
 	}
 
@@ -218,16 +218,16 @@ func (s *searchState) chooseNextFiles(catalog *Catalog, database *Database) (rea
 	// The user must add a certificate first.
 	case hasNoPlan && anyFileHasName && len(catalog.CertificateObstacles()) > 0:
 	case lacksFullBackup && len(unreadCandidates) > 0:
-		reading.Next = likelyFullBackup(unreadCandidates)
+		reading.NextFiles = likelyFullBackup(unreadCandidates)
 	case hasNoPlan && len(unreadCandidates) > 0:
-		reading.Next = filesUpToDataBackup(unreadCandidates, len(catalog.backups))
+		reading.NextFiles = filesUpToDataBackup(unreadCandidates, len(catalog.backups))
 	case hasNoPlan && len(catalog.historiesMatching(name)) > 1: // The user must choose a history first.
 	case hasNoPlan, isGuess:
-		reading.Next = filesUpToDataBackup(unreadFiles(s.files, nil), len(catalog.backups))
+		reading.NextFiles = filesUpToDataBackup(unreadFiles(s.files, nil), len(catalog.backups))
 	default:
-		reading.Next = s.filesRequiredAfter(s.startOfSet(&base), len(database.gapInOwnHistory(last)) > 0)
-		if len(reading.Next) == 0 {
-			reading.Next, reading.Note = s.possiblyNewerFiles(plan, &last, s.skippableFilter(catalog, name))
+		reading.NextFiles = s.filesRequiredAfter(s.startOfSet(&base), len(database.gapInOwnHistory(last)) > 0)
+		if len(reading.NextFiles) == 0 {
+			reading.NextFiles, reading.Note = s.possiblyNewerFiles(plan, &last, s.skippableFilter(catalog, name))
 		}
 	}
 
@@ -238,8 +238,8 @@ func (s *searchState) chooseNextFiles(catalog *Catalog, database *Database) (rea
 // are the last restored set and those that follow it.
 func (s *searchState) planWithKnownHeaders(database *Database) chain.Restore {
 	plan, _ := database.Plan()
-	if s.Last != nil {
-		position := database.Locate(chain.Position{Last: *s.Last})
+	if s.LastRestored != nil {
+		position := database.RefreshPosition(chain.Position{Last: *s.LastRestored})
 		plan.Steps = append([]chain.Step{{Set: position.Last}}, chain.Next(database.Archive(), position, nil).Steps...)
 	}
 

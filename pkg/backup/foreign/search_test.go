@@ -88,11 +88,11 @@ func runSearch(q Search, source []File) (o outcome) {
 			held[key] = held[key] && r.Useful[key]
 		}
 
-		for _, f := range r.Next {
+		for _, f := range r.NextFiles {
 			*f, held[f.Key], bytes, o.read = truth[f.Key], true, bytes+f.Bytes, o.read+1
 		}
 
-		more = len(r.Next) > 0
+		more = len(r.NextFiles) > 0
 		o.note = r.Note
 	}
 
@@ -304,9 +304,9 @@ func TestSearch_AfterARestart_SkipsWhatIsApplied(t *testing.T) {
 	files := schedule(byFolders, 9*24)
 	d, _ := NewCatalog(slices.Clone(files)).Choose("db1", "")
 	if o := runSearch(Search{
-		Wanted: "db1",
-		Follow: true,
-		Last:   &d.Backup(files[len(files)-3].Key).Set,
+		Wanted:       "db1",
+		Follow:       true,
+		LastRestored: &d.Backup(files[len(files)-3].Key).Set,
 	}, files); o.read != 3 {
 		t.Errorf("%+v", o)
 	}

@@ -11,8 +11,8 @@ type Certificates struct {
 	UsableFrom time.Time
 	// NewestUnusable is true if there is no such moment, because the newest backups need another certificate.
 	NewestUnusable bool
-	// OwesFull is true if a full backup would end the need for a certificate that was replaced or dropped.
-	OwesFull bool
+	// NeedsFullBackup is true if a full backup would end the need for a certificate that was replaced or dropped.
+	NeedsFullBackup bool
 }
 
 // Protection has the thumbprints of the certificates that encrypt a backup, and its database with TDE. Each can be

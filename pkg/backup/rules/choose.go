@@ -17,20 +17,20 @@ type Situation struct {
 	// Commands builds the commands in remedies.
 	Commands advice.Server
 	Slots    Slots
-	// Free is the space into which transaction logs can grow, and SpoolFree and SpoolTotal describe the
+	// LogVolumeFree is the space into which transaction logs can grow, and SpoolFree and SpoolTotal describe the
 	// volume of the spool, in bytes.
-	Free, SpoolFree, SpoolTotal int64
-	// Store is the failure of the store, if it has one.
-	Store Failure
+	LogVolumeFree, SpoolFree, SpoolTotal int64
+	// StoreFailure is the failure of the store, if it has one.
+	StoreFailure Failure
 	// Backlog is true if log backups leave the spool more slowly than they come. Conflict is true if the
 	// archive is another server's.
-	Backlog, Conflict bool
+	Backlog, ArchiveHasOtherOwner bool
 	// Encrypts is true if new backups are encrypted. Held is true if they must be, and cannot be yet.
-	Encrypts, Held bool
+	Encrypts, WaitsForEncryption bool
 	// Epoch is that of this primary's term.
 	Epoch int64
-	// Forced is the newest term that began with a forced failover, or nil.
-	Forced *chain.Term
+	// LastForcedTerm is the newest term that began with a forced failover, or nil.
+	LastForcedTerm *chain.Term
 	// Omits reports whether a rule is left out, to prove that it is needed. It can be nil.
 	Omits func(rule string) bool
 }
@@ -101,7 +101,7 @@ func isDue(lastStart, slot, now time.Time) bool {
 // the mode DiscardLog, the backup only discards the log. The first case that applies decides.
 func (d *Database) NextLogBackup(situation Situation) (Choice, bool) {
 	choice := Choice{Database: d, Kind: chain.Log, Why: Scheduled}
-	canBackUpLog := d.State == "" && d.HasLogs() && !d.NextLog.IsZero()
+	canBackUpLog := d.State == "" && d.HasLogs() && !d.NextLogBackupLSN.IsZero()
 
 	switch {
 	case !canBackUpLog, d.LogsPaused(situation), d.LogFailure.IsBackingOff(situation.Now):
@@ -109,26 +109,26 @@ func (d *Database) NextLogBackup(situation Situation) (Choice, bool) {
 	case d.waitsForSeededCopy(situation) && !d.needsFirstLogBackupAsPrimary(situation):
 		return choice, false
 	// Held means that backups must be encrypted, and cannot be yet.
-	case situation.Held && !d.NeedsNoLog():
+	case situation.WaitsForEncryption && !d.NeedsNoLog():
 		// A restore can need this log, so it waits until its backup can be encrypted.
 		return choice, false
-	case situation.Mode == backup.ModeDiscardLog, situation.Held:
+	case situation.Mode == backup.ModeDiscardLog, situation.WaitsForEncryption:
 		return choice, d.isTimeToDiscardLog()
 	case d.spoolIsFull(situation):
 		return choice, false
 	case d.isLogFilling(situation):
 		choice.Why = Filling
 		return choice, true
-	case d.History == nil && !situation.Store.Failing() && situation.Now.Sub(d.SeenSince) < archiveTimeout:
+	case d.History == nil && !situation.StoreFailure.Failing() && situation.Now.Sub(d.SeenSince) < archiveTimeout:
 		// The archive is still being read.
 		return choice, false
-	case situation.Conflict, d.NeedsNoLog():
+	case situation.ArchiveHasOtherOwner, d.NeedsNoLog():
 		// The archive belongs to another server, or has no full backup that the log could follow.
 		return choice, false
 	}
 
 	// An idle database has a slower schedule than one that changes.
-	dueEvenIfIdle := isDue(d.LastLog.At, situation.Slots.Quiet, situation.Now)
+	dueEvenIfIdle := isDue(d.LastLog.At, situation.Slots.IdleLog, situation.Now)
 	dueIfChanged := isDue(d.LastLog.At, situation.Slots.Log, situation.Now)
 
 	return choice, dueEvenIfIdle || (dueIfChanged && !d.isLogUnchanged())
@@ -141,7 +141,7 @@ func (d *Database) isTimeToDiscardLog() bool {
 	// Sizes that were read before the last log backup are outdated.
 	factsAreCurrent := d.SeenAt.After(d.LastLog.At)
 
-	return d.Log.Unsaved > 0 && isAboveLimit && factsAreCurrent
+	return d.Log.NotBackedUp > 0 && isAboveLimit && factsAreCurrent
 }
 
 // isLogFilling reports whether the log is so full that it is backed up without waiting for its slot (B8), provided that
@@ -151,7 +151,7 @@ func (d *Database) isLogFilling(situation Situation) bool {
 		return false
 	}
 
-	return d.Log.Percent(situation.Free) >= fillingPercent && d.Log.Unsaved > 0 && !d.isLogUnchanged()
+	return d.Log.Percent(situation.LogVolumeFree) >= fillingPercent && d.Log.NotBackedUp > 0 && !d.isLogUnchanged()
 }
 
 // NeedsNoLog reports whether log backups would be useless, because the store has no full backup that they could follow.
@@ -186,7 +186,7 @@ func SeedingEnds(bytesLeft, bytesPerSecond int64) bool {
 // seedingTimeout.
 func (d *Database) waitsForSeededCopy(situation Situation) bool {
 	return d.SeedingEnds &&
-		d.Log.Percent(situation.Free) < fillingPercent &&
+		d.Log.Percent(situation.LogVolumeFree) < fillingPercent &&
 		situation.Now.Sub(d.seedingEndsSince).Abs() < seedingTimeout
 }
 
@@ -210,11 +210,11 @@ func (d *Database) needsFirstLogBackupAsPrimary(situation Situation) bool {
 // spoolIsFull reports whether a log backup must wait for space. While the store fails or is too slow, log backups stay
 // in the spool, but only as long as a tenth of the volume stays free (B9).
 func (d *Database) spoolIsFull(situation Situation) bool {
-	if !situation.Store.Failing() && !situation.Backlog {
+	if !situation.StoreFailure.Failing() && !situation.Backlog {
 		return false
 	}
 
-	freeAfterBackup := situation.SpoolFree - d.Log.Unsaved
+	freeAfterBackup := situation.SpoolFree - d.Log.NotBackedUp
 
 	return situation.omitsRule(ruleLogBackupsOutlastStoreFailure) || freeAfterBackup < situation.SpoolTotal/10
 }
@@ -225,7 +225,9 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 	history := d.History
 
 	// Held means that backups must be encrypted, and cannot be yet. State is empty if the database can be backed up.
-	serverTakesBackups := situation.Mode == backup.ModeManaged && !situation.Held && !situation.Store.Failing()
+	serverTakesBackups := situation.Mode == backup.ModeManaged &&
+		!situation.WaitsForEncryption &&
+		!situation.StoreFailure.Failing()
 	databaseIsReady := d.State == "" && history != nil && !d.DataUnderway
 	if !serverTakesBackups || !databaseIsReady || d.DataFailure.IsBackingOff(situation.Now) {
 		return Choice{}, false
@@ -233,28 +235,28 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 
 	if history.Empty() {
 		// The first full backup must go to the store, even if SQL Server has a base from a backup to NUL (B6).
-		if situation.omitsRule(ruleFirstFullBackupIsStored) && d.Base != "" {
+		if situation.omitsRule(ruleFirstFullBackupIsStored) && d.DifferentialBase != "" {
 			return Choice{}, false
 		}
 
 		return d.FullBackup(situation, First), true
 	}
 
-	restoredSinceLastFull := history.Full.Start.Before(d.Restored) && d.Restored.Before(situation.Now)
-	lacksLogChain := d.HasLogs() && d.NextLog.IsZero()
+	restoredSinceLastFull := history.Full.Start.Before(d.RestoredAt) && d.RestoredAt.Before(situation.Now)
+	lacksLogChain := d.HasLogs() && d.NextLogBackupLSN.IsZero()
 	differentialIsDue := isDue(history.lastDataBackup().Start, situation.Slots.Differential, situation.Now)
 
 	// The causes after the case d.System apply only to user databases.
 	switch {
 	case restoredSinceLastFull:
 		return d.FullBackup(situation, First), true
-	case d.NeedsEncryptedFull(situation), d.Certificates.OwesFull:
+	case d.NeedsEncryptedFull(situation), d.Certificates.NeedsFullBackup:
 		return d.FullBackup(situation, Encryption), true
 	case isDue(history.Full.Start, situation.Slots.Full, situation.Now):
 		return d.FullBackup(situation, Scheduled), true
 	case d.System:
 		return Choice{}, false
-	case lacksLogChain && situation.Now.Sub(d.Restarted) >= minChainRepairInterval:
+	case lacksLogChain && situation.Now.Sub(d.ChainRestartedAt) >= minChainRepairInterval:
 		return d.smallestDataBackup(situation, NoLogChain), true
 	case d.needsBackupAfterHole(situation):
 		return d.smallestDataBackup(situation, Hole), true
@@ -279,7 +281,7 @@ func (d *Database) FullBackup(situation Situation, why Why) Choice {
 // smallestDataBackup chooses a differential backup if that is possible, and otherwise a full backup. A differential
 // needs its base in the archive, and is not taken while other software takes differentials.
 func (d *Database) smallestDataBackup(situation Situation, why Why) Choice {
-	if d.Base == "" || !d.History.HasBase(d.Base) || d.hasForeignDifferentials(situation) {
+	if d.DifferentialBase == "" || !d.History.HasBase(d.DifferentialBase) || d.hasForeignDifferentials(situation) {
 		return d.FullBackup(situation, why)
 	}
 
@@ -298,12 +300,12 @@ func (d *Database) needsBackupAfterHole(situation Situation) bool {
 
 	// Each recovery fork of a forced failover counts as a hole, because SQL Server may refuse a log
 	// backup that crosses it.
-	logIsOfForcedTerm := d.Grouped && situation.Forced != nil && lastLog.Epoch == situation.Forced.Epoch
+	logIsOfForcedTerm := d.InGroup && situation.LastForcedTerm != nil && lastLog.Epoch == situation.LastForcedTerm.Epoch
 	logIsOnNewFork := logIsOfForcedTerm && lastLog.Start.After(lastData.Start) && lastLog.Fork != lastData.Fork
 
 	// A term gets a second fork if its primary is promoted again. That fork does not wait for the hour to pass.
-	closedHoleRecently := situation.Now.Sub(d.Bridged) < minChainRepairInterval
-	forkLacksDataBackup := logIsOnNewFork && lastLog.Fork != d.BridgedFork
+	closedHoleRecently := situation.Now.Sub(d.HoleClosedAt) < minChainRepairInterval
+	forkLacksDataBackup := logIsOnNewFork && lastLog.Fork != d.HoleClosedOnFork
 	if (closedHoleRecently && !forkLacksDataBackup) || d.LogsPaused(situation) {
 		return false
 	}
@@ -311,7 +313,7 @@ func (d *Database) needsBackupAfterHole(situation Situation) bool {
 	// After a forced failover, the first log backup comes before the data backup. A log backup that crosses two forks
 	// does not show the first of them, so it cannot follow a data backup that was taken on that one.
 	followsForcedFailover := d.hadForcedFailoverAfter(situation, lastData) && !d.expectsFirstLogSoon(situation)
-	backupVanishedFromStore := lastData.Start.Before(d.Lost)
+	backupVanishedFromStore := lastData.Start.Before(d.ObjectLostAt)
 	holeStayedOpen := !d.HoleSince.IsZero() && situation.Now.Sub(d.HoleSince) >= d.holeGracePeriod()
 
 	return logIsOnNewFork || followsForcedFailover || backupVanishedFromStore || holeStayedOpen
@@ -338,7 +340,7 @@ func (d *Database) holeGracePeriod() time.Duration {
 
 // hadForcedFailoverAfter reports whether the database has gone through a forced failover since a backup.
 func (d *Database) hadForcedFailoverAfter(situation Situation, earlierBackup SetSummary) bool {
-	return d.Grouped && situation.Forced != nil && earlierBackup.Epoch < situation.Forced.Epoch
+	return d.InGroup && situation.LastForcedTerm != nil && earlierBackup.Epoch < situation.LastForcedTerm.Epoch
 }
 
 // needsFullAfterForcedFailover reports whether a full backup is due because there was a forced failover since the last
@@ -348,7 +350,7 @@ func (d *Database) needsFullAfterForcedFailover(situation Situation) bool {
 		return false
 	}
 
-	failoverTime := situation.Forced.Since
+	failoverTime := situation.LastForcedTerm.Since
 
 	return situation.Slots.Differential.After(failoverTime) || situation.Now.Sub(failoverTime) >= day
 }
@@ -369,8 +371,8 @@ func (d *Database) RecordBackup(choice Choice, set chain.Set, logEndBefore chain
 
 	// Backups for the following causes are limited in frequency, so their times are recorded.
 	if choice.Why == Hole {
-		d.Bridged = set.Start
-		d.BridgedFork = set.LastFork
+		d.HoleClosedAt = set.Start
+		d.HoleClosedOnFork = set.LastFork
 	}
 
 	if choice.Why == Unproven {
@@ -378,7 +380,7 @@ func (d *Database) RecordBackup(choice Choice, set chain.Set, logEndBefore chain
 	}
 
 	if choice.Why == NoLogChain {
-		d.Restarted = set.Start
+		d.ChainRestartedAt = set.Start
 	}
 }
 
@@ -415,5 +417,5 @@ func SortByUrgency(choices []Choice, freeBytes int64) {
 func (d *Database) MustCancelDataBackup(situation Situation) bool {
 	return !situation.omitsRule(ruleBackUpFillingLog) &&
 		d.Log.HeldByBackup &&
-		d.Log.Percent(situation.Free) >= fullPercent
+		d.Log.Percent(situation.LogVolumeFree) >= fullPercent
 }

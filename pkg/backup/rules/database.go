@@ -12,19 +12,19 @@ type Facts struct {
 	// State is empty for a database that can be backed up, and otherwise a word such as OFFLINE.
 	State string
 	// System is true for master, model and msdb.
-	Grouped, System             bool
+	InGroup, System             bool
 	Simple, ReadOnly, Encrypted bool
-	// NextLog is where the next log backup begins, or zero if no backup has started a log chain.
-	NextLog chain.LSN
-	// Base is the SetGUID of the full backup that is the base of the next differential.
-	Base string
+	// NextLogBackupLSN is where the next log backup begins, or zero if no backup has started a log chain.
+	NextLogBackupLSN chain.LSN
+	// DifferentialBase is the SetGUID of the full backup that is the base of the next differential.
+	DifferentialBase string
 	// DataBytes is the size of the data files.
 	DataBytes int64
 	Log       Log
 	// SeedingEnds is true from shortly before the end of a seeding until its copy follows.
 	SeedingEnds bool
-	// Seeded is true during a seeding.
-	Seeded bool
+	// IsBeingSeeded is true during a seeding.
+	IsBeingSeeded bool
 	// Quiet is the idle time to record in the next manifest. [Database.Observe] sets it while the next
 	// backup may lie behind a hole.
 	Quiet chain.Quiet
@@ -35,7 +35,7 @@ type Log struct {
 	// Size is that of its files, and Limit what their settings let them grow to.
 	Size, Limit int64
 	// Used cannot be overwritten, and Unsaved waits for a log backup.
-	Used, Unsaved int64
+	Used, NotBackedUp int64
 	// End is zero if it is unknown.
 	End chain.LSN
 	// BackedUp is the time of the last log backup by any software, or zero if it is unknown.
@@ -84,16 +84,16 @@ type Database struct {
 	Growth       Growth
 	// HoleSince is when the history was first seen to have a hole.
 	HoleSince time.Time
-	// Lost is when one of its objects was last found to be missing from the store.
-	Lost time.Time
-	// Restored is when a restore on this server created it. Its earlier backups belong to another history.
-	Restored time.Time
-	// Bridged is when a data backup was last taken to close a hole. Restarted is when one was taken to start the log
-	// chain, and is reset once the chain exists.
-	Bridged, Restarted      time.Time
-	LogFailure, DataFailure Failure
-	// BridgedFork is the recovery fork of the backup at Bridged.
-	BridgedFork string
+	// ObjectLostAt is when one of its objects was last found to be missing from the store.
+	ObjectLostAt time.Time
+	// RestoredAt is when a restore on this server created it. Its earlier backups belong to another history.
+	RestoredAt time.Time
+	// HoleClosedAt is when a data backup was last taken to close a hole. Restarted is when one was taken to start the
+	// log chain, and is reset once the chain exists.
+	HoleClosedAt, ChainRestartedAt time.Time
+	LogFailure, DataFailure        Failure
+	// HoleClosedOnFork is the recovery fork of the backup at Bridged.
+	HoleClosedOnFork string
 	// minCost is, by kind, the lowest estimate for the next data backup. It comes from attempts that ran out of space.
 	minCost map[chain.Kind]Cost
 	// seedingEndsSince is when SeedingEnds was first true after the last log backup. Thus a series of seedings delays a
@@ -132,8 +132,8 @@ func (d *Database) Observe(facts Facts, at time.Time) {
 
 	d.Facts = facts
 	d.SeenAt = at
-	if !facts.NextLog.IsZero() {
-		d.Restarted = time.Time{} // The log chain exists, so the attempt to start it is forgotten.
+	if !facts.NextLogBackupLSN.IsZero() {
+		d.ChainRestartedAt = time.Time{} // The log chain exists, so the attempt to start it is forgotten.
 	}
 
 	history := d.History
@@ -142,15 +142,15 @@ func (d *Database) Observe(facts Facts, at time.Time) {
 	}
 
 	// While the log does not change, nothing is missing in the store, so the restorable time advances without a backup.
-	if d.isLogUnchanged() && history.isRestorableTo(facts.NextLog) {
+	if d.isLogUnchanged() && history.isRestorableTo(facts.NextLogBackupLSN) {
 		history.Until = laterOf(history.Until, at)
-		d.lastIdleState = chain.Quiet{LSN: facts.NextLog, Fork: history.Log.Fork, Until: at}
+		d.lastIdleState = chain.Quiet{LSN: facts.NextLogBackupLSN, Fork: history.Log.Fork, Until: at}
 
 		return
 	}
 
 	// If the next backup can lie behind a hole, its manifest records the idle time, which then stays restorable.
-	if history.Hole != nil || history.Log.Damaged || facts.NextLog != d.LastLog.Last {
+	if history.Hole != nil || history.Log.Damaged || facts.NextLogBackupLSN != d.LastLog.Last {
 		d.Quiet = d.lastIdleState
 	}
 }
@@ -160,18 +160,18 @@ func (d *Database) Observe(facts Facts, at time.Time) {
 // since.
 func (d *Database) isLogUnchanged() bool {
 	end := d.Log.End
-	if d.State != "" || end.IsZero() || d.NextLog != d.LastLog.Last {
+	if d.State != "" || end.IsZero() || d.NextLogBackupLSN != d.LastLog.Last {
 		return false
 	}
 
 	// The end is compared with a reading from before that backup. A reading from after it could include a commit that
 	// the backup lacks.
-	return end.Less(d.NextLog) || end == d.LastLog.EndBefore
+	return end.Less(d.NextLogBackupLSN) || end == d.LastLog.EndBefore
 }
 
 // HasLogs reports whether the database is meant to have log backups.
 func (d *Database) HasLogs() bool {
-	readOnlyWithoutLogChain := d.ReadOnly && d.NextLog.IsZero()
+	readOnlyWithoutLogChain := d.ReadOnly && d.NextLogBackupLSN.IsZero()
 	return !d.System && !d.Simple && !readOnlyWithoutLogChain
 }
 

@@ -38,7 +38,7 @@ func TestNextLogBackup_FirstOfATermDoesNotWaitForACopy(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			db := rules.Database{History: c.history, LastLog: rules.TakenLog{At: c.lastLog}}
-			db.Observe(rules.Facts{Grouped: true, NextLog: nextLog, SeedingEnds: true}, now.Add(-time.Minute))
+			db.Observe(rules.Facts{InGroup: true, NextLogBackupLSN: nextLog, SeedingEnds: true}, now.Add(-time.Minute))
 
 			situation := rules.Situation{Now: now, Mode: backup.ModeManaged, Epoch: 5, Slots: rules.Slots{Log: now}}
 			if _, isDue := db.NextLogBackup(situation); isDue != c.isDue {

@@ -55,7 +55,7 @@ func (d *Database) LogsPaused(situation Situation) bool {
 	const minRegularBackups = 3
 
 	foreign := d.Foreign.Logs
-	newestIsOwn := d.NextLog == d.LastLog.Last
+	newestIsOwn := d.NextLogBackupLSN == d.LastLog.Last
 	if situation.omitsRule(ruleYieldToOtherBackupSoftware) || foreign.Count < minRegularBackups || newestIsOwn {
 		return false
 	}
@@ -71,5 +71,5 @@ const ForeignAge = time.Minute
 // MayHaveForeignLogBackup reports whether other software or another replica may have taken the newest log backup. The
 // sign is that the next log backup does not begin where this instance manager's last one ended.
 func (d *Database) MayHaveForeignLogBackup() bool {
-	return !d.NextLog.IsZero() && d.NextLog != d.LastLog.Last
+	return !d.NextLogBackupLSN.IsZero() && d.NextLogBackupLSN != d.LastLog.Last
 }

@@ -6,9 +6,9 @@ import "time"
 type Growth struct {
 	// Busy is true if the log has changed within the last hour.
 	Busy bool
-	// Moved is when the log was last backed up, as far as that is known, and otherwise when it was first seen.
-	Moved     time.Time
-	changedAt time.Time
+	// LastBackupAt is when the log was last backed up, as far as that is known, and otherwise when it was first seen.
+	LastBackupAt time.Time
+	changedAt    time.Time
 	// The rate is measured from older, which is between half an hour and an hour old, to newest.
 	older, newer, newest sample
 	// rate is the bytes of log that are written in a second, averaged over rateSpan, which grows to an hour.
@@ -28,10 +28,10 @@ const minRateSpan = 5 * time.Minute
 // changed. It also samples the used space, from which the time until the log is full is estimated.
 func (g *Growth) observeLog(previous, current Facts, at time.Time) {
 	switch {
-	case g.Moved.IsZero() && !current.Log.BackedUp.IsZero():
-		g.Moved = current.Log.BackedUp
-	case g.Moved.IsZero(), current.NextLog != previous.NextLog:
-		g.Moved = at
+	case g.LastBackupAt.IsZero() && !current.Log.BackedUp.IsZero():
+		g.LastBackupAt = current.Log.BackedUp
+	case g.LastBackupAt.IsZero(), current.NextLogBackupLSN != previous.NextLogBackupLSN:
+		g.LastBackupAt = at
 	}
 
 	if !previous.Log.End.IsZero() && current.Log.End != previous.Log.End {
@@ -66,14 +66,14 @@ func (d *Database) observeRate(current Facts, at time.Time) {
 	var written int64
 
 	switch {
-	case d.NextLog.IsZero(): // There is no log chain.
+	case d.NextLogBackupLSN.IsZero(): // There is no log chain.
 		written = current.Log.Used - d.Log.Used
-	case current.NextLog == d.NextLog: // There was no log backup in between.
-		written = current.Log.Unsaved - d.Log.Unsaved
+	case current.NextLogBackupLSN == d.NextLogBackupLSN: // There was no log backup in between.
+		written = current.Log.NotBackedUp - d.Log.NotBackedUp
 	case d.LastLog.At.Before(d.SeenAt): // There was one at an unknown time.
 		return
 	default: // This instance manager took one right after the previous facts.
-		written = current.Log.Unsaved
+		written = current.Log.NotBackedUp
 	}
 
 	if written < 0 {
@@ -106,12 +106,12 @@ func (d *Database) TimeUntilLogFull(freeBytes int64) (time.Duration, bool) {
 // isLogUnattended reports whether no software has backed up the log for a day, although 1 GiB waits for a backup or the
 // log will be full within a day.
 func (d *Database) isLogUnattended(situation Situation) bool {
-	canBackUpLog := d.HasLogs() && d.State == "" && !d.NextLog.IsZero()
-	if !canBackUpLog || situation.Now.Sub(d.Growth.Moved) < day {
+	canBackUpLog := d.HasLogs() && d.State == "" && !d.NextLogBackupLSN.IsZero()
+	if !canBackUpLog || situation.Now.Sub(d.Growth.LastBackupAt) < day {
 		return false
 	}
 
-	untilFull, grows := d.TimeUntilLogFull(situation.Free)
+	untilFull, grows := d.TimeUntilLogFull(situation.LogVolumeFree)
 
-	return d.Log.Unsaved >= 1<<30 || (grows && untilFull < day)
+	return d.Log.NotBackedUp >= 1<<30 || (grows && untilFull < day)
 }

@@ -20,7 +20,7 @@ func TestObserve_AnIdleLogIsRestorableOnlyAfterASoundBackup(t *testing.T) {
 			Log:   SummaryOfSet(&chain.Set{LastLSN: next, Damaged: damaged}),
 		}, then)
 
-		facts := Facts{NextLog: next}
+		facts := Facts{NextLogBackupLSN: next}
 		facts.Log.End = chain.NewLSN(35, 8, 1)
 		if d.Observe(facts, then.Add(time.Hour)); !d.History.Until.Equal(want) {
 			t.Errorf("damaged %v: restorable until %s, want %s", damaged, d.History.Until, want)

@@ -46,8 +46,8 @@ func (f Failure) Problem(severity backup.Severity) backup.Problem {
 
 // withLogUsage adds to a problem how full the transaction log is, and when it will be full.
 func (d *Database) withLogUsage(situation Situation, problem backup.Problem) backup.Problem {
-	problem.LogPercent = d.Log.Percent(situation.Free)
-	if untilFull, grows := d.TimeUntilLogFull(situation.Free); grows {
+	problem.LogPercent = d.Log.Percent(situation.LogVolumeFree)
+	if untilFull, grows := d.TimeUntilLogFull(situation.LogVolumeFree); grows {
 		problem.LogFullAt = d.SeenAt.Add(untilFull).Truncate(time.Minute)
 	}
 
@@ -63,7 +63,7 @@ func (d *Database) missingBackupsProblem(situation Situation) backup.Problem {
 	return d.withLogUsage(situation, backup.Problem{
 		Severity: backup.SeverityMissing,
 		Reason:   ReasonLogNotBackedUp,
-		Since:    d.Growth.Moved.Add(day),
+		Since:    d.Growth.LastBackupAt.Add(day),
 		Message: "the transaction log of " + d.Name +
 			" grows and has not been backed up for more than a day; writes fail when it is full",
 		Remedy: "set spec.backup.store, or schedule log backups with other software, " +
@@ -111,7 +111,7 @@ func (d *Database) logProblem(situation Situation) backup.Problem {
 // lateLogBackupsCause returns the most likely cause of late log backups, as a problem without a severity.
 func (d *Database) lateLogBackupsCause(situation Situation) backup.Problem {
 	hasHole := d.History.Hole != nil
-	lacksLogChain := d.NextLog.IsZero()
+	lacksLogChain := d.NextLogBackupLSN.IsZero()
 
 	switch {
 	case d.State != "":
@@ -120,8 +120,8 @@ func (d *Database) lateLogBackupsCause(situation Situation) backup.Problem {
 			Message: "it is " + d.State,
 			Remedy:  "read the error log: " + situation.Commands.Logs(),
 		}
-	case situation.Store.Failing():
-		return situation.Store.Problem("")
+	case situation.StoreFailure.Failing():
+		return situation.StoreFailure.Problem("")
 	case d.LogFailure.Failing():
 		return d.LogFailure.Problem("")
 	case (hasHole || lacksLogChain) && d.DataFailure.Failing(): // Only a data backup would repair the chain.
@@ -153,7 +153,7 @@ func (d *Database) dataProblem(situation Situation, anyDataUnderway bool) backup
 	history := d.History
 
 	// While backups wait for a certificate, one problem says so for all databases.
-	if history == nil || d.State == StateOffline || situation.Held {
+	if history == nil || d.State == StateOffline || situation.WaitsForEncryption {
 		return backup.Problem{}
 	}
 
@@ -163,7 +163,7 @@ func (d *Database) dataProblem(situation Situation, anyDataUnderway bool) backup
 
 	cause := d.DataFailure
 	if !cause.Failing() {
-		cause = situation.Store
+		cause = situation.StoreFailure
 	}
 
 	waitedTooLong := situation.Now.Sub(d.SeenSince) > situation.Slots.Tolerance()

@@ -82,13 +82,13 @@ func Summarize(situation Situation, databases []*Database, extraProblems ...back
 // failure of the store, or else at most one problem for each database. A cause counts at once, even if no backup is
 // late yet.
 func findObstacles(situation Situation, databases []*Database) []backup.Problem {
-	if situation.Store.Failing() {
-		return []backup.Problem{situation.Store.Problem(backup.SeverityFailing)}
+	if situation.StoreFailure.Failing() {
+		return []backup.Problem{situation.StoreFailure.Problem(backup.SeverityFailing)}
 	}
 
 	var obstacles []backup.Problem
 	for _, database := range databases {
-		needsDataBackup := !database.HasLogs() || database.NextLog.IsZero()
+		needsDataBackup := !database.HasLogs() || database.NextLogBackupLSN.IsZero()
 		dataBackupFails := database.DataFailure.Failing() && database.DataFailure.Reason != ReasonCanceled
 
 		var obstacle backup.Problem

@@ -45,11 +45,11 @@ func healthy(t testing.TB) (*Database, Situation) {
 	}
 	d := &Database{
 		Facts: Facts{
-			Name:    "orders",
-			Grouped: true,
-			NextLog: lsn(9),
-			Base:    "ours",
-			Log:     Log{Size: 100, Limit: 100, Used: 10, Unsaved: 5, End: lsn(12)},
+			Name:             "orders",
+			InGroup:          true,
+			NextLogBackupLSN: lsn(9),
+			DifferentialBase: "ours",
+			Log:              Log{Size: 100, Limit: 100, Used: 10, NotBackedUp: 5, End: lsn(12)},
 		},
 		History: &History{
 			From:         now.Add(-30 * day),
@@ -63,16 +63,16 @@ func healthy(t testing.TB) (*Database, Situation) {
 		SeenAt:    now,
 		LastLog:   TakenLog{At: now.Add(-time.Minute), Last: lsn(9), EndBefore: lsn(9)},
 	}
-	d.Growth.Moved = now
+	d.Growth.LastBackupAt = now
 
 	return d, Situation{
-		Now:        now,
-		Mode:       backup.ModeManaged,
-		Commands:   advice.For("prod", "demo"),
-		Slots:      slots(t, policy(), now),
-		Free:       500,
-		SpoolFree:  500,
-		SpoolTotal: 1000,
+		Now:           now,
+		Mode:          backup.ModeManaged,
+		Commands:      advice.For("prod", "demo"),
+		Slots:         slots(t, policy(), now),
+		LogVolumeFree: 500,
+		SpoolFree:     500,
+		SpoolTotal:    1000,
 	}
 }
 
@@ -93,19 +93,19 @@ func unchanged(d *Database, _ *Situation) { d.Log.End = lsn(9) }
 func filling(d *Database, _ *Situation)   { d.Log.Used = 70 }
 func simple(d *Database, _ *Situation) {
 	d.Simple = true
-	d.NextLog = chain.LSN{}
+	d.NextLogBackupLSN = chain.LSN{}
 }
-func noChain(d *Database, _ *Situation)     { d.NextLog = chain.LSN{} }
+func noChain(d *Database, _ *Situation)     { d.NextLogBackupLSN = chain.LSN{} }
 func empty(d *Database, _ *Situation)       { d.History = &History{} }
-func foreignBase(d *Database, _ *Situation) { d.Base = "theirs" }
+func foreignBase(d *Database, _ *Situation) { d.DifferentialBase = "theirs" }
 func storeFailing(_ *Database, s *Situation) {
-	s.Store.Record(now, "Unreachable", "the store is away", "start it")
+	s.StoreFailure.Record(now, "Unreachable", "the store is away", "start it")
 }
 func discard(_ *Database, s *Situation) { s.Mode = backup.ModeDiscardLog }
 func late(d *Database, _ *Situation)    { d.History.Until = now.Add(-13 * time.Minute) }
 
 func encrypts(_ *Database, s *Situation)    { s.Encrypts = true }
-func held(_ *Database, s *Situation)        { s.Held = true }
+func held(_ *Database, s *Situation)        { s.WaitsForEncryption = true }
 func declaredTDE(d *Database, _ *Situation) { d.DeclaredTDE = true }
 
 func hole(age time.Duration) change {
@@ -116,7 +116,7 @@ func hole(age time.Duration) change {
 }
 
 func forced(ago time.Duration) change {
-	return func(_ *Database, s *Situation) { s.Forced = &chain.Term{Epoch: 4, Since: now.Add(-ago)} }
+	return func(_ *Database, s *Situation) { s.LastForcedTerm = &chain.Term{Epoch: 4, Since: now.Add(-ago)} }
 }
 
 func bridged(d *Database, _ *Situation) { d.History.Differential.Epoch = 4 }
@@ -126,15 +126,15 @@ func secondFork(bridgedOn string) change {
 	return func(d *Database, _ *Situation) {
 		d.History.Log.Epoch = 4
 		d.History.Log.Fork = "second"
-		d.Bridged = now
-		d.BridgedFork = bridgedOn
+		d.HoleClosedAt = now
+		d.HoleClosedOnFork = bridgedOn
 	}
 }
 
 // foreignLogs are taken every 15 minutes.
 func foreignLogs(count int, ago time.Duration) change {
 	return func(d *Database, _ *Situation) {
-		d.NextLog = lsn(11)
+		d.NextLogBackupLSN = lsn(11)
 		for i := range count {
 			at := now.Add(-ago - time.Duration(i)*15*time.Minute)
 			d.Foreign.Add(chain.Log, Series{
@@ -178,7 +178,7 @@ func TestChoices(t *testing.T) {
 			change: all(
 				unchanged,
 				func(d *Database, _ *Situation) { d.LastLog.At = now.Add(-10 * time.Minute) },
-				func(_ *Database, s *Situation) { s.Slots.Quiet = now },
+				func(_ *Database, s *Situation) { s.Slots.IdleLog = now },
 			),
 			want: "Log",
 		},
@@ -215,7 +215,7 @@ func TestChoices(t *testing.T) {
 		"no log chain":               {change: all(noChain, logDue), want: "Differential"},
 		"no log chain, another base": {change: all(noChain, foreignBase), want: "Full"},
 		"a chain that does not start": {
-			change: all(noChain, func(d *Database, _ *Situation) { d.Restarted = now.Add(-time.Minute) }),
+			change: all(noChain, func(d *Database, _ *Situation) { d.ChainRestartedAt = now.Add(-time.Minute) }),
 			want:   "",
 		},
 		"read-only without a chain": {
@@ -251,8 +251,10 @@ func TestChoices(t *testing.T) {
 		"B3":           {change: hole(2 * time.Minute), want: "Differential"},
 		"without B3":   {change: all(hole(time.Hour), without("B3")), want: ""},
 		"a second hole in an hour": {
-			change: all(hole(time.Hour), func(d *Database, _ *Situation) { d.Bridged = now.Add(-59 * time.Minute) }),
-			want:   "",
+			change: all(hole(time.Hour), func(d *Database, _ *Situation) {
+				d.HoleClosedAt = now.Add(-59 * time.Minute)
+			}),
+			want: "",
 		},
 		"an unproven line": {
 			change: all(hole(brokenLineGracePeriod), func(d *Database, _ *Situation) {
@@ -261,7 +263,7 @@ func TestChoices(t *testing.T) {
 			want: "Differential",
 		},
 		"a lost object": {
-			change: func(d *Database, _ *Situation) { d.Lost = now },
+			change: func(d *Database, _ *Situation) { d.ObjectLostAt = now },
 			want:   "Differential",
 		},
 		"a forced failover": {change: forced(time.Second), want: "Differential"},
@@ -308,7 +310,7 @@ func TestChoices(t *testing.T) {
 			want:   "Log",
 		},
 		"B9, only the log volume is tight": {
-			change: all(storeFailing, logDue, func(_ *Database, s *Situation) { s.Free = 104 }),
+			change: all(storeFailing, logDue, func(_ *Database, s *Situation) { s.LogVolumeFree = 104 }),
 			want:   "Log",
 		},
 		"a failure a moment ago": {
@@ -343,8 +345,8 @@ func TestProblems(t *testing.T) {
 	external := func(unsaved int64, ago time.Duration) change {
 		return func(d *Database, s *Situation) {
 			s.Mode = backup.ModeExternal
-			d.Log.Unsaved = unsaved
-			d.Growth.Moved = now.Add(-ago)
+			d.Log.NotBackedUp = unsaved
+			d.Growth.LastBackupAt = now.Add(-ago)
 		}
 	}
 	for name, c := range map[string]struct {
@@ -526,8 +528,8 @@ func TestSlots_DaylightSaving(t *testing.T) {
 			t.Errorf("at %s: the slot for full backups is %s, want %s", c.at, s.Full, c.full)
 		}
 
-		if !s.Quiet.Equal(utc(c.quiet)) {
-			t.Errorf("at %s: the slot for idle databases is %s, want %s", c.at, s.Quiet, c.quiet)
+		if !s.IdleLog.Equal(utc(c.quiet)) {
+			t.Errorf("at %s: the slot for idle databases is %s, want %s", c.at, s.IdleLog, c.quiet)
 		}
 
 		if !s.Next.Equal(utc(c.next)) {
@@ -601,7 +603,7 @@ func TestManyDatabases(t *testing.T) {
 		choices = append(choices, c)
 	}
 
-	if SortByUrgency(choices, s.Free); choices[0].Database != databases[8] ||
+	if SortByUrgency(choices, s.LogVolumeFree); choices[0].Database != databases[8] ||
 		choices[1].Database != databases[7] ||
 		choices[2].Database != databases[2999] {
 		t.Error("the fullest log must come first, and then the longest wait")

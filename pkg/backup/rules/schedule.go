@@ -51,7 +51,7 @@ type Slots struct {
 	// Overdue is the newest slot for a full backup that is more than a day old.
 	Overdue time.Time
 	// Log is for databases that have changed, and Quiet for all.
-	Log, Quiet time.Time
+	Log, IdleLog time.Time
 	// Next is the next slot for log backups.
 	Next time.Time
 	// Interval is that of log backups. Stretched is true if it is longer than the policy asks for.
@@ -79,14 +79,14 @@ func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 		Stretched:    stretch > 1,
 	}
 	slots.Log = now.Truncate(slots.Interval)
-	slots.Quiet = now.Truncate(time.Duration(stretch) * idleLogInterval)
+	slots.IdleLog = now.Truncate(time.Duration(stretch) * idleLogInterval)
 	slots.Next = slots.Log.Add(slots.Interval)
 
 	// Every log gets an extra backup just before and just after the clock changes for daylight saving.
 	if change := cron.NextClockChange(s.zone, now.Add(-idleLogInterval)); !change.IsZero() {
 		for _, extra := range []time.Time{change.Add(-aroundClockChange), change.Add(aroundClockChange)} {
 			if !extra.After(now) {
-				slots.Quiet = laterOf(slots.Quiet, extra)
+				slots.IdleLog = laterOf(slots.IdleLog, extra)
 			} else if extra.Before(slots.Next) {
 				slots.Next = extra
 			}

@@ -9,12 +9,12 @@ const seedingPause = 6 * time.Hour
 // cannot truncate the log during a seeding. When the log is nearly full, StopsSeeding records the time in d. It then
 // returns true until seedingPause is over, or the log's capacity has grown by a fifth.
 func (d *Database) StopsSeeding(situation Situation) bool {
-	capacity := d.Log.Capacity(situation.Free)
+	capacity := d.Log.Capacity(situation.LogVolumeFree)
 
 	// A seeding that is about to end may finish.
-	isSeeding := d.Seeded && !d.SeedingEnds
-	logBackupWouldNotHelp := d.Log.Unsaved < d.Log.Used/2
-	if isSeeding && d.Log.Percent(situation.Free) >= fullPercent && logBackupWouldNotHelp {
+	isSeeding := d.IsBeingSeeded && !d.SeedingEnds
+	logBackupWouldNotHelp := d.Log.NotBackedUp < d.Log.Used/2
+	if isSeeding && d.Log.Percent(situation.LogVolumeFree) >= fullPercent && logBackupWouldNotHelp {
 		d.seedingStoppedAt = situation.Now
 		d.capacityAtSeedingStop = capacity
 	}

@@ -126,7 +126,7 @@ func (d *Database) BytesLackingForLogBackup(situation Situation) int64 {
 		return 0
 	}
 
-	needed := d.Log.Unsaved + situation.SpoolTotal/10 // A tenth of the volume must stay free (B9).
+	needed := d.Log.NotBackedUp + situation.SpoolTotal/10 // A tenth of the volume must stay free (B9).
 
 	return max(0, needed-situation.SpoolFree)
 }
@@ -137,7 +137,7 @@ func MustEvictFromSpool(backupBytes int64, situation Situation, databases []*Dat
 	for _, database := range databases {
 		lacking := database.BytesLackingForLogBackup(situation)
 		deletingWouldHelp := lacking > 0 && lacking <= backupBytes
-		if deletingWouldHelp && database.Log.Percent(situation.Free) >= fillingPercent {
+		if deletingWouldHelp && database.Log.Percent(situation.LogVolumeFree) >= fillingPercent {
 			return true
 		}
 	}

@@ -34,7 +34,7 @@ func TestCost(t *testing.T) {
 func TestCrowds_OnAVolumeForBackups(t *testing.T) {
 	t.Parallel()
 	d, s := healthy(t)
-	s.Free = 0
+	s.LogVolumeFree = 0
 	s.SpoolTotal = 1000
 
 	s.SpoolFree = 120
@@ -43,7 +43,7 @@ func TestCrowds_OnAVolumeForBackups(t *testing.T) {
 		used, backup int64
 		want         bool
 	}{{used: 60, backup: 500, want: false}, {used: 70, backup: 500, want: true}, {used: 70, backup: 49, want: false}} {
-		d.Log = (Log{Size: 100, Used: c.used, Unsaved: c.used})
+		d.Log = (Log{Size: 100, Used: c.used, NotBackedUp: c.used})
 		if MustEvictFromSpool(c.backup, s, []*Database{d}) != c.want {
 			t.Errorf("%+v", c)
 		}

@@ -10,7 +10,7 @@ import (
 // until it is open.
 type Opened struct {
 	Name, Family, Fork string
-	// Recovery is recovery_lsn, which a real primary was seen to leave empty. NextLog is where the next
+	// Recovery is recovery_lsn, which a real primary was seen to leave empty. NextLogBackupLSN is where the next
 	// log backup begins.
 	Recovery, NextLog chain.LSN
 }
@@ -20,16 +20,16 @@ type Origin struct {
 	// Received returns an LSN up to which the new primary had the previous primary's log before its promotion, or zero.
 	// It can be nil.
 	Received func(database string) chain.LSN
-	// Again is true if the new primary was also the previous one.
-	Again bool
-	// Before are the databases of the previous term, in a group without a Lease.
-	Before []chain.TermDatabase
+	// WasPrimaryBefore is true if the new primary was also the previous one.
+	WasPrimaryBefore bool
+	// PreviousDatabases are the databases of the previous term, in a group without a Lease.
+	PreviousDatabases []chain.TermDatabase
 }
 
 // Forked reports whether a database is on another recovery fork than under the previous primary, as after a forced
 // failover.
 func (o Origin) Forked(db Opened) bool {
-	return slices.ContainsFunc(o.Before, func(previous chain.TermDatabase) bool {
+	return slices.ContainsFunc(o.PreviousDatabases, func(previous chain.TermDatabase) bool {
 		return previous.Database == db.Name && previous.Family == db.Family && previous.Fork != db.Fork
 	})
 }
@@ -45,7 +45,7 @@ func (o Origin) Databases(opened []Opened) []chain.TermDatabase {
 		// This is how far the new primary had received the previous primary's log.
 		case o.Received != nil:
 			start = o.Received(db.Name)
-		case o.Before == nil:
+		case o.PreviousDatabases == nil:
 			// recovery_lsn refers to the previous primary. It is not used without a Lease, because there the archive's
 			// last term need not be that of the previous primary.
 			start = db.Recovery
@@ -54,7 +54,7 @@ func (o Origin) Databases(opened []Opened) []chain.TermDatabase {
 		// The start of the next log backup proves nothing alone: other software can have moved it since the promotion,
 		// to where an abandoned log happens to end. It counts if no log was abandoned, or if SQL Server tells the two
 		// histories apart by their forks.
-		if (o.Again || o.Forked(db)) && start.Less(db.NextLog) {
+		if (o.WasPrimaryBefore || o.Forked(db)) && start.Less(db.NextLog) {
 			start = db.NextLog
 		}
 

@@ -95,7 +95,8 @@ func (p *planner) loadNeededCertificates(ctx context.Context, candidates []*cand
 
 	for _, c := range candidates {
 		for _, thumbprint := range c.certificates {
-			available := p.objects.hasCertificate(thumbprint) || containsThumbprint(p.request.Held, thumbprint)
+			available := p.objects.hasCertificate(thumbprint) ||
+				containsThumbprint(p.request.ExistingCertificates, thumbprint)
 			if c.Failure == "" && !available {
 				return p.explainMissingCertificate(ctx, c.Name, thumbprint)
 			}

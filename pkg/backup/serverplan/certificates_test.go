@@ -116,8 +116,11 @@ func TestMake_RefusesOnlyIfACertificateCannotBeHad(t *testing.T) {
 		change  func(*Request)
 		refusal backup.ObstacleReason
 	}{
-		"no set has it":          {needs: "lost", refusal: backup.ObstacleCertificate},
-		"the new server has it":  {needs: "lost", change: func(r *Request) { r.Held = []string{"LOST"} }},
+		"no set has it": {needs: "lost", refusal: backup.ObstacleCertificate},
+		"the new server has it": {
+			needs:  "lost",
+			change: func(r *Request) { r.ExistingCertificates = []string{"LOST"} },
+		},
 		"there is no key":        {needs: "lost", change: func(r *Request) { r.Key = nil }},
 		"it is for an older key": {needs: "11:30:00", refusal: backup.ObstacleKey},
 		"both keys are given":    {needs: "11:30:00", change: func(r *Request) { r.Key = append(r.Key, otherKey) }},

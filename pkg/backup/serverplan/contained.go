@@ -15,9 +15,9 @@ import (
 // The master and msdb of a contained group are not restored. The new group creates its own, and gets the logins and
 // jobs of the set, so that it can have another name and another machine key, and so that no job runs unasked.
 
-// For adapts the logins, messages and jobs to a new server that is, or is not, a contained availability group. Such a
-// group keeps these objects in its own master and msdb, which o.Inside stands for.
-func (o Objects) For(targetIsContained bool) Objects {
+// AdaptToContainment adapts the logins, messages and jobs to a new server that is, or is not, a contained availability
+// group. Such a group keeps these objects in its own master and msdb, which o.Inside stands for.
+func (o Objects) AdaptToContainment(targetIsContained bool) Objects {
 	insideSecrets := o.Secrets.Inside
 	switch {
 	// The objects move into the group. The logins also stay outside, for databases that do not join it.
@@ -66,7 +66,7 @@ func mergePreferring[T any](preferred, others []T, isSame func(a, b T) bool) []T
 // appears once.
 func (o Objects) AllLogins() []ag.Login {
 	const targetIsContained = false // A server that is not contained gets both kinds in one list.
-	return o.For(targetIsContained).Logins
+	return o.AdaptToContainment(targetIsContained).Logins
 }
 
 // isSystemDatabase reports whether a database is a system database of the server or of a contained group. Those are not
@@ -78,7 +78,7 @@ func (p *planner) isSystemDatabase(database archive.Listed) bool {
 // isGroupSystemDatabase reports whether a name is that of the master or msdb of a contained group: either the group
 // that wrote the archive, or the new one.
 func (p *planner) isGroupSystemDatabase(database string) bool {
-	return p.objects.Containment().System(database) || p.request.Contained.System(database)
+	return p.objects.Containment().IsSystemDatabase(database) || p.request.Contained.IsSystemDatabase(database)
 }
 
 // noteContainment adds a note on what happens to the logins and jobs if the old or the new server is a contained group.

@@ -100,7 +100,7 @@ func TestObjects_GoWhereTheNewServerLooksForThem(t *testing.T) {
 	}
 	plain.Secrets = serverset.Secrets{Hashes: map[string]string{"BB": "old"}, Jobs: []ag.Job{{Name: "outer"}}}
 
-	moved := plain.For(true)
+	moved := plain.AdaptToContainment(true)
 	if len(moved.Inside.Logins) != 3 {
 		t.Errorf("%d logins are inside the group, want 3", len(moved.Inside.Logins))
 	}
@@ -124,7 +124,7 @@ func TestObjects_GoWhereTheNewServerLooksForThem(t *testing.T) {
 		Jobs:   []ag.Job{{Name: "inner"}},
 	}
 
-	o := contained.For(false)
+	o := contained.AdaptToContainment(false)
 	var names []string
 	for _, l := range o.Logins {
 		names = append(names, l.Name)

@@ -53,7 +53,7 @@ func readContents(ctx context.Context, s store.Store, summary archive.Summary) (
 
 	for _, database := range listed {
 		contents.hasFirstBackups = contents.hasFirstBackups || database.First.Sub(summary.Created) <= firstBackupWithin
-		if objects.Containment().System(database.Name) {
+		if objects.Containment().IsSystemDatabase(database.Name) {
 			contents.groupSystemDatabases++
 		} else if !database.IsSystem() {
 			contents.userDatabases = append(contents.userDatabases, database)

@@ -30,7 +30,7 @@ func findArchiveWithBackup(
 			return summary, err
 		}
 
-		names, err := opened.Names(ctx)
+		names, err := opened.NamedBackupNames(ctx)
 		if err != nil {
 			return summary, err
 		}

@@ -23,10 +23,10 @@ type Request struct {
 	Contained ag.Contained
 	// Key is nil without the recovery key.
 	Key serverset.Key
-	// Held has the thumbprints of the certificates that the new server has already.
-	Held []string
-	// Own is the store that the new server will back up to, if that is another one.
-	Own store.Store
+	// ExistingCertificates has the thumbprints of the certificates that the new server has already.
+	ExistingCertificates []string
+	// OwnStore is the store that the new server will back up to, if that is another one.
+	OwnStore store.Store
 }
 
 // Plan is what a recovery does. It has no secret. The instance manager stores it as JSON.
@@ -126,8 +126,8 @@ func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects
 		return Plan{}, Objects{}, err
 	}
 
-	if request.Own != nil {
-		own, err := listArchives(ctx, request.Own)
+	if request.OwnStore != nil {
+		own, err := listArchives(ctx, request.OwnStore)
 		if err != nil {
 			return Plan{}, Objects{}, fmt.Errorf("cannot look for a newer archive in the store of spec.backup: %w", err)
 		}

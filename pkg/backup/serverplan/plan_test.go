@@ -283,7 +283,7 @@ func TestMake_ChoosesTheArchive(t *testing.T) {
 			want:   "NewerArchive: copy has a newer archive than demo-b: copy-a",
 		},
 	} {
-		r := Request{Recovery: c.from, Own: own}
+		r := Request{Recovery: c.from, OwnStore: own}
 
 		r.Namespace, r.Name, _ = strings.Cut(c.target, "/")
 		p, _, err := Make(t.Context(), s, r)

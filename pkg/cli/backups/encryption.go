@@ -128,7 +128,7 @@ func FollowEncryption(
 	result.Result = change.ResultRunning
 
 	return call.FollowServer(ctx, progress, func(view server.View) (bool, error) {
-		encrypted := Encrypted(view)
+		encrypted := EncryptedCondition(view)
 		result.Reason = encrypted.Reason
 		result.Message = encrypted.Message
 
@@ -166,7 +166,7 @@ func reportEncryption(
 	view server.View,
 	before stateBeforeRotation,
 ) (done bool, err error) {
-	encrypted := Encrypted(view)
+	encrypted := EncryptedCondition(view)
 	status := cmp.Or(view.Status().Encryption, &v1alpha1.EncryptionStatus{})
 	rotating := before.certificate != ""
 	hasOldCertificate := rotating && before.certificate == status.Certificate
@@ -208,7 +208,8 @@ func reportEncryption(
 	return false, nil
 }
 
-// Encrypted returns the server's status condition Encrypted, or an empty condition if the operator has not set it.
-func Encrypted(view server.View) metav1.Condition {
+// EncryptedCondition returns the server's status condition Encrypted, or an empty condition if the
+// operator has not set it.
+func EncryptedCondition(view server.View) metav1.Condition {
 	return *cmp.Or(meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionEncrypted), &metav1.Condition{})
 }

@@ -81,7 +81,7 @@ func Of(call *change.Call) Server { return OfServer(call.Object()) }
 
 // Read returns the view of the group or instance with that name.
 func Read(ctx context.Context, collector *status.Collector, name string) (Server, error) {
-	group, instance, err := collector.Resource(ctx, name)
+	group, instance, err := collector.ReadResource(ctx, name)
 	if err != nil {
 		return Server{}, err
 	}

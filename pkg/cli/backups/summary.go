@@ -43,7 +43,7 @@ func ProofLines(tests *v1alpha1.RestoreTestStatus, now time.Time) (rows []string
 			"restore test skipped "+MomentAgo(tests.Last.CompletedAt.Time, now)+": "+Printable(tests.Last.Message))
 	}
 
-	return append(rows, Unproven(tests.Proofs())...)
+	return append(rows, DescribeUnproven(tests.Proofs())...)
 }
 
 // ProblemText says what is wrong, with which database, and for how long.

@@ -8,9 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Unproven lists the databases whose backups the restore tests do not prove. Each database that the tests omit gets a
-// line with the reason. One last line names those that are not tested yet. Both lists are cut after three names.
-func Unproven(databases []v1alpha1.ProvenDatabase) (lines []string) {
+// DescribeUnproven lists the databases whose backups the restore tests do not prove. Each database that the tests omit
+// gets a line with the reason. One last line names those that are not tested yet. Both lists are cut after three names.
+func DescribeUnproven(databases []v1alpha1.ProvenDatabase) (lines []string) {
 	const maxNamed = 3
 
 	var notTestedYet []string

@@ -96,9 +96,9 @@ type Call struct {
 	Streams *iostreams.IOStreams
 	// Verb is the verb as the user types it, such as "fence on". Name is the name of the group or instance.
 	Verb, Name string
-	// Alone is an extra hint for when the operator does not respond. Only a verb that can work without
+	// HintWithoutOperator is an extra hint for when the operator does not respond. Only a verb that can work without
 	// the operator sets it.
-	Alone string
+	HintWithoutOperator string
 
 	// Namespace, Client and View are set by Load and LoadAny. View is the state that the user is shown.
 	Namespace string
@@ -411,7 +411,7 @@ func (c *Call) Do(ctx context.Context, result *Result, run func(context.Context,
 func (c *Call) Finish(result *Result, err error) error {
 	result.recordOutcome(err)
 
-	if c.Output == nil || c.Output.Text() {
+	if c.Output == nil || c.Output.IsText() {
 		return err
 	}
 

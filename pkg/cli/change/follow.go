@@ -197,8 +197,8 @@ func (c *Call) detachedHint(progress *Progress) string {
 	hint := "the operator continues in the background"
 	if strings.HasPrefix(progress.lastStep, waitingForOperator) {
 		hint = "the operator has not responded; see whether it runs: " + c.Command("check", c.Name)
-		if c.Alone != "" {
-			hint += "; " + c.Alone
+		if c.HintWithoutOperator != "" {
+			hint += "; " + c.HintWithoutOperator
 		}
 
 		hint += "; once it runs, the operator continues in the background"

@@ -12,22 +12,22 @@ import (
 
 // RemovalEffect describes what happens to the group if one replica is taken away, according to the group's status.
 type RemovalEffect struct {
-	// Primary is true if the replica is the primary. Headless is true if the group has no primary.
-	Primary, Headless bool
+	// IsPrimary is true if the replica is the primary. Headless is true if the group has no primary.
+	IsPrimary, GroupHasNoPrimary bool
 	// Successors are the other replicas that can take over without data loss.
 	Successors []string
 	// LastCandidate is true if no replica could take over from the primary once this one is gone.
 	LastCandidate bool
-	// Synchronized is the number of synchronized secondaries that would remain. K is the number that each
+	// SynchronizedLeft is the number of synchronized secondaries that would remain. K is the number that each
 	// commit waits for.
-	Synchronized, K int
+	SynchronizedLeft, RequiredSecondaries int
 	// Voters is the number of replicas that vote on configuration changes. Left is the number of them
 	// that would remain.
-	Voters, Left int
-	// Required is true if the operator never lowers K.
-	Required bool
-	// RelaxAfter is the number of seconds that commits wait before the operator lowers K.
-	RelaxAfter int32
+	Voters, VotersLeft int
+	// DurabilityIsRequired is true if the operator never lowers K.
+	DurabilityIsRequired bool
+	// RelaxAfterSeconds is the number of seconds that commits wait before the operator lowers K.
+	RelaxAfterSeconds int32
 	// Leaving are the secondaries that do not count, because they are being removed.
 	Leaving []string
 }
@@ -36,19 +36,19 @@ type RemovalEffect struct {
 // could take over, and whether enough remain for commits and for the quorum.
 func EffectOfRemoving(group *v1alpha1.SQLServerAvailabilityGroup, replica string) RemovalEffect {
 	effect := RemovalEffect{
-		Headless: group.Status.PrimaryReplica == "",
-		Primary:  group.Status.PrimaryReplica == replica,
-		Required: group.Spec.Durability == v1alpha1.DurabilityRequired ||
+		GroupHasNoPrimary: group.Status.PrimaryReplica == "",
+		IsPrimary:         group.Status.PrimaryReplica == replica,
+		DurabilityIsRequired: group.Spec.Durability == v1alpha1.DurabilityRequired ||
 			group.Spec.RequiredSynchronizedSecondariesToCommit != nil,
-		RelaxAfter: group.Spec.RelaxAfterSeconds,
-		Leaving:    findLeavingSecondaries(group, replica),
+		RelaxAfterSeconds: group.Spec.RelaxAfterSeconds,
+		Leaving:           findLeavingSecondaries(group, replica),
 	}
 	if group.Status.CommitRule != nil {
-		effect.K = int(group.Status.CommitRule.K)
+		effect.RequiredSecondaries = int(group.Status.CommitRule.K)
 	}
 
 	// A candidate is a replica that is the primary or can become it without data loss.
-	isCandidate := effect.Primary
+	isCandidate := effect.IsPrimary
 	for i := range group.Status.ReplicaStatuses {
 		status := &group.Status.ReplicaStatuses[i]
 		if slices.Contains(effect.Leaving, status.Name) {
@@ -61,7 +61,7 @@ func EffectOfRemoving(group *v1alpha1.SQLServerAvailabilityGroup, replica string
 
 			canVote := status.Name == group.Status.PrimaryReplica || status.Connected
 			if status.Name != replica && canVote {
-				effect.Left++
+				effect.VotersLeft++
 			}
 		}
 
@@ -77,15 +77,15 @@ func EffectOfRemoving(group *v1alpha1.SQLServerAvailabilityGroup, replica string
 
 			synchronous := status.AvailabilityMode == v1alpha1.SynchronousCommit || status.AvailabilityMode == ""
 			if IsSynchronized(status) && synchronous {
-				effect.Synchronized++
+				effect.SynchronizedLeft++
 			}
 		}
 	}
 
 	candidatesLeft := len(effect.Successors)
-	if effect.Primary {
+	if effect.IsPrimary {
 		candidatesLeft-- // one successor becomes the primary
-		effect.Synchronized--
+		effect.SynchronizedLeft--
 	}
 
 	effect.LastCandidate = isCandidate && candidatesLeft <= 0
@@ -158,12 +158,16 @@ func IsSynchronized(replica *v1alpha1.ReplicaStatus) bool {
 
 // Stalls reports whether commits would wait after the removal, because fewer synchronized secondaries remain than each
 // commit needs (K). It is false for a group without a primary (Headless).
-func (e RemovalEffect) Stalls() bool { return !e.Headless && e.Synchronized < e.K }
+func (e RemovalEffect) Stalls() bool {
+	return !e.GroupHasNoPrimary && e.SynchronizedLeft < e.RequiredSecondaries
+}
 
 // NoQuorum reports whether less than a majority of the voters would be left, so that the primary could not change the
 // group's configuration. It is false for a group without a primary (Headless). It is also false for two voters, where
 // the loss of the last failover candidate is reported instead.
-func (e RemovalEffect) NoQuorum() bool { return !e.Headless && e.Voters > 2 && e.Left < e.Voters/2+1 }
+func (e RemovalEffect) NoQuorum() bool {
+	return !e.GroupHasNoPrimary && e.Voters > 2 && e.VotersLeft < e.Voters/2+1
+}
 
 // Describe says for how long writes would wait after the removal of the replica, and why. It returns "" if they would
 // not wait.
@@ -173,17 +177,18 @@ func (e RemovalEffect) Describe() string {
 	}
 
 	text := fmt.Sprintf("commits wait for %d synchronized %s, and only %d would remain",
-		e.K, humanize.Plural(e.K, "secondary", "secondaries"), max(e.Synchronized, 0))
+		e.RequiredSecondaries, humanize.Plural(e.RequiredSecondaries, "secondary", "secondaries"),
+		max(e.SynchronizedLeft, 0))
 	if len(e.Leaving) > 0 {
 		text += " after the removal of " + strings.Join(e.Leaving, ", ")
 	}
 
-	if e.Required {
+	if e.DurabilityIsRequired {
 		return text + ": with durability Required, writes stop until enough are back"
 	}
 
 	return fmt.Sprintf("%s: writes wait up to %s, until the operator lowers that number",
-		text, humanize.Seconds(int64(e.RelaxAfter)))
+		text, humanize.Seconds(int64(e.RelaxAfterSeconds)))
 }
 
 // RestartOrder returns the replicas in the order of a rolling restart: the asynchronous secondaries, then the other

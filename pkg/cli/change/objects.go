@@ -81,8 +81,8 @@ func DescribeDatabasesLeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) str
 	return "databases that stay on " + primary + ": " + strings.Join(names, ", ")
 }
 
-// OutsideOn names the databases that a replica has outside the group.
-func OutsideOn(group *v1alpha1.SQLServerAvailabilityGroup, replica string) []string {
+// DatabasesOutsideGroupOn names the databases that a replica has outside the group.
+func DatabasesOutsideGroupOn(group *v1alpha1.SQLServerAvailabilityGroup, replica string) []string {
 	var names []string
 	for _, database := range group.Status.OutsideDatabases {
 		if slices.Contains(database.Replicas, replica) {
@@ -93,10 +93,10 @@ func OutsideOn(group *v1alpha1.SQLServerAvailabilityGroup, replica string) []str
 	return names
 }
 
-// RestoredOn returns the databases that were restored on one replica as copies for inspection. It reads their
+// InspectionCopiesOn returns the databases that were restored on one replica as copies for inspection. It reads their
 // SQLServerDatabase objects, because the group's status leaves them out. If that fails, the list has a phrase that says
 // so.
-func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) {
+func (c *Call) InspectionCopiesOn(ctx context.Context, replica string) (names []string) {
 	var databases v1alpha1.SQLServerDatabaseList
 	if ListObjects(ctx, c.Client, c.Namespace, "databases", &databases) != nil {
 		return []string{"any that were restored there, which cannot be listed"}

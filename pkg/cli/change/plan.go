@@ -46,8 +46,8 @@ type Plan struct {
 	Title string
 	Lines []Line
 	Level Level
-	// Word is what the user must type at the levels Copy and Loss.
-	Word string
+	// ConfirmationText is what the user must type at the levels Copy and Loss.
+	ConfirmationText string
 	// Undo is the command that undoes the change, at level Reversible.
 	Undo string
 
@@ -116,7 +116,7 @@ func (c *Call) WritePlan(w io.Writer, plan *Plan) {
 // Ask shows the plan and asks for the confirmation that its level needs: none, y, or a typed name. It returns an error
 // if the user does not confirm.
 func (c *Call) Ask(plan *Plan) error {
-	c.AddRunning(plan)
+	c.AddRunningWork(plan)
 
 	if plan.Level == Reversible {
 		if !c.Quiet || len(plan.gitNotices) > 0 {
@@ -131,11 +131,13 @@ func (c *Call) Ask(plan *Plan) error {
 	// The second argument of ConfirmTyped says whether the flags have already confirmed the plan.
 	switch plan.Level {
 	case Copy:
-		return ui.ConfirmTyped(c.Streams, c.Yes && c.Confirm == plan.Word, c.Confirm, plan.Word,
-			fmt.Sprintf("Type %s to continue: ", plan.Word), fmt.Sprintf("--yes --confirm=%s", plan.Word))
+		return ui.ConfirmTyped(c.Streams, c.Yes && c.Confirm == plan.ConfirmationText, c.Confirm, plan.ConfirmationText,
+			fmt.Sprintf("Type %s to continue: ", plan.ConfirmationText),
+			fmt.Sprintf("--yes --confirm=%s", plan.ConfirmationText))
 	case Loss:
-		return ui.ConfirmTyped(c.Streams, c.Confirm == plan.Word, c.Confirm, plan.Word,
-			fmt.Sprintf("Type %s to accept data loss: ", plan.Word), fmt.Sprintf("--confirm=%s", plan.Word))
+		return ui.ConfirmTyped(c.Streams, c.Confirm == plan.ConfirmationText, c.Confirm, plan.ConfirmationText,
+			fmt.Sprintf("Type %s to accept data loss: ", plan.ConfirmationText),
+			fmt.Sprintf("--confirm=%s", plan.ConfirmationText))
 	case Reversible, Outage:
 		// Reversible has returned above, and Outage is asked below.
 	}
@@ -146,11 +148,11 @@ func (c *Call) Ask(plan *Plan) error {
 // ShowDryRun marks the result as a dry run. With text output it prints the plan, the confirmation that a real run would
 // need and, for --dry-run=client, the request that would be sent.
 func (c *Call) ShowDryRun(plan *Plan, result *Result, request string) {
-	c.AddRunning(plan)
+	c.AddRunningWork(plan)
 	result.Plan = plan.Lines
 	result.Result = ResultDryRun
 
-	if !c.Output.Text() {
+	if !c.Output.IsText() {
 		return
 	}
 
@@ -158,8 +160,10 @@ func (c *Call) ShowDryRun(plan *Plan, result *Result, request string) {
 	confirmations := map[Level]string{
 		Reversible: "no confirmation needed",
 		Outage:     "confirmation needed: y, or --yes",
-		Copy:       fmt.Sprintf("confirmation needed: type %s, or --yes --confirm=%s", plan.Word, plan.Word),
-		Loss:       fmt.Sprintf("confirmation needed: type %s, or --confirm=%s", plan.Word, plan.Word),
+		Copy: fmt.Sprintf("confirmation needed: type %s, or --yes --confirm=%s",
+			plan.ConfirmationText, plan.ConfirmationText),
+		Loss: fmt.Sprintf("confirmation needed: type %s, or --confirm=%s",
+			plan.ConfirmationText, plan.ConfirmationText),
 	}
 	fmt.Fprintf(c.Streams.Out, "%s; nothing was changed\n", confirmations[plan.Level])
 

@@ -37,9 +37,9 @@ type Shortage struct {
 	Need, Used, Hard, Total resource.Quantity
 }
 
-// Shortage returns the first limit of the namespace that a demand exceeds, or nil. If the user may not read the quotas,
-// it says so in the plan.
-func (c *Call) Shortage(ctx context.Context, plan *Plan, demand Demand) (*Shortage, error) {
+// FindQuotaShortage returns the first limit of the namespace that a demand exceeds, or nil. If the user may not read
+// the quotas, it says so in the plan.
+func (c *Call) FindQuotaShortage(ctx context.Context, plan *Plan, demand Demand) (*Shortage, error) {
 	var quotas corev1.ResourceQuotaList
 	switch err := c.Client.List(ctx, &quotas, client.InNamespace(c.Namespace)); {
 	case apierrors.IsForbidden(err):

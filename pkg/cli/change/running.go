@@ -26,9 +26,10 @@ type intent struct {
 	planWithRunningWork *Plan
 }
 
-// Intend declares the change that a verb is about to make, and looks for running work that it could disturb, such as a
-// backup or a restore. The plan later names that work. Intend returns a Conflict error if some work forbids the change.
-func (c *Call) Intend(ctx context.Context, change running.Change) error {
+// DeclareChange declares the change that a verb is about to make, and looks for running work that it
+// could disturb, such as a backup or a restore. The plan later names that work. Intend returns a Conflict
+// error if some work forbids the change.
+func (c *Call) DeclareChange(ctx context.Context, change running.Change) error {
 	c.intent = intent{change: change}
 	// The extra reads are skipped for a pause, which stops no server, and for a failover, which is urgent.
 	if change.Kind != running.Pause && change.Kind != running.Failover {
@@ -122,12 +123,12 @@ func (c *Call) FindSamePendingRequest(isSame func(*v1alpha1.Request) bool) (*v1a
 	}
 
 	// A pending request is always the first item of the running work.
-	return nil, c.checkWorkAllows(c.runningWork()[0], running.Change{Kind: c.intent.change.Kind, Request: true})
+	return nil, c.checkWorkAllows(c.runningWork()[0], running.Change{Kind: c.intent.change.Kind, WritesRequest: true})
 }
 
-// AddRunning adds a line to the plan for each piece of work in progress on the server, such as a backup, and says
+// AddRunningWork adds a line to the plan for each piece of work in progress on the server, such as a backup, and says
 // whether the change interrupts it or waits for it. A verb with several plans gets these lines only once.
-func (c *Call) AddRunning(plan *Plan) {
+func (c *Call) AddRunningWork(plan *Plan) {
 	if c.intent.planWithRunningWork != nil || (c.Group == nil && c.Instance == nil) {
 		return
 	}

@@ -94,7 +94,7 @@ func judgeRestoreTests(s *section, server backups.Server, program cmdline.Progra
 
 	code := reasons.Code(v1alpha1.ReasonRestoreUnproven)
 	testCommand := program.Command("backup test", server.GetName())
-	switch unproven := backups.Unproven(tests.Proofs()); {
+	switch unproven := backups.DescribeUnproven(tests.Proofs()); {
 	case tests.Unproven != "":
 		s.addNote(code, row, "not proven", testCommand)
 	case server.Spec.Backup.Effective().RestoreTest.Schedule == backup.Never:

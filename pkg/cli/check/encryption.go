@@ -30,7 +30,7 @@ func judgeEncryption(s *section, resource client.Object, program cmdline.Program
 	case encryption.State == status.EncryptionUnknown:
 		s.addWarning(CodeCannotCheck, "encryption", "unknown: "+encryption.Message, statusCommand)
 	default:
-		return backups.Encrypted(server.Of(resource)).Reason
+		return backups.EncryptedCondition(server.Of(resource)).Reason
 	}
 
 	return ""

@@ -56,10 +56,10 @@ func (ch *Checker) checkExistingOperators(ctx context.Context, s *section) bool 
 				s.addOK("operator", fmt.Sprintf("version %s in namespace %s; install updates it",
 					cmp.Or(operator.Version, "unknown"), operator.Namespace))
 			}
-		case operator.Overlaps(ch.Render.WatchNamespaces) != "":
+		case operator.DescribeOverlap(ch.Render.WatchNamespaces) != "":
 			s.addFailure(CodeOtherOperator, "other operator",
 				fmt.Sprintf("the operator in namespace %s also watches %s",
-					operator.Namespace, operator.Overlaps(ch.Render.WatchNamespaces)),
+					operator.Namespace, operator.DescribeOverlap(ch.Render.WatchNamespaces)),
 				"uninstall it, or use different --watch-namespaces for both")
 		default:
 			s.addOK("other operator",

@@ -240,7 +240,7 @@ func judgeGroup(
 	program = program.In(group.Namespace)
 	problems := status.Build(status.Input{
 		Group:       group,
-		CommonInput: status.CommonInput{Declared: databases, Logins: logins, Self: program},
+		CommonInput: status.CommonInput{Databases: databases, Logins: logins, Self: program},
 	}).Problems
 
 	statusCommand := program.Command("status", group.Name)
@@ -332,9 +332,9 @@ func judgeInstance(
 	problems := status.BuildInstance(status.InstanceInput{
 		Instance: instance,
 		CommonInput: status.CommonInput{
-			Declared: databases,
-			Logins:   logins,
-			Self:     program,
+			Databases: databases,
+			Logins:    logins,
+			Self:      program,
 		},
 	}).Problems
 	verdict := string(instance.Status.Phase)

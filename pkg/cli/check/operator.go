@@ -167,7 +167,7 @@ func (ch *Checker) checkOperator(
 	judgeOperatorVersion(s, operator, ch.Self)
 
 	for _, other := range allOperators {
-		sharedNamespaces := operator.Overlaps(other.WatchNamespaces())
+		sharedNamespaces := operator.DescribeOverlap(other.WatchNamespaces())
 		if other.Namespace != operator.Namespace &&
 			sharedNamespaces != "" {
 			s.addFailure(CodeOtherOperator, "other operator",
@@ -195,7 +195,7 @@ func judgeOperatorVersion(s *section, operator installation.Installation, progra
 	switch skew := installation.SkewOf(operator, program); {
 	case skew.Level == installation.Incompatible:
 		s.addFailure(CodeSkew, "version", skew.Message, skew.Hint)
-	case skew.Level == installation.Apart:
+	case skew.Level == installation.MinorVersionsApart:
 		s.addWarning(CodeSkew, "version", skew.Message, skew.Hint)
 	case skew.Message == "":
 		s.addOK("version", "image "+operator.Image+": its tag is not a version that can be compared")

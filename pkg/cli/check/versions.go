@@ -148,7 +148,7 @@ func operatorVersions(ctx context.Context, c client.Client) ([]OperatorVersion, 
 			entry.ManagedBy = operator.Owner.Tool
 		}
 
-		if skew := installation.SkewOf(operator, cmdline.Program{}); skew.Level != installation.Fits {
+		if skew := installation.SkewOf(operator, cmdline.Program{}); skew.Level != installation.Compatible {
 			entry.Skew = skew.Message
 		}
 

@@ -18,12 +18,12 @@ type Program struct {
 	Name string
 	// Namespace is the value of -n, or empty.
 	Namespace string
-	// Default is the context's namespace if -n is not set. Commands name it, because they may be pasted
+	// ContextNamespace is the context's namespace if -n is not set. Commands name it, because they may be pasted
 	// into another shell.
-	Default string
-	// Cluster holds the other connection flags that were set, quoted for a shell: " --context prod". It
+	ContextNamespace string
+	// ClusterFlags holds the other connection flags that were set, quoted for a shell: " --context prod". It
 	// never contains secrets.
-	Cluster string
+	ClusterFlags string
 }
 
 // Command returns a command line of the plugin for a hint, with the namespace and the cluster flags of the current run.
@@ -35,14 +35,14 @@ func (p Program) Command(verb string, args ...string) string {
 
 	namespace := p.Namespace
 	if namespace == "" && !isAboutOperator && !coversAllNamespaces {
-		namespace = p.Default // the namespace of the kubeconfig's context
+		namespace = p.ContextNamespace // the namespace of the kubeconfig's context
 	}
 
 	if namespace != "" {
 		args = slices.Concat(args, []string{"-n", namespace})
 	}
 
-	return p.Name + " " + verb + QuoteAll(args) + p.Cluster
+	return p.Name + " " + verb + QuoteAll(args) + p.ClusterFlags
 }
 
 // TrailingFlags returns flags that every suggested command ends with, or "". Line wrapping recognizes a command by
@@ -51,11 +51,11 @@ func (p Program) Command(verb string, args ...string) string {
 // These are the cluster flags, such as " --context prod". Only if there are none does it return " -n NAMESPACE", which
 // is less reliable because commands about the operator leave -n out.
 func (p Program) TrailingFlags() string {
-	if namespace := cmp.Or(p.Namespace, p.Default); p.Cluster == "" && namespace != "" {
+	if namespace := cmp.Or(p.Namespace, p.ContextNamespace); p.ClusterFlags == "" && namespace != "" {
 		return QuoteAll([]string{"-n", namespace})
 	}
 
-	return p.Cluster
+	return p.ClusterFlags
 }
 
 // In returns a copy whose commands address another namespace.
@@ -76,7 +76,7 @@ func (p Program) CommandWithoutNamespace(verb string, args ...string) string {
 func (p Program) Install() string {
 	deploy := "make deploy REGISTRY=YOUR-REGISTRY"
 
-	flags := p.Cluster
+	flags := p.ClusterFlags
 	if p.Namespace != "" {
 		flags += " -n " + p.Namespace
 	}
@@ -90,7 +90,7 @@ func (p Program) Install() string {
 
 // Kubectl returns a kubectl command line for the same cluster. It does not quote the arguments.
 func (p Program) Kubectl(format string, args ...any) string {
-	return "kubectl " + fmt.Sprintf(format, args...) + p.Cluster
+	return "kubectl " + fmt.Sprintf(format, args...) + p.ClusterFlags
 }
 
 // QuoteAll quotes the arguments for a shell and puts a space before each.

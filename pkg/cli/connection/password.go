@@ -36,11 +36,11 @@ func CheckPasswordSecret(
 		return nil
 	}
 
-	if flaw.NotText && !flaw.HasMark() {
+	if flaw.NotText && !flaw.HasByteOrderMark() {
 		return exit.With(exit.Usage, flaw.Remedy(), errors.New(flaw.Finding()+", so no login can have it"))
 	}
 
-	if !flaw.HasMark() {
+	if !flaw.HasByteOrderMark() {
 		fmt.Fprintf(streams.ErrOut, "%s %s. %s, unless that is intended\n",
 			streams.Mark(iostreams.MarkWarn), flaw.Finding(), flaw.Remedy())
 

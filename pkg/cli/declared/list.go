@@ -91,7 +91,7 @@ func (l List[T]) printItems(ctx context.Context, call *change.Call, output *ui.O
 	}
 
 	switch {
-	case !output.Text():
+	case !output.IsText():
 		const compact = false
 
 		return output.Write(call.Streams.Out, document[T]{

@@ -16,7 +16,7 @@ func (k *Kube) Pinned() (contextName string, program cmdline.Program) {
 		return "", program
 	}
 
-	program.Cluster = cmdline.QuoteAll([]string{"--context", kubeconfig.CurrentContext}) + program.Cluster
+	program.ClusterFlags = cmdline.QuoteAll([]string{"--context", kubeconfig.CurrentContext}) + program.ClusterFlags
 
 	return kubeconfig.CurrentContext, program
 }

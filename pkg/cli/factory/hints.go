@@ -13,13 +13,13 @@ import (
 func (k *Kube) Program() cmdline.Program {
 	flags := k.flags
 
-	program := cmdline.Program{Name: k.name, Cluster: cmdline.QuoteAll(clusterArguments(flags))}
+	program := cmdline.Program{Name: k.name, ClusterFlags: cmdline.QuoteAll(clusterArguments(flags))}
 	if flags.Namespace != nil {
 		program.Namespace = *flags.Namespace
 	}
 
 	if program.Namespace == "" {
-		program.Default, _, _ = k.Namespace() // without a kubeconfig there is none
+		program.ContextNamespace, _, _ = k.Namespace() // without a kubeconfig there is none
 	}
 
 	return program

@@ -65,7 +65,7 @@ func (o *Owner) String() string {
 // OwnerOf returns the tool that manages an object (Argo CD, Flux or Helm), or nil. It trusts labels and annotations
 // first, and then the field managers, which record who has written the object.
 func OwnerOf(object metav1.Object) *Owner {
-	ownerByLabels := MarkedOwner(object)
+	ownerByLabels := OwnerByLabels(object)
 	// Argo CD ignores a tracking ID that was copied from another object.
 	if ownerByLabels != nil && ownerByLabels.Tool == ArgoCD && hasCopiedTrackingID(object) {
 		ownerByLabels = helmOwner(object)
@@ -101,9 +101,9 @@ func hasCopiedTrackingID(object metav1.Object) bool {
 	return isComplete && !namesThisObject
 }
 
-// MarkedOwner returns the tool that an object's labels and annotations name as its manager, or nil. Flux and Argo CD
+// OwnerByLabels returns the tool that an object's labels and annotations name as its manager, or nil. Flux and Argo CD
 // take precedence over Helm, because they install Helm charts themselves.
-func MarkedOwner(object metav1.Object) *Owner {
+func OwnerByLabels(object metav1.Object) *Owner {
 	labels := object.GetLabels()
 	app, _, _ := strings.Cut(object.GetAnnotations()[argoTracking], ":")
 	app = cmp.Or(app, labels["argocd.argoproj.io/instance"])

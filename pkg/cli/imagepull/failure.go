@@ -34,8 +34,8 @@ const (
 // Failure is an image that a node cannot pull for a pod.
 type Failure struct {
 	Namespace, Node, Image string
-	// Init is true for the image of an init container. In the pod of a server, that is the operator's image.
-	Init bool
+	// IsInitContainer is true for the image of an init container. In the pod of a server, that is the operator's image.
+	IsInitContainer bool
 	// Secrets are the pull Secrets that the pod names.
 	Secrets []string
 	// Answer is what the registry or the network said, without the kubelet's repetitions of the image's name.
@@ -48,7 +48,7 @@ type Failure struct {
 func Of(pod *corev1.Pod) (Failure, bool) {
 	for _, container := range pod.Status.InitContainerStatuses {
 		if failure, ok := containerFailure(pod, container); ok {
-			failure.Init = true
+			failure.IsInitContainer = true
 			return failure, true
 		}
 	}
@@ -115,9 +115,9 @@ func (f Failure) Error() string {
 		f.Node, f.Image, cmp.Or(f.Answer, "the kubelet has not reported why"))
 }
 
-// Retrying returns the progress line that a command shows while the node tries the pull again. The line includes the
-// registry's answer only if the cause is unknown. Otherwise the command's final error prints it.
-func (f Failure) Retrying() string {
+// RetryProgressLine returns the progress line that a command shows while the node tries the pull again. The line
+// includes the registry's answer only if the cause is unknown. Otherwise the command's final error prints it.
+func (f Failure) RetryProgressLine() string {
 	if f.Cause != Unknown {
 		return "a node could not pull an image and tries once more"
 	}

@@ -195,7 +195,7 @@ func TestWatch_GivesUpOnlyOnWhatLasts(t *testing.T) {
 func TestRemedies_NameWhatHelps(t *testing.T) {
 	t.Parallel()
 
-	p := cmdline.Program{Name: "kubectl mssql", Cluster: " --context prod"}
+	p := cmdline.Program{Name: "kubectl mssql", ClusterFlags: " --context prod"}
 	for _, c := range []struct {
 		f                Failure
 		operator, server string
@@ -216,7 +216,7 @@ func TestRemedies_NameWhatHelps(t *testing.T) {
 			server:   "Secret mine in namespace sales",
 		},
 		{
-			f:        Failure{Image: image, Cause: Denied, Init: true},
+			f:        Failure{Image: image, Cause: Denied, IsInitContainer: true},
 			operator: "--image-pull-secret",
 			server:   "kubectl -n sales create secret docker-registry registry ",
 		},
@@ -231,22 +231,22 @@ func TestRemedies_NameWhatHelps(t *testing.T) {
 			server:   `"image":"IMAGE"`,
 		},
 		{
-			f:        Failure{Image: image, Cause: Untrusted, Init: true},
+			f:        Failure{Image: image, Cause: Untrusted, IsInitContainer: true},
 			operator: "trust the registry registry.example.com",
 			server:   "operator's image too",
 		},
 		{
-			f:        Failure{Image: image, Cause: NotFound, Init: true},
+			f:        Failure{Image: image, Cause: NotFound, IsInitContainer: true},
 			operator: "--image",
 			server:   "kubectl mssql upgrade --image IMAGE --context prod",
 		},
 	} {
 		c.f.Namespace = "sales"
-		if got := c.f.ForOperator(p); !strings.Contains(got, c.operator) {
+		if got := c.f.RemedyForOperator(p); !strings.Contains(got, c.operator) {
 			t.Errorf("%+v: %q is not in %q", c.f, c.operator, got)
 		}
 
-		if got := c.f.ForServer(p, "sqlag/demo"); !strings.Contains(got, c.server) {
+		if got := c.f.RemedyForServer(p, "sqlag/demo"); !strings.Contains(got, c.server) {
 			t.Errorf("%+v: %q is not in %q", c.f, c.server, got)
 		}
 	}

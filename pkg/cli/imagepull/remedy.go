@@ -14,8 +14,8 @@ const deployRemedy = "build and push the image from a checkout with make deploy 
 const loadAgainRemedy = "the image was not loaded into this node; run make deploy again, and read what kind, " +
 	"k3d or minikube prints"
 
-// ForOperator returns what the user should do when a node cannot pull the image of the operator's own pods.
-func (f Failure) ForOperator(program cmdline.Program) string {
+// RemedyForOperator returns what the user should do when a node cannot pull the image of the operator's own pods.
+func (f Failure) RemedyForOperator(program cmdline.Program) string {
 	switch {
 	// make deploy loads such an image directly into the nodes, so no registry has it.
 	case strings.HasPrefix(f.Image, manifests.LoadedRepository+":"):
@@ -35,9 +35,9 @@ func (f Failure) ForOperator(program cmdline.Program) string {
 	return deployRemedy
 }
 
-// ForServer returns what the user should do when a node cannot pull an image for a pod of a group or instance. The
-// resource already exists, so the advice is to patch it. resource is its name for kubectl, such as sqlag/demo.
-func (f Failure) ForServer(program cmdline.Program, resource string) string {
+// RemedyForServer returns what the user should do when a node cannot pull an image for a pod of a group or instance.
+// The resource already exists, so the advice is to patch it. resource is its name for kubectl, such as sqlag/demo.
+func (f Failure) RemedyForServer(program cmdline.Program, resource string) string {
 	setImage := patchCommand(program, f.Namespace, resource, `"image":"IMAGE"`)
 	switch {
 	case strings.HasPrefix(f.Image, manifests.LoadedRepository+":"):
@@ -45,13 +45,14 @@ func (f Failure) ForServer(program cmdline.Program, resource string) string {
 	case f.Cause == Denied && len(f.Secrets) == 0:
 		return "the registry needs a login, and --image-pull-secret was not given; " +
 			"create a pull Secret unless it exists, and name it: " +
-			f.createSecretCommand(program, "registry") + "; " + NameSecret(program, f.Namespace, resource, "registry")
+			f.createSecretCommand(program, "registry") + "; " +
+			SetPullSecretCommand(program, f.Namespace, resource, "registry")
 	case f.Cause == Denied:
 		return f.wrongSecretRemedy(program)
 		// The init container runs the operator's image, not that of SQL Server.
-	case f.Init && (f.Cause == Unreachable || f.Cause == Untrusted):
+	case f.IsInitContainer && (f.Cause == Unreachable || f.Cause == Untrusted):
 		return f.networkRemedy() + "; the pods of SQL Server need the operator's image too"
-	case f.Init:
+	case f.IsInitContainer:
 		return "the pods of SQL Server need the operator's image too; run make deploy again, or: " +
 			program.CommandWithoutNamespace("upgrade", "--image", "IMAGE")
 	case f.Cause == Unreachable || f.Cause == Untrusted:
@@ -61,8 +62,8 @@ func (f Failure) ForServer(program cmdline.Program, resource string) string {
 	return "correct the value of --image with: " + setImage
 }
 
-// NameSecret returns the kubectl command that sets the image pull Secret of a group or instance.
-func NameSecret(program cmdline.Program, namespace, resource, secret string) string {
+// SetPullSecretCommand returns the kubectl command that sets the image pull Secret of a group or instance.
+func SetPullSecretCommand(program cmdline.Program, namespace, resource, secret string) string {
 	return patchCommand(program, namespace, resource, fmt.Sprintf(`"imagePullSecrets":[{"name":%q}]`, secret))
 }
 

@@ -15,7 +15,7 @@ import (
 // fields that the newer operator has stored.
 // Versions that cannot be parsed and operators that cannot be listed are ignored.
 func RefuseOlderCRDs(ctx context.Context, reader client.Reader, namespace string) error {
-	pluginVersion, err := Parse(version.Get().Version)
+	pluginVersion, err := ParseVersion(version.Get().Version)
 	if err != nil {
 		return nil //nolint:nilerr // nothing to compare with
 	}
@@ -26,7 +26,7 @@ func RefuseOlderCRDs(ctx context.Context, reader client.Reader, namespace string
 	}
 
 	for _, operator := range found {
-		operatorVersion, err := Parse(operator.Version)
+		operatorVersion, err := ParseVersion(operator.Version)
 		if err != nil || operator.Namespace == namespace {
 			continue
 		}

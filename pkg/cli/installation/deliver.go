@@ -97,8 +97,8 @@ func RefuseDowngrade(installed *Installation, newVersion string, program cmdline
 
 // isOlder reports whether the first version is older than the second. It is false if either cannot be parsed.
 func isOlder(version, than string) bool {
-	a, errA := Parse(version)
-	b, errB := Parse(than)
+	a, errA := ParseVersion(version)
+	b, errB := ParseVersion(than)
 
 	return errA == nil && errB == nil && a.LessThan(b)
 }

@@ -112,7 +112,7 @@ func readInstallation(ctx context.Context, reader client.Reader, deployment apps
 // that install stored for the same image, or "". settings can be nil.
 func versionOfImage(image string, settings *manifests.Settings) string {
 	tag := manifests.ImageVersion(image)
-	if _, err := Parse(tag); err == nil {
+	if _, err := ParseVersion(tag); err == nil {
 		return tag
 	}
 
@@ -123,8 +123,8 @@ func versionOfImage(image string, settings *manifests.Settings) string {
 	return ""
 }
 
-// Parse reads a version like 1.4.0 or 1.4.0-rc.1.
-func Parse(text string) (*utilversion.Version, error) {
+// ParseVersion reads a version like 1.4.0 or 1.4.0-rc.1.
+func ParseVersion(text string) (*utilversion.Version, error) {
 	parsed, err := utilversion.ParseSemantic(strings.TrimPrefix(text, "v"))
 	if err != nil {
 		return nil, fmt.Errorf("version %q: %w", text, err)
@@ -152,9 +152,9 @@ func (i Installation) Watches(namespace string) bool {
 	return len(watched) == 0 || slices.Contains(watched, namespace)
 }
 
-// Overlaps returns, as text for a message, those of the given namespaces that this operator watches too. An empty list
-// stands for all namespaces. The result is "" if there is no overlap.
-func (i Installation) Overlaps(namespaces []string) string {
+// DescribeOverlap returns, as text for a message, those of the given namespaces that this operator watches too. An
+// empty list stands for all namespaces. The result is "" if there is no overlap.
+func (i Installation) DescribeOverlap(namespaces []string) string {
 	watched := i.WatchNamespaces()
 	switch {
 	case len(watched) == 0 && len(namespaces) == 0:

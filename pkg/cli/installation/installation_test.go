@@ -179,7 +179,7 @@ func TestFind_TellsVersionNamespacesAndSettings(t *testing.T) {
 		"all":                {watch: nil, want: true},
 		"another one":        {watch: []string{"z"}, want: false},
 	} {
-		if got := i.Overlaps(tc.watch) != ""; got != tc.want {
+		if got := i.DescribeOverlap(tc.watch) != ""; got != tc.want {
 			t.Errorf("%s: overlaps %v", name, got)
 		}
 	}

@@ -60,7 +60,7 @@ func (i Installation) Options() manifests.Options {
 // is pinned to one build, or whose tag is not a version, is returned unchanged with kept set to true.
 func NextImage(image string) (next string, kept bool) {
 	tag := manifests.ImageVersion(image)
-	if _, err := Parse(tag); err != nil || manifests.IsPinned(image) {
+	if _, err := ParseVersion(tag); err != nil || manifests.IsPinned(image) {
 		return image, true
 	}
 

@@ -22,7 +22,7 @@ type Owner struct {
 // precedence over Helm, because they install Helm charts.
 func OwnerOf(object client.Object) *Owner {
 	labels := object.GetLabels()
-	tool := gitops.MarkedOwner(object)
+	tool := gitops.OwnerByLabels(object)
 	if labels["olm.owner"] != "" && (tool == nil || tool.Tool == gitops.Helm) {
 		return &Owner{
 			Tool:    "OLM",

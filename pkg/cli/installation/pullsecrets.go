@@ -47,7 +47,7 @@ func LacksPullSecret(
 			"so its next pod may not start", name, namespace,
 	)
 	remedy = fmt.Sprintf("create the Secret %s in namespace %s unless it exists; this then restarts nothing: %s",
-		secret, namespace, imagepull.NameSecret(program, namespace, name, secret))
+		secret, namespace, imagepull.SetPullSecretCommand(program, namespace, name, secret))
 
 	return problem, remedy
 }

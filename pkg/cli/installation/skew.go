@@ -19,10 +19,10 @@ import (
 type SkewLevel int
 
 const (
-	// Fits means that the versions are at most one minor version apart, or that one is unknown.
-	Fits SkewLevel = iota
-	// Apart means that the versions are more than one minor version apart.
-	Apart
+	// Compatible means that the versions are at most one minor version apart, or that one is unknown.
+	Compatible SkewLevel = iota
+	// MinorVersionsApart means that the versions are more than one minor version apart.
+	MinorVersionsApart
 	// Incompatible means that the major versions differ.
 	Incompatible
 )
@@ -40,12 +40,12 @@ const skewTimeout = 3 * time.Second
 // CompareVersions says whether the versions of a plugin and an operator work together, with a message and a hint if
 // they are too far apart. Versions that cannot be parsed count as compatible.
 func CompareVersions(plugin, operator, upgradeCommand string) Skew {
-	pluginVersion, err := Parse(plugin)
+	pluginVersion, err := ParseVersion(plugin)
 	if err != nil {
 		return Skew{}
 	}
 
-	operatorVersion, err := Parse(operator)
+	operatorVersion, err := ParseVersion(operator)
 	if err != nil {
 		return Skew{}
 	}
@@ -65,13 +65,13 @@ func CompareVersions(plugin, operator, upgradeCommand string) Skew {
 		return Skew{Level: Incompatible, Message: text + ": different major versions", Hint: hint}
 	case minorDistance > 1 || minorDistance < -1:
 		return Skew{
-			Level:   Apart,
+			Level:   MinorVersionsApart,
 			Message: fmt.Sprintf("%s: the %s is more than one minor version behind", text, older),
 			Hint:    hint,
 		}
 	}
 
-	return Skew{Level: Fits, Message: text, Hint: ""}
+	return Skew{Level: Compatible, Message: text, Hint: ""}
 }
 
 // SkewOf compares this plugin with one operator.
@@ -169,11 +169,11 @@ func checkSkew(
 			return exit.Errorf(exit.Incompatible, skew.Hint,
 				"the plugin and operator versions are incompatible: %s (operator in namespace %s)",
 				skew.Message, operator.Namespace)
-		case Apart:
+		case MinorVersionsApart:
 			fmt.Fprintf(streams.ErrOut, "%s %s; %s\n",
 				iostreams.Paint(streams.ColorErr(), iostreams.StyleYellow, streams.Mark(iostreams.MarkWarn)),
 				skew.Message, skew.Hint)
-		case Fits:
+		case Compatible:
 		}
 	}
 

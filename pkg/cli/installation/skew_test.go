@@ -21,22 +21,22 @@ func TestCompare_OneMinorApartFits(t *testing.T) {
 		plugin, operator string
 		want             SkewLevel
 	}{
-		"the same":                    {plugin: "1.4.0", operator: "1.4.2", want: Fits},
-		"the operator is one behind":  {plugin: "1.4.0", operator: "1.3.9", want: Fits},
-		"the plugin is one behind":    {plugin: "1.3.0", operator: "1.4.0", want: Fits},
-		"the operator is two behind":  {plugin: "1.4.0", operator: "1.2.0", want: Apart},
-		"the plugin is two behind":    {plugin: "1.2.0", operator: "1.4.0", want: Apart},
+		"the same":                    {plugin: "1.4.0", operator: "1.4.2", want: Compatible},
+		"the operator is one behind":  {plugin: "1.4.0", operator: "1.3.9", want: Compatible},
+		"the plugin is one behind":    {plugin: "1.3.0", operator: "1.4.0", want: Compatible},
+		"the operator is two behind":  {plugin: "1.4.0", operator: "1.2.0", want: MinorVersionsApart},
+		"the plugin is two behind":    {plugin: "1.2.0", operator: "1.4.0", want: MinorVersionsApart},
 		"another major version":       {plugin: "2.0.0", operator: "1.9.0", want: Incompatible},
-		"a tag that is no version":    {plugin: "1.4.0", operator: "dev", want: Fits},
-		"a build that has no version": {plugin: "", operator: "1.4.0", want: Fits},
-		"a pre-release":               {plugin: "1.4.0-rc.1", operator: "1.3.0", want: Fits},
+		"a tag that is no version":    {plugin: "1.4.0", operator: "dev", want: Compatible},
+		"a build that has no version": {plugin: "", operator: "1.4.0", want: Compatible},
+		"a pre-release":               {plugin: "1.4.0-rc.1", operator: "1.3.0", want: Compatible},
 	} {
 		v := CompareVersions(tc.plugin, tc.operator, "kubectl mssql upgrade")
 		if v.Level != tc.want {
 			t.Errorf("%s: %+v", name, v)
 		}
 
-		if v.Level != Fits && (v.Message == "" || v.Hint == "") {
+		if v.Level != Compatible && (v.Message == "" || v.Hint == "") {
 			t.Errorf("%s: no message or hint", name)
 		}
 	}

@@ -56,9 +56,9 @@ func Wait(
 			pods := controllerPods(waitCtx, kube, namespace)
 			switch failure, verdict := images.checkPods(waitCtx, kube, &deployment, pods, f.Clock().Now()); verdict {
 			case imagepull.Hopeless:
-				return exit.With(exit.Timeout, failure.ForOperator(f.Program()), failure)
+				return exit.With(exit.Timeout, failure.RemedyForOperator(f.Program()), failure)
 			case imagepull.Retrying:
-				report.Step("waiting for the controllers: %s", failure.Retrying())
+				report.Step("waiting for the controllers: %s", failure.RetryProgressLine())
 			case imagepull.Fine:
 				reason := waitingReason(slices.DeleteFunc(pods, failsToPull))
 				report.Step("waiting for the controllers: %s%s", lastState, inParentheses(reason))

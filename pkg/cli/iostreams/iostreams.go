@@ -27,8 +27,8 @@ type IOStreams struct {
 	ErrOut io.Writer
 
 	StdinTTY, StdoutTTY, StderrTTY bool
-	// Process is true if these are the standard streams of the process.
-	Process bool
+	// IsProcessStreams is true if these are the standard streams of the process.
+	IsProcessStreams bool
 	// Width of the terminal in columns; 0 when the output is not a terminal.
 	Width int
 	// Color mode, and whether the environment forbids it in auto mode (NO_COLOR, TERM=dumb).
@@ -41,14 +41,14 @@ type IOStreams struct {
 // System returns the streams of the process, set up from its environment.
 func System() *IOStreams {
 	streams := &IOStreams{
-		In:        os.Stdin,
-		Out:       os.Stdout,
-		ErrOut:    os.Stderr,
-		StdinTTY:  term.IsTerminal(int(os.Stdin.Fd())),
-		StdoutTTY: term.IsTerminal(int(os.Stdout.Fd())),
-		StderrTTY: term.IsTerminal(int(os.Stderr.Fd())),
-		Color:     ColorAuto,
-		Process:   true,
+		In:               os.Stdin,
+		Out:              os.Stdout,
+		ErrOut:           os.Stderr,
+		StdinTTY:         term.IsTerminal(int(os.Stdin.Fd())),
+		StdoutTTY:        term.IsTerminal(int(os.Stdout.Fd())),
+		StderrTTY:        term.IsTerminal(int(os.Stderr.Fd())),
+		Color:            ColorAuto,
+		IsProcessStreams: true,
 	}
 
 	streams.NoColor = os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb"

@@ -33,9 +33,9 @@ type LeaseFacts struct {
 	// Problem is why the record in the Lease cannot be used. It is empty for a valid record.
 	Problem string
 	Renewed time.Time
-	// Silent is the time since the last renewal, by the API server's clock. It is valid only if SilentKnown is true.
-	Silent      time.Duration
-	SilentKnown bool
+	// Age is the time since the last renewal, by the API server's clock. It is valid only if AgeKnown is true.
+	Age      time.Duration
+	AgeKnown bool
 }
 
 // Input holds what Build needs: the group and the related state that was read.
@@ -45,10 +45,10 @@ type Input struct {
 	Group *v1alpha1.SQLServerAvailabilityGroup
 	// Lease is nil if the Lease does not exist or could not be read.
 	Lease *LeaseFacts
-	// WritesLeadTo lists the pods that the write Service routes to. LeadsKnown is false if its endpoints
+	// WritesLeadTo lists the pods that the write Service routes to. WriteRoutingKnown is false if its endpoints
 	// could not be read.
-	WritesLeadTo []string
-	LeadsKnown   bool
+	WritesLeadTo      []string
+	WriteRoutingKnown bool
 	// Budget is read only with -v.
 	Budget *Budget
 }
@@ -280,8 +280,8 @@ func leaseEntryOf(facts *LeaseFacts) *Lease {
 		lease.Unfenced = append(lease.Unfenced, grant.Run.Replica)
 	}
 
-	if facts.SilentKnown { // the time since the last renewal is known
-		lease.Silent = inSeconds(facts.Silent)
+	if facts.AgeKnown { // the time since the last renewal is known
+		lease.Silent = inSeconds(facts.Age)
 	}
 
 	return lease

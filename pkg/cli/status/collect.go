@@ -118,8 +118,8 @@ func (s Snapshot) Level() Level { return s.common().Level }
 // Phase returns the phase of the document.
 func (s Snapshot) Phase() string { return s.common().Phase }
 
-// Behind reports whether the spec has changed since the operator last wrote the status.
-func (s Snapshot) Behind() bool { return s.common().specUnprocessed }
+// IsSpecUnprocessed reports whether the spec has changed since the operator last wrote the status.
+func (s Snapshot) IsSpecUnprocessed() bool { return s.common().specUnprocessed }
 
 // relatedObjects collects the objects that are read in parallel with the resource.
 type relatedObjects struct {
@@ -182,9 +182,9 @@ func ShortError(err error) string {
 	return line
 }
 
-// Look reads the group or instance of that name with its related objects, and then asks all its instance managers in
-// parallel. It fails only if the resource itself cannot be read.
-func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
+// ReadSnapshot reads the group or instance of that name with its related objects, and then asks all its instance
+// managers in parallel. It fails only if the resource itself cannot be read.
+func (c *Collector) ReadSnapshot(ctx context.Context, name string) (Snapshot, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
 
@@ -193,7 +193,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 	var wg sync.WaitGroup
 	c.startReadingRelated(ctx, &wg, name, &related)
 
-	group, instance, err := c.Resource(ctx, name)
+	group, instance, err := c.ReadResource(ctx, name)
 	if err != nil {
 		cancel()
 		wg.Wait()
@@ -232,13 +232,13 @@ func (c *Collector) Look(ctx context.Context, name string) (Snapshot, error) {
 		Reports:          reports,
 		Operator:         related.operator,
 		Now:              c.Source.Clock().Now(),
-		Plugin:           version.Get().Version,
+		PluginVersion:    version.Get().Version,
 		Self:             c.Self,
 		Errors:           related.readErrors,
 		Events:           related.events,
 		Taints:           taints,
 		RecoveryKeySaved: related.recoveryKeySaved,
-		Declared:         related.databases,
+		Databases:        related.databases,
 		Logins:           related.logins,
 	}
 	if related.podsRead {
@@ -289,7 +289,7 @@ func buildGroupDocument(
 	related *relatedObjects,
 ) Document {
 	input := Input{CommonInput: common, Group: group, Budget: related.budget}
-	input.WritesLeadTo, input.LeadsKnown = routedPods(related.endpointSlices, group.ListenerName())
+	input.WritesLeadTo, input.WriteRoutingKnown = routedPods(related.endpointSlices, group.ListenerName())
 	if related.lease != nil {
 		authority, problem := kubestore.Decode(related.lease, string(group.UID))
 		input.Lease = &LeaseFacts{Authority: authority, Problem: problem}
@@ -297,8 +297,8 @@ func buildGroupDocument(
 			input.Lease.Renewed = t.Time
 		}
 
-		input.Lease.Silent = related.leaseAge
-		input.Lease.SilentKnown = related.leaseAgeKnown
+		input.Lease.Age = related.leaseAge
+		input.Lease.AgeKnown = related.leaseAgeKnown
 	}
 
 	document := Build(input)
@@ -315,9 +315,9 @@ func hasManagerFailed(answer cluster.Answer) bool {
 	return answer.Err != nil && !errors.Is(answer.Err, cluster.ErrManagersForbidden)
 }
 
-// Resource reads the availability group with the given name or, if there is none, the instance with that name. Without
-// an error, exactly one of the two results is set.
-func (c *Collector) Resource(
+// ReadResource reads the availability group with the given name or, if there is none, the instance with that name.
+// Without an error, exactly one of the two results is set.
+func (c *Collector) ReadResource(
 	ctx context.Context,
 	name string,
 ) (*v1alpha1.SQLServerAvailabilityGroup, *v1alpha1.SQLServerInstance, error) {

@@ -121,8 +121,8 @@ type CommonInput struct {
 	// Operator is nil if no operator was found or its Deployment could not be read.
 	Operator *Operator
 	Now      time.Time
-	// Plugin is the version of the plugin.
-	Plugin string
+	// PluginVersion is the version of the plugin.
+	PluginVersion string
 	// Self formats the commands that problems suggest.
 	Self cmdline.Program
 	// Events is read only with -vv.
@@ -130,9 +130,9 @@ type CommonInput struct {
 	Errors []ReadError
 	// Taints holds the node taints that prevent scheduling. It is nil unless a pod is pending because of one.
 	Taints *Taints
-	// Declared holds the objects of databases, and Logins those of logins. Both may include those of other servers.
-	Declared []v1alpha1.SQLServerDatabase
-	Logins   []v1alpha1.SQLServerLogin
+	// Databases holds the objects of databases, and Logins those of logins. Both may include those of other servers.
+	Databases []v1alpha1.SQLServerDatabase
+	Logins    []v1alpha1.SQLServerLogin
 	// RecoveryKeySaved is nil if the operator keeps no recovery key, or if its Secret could not be read.
 	RecoveryKeySaved *bool
 }
@@ -152,7 +152,7 @@ func (p commonParts) copyFromInput(kind string, view server.View, in CommonInput
 		Namespace:  resource.Namespace,
 		Name:       resource.Name,
 	}
-	*p.Software = Software{ServerVersion: status.Version, PluginVersion: in.Plugin, Operator: in.Operator}
+	*p.Software = Software{ServerVersion: status.Version, PluginVersion: in.PluginVersion, Operator: in.Operator}
 
 	p.Phase = string(status.Phase)
 	p.Reason = status.Reason

@@ -76,10 +76,10 @@ func TestProblems_CoverKeytabsLoginsAndMasterKeys(t *testing.T) {
 		`MSSQL3131 login CORP\ann: not found`,
 	}
 	for _, got := range [][]Problem{
-		Build(Input{Group: g, CommonInput: CommonInput{Declared: databases, Logins: logins}}).Problems,
+		Build(Input{Group: g, CommonInput: CommonInput{Databases: databases, Logins: logins}}).Problems,
 		BuildInstance(InstanceInput{
 			Instance:    i,
-			CommonInput: CommonInput{Declared: databases, Logins: logins},
+			CommonInput: CommonInput{Databases: databases, Logins: logins},
 		}).Problems,
 	} {
 		if !slices.EqualFunc(got, want, func(p Problem, s string) bool {

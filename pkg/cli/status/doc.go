@@ -4,6 +4,6 @@
 // The package imports nothing that prints, so that a program without a terminal can use it. pkg/cli/cmd/status renders
 // the documents as text.
 //
-// Begin with [Collector.Look] in collect.go and [Build] in build.go. The documents are defined in document.go, and
-// the parts that a group and an instance share in common.go.
+// Begin with [Collector.ReadSnapshot] in collect.go and [Build] in build.go. The documents are defined in document.go,
+// and the parts that a group and an instance share in common.go.
 package status

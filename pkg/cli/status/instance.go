@@ -63,7 +63,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 
 	d.detectOutdatedStatus(in)
 	d.addProblems(in)
-	d.Problems = withDeclaredProblems(d.Problems, view, in.Declared, in.Logins, in.Self)
+	d.Problems = withDeclaredProblems(d.Problems, view, in.Databases, in.Logins, in.Self)
 
 	d.OldLevels = oldCompatibilityLevels(in.Reports[pod])
 	d.Drain = drainOf(instance.Status.Drain)

@@ -64,8 +64,8 @@ func reasonsExceptBackups(problems []Problem) []string {
 	return names
 }
 
-// Where names the namespaces that List reads, for messages: "namespace prod" or "any namespace".
-func (c *Collector) Where(allNamespaces bool) string {
+// DescribeNamespaces names the namespaces that List reads, for messages: "namespace prod" or "any namespace".
+func (c *Collector) DescribeNamespaces(allNamespaces bool) string {
 	if allNamespaces {
 		return "any namespace"
 	}
@@ -101,7 +101,7 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	instancesErr := c.Client.List(ctx, &instances, opts...)
 	switch {
 	case groupsErr != nil && instancesErr != nil:
-		return doc, fmt.Errorf("list availability groups in %s: %w", c.Where(allNamespaces), groupsErr)
+		return doc, fmt.Errorf("list availability groups in %s: %w", c.DescribeNamespaces(allNamespaces), groupsErr)
 	case groupsErr != nil:
 		doc.Errors = append(doc.Errors, c.describeFailedList("availability groups", allNamespaces, groupsErr))
 	case instancesErr != nil:
@@ -147,11 +147,11 @@ func (c *Collector) buildListRows(
 		key := client.ObjectKeyFromObject(resource)
 
 		return CommonInput{
-			Declared: declared[key],
-			Logins:   logins[key],
-			Operator: related.operator,
-			Now:      now,
-			Self:     c.Self,
+			Databases: declared[key],
+			Logins:    logins[key],
+			Operator:  related.operator,
+			Now:       now,
+			Self:      c.Self,
 		}
 	}
 
@@ -247,9 +247,10 @@ func (c *Collector) listOptions(allNamespaces bool) []client.ListOption {
 func (c *Collector) describeFailedList(source string, allNamespaces bool, err error) ReadError {
 	if apierrors.IsForbidden(err) {
 		return ReadError{
-			Code:    reasons.Code("Forbidden"),
-			Message: fmt.Sprintf("%s: you are not allowed to list them in %s", source, c.Where(allNamespaces)),
-			Source:  source,
+			Code: reasons.Code("Forbidden"),
+			Message: fmt.Sprintf("%s: you are not allowed to list them in %s",
+				source, c.DescribeNamespaces(allNamespaces)),
+			Source: source,
 		}
 	}
 

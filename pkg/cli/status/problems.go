@@ -46,7 +46,7 @@ func (d *Document) addProblems(in Input) {
 
 	d.addReplicaProblems(in)
 	d.addLogHeldProblems(in)
-	d.Problems = withDeclaredProblems(d.Problems, server.Of(group), in.Declared, in.Logins, in.Self)
+	d.Problems = withDeclaredProblems(d.Problems, server.Of(group), in.Databases, in.Logins, in.Self)
 }
 
 // problemMessage returns the message of the problem that reports a pause.

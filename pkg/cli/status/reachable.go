@@ -6,19 +6,19 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Exists checks that the named group or instance can be read, and returns the error if not. The dashboard uses it as a
-// cheap check before it starts.
-func (c *Collector) Exists(ctx context.Context, name string) error {
+// CheckReadable checks that the named group or instance can be read, and returns the error if not. The dashboard uses
+// it as a cheap check before it starts.
+func (c *Collector) CheckReadable(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
-	_, _, err := c.Resource(ctx, name)
+	_, _, err := c.ReadResource(ctx, name)
 
 	return err
 }
 
-// Listable checks that groups or instances can be listed, and returns the error if not. It is cheap, because it reads
-// at most one object of each kind.
-func (c *Collector) Listable(ctx context.Context, allNamespaces bool) error {
+// CheckListable checks that groups or instances can be listed, and returns the error if not. It is cheap, because it
+// reads at most one object of each kind.
+func (c *Collector) CheckListable(ctx context.Context, allNamespaces bool) error {
 	limited := *c
 	limited.Client = firstItemClient{c.Client}
 	_, err := limited.List(ctx, allNamespaces)

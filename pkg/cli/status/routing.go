@@ -12,7 +12,7 @@ import (
 // happens when the operator has labeled the pod but Kubernetes has not updated the endpoints yet. After an outage of
 // the API server, it can last a minute.
 func (d *Document) checkWriteRouting(in Input) {
-	if !in.LeadsKnown { // the endpoints could not be read
+	if !in.WriteRoutingKnown { // the endpoints could not be read
 		return
 	}
 

@@ -112,8 +112,8 @@ func (in Input) doubtAboutPrimary(primary string) *Doubt {
 	leaseAge := time.Duration(0)
 	ageKnown := false
 	if in.Lease != nil && in.Lease.Authority.Holder.Replica == primary {
-		leaseAge = in.Lease.Silent
-		ageKnown = in.Lease.SilentKnown
+		leaseAge = in.Lease.Age
+		ageKnown = in.Lease.AgeKnown
 	}
 
 	// If no instance manager responds, the fault may be on this side, so the Lease must be overdue for longer.

@@ -17,10 +17,10 @@ const showTaintsArgs = "get nodes -o custom-columns=NAME:.metadata.name,TAINTS:.
 
 // Taints describes the node taints that prevent a pod from being scheduled. The scheduler's message only counts them.
 type Taints struct {
-	// Read is false if the nodes could not be listed.
-	Read bool
-	// Kept has one sentence for each set of taints: "node1 and node2 have dedicated=db:NoSchedule".
-	Kept []string
+	// NodesListed is false if the nodes could not be listed.
+	NodesListed bool
+	// Descriptions has one sentence for each set of taints: "node1 and node2 have dedicated=db:NoSchedule".
+	Descriptions []string
 }
 
 // mentionsUnnamedTaints reports whether a scheduler message mentions untolerated taints without naming them.
@@ -38,7 +38,7 @@ func (c *Collector) readTaints(ctx context.Context, pods []corev1.Pod) *Taints {
 
 	var nodes corev1.NodeList
 	if err := c.Client.List(ctx, &nodes); err != nil {
-		return &Taints{Read: false}
+		return &Taints{NodesListed: false}
 	}
 
 	return UntoleratedTaints(nodes.Items, pods[i].Spec.Tolerations)
@@ -81,7 +81,7 @@ func UntoleratedTaints(nodes []corev1.Node, tolerations []corev1.Toleration) *Ta
 			fmt.Sprintf("%s %s %s", humanize.Names(nodesByTaints[taintList]), verb, taintList))
 	}
 
-	return &Taints{Read: true, Kept: sentences}
+	return &Taints{NodesListed: true, Descriptions: sentences}
 }
 
 // toleratesTaint reports whether a toleration matches a taint, by the scheduler's rules. An empty effect or key matches
@@ -105,10 +105,10 @@ func toleratesTaint(toleration corev1.Toleration, taint corev1.Taint) bool {
 func (t *Taints) addTaintDetails(self cmdline.Program, text string, fix []string) (string, []string) {
 	switch {
 	case t == nil || !mentionsUnnamedTaints(text): // there is nothing to add
-	case !t.Read:
+	case !t.NodesListed:
 		fix = append(fix, self.Kubectl(showTaintsArgs))
-	case len(t.Kept) > 0:
-		text += ". Taints: " + strings.Join(t.Kept, "; ")
+	case len(t.Descriptions) > 0:
+		text += ". Taints: " + strings.Join(t.Descriptions, "; ")
 	}
 
 	return text, fix

@@ -68,15 +68,15 @@ func (o *Output) Format() string { return *o.printFlags.OutputFormat }
 // Set selects a format without a command line.
 func (o *Output) Set(format string) { *o.printFlags.OutputFormat = format }
 
-// Text reports whether the output is for people: no format, or one of the command's own.
-func (o *Output) Text() bool { return o.Format() == "" || slices.Contains(o.textFormats, o.Format()) }
+// IsText reports whether the output is for people: no format, or one of the command's own.
+func (o *Output) IsText() bool { return o.Format() == "" || slices.Contains(o.textFormats, o.Format()) }
 
 // JSONOrYAML reports whether whole documents are written.
 func (o *Output) JSONOrYAML() bool { return o.Format() == "json" || o.Format() == "yaml" }
 
 // Validate refuses an unknown format before anything is read or changed.
 func (o *Output) Validate() error {
-	if o.Text() || o.JSONOrYAML() || o.Format() == "name" {
+	if o.IsText() || o.JSONOrYAML() || o.Format() == "name" {
 		return nil
 	}
 

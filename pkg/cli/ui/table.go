@@ -21,9 +21,9 @@ import (
 type Table struct {
 	Header []string
 	Rows   [][]string
-	// Right names the columns that are right-aligned, and Whole those that are never truncated.
-	Right, Whole []string
-	Width        int // 0 cuts nothing
+	// RightAligned names the columns that are right-aligned, and Whole those that are never truncated.
+	RightAligned, NeverTruncated []string
+	Width                        int // 0 cuts nothing
 	// Paint adds color to a cell after it was cut; row counts from 0.
 	Paint func(column, cell string, row int) string
 }
@@ -126,7 +126,7 @@ func (t Table) widestShrinkableColumn(widths []int) int {
 	for i, header := range t.Header {
 		minWidth := max(minColumnWidth, utf8.RuneCountInString(header))
 
-		canShrink := !slices.Contains(t.Whole, header) && widths[i] > minWidth
+		canShrink := !slices.Contains(t.NeverTruncated, header) && widths[i] > minWidth
 		if canShrink && (widest < 0 || widths[i] > widths[widest]) {
 			widest = i
 		}
@@ -174,7 +174,7 @@ func (t Table) String() string {
 func (t Table) newTableWriter(out io.Writer) *tablewriter.Table {
 	align := make([]tw.Align, 0, len(t.Header))
 	for _, header := range t.Header {
-		if slices.Contains(t.Right, header) {
+		if slices.Contains(t.RightAligned, header) {
 			align = append(align, tw.AlignRight)
 		} else {
 			align = append(align, tw.AlignLeft)

@@ -98,8 +98,8 @@ func (r *Reconciler) sendCertificate(
 	replicaServer declared.Server,
 	task ag.CertificateTask,
 ) error {
-	if replicaServer.Why != "" {
-		return errors.New(replicaServer.Why)
+	if replicaServer.WhyUnavailable != "" {
+		return errors.New(replicaServer.WhyUnavailable)
 	}
 
 	answer, err := replicaServer.SendTask(ctx, r.Tasks, db, "/certificate", ag.Task{

@@ -136,7 +136,7 @@ func TestImport_ReadsOnlyADeclaredSource_AndActsOnce(t *testing.T) {
 	switch task := i.m.Last().Database; {
 	case !task.Imported:
 		t.Errorf("the task is not marked as imported: task %+v, status %+v", task, d.Status.Restore)
-	case !task.Seen:
+	case !task.SeenBefore:
 		t.Errorf("the task is not marked as seen: task %+v, status %+v", task, d.Status.Restore)
 	case d.Status.Restore.RestoredTo != "":
 		t.Errorf("restoredTo is set: task %+v, status %+v", task, d.Status.Restore)

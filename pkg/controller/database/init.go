@@ -147,16 +147,16 @@ func (p *initPass) sendTask(ctx context.Context, initTask ag.InitTask) (ag.TaskA
 		return ag.TaskAnswer{}, err
 	}
 
-	if replicaServer.Why != "" {
-		return ag.TaskAnswer{}, errors.New(replicaServer.Why)
+	if replicaServer.WhyUnavailable != "" {
+		return ag.TaskAnswer{}, errors.New(replicaServer.WhyUnavailable)
 	}
 
 	databaseTask := newDatabaseTask(p.db, p.server)
 	databaseTask.Collation = p.db.Spec.Collation
-	databaseTask.Outside = p.db.Spec.JoinMode == v1alpha1.JoinManual
-	databaseTask.Seen = p.db.Status.Found
+	databaseTask.StaysOutsideGroup = p.db.Spec.JoinMode == v1alpha1.JoinManual
+	databaseTask.SeenBefore = p.db.Status.Found
 	// a user has requested this run; the automatic one has the UID as its ID
-	databaseTask.Agreed = p.status.ID != string(p.db.UID)
+	databaseTask.PersonAgreed = p.status.ID != string(p.db.UID)
 
 	initTask.Run = p.status.ID
 	kind := ag.TaskInit

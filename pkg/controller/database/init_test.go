@@ -76,7 +76,7 @@ func TestInit_TheStatusNamesTheReplicaBeforeItGetsTheScripts(t *testing.T) {
 
 	w.wants(w.reports(ag.InitReport{State: ag.InitAbsent}), "False", "Initializing", "")
 
-	if !w.sentScripts() || w.last().Agreed {
+	if !w.sentScripts() || w.last().PersonAgreed {
 		t.Errorf("asked %+v", w.m.Asked)
 	}
 
@@ -84,7 +84,7 @@ func TestInit_TheStatusNamesTheReplicaBeforeItGetsTheScripts(t *testing.T) {
 	w.wants(w.reports(finished), "False", "Joining", "have ended")
 
 	if d := w.reports(finished); w.m.Last().Kind != ag.TaskDatabase ||
-		!w.last().Seen ||
+		!w.last().SeenBefore ||
 		!strings.Contains(strings.Join(d.Status.Differences, ""), "has changed") {
 		t.Errorf("%+v, asked %+v", d.Status, w.m.Last())
 	}

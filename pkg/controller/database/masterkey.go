@@ -110,7 +110,7 @@ func (r *Reconciler) ensureMasterKey(
 		server.Primary,
 		server.Pod.UID,
 		fmt.Sprint(server.Epoch),
-		declared.MissingPasswords(server.Group),
+		declared.MissingPasswordsMessage(server.Group),
 	}
 	if server.Group != nil {
 		for _, replica := range dataReplicas(server.Group) {
@@ -184,8 +184,10 @@ func (r *Reconciler) sendMasterKey(
 ) (_ *ag.MasterKeyReport, fault *metav1.Condition) {
 	// Primary is the replica that receives the task, which can be a secondary here.
 	failurePrefix := "cannot store the password of the master key on " + replicaServer.Primary + ": "
-	if replicaServer.Why != "" {
-		return nil, new(declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, failurePrefix+replicaServer.Why))
+	if replicaServer.WhyUnavailable != "" {
+		return nil, new(declared.ReadyUnknown(
+			v1alpha1.ReasonServerUnavailable, failurePrefix+replicaServer.WhyUnavailable,
+		))
 	}
 
 	answer, err := replicaServer.SendTask(ctx, r.Tasks, db, "/master-key", ag.Task{

@@ -129,11 +129,11 @@ func succeededOutcome(server declared.Server, task ag.DatabaseTask) outcome {
 		case !strings.EqualFold(outside.Name, task.Name): // the entry is about another database
 
 			// The status lists the database as outside the group, but a user's request (Agreed) has just added it.
-		case task.Outside && len(outside.Replicas) > 0 && task.Agreed:
+		case task.StaysOutsideGroup && len(outside.Replicas) > 0 && task.PersonAgreed:
 			result.step = "waiting for the group to report the database"
 			result.ready = declared.NotReady(v1alpha1.ReasonJoining, result.step)
 			result.requeueAfter = taskPollInterval
-		case task.Outside && len(outside.Replicas) > 0: // the database stays outside the group on purpose
+		case task.StaysOutsideGroup && len(outside.Replicas) > 0: // the database stays outside the group on purpose
 			result.ready.Message = fmt.Sprintf("database %s is on %s only, as joinMode Manual says",
 				task.Name, server.Primary)
 		case outside.Reason == v1alpha1.ReasonCopyInTheWay:

@@ -46,7 +46,9 @@ func newList() client.ObjectList { return &v1alpha1.SQLServerDatabaseList{} }
 
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return declared.Queue(mgr, &v1alpha1.SQLServerDatabase{}, newList).Complete(leader.OnlyWhileLeading(r))
+	return declared.NewControllerBuilder(
+		mgr, &v1alpha1.SQLServerDatabase{}, newList,
+	).Complete(leader.OnlyWhileLeading(r))
 }
 
 // Reconcile runs one pass over one database.
@@ -95,15 +97,16 @@ func (r *Reconciler) reconcileDatabase(
 // the same database or the server is unavailable.
 func outcomeIfBlocked(db *v1alpha1.SQLServerDatabase, server declared.Server) (outcome, bool) {
 	switch {
-	case server.Older != "":
+	case server.OlderDuplicate != "":
 		return outcome{
 			ready: declared.NotReady(v1alpha1.ReasonConflict,
-				fmt.Sprintf("the object %s is older and declares database %s too", server.Older, db.DatabaseName())),
+				fmt.Sprintf("the object %s is older and declares database %s too",
+					server.OlderDuplicate, db.DatabaseName())),
 			requeueAfter: declared.IdleDelay,
 		}, true
-	case server.Why != "":
+	case server.WhyUnavailable != "":
 		return outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
 			requeueAfter: declared.RetryDelay,
 		}, true
 	}
@@ -173,9 +176,9 @@ func (r *Reconciler) runDatabaseTask(
 ) outcome {
 	task := newDatabaseTask(db, server)
 	task.Collation = db.Spec.Collation
-	task.Outside = db.Spec.JoinMode == v1alpha1.JoinManual
+	task.StaysOutsideGroup = db.Spec.JoinMode == v1alpha1.JoinManual
 	// A database that was to be restored counts as seen, so that no empty database takes its place.
-	task.Seen = db.Status.Found || db.Status.Restore != nil
+	task.SeenBefore = db.Status.Found || db.Status.Restore != nil
 	task.Imported = wasImported(db)
 	// Ask for a report on the init scripts (Object), and on the master key if the spec has one (Keyed).
 	task.Object = true
@@ -185,7 +188,7 @@ func (r *Reconciler) runDatabaseTask(
 
 	idSuffix := ""
 	if joinRequest != nil {
-		task.Agreed = true // the request is the user's consent to add or recreate the database
+		task.PersonAgreed = true // the request is the user's consent to add or recreate the database
 		idSuffix = "/" + joinRequest.ID
 	}
 
@@ -243,16 +246,16 @@ func (r *Reconciler) finalizeDatabase(
 	server declared.Server,
 ) (time.Duration, error) {
 	switch {
-	case db.Replacing() && !server.Gone:
+	case db.Replacing() && !server.IsGone:
 		return r.reconcileReplacement(ctx, db, server)
-	case db.Restoring() && !server.Gone:
+	case db.Restoring() && !server.IsGone:
 		return r.reconcileRestore(ctx, db, server)
-	case server.Gone, isSystemDatabase(server, db.DatabaseName()), isListedInGroupSpec(server, db.DatabaseName()),
+	case server.IsGone, isSystemDatabase(server, db.DatabaseName()), isListedInGroupSpec(server, db.DatabaseName()),
 		!hasManagedDatabase(db), isForeignDatabase(db, server):
 		return 0, nil // there is no database that this object may drop
-	case server.Why != "":
+	case server.WhyUnavailable != "":
 		return r.writeOutcome(ctx, db, server, outcome{
-			ready:        declared.NotReady(v1alpha1.ReasonServerUnavailable, server.Why),
+			ready:        declared.NotReady(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
 			requeueAfter: declared.RetryDelay,
 		})
 	}

@@ -142,7 +142,7 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 			t.Errorf("wrong UID of the group: %s: asked for %+v", name, got)
 		case got.Database.Name != "Orders 1":
 			t.Errorf("wrong database: %s: asked for %+v", name, got)
-		case got.Database.Agreed:
+		case got.Database.PersonAgreed:
 			t.Errorf("the task has a consent that was not given: %s: asked for %+v", name, got)
 		}
 	}
@@ -159,12 +159,14 @@ func TestReconcile_ARequestIsConsentOnce(t *testing.T) {
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "copying"}
 	if d := w.pass("orders"); d.Status.LastRequest == nil ||
 		d.Status.LastRequest.Result != v1alpha1.RequestRunning ||
-		!w.last().Agreed {
+		!w.last().PersonAgreed {
 		t.Errorf("while it joins: %+v, asked %+v", d.Status.LastRequest, w.last())
 	}
 
 	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
-	if d := w.pass("orders"); d.Status.LastRequest.Result != v1alpha1.RequestDone || w.last().Agreed || !w.last().Seen {
+	if d := w.pass("orders"); d.Status.LastRequest.Result != v1alpha1.RequestDone ||
+		w.last().PersonAgreed ||
+		!w.last().SeenBefore {
 		t.Errorf("afterwards: %+v, asked %+v", d.Status.LastRequest, w.last())
 	}
 }
@@ -329,7 +331,7 @@ func TestReconcile_AnObjectThatIsPrunedAndAppliedAgainChangesNothing(t *testing.
 	w.wants(w.pass("orders"), "True", "AsExpected", "")
 
 	for _, asked := range w.m.Asked {
-		if asked.Database.Delete || asked.Database.Agreed {
+		if asked.Database.Delete || asked.Database.PersonAgreed {
 			t.Errorf("asked for %+v", asked.Database)
 		}
 	}
@@ -469,7 +471,8 @@ func TestReconcile_ANewOperatorPostponesAReadyDatabaseOnce(t *testing.T) {
 	w.wants(w.pass("orders"), metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "")
 
 	w.Start = declaredtest.BusyStart(t, w.Client)
-	if first, second := w.m.Asks(t, w, "orders"), w.m.Asks(t, w, "orders"); first || !second {
+	if first, second := w.m.ReceivesTaskInPass(t, w, "orders"), w.m.ReceivesTaskInPass(t, w, "orders"); first ||
+		!second {
 		t.Errorf("the first pass has sent a task: %t; the second: %t", first, second)
 	}
 }

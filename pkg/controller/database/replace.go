@@ -44,9 +44,9 @@ func (r *Reconciler) reconcileReplacement(
 		return r.writeOutcome(ctx, db, server, r.acceptReplacement(db, server, pendingReplaceRequest(db)))
 	}
 
-	if server.Why != "" {
+	if server.WhyUnavailable != "" {
 		return r.writeOutcome(ctx, db, server, outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
 			requeueAfter: taskPollInterval,
 		})
 	}
@@ -72,7 +72,7 @@ func (r *Reconciler) acceptReplacement(
 
 	var archive string
 	var err error
-	if !server.Gone {
+	if !server.IsGone {
 		archive, err = resolveOwnArchive(server, replaceSpec.Archive)
 	}
 

@@ -88,7 +88,7 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 		t.Errorf("stage %q, status %+v", allowed, d.Status)
 	}
 
-	if r.once(); r.m.Last().Kind != ag.TaskDatabase || !r.last().Seen {
+	if r.once(); r.m.Last().Kind != ag.TaskDatabase || !r.last().SeenBefore {
 		t.Errorf("afterwards it sent %+v", r.m.Last())
 	}
 }

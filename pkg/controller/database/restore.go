@@ -162,9 +162,9 @@ func (r *Reconciler) pollRestore(
 		status: db.Status.Restore.DeepCopy(),
 		now:    metav1.NewTime(r.Clock.Now()),
 	}
-	if server.Why != "" {
+	if server.WhyUnavailable != "" {
 		return outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
 			requeueAfter: declared.RetryDelay,
 		}, nil
 	}
@@ -195,8 +195,8 @@ func (r *Reconciler) sendRestoreTask(
 	replicaServer declared.Server,
 	task ag.RestoreTask,
 ) (ag.TaskAnswer, error) {
-	if replicaServer.Why != "" {
-		return ag.TaskAnswer{}, errors.New(replicaServer.Why)
+	if replicaServer.WhyUnavailable != "" {
+		return ag.TaskAnswer{}, errors.New(replicaServer.WhyUnavailable)
 	}
 
 	return replicaServer.SendTask(ctx, r.Tasks, db, "/restore", ag.Task{Kind: ag.TaskRestore, Restore: &task})

@@ -206,7 +206,7 @@ func TestRestore_AfterAFailover(t *testing.T) {
 	r.pass("orders")
 	r.wantsSent("demo-0 restore", "demo-0 cancel", "demo-1 database")
 
-	if !r.last().Seen {
+	if !r.last().SeenBefore {
 		t.Error("the new primary may create an empty database")
 	}
 
@@ -305,7 +305,7 @@ func TestRestore_ThatIsWithdrawnLeavesNoEmptyDatabase(t *testing.T) {
 	r.restoreFrom(nil)
 	r.wants(r.pass("orders"), "False", "HistoryUnknown", "did not finish")
 
-	if !r.last().Seen {
+	if !r.last().SeenBefore {
 		t.Error("the primary may create an empty database")
 	}
 }

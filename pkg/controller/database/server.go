@@ -47,5 +47,5 @@ func isMissingOnSomeReplica(server declared.Server, name string) bool {
 func isSystemDatabase(server declared.Server, name string) bool {
 	containedGroup := ag.Contained(server.Group.Contained()) // its name, or "" if the group is not contained
 
-	return containedGroup.System(name)
+	return containedGroup.IsSystemDatabase(name)
 }

@@ -87,7 +87,7 @@ func Reconcile[T interface {
 	}
 
 	duplicates := findDuplicates(object, namespaceObjects)
-	target.Older = findOlder(object, duplicates)
+	target.OlderDuplicate = findOlder(object, duplicates)
 
 	original := object.DeepCopy()
 	finalizersChanged := false

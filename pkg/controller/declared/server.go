@@ -27,12 +27,12 @@ type Server struct {
 	Primary string
 	Pod     ag.Pod
 	Epoch   int64
-	// Gone is true if the resource does not exist or is being deleted.
-	Gone bool
-	// Why is the reason that no task can be sent to the primary now, or "".
-	Why string
-	// Older is the name of an older object that declares the same thing and takes precedence, or "".
-	Older string
+	// IsGone is true if the resource does not exist or is being deleted.
+	IsGone bool
+	// WhyUnavailable is the reason that no task can be sent to the primary now, or "".
+	WhyUnavailable string
+	// OlderDuplicate is the name of an older object that declares the same thing and takes precedence, or "".
+	OlderDuplicate string
 }
 
 // FindServer returns the group or instance with the given name, and the address of its primary. A server that is
@@ -51,8 +51,8 @@ func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Ser
 	default:
 		err = c.Get(ctx, key, instance)
 		if apierrors.IsNotFound(err) {
-			target.Gone = true
-			target.Why = "there is no availability group or instance " + key.Name
+			target.IsGone = true
+			target.WhyUnavailable = "there is no availability group or instance " + key.Name
 
 			return target, nil
 		}
@@ -65,11 +65,11 @@ func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Ser
 	}
 
 	target.UID = string(target.Meta().UID)
-	target.Gone = target.Meta().DeletionTimestamp != nil
+	target.IsGone = target.Meta().DeletionTimestamp != nil
 
 	target.Primary, target.Epoch = target.PrimaryAndEpoch()
-	target.Why = target.whyNoTasks(target.Meta().Annotations)
-	if target.Why != "" {
+	target.WhyUnavailable = target.whyNoTasks(target.Meta().Annotations)
+	if target.WhyUnavailable != "" {
 		return target, nil
 	}
 
@@ -100,7 +100,7 @@ func (s Server) withPod(ctx context.Context, c client.Reader) (Server, error) {
 
 	s.Pod = to.Pod
 	if s.Pod.IP == "" {
-		s.Why = s.Primary + " is not running"
+		s.WhyUnavailable = s.Primary + " is not running"
 	}
 
 	return s, nil
@@ -110,7 +110,7 @@ func (s Server) withPod(ctx context.Context, c client.Reader) (Server, error) {
 func (s Server) whyNoTasks(annotations map[string]string) string {
 	_, paused := v1alpha1.Paused(annotations)
 	switch {
-	case s.Gone:
+	case s.IsGone:
 		return s.Key.Name + " is being deleted"
 	case paused:
 		return s.Key.Name + " is paused"
@@ -147,13 +147,13 @@ func affectsDeclaredObjects(e event.UpdateEvent) bool {
 	) ||
 		primarySequenceNumber(oldGroup) != primarySequenceNumber(newGroup)
 
-	return primaryChanged || databasesChanged || MissingPasswords(oldGroup) != MissingPasswords(newGroup)
+	return primaryChanged || databasesChanged || MissingPasswordsMessage(oldGroup) != MissingPasswordsMessage(newGroup)
 }
 
-// MissingPasswords returns the message of the group's condition that says which replicas may lack the password of a
-// database master key. It returns "" if none does, or if group is nil. Callers watch the text for changes, to know when
-// to send the passwords again.
-func MissingPasswords(group *v1alpha1.SQLServerAvailabilityGroup) string {
+// MissingPasswordsMessage returns the message of the group's condition that says which replicas may lack the password
+// of a database master key. It returns "" if none does, or if group is nil. Callers watch the text for changes, to know
+// when to send the passwords again.
+func MissingPasswordsMessage(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	if group == nil {
 		return ""
 	}

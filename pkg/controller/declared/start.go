@@ -18,8 +18,8 @@ const maxFirstCheckDelay = time.Minute
 // safe for concurrent use.
 type Start struct {
 	Clock clock.PassiveClock
-	// GroupsWait reports whether any group waits for its turn.
-	GroupsWait func() bool
+	// AreGroupsWaiting reports whether any group waits for its turn.
+	AreGroupsWaiting func() bool
 
 	mu sync.Mutex
 	// firstPassAt is the time of the first pass, which follows the election. hadPass has the objects that have had
@@ -55,7 +55,7 @@ func (s *Start) Delay(object Object, target Server) time.Duration {
 	}
 
 	s.hadPass[object.GetUID()] = true
-	if !isSettled(object, target) || !s.GroupsWait() {
+	if !isSettled(object, target) || !s.AreGroupsWaiting() {
 		return 0
 	}
 
@@ -69,7 +69,7 @@ func isSettled(object Object, server Server) bool {
 
 	wasReady := ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == object.GetGeneration()
 	hasWork := request != nil || err != nil || object.Declaration().Unfinished
-	canSendTasks := server.Why == "" && server.Older == ""
+	canSendTasks := server.WhyUnavailable == "" && server.OlderDuplicate == ""
 	isHealthyGroup := server.Group != nil && server.Group.Status.Phase == v1alpha1.PhaseHealthy
 
 	isServerSettled := canSendTasks && isHealthyGroup

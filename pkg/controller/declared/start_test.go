@@ -29,7 +29,7 @@ func newStarting() *starting {
 		db:         &v1alpha1.SQLServerDatabase{},
 		server:     Server{View: server.Of(&v1alpha1.SQLServerAvailabilityGroup{})},
 	}
-	s.start = &Start{Clock: s.clock, GroupsWait: func() bool { return s.groupsWait }}
+	s.start = &Start{Clock: s.clock, AreGroupsWaiting: func() bool { return s.groupsWait }}
 	s.server.Group.Status.Phase = v1alpha1.PhaseHealthy
 	FillStatus(s.db, Ready("ready"), nil, s.clock.Now())
 
@@ -79,8 +79,8 @@ func TestStart_DoesNotPostponeWhatMayNeedWork(t *testing.T) {
 		"a changed spec":        func(s *starting) { s.db.Generation++ },
 		"a request":             annotate(`{"id":"r1","kind":"join"}`),
 		"an unreadable request": annotate("{"),
-		"an older object":       func(s *starting) { s.server.Older = "other" },
-		"no primary":            func(s *starting) { s.server.Why = "demo has no primary now" },
+		"an older object":       func(s *starting) { s.server.OlderDuplicate = "other" },
+		"no primary":            func(s *starting) { s.server.WhyUnavailable = "demo has no primary now" },
 		"a degraded group":      func(s *starting) { s.server.Group.Status.Phase = v1alpha1.PhaseDegraded },
 		"an instance": func(s *starting) {
 			s.server = Server{View: server.Of(&v1alpha1.SQLServerInstance{})}

@@ -88,7 +88,7 @@ func FillStatus(object Object, ready metav1.Condition, requestResult *v1alpha1.L
 	ready.ObservedGeneration = object.GetGeneration()
 	ready.LastTransitionTime = at
 	meta.SetStatusCondition(declaration.Conditions, ready)
-	conditions.Declared(declaration, now) // derives the other conditions from Ready
+	conditions.SummarizeDeclared(declaration, now) // derives the other conditions from Ready
 }
 
 // WriteStatus writes the status if it has changed. written is false if it has not, or if the object no longer exists.

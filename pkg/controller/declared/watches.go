@@ -30,9 +30,9 @@ const (
 	passTimeout = 2 * time.Minute
 )
 
-// Queue returns a controller builder that watches the objects of one kind and their servers. Each kind has its own
-// queue, so that it cannot delay a failover. newList must return an empty list of that kind.
-func Queue(mgr ctrl.Manager, object Object, newList func() client.ObjectList) *builder.Builder {
+// NewControllerBuilder returns a controller builder that watches the objects of one kind and their servers. Each kind
+// has its own queue, so that it cannot delay a failover. newList must return an empty list of that kind.
+func NewControllerBuilder(mgr ctrl.Manager, object Object, newList func() client.ObjectList) *builder.Builder {
 	kindName := object.Declaration().What
 	enqueueObjectsOfServer := handler.EnqueueRequestsFromMapFunc(func(
 		ctx context.Context,
@@ -70,10 +70,10 @@ func Queue(mgr ctrl.Manager, object Object, newList func() client.ObjectList) *b
 		WithOptions(controllerOptions())
 }
 
-// ServerQueue returns a controller builder for a feature that is declared in the spec of a group or instance, such as
-// the monitoring login. A change of the feature's condition triggers a pass too, because the server's own reconciler
-// can overwrite that condition with an old value.
-func ServerQueue(mgr ctrl.Manager, name, conditionType string) *builder.Builder {
+// NewServerControllerBuilder returns a controller builder for a feature that is declared in the spec of a group or
+// instance, such as the monitoring login. A change of the feature's condition triggers a pass too, because the server's
+// own reconciler can overwrite that condition with an old value.
+func NewServerControllerBuilder(mgr ctrl.Manager, name, conditionType string) *builder.Builder {
 	conditionOf := func(o client.Object) *metav1.Condition {
 		return meta.FindStatusCondition(server.Of(o).Status().Conditions, conditionType)
 	}

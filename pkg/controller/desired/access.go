@@ -56,7 +56,7 @@ func (s Server) Role() *rbacv1.Role {
 		ResourceNames: []string{s.Name},
 		Verbs:         []string{"get"},
 	}}
-	if s.External() {
+	if s.IsClusterTypeExternal() {
 		rules = append(rules, rbacv1.PolicyRule{
 			APIGroups:     []string{"coordination.k8s.io"},
 			Resources:     []string{"leases"},

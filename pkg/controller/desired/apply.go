@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Applicable prepares an object for a server-side apply, and returns it with a digest of its content. It removes the
-// status and the creation time, and stores the digest in the annotation v1alpha1.AnnotationApplied.
-func Applicable(obj runtime.Object) (*unstructured.Unstructured, string, error) {
+// PrepareForApply prepares an object for a server-side apply, and returns it with a digest of its content. It removes
+// the status and the creation time, and stores the digest in the annotation v1alpha1.AnnotationApplied.
+func PrepareForApply(obj runtime.Object) (*unstructured.Unstructured, string, error) {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
 	if err != nil {
 		return nil, "", fmt.Errorf("convert %T: %w", obj, err)

@@ -118,7 +118,7 @@ func TestObjectsAreThoseOfTheGoldenFiles(t *testing.T) {
 
 			var b bytes.Buffer
 			for _, o := range objects(s) {
-				u, _, err := Applicable(o)
+				u, _, err := PrepareForApply(o)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -167,7 +167,7 @@ func TestNamesOfChildrenFitIntoSixtyThreeCharactersForTheLongestResourceName(t *
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 9)
 	for _, s := range []Server{For(i), For(g)} {
 		for _, o := range objects(s) {
-			u, _, err := Applicable(o)
+			u, _, err := PrepareForApply(o)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -70,7 +70,7 @@ func (s Server) Digest(replica, configDigest string) string {
 		inputs.Directory = append([]string{domain.Realm, domain.Account}, domain.Controllers...)
 	}
 
-	inputs.Mounted = s.Mounted(replica)
+	inputs.Mounted = s.ExtraVolumeKinds(replica)
 	inputs.SASecret, inputs.SAKey = s.Spec.SAPasswordSecret(s.Name)
 	if s.Group != nil {
 		inputs.EndpointPort = s.EndpointPort()

@@ -30,9 +30,9 @@ func identityEnv() []corev1.EnvVar {
 	}
 }
 
-// IsIdentity reports whether an environment variable is one that tells the instance manager which pod it runs in, such
-// as POD_NAME. Users cannot set those.
-func IsIdentity(name string) bool {
+// IsPodIdentityVariable reports whether an environment variable is one that tells the instance manager which pod it
+// runs in, such as POD_NAME. Users cannot set those.
+func IsPodIdentityVariable(name string) bool {
 	return slices.ContainsFunc(identityEnv(), func(e corev1.EnvVar) bool { return e.Name == name })
 }
 
@@ -45,7 +45,7 @@ func (s Server) serverEnv() []corev1.EnvVar {
 	}
 
 	for _, e := range s.Spec.AdditionalEnvVars {
-		if !IsIdentity(e.Name) {
+		if !IsPodIdentityVariable(e.Name) {
 			env = append(env, e)
 		}
 	}

@@ -23,8 +23,9 @@ type Server struct {
 	Spec      *v1alpha1.ServerSpec
 	// Replicas are the names of the pods by ordinal.
 	Replicas []string
-	// Leaving holds, by replica, the volumes that were removed from the spec and that its server still needs.
-	Leaving map[string][]v1alpha1.VolumeKind
+	// VolumesBeingRemoved holds, by replica, the volumes that were removed from the spec and that its
+	// server still needs.
+	VolumesBeingRemoved map[string][]v1alpha1.VolumeKind
 	// Directory is the last spec.activeDirectory whose keytab was usable, or nil.
 	Directory *directory.Domain
 }
@@ -54,8 +55,9 @@ const (
 	KindInstance = "SQLServerInstance"
 )
 
-// External reports whether the resource is a group with an external cluster manager, and therefore has a Lease.
-func (s Server) External() bool {
+// IsClusterTypeExternal reports whether the resource is a group with an external cluster manager, and
+// therefore has a Lease.
+func (s Server) IsClusterTypeExternal() bool {
 	return s.Group != nil && s.Group.Spec.ClusterType != v1alpha1.ClusterTypeNone
 }
 

@@ -23,12 +23,12 @@ func (s Server) HasVolume(replica string, kind v1alpha1.VolumeKind) bool {
 	return slices.ContainsFunc(s.Volumes(replica), func(v v1alpha1.Volume) bool { return v.Kind == kind })
 }
 
-// Mounted returns the kinds of extra volumes, besides the data volume, that a new pod of a replica mounts. They are
-// those in the spec, and those that were removed from it but that the server still needs (Leaving).
-func (s Server) Mounted(replica string) []v1alpha1.VolumeKind {
+// ExtraVolumeKinds returns the kinds of extra volumes, besides the data volume, that a new pod of a replica mounts.
+// They are those in the spec, and those that were removed from it but that the server still needs (Leaving).
+func (s Server) ExtraVolumeKinds(replica string) []v1alpha1.VolumeKind {
 	return slices.DeleteFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
 		return kind == v1alpha1.VolumeData ||
-			(!s.HasVolume(replica, kind) && !slices.Contains(s.Leaving[replica], kind))
+			(!s.HasVolume(replica, kind) && !slices.Contains(s.VolumesBeingRemoved[replica], kind))
 	})
 }
 
@@ -55,7 +55,7 @@ func JoinKinds(kinds []v1alpha1.VolumeKind) string {
 func (s Server) mountVolumes(spec *corev1.PodSpec, replica string) {
 	server := &spec.Containers[0]
 
-	kinds := s.Mounted(replica)
+	kinds := s.ExtraVolumeKinds(replica)
 	mount := func(kind v1alpha1.VolumeKind, source corev1.VolumeSource) {
 		spec.Volumes = append(spec.Volumes, corev1.Volume{Name: string(kind), VolumeSource: source})
 		server.VolumeMounts = append(server.VolumeMounts, corev1.VolumeMount{

@@ -36,7 +36,7 @@ func (r *Reconciler) applyDisruptionBudget(
 	var chosen placement.Budget
 	r.memory.updateState(group.UID, func(state *groupState) { chosen = state.budgetTimers.Budget(facts, now) })
 
-	sc.EvictionsBlocked = chosen.Blocked
+	sc.EvictionsBlocked = chosen.WhyBlocked
 	if chosen.Keep { // the existing budget stays as it is
 		return nil
 	}
@@ -67,7 +67,7 @@ func budgetFacts(facts status.GroupFacts) placement.BudgetFacts {
 			result.Missing = append(result.Missing, name)
 		}
 
-		result.Drained = result.Drained || (ready && facts.Scope.IsOnDrainingNode(name))
+		result.HasPodOnDrainingNode = result.HasPodOnDrainingNode || (ready && facts.Scope.IsOnDrainingNode(name))
 	}
 
 	result.LastSynchronizedAtRisk = canEvictLastCandidate(facts.Scope, replicas)
@@ -81,7 +81,7 @@ func budgetFacts(facts status.GroupFacts) placement.BudgetFacts {
 
 	result.Rebuild = rebuildProgress(facts.Scope, replicas)
 	// The state of the secondaries is unknown if no primary reports on them.
-	result.Unknown = !slices.ContainsFunc(replicas, func(replica ag.Replica) bool {
+	result.SecondariesUnknown = !slices.ContainsFunc(replicas, func(replica ag.Replica) bool {
 		return replica.SeenByPrimary != nil
 	})
 	for _, replica := range replicas {

@@ -29,7 +29,7 @@ func (r *Reconciler) collectFacts(
 	lastUpkeep *upkeepResult,
 	upkeepIsFresh bool,
 ) status.GroupFacts {
-	facts := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: lastUpkeep == nil}
+	facts := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), PhasesHaveNotRun: lastUpkeep == nil}
 	if lastUpkeep == nil {
 		facts.Group = group.DeepCopy()
 		// Nothing has been applied yet, so report the last observed generation. A new group has -1, which
@@ -59,7 +59,7 @@ func (r *Reconciler) collectFacts(
 		}
 	}
 
-	facts.CutOff = r.checkRoute(ctx, facts) // nil if the write Service routes to the primary
+	facts.MissingRoute = r.checkRoute(ctx, facts) // nil if the write Service routes to the primary
 	facts.Backups = r.Phases.Backups.Observe(ctx, facts.Scope, desired.For(group), backupView(facts))
 
 	return facts

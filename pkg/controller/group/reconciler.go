@@ -96,7 +96,7 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 
 	// Write a status only if there is something to say: an upkeep has finished (Unchecked is false), or the engine has
 	// reported on an initialized group.
-	hasFindings := !facts.Unchecked || (report != nil && facts.Initialized())
+	hasFindings := !facts.PhasesHaveNotRun || (report != nil && facts.Initialized())
 	if hasFindings {
 		if !r.Scheduler.DefersStatus(ag.Key(client.ObjectKeyFromObject(group)), report, stepEnd) {
 			statusWasCurrent, writeErr = r.writeStatus(ctx, facts)
@@ -143,7 +143,7 @@ func (r *Reconciler) runUpkeep(
 ) (*scope.Scope, error) {
 	sc := scope.New(desired.For(group), group)
 	if report := latestReport(); report != nil {
-		sc.Measured = report.Snapshot
+		sc.ManagerSnapshot = report.Snapshot
 	}
 
 	// Collect the inputs of the phases, which create and update the objects.
@@ -242,7 +242,7 @@ func (r *Reconciler) stepEngine(
 	}
 
 	for _, e := range report.Events {
-		r.Event(group, e.Type, e.Reason, "Reconcile", "%s", events.Shorten(e.Message))
+		r.RecordEvent(group, e.Type, e.Reason, "Reconcile", "%s", events.Shorten(e.Message))
 	}
 
 	return &report, nil
@@ -253,7 +253,7 @@ const minRequeueDelay = 100 * time.Millisecond
 
 // writeStatus writes the status if it has changed. wasCurrent is true if the status was already up to date.
 func (r *Reconciler) writeStatus(ctx context.Context, facts status.GroupFacts) (wasCurrent bool, err error) {
-	if facts.Overtaken() { // the Lease changed during the observation, so the facts are inconsistent
+	if facts.IsOutdated() { // the Lease changed during the observation, so the facts are inconsistent
 		return false, nil
 	}
 

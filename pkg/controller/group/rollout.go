@@ -53,7 +53,7 @@ func (r *Reconciler) advanceRollout(
 	sc.RefuseRestartThatLosesFiles(managerStatusOf)
 
 	outdated := sc.ReplaceableWithoutFileLoss(sc.Replaceable(), managerStatusOf)
-	if len(sc.Outdated) == 0 || sc.PauseRequested || sc.Fatal {
+	if len(sc.Outdated) == 0 || sc.PauseRequested || sc.BlocksPodCreation {
 		return nil
 	}
 
@@ -101,16 +101,16 @@ func rolloutFacts(facts status.GroupFacts, outdated []string) workload.RolloutFa
 	sc := facts.Scope
 
 	rollout := workload.RolloutFacts{
-		Replicas:                sc.Server.Replicas,
-		Outdated:                outdated,
-		Busy:                    whyRolloutMustWait(facts),
-		Recovering:              len(facts.Report.Memory.Recoveries) > 0,
-		Holder:                  facts.Holder(),
-		Successor:               facts.Report.Decision.Successor,
-		Alone:                   countDataReplicas(facts.Report.Snapshot) == 1,
-		WhyNoSwitchover:         whyPrimaryNeedsRestartRequest(facts.Group, facts.Holder()),
-		PrimaryRestartRequested: slices.Contains(sc.PendingRestarts, facts.Holder()),
-		Unhealthy:               withStartFailure(facts.WhyUnhealthy(), sc),
+		Replicas:                 sc.Server.Replicas,
+		Outdated:                 outdated,
+		WhyBusy:                  whyRolloutMustWait(facts),
+		Recovering:               len(facts.Report.Memory.Recoveries) > 0,
+		Holder:                   facts.Holder(),
+		Successor:                facts.Report.Decision.Successor,
+		PrimaryIsOnlyDataReplica: countDataReplicas(facts.Report.Snapshot) == 1,
+		WhyNoSwitchover:          whyPrimaryNeedsRestartRequest(facts.Group, facts.Holder()),
+		PrimaryRestartRequested:  slices.Contains(sc.PendingRestarts, facts.Holder()),
+		WhyUnhealthy:             withStartFailure(facts.WhyUnhealthy(), sc),
 	}
 	if sc.Restart != nil {
 		rollout.RestartTarget = sc.Restart.Target
@@ -128,11 +128,11 @@ func rolloutFacts(facts status.GroupFacts, outdated []string) workload.RolloutFa
 // upgradeFacts returns what package images needs to adapt the rollout to a change of the image.
 func upgradeFacts(facts status.GroupFacts) images.Upgrade {
 	upgrade := images.Upgrade{
-		Group:     facts.Group,
-		Image:     facts.Scope.Image.Image,
-		Images:    map[string]string{},
-		Snapshot:  facts.Report.Snapshot,
-		Operation: facts.Operation() != nil,
+		Group:               facts.Group,
+		Image:               facts.Scope.Image.Image,
+		Images:              map[string]string{},
+		Snapshot:            facts.Report.Snapshot,
+		OperationInProgress: facts.Operation() != nil,
 	}
 	for name, pod := range facts.Scope.Pods {
 		upgrade.Images[name] = images.OfPod(pod)
@@ -160,7 +160,7 @@ func (r *Reconciler) replaceNext(
 	for sc.Pods[next] != nil {
 		// A stranded replica cannot follow the primary until its pod is replaced. Replace it even if it is busy,
 		// because commits may be waiting for it.
-		if slices.Contains(rollout.Stranded, next) {
+		if slices.Contains(rollout.TooOldForPrimary, next) {
 			break
 		}
 

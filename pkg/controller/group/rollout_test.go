@@ -19,7 +19,7 @@ func TestARolloutWaitsForTheOperatorsOwnLastChange(t *testing.T) {
 	f.Scope.Replacing, f.Scope.WhyRolloutWaits = workload.NextRollout(workload.RolloutFacts{
 		Replicas:  f.Scope.Server.Replicas,
 		Outdated:  f.Scope.Outdated,
-		Busy:      whyRolloutMustWait(f),
+		WhyBusy:   whyRolloutMustWait(f),
 		Holder:    "shop-0",
 		Successor: "shop-1",
 	})

@@ -57,7 +57,7 @@ func (r *Reconciler) checkRoute(ctx context.Context, facts status.GroupFacts) *s
 		facts.Scope.Requeue(brokenRouteRecheck)
 	}
 
-	return &status.CutOff{Verdict: *fault, Recent: recent}
+	return &status.CutOff{Verdict: *fault, WithinGrace: recent}
 }
 
 // checkWriteService checks that the write Service selects the primary's pod, and that its EndpointSlices contain the

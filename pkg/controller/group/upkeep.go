@@ -82,7 +82,7 @@ func (u *upkeeps) startAndWait(
 		if timeout := u.waitTimeout; timeout > 0 { // without a timeout, wait until the upkeep ends
 			// A group becomes idle only after a pass with a finished upkeep, so wait longer if it has
 			// nothing else to do.
-			mayBecomeIdle := report != nil && idle.Judge(report, idle.DefaultInterval).For > 0
+			mayBecomeIdle := report != nil && idle.Judge(report, idle.DefaultInterval).IdleFor > 0
 			if mayBecomeIdle {
 				timeout *= idleTimeoutFactor
 			}
@@ -142,7 +142,7 @@ func (u *upkeeps) startUnlessRunning(
 		state.cancelRun() // the spec or an annotation has changed; for example, the group may be paused now
 	}
 
-	if isRunning || u.stopped || leader.InDoubt(ctx) {
+	if isRunning || u.stopped || leader.IsLeadershipInDoubt(ctx) {
 		return state, nil
 	}
 

@@ -12,7 +12,7 @@ import (
 // master or msdb of a contained group are a way to sysadmin.
 func whySystemDatabaseRefused(login *v1alpha1.SQLServerLogin, server declared.Server) string {
 	for _, d := range login.Spec.Databases {
-		if ag.Contained(server.Group.Contained()).System(d.Name) {
+		if ag.Contained(server.Group.Contained()).IsSystemDatabase(d.Name) {
 			return d.Name + " is a system database of the contained group, in which no object can give rights. " +
 				"Remove it from spec.databases"
 		}

@@ -41,7 +41,7 @@ type Monitoring struct {
 
 // SetupWithManager registers the reconciler.
 func (r *Monitoring) SetupWithManager(mgr ctrl.Manager) error {
-	return declared.ServerQueue(mgr, "monitoring-login", v1alpha1.ConditionMonitoringLoginReady).
+	return declared.NewServerControllerBuilder(mgr, "monitoring-login", v1alpha1.ConditionMonitoringLoginReady).
 		WatchesRawSource(r.userSecrets.asSource(r.Live)).
 		Complete(leader.OnlyWhileLeading(r))
 }
@@ -52,7 +52,7 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	r.userSecrets.stopWatching(req.NamespacedName)
 
 	server, err := declared.FindServer(ctx, r.Client, req.NamespacedName)
-	if err != nil || server.Gone {
+	if err != nil || server.IsGone {
 		return ctrl.Result{}, err
 	}
 
@@ -158,8 +158,8 @@ func (r *Monitoring) ensureLogin(
 		})
 	}
 
-	if server.Why != "" {
-		return monitoringUnavailable(server.Why)
+	if server.WhyUnavailable != "" {
+		return monitoringUnavailable(server.WhyUnavailable)
 	}
 
 	answer, err := r.sendTask(ctx, server, task, version)
@@ -270,7 +270,7 @@ func whyMonitoringRefused(
 	})
 
 	switch {
-	case objectsync.ReservedLogin(spec.Name):
+	case objectsync.IsReservedLogin(spec.Name):
 		return "the name " + spec.Name + " belongs to SQL Server or to the operator. Choose another one"
 	case isLoginSyncOff(server):
 		return "no secondary gets the login while serverObjects.logins is Report. Set that to Sync"

@@ -224,7 +224,7 @@ func usableCondition(message string, flaw *passwordflaw.Flaw) metav1.Condition {
 		return declared.Ready(message)
 	}
 
-	ready := declared.Ready(message + "; " + flaw.InUse("the login"))
+	ready := declared.Ready(message + "; " + flaw.WarningForLogin("the login"))
 	ready.Reason = v1alpha1.ReasonInvisibleCharacter
 
 	return ready

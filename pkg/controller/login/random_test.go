@@ -105,12 +105,12 @@ type server struct {
 func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
 	l := t.Login
 	f := objectsync.FoundLogin{
-		Exists:  s.password != "",
-		SQL:     true,
-		Name:    l.Name,
-		SID:     sid,
-		Works:   s.password == l.Password,
-		Earlier: slices.Contains(l.EarlierPasswords, s.password),
+		Exists:             s.password != "",
+		IsSQLLogin:         true,
+		Name:               l.Name,
+		SID:                sid,
+		HasWantedPassword:  s.password == l.Password,
+		HasEarlierPassword: slices.Contains(l.EarlierPasswords, s.password),
 	}
 	what := ""
 
@@ -183,7 +183,8 @@ func TestRotation_SurvivesAKillAtEveryStep(t *testing.T) {
 			}
 
 			if published != string(s.password) {
-				t.Fatalf("seed %d, password %d: applications have %q, the login %q", seed, n, published, string(s.password))
+				t.Fatalf("seed %d, password %d: applications have %q, the login %q",
+					seed, n, published, string(s.password))
 			}
 
 			if own["password"] != published {

@@ -66,7 +66,7 @@ func newList() client.ObjectList { return &v1alpha1.SQLServerLoginList{} }
 
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return declared.Queue(mgr, &v1alpha1.SQLServerLogin{}, newList).
+	return declared.NewControllerBuilder(mgr, &v1alpha1.SQLServerLogin{}, newList).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(loginOfSecret)).
 		WatchesRawSource(r.userSecrets.asSource(r.Live)).
 		Complete(leader.OnlyWhileLeading(r))
@@ -195,12 +195,14 @@ func outcomeIfBlocked(
 	switch {
 	case whyRefused != "":
 		return refuse(v1alpha1.ReasonLoginRefused, whyRefused), true
-	case server.Older != "":
-		conflict := fmt.Sprintf("the object %s is older and declares login %s too", server.Older, login.LoginName())
+	case server.OlderDuplicate != "":
+		conflict := fmt.Sprintf("the object %s is older and declares login %s too",
+			server.OlderDuplicate, login.LoginName())
+
 		return refuse(v1alpha1.ReasonConflict, conflict), true
-	case server.Why != "": // the primary cannot take a task now
+	case server.WhyUnavailable != "": // the primary cannot take a task now
 		return outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
 			requeueAfter: declared.RetryDelay,
 		}, true
 	}
@@ -316,12 +318,12 @@ func (r *Reconciler) finalizeLogin(
 		return 0, r.deleteSecrets(ctx, login)
 	case login.Status.SID == "": // the object never had a login
 		return 0, r.deleteUnusedSecrets(ctx, login)
-	case server.Gone:
-		r.recordLoginKept(login, server.Why+", and the login stays on its volumes")
+	case server.IsGone:
+		r.recordLoginKept(login, server.WhyUnavailable+", and the login stays on its volumes")
 		return 0, nil
-	case server.Why != "": // the primary cannot take a task now
+	case server.WhyUnavailable != "": // the primary cannot take a task now
 		return r.writeOutcome(ctx, login, outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.Why),
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
 			requeueAfter: declared.RetryDelay,
 		})
 	}

@@ -20,7 +20,7 @@ func whyLoginReserved(login *v1alpha1.SQLServerLogin) string {
 	switch {
 	case login.Status.SID == ag.SIDOfSA:
 		return renamedSAMessage(login)
-	case objectsync.ReservedLogin(login.LoginName()):
+	case objectsync.IsReservedLogin(login.LoginName()):
 		return fmt.Sprintf("SQL Server takes the name %s for sa, or for another login of its own or of the operator. "+
 			"Choose another name", login.LoginName())
 	}
@@ -31,7 +31,7 @@ func whyLoginReserved(login *v1alpha1.SQLServerLogin) string {
 // whyMonitoringNameTaken returns a refusal if the login has the same name as the server's monitoring login, or "".
 // It is separate from the check for reserved names, because such an object may still drop a login that it has created.
 func whyMonitoringNameTaken(login *v1alpha1.SQLServerLogin, server declared.Server) string {
-	if server.Gone ||
+	if server.IsGone ||
 		server.ServerSpec().MonitoringLogin == nil ||
 		!objectsync.SameName(login.LoginName(), server.ServerSpec().MonitoringLogin.Name) {
 		return ""
@@ -43,7 +43,7 @@ func whyMonitoringNameTaken(login *v1alpha1.SQLServerLogin, server declared.Serv
 
 // whyDirectoryMissing returns why a Windows login cannot be on this server, or "".
 func whyDirectoryMissing(login *v1alpha1.SQLServerLogin, server declared.Server) string {
-	if !login.IsWindows() || server.Gone || server.ServerSpec().ActiveDirectory != nil {
+	if !login.IsWindows() || server.IsGone || server.ServerSpec().ActiveDirectory != nil {
 		return ""
 	}
 

@@ -62,7 +62,8 @@ func TestReconcile_ANewOperatorPostponesALoginOnlyIfItsSecretsAgree(t *testing.T
 			}
 
 			w.Start = declaredtest.BusyStart(t, w.Client)
-			if first, second := w.m.Asks(t, w, "app"), w.m.Asks(t, w, "app"); first == c.postponed || !second {
+			if first, second := w.m.ReceivesTaskInPass(t, w, "app"),
+				w.m.ReceivesTaskInPass(t, w, "app"); first == c.postponed || !second {
 				t.Errorf("the first pass has sent a task: %t; the second: %t", first, second)
 			}
 		})

@@ -25,7 +25,7 @@ func whyNoContainedGroups(group *v1alpha1.SQLServerAvailabilityGroup) string {
 // reportListedSystemDatabases reports each entry of spec.databases that names a system database of a contained group.
 func reportListedSystemDatabases(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	for _, database := range group.Spec.Databases {
-		if ag.Contained(group.Contained()).System(database.Name) {
+		if ag.Contained(group.Contained()).IsSystemDatabase(database.Name) {
 			sc.AddProblem(scope.Problem{
 				Reason: v1alpha1.ReasonInvalidSpec,
 				Message: fmt.Sprintf(

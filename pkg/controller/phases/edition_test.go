@@ -104,8 +104,8 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 		}
 
 		message := scope.ProblemText(sc.Problems)
-		if wantRefusal := c.want != ""; sc.Fatal != wantRefusal {
-			t.Errorf("%s: refused: %v, want %v: %s", name, sc.Fatal, wantRefusal, message)
+		if wantRefusal := c.want != ""; sc.BlocksPodCreation != wantRefusal {
+			t.Errorf("%s: refused: %v, want %v: %s", name, sc.BlocksPodCreation, wantRefusal, message)
 		}
 
 		if !strings.Contains(message, c.want) {

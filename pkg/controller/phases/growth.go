@@ -33,7 +33,7 @@ func (r *Runner) expandClaim(
 
 	// The patch must fail if claim is out of date, because it could then lower a request that was just raised.
 	err := r.patchClaimSize(ctx, claim, size, client.MergeFromWithOptimisticLock{})
-	if kube.Rejected(err) {
+	if kube.IsRejected(err) {
 		r.expansionRefusals.Add(claim.UID, generation, r.Clock.Now(), err)
 	}
 

@@ -55,18 +55,18 @@ func (r *Runner) imageFacts(ctx context.Context, sc *scope.Scope) images.Facts {
 		rollout.ObservedGeneration == sc.Resource.GetGeneration()
 
 	facts := images.Facts{
-		Wanted:    sc.Server.Spec.Image,
-		Recorded:  recorded.Image,
-		Started:   scope.HasStarted(sc.Server),
-		Primary:   images.Server{Version: recorded.Version},
-		Edition:   sc.Server.Spec.Edition,
-		Manual:    sc.ManualMajorVersion(),
-		RolledOut: rolledOut,
+		WantedImage:    sc.Server.Spec.Image,
+		Recorded:       recorded.Image,
+		HasEverStarted: scope.HasStarted(sc.Server),
+		Primary:        images.Server{Version: recorded.Version},
+		Edition:        sc.Server.Spec.Edition,
+		ManualUpgrades: sc.ManualMajorVersion(),
+		RolledOut:      rolledOut,
 	}
 	for _, name := range sc.Server.Replicas {
 		pod := r.cachedOwnPod(ctx, sc, name)
 		if workload.Ready(pod) {
-			facts.Ready = append(facts.Ready, images.OfPod(pod))
+			facts.ImagesOfReadyPods = append(facts.ImagesOfReadyPods, images.OfPod(pod))
 		}
 
 		if name == recorded.Primary {
@@ -110,7 +110,7 @@ func (r *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage 
 	case err != nil:
 		return pending, fmt.Errorf("read pod %s: %w", want.Name, err)
 	case !metav1.IsControlledBy(existing, sc.Resource):
-		return images.Finding{Done: true, Unchecked: "pod " + want.Name + " belongs to another owner"}, nil
+		return images.Finding{Done: true, WhyUnchecked: "pod " + want.Name + " belongs to another owner"}, nil
 	case existing.Annotations[v1alpha1.AnnotationDigest] == want.Annotations[v1alpha1.AnnotationDigest]:
 		// The pod probes the current spec.
 		return images.ReadProbe(existing, r.Clock.Now()), nil
@@ -118,7 +118,7 @@ func (r *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage 
 		return pending, r.removeProbe(ctx, sc, existing)
 	}
 
-	if sc.Paused || sc.Fatal {
+	if sc.Paused || sc.BlocksPodCreation {
 		return images.Finding{}, nil
 	}
 
@@ -136,7 +136,7 @@ func (r *Runner) createProbe(
 	pending := images.Finding{Pod: probe.Name}
 
 	switch err := r.Create(ctx, probe, client.FieldOwner(kube.FieldManager)); {
-	case kube.Rejected(err):
+	case kube.IsRejected(err):
 		// If the same pod is admitted with the accepted image, a policy forbids the new image. Otherwise the rejection
 		// says nothing about the image: a quota may be full.
 		probe.Spec.Containers[0].Image = acceptedImage
@@ -146,7 +146,7 @@ func (r *Runner) createProbe(
 			}, nil
 		}
 
-		return images.Finding{Done: true, Unchecked: "the API server rejects the probe: " + err.Error()}, nil
+		return images.Finding{Done: true, WhyUnchecked: "the API server rejects the probe: " + err.Error()}, nil
 	case client.IgnoreAlreadyExists(err) != nil:
 		return pending, fmt.Errorf("create pod %s: %w", probe.Name, err)
 	}

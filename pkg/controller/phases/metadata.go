@@ -22,7 +22,7 @@ func (r *Runner) protectAndLabelClaim(
 	kind v1alpha1.VolumeKind,
 	claim *corev1.PersistentVolumeClaim,
 ) {
-	if sc.Fatal {
+	if sc.BlocksPodCreation {
 		return // the PVC may belong to another resource of the same name
 	}
 

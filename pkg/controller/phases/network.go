@@ -32,7 +32,7 @@ func (r *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 		errs = append(errs, r.applyService(ctx, sc, svc))
 	}
 
-	if err := errors.Join(errs...); err != nil || sc.Fatal {
+	if err := errors.Join(errs...); err != nil || sc.BlocksPodCreation {
 		return err
 	}
 
@@ -45,7 +45,7 @@ func (r *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.
 	neededByPods := !sc.Server.IsAdditional(svc.Name)
 
 	err := r.ApplyOrReport(ctx, sc, svc, neededByPods)
-	if !kube.Rejected(err) {
+	if !kube.IsRejected(err) {
 		return err
 	}
 

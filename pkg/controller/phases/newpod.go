@@ -59,13 +59,13 @@ func (r *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 
 	needsCheck := len(sc.Outdated) > 0
 	for _, replica := range sc.Server.Replicas {
-		if pod := sc.Pods[replica]; pod != nil && !workload.Runs(pod) {
+		if pod := sc.Pods[replica]; pod != nil && !workload.HasRunningContainer(pod) {
 			needsCheck = true
 			r.reportIgnoredPod(sc, pod)
 		}
 	}
 
-	if !needsCheck || sc.Fatal {
+	if !needsCheck || sc.BlocksPodCreation {
 		return nil
 	}
 
@@ -117,7 +117,7 @@ func (r *Runner) checkSpecUsable(ctx context.Context, sc *scope.Scope) (bool, er
 // it checks that the replacement would get its volumes and be accepted by the API server. If not, it records why. Any
 // other pod passes.
 func (r *Runner) CheckReplaceable(ctx context.Context, sc *scope.Scope, oldPod *corev1.Pod) (bool, error) {
-	if !workload.Runs(oldPod) || !slices.Contains(sc.Outdated, oldPod.Name) {
+	if !workload.HasRunningContainer(oldPod) || !slices.Contains(sc.Outdated, oldPod.Name) {
 		return true, nil
 	}
 
@@ -133,7 +133,7 @@ func (r *Runner) CheckReplaceable(ctx context.Context, sc *scope.Scope, oldPod *
 	}
 
 	switch err := podcheck.CheckReplacement(ctx, r.Client, oldPod, successor); {
-	case kube.Rejected(err):
+	case kube.IsRejected(err):
 		refusePods(sc, v1alpha1.ReasonPodRefused,
 			"the API server would reject a new pod, so the running ones stay: "+err.Error()+quotaRemedy(err))
 

@@ -46,7 +46,8 @@ func (r *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 
 	// If a pod is waiting for a particular node, its problem says that instead.
 	for i, problem := range sc.Problems {
-		if text := layout.AwaitedNode(problem.Replica); text != "" && isAboutUnschedulablePod(sc, problem) {
+		if text := layout.DescribeWaitForDrainedNode(problem.Replica); text != "" &&
+			isAboutUnschedulablePod(sc, problem) {
 			sc.Problems[i].Message = text
 		}
 	}

@@ -23,7 +23,7 @@ import (
 // about them to the status. Those that a server may still need go into sc.Server.Leaving, so that new pods still mount
 // them. Otherwise a restart could cut the server off from log backups that wait there for their upload.
 func (r *Runner) findRemovedVolumes(ctx context.Context, sc *scope.Scope) error {
-	sc.Server.Leaving = map[string][]v1alpha1.VolumeKind{}
+	sc.Server.VolumesBeingRemoved = map[string][]v1alpha1.VolumeKind{}
 	var leaving, retained []string
 	for _, replica := range sc.Server.Replicas {
 		for _, kind := range []v1alpha1.VolumeKind{v1alpha1.VolumeTempDB, v1alpha1.VolumeBackup} {
@@ -37,7 +37,7 @@ func (r *Runner) findRemovedVolumes(ctx context.Context, sc *scope.Scope) error 
 				retained = append(retained, claim.Name)
 			default:
 				leaving = append(leaving, claim.Name)
-				sc.Server.Leaving[replica] = append(sc.Server.Leaving[replica], kind)
+				sc.Server.VolumesBeingRemoved[replica] = append(sc.Server.VolumesBeingRemoved[replica], kind)
 			}
 		}
 	}
@@ -96,8 +96,8 @@ func isReleased(claim *corev1.PersistentVolumeClaim) bool {
 // after Run.
 func (r *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica string, manager ag.ManagerStatus) error {
 	pod := sc.Pods[replica]
-	leaving := sc.Server.Leaving[replica]
-	if pod == nil || sc.Paused || sc.Fatal {
+	leaving := sc.Server.VolumesBeingRemoved[replica]
+	if pod == nil || sc.Paused || sc.BlocksPodCreation {
 		return nil
 	}
 
@@ -127,7 +127,7 @@ func (r *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica st
 // them.
 func (r *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
 	var mounted []v1alpha1.VolumeKind
-	for _, kind := range sc.Server.Leaving[pod.Name] {
+	for _, kind := range sc.Server.VolumesBeingRemoved[pod.Name] {
 		if sc.Paused || desired.MountsClaim(pod, kind.ClaimName(pod.Name)) {
 			mounted = append(mounted, kind)
 		} else if err := r.markReleased(ctx, sc, pod.Name, kind); err != nil {
@@ -135,8 +135,8 @@ func (r *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *cor
 		}
 	}
 
-	if len(sc.Server.Leaving[pod.Name]) > 0 {
-		sc.Server.Leaving[pod.Name] = mounted
+	if len(sc.Server.VolumesBeingRemoved[pod.Name]) > 0 {
+		sc.Server.VolumesBeingRemoved[pod.Name] = mounted
 	}
 
 	return nil
@@ -157,7 +157,7 @@ func (r *Runner) markReleased(ctx context.Context, sc *scope.Scope, replica stri
 	}
 
 	sc.Requeue(scope.AfterWrite)
-	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeReleased, "Release",
+	r.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeReleased, "Release",
 		"%s no longer needs its %s volume. PVC %s is retained; to delete it: %s",
 		replica, kind, claim.Name, advice.On(claim.Namespace, "pvc", claim.Name).Delete())
 

@@ -72,7 +72,7 @@ func (r *Runner) recordPodEnd(
 		return nil //nolint:nilerr // an unreadable record is reported when the replica returns
 	}
 
-	facts := workload.PodFacts{Claim: claim, Last: last, Pod: pod, End: r.Ends.Of(last.UID), Hold: true}
+	facts := workload.PodFacts{Claim: claim, LastPod: last, Pod: pod, End: r.Ends.Of(last.UID), MustNotCreate: true}
 	if facts.Node, err = r.readNodeOfPod(ctx, facts); err != nil {
 		return err
 	}

@@ -49,7 +49,7 @@ func (r *Runner) MustWaitForWork(
 ) (bool, error) {
 	// A requested restart does not wait. Neither does a pod that must stop so that a volume can grow or be deleted.
 	urgentPods := slices.Concat(sc.PendingRestarts, sc.Remount, sc.Releasing)
-	if !workload.Runs(pod) || slices.Contains(urgentPods, pod.Name) {
+	if !workload.HasRunningContainer(pod) || slices.Contains(urgentPods, pod.Name) {
 		return false, nil
 	}
 
@@ -57,7 +57,7 @@ func (r *Runner) MustWaitForWork(
 	alreadyWaiting := step != nil && step.WaitingSince != nil
 
 	facts := runningWorkFacts(sc, pod.Name, serverState)
-	facts.Awaited = alreadyWaiting && workload.Ready(pod)
+	facts.WasSeenRunning = alreadyWaiting && workload.Ready(pod)
 
 	var err error
 	if facts.Databases, err = r.ListDatabases(ctx, sc); err != nil {
@@ -144,7 +144,7 @@ func describeWaitForWork(sc *scope.Scope, pod *corev1.Pod, work string, now, dea
 	}
 
 	until := humanize.RFC3339(deadline) + " at the latest"
-	if window := sc.Window.This; window.IsOpenAt(now) && !deadline.Before(window.End) {
+	if window := sc.Window.CurrentOrNext; window.IsOpenAt(now) && !deadline.Before(window.End) {
 		until = "the restart window closes at " + humanize.RFC3339(window.End) + ", and then for the next window"
 	}
 
@@ -191,7 +191,7 @@ func (r *Runner) EndRolloutStep(ctx context.Context, sc *scope.Scope, isPodBack 
 
 	var ended bool
 	if step.DeletedAt == nil {
-		ended = sc.PauseRequested || (len(sc.Outdated) == 0 && !sc.Fatal)
+		ended = sc.PauseRequested || (len(sc.Outdated) == 0 && !sc.BlocksPodCreation)
 	} else {
 		pod := sc.Pods[step.Replica]
 		newPodIsBack := pod != nil && string(pod.UID) != step.PodUID && isPodBack(pod)

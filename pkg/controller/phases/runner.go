@@ -34,7 +34,7 @@ func (r *Runner) orderedPhases() []phase {
 		{name: "inputs", run: r.phaseInputs, runsWhilePaused: true},
 		{name: "secrets", run: r.Secrets.EnsurePasswords},
 		{name: "machine key", run: r.Secrets.EnsureMachineKey},
-		{name: "keytab", run: r.Secrets.EnsureDirectory, runsWhilePaused: true},
+		{name: "keytab", run: r.Secrets.EnsureKeytab, runsWhilePaused: true},
 		{name: "certificates", run: r.Secrets.EnsureCertificates},
 		{name: "backups", run: r.Backups.Ensure, runsWhilePaused: true},
 		{name: "configuration", run: r.phaseConfiguration},
@@ -62,7 +62,7 @@ func (r *Runner) Run(ctx context.Context, sc *scope.Scope) error {
 		if err := phase.run(ctx, sc); err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", phase.name, err))
 			// A pod must not be created while an object that it needs may be missing.
-			sc.Fatal = sc.Fatal || !phase.optionalForPods
+			sc.BlocksPodCreation = sc.BlocksPodCreation || !phase.optionalForPods
 		}
 	}
 

@@ -39,7 +39,7 @@ func (r *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 
 	for _, volume := range volumes {
 		err := r.reconcileClaim(ctx, sc, volume.replica, volume.Volume)
-		if kube.Rejected(err) {
+		if kube.IsRejected(err) {
 			// The rejection concerns only this volume. An error would block the creation of pods for all replicas.
 			sc.AddProblem(scope.Problem{
 				Reason:  v1alpha1.ReasonInvalidSpec,
@@ -114,7 +114,7 @@ func (r *Runner) reconcileClaim(ctx context.Context, sc *scope.Scope, replica st
 // createClaim creates the PVC of a replica's volume, unless the scope forbids that. If another replica has a larger PVC
 // of this kind, the new one gets that size, because all replicas hold the same databases.
 func (r *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica string, volume v1alpha1.Volume) error {
-	if sc.Fatal || sc.Paused || sc.MustNotCreateClaim(replica, volume.Kind) {
+	if sc.BlocksPodCreation || sc.Paused || sc.MustNotCreateClaim(replica, volume.Kind) {
 		return nil
 	}
 
@@ -202,7 +202,7 @@ func (r *Runner) growClaim(
 	volume v1alpha1.Volume,
 	claim *corev1.PersistentVolumeClaim,
 ) error {
-	wanted := disks.WantedSize(volume, sc.Disks(sc.Measured))
+	wanted := disks.WantedSize(volume, sc.Disks(sc.ManagerSnapshot))
 	volumeName := scope.VolumeName(replica, volume.Kind)
 	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity, bound := claim.Status.Capacity[corev1.ResourceStorage]
@@ -215,7 +215,7 @@ func (r *Runner) growClaim(
 		switch err := r.patchClaimSize(ctx, claim, wanted); {
 		case err == nil:
 			requested = wanted
-		case kube.Rejected(err):
+		case kube.IsRejected(err):
 			lowerSizeHint = "" // Kubernetes accepts a lower request only from 1.34 on
 		default:
 			return fmt.Errorf("ask for %s in PVC %s: %w", wanted.String(), claim.Name, err)
@@ -280,7 +280,7 @@ func (r *Runner) startExpansion(
 		case apierrors.IsConflict(err):
 			sc.Requeue(scope.AfterWrite)
 			return nil
-		case kube.Rejected(err): // by a quota, for example
+		case kube.IsRejected(err): // by a quota, for example
 			allowed = false
 			whyNot = err.Error()
 			sc.Requeue(scope.InputRecheck)
@@ -302,7 +302,7 @@ func (r *Runner) startExpansion(
 
 	sc.AddGrowing(volumeName, workload.GrowthText(claim))
 	sc.Requeue(resizeRecheck)
-	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand",
+	r.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand",
 		"PVC %s is growing from %s to %s", claim.Name, oldSize.String(), newSize.String())
 
 	return nil

@@ -23,7 +23,7 @@ type StrayFilesFunc func(ctx context.Context, key ag.Key, replica string, pod ag
 // waits for the next pass, which reports them. An instance manager that does not respond does not block the rollout,
 // because a new pod is the remedy for one that hangs or is too old.
 func (r *Runner) mustKeepForStrayFiles(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) bool {
-	canBeAsked := r.StrayFiles != nil && workload.Runs(pod) && pod.Status.PodIP != ""
+	canBeAsked := r.StrayFiles != nil && workload.HasRunningContainer(pod) && pod.Status.PodIP != ""
 	if !canBeAsked || sc.MayLoseFiles(pod.Name) {
 		return false
 	}

@@ -94,7 +94,7 @@ func (r *Runner) carryOutPodPlan(ctx context.Context, sc *scope.Scope, replica s
 	}
 
 	pod := facts.Pod
-	podsMayBeCreated := !facts.Hold
+	podsMayBeCreated := !facts.MustNotCreate
 
 	switch {
 	case plan.Remove:
@@ -170,7 +170,10 @@ func (r *Runner) needsRemount(sc *scope.Scope, pod *corev1.Pod) bool {
 // podFacts reads what package workload needs to plan a replica's pod: the pod, the record of the last pod on the data
 // PVC, and the state of the nodes.
 func (r *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) (workload.PodFacts, error) {
-	facts := workload.PodFacts{Claim: sc.Claims[replica], Hold: sc.Paused || sc.Fatal || sc.Lost[replica] != nil}
+	facts := workload.PodFacts{
+		Claim:         sc.Claims[replica],
+		MustNotCreate: sc.Paused || sc.BlocksPodCreation || sc.Lost[replica] != nil,
+	}
 	if facts.Claim != nil {
 		last, err := workload.ParseLastPod(facts.Claim)
 		if err != nil {
@@ -179,7 +182,7 @@ func (r *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) 
 				advice.On(facts.Claim.Namespace, "pvc", facts.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
 		}
 
-		facts.Last = last
+		facts.LastPod = last
 	}
 
 	pod := &corev1.Pod{}
@@ -199,7 +202,7 @@ func (r *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) 
 // addNodeFacts adds to facts how the replica's last pod ended, and the state of that pod's node. If the replica needs a
 // new pod, it also lists the nodes to avoid: those that may still have the volume mounted.
 func (r *Runner) addNodeFacts(ctx context.Context, facts *workload.PodFacts) error {
-	facts.End = r.Ends.Of(facts.Last.UID)
+	facts.End = r.Ends.Of(facts.LastPod.UID)
 
 	var err error
 	if facts.Node, err = r.readNodeOfPod(ctx, *facts); err != nil {
@@ -218,7 +221,7 @@ func (r *Runner) addNodeFacts(ctx context.Context, facts *workload.PodFacts) err
 		}
 
 		if mount.Stale(node) {
-			facts.Avoid = append(facts.Avoid, mount.Node)
+			facts.NodesWithStaleMount = append(facts.NodesWithStaleMount, mount.Node)
 		}
 	}
 
@@ -229,7 +232,7 @@ func (r *Runner) addNodeFacts(ctx context.Context, facts *workload.PodFacts) err
 // first. If that state could serve as proof that the pod has stopped, it reads the node again from the API server,
 // because a stale cache may show an older boot ID or a removed taint.
 func (r *Runner) readNodeOfPod(ctx context.Context, facts workload.PodFacts) (workload.NodeView, error) {
-	name := facts.Last.Node
+	name := facts.LastPod.Node
 	if facts.Pod != nil {
 		name = facts.Pod.Spec.NodeName
 	}
@@ -300,7 +303,7 @@ func (r *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		return err
 	}
 
-	pod, err := r.newPod(ctx, sc, replica, plan.Node, facts.Avoid...)
+	pod, err := r.newPod(ctx, sc, replica, plan.Node, facts.NodesWithStaleMount...)
 	if err != nil {
 		return err
 	}
@@ -323,7 +326,9 @@ func (r *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		where = fmt.Sprintf(" on node %s, where the previous pod may still be running", plan.Node)
 	}
 
-	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
+	r.RecordEvent(
+		sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where,
+	)
 
 	return nil
 }
@@ -338,7 +343,7 @@ func (r *Runner) readLiveClaimFacts(ctx context.Context, sc *scope.Scope, replic
 
 	facts := workload.PodFacts{Claim: claim}
 	if claim != nil {
-		if facts.Last, err = workload.ParseLastPod(claim); err != nil {
+		if facts.LastPod, err = workload.ParseLastPod(claim); err != nil {
 			return facts, err
 		}
 	}
@@ -356,7 +361,7 @@ func (r *Runner) annotateNewPod(
 	pod *corev1.Pod,
 	dataClaim *corev1.PersistentVolumeClaim,
 ) {
-	for _, kind := range sc.Server.Mounted(replica) {
+	for _, kind := range sc.Server.ExtraVolumeKinds(replica) {
 		workload.NoteSize(pod, sc.Claim(replica, kind))
 	}
 
@@ -378,7 +383,7 @@ func (r *Runner) submitPod(
 	case apierrors.IsAlreadyExists(err):
 		sc.Requeue(scope.AfterWrite)
 		return false, nil
-	case kube.Rejected(err): // by an admission policy or a quota, or because of an invalid field
+	case kube.IsRejected(err): // by an admission policy or a quota, or because of an invalid field
 		sc.AddProblem(scope.Problem{
 			Reason:  v1alpha1.ReasonInvalidSpec,
 			Replica: replica,
@@ -473,7 +478,7 @@ func (r *Runner) deletePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
 
-	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete",
+	r.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete",
 		"deleted pod %s to replace it: %s", pod.Name, cause)
 	sc.Requeue(scope.AfterWrite)
 
@@ -492,7 +497,10 @@ func (r *Runner) pullDigest(sc *scope.Scope) string {
 // newPodMayFixPull reports whether a pod is not running because an image pull fails, and a new pod would pull with
 // different settings. It compares digests instead of pod specs, because admission may have changed the pod.
 func (r *Runner) newPodMayFixPull(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
-	pullFails := trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed && !workload.Runs(pod)
+	pullFails := trouble != nil &&
+		trouble.Reason == v1alpha1.ReasonImagePullFailed &&
+		!workload.HasRunningContainer(pod)
+
 	return pullFails && pod.Annotations[v1alpha1.AnnotationPullDigest] != r.pullDigest(sc)
 }
 

@@ -181,16 +181,17 @@ func (r *Reconciler) recordTestEvent(object client.Object, stored, next *v1alpha
 	switch {
 	case (stored.Current == nil) == (next.Current == nil): // no test has begun or ended
 	case next.Current != nil:
-		r.Event(object, corev1.EventTypeNormal, v1alpha1.EventRestoreTestStarted, action,
+		r.RecordEvent(object, corev1.EventTypeNormal, v1alpha1.EventRestoreTestStarted, action,
 			"started a restore test of archive %s", next.Archive)
 	case next.Last.Result == v1alpha1.RestoreTestSucceeded:
-		r.Event(object, corev1.EventTypeNormal, v1alpha1.EventRestoreTestSucceeded, action, "the restore test %s",
+		r.RecordEvent(object, corev1.EventTypeNormal, v1alpha1.EventRestoreTestSucceeded, action, "the restore test %s",
 			next.Last.Message)
 	case next.Last.Result == v1alpha1.RestoreTestSkipped:
-		r.Event(object, corev1.EventTypeWarning, v1alpha1.EventRestoreTestSkipped, action,
+		r.RecordEvent(object, corev1.EventTypeWarning, v1alpha1.EventRestoreTestSkipped, action,
 			"the restore test was skipped: %s", next.Last.Message)
 	default:
-		r.Event(object, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action, "the restore test failed: %s",
+		r.RecordEvent(object, corev1.EventTypeWarning, v1alpha1.EventRestoreTestFailed, action,
+			"the restore test failed: %s",
 			next.Last.Message)
 	}
 }

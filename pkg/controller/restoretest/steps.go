@@ -153,7 +153,7 @@ func (p *pass) markDatabases(ctx context.Context) {
 func (p *pass) createInstance(ctx context.Context) error {
 	instance := p.source.buildInstance(p.Current, p.PriorityClass)
 	switch err := p.Create(ctx, instance, client.FieldOwner(kube.FieldManager)); {
-	case kube.Rejected(err):
+	case kube.IsRejected(err):
 		p.skipTest("the API server rejects the temporary instance: " + err.Error())
 	case err != nil:
 		return fmt.Errorf("create instance %s for a restore test: %w", instance.Name, err)

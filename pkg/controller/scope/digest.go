@@ -56,7 +56,7 @@ func (s *Scope) RestartDigest(replica string) string { return s.ConfigDigest + s
 func (s *Scope) NoteCertificate(replica string, serverPEM, authorityPEM []byte) {
 	s.Certificates[replica] = certificateDigest(s.Server.Spec.TLS, serverPEM, authorityPEM)
 	if cert, err := certs.ParseCertificate(serverPEM); err == nil {
-		s.certificateIssuedAt[replica] = certs.Issued(cert)
+		s.certificateIssuedAt[replica] = certs.IssuedAt(cert)
 	}
 }
 
@@ -75,7 +75,7 @@ func certificateDigest(spec *v1alpha1.TLSSpec, serverPEM, authorityPEM []byte) s
 	}
 
 	// Each new certificate from a user needs a restart.
-	if !certs.SignedBy(cert, authority) && !certs.OfUsersAuthority(cert) {
+	if !certs.SignedBy(cert, authority) && !certs.IsIssuedByUsersAuthority(cert) {
 		return desired.DigestOf(serverPEM)
 	}
 
@@ -87,7 +87,7 @@ func certificateDigest(spec *v1alpha1.TLSSpec, serverPEM, authorityPEM []byte) s
 	}
 
 	// A new name or key of a user's authority needs a restart too.
-	if certs.OfUsersAuthority(cert) {
+	if certs.IsIssuedByUsersAuthority(cert) {
 		return desired.DigestOf([]any{cert.RawIssuer, cert.AuthorityKeyId, names})
 	}
 

@@ -14,7 +14,7 @@ func (s *Scope) Disks(snapshot ag.Snapshot) []disks.Volume {
 			if observed := snapshot.Find(replica); observed != nil {
 				volume.Use = disks.UseOf(observed.Manager, spec.Kind)
 				if archive := observed.Manager.Archive; archive != nil {
-					volume.Needed = archive.NeededSizes[string(spec.Kind)]
+					volume.BytesNeededByBackup = archive.NeededSizes[string(spec.Kind)]
 				}
 			}
 

@@ -42,13 +42,13 @@ func (s *Scope) NoteSecret(replica string, secret desired.ReplicaTLS) {
 
 	if cert, err := certs.ParseCertificate(secret.ManagerCert); err == nil {
 		dates.Manager = cert.NotAfter
-		dates.Issued = certs.Issued(cert)
+		dates.Issued = certs.IssuedAt(cert)
 	}
 
 	if cert, err := certs.ParseCertificate(secret.ServerCert); err == nil {
 		dates.TDS = cert.NotAfter
-		if !s.Server.HasOwnCertificate() && certs.Issued(cert).Before(dates.Issued) {
-			dates.Issued = certs.Issued(cert)
+		if !s.Server.HasOwnCertificate() && certs.IssuedAt(cert).Before(dates.Issued) {
+			dates.Issued = certs.IssuedAt(cert)
 		}
 	}
 

@@ -37,7 +37,7 @@ func useConfig(settings config.Config, sc *Scope) error {
 
 	text, err := settings.Encode()
 	if err != nil {
-		sc.Fatal = true
+		sc.BlocksPodCreation = true
 		return err
 	}
 
@@ -66,7 +66,9 @@ func reportIneffectiveSettings(sc *Scope) {
 		})
 	}
 
-	if reserved := matchingVariableNames(sc.Server.Spec.AdditionalEnvVars, desired.IsIdentity); len(reserved) > 0 {
+	if reserved := matchingVariableNames(
+		sc.Server.Spec.AdditionalEnvVars, desired.IsPodIdentityVariable,
+	); len(reserved) > 0 {
 		sc.AddProblem(Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
 			Message: "additionalEnvVars cannot set " + strings.Join(reserved, ", ") +
@@ -88,14 +90,14 @@ func reportIneffectiveSettings(sc *Scope) {
 // digest cannot tell: a container that restarts reads the configuration file again, and a new pod may still find the
 // old file.
 func (s *Scope) TimingOutdated(pod *corev1.Pod) bool {
-	replica := s.Measured.Find(pod.Name)
+	replica := s.ManagerSnapshot.Find(pod.Name)
 	if replica == nil || replica.Manager.PodUID != string(pod.UID) {
 		return false
 	}
 
 	want := s.settings.Timing.AG()
 	// A manager with a longer timing knows a later spec than this pass does, so it is not outdated.
-	return replica.Manager.OtherTiming(want) && want.Longest(replica.Manager.Timing) == want
+	return replica.Manager.HasOtherTiming(want) && want.Longest(replica.Manager.Timing) == want
 }
 
 // matchingVariableNames returns the names of the environment variables that match.

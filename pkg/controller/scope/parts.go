@@ -12,9 +12,10 @@ import (
 
 // Inputs is the part of a Scope that the reconciler fills before the phases run.
 type Inputs struct {
-	// Measured holds the status of the instance managers from before the phases, which tells how full the volumes are.
+	// ManagerSnapshot holds the status of the instance managers from before the phases, which tells how
+	// full the volumes are.
 	// It may be empty.
-	Measured ag.Snapshot
+	ManagerSnapshot ag.Snapshot
 	// Restart is the restart request, or nil.
 	Restart *v1alpha1.Request
 	// RestartRefused is why the restart request is refused, or nil. RefuseRestartThatLosesFiles can set it later.

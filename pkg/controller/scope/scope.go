@@ -55,8 +55,8 @@ type Scope struct {
 
 	// Problems lists the faults that a person must fix.
 	Problems []Problem
-	// Fatal is true if a problem or an error blocks the creation of pods.
-	Fatal bool
+	// BlocksPodCreation is true if a problem or an error blocks the creation of pods.
+	BlocksPodCreation bool
 	// RequeueAfter is the shortest delay passed to Requeue or Poll, or zero if there was none.
 	RequeueAfter time.Duration
 	// RequeueDeadline is the shortest delay passed to Requeue, or zero if there was none.
@@ -86,15 +86,15 @@ func New(s desired.Server, obj server.Object) *Scope {
 
 // Requeue asks for another pass after d at the latest, even if the group is idle. The shortest delay wins.
 func (s *Scope) Requeue(d time.Duration) {
-	s.Poll(d)
+	s.RequeueUnlessIdle(d)
 
 	if d > 0 && (s.RequeueDeadline == 0 || d < s.RequeueDeadline) {
 		s.RequeueDeadline = d
 	}
 }
 
-// Poll asks for another pass after d, for a routine check that can be put off while a group is idle.
-func (s *Scope) Poll(d time.Duration) {
+// RequeueUnlessIdle asks for another pass after d, for a routine check that can be put off while a group is idle.
+func (s *Scope) RequeueUnlessIdle(d time.Duration) {
 	if d > 0 && (s.RequeueAfter == 0 || d < s.RequeueAfter) {
 		s.RequeueAfter = d
 	}
@@ -113,7 +113,7 @@ func (s *Scope) AddTrouble(replica string, trouble *workload.Trouble) {
 
 // Refuse records a problem that blocks the creation of pods.
 func (s *Scope) Refuse(reason, message string) {
-	s.Fatal = true
+	s.BlocksPodCreation = true
 	s.AddProblem(Problem{Reason: reason, Message: message})
 }
 

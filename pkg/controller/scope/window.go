@@ -16,10 +16,10 @@ import (
 
 // RestartWindow is the state of an instance's spec.restartWindow. The zero value restricts nothing.
 type RestartWindow struct {
-	// This is the window that is open or opens next, and Following the one after it. Both are zero if the
+	// CurrentOrNext is the window that is open or opens next, and Following the one after it. Both are zero if the
 	// spec is Invalid.
-	This, Following cron.Window
-	Invalid         bool
+	CurrentOrNext, Following cron.Window
+	Invalid                  bool
 	// Scheduled is the message about the restart that waits for the next window, or "".
 	Scheduled string
 }
@@ -43,8 +43,8 @@ func (s *Scope) NoteWindow(now time.Time) {
 		return
 	}
 
-	s.Window.This = windows.At(now)
-	s.Window.Following = windows.At(s.Window.This.End)
+	s.Window.CurrentOrNext = windows.At(now)
+	s.Window.Following = windows.At(s.Window.CurrentOrNext.End)
 }
 
 // AwaitsWindow reports whether the restart of an outdated pod must wait for spec.restartWindow to open. If so, it
@@ -52,7 +52,7 @@ func (s *Scope) NoteWindow(now time.Time) {
 // earlier restart. It is zero if a restart would bring no newer certificate.
 func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
 	window := &s.Window
-	if *window == (RestartWindow{}) || window.This.IsOpenAt(now) {
+	if *window == (RestartWindow{}) || window.CurrentOrNext.IsOpenAt(now) {
 		return false
 	}
 
@@ -75,9 +75,9 @@ func (s *Scope) AwaitsWindow(replica string, expires, now time.Time) bool {
 
 	window.Scheduled = fmt.Sprintf(
 		"a change is not applied yet: %s restarts in the window that opens at %s, because %s. To restart now: %s",
-		replica, humanize.RFC3339(window.This.Start), s.ReplaceReason(replica), restartCommand,
+		replica, humanize.RFC3339(window.CurrentOrNext.Start), s.ReplaceReason(replica), restartCommand,
 	)
-	s.Requeue(window.This.Start.Sub(now))
+	s.Requeue(window.CurrentOrNext.Start.Sub(now))
 
 	return true
 }
@@ -94,7 +94,7 @@ func (w RestartWindow) isTooLateForCertificate(expires, now time.Time) bool {
 		return true
 	}
 
-	return !expires.After(w.This.End)
+	return !expires.After(w.CurrentOrNext.End)
 }
 
 // RestartAhead is how long before the expiry of its TDS certificate a server restarts to serve the renewed one.
@@ -105,9 +105,9 @@ const RestartAhead = 7 * 24 * time.Hour
 func (w RestartWindow) WorkDeadline(since, now time.Time, limit time.Duration) time.Time {
 	// Work can make a restart miss one window. In the next window the work has only until the middle, so that a backup
 	// on the same schedule cannot block a change forever.
-	if w.This.IsOpenAt(now) && since.Before(w.This.Start) {
-		halfWindow := w.This.End.Sub(w.This.Start) / 2
-		return w.This.Start.Add(min(limit, halfWindow))
+	if w.CurrentOrNext.IsOpenAt(now) && since.Before(w.CurrentOrNext.Start) {
+		halfWindow := w.CurrentOrNext.End.Sub(w.CurrentOrNext.Start) / 2
+		return w.CurrentOrNext.Start.Add(min(limit, halfWindow))
 	}
 
 	return since.Add(limit)

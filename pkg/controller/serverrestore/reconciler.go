@@ -114,7 +114,7 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object clie
 	case err != nil:
 		return 0, client.IgnoreNotFound(err)
 	case stored != nil && stored.StartedAt == nil && next.StartedAt != nil:
-		r.Event(object, corev1.EventTypeNormal, v1alpha1.ReasonRestoringServer, "Restore",
+		r.RecordEvent(object, corev1.EventTypeNormal, v1alpha1.ReasonRestoringServer, "Restore",
 			"restoring %s from archive %s to %s",
 			humanize.Count(next.TotalDatabases, "database"), next.Archive, next.RestoredTo)
 	}

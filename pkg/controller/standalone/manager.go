@@ -99,7 +99,7 @@ func (r *Reconciler) fetchManagerStatus(
 
 // runsWithAddress reports whether the pod runs and has an IP address at which it can be queried.
 func runsWithAddress(pod *corev1.Pod) bool {
-	return workload.Runs(pod) && pod.Status.PodIP != ""
+	return workload.HasRunningContainer(pod) && pod.Status.PodIP != ""
 }
 
 // addressOf returns what is needed to connect to the server in a pod.

@@ -105,7 +105,7 @@ func (r *Reconciler) reconcileObjects(
 	}
 
 	// Collect the inputs of the phases, which create and update the objects.
-	sc.Measured = r.measureVolumes(ctx, sc, instance)
+	sc.ManagerSnapshot = r.measureVolumes(ctx, sc, instance)
 	sc.Restart = scope.InstanceRestart(instance)
 	sc.NoteWindow(now) // spec.restartWindow
 	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerInstance")
@@ -160,10 +160,10 @@ func (r *Reconciler) collectFacts(
 	if pod := sc.Pods[instance.ReplicaName()]; workload.Ready(pod) {
 		service, err := r.ReadService(ctx, pod.Namespace, instance.ServiceName())
 		// CutOff stays nil if the Service selects the pod.
-		facts.CutOff = status.CheckSelector(instance.ServiceName(), service, err, pod)
+		facts.MissingRoute = status.CheckSelector(instance.ServiceName(), service, err, pod)
 	}
 
-	if facts.CutOff != nil {
+	if facts.MissingRoute != nil {
 		sc.Requeue(scope.InputRecheck)
 	}
 
@@ -175,7 +175,7 @@ func (r *Reconciler) collectFacts(
 // replaceOutdatedPod deletes the instance's pod if it is outdated. The server is down until the new pod is ready, so
 // the deletion waits for the restart window and for work that must not be interrupted.
 func (r *Reconciler) replaceOutdatedPod(ctx context.Context, sc *scope.Scope, now time.Time) error {
-	if sc.PauseRequested || sc.Fatal { // after a fatal problem, no new pod could be created
+	if sc.PauseRequested || sc.BlocksPodCreation { // after a fatal problem, no new pod could be created
 		return nil
 	}
 

@@ -536,7 +536,7 @@ func judgeDatabasesReady(f GroupFacts) Verdict {
 func listMissingCopies(f GroupFacts) []string {
 	var missing []string
 	for _, wanted := range f.Group.Spec.Databases {
-		if objectsync.HasObject(f.Report.Policy, wanted.Name) {
+		if objectsync.HasDatabaseObject(f.Report.Policy, wanted.Name) {
 			continue // its SQLServerDatabase object reports on it
 		}
 
@@ -571,7 +571,9 @@ func missingCopiesVerdict(f GroupFacts, missingCopies []string) Verdict {
 			}
 		}
 
-		if replica.SeenByPrimary != nil && len(replica.SeenByPrimary.SeedingFailed) > 0 && !replica.Rebuilding() {
+		if replica.SeenByPrimary != nil &&
+			len(replica.SeenByPrimary.SeedingFailed) > 0 &&
+			!replica.IsRestoringFromStore() {
 			reason = v1alpha1.ReasonSeedingFailed
 			message += fmt.Sprintf("; seeding to %s failed: %s",
 				replica.Name, strings.Join(replica.SeenByPrimary.SeedingFailed, ", "))

@@ -26,8 +26,10 @@ func TestASettingThatLocksTheOperatorOutIsLeftOutAndSaid(t *testing.T) {
 	}
 
 	v := judgeConfigured(sc, nil)
-	if sc.Fatal || v.reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(v.message, "network.tlsciphers") {
-		t.Errorf("fatal %v, %+v", sc.Fatal, v)
+	if sc.BlocksPodCreation ||
+		v.reason != v1alpha1.ReasonInvalidSpec ||
+		!strings.Contains(v.message, "network.tlsciphers") {
+		t.Errorf("fatal %v, %+v", sc.BlocksPodCreation, v)
 	}
 
 	if strings.Contains(sc.Config, "tlsciphers") || !strings.Contains(sc.Config, "sqlagent.enabled") {
@@ -53,10 +55,10 @@ func TestVariablesWithoutEffectAreNamed(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if v := judgeConfigured(sc, nil); sc.Fatal ||
+		if v := judgeConfigured(sc, nil); sc.BlocksPodCreation ||
 			v.reason != v1alpha1.ReasonInvalidSpec ||
 			!strings.Contains(v.message, want) {
-			t.Errorf("%s: fatal %v, %+v", variable, sc.Fatal, v)
+			t.Errorf("%s: fatal %v, %+v", variable, sc.BlocksPodCreation, v)
 		}
 	}
 }

@@ -86,7 +86,7 @@ func databasesMissingOnPrimary(f GroupFacts, primary *ag.Replica, onSecondaries 
 	}
 
 	for _, db := range databasesReportedMissing(f, primary) {
-		if objectsync.HasObject(f.Report.Policy, db.Name) {
+		if objectsync.HasDatabaseObject(f.Report.Policy, db.Name) {
 			addIfAbsent(v1alpha1.OutsideDatabase{Name: db.Name, Reason: db.Reason})
 		}
 	}

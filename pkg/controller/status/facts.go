@@ -27,12 +27,12 @@ type GroupFacts struct {
 	Now    time.Time
 	// Err joins all errors of this pass.
 	Err error
-	// Unchecked is true until this process has run the phases for the group once. Until then, Scope has no
+	// PhasesHaveNotRun is true until this process has run the phases for the group once. Until then, Scope has no
 	// findings of the phases.
-	Unchecked bool
-	// CutOff is set while a primary is up but the write Service is not known to route to it.
-	CutOff  *CutOff
-	Backups scope.BackupReport
+	PhasesHaveNotRun bool
+	// MissingRoute is set while a primary is up but the write Service is not known to route to it.
+	MissingRoute *CutOff
+	Backups      scope.BackupReport
 }
 
 // Initialized reports whether the availability group has been created in SQL Server.
@@ -101,9 +101,9 @@ func (f GroupFacts) failedBootstrapStep() *ag.SetupStep {
 	return nil
 }
 
-// Overtaken reports whether the Lease record changed while the engine observed the servers. The facts are then
+// IsOutdated reports whether the Lease record changed while the engine observed the servers. The facts are then
 // inconsistent, and the caller must not write the status.
-func (f GroupFacts) Overtaken() bool {
+func (f GroupFacts) IsOutdated() bool {
 	return f.Report != nil && f.Report.IsOutdated()
 }
 

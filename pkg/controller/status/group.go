@@ -38,7 +38,7 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	fillGroupIntegrity(f, status)
 
 	// A newly started operator has not looked at the nodes yet, so the stored values stay.
-	if !f.Unchecked {
+	if !f.PhasesHaveNotRun {
 		status.Drain = drainStatus(f.Scope, status.Drain, f.Now, f.whyStaysOnNode)
 		status.SharedNodes = f.Scope.SharedNodes
 	}
@@ -345,9 +345,9 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	before := status.DeepCopy()
 
 	// A group that is closed for a cutover has no route on purpose, and the status must say so.
-	if f.CutOff != nil {
-		if closed := closedForCutoverVerdict(f.Group, f.CutOff.Verdict); closed != nil {
-			f.CutOff = &CutOff{Verdict: *closed}
+	if f.MissingRoute != nil {
+		if closed := closedForCutoverVerdict(f.Group, f.MissingRoute.Verdict); closed != nil {
+			f.MissingRoute = &CutOff{Verdict: *closed}
 		}
 	}
 
@@ -355,20 +355,20 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	f.fillStorage(before, status)
 
 	// A newly started operator has not run the reconciler's phases yet.
-	if f.Unchecked {
+	if f.PhasesHaveNotRun {
 		keepStoredPhaseFindings(before, status)
 	}
 
 	// CutOff is set while the write Service is not known to route to the primary.
-	if f.CutOff != nil {
-		f.CutOff.overrideStatus(f, before, status)
+	if f.MissingRoute != nil {
+		f.MissingRoute.overrideStatus(f, before, status)
 	}
 
 	status.UnavailableDatabases = unavailableDatabases(
 		f.Scope, status.PrimaryReplica, f.managerStatusOf(status.PrimaryReplica), status.UnavailableDatabases,
 	)
 	// Derive Progressing, Degraded, Reconciling and Stalled from the finished status.
-	conditions.Group(status, before.Conditions, f.Now)
+	conditions.SummarizeGroup(status, before.Conditions, f.Now)
 }
 
 // keepStoredPhaseFindings copies from the stored status the conditions and fields that the reconciler's phases

@@ -64,7 +64,7 @@ func fillVersion(status *v1alpha1.ReplicaStatus, f GroupFacts, replica *ag.Repli
 	}
 
 	primary := f.Report.Snapshot.Find(f.Holder())
-	if primary.Upgrades(replica) && primary.Local.Role == ag.RolePrimary {
+	if primary.WouldUpgradeDatabases(replica) && primary.Local.Role == ag.RolePrimary {
 		status.Message = "it runs " + ag.ProductName(replica.Local.Version) +
 			", and gets no commits from the newer primary until it is upgraded"
 	}

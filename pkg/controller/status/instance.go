@@ -28,9 +28,9 @@ type InstanceFacts struct {
 	// Err joins all errors of this pass.
 	Err error
 	Now time.Time
-	// CutOff is set while the Service for clients is not known to select the ready pod.
-	CutOff  *Verdict
-	Backups scope.BackupReport
+	// MissingRoute is set while the Service for clients is not known to select the ready pod.
+	MissingRoute *Verdict
+	Backups      scope.BackupReport
 }
 
 // Fill updates status from the facts. status must hold the previous status, because transition times and unchecked
@@ -76,7 +76,7 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 	status.Phase, status.Reason = restore.overridePhase(f.derivePhase(configured, available))
 	status.UnavailableDatabases = unavailableDatabases(f.Scope, replica, &f.Manager, status.UnavailableDatabases)
 	// Derive Progressing, Degraded, Reconciling and Stalled from the finished status.
-	conditions.Instance(status, replica, before.Conditions, f.Now)
+	conditions.SummarizeInstance(status, replica, before.Conditions, f.Now)
 }
 
 // isUp reports whether the instance's pod is ready, and the instance is not moving away from a lost node.
@@ -88,12 +88,12 @@ func (f InstanceFacts) isUp() bool {
 // endpoint. If they cannot, the verdict names the most specific cause.
 func (f InstanceFacts) judgeAvailable(configured Verdict, endpoint string) Verdict {
 	// CutOff is set while the Service is not known to route to the pod. That is intended during a cutover.
-	if f.CutOff != nil {
-		if closed := closedForCutoverVerdict(f.Instance, *f.CutOff); closed != nil {
+	if f.MissingRoute != nil {
+		if closed := closedForCutoverVerdict(f.Instance, *f.MissingRoute); closed != nil {
 			return *closed
 		}
 
-		return *f.CutOff
+		return *f.MissingRoute
 	}
 
 	switch {
@@ -192,7 +192,7 @@ func notReadyText(f InstanceFacts) string {
 		return "the server's pod is stopping"
 	case pod.Spec.NodeName == "":
 		return "the server's pod is waiting for a node"
-	case workload.Runs(pod): // a node that is not Ready has a reason of its own
+	case workload.HasRunningContainer(pod): // a node that is not Ready has a reason of its own
 		return "the server does not accept logins"
 	}
 

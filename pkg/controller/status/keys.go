@@ -78,7 +78,7 @@ func judgeKeyReportsComplete(dataReplicas []ag.Replica, policy ag.Policy, stored
 func describeMissingCertificates(report *agops.Report) []string {
 	var texts []string
 	for _, certificate := range report.Memory.Certificates {
-		if lacking := certificate.Lacking(report.Snapshot); len(lacking) > 0 {
+		if lacking := certificate.ReplicasLacking(report.Snapshot); len(lacking) > 0 {
 			texts = append(texts,
 				fmt.Sprintf("missing on %s: %s; %s", strings.Join(lacking, ", "), certificate, certificate.Progress()))
 		}

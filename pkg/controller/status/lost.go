@@ -80,7 +80,7 @@ func withVolumeFaults(f GroupFacts, verdict Verdict) Verdict {
 	if len(problems) == 0 {
 		// A newly started operator has not looked for lost volumes yet, so a stored loss stays.
 		stored := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRecoveryBlocked)
-		if f.Unchecked && stored.Reason == v1alpha1.ReasonVolumeLost {
+		if f.PhasesHaveNotRun && stored.Reason == v1alpha1.ReasonVolumeLost {
 			return trueVerdict(stored.Reason, stored.Message)
 		}
 

@@ -276,7 +276,7 @@ func replicaState(f GroupFacts, replica *ag.Replica) string {
 		return "not joined"
 	case replica.Local.Role == ag.RoleResolving:
 		return "resolving"
-	case replica.SeenByPrimary != nil && replica.SeenByPrimary.Seeding, replica.Rebuilding():
+	case replica.SeenByPrimary != nil && replica.SeenByPrimary.Seeding, replica.IsRestoringFromStore():
 		return "seeding"
 	case replica.SeenByPrimary != nil && !replica.SeenByPrimary.Connected:
 		return "disconnected"
@@ -306,7 +306,7 @@ func podState(f GroupFacts, name string) string {
 		return "pending"
 	case workload.Ready(pod):
 		return "unreachable"
-	case f.Initialized() && workload.Runs(pod):
+	case f.Initialized() && workload.HasRunningContainer(pod):
 		return "lost" // its container runs, but the pod is not ready
 	}
 

@@ -20,8 +20,8 @@ const RouteGrace = 2 * time.Second
 // CutOff explains why the write Service does not route to the primary, or why the route is unknown.
 type CutOff struct {
 	Verdict
-	// Recent is true during RouteGrace, while Kubernetes may still be updating the route.
-	Recent bool
+	// WithinGrace is true during RouteGrace, while Kubernetes may still be updating the route.
+	WithinGrace bool
 }
 
 // CheckSelector returns nil if the Service selects the pod. Otherwise it returns a verdict that says why clients cannot
@@ -69,7 +69,7 @@ func (c CutOff) overrideStatus(f GroupFacts, before, status *v1alpha1.SQLServerA
 	phase := v1alpha1.PhaseDegraded
 	stored := FindCondition(before.Conditions, v1alpha1.ConditionAvailable)
 	// Right after a failover or a creation, the Service needs a moment. The earlier reason and phase stay meanwhile.
-	if c.Recent && stored.Status == metav1.ConditionFalse {
+	if c.WithinGrace && stored.Status == metav1.ConditionFalse {
 		reason = stored.Reason
 		phase = before.Phase
 	}

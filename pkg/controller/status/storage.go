@@ -51,7 +51,7 @@ func volumeIn(
 // already list the volumes with their sizes.
 func (f GroupFacts) fillStorage(stored, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	// A newly started operator has not read the volumes yet, so the stored values stay.
-	if f.Unchecked {
+	if f.PhasesHaveNotRun {
 		for i := range min(len(stored.ReplicaStatuses), len(status.ReplicaStatuses)) {
 			status.ReplicaStatuses[i].Volumes = stored.ReplicaStatuses[i].Volumes
 		}

@@ -26,7 +26,7 @@ func (f GroupFacts) Writes() ag.Writes {
 
 	writes := f.Report.Writes()
 	// A missing route counts only if it is certain and has lasted for RouteGrace.
-	if cutOff := f.CutOff; cutOff != nil && cutOff.status == metav1.ConditionFalse && !cutOff.Recent {
+	if cutOff := f.MissingRoute; cutOff != nil && cutOff.status == metav1.ConditionFalse && !cutOff.WithinGrace {
 		return ag.Writes{State: ag.WritesNotRouted, Since: f.Now.Add(-RouteGrace), Why: cutOff.message}
 	}
 
@@ -69,7 +69,7 @@ func fillOutages(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus
 	begins := writes.Down() && wasUp && f.Initialized()
 
 	switch {
-	case ongoing != nil && writes.State == ag.WritesOK && f.CutOff == nil:
+	case ongoing != nil && writes.State == ag.WritesOK && f.MissingRoute == nil:
 		ongoing.EndedAt = &metav1.Time{Time: f.Now} // ongoing points into status.Outages
 	case ongoing == nil && begins:
 		openOutage(status, writes, storedAvailable)
@@ -124,7 +124,7 @@ func MarkWritesUncertain(
 		status.Reason = writes.Why
 	}
 
-	conditions.Group(status, status.Conditions, now)
+	conditions.SummarizeGroup(status, status.Conditions, now)
 }
 
 // withdrawReadiness marks the unready replicas in the status as unable to take over, and counts the safe targets

@@ -67,14 +67,16 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 		},
 		"no selector label": {
 			change: func(f *GroupFacts) {
-				f.CutOff = &CutOff{Verdict: *NotRouted("shop-rw", "shop-0", "a label is missing")}
+				f.MissingRoute = &CutOff{Verdict: *NotRouted("shop-rw", "shop-0", "a label is missing")}
 			},
 			status:  "False",
 			reason:  v1alpha1.ReasonServiceLeadsElsewhere,
 			message: "a label is missing",
 		},
 		"a doubt during the pass": {
-			change:  func(f *GroupFacts) { f.Report.Doubt = &ag.Writes{State: ag.WritesSlow, Why: "later"} },
+			change: func(f *GroupFacts) {
+				f.Report.LaterWriteProblem = &ag.Writes{State: ag.WritesSlow, Why: "later"}
+			},
 			status:  "Unknown",
 			reason:  v1alpha1.ReasonCommitsSlow,
 			message: "later",
@@ -160,10 +162,15 @@ func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 
 	noRoute := func(recent bool) func(*GroupFacts) {
 		return func(f *GroupFacts) {
-			f.CutOff = &CutOff{Verdict: *NotRouted("shop-rw", "shop-0", "a label is missing"), Recent: recent}
+			f.MissingRoute = &CutOff{
+				Verdict:     *NotRouted("shop-rw", "shop-0", "a label is missing"),
+				WithinGrace: recent,
+			}
 		}
 	}
-	routeUnknown := func(f *GroupFacts) { f.CutOff = &CutOff{Verdict: *RouteUnknown("shop-rw", errors.New("timeout"))} }
+	routeUnknown := func(f *GroupFacts) {
+		f.MissingRoute = &CutOff{Verdict: *RouteUnknown("shop-rw", errors.New("timeout"))}
+	}
 	for name, passes := range map[string][]func(*GroupFacts){
 		"the route is lost":             {noRoute(true), noRoute(false)},
 		"the route does not come back":  {cutOffFromSecondaries, noRoute(true), noRoute(false)},

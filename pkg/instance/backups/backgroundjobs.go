@@ -50,7 +50,7 @@ type backgroundJobs struct {
 type Hook struct {
 	// A failure is shown under Reason as "cannot WHAT: …", and the work is tried again.
 	Reason, What string
-	Run          func(context.Context, spool.Own) error
+	Run          func(context.Context, spool.OwnStore) error
 }
 
 // startBackgroundJobs starts the recurring maintenance that is due, such as cleaning msdb and deleting expired backups.

@@ -171,7 +171,7 @@ func (a *archiver) certificateProblems() []backup.Problem {
 			saveErr := a.certificateSaveErrors[thumbprint]
 
 			switch {
-			case !a.ownsArchive() && !db.Grouped && a.newestCertificate() == "":
+			case !a.ownsArchive() && !db.InGroup && a.newestCertificate() == "":
 				// Only the primary saves certificates. It is sure to have them all only if the spec
 				// declares encryption.
 				problem.Severity = backup.SeverityNote

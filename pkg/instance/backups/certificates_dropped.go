@@ -210,7 +210,7 @@ func (a *archiver) isCertificateUsable(thumbprint string) bool {
 // because a certificate was replaced or dropped.
 func (a *archiver) updateCertificateVerdicts() {
 	for _, db := range a.databases {
-		verdict := rules.Certificates{OwesFull: a.wasRotated(db)}
+		verdict := rules.Certificates{NeedsFullBackup: a.wasRotated(db)}
 
 		for _, thumbprint := range db.neededCertificates() {
 			if a.isCertificateUsable(thumbprint) {
@@ -220,7 +220,7 @@ func (a *archiver) updateCertificateVerdicts() {
 			switch unneededFrom, onlyOlderBackupsNeedIt := db.certificateUses.UnneededFrom(thumbprint); {
 			case !onlyOlderBackupsNeedIt:
 				verdict.NewestUnusable = true
-				verdict.OwesFull = verdict.OwesFull || a.wasDroppedSinceFull(db, thumbprint)
+				verdict.NeedsFullBackup = verdict.NeedsFullBackup || a.wasDroppedSinceFull(db, thumbprint)
 			case unneededFrom.After(verdict.UsableFrom):
 				verdict.UsableFrom = unneededFrom
 			}
@@ -356,7 +356,7 @@ func (a *archiver) readCertificateUsesWork(db *database) func(context.Context) (
 
 		// A server that has never had a certificate is spared a request for each full backup.
 		var uses archive.CertificateUses
-		if err == nil && (archived.Any() || needsCertificate) {
+		if err == nil && (archived.MayHaveAny() || needsCertificate) {
 			uses, err = arch.CertificateUses(ctx, id)
 		}
 

@@ -58,9 +58,9 @@ func (w *world) withSaver() (n *node, encrypt func(name string)) {
 			return tdeConn{Conn: c, certificate: &certificate}, err
 		}
 		saver := serverbackup.NewSaver(k.Server, serverbackup.Deps{
-			Epoch:    func() int64 { return 0 },
-			ObjectOf: func(string) string { return "" },
-			Restores: func() (none ag.Restores) { return none },
+			Epoch:           func() int64 { return 0 },
+			LoginResourceOf: func(string) string { return "" },
+			Restores:        func() (none ag.Restores) { return none },
 		})
 		k.deps.Hooks = append(k.deps.Hooks, Hook{Reason: "NotSaved", What: "save", Run: saver.Save})
 		k.deps.SaveCertificate = saver.SaveCertificate

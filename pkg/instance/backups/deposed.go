@@ -34,7 +34,7 @@ func (a *archiver) forgetGroupIfDeposed() {
 }
 
 // needsPrimary reports whether, in a group, only the primary backs up the database.
-func (db *database) needsPrimary() bool { return db.Grouped || db.System }
+func (db *database) needsPrimary() bool { return db.InGroup || db.System }
 
 // isFencedOrDeposed reports whether the server is fenced, or is down while the Lease names another primary.
 func (a *archiver) isFencedOrDeposed() bool {

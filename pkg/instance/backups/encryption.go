@@ -49,7 +49,7 @@ func (a *archiver) awaitsEncryptionProblem(situation rules.Situation) backup.Pro
 	hasUnreadDatabase := slices.ContainsFunc(a.scheduledDatabases, func(db *rules.Database) bool {
 		return db.History == nil && db.State == ""
 	})
-	if !situation.Held || (hasUnreadDatabase && !situation.Store.Failing()) {
+	if !situation.WaitsForEncryption || (hasUnreadDatabase && !situation.StoreFailure.Failing()) {
 		return backup.Problem{}
 	}
 
@@ -71,7 +71,7 @@ func (a *archiver) newestCertificate() string {
 // backup, and whether the newest certificate is saved in the archive.
 func (a *archiver) encryptionReport(situation rules.Situation) backup.Encryption {
 	encryptor, _ := a.currentEncryptor()
-	result := backup.Encryption{Certificate: strings.ToUpper(encryptor), Held: situation.Held}
+	result := backup.Encryption{Certificate: strings.ToUpper(encryptor), Held: situation.WaitsForEncryption}
 
 	for _, db := range a.scheduledDatabases {
 		if !situation.Encrypts || db.State != "" {
@@ -103,8 +103,8 @@ func (a *archiver) encryptionReport(situation rules.Situation) backup.Encryption
 		result.Recipient = a.policy.Recipient
 	case tried:
 		result.Unsaved = withRemedy(err).Error()
-	case situation.Store.Failing():
-		result.Unsaved = situation.Store.Message
+	case situation.StoreFailure.Failing():
+		result.Unsaved = situation.StoreFailure.Message
 	}
 
 	return result

@@ -71,16 +71,16 @@ func inEncryptingWorldWith(t *testing.T, s setup, scenario func(w *encryptingWor
 
 func (w *encryptingWorld) connect(n *node, k *Scheduler) {
 	saver := serverbackup.NewSaver(k.Server, serverbackup.Deps{
-		Epoch:    func() int64 { return 0 },
-		ObjectOf: func(string) string { return "" },
-		Restores: func() (none ag.Restores) { return none },
+		Epoch:           func() int64 { return 0 },
+		LoginResourceOf: func(string) string { return "" },
+		Restores:        func() (none ag.Restores) { return none },
 	})
 	s := &encryptionLoops{keys: keys.New(k.Server)}
 	s.Encryptor = encryption.New(k.Server, encryption.Deps{
-		Certificates:    s.keys.Names,
+		Certificates:    s.keys.ReadCertificateNames,
 		NeedsFullBackup: k.OwesFullWithTDE,
 		HasPlainFull:    k.HasFullWithoutTDE,
-		Joining:         k.deps.Busy,
+		Joining:         k.deps.BusyDatabases,
 	})
 	k.deps.Hooks = append(k.deps.Hooks, Hook{Reason: "NotSaved", What: "save", Run: saver.Save})
 	k.deps.SaveCertificate = saver.SaveCertificate
@@ -105,7 +105,7 @@ func (w *encryptingWorld) tell(s *encryptionLoops) {
 	c.Backup = w.policy
 	if w.replicas == 0 {
 		c.Kind = config.KindInstance
-		c.External = false
+		c.IsClusterTypeExternal = false
 	}
 
 	text, _ := json.Marshal(c)

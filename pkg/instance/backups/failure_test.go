@@ -174,7 +174,7 @@ func TestUploads_ALargeOneHoldsUpNoLog(t *testing.T) {
 			return nil
 		}})
 		defer close(release)
-		n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
+		n.StartOrPollTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 		at := w.write("orders")
 		w.until("the log is in the store", 2*time.Minute, func() bool { return n.summary().Until.After(at) })
 
@@ -331,7 +331,7 @@ func TestBackups_GiveWay(t *testing.T) {
 				n := w.ready()
 				n.fault("'slowbackup', @rate = '1'")
 				w.write("a", "b", "c", "d", "orders")
-				n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
+				n.StartOrPollTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 				time.Sleep(time.Minute)
 
 				if logs, data := n.running("LOG"), n.running("DATABASE"); logs != "4" ||
@@ -519,7 +519,7 @@ func TestWithoutARule_ItsHarmShows(t *testing.T) {
 		},
 		ag.RuleBackupYieldsToFailover: func(w *world, n *node) bool {
 			n.fault("'slowbackup', @rate = '1'")
-			n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
+			n.StartOrPollTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 			time.Sleep(time.Second)
 			n.server.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 			time.Sleep(time.Second)
@@ -528,7 +528,7 @@ func TestWithoutARule_ItsHarmShows(t *testing.T) {
 		},
 		ag.RuleBackupsSpareResources: func(w *world, n *node) bool {
 			n.fault("'slowbackup', @rate = '1'")
-			n.AskTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
+			n.StartOrPollTask(ag.Task{ID: "full", Kind: ag.TaskBackup})
 			time.Sleep(time.Second)
 
 			return n.running("DATABASE") != "1"

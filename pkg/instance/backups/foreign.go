@@ -192,7 +192,7 @@ func (a *archiver) assignForeignBackups() {
 			}
 
 			// Outside the group, a database of the same name on another replica is a different database.
-			if !db.Grouped && facts.replica != a.Identity.Pod {
+			if !db.InGroup && facts.replica != a.Identity.Pod {
 				continue
 			}
 

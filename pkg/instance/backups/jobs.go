@@ -94,8 +94,8 @@ func (a *archiver) planBackups() {
 		}
 	}
 
-	rules.SortByUrgency(a.wantedLogs, situation.Free)
-	rules.SortByUrgency(a.wantedData, situation.Free)
+	rules.SortByUrgency(a.wantedLogs, situation.LogVolumeFree)
+	rules.SortByUrgency(a.wantedData, situation.LogVolumeFree)
 }
 
 // wouldDisturbSeeding reports whether a scheduled backup must wait, because secondaries are being seeded with its
@@ -107,9 +107,9 @@ func (a *archiver) wouldDisturbSeeding(choice rules.Choice) bool {
 
 	isLog := choice.Kind == chain.Log
 	// Before the database joins the group, a newer data backup makes the secondaries start again.
-	restartsCopies := !isLog && !choice.Database.Grouped
+	restartsCopies := !isLog && !choice.Database.InGroup
 	// In the group, a log backup takes away log that a copy still needs in order to join (Msg 1478).
-	takesNeededLog := isLog && choice.Database.Grouped
+	takesNeededLog := isLog && choice.Database.InGroup
 
 	return (restartsCopies || takesNeededLog) && a.deps.Seeding.Copying(choice.Database.Name)
 }
@@ -185,7 +185,7 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 		return false
 	}
 
-	if !a.mayBeginBackup(choice.Kind, db.Grouped) {
+	if !a.mayBeginBackup(choice.Kind, db.InGroup) {
 		return false
 	}
 
@@ -198,7 +198,7 @@ func (a *archiver) tryBeginJob(choice rules.Choice, req *request) bool {
 	}
 
 	// A backup of the group's database is filed under the primary's term, so that term must have been read.
-	if a.isManaged() && db.Grouped && !a.hasCurrentTerm() {
+	if a.isManaged() && db.InGroup && !a.hasCurrentTerm() {
 		return false
 	}
 
@@ -286,7 +286,7 @@ func (a *archiver) newJob(db *database, choice rules.Choice, req *request, encry
 	}
 
 	// The backup of a database that is about to join the group is filed with the group's backups.
-	if req != nil && req.forGroup && !db.Grouped {
+	if req != nil && req.forGroup && !db.InGroup {
 		copyTermInto(&job.set, a.term)
 		job.set.Server = ""
 	}
@@ -313,7 +313,7 @@ func (a *archiver) draftManifest(db *database, choice rules.Choice) chain.Set {
 		DatabaseBytes: db.DataBytes + db.Log.Size,
 		LogBytes:      db.Log.Size,
 	}
-	if db.Grouped {
+	if db.InGroup {
 		copyTermInto(&set, a.term)
 	}
 
@@ -323,7 +323,7 @@ func (a *archiver) draftManifest(db *database, choice rules.Choice) chain.Set {
 // serverNameInArchive returns the server name under which the archive files a database: this pod for a replica's
 // database outside the group, and "" for a database of the group or of a single instance.
 func (a *archiver) serverNameInArchive(db *database) string {
-	if db.Grouped || a.Config.Group == "" {
+	if db.InGroup || a.Config.Group == "" {
 		return ""
 	}
 

@@ -105,9 +105,9 @@ func (a *archiver) detectLoss(db *database, tail *archive.CheckedTail) {
 		return
 	}
 
-	db.Lost = a.now()
+	db.ObjectLostAt = a.now()
 	// Forget when a hole was last closed, so that the new backup need not wait for an hour after that one.
-	db.Bridged = time.Time{}
+	db.HoleClosedAt = time.Time{}
 	// The last log backup may be the lost one, so it no longer proves that an idle database is in the store.
 	db.LastLog = rules.TakenLog{}
 	// The span of time to which the database can be restored is no longer known.
@@ -134,7 +134,8 @@ func (a *archiver) lossProblems() []backup.Problem {
 			continue
 		}
 
-		isUnrepaired := db.History.Full.Start.Before(db.Lost) && db.History.Differential.Start.Before(db.Lost)
+		isUnrepaired := db.History.Full.Start.Before(db.ObjectLostAt) &&
+			db.History.Differential.Start.Before(db.ObjectLostAt)
 		if !isUnrepaired {
 			continue
 		}
@@ -143,7 +144,7 @@ func (a *archiver) lossProblems() []backup.Problem {
 			Severity: backup.SeverityFailing,
 			Reason:   "BackupLost",
 			Database: db.Name,
-			Since:    db.Lost,
+			Since:    db.ObjectLostAt,
 			Message:  "the newest backups of " + db.Name + " are incomplete: " + db.lastLoss.Error(),
 			Remedy: cmp.Or(db.DataFailure.Remedy,
 				"wait for the new backup, or take one: "+advice.For(a.Config.Namespace, a.Config.Name).BackUp()),

@@ -105,7 +105,7 @@ func TestLoss_IsReportedAtOnceByWhatMeetsIt(t *testing.T) {
 		},
 		"a plan": func(w *world, n *node, full chain.Set) {
 			w.lose(full, "")
-			own, _ := n.WatchedSite().Own()
+			own, _ := n.WatchedSite().OpenOwnStore()
 			a, _ := archive.Open(w.t.Context(), own.Store, archiveID)
 			_, _ = a.Plan(w.t.Context(), archive.Request{Database: "orders"})
 		},
@@ -114,7 +114,7 @@ func TestLoss_IsReportedAtOnceByWhatMeetsIt(t *testing.T) {
 			file.Key = archiveID + "/" + file.Key
 			w.store.Remove(file.Key)
 			w.store.Poke(file.Key, make([]byte, file.Bytes))
-			own, _ := n.WatchedSite().Own()
+			own, _ := n.WatchedSite().OpenOwnStore()
 			_ = own.Mover.Download(w.t.Context(), file, w.t.TempDir()+"/file", nil)
 		},
 		"a restore test": func(w *world, n *node, full chain.Set) {

@@ -50,7 +50,7 @@ func TestNamed_IsWholeAfterAFailover(t *testing.T) {
 		next.createOutside("local")
 		w.ends(next.task(named("r1")), "is not the primary")
 		n.fault("'slowbackup', @rate = '1'")
-		n.AskTask(ag.Task{ID: "now", Kind: ag.TaskBackup, Backup: new(named("r1"))})
+		n.StartOrPollTask(ag.Task{ID: "now", Kind: ag.TaskBackup, Backup: new(named("r1"))})
 		w.until("a backup runs", time.Minute, func() bool { return n.running("DATABASE") == "1" })
 		w.failOver(next, 1, false)
 		w.ends(next.task(named("r1")), "")

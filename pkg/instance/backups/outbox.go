@@ -189,7 +189,7 @@ func (a *archiver) findFolderOfOtherArchive() (finding, err error) {
 	children, err := a.site.Disk.List(outFolder)
 	for _, child := range children {
 		folder := path.Join(outFolder, child.Name)
-		if !child.Folder || folder == a.spoolFolder {
+		if !child.IsFolder || folder == a.spoolFolder {
 			continue
 		}
 

@@ -44,7 +44,7 @@ func (a *archiver) beginTailReadings() {
 			return
 		}
 
-		waitsForTerm := db.Grouped && !a.hasCurrentTerm()
+		waitsForTerm := db.InGroup && !a.hasCurrentTerm()
 		getsBackups := db.skipReason == "" || db.skipReason == skippedAsNew || db.skipReason == skippedAsBusy
 
 		canRead := !waitsForTerm && getsBackups && db.Family != ""

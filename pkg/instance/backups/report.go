@@ -66,8 +66,8 @@ func (a *archiver) publishReport() {
 	firstFailedUpload := slices.IndexFunc(a.spooledBackups, func(e *spooledBackup) bool {
 		return e.isFinished() && e.failure.Failing()
 	})
-	if firstFailedUpload >= 0 && !situation.Store.Failing() {
-		situation.Store = a.spooledBackups[firstFailedUpload].failure
+	if firstFailedUpload >= 0 && !situation.StoreFailure.Failing() {
+		situation.StoreFailure = a.spooledBackups[firstFailedUpload].failure
 	}
 
 	problems := slices.Concat(
@@ -120,7 +120,7 @@ func (a *archiver) addSpoolAndDatabases(newReport *report, situation rules.Situa
 	}
 
 	for _, db := range a.databases {
-		if !db.System && !db.isRestoredCopy && !a.Config.Containment().System(db.Name) {
+		if !db.System && !db.isRestoredCopy && !a.Config.Containment().IsSystemDatabase(db.Name) {
 			newReport.userDatabaseCount++
 		}
 	}
@@ -140,7 +140,7 @@ func (a *archiver) addStoreDetails(newReport *report, situation rules.Situation)
 	newReport.tolerance = max(a.slots.Tolerance(), a.policy.Tolerance())
 
 	if !a.hasConflict() {
-		newReport.NextTry = situation.Store.Retry
+		newReport.NextTry = situation.StoreFailure.Retry
 	}
 }
 
@@ -171,7 +171,7 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 			Bytes:     db.DataBytes + db.Log.Size,
 			Encrypted: db.Encrypted || situation.Encrypts || len(a.databasesByName[db.Name].tailThumbprints()) > 0,
 			ReadOnly:  db.ReadOnly,
-			Logged:    db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(situation),
+			Logged:    db.HasLogs() && !db.NextLogBackupLSN.IsZero() && !db.LogsPaused(situation),
 		},
 	}
 
@@ -182,7 +182,7 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 		result.fullHasTDE = history.Full.TDE || hasNoBackups
 	}
 
-	if remaining, grows := db.TimeUntilLogFull(situation.Free); grows {
+	if remaining, grows := db.TimeUntilLogFull(situation.LogVolumeFree); grows {
 		result.timeUntilLogFull = max(remaining, time.Second)
 	}
 
@@ -193,7 +193,7 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 	switch {
 	case history == nil:
 		// A store that cannot be read counts as one without backups, because an alert must not depend on reading it.
-		result.backupsAreKnown = situation.Store.Failing()
+		result.backupsAreKnown = situation.StoreFailure.Failing()
 	case history.Empty():
 		result.backupsAreKnown = true
 	default:
@@ -210,14 +210,15 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 // generalProblems returns the problems that concern no single database. A failure of the store or of the survey begins
 // as a note, and counts as failing once it has lasted longer than the policy tolerates.
 func (a *archiver) generalProblems(situation rules.Situation) (problems []backup.Problem) {
-	if situation.Store.Failing() && !a.hasConflict() {
+	if situation.StoreFailure.Failing() && !a.hasConflict() {
 		// The age of the backlog in the spool covers the part of the failure from before this run.
 		severity := backup.SeverityNote
-		if situation.Now.Sub(situation.Store.Since) > a.policy.Tolerance() || a.logBacklog() > a.policy.Tolerance() {
+		if situation.Now.Sub(situation.StoreFailure.Since) > a.policy.Tolerance() ||
+			a.logBacklog() > a.policy.Tolerance() {
 			severity = backup.SeverityFailing
 		}
 
-		problems = append(problems, situation.Store.Problem(severity))
+		problems = append(problems, situation.StoreFailure.Problem(severity))
 	}
 
 	if problem, ok := a.conflict.asProblem(situation.Now, a.hasConflict()); ok {

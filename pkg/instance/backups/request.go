@@ -93,9 +93,11 @@ func (s *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
 	return req.sets, nil
 }
 
-// AskTask starts the backup that the operator asks for in a task. If that task is already known, it reports its
+// StartOrPollTask starts the backup that the operator asks for in a task. If that task is already known, it reports its
 // progress or its result.
-func (s *Scheduler) AskTask(backupTask ag.Task) ag.TaskAnswer { return s.tasks.StartOrPoll(backupTask) }
+func (s *Scheduler) StartOrPollTask(backupTask ag.Task) ag.TaskAnswer {
+	return s.tasks.StartOrPoll(backupTask)
+}
 
 // TaskLoop takes the backups that the operator has requested as tasks, until ctx ends. A task gets a copy-only full
 // backup, unless it asks for a log backup or a named one. It continues even if the operator stops asking about it (B5).
@@ -237,7 +239,7 @@ func (a *archiver) canAdvance(req *request) bool {
 		return true
 	}
 
-	nextIsGrouped := len(req.waitingDatabases) > 0 && req.waitingDatabases[0].Grouped
+	nextIsGrouped := len(req.waitingDatabases) > 0 && req.waitingDatabases[0].InGroup
 
 	return a.currentSurveyNumber != 0 && a.spoolWasScanned && a.mayBeginBackup(req.kind, nextIsGrouped)
 }

@@ -41,9 +41,9 @@ func (a *archiver) expireIfDue() {
 
 		responses, unreachable, ownErr := a.askReplicas(ctx, includePeers)
 		retention := archive.Retention{
-			Now:     a.now(),
-			Days:    int(policy.RetentionDays),
-			Waiting: oldestInSpool,
+			Now:               a.now(),
+			Days:              int(policy.RetentionDays),
+			OldestUnstoredAge: oldestInSpool,
 			Confirm: func(ctx context.Context) error {
 				if a.Omit.Has(ag.RuleDeleteOnlyUnneededBackups) {
 					return nil
@@ -56,7 +56,7 @@ func (a *archiver) expireIfDue() {
 		// A database is proven to be gone only if every replica has listed its databases.
 		allResponded := ownErr == nil && len(unreachable) == 0
 		if allResponded || a.Omit.Has(ag.RuleDeleteOnlyUnneededBackups) {
-			retention.Gone = newIsGoneCheck(responses, policy.Excluded)
+			retention.IsGone = newIsGoneCheck(responses, policy.Excluded)
 		}
 
 		pruned, err := arch.Prune(ctx, retention)

@@ -30,18 +30,18 @@ func (a *archiver) checkRightsIfDue() {
 		return
 	}
 
-	if ownStore.Generation == a.checkedGeneration && !isRetryDue {
+	if ownStore.CredentialsGeneration == a.checkedGeneration && !isRetryDue {
 		return
 	}
 
 	a.startBackgroundJob(&a.rightsJob, time.Minute, storeTimeout, func(ctx context.Context) func() {
 		versioned, err := archive.CheckRights(
-			ctx, ownStore.Store, ownStore.Policy.Archive, a.Identity.Pod+"/"+ownStore.Origin,
+			ctx, ownStore.Store, ownStore.Policy.Archive, a.Identity.Pod+"/"+ownStore.CredentialsOrigin,
 		)
 
 		return func() {
-			a.checkedGeneration = ownStore.Generation
-			a.access = backup.Access{Checked: true, Origin: ownStore.Origin, Versioned: versioned}
+			a.checkedGeneration = ownStore.CredentialsGeneration
+			a.access = backup.Access{Checked: true, Origin: ownStore.CredentialsOrigin, Versioned: versioned}
 
 			// An object lock is no lack of rights. It protects every new object, and expires.
 			reason := store.ReasonOf(err)

@@ -125,7 +125,7 @@ func TestGroup_KeepsItsChainThroughFailovers(t *testing.T) {
 func TestSchedule_IsReadFromTheStore(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		var rounds atomic.Int64
-		w.nodes[0].hook = func(context.Context, spool.Own) error { rounds.Add(1); return nil }
+		w.nodes[0].hook = func(context.Context, spool.OwnStore) error { rounds.Add(1); return nil }
 		n := w.ready("orders")
 		n.start()
 		w.caughtUp(time.Minute)

@@ -38,13 +38,13 @@ const (
 // Deps holds what a Scheduler needs from the rest of the instance manager.
 type Deps struct {
 	LeaseState func() lease.State
-	// Busy returns the databases on which tasks are working. Such a database gets no scheduled backup until
+	// BusyDatabases returns the databases on which tasks are working. Such a database gets no scheduled backup until
 	// it is in the group.
-	Busy func() []string
+	BusyDatabases func() []string
 	// Keys returns the server's keys, or nil.
 	Keys func() *ag.Keys
 	// SaveCertificate returns nil once the archive has the certificate with a thumbprint.
-	SaveCertificate func(ctx context.Context, own spool.Own, thumbprint string) error
+	SaveCertificate func(ctx context.Context, own spool.OwnStore, thumbprint string) error
 	Hooks           []Hook
 	Encryption      Encryption
 	Seeding         Seeding

@@ -40,7 +40,7 @@ func (a *archiver) computeSeeds(situation rules.Situation) ag.Seeds {
 		}
 
 		isBackedUp := a.isManaged() && db.skipReason == ""
-		isCandidate := isBackedUp && db.Grouped && !a.Config.Containment().System(db.Name)
+		isCandidate := isBackedUp && db.InGroup && !a.Config.Containment().IsSystemDatabase(db.Name)
 		if isCandidate && db.DataBytes > agops.MaxSizeWithoutConsent && len(seeds.FromStore) < maxSeedsFromStore {
 			seeds.FromStore = append(seeds.FromStore, ag.WantedCopy{Name: db.Name, Family: db.Family})
 		}

@@ -37,7 +37,7 @@ func (a *archiver) readSpan(db *database) {
 	arch := a.archive
 	id := a.archiveIdentityOf(db)
 	damaged := db.damagedObjects
-	lastLossAt := db.Lost
+	lastLossAt := db.ObjectLostAt
 
 	a.runningReadings++
 	db.span.needsReading = false
@@ -66,7 +66,8 @@ func (a *archiver) readSpan(db *database) {
 				db.span.Span = archive.Span{}
 				db.span.needsReading = true
 				a.delayNextAttempt(&db.span.failure)
-			case db.Lost.Equal(lastLossAt): // A loss that was found during the reading makes the result invalid.
+			// A loss that was found during the reading makes the result invalid.
+			case db.ObjectLostAt.Equal(lastLossAt):
 				db.span.Span = span
 				db.BesideGroup = groupHasSameName && !a.serverState.isPrimary
 				db.span.failure = rules.Failure{}

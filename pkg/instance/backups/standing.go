@@ -53,7 +53,7 @@ func (s *Scheduler) updateServerState() {
 	now := s.Clock.Now()
 	server := &s.serverState
 
-	server.serving = facts.Accepted && facts.Serving()
+	server.serving = facts.HasAcceptedLogin && facts.Serving()
 	server.stopping = facts.Phase != local.PhaseRunning && facts.Phase != local.PhaseStarting
 	server.isPrimary = facts.LastRole == ag.RolePrimary
 
@@ -98,7 +98,7 @@ func (s *Scheduler) updateTermFromRole(facts local.Facts, leaseState lease.State
 	case facts.LocalKnown:
 		// SQL Server reports another role. The role was read at most one query timeout before its result was received.
 		server.primaryTerm = chain.Term{}
-		server.lastNotPrimaryAt = now.Wall.Add(facts.Local.Received - now.Mono - s.Timing().StatementTimeout)
+		server.lastNotPrimaryAt = now.Wall.Add(facts.Local.ReceivedAt - now.Mono - s.Timing().StatementTimeout)
 	case server.primaryTerm.Epoch != 0: // SQL Server is restarting.
 		server.primaryTerm = chain.Term{}
 		server.lastNotPrimaryAt = now.Wall.Add(-policyInterval)
@@ -242,7 +242,7 @@ func (s *Scheduler) whyMustCancel(job *job) string {
 		return server.disruption
 	}
 
-	if !job.facts.Grouped {
+	if !job.facts.InGroup {
 		return ""
 	}
 

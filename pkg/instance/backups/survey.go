@@ -126,9 +126,9 @@ func (a *archiver) surveyIfDue() {
 	}
 
 	query := tsql.BackupSurvey{
-		Grouped:  scope.asPrimary,
-		Closed:   a.policy.Mode != backup.ModeExternal,
-		Progress: a.runningDataBackup() != nil,
+		IncludeGroupDatabases: scope.asPrimary,
+		IncludeAutoClose:      a.policy.Mode != backup.ModeExternal,
+		Progress:              a.runningDataBackup() != nil,
 	}
 	knownNonCopies := a.familiesOfNonCopies()
 
@@ -193,7 +193,7 @@ func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
 	a.scheduledDatabases = nil
 	a.ignoresCase = result.ignoresCase
 	a.volumes = result.volumes
-	busyDatabases := a.deps.Busy()
+	busyDatabases := a.deps.BusyDatabases()
 
 	for _, found := range result.databases {
 		db := previousByName[found.Name]
@@ -201,9 +201,9 @@ func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
 			found.Family = db.Family // A database that is not open does not show its family.
 		}
 
-		isSameDatabase := db != nil && db.Family == found.Family && db.Grouped == found.Grouped
+		isSameDatabase := db != nil && db.Family == found.Family && db.InGroup == found.InGroup
 		// After a change of the primary, what was known about a database of the group is out of date.
-		if !isSameDatabase || (found.Grouped && scope != a.surveyedScope) {
+		if !isSameDatabase || (found.InGroup && scope != a.surveyedScope) {
 			db = &database{}
 			db.Renamed = hadBackupsBefore(previousByID[found.id], found.Family)
 		}
@@ -245,10 +245,10 @@ func hadBackupsBefore(previous *database, family string) bool {
 // updateDatabase updates the state of a database with the facts that a survey has just read from SQL Server.
 func (a *archiver) updateDatabase(db *database, found surveyedDatabase, surveyedAt time.Time) {
 	found.SeedingEnds = found.SeedingEnds || a.deps.Seeding.IsJoining(found.Name)
-	logWasBackedUp := db.NextLog != found.NextLog
+	logWasBackedUp := db.NextLogBackupLSN != found.NextLogBackupLSN
 
 	db.id = found.id
-	db.Restored = a.Objects.Get().Restores.LastRecoveredAt(found.Name)
+	db.RestoredAt = a.Objects.Get().Restores.LastRecoveredAt(found.Name)
 	db.Observe(found.Facts, surveyedAt)
 
 	// A log backup that this server cannot account for may be one of other software, so msdb is read at once.
@@ -294,10 +294,10 @@ func (a *archiver) whySkipped(db *database, busyNames, neverJoiningNames []strin
 		return "it is in spec.backup.excludedDatabases"
 	case db.State == stateRestoring, db.State == stateStandby:
 		return "it is " + db.State
-	case db.Grouped || db.System || !a.isManaged():
+	case db.InGroup || db.System || !a.isManaged():
 		return ""
 	// The remaining cases concern user databases outside the group.
-	case db.isRestoredCopy, a.Objects.Get().Unmanaged().Has(db.Name):
+	case db.isRestoredCopy, a.Objects.Get().UnmanagedDatabases().Has(db.Name):
 		return "it is a restored copy, or is left over from the group"
 	case db.History != nil && !db.History.Empty():
 		return "" // The reasons below only delay a first backup.

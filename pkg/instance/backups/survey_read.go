@@ -52,14 +52,14 @@ func (a *archiver) readServer(
 
 		// Empty result sets stand in for those that are missing.
 		resultSets = append(resultSets, mssql.Result{}, mssql.Result{}, mssql.Result{})
-		result.parseResults(resultSets, query.Grouped)
+		result.parseResults(resultSets, query.IncludeGroupDatabases)
 
 		for i := range result.databases {
 			db := &result.databases[i]
 
-			mayBeCopy := !db.Grouped && !db.System && knownNonCopies[db.Name] != db.Family
+			mayBeCopy := !db.InGroup && !db.System && knownNonCopies[db.Name] != db.Family
 			// The check opens the database, so the survey must allow that, and the database must be online.
-			if query.Closed && db.State == "" && mayBeCopy {
+			if query.IncludeAutoClose && db.State == "" && mayBeCopy {
 				db.isRestoredCopy, err = isRestoredCopy(ctx, conn, db.Name)
 				db.wasCheckedForCopy = err == nil
 			}
@@ -146,7 +146,7 @@ func (s *surveyResult) parseResults(results []mssql.Result, hasSeedings bool) {
 	if hasSeedings {
 		progress = results[4]
 		forEachRow(results[3], func(db *surveyedDatabase, row mssql.Row) {
-			db.Seeded = true
+			db.IsBeingSeeded = true
 			db.SeedingEnds = db.SeedingEnds || rules.SeedingEnds(row.Int("left_bytes"), row.Int("rate"))
 		})
 	}
@@ -157,7 +157,7 @@ func (s *surveyResult) parseResults(results []mssql.Result, hasSeedings bool) {
 // readLogUsage reads how full the transaction log of a database is, and when it was last backed up.
 func (s *surveyResult) readLogUsage(db *surveyedDatabase, row mssql.Row) {
 	db.Log.Used = row.Int("used_kb") << 10
-	db.Log.Unsaved = row.Int("unsaved_kb") << 10
+	db.Log.NotBackedUp = row.Int("unsaved_kb") << 10
 	db.Log.End = parseHexLSN(row.Text("log_end_lsn"))
 
 	// A log that was never backed up shows the year 1900.
@@ -181,14 +181,14 @@ func readDatabase(row mssql.Row) surveyedDatabase {
 	db := surveyedDatabase{
 		id: row.Int("database_id"),
 		Facts: rules.Facts{
-			Name:      row.Text("name"),
-			Family:    backupheader.GUID(row, "family"),
-			Grouped:   row.Bool("grouped"),
-			System:    row.Int("database_id") <= lastSystemDatabaseID,
-			Simple:    row.Int("recovery_model") == recoveryModelSimple,
-			ReadOnly:  row.Bool("is_read_only"),
-			Encrypted: row.Bool("is_encrypted"),
-			NextLog:   backupheader.LSN(row, "next_log"),
+			Name:             row.Text("name"),
+			Family:           backupheader.GUID(row, "family"),
+			InGroup:          row.Bool("grouped"),
+			System:           row.Int("database_id") <= lastSystemDatabaseID,
+			Simple:           row.Int("recovery_model") == recoveryModelSimple,
+			ReadOnly:         row.Bool("is_read_only"),
+			Encrypted:        row.Bool("is_encrypted"),
+			NextLogBackupLSN: backupheader.LSN(row, "next_log"),
 		},
 	}
 	db.Log.HeldByBackup = row.Text("log_reuse_wait_desc") == "ACTIVE_BACKUP_OR_RESTORE"
@@ -211,7 +211,7 @@ func addFileSize(db *surveyedDatabase, row mssql.Row) {
 	maxSize := row.Int("max_size") * pageBytes
 
 	if row.Int("file_id") == primaryFileID {
-		db.Base = backupheader.GUID(row, "base")
+		db.DifferentialBase = backupheader.GUID(row, "base")
 	}
 
 	if row.Int("type") != fileTypeLog {

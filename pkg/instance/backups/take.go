@@ -101,7 +101,7 @@ func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*spo
 
 // groupOf returns the name of the availability group if the job's database is in it, or "".
 func (a *archiver) groupOf(job *job) string {
-	if job.facts.Grouped {
+	if job.facts.InGroup {
 		return a.Config.Group
 	}
 
@@ -157,7 +157,7 @@ func (a *archiver) checkBeforeBackup(ctx context.Context, conn mssql.Conn, job *
 	}
 
 	// A restore marks its copy a moment after the database opens, so the survey may have missed the mark.
-	if job.request == nil && !job.facts.Grouped && !job.facts.System {
+	if job.request == nil && !job.facts.InGroup && !job.facts.System {
 		if restored, _ := isRestoredCopy(ctx, conn, job.facts.Name); restored {
 			return errRestoredCopy
 		}

@@ -167,7 +167,7 @@ func TestTDE_WaitsForADataBackup(t *testing.T) {
 		w.declared.Databases = []string{"orders"}
 		n := w.ready("orders")
 		n.fault("'slowbackup', @rate = '1'")
-		n.AskTask(ag.Task{ID: "slow", Kind: ag.TaskBackup, Backup: &ag.BackupTask{Database: "orders"}})
+		n.StartOrPollTask(ag.Task{ID: "slow", Kind: ag.TaskBackup, Backup: &ag.BackupTask{Database: "orders"}})
 		w.approve()
 		w.pending("orders", "waits for the end of a backup", false)
 

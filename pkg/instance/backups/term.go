@@ -173,7 +173,7 @@ func completeTermFromLease(term chain.Term, record ag.Authority, databases []rul
 		}}
 		if start.Epoch == record.Epoch {
 			ownOrigin = origin
-			ownOrigin.Again = start.Again
+			ownOrigin.WasPrimaryBefore = start.Again
 			term.PreviousEpoch = toArchiveEpoch(start.Previous)
 
 			continue
@@ -211,14 +211,14 @@ func (a *archiver) completeTermFromArchive(
 	databases []rules.Opened,
 ) chain.Term {
 	// The previous epoch is known only if this server was also the previous primary.
-	origin := rules.Origin{Again: term.PreviousEpoch != 0}
-	if !origin.Again && arch != nil {
+	origin := rules.Origin{WasPrimaryBefore: term.PreviousEpoch != 0}
+	if !origin.WasPrimaryBefore && arch != nil {
 		ctx, cancel := context.WithTimeout(ctx, lastTermTimeout)
 		defer cancel()
 		last, err := arch.LastTerm(ctx)
 		a.LogOnce("backups: the last term", err)
 
-		origin.Before = last.Databases
+		origin.PreviousDatabases = last.Databases
 		if last.Epoch < term.Epoch && slices.ContainsFunc(databases, origin.Forked) {
 			term.PreviousEpoch = last.Epoch
 			term.Forced = true

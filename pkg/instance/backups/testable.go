@@ -26,7 +26,7 @@ func (s *Scheduler) Testable() ([]backup.Testable, error) {
 
 	var found []backup.Testable
 	for _, db := range published.databases {
-		if db.online && !db.lastFullAt.IsZero() && !s.Config.Containment().System(db.name) {
+		if db.online && !db.lastFullAt.IsZero() && !s.Config.Containment().IsSystemDatabase(db.name) {
 			found = append(found, db.testable)
 		}
 	}

@@ -35,7 +35,7 @@ const (
 // storeState is the state of the connection to the store, and of the work with it.
 type storeState struct {
 	// ownStore is the server's own store, with its credentials and policy.
-	ownStore spool.Own
+	ownStore spool.OwnStore
 	archive  *archive.Archive
 	// archiveIsOpen is true while no request has failed since the archive was opened.
 	archiveIsOpen bool
@@ -59,7 +59,7 @@ func (a *archiver) refreshCredentials() {
 	switch {
 	case err != nil:
 		a.recordStoreOutage("store", err)
-	case a.ownStore.Store == nil || ownStore.Generation != a.ownStore.Generation:
+	case a.ownStore.Store == nil || ownStore.CredentialsGeneration != a.ownStore.CredentialsGeneration:
 		a.archiveIsOpen = false
 		a.clearRetryPauses()
 	}
@@ -191,7 +191,7 @@ func (a *archiver) openArchive() {
 
 		return func() {
 			switch {
-			case ownStore.Generation != a.ownStore.Generation:
+			case ownStore.CredentialsGeneration != a.ownStore.CredentialsGeneration:
 			// The credentials have changed, so the archive is opened again.
 			case err != nil:
 				a.recordStoreOutage("store", err)

@@ -85,7 +85,7 @@ func (m memorySpool) List(folder string) (files []spool.File, _ error) {
 	for _, p := range m.files.List(prefix) {
 		name, _, inFolder := strings.Cut(p[len(prefix):], "/")
 		if content, _ := m.files.ReadFile(p); len(files) == 0 || files[len(files)-1].Name != name {
-			files = append(files, spool.File{Name: name, Bytes: engine.Length(content), Folder: inFolder})
+			files = append(files, spool.File{Name: name, Bytes: engine.Length(content), IsFolder: inFolder})
 		}
 	}
 

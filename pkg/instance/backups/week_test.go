@@ -34,10 +34,10 @@ func (w *world) expand(limit string) (free int64) {
 		claim.Status.Capacity = q
 		free = min(free, size-used)
 		volumes = append(volumes, disks.Volume{
-			Spec:   spec,
-			Claim:  claim,
-			Needed: n.summary().NeededSizes["data"],
-			Use:    &ag.VolumeUse{TotalBytes: size, UsedBytes: used, AvailableBytes: size - used},
+			Spec:                spec,
+			Claim:               claim,
+			BytesNeededByBackup: n.summary().NeededSizes["data"],
+			Use:                 &ag.VolumeUse{TotalBytes: size, UsedBytes: used, AvailableBytes: size - used},
 		})
 	}
 

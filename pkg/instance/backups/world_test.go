@@ -85,7 +85,7 @@ type node struct {
 	// free is the free space of a volume of 100 GiB.
 	free  atomic.Int64
 	after atomic.Pointer[func(batch string, err error) error]
-	hook  func(context.Context, spool.Own) error
+	hook  func(context.Context, spool.OwnStore) error
 	// prepare is called before the loops of each run start.
 	prepare func(*Scheduler)
 	// beside has other loops of each run.
@@ -281,11 +281,11 @@ func (n *node) start() {
 	started := s.Clock.Now()
 
 	deps := Deps{
-		Busy:       func() []string { return nil },
-		LeaseState: func() lease.State { return n.leaseState(s, started) },
-		Keys:       func() *ag.Keys { return nil },
-		Encryption: idleParts{},
-		Seeding:    idleParts{},
+		BusyDatabases: func() []string { return nil },
+		LeaseState:    func() lease.State { return n.leaseState(s, started) },
+		Keys:          func() *ag.Keys { return nil },
+		Encryption:    idleParts{},
+		Seeding:       idleParts{},
 	}
 	if n.hook != nil {
 		deps.Hooks = []Hook{{Reason: "HookFailed", What: "run the hook", Run: n.hook}}
@@ -407,7 +407,7 @@ func (n *node) leaseState(s *local.Server, started lease.Instant) lease.State {
 func (n *node) seeRole() {
 	if n.w.replicas > 0 {
 		role := ag.Role(n.ask("SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1"))
-		n.server.View.RecordReading(local.State{Role: role, Received: n.server.Clock.Now().Mono})
+		n.server.View.RecordReading(local.State{Role: role, ReceivedAt: n.server.Clock.Now().Mono})
 	}
 }
 
@@ -796,7 +796,7 @@ func (w *world) elsewhere(name string) string {
 func (n *node) task(b ag.BackupTask) (answer ag.TaskAnswer) {
 	n.w.t.Helper()
 	n.w.until("the task ends", 10*time.Minute, func() bool {
-		answer = n.AskTask(ag.Task{ID: "now", Kind: ag.TaskBackup, Backup: &b})
+		answer = n.StartOrPollTask(ag.Task{ID: "now", Kind: ag.TaskBackup, Backup: &b})
 		return answer.State != ag.TaskRunning
 	})
 

@@ -38,8 +38,8 @@ type Config struct {
 	UID       string `json:"uid"`
 	// Group is the availability group's T-SQL name; empty for a standalone instance.
 	Group string `json:"group,omitempty"`
-	// External is true for CLUSTER_TYPE = EXTERNAL. Only such a group has leases.
-	External bool `json:"external,omitempty"`
+	// IsClusterTypeExternal is true for CLUSTER_TYPE = EXTERNAL. Only such a group has leases.
+	IsClusterTypeExternal bool `json:"external,omitempty"`
 	// Contained is true for a group that has its own master and msdb.
 	Contained bool `json:"contained,omitempty"`
 	// Lease is the name of the Lease that decides which replica may write. It is empty if there is none.
@@ -70,8 +70,8 @@ type Config struct {
 	ServerObjects ServerObjects `json:"serverObjects,omitzero"`
 	// RestoreTest is true for the temporary instance of a restore test.
 	RestoreTest bool `json:"restoreTest,omitempty"`
-	// Moves is true for an instance that leaves a lost node. It is read again when the file changes.
-	Moves bool `json:"moves,omitempty"`
+	// MovesOnNodeLoss is true for an instance that leaves a lost node. It is read again when the file changes.
+	MovesOnNodeLoss bool `json:"moves,omitempty"`
 	// IgnoredDatabases lists the databases that stay on one server, outside the group. It is read again
 	// when the file changes.
 	IgnoredDatabases []string `json:"ignoredDatabases,omitempty"`
@@ -103,12 +103,12 @@ type Replica struct {
 
 // Timing holds the intervals and timeouts of the Lease and the write lease.
 type Timing struct {
-	Renew metav1.Duration `json:"renew"`
-	Call  metav1.Duration `json:"call"`
-	A     metav1.Duration `json:"authority"`
-	Q     metav1.Duration `json:"statement"`
-	L     metav1.Duration `json:"lease"`
-	M     metav1.Duration `json:"margin"`
+	Renew            metav1.Duration `json:"renew"`
+	Call             metav1.Duration `json:"call"`
+	ProofValidity    metav1.Duration `json:"authority"`
+	StatementTimeout metav1.Duration `json:"statement"`
+	WriteLease       metav1.Duration `json:"lease"`
+	ClockMargin      metav1.Duration `json:"margin"`
 }
 
 // Health sets when failed health checks kill a primary.
@@ -133,9 +133,9 @@ type PreStop struct {
 type Commit struct {
 	// Required is true if the number of required secondaries must never be lowered. K is that number if
 	// the user has set it, or -1.
-	Required   bool            `json:"required,omitempty"`
-	K          int32           `json:"k"`
-	RelaxAfter metav1.Duration `json:"relaxAfter"`
+	Required                    bool            `json:"required,omitempty"`
+	ExplicitRequiredSecondaries int32           `json:"k"`
+	RelaxAfter                  metav1.Duration `json:"relaxAfter"`
 }
 
 // ServerObjects sets how logins and jobs that differ from the primary's are handled. An empty value
@@ -148,12 +148,12 @@ type ServerObjects struct {
 // NewTiming converts the resource's intervals and timeouts to the form in which the configuration file stores them.
 func NewTiming(t v1alpha1.Timing) Timing {
 	return Timing{
-		Renew: metav1.Duration{Duration: t.Renew},
-		Call:  metav1.Duration{Duration: t.Call},
-		A:     metav1.Duration{Duration: t.A}, // validity of a proof of authority
-		Q:     metav1.Duration{Duration: t.Q}, // statement timeout
-		L:     metav1.Duration{Duration: t.L}, // write lease
-		M:     metav1.Duration{Duration: t.M}, // clock margin
+		Renew:            metav1.Duration{Duration: t.Renew},
+		Call:             metav1.Duration{Duration: t.Call},
+		ProofValidity:    metav1.Duration{Duration: t.A}, // validity of a proof of authority
+		StatementTimeout: metav1.Duration{Duration: t.Q}, // statement timeout
+		WriteLease:       metav1.Duration{Duration: t.L}, // write lease
+		ClockMargin:      metav1.Duration{Duration: t.M}, // clock margin
 	}
 }
 
@@ -163,10 +163,10 @@ func (t Timing) toAPITiming() v1alpha1.Timing {
 	return v1alpha1.Timing{
 		Renew: t.Renew.Duration,
 		Call:  t.Call.Duration,
-		A:     t.A.Duration, // validity of a proof of authority
-		Q:     t.Q.Duration, // statement timeout
-		L:     t.L.Duration, // write lease
-		M:     t.M.Duration, // clock margin
+		A:     t.ProofValidity.Duration,    // validity of a proof of authority
+		Q:     t.StatementTimeout.Duration, // statement timeout
+		L:     t.WriteLease.Duration,       // write lease
+		M:     t.ClockMargin.Duration,      // clock margin
 	}
 }
 
@@ -175,10 +175,10 @@ func (t Timing) AG() ag.Timing {
 	return ag.Timing{
 		RenewInterval:    t.Renew.Duration,
 		CallTimeout:      t.Call.Duration,
-		ProofValidity:    t.A.Duration,
-		StatementTimeout: t.Q.Duration,
-		WriteLease:       t.L.Duration,
-		ClockMargin:      t.M.Duration,
+		ProofValidity:    t.ProofValidity.Duration,
+		StatementTimeout: t.StatementTimeout.Duration,
+		WriteLease:       t.WriteLease.Duration,
+		ClockMargin:      t.ClockMargin.Duration,
 	}
 }
 
@@ -192,8 +192,8 @@ func ForGroup(group *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) C
 	cfg.Group = group.TSQLName()
 
 	cfg.Contained = group.Spec.Contained
-	cfg.External = group.Spec.ClusterType != v1alpha1.ClusterTypeNone
-	if cfg.External {
+	cfg.IsClusterTypeExternal = group.Spec.ClusterType != v1alpha1.ClusterTypeNone
+	if cfg.IsClusterTypeExternal {
 		cfg.Lease = v1alpha1.LeaseName(group.Name)
 	}
 
@@ -221,12 +221,12 @@ func ForGroup(group *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) C
 		Timeout: secondsToDuration(preStop.TimeoutSeconds),
 	}
 	cfg.Commit = Commit{
-		Required:   group.Spec.Durability == v1alpha1.DurabilityRequired,
-		K:          -1, // The user has not set the number of required secondaries.
-		RelaxAfter: secondsToDuration(group.Spec.RelaxAfterSeconds),
+		Required:                    group.Spec.Durability == v1alpha1.DurabilityRequired,
+		ExplicitRequiredSecondaries: -1, // The user has not set the number of required secondaries.
+		RelaxAfter:                  secondsToDuration(group.Spec.RelaxAfterSeconds),
 	}
 	if required := group.Spec.RequiredSynchronizedSecondariesToCommit; required != nil {
-		cfg.Commit.K = *required
+		cfg.Commit.ExplicitRequiredSecondaries = *required
 		cfg.Commit.Required = true
 	}
 
@@ -249,9 +249,9 @@ func ForInstance(instance *v1alpha1.SQLServerInstance, memoryLimitMB int64) Conf
 	cfg.Namespace = instance.Namespace
 	cfg.Name = instance.Name
 	cfg.UID = string(instance.UID)
-	cfg.Commit.K = -1 // The number of required secondaries is not set.
+	cfg.Commit.ExplicitRequiredSecondaries = -1 // The number of required secondaries is not set.
 	cfg.RestoreTest = instance.IsRestoreTest()
-	cfg.Moves = instance.Spec.NodeLoss.Moves()
+	cfg.MovesOnNodeLoss = instance.Spec.NodeLoss.Moves()
 	cfg.Encryption = EncryptionOf(server.Of(instance))
 	cfg.applyDefaults()
 
@@ -412,7 +412,7 @@ func (c Config) Validate() error {
 			addProblem("replicas is empty")
 		}
 
-		if c.External && c.Lease == "" {
+		if c.IsClusterTypeExternal && c.Lease == "" {
 			addProblem("lease is empty: a group with clusterType EXTERNAL needs a Lease")
 		}
 	case KindInstance:

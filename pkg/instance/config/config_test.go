@@ -115,7 +115,7 @@ func TestParse_SaysWhatIsWrong(t *testing.T) {
 		},
 		{
 			name:   "a lease that the renewals cannot feed",
-			change: func(c *Config) { c.Timing.L = metav1.Duration{Duration: 3 * time.Second} },
+			change: func(c *Config) { c.Timing.WriteLease = metav1.Duration{Duration: 3 * time.Second} },
 			want:   "leaseSeconds",
 		},
 		{name: "a port out of range", change: func(c *Config) { c.Port = 70000 }, want: "port 70000"},

@@ -62,7 +62,7 @@ func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 	server.View.Reset(nil)
 	server.View.Update(func(v *local.View) {
 		v.Phase = local.PhaseRunning
-		v.Accepted = true
+		v.HasAcceptedLogin = true
 	})
 
 	return server, files

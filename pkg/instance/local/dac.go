@@ -157,7 +157,7 @@ func (d *dacFallback) dialIfNeeded(ctx context.Context, srv *Server) mssql.Conn 
 // health check does not count it as hung. It does nothing while the session uses the normal port.
 func (d *dacFallback) recordResponse(srv *Server, at time.Duration) {
 	if d != nil && d.inUse {
-		srv.View.Update(func(v *View) { v.AdminAt = at })
+		srv.View.Update(func(v *View) { v.DACRespondedAt = at })
 	}
 }
 

@@ -19,8 +19,8 @@ import (
 type Databases struct {
 	// AskedAt is when the query was sent, so no field is older. It is 0 before the first response.
 	AskedAt time.Duration
-	// Slow is how long the query took, or 0 if that was less than slowReading.
-	Slow time.Duration
+	// SlowQueryTime is how long the query took, or 0 if that was less than slowReading.
+	SlowQueryTime time.Duration
 	// Synchronized are the synchronous replicas on which all databases are SYNCHRONIZED.
 	Synchronized []string
 	// Disconnected are the replicas without a connection to this server, in a primary's view.
@@ -29,8 +29,8 @@ type Databases struct {
 	Sick []string
 	// Starting lists local databases that are RECOVERY_PENDING or OFFLINE, which can be temporary on a new primary.
 	Starting []string
-	// Count is the number of the group's databases on this server.
-	Count int
+	// LocalDatabaseCount is the number of the group's databases on this server.
+	LocalDatabaseCount int
 	// Following lists local databases that are SYNCHRONIZED or SYNCHRONIZING.
 	Following []string
 	// Idle lists databases that are still SYNCHRONIZING on a synchronous replica although its log send queue is empty.
@@ -148,7 +148,7 @@ func (s *Session) ReadDatabases(ctx context.Context, state *State) error {
 	state.AskedAt = askedAt
 	state.Lag.AskedAt = askedAt
 	if took := s.srv.Clock.Now().Mono - askedAt; took >= slowReading {
-		state.Slow = took
+		state.SlowQueryTime = took
 	}
 
 	return nil
@@ -197,7 +197,9 @@ func (r *DatabaseReader) Await(ctx context.Context, state *State) (bool, error) 
 
 		// Discard a result from before a change of the role, the configuration or the commit rule.
 		stateAtStart := result.state
-		if stateAtStart.Role != state.Role || stateAtStart.Sequence != state.Sequence || stateAtStart.K != state.K {
+		if stateAtStart.Role != state.Role ||
+			stateAtStart.Sequence != state.Sequence ||
+			stateAtStart.RequiredSecondaries != state.RequiredSecondaries {
 			return false, nil
 		}
 
@@ -291,7 +293,7 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 // addLocalCopy counts one of the group's databases on this server. It lists the database as Following if data movement
 // works, as Sick if it is damaged, and as Starting if it is not open but may still open.
 func (s *State) addLocalCopy(database string, syncState ag.SyncState, state ag.DatabaseState) {
-	s.Count++
+	s.LocalDatabaseCount++
 	if syncState == ag.SyncSynchronized || syncState == ag.SyncSynchronizing {
 		s.Following = append(s.Following, database)
 	}

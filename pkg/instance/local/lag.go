@@ -29,13 +29,13 @@ func summarizeLag(copies mssql.Result, connected map[string]bool) lease.LagReadi
 		switch {
 		case syncState == ag.SyncNotSynchronizing, row.Bool("is_suspended"):
 			// The copy stands still, and its lag is unknown: the server reports 0 for a suspended copy.
-			lag.Stands = true
+			lag.ReceivesNoChanges = true
 		case syncState == ag.SyncSynchronized: // The copy has no lag.
 		case syncState != ag.SyncSynchronizing:
 			// The replica lacks a usable copy: newer transaction log alone cannot bring this one up to date.
-			lag.Lacks = true
+			lag.LacksDatabase = true
 		case row.Null("secondary_lag_seconds"): // The lag is unknown here too.
-			lag.Stands = true
+			lag.ReceivesNoChanges = true
 		default:
 			lag.Behind = true
 			lag.Seconds = max(lag.Seconds, row.Int("secondary_lag_seconds"))

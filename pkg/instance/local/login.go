@@ -52,7 +52,7 @@ func (srv *Server) LoginLoop(ctx context.Context) {
 // check. It reuses the last check's session if it can. token is a unique text that the query must return.
 func (srv *Server) runLoginRound(ctx context.Context, token string) time.Duration {
 	if srv.checkOnKeptSession(ctx, token) {
-		srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
+		srv.LogOnce("password of sa", srv.ApplyChangedSASecret(ctx))
 		return srv.UntilNextRound(LoginInterval)
 	}
 
@@ -76,7 +76,7 @@ func (srv *Server) RecordLoginCheck(ctx context.Context, err error) {
 	before := srv.View.Snapshot()
 
 	// Tell the supervisor, which then records the version of SQL Server that has opened the volume.
-	if notify := srv.Responded.Load(); notify != nil && hasOpenedSystemDatabases(err) {
+	if notify := srv.OnSystemDatabasesOpen.Load(); notify != nil && hasOpenedSystemDatabases(err) {
 		(*notify)()
 	}
 
@@ -87,12 +87,12 @@ func (srv *Server) RecordLoginCheck(ctx context.Context, err error) {
 
 	srv.View.Update(func(v *View) {
 		v.LoginProblem = problem
-		if v.Accepted && IsShutOut(err) {
+		if v.HasAcceptedLogin && IsShutOut(err) {
 			v.ShutOutAt = now
 		}
 
 		if err == nil {
-			v.Accepted = true
+			v.HasAcceptedLogin = true
 			v.AcceptedAt = now
 			v.loginsRefused = false
 
@@ -103,7 +103,7 @@ func (srv *Server) RecordLoginCheck(ctx context.Context, err error) {
 	})
 
 	switch {
-	case err == nil && !before.Accepted:
+	case err == nil && !before.HasAcceptedLogin:
 		srv.Log.Info("Server accepts logins")
 	case err != nil && problem != before.LoginProblem:
 		srv.Log.Info("Server does not accept logins yet", "err", problem)
@@ -133,7 +133,7 @@ func (srv *Server) checkLogin(ctx context.Context, token string) error {
 		srv.testOwnLogin(ctx)
 	}
 
-	srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
+	srv.LogOnce("password of sa", srv.ApplyChangedSASecret(ctx))
 
 	err := srv.testOperatorLogin(ctx, token)
 	if !isLoginRefused(err) {
@@ -216,7 +216,7 @@ func (srv *Server) setUpAfterStart(ctx context.Context) error {
 
 	defer func() { _ = sysadmin.Close() }()
 
-	if err := volume.FirstStartDone(srv.Options); err != nil {
+	if err := volume.MarkFirstStartDone(srv.Options); err != nil {
 		srv.LogOnce("first-start", err)
 	}
 

@@ -27,8 +27,8 @@ func (f Facts) LoginIsCostly() bool {
 }
 
 // CheckedAt returns when the periodic login check last succeeded, either with a new login (AcceptedAt) or on a session
-// that it had kept open (KeptAt).
-func (f Facts) CheckedAt() time.Duration { return max(f.AcceptedAt, f.KeptAt) }
+// that it had kept open (KeptSessionCheckedAt).
+func (f Facts) CheckedAt() time.Duration { return max(f.AcceptedAt, f.KeptSessionCheckedAt) }
 
 // keptLogin is the session of the last successful login check. Only the login loop uses it.
 type keptLogin struct {
@@ -62,7 +62,7 @@ func (srv *Server) checkOnKeptSession(ctx context.Context, token string) bool {
 	}
 
 	now := srv.Clock.Now().Mono
-	srv.View.Update(func(v *View) { v.KeptAt = now })
+	srv.View.Update(func(v *View) { v.KeptSessionCheckedAt = now })
 
 	return true
 }
@@ -75,7 +75,7 @@ func (srv *Server) needsNewLogin() bool {
 
 	healthCheckFails := facts.Diagnostics.Failures > 0 || facts.Diagnostics.Error != ""
 
-	usedAdminConnection := facts.AdminAt > facts.AcceptedAt
+	usedAdminConnection := facts.DACRespondedAt > facts.AcceptedAt
 	roleIsUnknown := srv.Config.Group != "" && !facts.LocalKnown
 	if healthCheckFails || usedAdminConnection || roleIsUnknown {
 		return true
@@ -85,7 +85,7 @@ func (srv *Server) needsNewLogin() bool {
 		return true
 	}
 
-	return !facts.Accepted || srv.Clock.Now().Mono-facts.AcceptedAt >= costlyLoginInterval
+	return !facts.HasAcceptedLogin || srv.Clock.Now().Mono-facts.AcceptedAt >= costlyLoginInterval
 }
 
 // isOwnLoginTestDue reports whether it is time to test the instance manager's own login. Where logins are costly, one

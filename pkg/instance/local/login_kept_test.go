@@ -101,7 +101,7 @@ func TestLoginCheck_LogsInAtOnceAfterTrouble(t *testing.T) {
 		"another session fails":    func(s *checkedServer) { s.View.RecordNoResponse("timeout") },
 		"bad diagnostics":          func(s *checkedServer) { s.View.Diagnostics.Failures = 1 },
 		"diagnostics are shut out": func(s *checkedServer) { s.View.Diagnostics.Error = "logon trigger" },
-		"administrator connection": func(s *checkedServer) { s.View.AdminAt = s.Clock.Now().Mono },
+		"administrator connection": func(s *checkedServer) { s.View.DACRespondedAt = s.Clock.Now().Mono },
 		"a restart":                func(s *checkedServer) { s.BeginStart(nil, ""); s.View.LocalKnown = true },
 		"a new password": func(s *checkedServer) {
 			write(s.t, s.Options.OperatorPasswordFile, "Op-2-password")

@@ -135,9 +135,9 @@ func (srv *Server) createOwnLogin(ctx context.Context, saConn mssql.Conn) error 
 	return nil
 }
 
-// FollowSASecret gives sa the password in its Secret, if the Secret has changed since it was last applied. While the
-// Secret stays the same, sa keeps a password that a user has set with T-SQL.
-func (srv *Server) FollowSASecret(ctx context.Context) error {
+// ApplyChangedSASecret gives sa the password in its Secret, if the Secret has changed since it was last applied. While
+// the Secret stays the same, sa keeps a password that a user has set with T-SQL.
+func (srv *Server) ApplyChangedSASecret(ctx context.Context) error {
 	if srv.getsSAPasswordFromPrimary() {
 		return nil
 	}

@@ -131,7 +131,7 @@ func TestOwnLogin_OnlyThePrimaryFollowsTheSecretOfSA(t *testing.T) {
 
 	if err := m.Objects.Update(func(o *volume.Objects) {
 		o.SetOwner(m.Config.UID)
-		o.Logins.Begun = true
+		o.Logins.CopyingHasBegun = true
 		o.Logins.Complete = true
 	}); err != nil {
 		t.Fatal(err)

@@ -51,9 +51,9 @@ type Server struct {
 	Login   *volume.LoginFile
 	// Starts counts the starts of sqlservr in this run.
 	Starts atomic.Int64
-	// Responded is called, if it is set, when the server has opened its system databases: it accepts
+	// OnSystemDatabasesOpen is called, if it is set, when the server has opened its system databases: it accepts
 	// logins, or is upgrading them.
-	Responded atomic.Pointer[func()]
+	OnSystemDatabasesOpen atomic.Pointer[func()]
 
 	// pauseOrigin is the time from which pauses are aligned, if they are.
 	pauseOrigin   time.Duration

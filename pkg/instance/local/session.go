@@ -81,7 +81,7 @@ func (s *Session) Read(ctx context.Context) (State, error) {
 	s.dac.recordNormalPortResult(err)
 
 	if err == nil {
-		s.dac.recordResponse(s.srv, state.Received)
+		s.dac.recordResponse(s.srv, state.ReceivedAt)
 	}
 
 	return state, err

@@ -55,22 +55,22 @@ func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 type State struct {
 	// serverTime is the server's clock during the query. Received is the monotonic time at which the response arrived.
 	serverTime time.Time
-	Received   time.Duration
+	ReceivedAt time.Duration
 	// Role is RoleNone when the server has no replica of the group.
 	Role    ag.Role
 	GroupID string
 	// Sequence is the configuration sequence number.
 	Sequence int64
-	// K is the number of synchronous secondaries that must have a commit.
-	K int32
+	// RequiredSecondaries is the number of synchronous secondaries that must have a commit.
+	RequiredSecondaries int32
 	// FailoverPending is true while the server carries out a FAILOVER.
 	FailoverPending bool
-	// LeaseTicks is the remaining write lease, in the server's unit. LeaseOff is true if the group has none.
-	LeaseTicks int64
-	LeaseKnown bool
-	LeaseOff   bool
-	// Pending is how long a configuration change has been waiting to commit.
-	Pending time.Duration
+	// LeaseTicks is the remaining write lease, in the server's unit. HasNoWriteLease is true if the group has none.
+	LeaseTicks      int64
+	LeaseKnown      bool
+	HasNoWriteLease bool
+	// ConfigChangePendingFor is how long a configuration change has been waiting to commit.
+	ConfigChangePendingFor time.Duration
 	// Primary is the replica that this server considers the primary. It is used for display and for failsafe answers,
 	// never as proof of authority.
 	Primary string
@@ -97,7 +97,7 @@ func ReadState(ctx context.Context, conn mssql.Conn, batch string, clock Clock) 
 		}
 	}
 
-	state := State{Received: received, Role: ag.RoleNone}
+	state := State{ReceivedAt: received, Role: ag.RoleNone}
 	state.serverTime = results[0].Row(0).Time(tsql.ServerTimeColumn)
 	if state.serverTime.IsZero() {
 		return State{}, &ag.Error{Kind: ag.ErrUnknown, Message: "the server did not report its time"}
@@ -118,12 +118,12 @@ func ReadState(ctx context.Context, conn mssql.Conn, batch string, clock Clock) 
 func (s *State) parseGroup(row mssql.Row) {
 	s.GroupID = row.Text("group_id")
 	s.Sequence = row.Int("sequence_number")
-	s.K = int32(row.Int("required_to_commit")) //nolint:gosec // at most eight
+	s.RequiredSecondaries = int32(row.Int("required_to_commit")) //nolint:gosec // at most eight
 	s.Role = mssql.EnumValue(row, "role", ag.Roles)
 	s.FailoverPending = s.Role == ag.RoleResolving &&
 		mssql.EnumValue(row, "operational_state", ag.OperationalStates) == ag.OperationalPendingFailover
 	s.Primary = row.Text("primary_replica")
-	s.Pending = time.Duration(row.Int("commit_pending_seconds")) * time.Second
+	s.ConfigChangePendingFor = time.Duration(row.Int("commit_pending_seconds")) * time.Second
 
 	if row.Null("lease_ticks") {
 		return
@@ -131,7 +131,7 @@ func (s *State) parseGroup(row mssql.Row) {
 
 	ticks := row.Int("lease_ticks")
 	if ticks == math.MaxInt64 { // A group without a write lease reports this value.
-		s.LeaseOff = true
+		s.HasNoWriteLease = true
 		return
 	}
 
@@ -155,6 +155,6 @@ func (s *State) parseReplicas(replicas mssql.Result) {
 // sentAt is on the local monotonic clock, and is converted with the server's time in this reading. That time is
 // slightly old, so the deadline can be early but never late.
 func (s State) Expiry(sentAt, timeout time.Duration) time.Time {
-	sinceReading := sentAt - s.Received
+	sinceReading := sentAt - s.ReceivedAt
 	return s.serverTime.Add(sinceReading + timeout)
 }

@@ -42,19 +42,20 @@ type Facts struct {
 	Alive bool
 	// Problems lists what is wrong with the settings, the node or the certificate. Most are found before the start.
 	Problems []string
-	// Accepted is true if a login has succeeded since sqlservr started, and AcceptedAt is when one last did.
-	Accepted   bool
-	AcceptedAt time.Duration
-	// KeptAt is when the login check last succeeded on its kept session; see LoginIsCostly.
-	KeptAt time.Duration
+	// HasAcceptedLogin is true if a login has succeeded since sqlservr started, and AcceptedAt is when one last did.
+	HasAcceptedLogin bool
+	AcceptedAt       time.Duration
+	// KeptSessionCheckedAt is when the login check last succeeded on its kept session; see LoginIsCostly.
+	KeptSessionCheckedAt time.Duration
 	// ShutOutAt is when a server that had accepted logins last refused the login check; see IsShutOut.
 	ShutOutAt time.Duration
 	// LoginProblem is why the last login failed.
 	LoginProblem string
 	// OwnLoginProblem tells users why the instance manager cannot use its own login.
 	OwnLoginProblem string
-	// AdminAt is when the server last responded over the administrator connection, while its normal port was unusable.
-	AdminAt time.Duration
+	// DACRespondedAt is when the server last responded over the administrator connection, while its
+	// normal port was unusable.
+	DACRespondedAt time.Duration
 	// loginsRefused is true if the server refuses both sa and the operator's login, and loginsRefusedAt
 	// is when that began.
 	loginsRefused   bool
@@ -70,9 +71,10 @@ type Facts struct {
 	// PrimaryAt is when the server was seen to become the primary. It is valid if PrimaryKnown is true.
 	PrimaryAt    time.Duration
 	PrimaryKnown bool
-	// LostAt is when the server was first seen to have lost the primary role. It is valid if LostKnown is true.
-	LostAt    time.Duration
-	LostKnown bool
+	// PrimaryLostAt is when the server was first seen to have lost the primary role. It is valid if
+	// PrimaryLostKnown is true.
+	PrimaryLostAt    time.Duration
+	PrimaryLostKnown bool
 	// NoWriteLease is true if the server has refused a renewal because the group has no write lease.
 	NoWriteLease bool
 
@@ -116,12 +118,12 @@ type Facts struct {
 
 	// CutOffFrom names the holder of the Lease if its mirroring endpoint did not accept the last connection attempt.
 	CutOffFrom string
-	// Reaches lists the other replicas whose mirroring endpoints accepted a connection.
-	Reaches []string
+	// ReachablePeers lists the other replicas whose mirroring endpoints accepted a connection.
+	ReachablePeers []string
 
-	// APIOK is when the API server last responded. APIKnown is false if it never has.
-	APIOK    time.Duration
-	APIKnown bool
+	// APIRespondedAt is when the API server last responded. APIKnown is false if it never has.
+	APIRespondedAt time.Duration
+	APIKnown       bool
 	// CommitPending is true if a configuration change has waited too long for its quorum.
 	CommitPending bool
 }
@@ -151,9 +153,9 @@ func (f Facts) Serving() bool {
 	return f.Phase == PhaseStarting || f.Phase == PhaseRunning || f.Phase == PhaseHandover
 }
 
-// ForLease returns the server's state as input for the rules of package lease. The role stays unknown if the last
-// attempt to read it has failed.
-func (f Facts) ForLease() lease.Server {
+// ServerForLeaseRules returns the server's state as input for the rules of package lease. The role stays unknown if the
+// last attempt to read it has failed.
+func (f Facts) ServerForLeaseRules() lease.Server {
 	server := lease.Server{Running: f.Alive, LastRole: f.LastRole, NoWriteLease: f.NoWriteLease}
 	if f.LocalKnown {
 		server.Role = f.Local.Role
@@ -182,24 +184,24 @@ func (v *View) RecordReading(reading State) {
 
 		// If the reading does not say that the write lease is off, forget that it was. The opposite does not hold: a
 		// new primary's write lease may begin only with its first renewal, so only Msg 47116 proves that there is none.
-		if !reading.LeaseOff {
+		if !reading.HasNoWriteLease {
 			v.NoWriteLease = false
 		}
 	})
 }
 
-// recordRoleChange notes when the server has gained the primary role (PrimaryAt) or lost it (LostAt), by comparing a
-// new reading with the previous role. PrimaryKnown and LostKnown say whether those times are valid. The caller must
-// hold v.mu.
+// recordRoleChange notes when the server has gained the primary role (PrimaryAt) or lost it (PrimaryLostAt), by
+// comparing a new reading with the previous role. PrimaryKnown and PrimaryLostKnown say whether those times are valid.
+// The caller must hold v.mu.
 func (v *View) recordRoleChange(reading State) {
 	wasPrimary := v.LastRole == ag.RolePrimary
 
 	if reading.Role == ag.RolePrimary {
-		v.LostKnown = false
+		v.PrimaryLostKnown = false
 
 		// If the server is already PRIMARY at its first response, the time of its promotion is unknown.
 		if !wasPrimary && v.LastRole != ag.RoleUnknown {
-			v.PrimaryAt = reading.Received
+			v.PrimaryAt = reading.ReceivedAt
 			v.PrimaryKnown = true
 		}
 
@@ -209,8 +211,8 @@ func (v *View) recordRoleChange(reading State) {
 	v.PrimaryKnown = false
 
 	if wasPrimary {
-		v.LostAt = reading.Received
-		v.LostKnown = true
+		v.PrimaryLostAt = reading.ReceivedAt
+		v.PrimaryLostKnown = true
 	}
 }
 
@@ -254,7 +256,7 @@ func (v *View) Reset(problems []string) {
 		v.Problems = problems
 		v.Phase = PhaseStarting
 		v.Alive = true
-		v.Accepted = false
+		v.HasAcceptedLogin = false
 		v.LoginProblem = "the server is starting"
 		v.loginsRefused = false
 		v.OwnLoginProblem = ""
@@ -262,7 +264,7 @@ func (v *View) Reset(problems []string) {
 		v.LocalProblem = "the server is starting"
 		v.LastRole = ag.RoleUnknown
 		v.PrimaryKnown = false
-		v.LostKnown = false
+		v.PrimaryLostKnown = false
 		v.NoWriteLease = false
 		v.DiagnosticsKnown = false
 		v.Diagnostics = ag.Diagnostics{}

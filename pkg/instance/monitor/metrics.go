@@ -69,7 +69,8 @@ func newViewCollector(m *Monitor) *viewCollector {
 			{
 				desc: desc("mssql_up", "1 if the last login and query succeeded."),
 				value: alwaysKnown(func(facts local.Facts, m *Monitor) float64 {
-					return boolToFloat(facts.Accepted && m.Clock.Now().Mono-facts.CheckedAt() <= local.MaxReadyAge)
+					return boolToFloat(facts.HasAcceptedLogin &&
+						m.Clock.Now().Mono-facts.CheckedAt() <= local.MaxReadyAge)
 				}),
 			},
 			{
@@ -80,7 +81,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 			},
 			{
 				desc:  desc("mssql_databases", "Databases of the group on this server."),
-				value: fromFreshDatabases(func(d local.Databases) float64 { return float64(d.Count) }),
+				value: fromFreshDatabases(func(d local.Databases) float64 { return float64(d.LocalDatabaseCount) }),
 			},
 			{
 				desc: desc("mssql_databases_unusable",
@@ -103,7 +104,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 			{
 				desc: desc("mssql_required_synchronized_secondaries",
 					"Secondaries that each commit waits for (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT)."),
-				value: fromGroupState(func(s local.State) float64 { return float64(s.K) }),
+				value: fromGroupState(func(s local.State) float64 { return float64(s.RequiredSecondaries) }),
 			},
 			{
 				desc: desc("mssql_synchronized_secondaries",
@@ -117,7 +118,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 			{
 				desc: desc("mssql_configuration_commit_pending_seconds",
 					"Age of a configuration change that is waiting for a quorum; 0 if there is none."),
-				value: fromGroupState(func(s local.State) float64 { return s.Pending.Seconds() }),
+				value: fromGroupState(func(s local.State) float64 { return s.ConfigChangePendingFor.Seconds() }),
 			},
 			{
 				desc: desc("mssql_write_lease_remaining_seconds", "Remaining validity of the write lease."),
@@ -156,7 +157,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 			{
 				desc: desc("mssql_api_server_silence_seconds", "Time since the API server last responded."),
 				value: func(facts local.Facts, m *Monitor) (float64, bool) {
-					return (m.Clock.Now().Mono - facts.APIOK).Seconds(), facts.APIKnown
+					return (m.Clock.Now().Mono - facts.APIRespondedAt).Seconds(), facts.APIKnown
 				},
 			},
 			{

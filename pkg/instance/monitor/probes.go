@@ -50,7 +50,7 @@ func Ready(facts local.Facts, now time.Duration) error {
 		return errors.New("this replica is fenced")
 	case facts.Phase != local.PhaseRunning && facts.Phase != local.PhaseHandover:
 		return fmt.Errorf("the server is %s", facts.Phase)
-	case !facts.Accepted:
+	case !facts.HasAcceptedLogin:
 		return errors.New(cmp.Or(facts.LoginProblem, "no login has succeeded yet"))
 	case now-max(facts.CheckedAt(), facts.ShutOutAt) > local.MaxReadyAge:
 		return fmt.Errorf("no login has succeeded for %s: %s", humanize.Age(now-facts.AcceptedAt), facts.LoginProblem)
@@ -62,7 +62,7 @@ func Ready(facts local.Facts, now time.Duration) error {
 	}
 
 	// While any database is usable, its clients need the pod.
-	if len(facts.Local.Unusable()) < facts.Local.Count {
+	if len(facts.Local.Unusable()) < facts.Local.LocalDatabaseCount {
 		return nil
 	}
 

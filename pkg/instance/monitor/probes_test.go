@@ -16,11 +16,11 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 	t.Parallel()
 	const now = time.Hour
 	running := local.Facts{
-		Phase:      local.PhaseRunning,
-		Alive:      true,
-		Accepted:   true,
-		AcceptedAt: now - time.Second,
-		LocalKnown: true,
+		Phase:            local.PhaseRunning,
+		Alive:            true,
+		HasAcceptedLogin: true,
+		AcceptedAt:       now - time.Second,
+		LocalKnown:       true,
 	}
 	running.Local.AskedAt = now - time.Second
 	with := func(change func(*local.Facts)) local.Facts {
@@ -79,7 +79,7 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 			v: with(func(v *local.Facts) {
 				v.Local.Role = ag.RolePrimary
 				v.Local.Sick = []string{"db: SUSPECT"}
-				v.Local.Count = 2
+				v.Local.LocalDatabaseCount = 2
 			}),
 			startup: "",
 			live:    "",
@@ -216,17 +216,17 @@ func TestReleased_ASuspectDatabase(t *testing.T) {
 	t.Parallel()
 	released.Check(t, "probes", func(_ *testing.T, r *released.Release) {
 		v := local.Facts{
-			Phase:      local.PhaseRunning,
-			Alive:      true,
-			Accepted:   true,
-			AcceptedAt: time.Hour,
-			LocalKnown: true,
+			Phase:            local.PhaseRunning,
+			Alive:            true,
+			HasAcceptedLogin: true,
+			AcceptedAt:       time.Hour,
+			LocalKnown:       true,
 		}
 		v.Local.AskedAt = time.Hour
 		v.Local.Role = ag.RolePrimary
 
 		v.Local.Sick = []string{"db: SUSPECT"}
-		v.Local.Count = 2
+		v.Local.LocalDatabaseCount = 2
 		if Ready(v, time.Hour) == nil {
 			r.Broken("one SUSPECT database makes the primary not ready", "it stays ready")
 		}

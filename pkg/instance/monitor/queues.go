@@ -63,7 +63,7 @@ func (m *Monitor) QueueLoop(ctx context.Context) {
 // CopiesReuseAge. It returns the timeout for the next reading.
 func (m *Monitor) refreshCopies(ctx context.Context, session *local.Session, timeout time.Duration) time.Duration {
 	view := m.View.Snapshot()
-	if !view.Accepted || !view.Serving() {
+	if !view.HasAcceptedLogin || !view.Serving() {
 		session.Close()
 		return timeout
 	}

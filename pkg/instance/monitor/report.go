@@ -48,7 +48,7 @@ func (m *Monitor) buildReport() managerapi.Report {
 		Backlog:  Backlog(&facts, now),
 	}
 
-	hasRecentLogin := facts.Accepted && now-facts.CheckedAt() <= local.MaxReadyAge
+	hasRecentLogin := facts.HasAcceptedLogin && now-facts.CheckedAt() <= local.MaxReadyAge
 	if hasRecentLogin {
 		report.Problem = ""
 	}
@@ -61,21 +61,21 @@ func (m *Monitor) buildReport() managerapi.Report {
 	m.addOptionalParts(&report)
 
 	if facts.APIKnown {
-		report.APISilenceSeconds = inSeconds(now - facts.APIOK)
+		report.APISilenceSeconds = inSeconds(now - facts.APIRespondedAt)
 	}
 
 	if facts.LocalKnown {
 		report.Role = facts.Local.Role
 		report.Sequence = facts.Local.Sequence
 		report.Follows = facts.Local.Primary
-		report.CommitPendingSeconds = facts.Local.Pending.Seconds()
+		report.CommitPendingSeconds = facts.Local.ConfigChangePendingFor.Seconds()
 
 		if facts.Local.Fresh(now) {
 			report.Unusable = append(report.Unusable, facts.Local.Unusable()...)
 		}
 
 		if facts.Local.Role != ag.RoleNone {
-			requiredSecondaries := facts.Local.K
+			requiredSecondaries := facts.Local.RequiredSecondaries
 			report.RequiredToCommit = &requiredSecondaries
 		}
 

@@ -75,7 +75,7 @@ func (r *Restorer) assessRestore(
 	assessed.Backup = task.Source.Backup
 
 	// A copy of a system database would show jobs and logins to a user who may only declare databases.
-	if isSystemDatabase(task.Source.Database) || r.Config.Containment().System(task.Source.Database) {
+	if isSystemDatabase(task.Source.Database) || r.Config.Containment().IsSystemDatabase(task.Source.Database) {
 		return assessed.refuseSystemDatabase(), nil
 	}
 
@@ -203,7 +203,7 @@ func (r *Restorer) checkName(ctx context.Context, conn mssql.Conn, assessed *ass
 	switch db, err := findDatabase(ctx, conn, task.Name); {
 	case err != nil:
 		return err
-	case isSystemDatabase(task.Name), r.Config.Containment().System(task.Name):
+	case isSystemDatabase(task.Name), r.Config.Containment().IsSystemDatabase(task.Name):
 		assessed.addObstacle(backup.ObstacleName, useOtherName, "%s is a system database", task.Name)
 	case db != nil && db.state == ag.DatabaseRestoring:
 		drop := advice.For(r.Config.Namespace, r.Config.Name).Query(r.Identity.Pod,

@@ -58,7 +58,7 @@ func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.So
 
 		backups.mover = func() (spool.Mover, error) { return remote.Mover, nil }
 	} else {
-		own, err := site.Own()
+		own, err := site.OpenOwnStore()
 		if err != nil {
 			return nil, err
 		}
@@ -77,7 +77,7 @@ func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.So
 		backups.policy = &own.Policy
 		backups.mover = func() (spool.Mover, error) {
 			// Look the store up for each download, because its credentials can change.
-			current, err := site.Own()
+			current, err := site.OpenOwnStore()
 			return current.Mover, err
 		}
 	}

@@ -62,12 +62,12 @@ func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (isInsp
 	for _, note := range r.Objects.Get().Restores {
 		// A note is the record of one restore. task.Copy means that this server is a secondary. The copy that was
 		// restored for a secondary stays RESTORING after its restore has ended, until it joins the group.
-		isCopyAwaitingJoin := task.Copy && note.Outcome == ag.RestoreCopy && note.Failure == nil
+		isCopyAwaitingJoin := task.OnSecondary && note.Outcome == ag.RestoreCopy && note.Failure == nil
 
 		switch {
 		case !strings.EqualFold(note.Name, task.Name): // The note is about another database.
 		case note.Ended.IsZero(), isCopyAwaitingJoin:
-			blocksSeeding := task.Copy && note.Outcome != ag.RestoreCopy
+			blocksSeeding := task.OnSecondary && note.Outcome != ag.RestoreCopy
 			if blocksSeeding && (!r.isActive(note.Identity) || note.Following.Position != nil) {
 				// The group has got the database in another way, and this restore keeps it from being seeded here.
 				r.Ask(ag.RestoreTask{Identity: note.Identity, Cancel: true})
@@ -149,13 +149,13 @@ func (r *Restorer) reviewInspectionCopy(
 // wantsDatabaseInGroup reports whether a task is about to make its database an ordinary database of the group.
 func wantsDatabaseInGroup(task *ag.DatabaseTask) bool {
 	// Copy means that the task runs on a secondary.
-	if task.Copy || task.Delete {
+	if task.OnSecondary || task.Delete {
 		return false
 	}
 
 	// Agreed means that a user has requested the database by name. That overrides Outside, which keeps it
 	// out of the group.
-	return task.Agreed || !task.Outside
+	return task.PersonAgreed || !task.StaysOutsideGroup
 }
 
 // readInspectionCopy returns the current name of a database that was restored for inspection. note is the record of

@@ -23,5 +23,5 @@ func (s *archivedBackups) isContainedSystemDatabase(ctx context.Context) (bool, 
 	// The newest server objects in the archive tell which contained group, if any, has written it.
 	objects, err := serverplan.ObjectsAt(ctx, s.archive, time.Time{}, nil)
 
-	return objects.Containment().System(s.source.Database), err
+	return objects.Containment().IsSystemDatabase(s.source.Database), err
 }

@@ -21,8 +21,8 @@ import (
 // Copy is the database of such a restore.
 type Copy struct {
 	Exists, Grouped bool
-	// Reached is where its next log must continue.
-	Reached chain.LSN
+	// NextLSN is where its next log must continue.
+	NextLSN chain.LSN
 }
 
 // Copy returns the state of the database that the restore with this identity has created. The result is the zero value
@@ -35,7 +35,7 @@ func (r *Restorer) Copy(ctx context.Context, conn mssql.Conn, identity string) (
 		return Copy{}, err
 	}
 
-	return Copy{Exists: true, Grouped: db.isGrouped, Reached: db.redoStart}, err
+	return Copy{Exists: true, Grouped: db.isGrouped, NextLSN: db.redoStart}, err
 }
 
 // LastRestorableLSN returns the last LSN to which a secondary can restore a database from the server's own archive. If

@@ -57,9 +57,9 @@ type FollowStatus struct {
 	Problem string
 }
 
-// Current reports whether the database can be recovered, and had all backups at the last poll. It is false if that poll
-// has found newer backups that do not continue the database (Newer).
-func (s FollowStatus) Current() bool {
+// HasAllBackups reports whether the database can be recovered, and had all backups at the last poll. It is false if
+// that poll has found newer backups that do not continue the database (Newer).
+func (s FollowStatus) HasAllBackups() bool {
 	lastPollSucceeded := !s.PolledAt.IsZero() && s.Problem == ""
 
 	return s.Usable && lastPollSucceeded && s.Newer.IsZero()

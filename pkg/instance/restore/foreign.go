@@ -100,10 +100,10 @@ func (r *Restorer) HasBegun(identity string) bool {
 	return noted || r.isActive(identity)
 }
 
-// PlanOf checks whether this server can import another server's backups, and returns the summary with the obstacles. If
-// newName is not empty, it also checks that no database has that name. pendingBytes is how much of the backup files has
-// yet to arrive in the spool.
-func (r *Restorer) PlanOf(
+// CheckImport checks whether this server can import another server's backups, and returns the summary with the
+// obstacles. If newName is not empty, it also checks that no database has that name. pendingBytes is how much of the
+// backup files has yet to arrive in the spool.
+func (r *Restorer) CheckImport(
 	ctx context.Context,
 	newName string,
 	plan chain.Restore,

@@ -356,7 +356,7 @@ func (j *job) planToSameTime(ctx context.Context, until time.Time) (archive.Plan
 		// The archive has grown. If the new plan only adds steps to the first plan, cut those off.
 		oldStepCount := j.note.Steps
 		extendsOldPlan := oldStepCount > 0 && j.beginsWithAppliedSets(plan.Steps)
-		if extendsOldPlan && plan.Steps[oldStepCount-1].Set.Reach().Equal(until) {
+		if extendsOldPlan && plan.Steps[oldStepCount-1].Set.RestorableUntil().Equal(until) {
 			return archive.Plan{Restore: chain.Restore{Steps: plan.Steps[:oldStepCount], Until: until}}, nil
 		}
 

@@ -32,7 +32,7 @@ func (r *Restorer) clearSpool() (resumableFolders []string) {
 	disk := r.deps.Site.Disk
 	folders, err := disk.List("")
 	for _, folder := range folders {
-		if !folder.Folder || !strings.HasPrefix(folder.Name, folderPrefix) {
+		if !folder.IsFolder || !strings.HasPrefix(folder.Name, folderPrefix) {
 			continue
 		}
 

@@ -247,7 +247,11 @@ func (p *poller) applyNewBackups(ctx context.Context) error {
 	// SQL Server has refused this chain before. So apply nothing, and report the new backups as unreachable.
 	if p.logRejected && len(next.Steps) > 0 {
 		// SQL Server has refused this chain before, so its backups count as unreachable.
-		next = chain.Continuation{Head: following.Position.Last, Newer: next.Head.Reach(), Reason: chain.BrokenLine}
+		next = chain.Continuation{
+			Head:   following.Position.Last,
+			Newer:  next.Head.RestorableUntil(),
+			Reason: chain.BrokenLine,
+		}
 	}
 
 	p.lastContinuation = next
@@ -355,7 +359,7 @@ func (p *poller) restartIfFurther(ctx context.Context) error {
 	}
 
 	position := *p.note.Following.Position
-	if err != nil || !plan.Until.After(position.Last.Reach()) {
+	if err != nil || !plan.Until.After(position.Last.RestorableUntil()) {
 		p.plannedForNewer = p.lastContinuation.Newer
 		p.plannedAt = p.now()
 
@@ -378,7 +382,9 @@ func (p *poller) restartIfFurther(ctx context.Context) error {
 		return err
 	}
 
-	if err := p.resetPosition(describeRestartReason(p.lastContinuation.Reason, position.Last.Reach())); err != nil {
+	if err := p.resetPosition(describeRestartReason(
+		p.lastContinuation.Reason, position.Last.RestorableUntil(),
+	)); err != nil {
 		return err
 	}
 

@@ -55,6 +55,6 @@ func (j *job) advancePosition(set *chain.Set) {
 
 	j.note.Following.Position = &position
 	j.note.Following.Applying = nil
-	j.note.Report.Until = set.Reach()
+	j.note.Report.Until = set.RestorableUntil()
 	j.note.Simple = set.RecoveryModel == chain.Simple
 }

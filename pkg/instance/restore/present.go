@@ -32,7 +32,7 @@ const (
 // if the database does not exist.
 func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, error) {
 	switch {
-	case db == nil || r.Objects.Get().Copies().Has(db.name):
+	case db == nil || r.Objects.Get().ExtraDatabases().Has(db.name):
 		// Copies are the extra databases of restores and replacements, which applications do not use.
 		return false, nil
 	case db.state != ag.DatabaseOnline:
@@ -78,7 +78,7 @@ func (a *assessment) canLogBackupExtend(plan archive.Plan) bool {
 // if no new log backup can help.
 func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.PlanError) (archive.Plan, bool) {
 	// Passed means that no future log backup can cover the time.
-	if failure.Passed || (failure.Reason != chain.TooLate && failure.Reason != chain.MissingLog) {
+	if failure.WaitingIsUseless || (failure.Reason != chain.TooLate && failure.Reason != chain.MissingLog) {
 		return archive.Plan{}, false
 	}
 

@@ -37,7 +37,7 @@ func (r *Restorer) openBackups(
 // authenticateSteps verifies that the server's own group wrote each backup in steps, by checking the MAC in its
 // manifest. Otherwise the error wraps an [*archive.UnprovenError], and includes a remedy.
 func (r *Restorer) authenticateSteps(sourceArchive *archive.Archive, steps []chain.Step) error {
-	ownStore, err := r.deps.Site.Own()
+	ownStore, err := r.deps.Site.OpenOwnStore()
 	if err != nil {
 		return err
 	}

@@ -68,7 +68,7 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 			files: half,
 			conf:  map[string]string{"filelocation.defaultdatadir": "/d"},
 		},
-		"sa has logged in": {files: half, change: volume.FirstStartDone},
+		"sa has logged in": {files: half, change: volume.MarkFirstStartDone},
 		"the folder is a link": {
 			files: []string{"real/master.mdf"},
 			change: func(o config.Options) error {

@@ -20,8 +20,8 @@ import (
 // Reaper starts sqlservr and reaps every child process that exits. As process 1, the instance manager inherits orphans,
 // so it waits for any child and tracks the ones that it started by PID.
 type Reaper struct {
-	// Until may shorten a pause of ReapLoop, so that it wakes together with other loops.
-	Until func(time.Duration) time.Duration
+	// UntilNextRound may shorten a pause of ReapLoop, so that it wakes together with other loops.
+	UntilNextRound func(time.Duration) time.Duration
 	// childTimerSlack is the timer slack for children, in nanoseconds, or 0 if they inherit it.
 	childTimerSlack uintptr
 
@@ -34,9 +34,9 @@ type Reaper struct {
 // NewReaper returns a reaper. The caller must run ReapLoop, or no Process is ever seen to exit.
 func NewReaper() *Reaper {
 	return &Reaper{
-		children:     map[int]*Process{},
-		isProcessOne: os.Getpid() == 1,
-		Until:        func(d time.Duration) time.Duration { return d },
+		children:       map[int]*Process{},
+		isProcessOne:   os.Getpid() == 1,
+		UntilNextRound: func(d time.Duration) time.Duration { return d },
 	}
 }
 
@@ -261,7 +261,7 @@ func (r *Reaper) ReapLoop(ctx context.Context) {
 	for {
 		r.reapExitedChildren()
 
-		timer := time.NewTimer(r.Until(reapInterval))
+		timer := time.NewTimer(r.UntilNextRound(reapInterval))
 		select {
 		case <-childExited:
 		case <-timer.C:

@@ -157,7 +157,9 @@ func (q *Queue) findBlocker(request ag.Task) *runningTask {
 }
 
 // isUserRequested reports whether the task is for a database that a user has requested by name.
-func isUserRequested(request ag.Task) bool { return request.Database != nil && request.Database.Agreed }
+func isUserRequested(request ag.Task) bool {
+	return request.Database != nil && request.Database.PersonAgreed
+}
 
 // Databases returns the names of the databases that have a running task.
 func (q *Queue) Databases() []string {

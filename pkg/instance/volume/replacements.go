@@ -35,8 +35,8 @@ type ReplaceNote struct {
 	// true once it was in the group.
 	Opened bool `json:"opened,omitempty"`
 	Joined bool `json:"joined,omitempty"`
-	// Keeps is true while the old database is here under its new name, and read-only.
-	Keeps bool `json:"keeps,omitempty"`
+	// KeepsOldDatabase is true while the old database is here under its new name, and read-only.
+	KeepsOldDatabase bool `json:"keeps,omitempty"`
 
 	// Failure is why the replacement is aborted, and Canceled is true if a person has asked for that.
 	Failure  string `json:"failure,omitempty"`
@@ -47,17 +47,17 @@ type ReplaceNote struct {
 	Report backup.RestoreReport `json:"report,omitzero"`
 }
 
-// Copies returns the names of the extra databases that restores and replacements have created, which applications do
-// not use. A replacement has two: the new database under its temporary name, and the old one under the name with which
-// it is kept.
-func (o Objects) Copies() ag.Restores {
+// ExtraDatabases returns the names of the extra databases that restores and replacements have created, which
+// applications do not use. A replacement has two: the new database under its temporary name, and the old one under the
+// name with which it is kept.
+func (o Objects) ExtraDatabases() ag.Restores {
 	names := o.Restores.Names()
 	for _, note := range o.Replacements {
 		if note.Ended.IsZero() {
 			names.Running = append(names.Running, note.Task.StagedName())
 		}
 
-		if note.Ended.IsZero() || note.Keeps {
+		if note.Ended.IsZero() || note.KeepsOldDatabase {
 			names.InspectionCopies = append(names.InspectionCopies, note.Task.KeptName())
 		}
 	}
@@ -65,11 +65,11 @@ func (o Objects) Copies() ag.Restores {
 	return names
 }
 
-// Unmanaged returns the databases that must neither join the group nor get backups for now. Those are the extra
-// databases of restores and replacements, and any database that an unfinished replacement may have taken out of the
-// group to swap it.
-func (o Objects) Unmanaged() ag.Restores {
-	names := o.Copies()
+// UnmanagedDatabases returns the databases that must neither join the group nor get backups for now. Those are the
+// extra databases of restores and replacements, and any database that an unfinished replacement may have taken out of
+// the group to swap it.
+func (o Objects) UnmanagedDatabases() ag.Restores {
+	names := o.ExtraDatabases()
 	for _, note := range o.Replacements {
 		isSwapping := note.Ended.IsZero() && !note.SwapUntil.IsZero()
 		mustRejoinGroup := note.Task.Live.InGroup && !note.Joined

@@ -27,7 +27,7 @@ func TestMemory_OutlivesARun(t *testing.T) {
 
 	want, err := m.Update(func(p *State) {
 		p.Authority.Epoch = 7
-		p.Authority.Rule = 3
+		p.Authority.CommitRuleNumber = 3
 		p.Authority.Seal = &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "100"}
 		p.Fenced = &v1alpha1.FencedReplica{Replica: "ag1-0", By: "dba"}
 		p.Runs = 4
@@ -123,7 +123,7 @@ func TestMemory_KeepsWhatLaterReleasesRemember(t *testing.T) {
 		{
 			uid: "uid-1",
 			change: func(p *State) {
-				p.Authority.Swaps = 5
+				p.Authority.ChangeCount = 5
 				p.Authority.Seal = &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "101"}
 			},
 			left: []string{"1", "2", "3", "4", "5"},

@@ -151,9 +151,9 @@ func FirstStartPending(options config.Options) bool {
 	return err == nil
 }
 
-// FirstStartDone records that the first start on this volume has succeeded and sa has logged in. It removes the marker
-// file of that start.
-func FirstStartDone(options config.Options) error {
+// MarkFirstStartDone records that the first start on this volume has succeeded and sa has logged in. It removes the
+// marker file of that start.
+func MarkFirstStartDone(options config.Options) error {
 	err := os.Remove(filepath.Join(options.StateDir(), FirstStartFileName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

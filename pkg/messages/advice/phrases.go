@@ -82,9 +82,9 @@ func CutHint(message string) (text, args string) {
 	return text, args
 }
 
-// BeforeAddDatabase returns a message without its closing advice to run the verb "database add". That verb shows the
-// message in its own plan, where the advice would be pointless.
-func BeforeAddDatabase(message string) string {
+// WithoutAddDatabaseAdvice returns a message without its closing advice to run the verb "database add". That verb shows
+// the message in its own plan, where the advice would be pointless.
+func WithoutAddDatabaseAdvice(message string) string {
 	text, _, found := strings.Cut(message, " mssql database add ")
 	if i := strings.LastIndex(text, ". "); found && i >= 0 {
 		return text[:i]
@@ -93,8 +93,8 @@ func BeforeAddDatabase(message string) string {
 	return text
 }
 
-// OrTo appends a second possible target to a suggested command for a forced failover.
-func OrTo(command, replica string) string { return command + ", or --to " + replica }
+// WithAlternativeTarget appends a second possible target to a suggested command for a forced failover.
+func WithAlternativeTarget(command, replica string) string { return command + ", or --to " + replica }
 
 var forceCommand = regexp.MustCompile(`--to (\S+) --allow-data-loss=unlimited(?:, or --to ([\w.-]+))?`)
 

@@ -35,7 +35,7 @@ func TestPhrases_KeepTheirWording(t *testing.T) {
 		{UnderWay, "under way: "},
 		{PodTerminating("a-0"), "the pod of a-0 is terminating"},
 		{
-			OrTo(For("prod", "a").ForceFailover("a-1"), "a-2"),
+			WithAlternativeTarget(For("prod", "a").ForceFailover("a-1"), "a-2"),
 			"kubectl mssql failover a -n prod --to a-1 --allow-data-loss=unlimited, or --to a-2",
 		},
 	} {
@@ -49,7 +49,7 @@ func TestReaders_FindWhatTheBuildersWrite(t *testing.T) {
 	t.Parallel()
 
 	for _, s := range []Server{For("prod", "a"), For("", "a")} {
-		if got := ForceTargets(OrTo(
+		if got := ForceTargets(WithAlternativeTarget(
 			s.ForceFailover("a-1"), "a-2 when it is back",
 		)); !slices.Equal(got, []string{"a-1", "a-2"}) {
 			t.Errorf("%+v: targets %q", s, got)
@@ -60,7 +60,7 @@ func TestReaders_FindWhatTheBuildersWrite(t *testing.T) {
 			t.Errorf("%+v: text %q, arguments %q", s, text, args)
 		}
 
-		if got := BeforeAddDatabase("It is large. To go on: " + s.AddDatabase("shop")); got != "It is large" {
+		if got := WithoutAddDatabaseAdvice("It is large. To go on: " + s.AddDatabase("shop")); got != "It is large" {
 			t.Errorf("%+v: %q", s, got)
 		}
 	}

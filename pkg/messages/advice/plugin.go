@@ -84,8 +84,9 @@ func (s Server) CutOverWithout(databases []string) string {
 	return s.pluginCommand("cutover", args...)
 }
 
-// GivesUp reports whether a message suggests a cutover that abandons the database, with "--without DATABASE".
-func GivesUp(message, database string) bool {
+// SuggestsCutoverWithout reports whether a message suggests a cutover that abandons the database, with
+// "--without DATABASE".
+func SuggestsCutoverWithout(message, database string) bool {
 	return strings.Contains(message+" ", " --without "+quoteWord(database)+" ")
 }
 

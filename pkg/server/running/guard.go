@@ -40,9 +40,9 @@ type Change struct {
 	Kind Kind
 	// Replicas lists those that it stops or demotes. Nil means all.
 	Replicas []string
-	// Request is true if it writes the server's request annotation. A change that Overrides replaces a pending request,
-	// and a pause that does so does not wait.
-	Request, Overrides bool
+	// WritesRequest is true if it writes the server's request annotation. A change that Overrides replaces a pending
+	// request, and a pause that does so does not wait.
+	WritesRequest, Overrides bool
 }
 
 // Outcome is what happens to a change that meets running work.
@@ -107,7 +107,7 @@ var rulesByKind = map[Kind]kindRules{
 // The change proceeds, waits for the work, interrupts it, or is refused. The first matching case applies.
 func Guard(work Work, change Change) Verdict {
 	rules := rulesByKind[work.Kind]
-	bothRequests := work.Request && change.Request
+	bothRequests := work.Request && change.WritesRequest
 	restartsAll := change.Kind == Restart && change.Replicas == nil
 
 	switch {

@@ -44,7 +44,7 @@ func eachPair(t *testing.T, check func(Work, Change, Verdict)) {
 						Idle:    bits&1 != 0 && rulesByKind[work].loss != "",
 						Request: bits&2 != 0,
 					}
-					c := Change{Kind: change, Replicas: replicas, Request: bits&4 != 0, Overrides: bits&8 != 0}
+					c := Change{Kind: change, Replicas: replicas, WritesRequest: bits&4 != 0, Overrides: bits&8 != 0}
 					check(w, c, Guard(w, c))
 				}
 			}
@@ -72,16 +72,16 @@ func TestGuard_AllOrderedPairs(t *testing.T) {
 				w.Kind != Switchover,
 			"work is stopped without a word": hit && v.Outcome == Proceeds,
 			"a request is lost without a word": w.Request &&
-				c.Request &&
+				c.WritesRequest &&
 				v.Outcome != Refused &&
 				v.Outcome != Interrupts,
-			"a rollout does not wait":    hit && c.Kind == Rollout && !c.Request && !w.Idle && v.Outcome != Waits,
+			"a rollout does not wait":    hit && c.Kind == Rollout && !c.WritesRequest && !w.Idle && v.Outcome != Waits,
 			"a wait for another replica": c.Kind == Rollout && elsewhere && v.Outcome == Waits,
 			"the override does not work": c.Kind == Rollout &&
 				v.Outcome == Waits &&
 				override.Outcome != Interrupts,
 			"an edit of the spec is refused": (c.Kind == Rollout || c.Kind == Scaling) &&
-				!c.Request &&
+				!c.WritesRequest &&
 				v.Outcome == Refused,
 		} {
 			if found {

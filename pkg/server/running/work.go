@@ -43,9 +43,9 @@ type Facts struct {
 	Upgrading []string
 	// Recovering names a replica that recovers databases.
 	Recovering string
-	// Awaited is true if work was seen before on a server that is still up. A missing response then does not
+	// WasSeenRunning is true if work was seen before on a server that is still up. A missing response then does not
 	// count as the end of that work.
-	Awaited bool
+	WasSeenRunning bool
 	// Unreachable names a replica whose instance manager has not responded.
 	Unreachable string
 }
@@ -59,7 +59,7 @@ func Now(facts Facts) []Work {
 	var databases []Work
 	for i := range facts.Databases {
 		if database := &facts.Databases[i]; database.Spec.ServerRef.Name == facts.Server.Meta().Name {
-			databases = append(databases, workOfDatabase(database, primary, facts.Awaited)...)
+			databases = append(databases, workOfDatabase(database, primary, facts.WasSeenRunning)...)
 		}
 	}
 
@@ -213,7 +213,7 @@ func workOfReplica(facts Facts, name, state string) (all []Work) {
 	}
 
 	// Work that was seen earlier does not count as ended only because its instance manager stops responding.
-	if facts.Awaited && name == facts.Unreachable {
+	if facts.WasSeenRunning && name == facts.Unreachable {
 		all = append(all, Work{
 			Kind:    Backup,
 			Replica: name,

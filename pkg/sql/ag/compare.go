@@ -15,7 +15,7 @@ func CompareReplicas(a, b *Replica) int {
 	return cmp.Or(
 		cmp.Compare(a.Local.Sequence, b.Local.Sequence),
 		compareBools(a.IsPrimaryInOwnConfiguration(), b.IsPrimaryInOwnConfiguration()),
-		compareBools(b.Behind(a), a.Behind(b)),
+		compareBools(b.IsBehind(a), a.IsBehind(b)),
 	)
 }
 
@@ -36,9 +36,9 @@ func (r *Replica) IsPrimaryInOwnConfiguration() bool {
 	return strings.EqualFold(r.Local.PrimaryName, r.Name)
 }
 
-// Behind reports whether r lacks a database of the other replica, or has hardened less of its transaction log. Copies
+// IsBehind reports whether r lacks a database of the other replica, or has hardened less of its transaction log. Copies
 // on different recovery forks cannot be compared, and do not count.
-func (r *Replica) Behind(other *Replica) bool {
+func (r *Replica) IsBehind(other *Replica) bool {
 	return slices.ContainsFunc(other.Local.Databases, func(otherCopy Database) bool {
 		if otherCopy.HardenedLSN == "" {
 			return false

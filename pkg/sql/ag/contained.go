@@ -22,8 +22,8 @@ func (c Contained) Master() string { return string(c) + "_master" }
 // MSDB returns the name under which the group's msdb appears outside the group.
 func (c Contained) MSDB() string { return string(c) + "_msdb" }
 
-// System reports whether a database is the group's master or msdb.
-func (c Contained) System(database string) bool {
+// IsSystemDatabase reports whether a database is the group's master or msdb.
+func (c Contained) IsSystemDatabase(database string) bool {
 	database = strings.TrimRight(database, " ") // as SQL Server compares names
 	return c != "" && (strings.EqualFold(database, c.Master()) || strings.EqualFold(database, c.MSDB()))
 }

@@ -41,8 +41,8 @@ type Rebuild struct {
 	Failure string `json:"failure,omitempty"`
 }
 
-// Rebuilding reports whether the replica is restoring a database of the group from the backup store. A restore that has
-// failed does not count.
-func (r *Replica) Rebuilding() bool {
+// IsRestoringFromStore reports whether the replica is restoring a database of the group from the backup store. A
+// restore that has failed does not count.
+func (r *Replica) IsRestoringFromStore() bool {
 	return slices.ContainsFunc(r.Manager.Rebuilds, func(rebuild Rebuild) bool { return rebuild.Failure == "" })
 }

@@ -16,6 +16,6 @@ type DrainSighting struct {
 	Attempts int `json:"attempts,omitempty"`
 }
 
-// UnderWay reports whether the step's task was still running when it was last polled. That state is stored as a prefix
-// of LastError.
-func (s SetupStep) UnderWay() bool { return strings.HasPrefix(s.LastError, advice.UnderWay) }
+// IsTaskRunning reports whether the step's task was still running when it was last polled. That state is
+// stored as a prefix of LastError.
+func (s SetupStep) IsTaskRunning() bool { return strings.HasPrefix(s.LastError, advice.UnderWay) }

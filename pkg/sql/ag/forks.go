@@ -6,12 +6,12 @@ import (
 	"slices"
 )
 
-// Forked finds a database whose copies have diverged after a forced failover, which begins a new recovery fork
-// (FG 4.9). It returns the database, or "", and the names of the replicas on each fork (a side).
+// FindForkedDatabase finds a database whose copies have diverged after a forced failover, which begins a new recovery
+// fork (FG 4.9). It returns the database, or "", and the names of the replicas on each fork (a side).
 //
 // The smaller side comes first: it is probably that of the forced primary. Within a side, the replica with the most
 // commits comes first.
-func (s Snapshot) Forked() (database string, sides [][]string) {
+func (s Snapshot) FindForkedDatabase() (database string, sides [][]string) {
 	forks := s.groupReplicasByFork()
 
 	for _, name := range slices.Sorted(maps.Keys(forks)) {

@@ -158,7 +158,7 @@ func (c Certificate) refreshFrom(snapshot Snapshot, primary *Replica) (_ Certifi
 
 	slices.Sort(c.Holders)
 
-	if len(c.Lacking(snapshot)) == 0 {
+	if len(c.ReplicasLacking(snapshot)) == 0 {
 		c.Error = ""
 	}
 
@@ -225,8 +225,8 @@ func (r *Replica) lacksCertificate(certificate Certificate) bool {
 	return r.Mode != ModeConfigurationOnly && r.Manager.Keys.Lacks(certificate.Thumbprint)
 }
 
-// Lacking returns the data replicas that are known to be without the certificate.
-func (c Certificate) Lacking(snapshot Snapshot) (names []string) {
+// ReplicasLacking returns the data replicas that are known to be without the certificate.
+func (c Certificate) ReplicasLacking(snapshot Snapshot) (names []string) {
 	for i := range snapshot.Replicas {
 		if snapshot.Replicas[i].lacksCertificate(c) {
 			names = append(names, snapshot.Replicas[i].Name)

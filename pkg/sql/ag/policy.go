@@ -151,8 +151,8 @@ func (p Policy) WriteLeaseFor(replica *Replica) time.Duration {
 	return replica.Manager.Timing.WriteLease
 }
 
-// OtherTiming reports whether the instance manager is known to run with a different timing than the given one.
-func (m ManagerStatus) OtherTiming(timing Timing) bool {
+// HasOtherTiming reports whether the instance manager is known to run with a different timing than the given one.
+func (m ManagerStatus) HasOtherTiming(timing Timing) bool {
 	isReported := m.Timing != Timing{}
 	return isReported && m.Timing != timing
 }

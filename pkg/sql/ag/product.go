@@ -43,9 +43,9 @@ func Major(version string) int {
 // NewerMajor reports whether version a has a newer major version than b. It is false if either is unknown.
 func NewerMajor(a, b string) bool { return Major(b) > 0 && Major(a) > Major(b) }
 
-// Upgrades reports whether promoting this replica in place of the primary upgrades the databases, which cannot be
-// undone.
-func (r *Replica) Upgrades(primary *Replica) bool {
+// WouldUpgradeDatabases reports whether promoting this replica in place of the primary upgrades the
+// databases, which cannot be undone.
+func (r *Replica) WouldUpgradeDatabases(primary *Replica) bool {
 	return r != nil && primary != nil && NewerMajor(r.Local.Version, primary.Local.Version)
 }
 

@@ -91,9 +91,9 @@ type NamedBackupTask struct {
 // AsideTask names the secondary of a [TaskStepAside].
 type AsideTask struct {
 	Replica string `json:"replica"`
-	// Leaves is true if the replica will no longer be synchronous, so that the primary computes its target k without it
-	// too.
-	Leaves bool `json:"leaves,omitempty"`
+	// BecomesAsynchronous is true if the replica will no longer be synchronous, so that the primary
+	// computes its target k without it too.
+	BecomesAsynchronous bool `json:"leaves,omitempty"`
 }
 
 // MemberTask makes the server the first replica of a new group, or joins it to a group whose primary already lists it.
@@ -117,17 +117,17 @@ type MemberTask struct {
 type DatabaseTask struct {
 	Group string `json:"group"`
 	Name  string `json:"name"`
-	// Copy is true if the server is a secondary, where a database of that name outside the group blocks the copy of the
-	// primary's database.
-	Copy bool `json:"copy,omitempty"`
+	// OnSecondary is true if the server is a secondary, where a database of that name outside the group blocks the copy
+	// of the primary's database.
+	OnSecondary bool `json:"copy,omitempty"`
 	// Collation is the collation of a database that is created. Empty means the server's.
 	Collation string `json:"collation,omitempty"`
-	// Outside is true if the database stays outside the group until a person adds it. Without a group, all databases
-	// do.
-	Outside bool `json:"outside,omitempty"`
-	// Agreed is true if a person has requested the database by name. It then joins whatever that costs, and is
+	// StaysOutsideGroup is true if the database stays outside the group until a person adds it. Without a
+	// group, all databases do.
+	StaysOutsideGroup bool `json:"outside,omitempty"`
+	// PersonAgreed is true if a person has requested the database by name. It then joins whatever that costs, and is
 	// recreated if it was dropped.
-	Agreed bool `json:"agreed,omitempty"`
+	PersonAgreed bool `json:"agreed,omitempty"`
 	// Imported is true if the database came from another server. Its differences then include what it has kept from
 	// there.
 	Imported bool `json:"imported,omitempty"`
@@ -136,8 +136,8 @@ type DatabaseTask struct {
 	Object bool `json:"object,omitempty"`
 	// Keyed is true if that object declares a master key too. The answer then describes that key.
 	Keyed bool `json:"keyed,omitempty"`
-	// Seen is true if the caller has seen the database on a server before.
-	Seen bool `json:"seen,omitempty"`
+	// SeenBefore is true if the caller has seen the database on a server before.
+	SeenBefore bool `json:"seen,omitempty"`
 	// Delete removes the database from the group and drops it, once it is not in use.
 	Delete bool `json:"delete,omitempty"`
 }

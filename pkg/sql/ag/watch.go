@@ -140,10 +140,10 @@ type RecoverySighting struct {
 // GrantSighting is what this process has seen of one entry of Authority.UnfencedGrants.
 type GrantSighting struct {
 	Epoch int64 `json:"epoch"`
-	// Seen is when the entry was first seen in the Lease.
-	Seen time.Duration `json:"seen"`
-	// From is the latest time at which that grant's holder can have renewed the Lease.
-	From time.Duration `json:"from"`
+	// RevocationSeenAt is when the entry was first seen in the Lease.
+	RevocationSeenAt time.Duration `json:"seen"`
+	// WaitStartsAt is the latest time at which that grant's holder can have renewed the Lease.
+	WaitStartsAt time.Duration `json:"from"`
 	// Sealed are the instance managers that refuse to confirm that holder (see [Seal]).
 	Sealed []SealSighting `json:"sealed,omitempty"`
 }

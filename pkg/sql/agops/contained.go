@@ -49,7 +49,7 @@ func whyContainmentDiffers(policy ag.Policy, members []*ag.Replica) string {
 	for _, member := range members {
 		systemDatabases := 0
 		for _, db := range member.Local.Databases {
-			if group.System(db.Name) {
+			if group.IsSystemDatabase(db.Name) {
 				systemDatabases++
 			}
 		}
@@ -143,7 +143,7 @@ func (j *Joining) refuseSystemDatabase(ctx context.Context) error {
 		name = db.name
 	}
 
-	if j.Contained.System(name) {
+	if j.Contained.IsSystemDatabase(name) {
 		return ag.NewPersonError(ag.ReasonNameTaken,
 			"%s is a system database of the contained group, which the operator neither adds nor drops", name)
 	}
@@ -159,7 +159,7 @@ func (j *Joining) copyLoginsIntoGroup(ctx context.Context, name string) error {
 	}
 
 	uncopiedLogins, err := j.CopyLogins(ctx, name)
-	if err == nil && len(uncopiedLogins) > 0 && !j.Task.Agreed {
+	if err == nil && len(uncopiedLogins) > 0 && !j.Task.PersonAgreed {
 		return ag.NewPersonError(ag.ReasonJoinNeedsConsent,
 			"logins would lose access to database %s when it joins: %s. To add it all the same: %s",
 			name, strings.Join(uncopiedLogins, "; "), j.addCommand())

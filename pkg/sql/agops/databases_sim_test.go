@@ -108,7 +108,11 @@ func TestOnServersWhatAPersonRemovedOrDroppedStaysSo(t *testing.T) {
 			t.Fatal("an empty database took its place")
 		}
 
-		if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "app", Agreed: true}); a.State != ag.TaskDone {
+		if a := b.finish("ag1-0", ag.DatabaseTask{
+			Group:        "ag1",
+			Name:         "app",
+			PersonAgreed: true,
+		}); a.State != ag.TaskDone {
 			t.Fatalf("a person asks for it: %+v", a)
 		}
 
@@ -311,7 +315,11 @@ func TestOnServersAnObjectRulesOverTheShortForm(t *testing.T) {
 		e := b.engine()
 		b.until("the other one on both", e, 90*time.Second, isSynchronizedUnder("ag1-0"))
 
-		if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "apart", Outside: true}); a.State != ag.TaskDone {
+		if a := b.finish("ag1-0", ag.DatabaseTask{
+			Group:             "ag1",
+			Name:              "apart",
+			StaysOutsideGroup: true,
+		}); a.State != ag.TaskDone {
 			t.Fatalf("%+v", a)
 		}
 

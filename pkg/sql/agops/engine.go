@@ -121,8 +121,8 @@ type Report struct {
 	Events []ag.Event
 	// Conflict is true if another process changed the record or the status. The pass stopped at that point.
 	Conflict bool
-	// Doubt is a problem with writes that a later reading of the primary showed during the pass, or nil.
-	Doubt *ag.Writes
+	// LaterWriteProblem is a problem with writes that a later reading of the primary showed during the pass, or nil.
+	LaterWriteProblem *ag.Writes
 	// Next is the longest time until the next pass is due.
 	Next time.Duration
 }
@@ -492,7 +492,7 @@ func (e *Engine) executeSwap(
 	}
 
 	pass.Authority = record
-	pass.Swapped = started
+	pass.LeaseWrittenAt = started
 	report.Authority = record
 
 	return nil

@@ -20,8 +20,9 @@ type Pass struct {
 	Policy    ag.Policy
 	Snapshot  ag.Snapshot
 	Authority ag.Authority
-	// Swapped is when this pass sent its swap of the record, by the executor's own clock. It is zero if there was none.
-	Swapped time.Time
+	// LeaseWrittenAt is when this pass sent its swap of the record, by the executor's own clock. It is
+	// zero if there was none.
+	LeaseWrittenAt time.Time
 
 	failovers *openFailovers
 }
@@ -146,7 +147,7 @@ func (x SQLExecutor) promoteReplica(ctx context.Context, pass Pass, action ag.Pr
 func hasRecordedPromotion(pass Pass, action ag.Promote) bool {
 	operation := pass.Authority.Operation
 	// Swapped is when this pass wrote the Lease, and zero if it has not.
-	if pass.Swapped.IsZero() || operation == nil {
+	if pass.LeaseWrittenAt.IsZero() || operation == nil {
 		return false
 	}
 
@@ -174,7 +175,7 @@ func (x SQLExecutor) preparePromotion(
 
 	lifetime := pass.Policy.Timing.StatementTimeout
 
-	remaining := lifetime - x.Clock.Since(pass.Swapped)
+	remaining := lifetime - x.Clock.Since(pass.LeaseWrittenAt)
 	if remaining <= 0 {
 		return tsql.Guard{}, &ag.Error{
 			Kind: ag.ErrExpired,

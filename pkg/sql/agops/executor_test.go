@@ -146,7 +146,7 @@ func TestPromotionIsGuarded(t *testing.T) {
 		},
 		{
 			name:   "no swap in this pass",
-			change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Swapped = time.Time{} },
+			change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.LeaseWrittenAt = time.Time{} },
 			rules:  nil,
 			kind:   ag.ErrGuard,
 			sent:   0,
@@ -261,7 +261,7 @@ func TestPromotionIsGuarded(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			s, x, pass, clk := newScriptedExecutor(tt.rules...)
-			pass.Authority, pass.Swapped = promoting(), clk.Now()
+			pass.Authority, pass.LeaseWrittenAt = promoting(), clk.Now()
 			clk.Step(500 * time.Millisecond)
 			action := promote
 			tt.change(&pass, &action, clk)

@@ -55,8 +55,8 @@ type Joining struct {
 	Dial  func(context.Context) (mssql.Conn, error)
 	Clock clock.Clock
 	Task  ag.DatabaseTask
-	// Sysadmin is true if the sessions may do everything, so that new databases can be given to sa.
-	Sysadmin bool
+	// IsSysadmin is true if the sessions may do everything, so that new databases can be given to sa.
+	IsSysadmin bool
 	// Restorable is true if the operator takes the backups, so it can restore a database that is missing.
 	Restorable bool
 	// LogBackups is true if the operator takes the log backups of this database, so a new one needs FULL recovery
@@ -80,11 +80,11 @@ type Joining struct {
 	FreeBytes func() (int64, error)
 	// SizeFlag is the flag of the verb resize for that volume; empty means that of the data volume.
 	SizeFlag string
-	// Owner, if set, limits Run to creating the database, as the login that Owner returns. The database
+	// CreateOnlyAs, if set, limits Run to creating the database, as the login that Owner returns. The database
 	// is prepared and does not join.
-	Owner func(context.Context) (login string, err error)
-	// Copies is nil if a large database can only be seeded.
-	Copies StoreCopies
+	CreateOnlyAs func(context.Context) (login string, err error)
+	// StoreCopies is nil if a large database can only be seeded.
+	StoreCopies StoreCopies
 	// Contained is empty unless the group is contained. CopyLogins then copies the logins of a database's users into
 	// the group, and says which it could not copy. DialInside opens a session inside the group.
 	Contained  ag.Contained
@@ -134,7 +134,7 @@ type database struct {
 // Run carries out the task: it adds or deletes the database on the primary, or resolves a name conflict on a secondary.
 // It returns the backup that it had to leave on the data volume, even with an error.
 func (j *Joining) Run(ctx context.Context) (backup string, err error) {
-	if j.Task.Copy { // The task runs on a secondary.
+	if j.Task.OnSecondary { // The task runs on a secondary.
 		return "", j.resolveNameConflict(ctx)
 	}
 
@@ -150,7 +150,7 @@ func (j *Joining) Run(ctx context.Context) (backup string, err error) {
 
 	backup, err = j.addDatabase(ctx, protectFailover)
 	// A task with an Owner only creates the database, so it reports no warnings.
-	if err == nil && j.Owner == nil {
+	if err == nil && j.CreateOnlyAs == nil {
 		j.Differences = append(j.Differences, j.describeOrphanedUsers(ctx)...)
 		j.Differences = append(j.Differences, j.describeImportedSettings(ctx)...)
 	}
@@ -186,7 +186,7 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 	}
 
 	if db != nil {
-		if j.Owner != nil {
+		if j.CreateOnlyAs != nil {
 			return "", nil // The task is limited to creating the database, which exists.
 		}
 
@@ -196,14 +196,14 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 	history := j.lookUpHistory(db)
 	// A database that was recovered with the whole server joins without asking a person.
 	if j.Recovered && history.Exists && !history.Joined {
-		j.Task.Agreed = true
+		j.Task.PersonAgreed = true
 	}
 
-	staysOutside := j.Task.Outside || j.Task.Group == ""
+	staysOutside := j.Task.StaysOutsideGroup || j.Task.Group == ""
 
 	switch objectsync.PlanDeclaredDatabase(objectsync.Declaration{
-		Outside: staysOutside,
-		Agreed:  j.Task.Agreed,
+		StaysOutsideGroup: staysOutside,
+		RequestedByName:   j.Task.PersonAgreed,
 	}, history) {
 	case objectsync.StepNothing: // The database is already where it belongs.
 		return "", j.recordDatabase(db, history)
@@ -258,7 +258,7 @@ func (j *Joining) addNewDatabase(ctx context.Context, protectFailover bool) (bac
 		return "", err
 	}
 
-	joinsGroup := j.Task.Group != "" && (!j.Task.Outside || j.Task.Agreed)
+	joinsGroup := j.Task.Group != "" && (!j.Task.StaysOutsideGroup || j.Task.PersonAgreed)
 
 	db, err := j.createDatabase(ctx, joinsGroup)
 	if err != nil {
@@ -270,7 +270,7 @@ func (j *Joining) addNewDatabase(ctx context.Context, protectFailover bool) (bac
 	}
 
 	// A task with an Owner only creates the database.
-	if !joinsGroup || j.Owner != nil {
+	if !joinsGroup || j.CreateOnlyAs != nil {
 		return "", nil
 	}
 
@@ -410,7 +410,7 @@ func (j *Joining) lookUpHistory(db *database) objectsync.Found {
 
 	history.Exists = db != nil
 	history.Grouped = db != nil && db.inGroup
-	history.Seen = j.Task.Seen // The operator has seen the database on a server before.
+	history.Seen = j.Task.SeenBefore // The operator has seen the database on a server before.
 
 	return history
 }
@@ -509,7 +509,7 @@ func (j *Joining) createDatabase(ctx context.Context, joinsGroup bool) (*databas
 	}
 
 	// The database is given to sa, unless the task names another owner.
-	if j.Sysadmin && !db.ownedBySA && j.Owner == nil {
+	if j.IsSysadmin && !db.ownedBySA && j.CreateOnlyAs == nil {
 		if err := j.execBatch(ctx, statementTimeout, tsql.OwnDatabase(name, db.saLogin)); err != nil {
 			return db, err
 		}
@@ -551,8 +551,8 @@ func (j *Joining) newDatabaseSpec(ctx context.Context) (tsql.NewDatabase, error)
 		}
 	}
 
-	if j.Owner != nil {
-		owner, err := j.Owner(ctx)
+	if j.CreateOnlyAs != nil {
+		owner, err := j.CreateOnlyAs(ctx)
 		if err != nil {
 			return spec, err
 		}

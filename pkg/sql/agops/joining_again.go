@@ -56,7 +56,7 @@ func (j *Joining) refuseDuringBackoff(db *database) error {
 
 	pause := backoffAfterFailures(last.tries)
 	// A person who has asked for the join gets an earlier retry.
-	if j.Task.Agreed {
+	if j.Task.PersonAgreed {
 		pause = min(pause, manualActionDelay)
 	}
 

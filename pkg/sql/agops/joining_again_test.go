@@ -72,7 +72,7 @@ func TestJoining_ADatabaseThatIsRefusedIsTriedWithPauses(t *testing.T) {
 			}
 
 			before := tries()
-			j.Task.Agreed = true // a person has changed something, and does not wait for the next try
+			j.Task.PersonAgreed = true // a person has changed something, and does not wait for the next try
 			clk.Step(time.Minute)
 
 			if _, err := j.Run(t.Context()); err == nil || tries() != before+1 {
@@ -89,7 +89,7 @@ func TestJoining_ABackupWithoutRoomIsNotRepeatedBeforeThereIsSome(t *testing.T) 
 	free := int64(1 << 20)
 
 	j.FreeBytes = func() (int64, error) { return free, nil }
-	for _, j.Task.Agreed = range []bool{false, true} {
+	for _, j.Task.PersonAgreed = range []bool{false, true} {
 		for range 60 {
 			if _, err := j.Run(t.Context()); !strings.HasPrefix(mssql.AsError(err).Message, ag.ReasonNoSpace) {
 				t.Fatalf("the reason is lost: %v", err)

@@ -57,7 +57,7 @@ func (w *JoinWindow) leave() {
 //
 // It returns when the time limit began, and a function to call when the join is over.
 func (j *Joining) enterWindow(ctx context.Context) (began time.Time, leave func(), err error) {
-	if j.Window == nil || j.Task.Agreed {
+	if j.Window == nil || j.Task.PersonAgreed {
 		return j.Clock.Now(), func() {}, nil
 	}
 
@@ -141,12 +141,12 @@ func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, timerStart t
 			j.ReportProgress(step, progress.percent)
 		}
 
-		if j.Clock.Since(timerStart) >= firstCopyTimeout && !j.Task.Agreed {
+		if j.Clock.Since(timerStart) >= firstCopyTimeout && !j.Task.PersonAgreed {
 			return j.undoJoin(ctx, db)
 		}
 
 		if !sleepWithinDeadline(ctx, j.Clock, copyPollInterval) {
-			if j.Task.Agreed {
+			if j.Task.PersonAgreed {
 				return ctx.Err() // A person wants the database in the group, however long that takes.
 			}
 

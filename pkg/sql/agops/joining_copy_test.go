@@ -149,10 +149,10 @@ func (restoringCopies) CatchUp(context.Context, string, string) error { return C
 
 func TestLarge_ARecoveredDatabaseJoinsAtOnce(t *testing.T) {
 	t.Parallel()
-	j := Joining{Recovered: true, Copies: restoringCopies{}, ReportProgress: func(string, int) {}}
+	j := Joining{Recovered: true, StoreCopies: restoringCopies{}, ReportProgress: func(string, int) {}}
 
 	d := &database{fullRecovery: true, hasLogChain: true}
-	j.Task.Agreed = true
+	j.Task.PersonAgreed = true
 	if err := j.prepareLargeDatabase(t.Context(), d); err != nil {
 		t.Errorf("it stays outside the group, where a failover leaves it behind: %v", err)
 	}

@@ -12,7 +12,7 @@ import (
 // describeImportedSettings returns a warning for each setting that an imported database has kept from its source and
 // that may cause trouble here. It changes nothing.
 func (j *Joining) describeImportedSettings(ctx context.Context) (warnings []string) {
-	if !j.Task.Imported || !j.Sysadmin {
+	if !j.Task.Imported || !j.IsSysadmin {
 		return nil
 	}
 

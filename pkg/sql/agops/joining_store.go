@@ -29,9 +29,9 @@ func (c Copying) Error() string { return string(c) }
 //
 // If the store cannot be used, the database may join only with a person's consent.
 func (j *Joining) prepareLargeDatabase(ctx context.Context, db *database) error {
-	canUseStore := j.Copies != nil && !j.Recovered && j.Copies.Usable(ctx, db.name)
+	canUseStore := j.StoreCopies != nil && !j.Recovered && j.StoreCopies.Usable(ctx, db.name)
 	if !canUseStore {
-		if j.Task.Agreed {
+		if j.Task.PersonAgreed {
 			return nil
 		}
 
@@ -55,7 +55,7 @@ func (j *Joining) prepareLargeDatabase(ctx context.Context, db *database) error 
 	}
 
 	// If the restores have failed, a person's consent still allows seeding.
-	if err == nil || j.Task.Agreed {
+	if err == nil || j.Task.PersonAgreed {
 		return ctx.Err()
 	}
 
@@ -76,5 +76,5 @@ func (j *Joining) catchUpCopies(ctx context.Context, db *database) error {
 
 	j.ReportProgress("checking the copies of database "+db.name, 0)
 
-	return j.Copies.CatchUp(ctx, db.name, db.family)
+	return j.StoreCopies.CatchUp(ctx, db.name, db.family)
 }

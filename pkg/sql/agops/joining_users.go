@@ -16,7 +16,7 @@ const maxOrphans = 20
 // usual after a restore from another server. It changes nothing: only a person can say which login gets a
 // user's rights.
 func (j *Joining) describeOrphanedUsers(ctx context.Context) []string {
-	if !j.Sysadmin {
+	if !j.IsSysadmin {
 		return nil // Only a sysadmin sees all logins.
 	}
 

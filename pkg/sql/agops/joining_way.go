@@ -29,7 +29,7 @@ func (j *Joining) refuseIfOnOtherReplica(ctx context.Context) error {
 			existing.Replica, existing.Name, existing.Replica, j.serverCommands().FailoverTo(existing.Replica),
 			j.addCommand(),
 			existing.Replica, tsql.Ident(existing.Name), tsql.Ident(existing.Name), tsql.Ident(existing.Name+"_old"))
-	case len(unreachable) > 0 && !j.Task.Agreed:
+	case len(unreachable) > 0 && !j.Task.PersonAgreed:
 		return ag.NewPersonError(ag.ReasonHistoryUnknown,
 			"%s, so it is not known whether that replica has a database %s outside the group. "+
 				"The database is created when every replica has responded. To create it now: %s",

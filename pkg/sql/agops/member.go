@@ -89,11 +89,11 @@ func sendCreateGroup(ctx context.Context, conn mssql.Conn, task ag.MemberTask, l
 	}
 
 	group := tsql.Group{
-		Name:      task.Group,
-		External:  task.External,
-		Lease:     time.Duration(task.LeaseSeconds) * time.Second,
-		Contained: task.Contained,
-		Reuse:     reuse,
+		Name:                  task.Group,
+		IsClusterTypeExternal: task.External,
+		Lease:                 time.Duration(task.LeaseSeconds) * time.Second,
+		Contained:             task.Contained,
+		Reuse:                 reuse,
 		First: tsql.Replica{
 			Server:     task.Replica.Server,
 			URL:        task.Replica.URL,

@@ -58,7 +58,7 @@ func (e *Engine) trackCertificates(report *Report) ag.Certificates {
 	current := known.Track(report.Snapshot, report.Authority.Holder.Replica)
 
 	isIdle := relay != nil && !relay.running && len(relay.events) == 0
-	isLacking := func(cert ag.Certificate) bool { return len(cert.Lacking(report.Snapshot)) > 0 }
+	isLacking := func(cert ag.Certificate) bool { return len(cert.ReplicasLacking(report.Snapshot)) > 0 }
 
 	if isIdle && !slices.ContainsFunc(current, isLacking) {
 		delete(e.relays, report.Policy.UID)
@@ -107,7 +107,7 @@ func (e *Engine) claimNextCertificate(report *Report, passBegan time.Time) (*rel
 
 	var next *ag.Certificate
 	for _, cert := range report.Memory.Certificates {
-		if len(cert.Lacking(report.Snapshot)) == 0 {
+		if len(cert.ReplicasLacking(report.Snapshot)) == 0 {
 			continue
 		}
 
@@ -181,7 +181,7 @@ func (s *Setup) copyCertificate(
 		}
 
 		var installFailures []string
-		for _, target := range cert.Lacking(report.Snapshot) {
+		for _, target := range cert.ReplicasLacking(report.Snapshot) {
 			install := ag.Task{Kind: ag.TaskCertificate, Certificate: exported}
 			if _, err := s.sendCertificateTask(ctx, report, target, install); err != nil {
 				installFailures = append(installFailures, fmt.Sprintf("cannot install it on %s: %v", target, err))

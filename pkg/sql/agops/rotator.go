@@ -119,15 +119,15 @@ func (e *Engine) rotateCertificates(ctx context.Context, report *Report, passBeg
 
 	state, running, ended := e.rotator.collectStep(report.Policy.UID, passBegan)
 	plan := rotation.Next(rotation.Input{
-		Now:       report.Now,
-		Policy:    report.Policy,
-		Memory:    report.Memory,
-		Authority: report.Authority,
-		Snapshot:  report.Snapshot,
-		Busy:      describeOtherWork(report),
-		Running:   running,
-		Ended:     ended,
-		Seen:      state.seen,
+		Now:         report.Now,
+		Policy:      report.Policy,
+		Memory:      report.Memory,
+		Authority:   report.Authority,
+		Snapshot:    report.Snapshot,
+		OtherWork:   describeOtherWork(report),
+		RunningStep: running,
+		EndedStep:   ended,
+		Seen:        state.seen,
 	})
 	state.seen = plan.Seen
 	report.Rotation = plan.Progress

@@ -30,7 +30,7 @@ func (s rotationSteps) runStep(ctx context.Context, step rotation.Step) (string,
 	switch {
 	case step.Kind == rotation.Prepare:
 		return s.prepareCertificate(ctx, replica)
-	case step.Aside:
+	case step.StepsAside:
 		// The instance manager restarts the endpoint, after the primary has stopped requiring this replica for commits.
 		_, err := s.setup.awaitTask(ctx, s.report, replica, rotationTimeout, ag.Task{
 			ID:        fmt.Sprintf("reconnect/%d", s.report.Now.Unix()),
@@ -176,7 +176,7 @@ func (s rotationSteps) dropObsolete(ctx context.Context, step rotation.Step) err
 
 		var drops []string
 		for _, cert := range facts.certificates {
-			if rotation.IsObsolete(cert.name, s.report.Snapshot, step.UpTo) {
+			if rotation.IsObsolete(cert.name, s.report.Snapshot, step.DropCreatedUpTo) {
 				drops = append(drops, tsql.DropTrust(cert.name))
 			}
 		}

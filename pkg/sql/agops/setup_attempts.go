@@ -59,7 +59,7 @@ func retentionOf(attempt ag.SetupStep) time.Duration {
 		return 2 * longRetryDelay // A seeding that has started may fail again.
 	case strings.HasPrefix(attempt.Step, string(stepRestartEndpoint)+" "):
 		return redialInterval
-	case attempt.UnderWay():
+	case attempt.IsTaskRunning():
 		return taskResultRetention // The replica may be busy, and is asked for the task's result later.
 	}
 
@@ -100,7 +100,7 @@ func delayBeforeNextAttempt(attempt ag.SetupStep) time.Duration {
 		return manualActionDelay
 	}
 
-	if attempt.UnderWay() {
+	if attempt.IsTaskRunning() {
 		return taskRepollDelay
 	}
 
@@ -117,7 +117,7 @@ func explainBackoff(step SetupStep, last ag.SetupStep, remaining time.Duration) 
 	outcome := describeLastAttempt(step, last)
 
 	switch {
-	case last.UnderWay():
+	case last.IsTaskRunning():
 		return ag.Block{Message: step.String() + ": " + last.LastError}
 	case last.Attempts >= maxAttempts:
 		return ag.Block{

@@ -73,7 +73,7 @@ func wantedDatabases(policy ag.Policy, primary *ag.Replica) []string {
 
 	for _, name := range primary.Manager.RecoveredDatabases {
 		exists := userDatabaseIndex(primary, name) >= 0
-		if exists && !slices.Contains(names, name) && !objectsync.HasObject(policy, name) {
+		if exists && !slices.Contains(names, name) && !objectsync.HasDatabaseObject(policy, name) {
 			names = append(names, name)
 		}
 	}
@@ -224,8 +224,8 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 
 		stoppedDatabase := databaseWithStoppedSeeding(snapshot, primary, replica)
 		hasFailed := slices.Contains(replica.SeenByPrimary.SeedingFailed, name) && !replica.SeenByPrimary.Seeding
-		mustStop := stoppedDatabase == name && (replica.SeenByPrimary.Seeding || !replica.Rebuilding())
-		maySeed := stoppedDatabase == "" && !replica.Rebuilding()
+		mustStop := stoppedDatabase == name && (replica.SeenByPrimary.Seeding || !replica.IsRestoringFromStore())
+		maySeed := stoppedDatabase == "" && !replica.IsRestoringFromStore()
 		mustRestart := maySeed && (hasFailed || isStalled)
 
 		if mustStop || mustRestart {
@@ -249,7 +249,7 @@ func isIdleSecondary(replica *ag.Replica) bool {
 		return false
 	}
 
-	return !replica.SeenByPrimary.Seeding && !replica.Rebuilding()
+	return !replica.SeenByPrimary.Seeding && !replica.IsRestoringFromStore()
 }
 
 // hasConflictingDatabase reports whether a secondary has a database of this name outside the group. One in state
@@ -267,7 +267,7 @@ func hasConflictingDatabase(replica *ag.Replica, name string, groupedOnPrimary b
 // isTaskInProgress reports whether the step's task was still running when it was last polled.
 func isTaskInProgress(memory ag.Memory, step SetupStep) bool {
 	return slices.ContainsFunc(memory.Setup, func(attempt ag.SetupStep) bool {
-		return attempt.Step == step.String() && attempt.UnderWay()
+		return attempt.Step == step.String() && attempt.IsTaskRunning()
 	})
 }
 
@@ -338,7 +338,7 @@ func FindBlockedCopy(memory ag.Memory, database string) (replica, reason, messag
 			continue
 		}
 
-		if attempt.LastError != "" && !attempt.UnderWay() {
+		if attempt.LastError != "" && !attempt.IsTaskRunning() {
 			reason, message = ag.SplitPersonError(attempt.LastError)
 			return replicaName, reason, message
 		}
@@ -386,9 +386,9 @@ func (s *Setup) addDatabase(ctx context.Context, report *Report, step SetupStep)
 func (s *Setup) createDatabase(ctx context.Context, report *Report, step SetupStep) (SetupResult, error) {
 	result := SetupResult{}
 	_, err := s.runDatabaseTask(ctx, report, step, ag.DatabaseTask{
-		Group:   report.Policy.GroupName,
-		Name:    step.database,
-		Outside: true,
+		Group:             report.Policy.GroupName,
+		Name:              step.database,
+		StaysOutsideGroup: true,
 	})
 	if err == nil {
 		result.Events = normalEvent(eventDatabase,
@@ -452,7 +452,7 @@ func (s *Setup) runDatabaseTaskInPass(
 		ReportProgress: func(string, int) {},
 	}
 
-	if task.Copy {
+	if task.OnSecondary {
 		return "", joining.resolveNameConflict(ctx)
 	}
 
@@ -473,9 +473,9 @@ func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step Se
 	}
 
 	_, err := s.runDatabaseTask(ctx, report, step, ag.DatabaseTask{
-		Group: report.Policy.GroupName,
-		Name:  step.database,
-		Copy:  true,
+		Group:       report.Policy.GroupName,
+		Name:        step.database,
+		OnSecondary: true,
 	})
 	switch {
 	case hasMessage(err, msgLogTruncated): // The task has dropped the copy.

@@ -28,7 +28,7 @@ func (m slowManagers) Task(ctx context.Context, _ ag.Key, replica string, _ ag.P
 		m.w.server(replica).databases[t.Database.Name] = &database{
 			full:    true,
 			chain:   true,
-			grouped: !t.Database.Outside,
+			grouped: !t.Database.StaysOutsideGroup,
 		}
 	case t.Member != nil:
 		if err := agops.MakeMember(

@@ -90,7 +90,7 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 	whyCandidate := "which has the newest configuration"
 
 	// A forced failover has split the replicas into two sides. Each side lists its newest replica first.
-	if database, sides := snapshot.Forked(); database != "" {
+	if database, sides := snapshot.FindForkedDatabase(); database != "" {
 		candidate = snapshot.Find(sides[0][0])
 		whyCandidate = "which was forced to primary last, or " + sides[1][0] + ", which that has left behind"
 	}
@@ -667,7 +667,7 @@ func shouldLeaveRuleForReseed(
 	}
 
 	// TargetK gives the number of required secondaries. It must be the same with and without the replica.
-	want := lease.RuleSpec{K: policy.ExplicitRequiredSecondaries}
+	want := lease.RuleSpec{ExplicitK: policy.ExplicitRequiredSecondaries}
 
 	return lease.TargetK(want, remaining) == lease.TargetK(want, remaining+1)
 }

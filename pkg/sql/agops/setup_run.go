@@ -367,7 +367,7 @@ func (s *Setup) stopRequiringForCommits(ctx context.Context, report *Report, ste
 		Kind:  ag.TaskStepAside,
 		AGUID: report.Policy.UID,
 		Epoch: report.Authority.Epoch,
-		Aside: &ag.AsideTask{Replica: step.replica, Leaves: true},
+		Aside: &ag.AsideTask{Replica: step.replica, BecomesAsynchronous: true},
 	})
 
 	return err

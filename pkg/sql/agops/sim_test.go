@@ -453,7 +453,7 @@ func (b *simulatedGroup) join(replica string, t ag.Task) ag.TaskAnswer {
 			},
 			Clock:                    clock.RealClock{},
 			Task:                     *t.Database,
-			Sysadmin:                 true,
+			IsSysadmin:               true,
 			Record:                   b.record,
 			CommitWithoutSecondaries: b.alone,
 			Window:                   &b.window,
@@ -796,10 +796,10 @@ func TestOnServersARefusedFailoverIsSeenBehindTheLease(t *testing.T) {
 			"ALTER AVAILABILITY GROUP ag1 OFFLINE")
 		pod := ag.Pod{Exists: true, UID: "pod", IP: "127.0.0.1"}
 		pass := agops.Pass{
-			Key:      key,
-			Policy:   b.policy,
-			Swapped:  time.Now(),
-			Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Name: "ag1-0", Pod: pod}}},
+			Key:            key,
+			Policy:         b.policy,
+			LeaseWrittenAt: time.Now(),
+			Snapshot:       ag.Snapshot{Replicas: []ag.Replica{{Name: "ag1-0", Pod: pod}}},
 			Authority: ag.Authority{
 				Epoch:     1,
 				Holder:    ag.Run{Replica: "ag1-0"},

@@ -22,8 +22,8 @@ func (r *Report) Pass() decide.Pass {
 // shows no problem, but a later reading of the primary did (r.Doubt), that problem is returned.
 func (r *Report) Writes() ag.Writes {
 	writes := r.Pass().Writes()
-	if writes.State == ag.WritesOK && r.Doubt != nil {
-		return *r.Doubt
+	if writes.State == ag.WritesOK && r.LaterWriteProblem != nil {
+		return *r.LaterWriteProblem
 	}
 
 	return writes

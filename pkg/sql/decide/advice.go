@@ -193,7 +193,7 @@ func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
 		return countSuspendedCopies(replica) < countSuspendedCopies(other)
 	}
 
-	return other.Behind(replica)
+	return other.IsBehind(replica)
 }
 
 // countSuspendedCopies returns how many databases on the replica have their data movement suspended.

@@ -216,7 +216,8 @@ func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Repli
 		mayTakeOver := replica.Mode == ag.ModeSynchronous && v.canWinAutomatically(replica)
 		// Promoting a newer major version upgrades the databases for good. That is acceptable only if the planned
 		// target would have done the same.
-		unplannedUpgrade := replica.Upgrades(primary) && (plannedTarget == nil || replica.Upgrades(plannedTarget))
+		unplannedUpgrade := replica.WouldUpgradeDatabases(primary) &&
+			(plannedTarget == nil || replica.WouldUpgradeDatabases(plannedTarget))
 
 		if mayTakeOver && !unplannedUpgrade && v.whyTargetIsIncomplete(replica, primary) == "" {
 			return replica
@@ -321,7 +322,7 @@ func (v *view) whyTargetIsIncomplete(target, oldPrimary *ag.Replica) string {
 			target.Name, target.Local.Sequence, oldPrimary.Name, oldPrimary.Local.Sequence)
 	}
 
-	if target.Behind(oldPrimary) {
+	if target.IsBehind(oldPrimary) {
 		// Being behind is harmless if no client was told of the commits at the end of the old primary's log.
 		lacksOnlyUnacknowledgedLog := v.allReadAfterDemotion() && v.hasAcknowledgedCommits(target, oldPrimary)
 		if !lacksOnlyUnacknowledgedLog {
@@ -352,7 +353,7 @@ func (v *view) hasAcknowledgedCommits(target, oldPrimary *ag.Replica) bool {
 // The old primary is not compared.
 func (v *view) secondaryAheadOf(target, oldPrimary *ag.Replica) string {
 	for _, secondary := range v.countedSecondaries(oldPrimary) {
-		if secondary.Name != target.Name && target.Behind(secondary) {
+		if secondary.Name != target.Name && target.IsBehind(secondary) {
 			return secondary.Name
 		}
 	}

@@ -135,7 +135,9 @@ func (v *view) wholePoolIsDraining() bool {
 // replicas with a newer major version, because promoting one would upgrade the databases for good.
 func (v *view) targetOnStayingNode() string {
 	primary := v.leaseHolder()
-	isSuitable := func(replica *ag.Replica) bool { return nodeIsNotDraining(replica) && !replica.Upgrades(primary) }
+	isSuitable := func(replica *ag.Replica) bool {
+		return nodeIsNotDraining(replica) && !replica.WouldUpgradeDatabases(primary)
+	}
 
 	best := v.snapshot.Find(v.bestSwitchoverTargetAmong(isSuitable))
 	if best == nil {
@@ -225,7 +227,7 @@ func (v *view) whyNoDrainTarget(primary *ag.Replica) string {
 		switch {
 		case !nodeIsNotDraining(replica):
 			why = "its node " + replica.Pod.Node + " is being drained too"
-		case why == "" && replica.Upgrades(primary):
+		case why == "" && replica.WouldUpgradeDatabases(primary):
 			why = "it runs a newer major version, from which there is no way back"
 		case why == "":
 			why = v.whyCannotWinAutomatically(replica).why
@@ -294,7 +296,7 @@ func (v *view) whyDatabasesAreBusy(primary, target *ag.Replica) string {
 	}
 
 	for _, step := range v.previousMemory.Setup {
-		if step.UnderWay() {
+		if step.IsTaskRunning() {
 			return "the step \"" + step.Step + "\" is in progress"
 		}
 	}

@@ -182,7 +182,7 @@ func (e *elector) replicasWithAllCommitsOf(countedReplicas []*ag.Replica, lastPr
 			// The replica is not marked as synchronized, so the last primary may have committed without it.
 			e.result.addRefusal(replica.Name, refuseNotFailoverReady(replica))
 		case replica.Name == lastPrimary.Name ||
-			(replica.Local.Sequence == lastPrimary.Local.Sequence && !replica.Behind(lastPrimary)):
+			(replica.Local.Sequence == lastPrimary.Local.Sequence && !replica.IsBehind(lastPrimary)):
 			candidates = append(candidates, replica)
 		}
 	}
@@ -456,13 +456,13 @@ func (e *elector) isMutualLagHarmless() bool {
 // isStrictlyBehind reports whether the replica has less transaction log than the other replica in some database, and
 // more in none.
 func isStrictlyBehind(replica, other *ag.Replica) bool {
-	return replica.Behind(other) && !other.Behind(replica)
+	return replica.IsBehind(other) && !other.IsBehind(replica)
 }
 
 // isBehindAny reports whether one of the others has hardened more transaction log than the replica in some database.
 func isBehindAny(replica *ag.Replica, others []*ag.Replica) bool {
 	for _, other := range others {
-		if other.Name != replica.Name && replica.Behind(other) {
+		if other.Name != replica.Name && replica.IsBehind(other) {
 			return true
 		}
 	}

@@ -60,7 +60,7 @@ func (v *view) morePreferredReplica(primary *ag.Replica) string {
 		}
 
 		// A replica with a newer major version would upgrade the databases, which cannot be undone.
-		if !replica.Upgrades(primary) && v.canSwitchOverTo(replica) && nodeIsNotDraining(replica) {
+		if !replica.WouldUpgradeDatabases(primary) && v.canSwitchOverTo(replica) && nodeIsNotDraining(replica) {
 			return name
 		}
 	}

@@ -441,7 +441,9 @@ func (v *view) isAbandonedTargetDueForOffline(former fence) bool {
 	}
 
 	// A FAILOVER that can still arrive, or that waits on the server, can take effect after the OFFLINE.
-	statementHasExpired := v.timeSince(v.revocationSighting(former.grant.Epoch).Seen) >= v.failoverStatementExpiry()
+	statementHasExpired := v.timeSince(
+		v.revocationSighting(former.grant.Epoch).RevocationSeenAt,
+	) >= v.failoverStatementExpiry()
 
 	return statementHasExpired && !v.isAbandonedFailoverStillWaiting(former.grant)
 }

@@ -183,7 +183,7 @@ func (f formerHolder) fenceByFailoverWait() fence {
 		}
 	}
 
-	remaining := failoverWait - f.view.timeSince(max(f.sighting.From, lastConfirmation))
+	remaining := failoverWait - f.view.timeSince(max(f.sighting.WaitStartsAt, lastConfirmation))
 	if remaining <= 0 {
 		return fence{
 			grant: f.grant,
@@ -209,7 +209,7 @@ func (v *view) revocationSighting(epoch int64) ag.GrantSighting {
 		}
 	}
 
-	return ag.GrantSighting{Epoch: epoch, Seen: v.input.Clock.Ended, From: v.input.Clock.Ended}
+	return ag.GrantSighting{Epoch: epoch, RevocationSeenAt: v.input.Clock.Ended, WaitStartsAt: v.input.Clock.Ended}
 }
 
 // isProvenNeverPrimary reports whether the FAILOVER that was sent to a former holder of the Lease has had no effect,
@@ -245,7 +245,7 @@ func (f formerHolder) proofOfDemotion() string {
 		expiry = f.view.failoverStatementExpiry()
 	}
 
-	if f.view.timeSince(f.sighting.Seen) < expiry {
+	if f.view.timeSince(f.sighting.RevocationSeenAt) < expiry {
 		return ""
 	}
 

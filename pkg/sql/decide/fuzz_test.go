@@ -259,9 +259,9 @@ func (r *reader) memory(in *Input) {
 
 	for _, g := range in.Authority.UnfencedGrants {
 		in.Watch.UnfencedGrants = append(in.Watch.UnfencedGrants, ag.GrantSighting{
-			Epoch: g.Epoch,
-			Seen:  time.Duration(r.pick(60)) * time.Second,
-			From:  time.Duration(r.pick(60)) * time.Second,
+			Epoch:            g.Epoch,
+			RevocationSeenAt: time.Duration(r.pick(60)) * time.Second,
+			WaitStartsAt:     time.Duration(r.pick(60)) * time.Second,
 		})
 	}
 

@@ -421,7 +421,7 @@ func (v *view) chooseHistoryAdvice(firstName, secondName string) string {
 	}
 
 	return "choose which replica to keep; commits that only the other one has are lost: " +
-		advice.OrTo(v.commands().ForceFailover(firstName), secondName)
+		advice.WithAlternativeTarget(v.commands().ForceFailover(firstName), secondName)
 }
 
 // refuseUntilChosen returns a refusal to promote any replica until a person chooses between the two named ones. Its
@@ -657,7 +657,7 @@ func (v *view) earlierTargetThatMayBeAhead(promoted *ag.Replica, entry ag.Manual
 
 		// The target is cleared only if its log can be compared, and the promoted replica is not behind it.
 		target := v.snapshot.Find(name)
-		if !v.respondsOnOwnVolume(target) || promoted.Behind(target) || positionsAreIncomparable(promoted, target) {
+		if !v.respondsOnOwnVolume(target) || promoted.IsBehind(target) || positionsAreIncomparable(promoted, target) {
 			return name
 		}
 	}

@@ -312,7 +312,7 @@ func (w *world) bootstrap() {
 		}
 	}
 
-	k := lease.TargetK(lease.RuleSpec{K: w.policy.ExplicitRequiredSecondaries}, sync)
+	k := lease.TargetK(lease.RuleSpec{ExplicitK: w.policy.ExplicitRequiredSecondaries}, sync)
 	for _, s := range w.servers {
 		s.cfg = config{seq: w.firstNumber(), k: k, synced: append([]string(nil), synced...)}
 		s.role = ag.RoleSecondary
@@ -833,7 +833,7 @@ func (w *world) managerBeat(s *server) {
 	}
 
 	if s.mgr.MayRenewWriteLease(srv, w.now).OK && !w.noLease {
-		s.mgr = s.mgr.WriteLeaseSent(w.now)
+		s.mgr = s.mgr.RecordWriteLeaseRenewalSent(w.now)
 		s.leaseEnd = max(s.leaseEnd, w.now+s.mgr.Timing.WriteLease)
 	}
 
@@ -897,9 +897,9 @@ func (w *world) updateCommitRule(s *server) {
 	}
 
 	want := lease.RuleSpec{
-		Required:   w.policy.DurabilityIsRequired,
-		K:          w.policy.ExplicitRequiredSecondaries,
-		RelaxAfter: w.policy.RelaxAfter,
+		DurabilityIsRequired: w.policy.DurabilityIsRequired,
+		ExplicitK:            w.policy.ExplicitRequiredSecondaries,
+		RelaxAfter:           w.policy.RelaxAfter,
 	}
 	seen := lease.RuleObservation{
 		Record:        w.lease.CommitRule,
@@ -917,7 +917,7 @@ func (w *world) updateCommitRule(s *server) {
 	}
 
 	seen.Stale = w.lease.StaleReplicas
-	seen.Pending = s.pending > 0
+	seen.IsConfigurationChangePending = s.pending > 0
 
 	var steps []lease.RuleStep
 	s.keeper, steps = s.keeper.Plan(want, seen, w.now)
@@ -925,7 +925,7 @@ func (w *world) updateCommitRule(s *server) {
 		switch st.Kind {
 		case lease.StepRecord:
 			w.lease.CommitRule = st.Rule
-			w.lease.ChangeCount = max(w.lease.ChangeCount, s.mgr.Persisted.Swaps) + 1
+			w.lease.ChangeCount = max(w.lease.ChangeCount, s.mgr.Persisted.ChangeCount) + 1
 			w.bumpLeaseVersion()
 		case lease.StepAlter:
 			if !w.commitConfig(s, func(c *config) { c.k = st.K }, false) {

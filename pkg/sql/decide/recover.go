@@ -55,13 +55,13 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 	// Repair steps are allowed only if the primary serves clients, no former primary awaits fencing, and this pass has
 	// no other disruptive action. Otherwise the replicas are only diagnosed.
 	primaryIsEstablished := group.Primary != nil && v.isServing(group.Primary) && len(v.authority.UnfencedGrants) == 0
-	group.Helping = primaryIsEstablished && !d.hasDisruptiveAction
+	group.MayRepair = primaryIsEstablished && !d.hasDisruptiveAction
 
 	for i := range v.snapshot.Replicas {
 		observed := &v.snapshot.Replicas[i]
 
 		replica := repair.Replica{Replica: withServedDatabasesOnly(observed, group.Primary)}
-		if group.Helping {
+		if group.MayRepair {
 			v.assessForRepair(&replica, observed, group.Primary)
 		}
 
@@ -76,15 +76,15 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 // The facts are written to replica, which lists only the databases that are ONLINE on the primary. observed is the same
 // replica with all its databases.
 func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Replica) {
-	replica.Foreign = v.whyNotExpectedServer(replica.Replica).why
+	replica.WhyForeign = v.whyNotExpectedServer(replica.Replica).why
 	replica.Stale = slices.Contains(v.authority.StaleReplicas, replica.Name)
 	replica.Synchronized = v.isReportedSynchronized(replica.Replica)
 
 	// The next facts say whether a repair could destroy commits, so they consider all databases.
-	replica.Contested = v.mayHaveHiddenCommits(observed)
-	replica.MayHoldMore = v.mayHoldLostCommits(observed)
-	replica.Overwritten = v.followingWouldDiscardCommits(observed)
-	replica.Rival = v.rivalPrimary(observed, primary)
+	replica.IsChosenByPerson = v.mayHaveHiddenCommits(observed)
+	replica.MayHoldLostCommits = v.mayHoldLostCommits(observed)
+	replica.WouldLoseCommitsByFollowing = v.followingWouldDiscardCommits(observed)
+	replica.RivalPrimary = v.rivalPrimary(observed, primary)
 
 	// Finally, give any reason why the replica's copies must not be dropped and reseeded.
 	whyKeepCopies := v.whyCopiesAreNeeded(observed, primary)
@@ -92,7 +92,7 @@ func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Re
 		whyKeepCopies = "it keeps its copies until all databases of the primary are ONLINE: " + notOnlineText(primary)
 	}
 
-	replica.Needed = cmp.Or(whyKeepCopies, v.previousMemory.Certificates.WhyUnfit(observed))
+	replica.WhyCopiesAreNeeded = cmp.Or(whyKeepCopies, v.previousMemory.Certificates.WhyUnfit(observed))
 }
 
 // seedingProgress returns how far each seeding has come, compared with the earlier passes.

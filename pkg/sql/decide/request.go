@@ -179,7 +179,7 @@ func (v *view) switchoverTarget() string {
 	}
 
 	// Next, accept a node that is being drained.
-	needsNoUpgrade := func(replica *ag.Replica) bool { return !replica.Upgrades(v.leaseHolder()) }
+	needsNoUpgrade := func(replica *ag.Replica) bool { return !replica.WouldUpgradeDatabases(v.leaseHolder()) }
 	if name := v.bestSwitchoverTargetAmong(needsNoUpgrade); name != "" {
 		return name
 	}
@@ -215,7 +215,7 @@ func (v *view) bestSwitchoverTargetAmong(filter func(*ag.Replica) bool) string {
 			continue
 		}
 
-		if replica.Name == failoverWinner && !replica.Upgrades(primary) {
+		if replica.Name == failoverWinner && !replica.WouldUpgradeDatabases(primary) {
 			return replica.Name
 		}
 
@@ -232,11 +232,12 @@ func (v *view) bestSwitchoverTargetAmong(filter func(*ag.Replica) bool) string {
 // the replica is better if it would win a failover, or has clearly less log to redo.
 func isBetterSwitchoverTarget(replica, bestSoFar *ag.Replica, failoverWinner string) bool {
 	// a.Upgrades(b) means that a has a newer major version than b.
-	if bestSoFar == nil || bestSoFar.Upgrades(replica) {
+	if bestSoFar == nil || bestSoFar.WouldUpgradeDatabases(replica) {
 		return true
 	}
 
-	return (replica.Name == failoverWinner || bestSoFar.RedoesLonger(replica)) && !replica.Upgrades(bestSoFar)
+	return (replica.Name == failoverWinner || bestSoFar.RedoesLonger(replica)) &&
+		!replica.WouldUpgradeDatabases(bestSoFar)
 }
 
 // startRequestedFailover starts a failover that a person requests while the primary is unreachable or there is none. It

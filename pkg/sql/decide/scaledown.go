@@ -29,7 +29,9 @@ func ruleScaleDown(v *view, d *draft) verdict {
 
 	// The target must stay in the group, be on a node that is not being drained, and not upgrade the databases.
 	target := v.bestSwitchoverTargetAmong(func(replica *ag.Replica) bool {
-		return !v.policy.IsBeingRemoved(replica.Name) && nodeIsNotDraining(replica) && !replica.Upgrades(primary)
+		return !v.policy.IsBeingRemoved(replica.Name) &&
+			nodeIsNotDraining(replica) &&
+			!replica.WouldUpgradeDatabases(primary)
 	})
 	// With clusterType NONE, this switchover is never automatic.
 	if target == "" || !v.policy.IsClusterTypeExternal {
@@ -74,7 +76,7 @@ func (v *view) whyNoSuccessor() string {
 		// A switchover to this replica is allowed. What remains is why the operator does not choose it by itself.
 		if refused.isNone() {
 			switch {
-			case replica.Upgrades(v.leaseHolder()):
+			case replica.WouldUpgradeDatabases(v.leaseHolder()):
 				refused.why = "it runs a newer major version, from which there is no way back"
 			case !nodeIsNotDraining(replica):
 				refused.why = "its node " + replica.Pod.Node + " is being drained"

@@ -190,7 +190,7 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		s.log = nil
 		s.disk = s.mgr.Persisted
 		s.disk.Epoch = 0
-		s.disk.Rule = 0
+		s.disk.CommitRuleNumber = 0
 		s.disk.Seal = nil
 	case "fence", "unfence":
 		s.fenced = d.Cmd == "fence"

@@ -248,7 +248,7 @@ func bothClaimToBeLastPrimary(a, b *ag.Replica) bool {
 // a forced failover. Each branch has commits that the other lacks, so a person must choose. The refusal offers one
 // replica of each branch.
 func (v *view) refuseIfForked() refusal {
-	database, replicasByBranch := v.snapshot.Forked()
+	database, replicasByBranch := v.snapshot.FindForkedDatabase()
 	if database == "" {
 		return refusal{}
 	}

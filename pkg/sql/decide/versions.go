@@ -33,7 +33,7 @@ func (v *view) refuseOlderVersion(replica *ag.Replica) refusal {
 func withOldestVersion(candidates []*ag.Replica, avoidedName string) []*ag.Replica {
 	hasOlderRival := func(candidate *ag.Replica) bool {
 		return slices.ContainsFunc(candidates, func(other *ag.Replica) bool {
-			return other.Name != avoidedName && candidate.Upgrades(other)
+			return other.Name != avoidedName && candidate.WouldUpgradeDatabases(other)
 		})
 	}
 

@@ -68,17 +68,17 @@ func hasSeenRenewal(watch ag.Watch, epoch int64, renewalStamp string, now time.D
 // first saw that the grant was revoked. From is when the failover wait for that grant began. Both are
 // now, unless the previous watch knows better.
 func updateGrantSighting(previous ag.Watch, grant ag.Grant, now time.Duration) ag.GrantSighting {
-	sighting := ag.GrantSighting{Epoch: grant.Epoch, Seen: now, From: now}
+	sighting := ag.GrantSighting{Epoch: grant.Epoch, RevocationSeenAt: now, WaitStartsAt: now}
 
 	// The grant names its holder's last renewal. If this process saw that renewal earlier, the wait can
 	// count from then.
 	if grant.RenewalStamp != "" && hasSeenRenewal(previous, grant.Epoch, grant.RenewalStamp, now) {
-		sighting.From = previous.RenewalSeenAt
+		sighting.WaitStartsAt = previous.RenewalSeenAt
 	}
 
 	// A grant that was seen before keeps its times.
 	for _, earlier := range previous.UnfencedGrants {
-		if earlier.Epoch == grant.Epoch && earlier.Seen <= now {
+		if earlier.Epoch == grant.Epoch && earlier.RevocationSeenAt <= now {
 			sighting = earlier
 		}
 	}

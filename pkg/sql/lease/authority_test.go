@@ -278,7 +278,7 @@ func TestClockJump(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := holder()
-			s.Last = at(10 * time.Second)
+			s.LastClockReading = at(10 * time.Second)
 			now := at(11 * time.Second)
 
 			now.Wall = now.Wall.Add(tt.jump)
@@ -310,7 +310,7 @@ func TestClockJump(t *testing.T) {
 				t.Error("R6: a remaining lease above L survives a jump")
 			}
 
-			ok := after.JumpChecked(14*time.Second, 12*time.Second)
+			ok := after.RecordWriteLeaseAfterJump(14*time.Second, 12*time.Second)
 			if !ok.MayRenewWriteLease(primary(), 12*time.Second).OK ||
 				ok.ShouldKill(KillInput{
 					Now:            12 * time.Second,
@@ -327,7 +327,7 @@ func TestClockJump(t *testing.T) {
 func TestKill(t *testing.T) {
 	t.Parallel()
 	// The newest proof was sent at 10 s: nothing may write after 10 + A + q + L = 32 s.
-	base := holder().WriteLeaseSent(15 * time.Second)
+	base := holder().RecordWriteLeaseRenewalSent(15 * time.Second)
 	frozen := Server{Running: true, LastRole: ag.RolePrimary}
 
 	tests := map[string]struct {
@@ -403,7 +403,7 @@ func TestStepDown(t *testing.T) {
 	before.Proof = Proof{}
 
 	before.ProvenUntil = 0
-	before = before.WriteLeaseSeen(15*time.Second, 12*time.Second) // by the batch that promoted it
+	before = before.RecordRemainingWriteLease(15*time.Second, 12*time.Second) // by the batch that promoted it
 	for name, tt := range map[string]struct {
 		s    State
 		now  time.Duration
@@ -463,7 +463,7 @@ func TestStepDown(t *testing.T) {
 
 func TestKill_AfterAClockJump(t *testing.T) {
 	t.Parallel()
-	jumped := holder().WriteLeaseSent(20 * time.Second) // may last until 20 + q + L = 37 s
+	jumped := holder().RecordWriteLeaseRenewalSent(20 * time.Second) // may last until 20 + q + L = 37 s
 	jumped.JumpUnchecked = true
 	unknown := jumped
 	unknown.WriteLease = WriteLease{}
@@ -547,7 +547,7 @@ func TestDiagnosticsBad(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			if got := DiagnosticsBad(tt.d, tt.t); got != tt.want {
+			if got := IsFailedHealthCheck(tt.d, tt.t); got != tt.want {
 				t.Errorf("%v, want %v", got, tt.want)
 			}
 		})
@@ -566,7 +566,7 @@ func TestPendingCommit(t *testing.T) {
 		{pending: 61 * time.Second, now: 11 * time.Second, want: PendingCondition},
 		{pending: 61 * time.Second, now: 16 * time.Second, want: PendingTakeOffline},
 	} {
-		if got := s.PendingCommit(tt.pending, tt.now); got != tt.want {
+		if got := s.DecideOnPendingCommit(tt.pending, tt.now); got != tt.want {
 			t.Errorf("pending %s at %s: %q, want %q", tt.pending, tt.now, got, tt.want)
 		}
 	}

@@ -41,10 +41,10 @@ func (s RuleStep) String() string {
 
 // RuleSpec is what the spec says about the commit rule.
 type RuleSpec struct {
-	// Required is true if k must not be lowered for missing secondaries.
-	Required bool
-	// K is the explicit number of required secondaries, or −1.
-	K int32
+	// DurabilityIsRequired is true if k must not be lowered for missing secondaries.
+	DurabilityIsRequired bool
+	// ExplicitK is the explicit number of required secondaries, or −1.
+	ExplicitK int32
 	// RelaxAfter is how long a secondary can be missing before k is lowered.
 	RelaxAfter time.Duration
 	// Omit turns safety rules off. It is empty except in tests that show why a rule is needed.
@@ -66,11 +66,11 @@ type RuleObservation struct {
 	// Disconnected are the replicas without a connection to this server. Stale are the replicas that the Lease excludes
 	// from elections.
 	Disconnected, Stale []string
-	// Pending is true while a change of the group's configuration waits for its quorum.
-	Pending bool
-	// Aside are the secondaries that are about to stop or leave, so commits must not depend on them. Leaving are those
-	// among them that will no longer be synchronous.
-	Aside, Leaving []string
+	// IsConfigurationChangePending is true while a change of the group's configuration waits for its quorum.
+	IsConfigurationChangePending bool
+	// SteppingAside are the secondaries that are about to stop or leave, so commits must not depend on them. Leaving
+	// are those among them that will no longer be synchronous.
+	SteppingAside, Leaving []string
 	// PromotedAt is when this server became PRIMARY. PromotedKnown is false if that was before this run.
 	PromotedAt    time.Duration
 	PromotedKnown bool
@@ -78,16 +78,17 @@ type RuleObservation struct {
 
 // CommitRuleMemory is what [CommitRuleMemory.Plan] remembers from one call to the next.
 type CommitRuleMemory struct {
-	// Counting is true while fewer secondaries are SYNCHRONIZED than k requires, and Short is when that began.
-	Counting bool
-	Short    time.Duration
-	// Met is true if enough secondaries were SYNCHRONIZED at some time since the promotion at PromotedAt.
-	Met        bool
-	PromotedAt time.Duration
-	// Leaving has the names of the recorded replicas that the server does not list, joined by spaces. LeavingSince is
-	// when that list last changed.
-	Leaving      string
-	LeavingSince time.Duration
+	// HasShortage is true while fewer secondaries are SYNCHRONIZED than k requires, and Short is when that began.
+	HasShortage   bool
+	ShortageSince time.Duration
+	// WasMetSincePromotion is true if enough secondaries were SYNCHRONIZED at some time since the
+	// promotion at PromotedAt.
+	WasMetSincePromotion bool
+	PromotedAt           time.Duration
+	// UnlistedNames has the names of the recorded replicas that the server does not list, joined by spaces.
+	// UnlistedSince is when that list last changed.
+	UnlistedNames string
+	UnlistedSince time.Duration
 }
 
 const (
@@ -104,8 +105,8 @@ const (
 // the number of secondaries. synchronousCount includes the primary.
 func TargetK(spec RuleSpec, synchronousCount int) int32 {
 	secondaries := int32(max(synchronousCount-1, 0))
-	if spec.K >= 0 { // -1 means that the spec has no number.
-		return min(spec.K, secondaries)
+	if spec.ExplicitK >= 0 { // -1 means that the spec has no number.
+		return min(spec.ExplicitK, secondaries)
 	}
 
 	half := int32(synchronousCount / 2)
@@ -163,7 +164,7 @@ func (m CommitRuleMemory) Plan(
 			newRecordStep(observed.Record, observed.ServerK, observed.Record.Members, "R15: in force and met"),
 		}
 	// A recorded replica that the server has not listed for this long is not about to join. It has left.
-	case len(unlisted) > 0 && now-m.LeavingSince >= joinGracePeriod:
+	case len(unlisted) > 0 && now-m.UnlistedSince >= joinGracePeriod:
 		return m, planRemoval(spec, observed, unlisted)
 	}
 
@@ -175,9 +176,9 @@ func (m CommitRuleMemory) Plan(
 func (m CommitRuleMemory) chooseK(spec RuleSpec, observed RuleObservation, targetK int32, now time.Duration) int32 {
 	synchronized := observed.countStayingSynchronized()
 
-	hasExplicitK := spec.K >= 0
+	hasExplicitK := spec.ExplicitK >= 0
 
-	isFixedBySpec := spec.Required || hasExplicitK
+	isFixedBySpec := spec.DurabilityIsRequired || hasExplicitK
 	if isFixedBySpec || synchronized >= targetK {
 		return targetK
 	}
@@ -251,18 +252,18 @@ func (m CommitRuleMemory) trackShortage(
 ) CommitRuleMemory {
 	isNewPromotion := observed.PromotedKnown && m.PromotedAt != observed.PromotedAt
 	if isNewPromotion {
-		m.Met = false
+		m.WasMetSincePromotion = false
 		m.PromotedAt = observed.PromotedAt
 	}
 
 	switch {
 	case !hasShortage:
-		m.Counting = false
-		m.Short = 0
-		m.Met = true
-	case !m.Counting:
-		m.Counting = true
-		m.Short = now // The shortage begins now.
+		m.HasShortage = false
+		m.ShortageSince = 0
+		m.WasMetSincePromotion = true
+	case !m.HasShortage:
+		m.HasShortage = true
+		m.ShortageSince = now // The shortage begins now.
 	}
 
 	return m
@@ -271,9 +272,9 @@ func (m CommitRuleMemory) trackShortage(
 // trackUnlisted remembers since when the same replicas have been in the Lease's commit rule, but not in the server's
 // configuration. Such a replica is either about to join or has left, and only the elapsed time tells which.
 func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) CommitRuleMemory {
-	if names := strings.Join(unlisted, " "); names != m.Leaving {
-		m.Leaving = names
-		m.LeavingSince = now
+	if names := strings.Join(unlisted, " "); names != m.UnlistedNames {
+		m.UnlistedNames = names
+		m.UnlistedSince = now
 	}
 
 	return m
@@ -283,13 +284,13 @@ func (m CommitRuleMemory) trackUnlisted(unlisted []string, now time.Duration) Co
 // new primary that has never had enough of them waits only briefly, because its databases are unavailable until then.
 func (m CommitRuleMemory) hasWaitedLongEnoughToLowerK(spec RuleSpec, observed RuleObservation, now time.Duration) bool {
 	// PromotedKnown is false if the server became primary before this instance manager started.
-	isUnmetSincePromotion := observed.PromotedKnown && !m.Met
+	isUnmetSincePromotion := observed.PromotedKnown && !m.WasMetSincePromotion
 	if isUnmetSincePromotion && !spec.Omit.Has(ag.RuleNewPrimaryLowersKPromptly) {
 		return now-observed.PromotedAt >= secondariesGracePeriod
 	}
 
 	// Counting is true during a shortage of synchronized secondaries, and Short is when that shortage began.
-	return m.Counting && now-m.Short >= spec.RelaxAfter
+	return m.HasShortage && now-m.ShortageSince >= spec.RelaxAfter
 }
 
 // newRecordStep returns a step that replaces the commit rule in the Lease with one that has this k and these members.
@@ -342,7 +343,7 @@ func (s RuleObservation) isStuckInMinority() bool {
 	othersCanElect := eligibleOthers > voters/2
 
 	// Pending is true while a change of the group's configuration waits for its quorum.
-	return s.Pending && isInMinority && othersCanElect
+	return s.IsConfigurationChangePending && isInMinority && othersCanElect
 }
 
 // containsServer reports whether the list has this server. It ignores case, because SQL Server shows names in either
@@ -355,7 +356,7 @@ func containsServer(list []string, server string) bool {
 func (s RuleObservation) countStayingSynchronized() int32 {
 	n := int32(0)
 	for _, name := range s.synchronizedAmong(s.synchronousReplicas()) {
-		if !containsServer(s.Aside, name) {
+		if !containsServer(s.SteppingAside, name) {
 			n++
 		}
 	}

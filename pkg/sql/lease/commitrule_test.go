@@ -41,7 +41,7 @@ func TestTargetK(t *testing.T) {
 		{k: 9, ns: 3, want: 2},
 		{k: 1, ns: 1, want: 0},
 	} {
-		if got := TargetK(RuleSpec{K: tt.k}, tt.ns); got != tt.want {
+		if got := TargetK(RuleSpec{ExplicitK: tt.k}, tt.ns); got != tt.want {
 			t.Errorf("explicit %d of %d replicas: %d, want %d", tt.k, tt.ns, got, tt.want)
 		}
 	}
@@ -49,9 +49,9 @@ func TestTargetK(t *testing.T) {
 
 func TestPlan(t *testing.T) {
 	t.Parallel()
-	preferred := RuleSpec{K: -1, RelaxAfter: 15 * time.Second}
-	required := RuleSpec{K: -1, Required: true, RelaxAfter: 15 * time.Second}
-	long := CommitRuleMemory{Counting: true, Short: 0}
+	preferred := RuleSpec{ExplicitK: -1, RelaxAfter: 15 * time.Second}
+	required := RuleSpec{ExplicitK: -1, DurabilityIsRequired: true, RelaxAfter: 15 * time.Second}
+	long := CommitRuleMemory{HasShortage: true, ShortageSince: 0}
 	two := three()[:2]
 	lowered := []string{
 		"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
@@ -68,11 +68,11 @@ func TestPlan(t *testing.T) {
 			keeper: long,
 			want:   preferred,
 			seen: RuleObservation{
-				Record:       rule(1, all3...),
-				ServerK:      1,
-				Configured:   three(),
-				Disconnected: all3[1:],
-				Pending:      true,
+				Record:                       rule(1, all3...),
+				ServerK:                      1,
+				Configured:                   three(),
+				Disconnected:                 all3[1:],
+				IsConfigurationChangePending: true,
 			},
 			plan: nil,
 		},
@@ -86,12 +86,12 @@ func TestPlan(t *testing.T) {
 			keeper: long,
 			want:   preferred,
 			seen: RuleObservation{
-				Record:       rule(1, all3...),
-				ServerK:      1,
-				Configured:   three(),
-				Disconnected: all3[1:],
-				Stale:        all3[2:],
-				Pending:      true,
+				Record:                       rule(1, all3...),
+				ServerK:                      1,
+				Configured:                   three(),
+				Disconnected:                 all3[1:],
+				Stale:                        all3[2:],
+				IsConfigurationChangePending: true,
 			},
 			plan: lowered,
 		},
@@ -99,11 +99,11 @@ func TestPlan(t *testing.T) {
 			keeper: long,
 			want:   preferred,
 			seen: RuleObservation{
-				Record:       rule(1, all3...),
-				ServerK:      1,
-				Configured:   three(),
-				Disconnected: all3[2:],
-				Pending:      true,
+				Record:                       rule(1, all3...),
+				ServerK:                      1,
+				Configured:                   three(),
+				Disconnected:                 all3[2:],
+				IsConfigurationChangePending: true,
 			},
 			plan: lowered,
 		},
@@ -188,7 +188,7 @@ func TestPlan(t *testing.T) {
 			plan: []string{"record k=1 of [mssql-0 mssql-1 mssql-2]: R16: a synchronous replica joined"},
 		},
 		"R17: one that left is recorded when the rest meets k": {
-			keeper: CommitRuleMemory{Leaving: "mssql-2", LeavingSince: 50 * time.Second},
+			keeper: CommitRuleMemory{UnlistedNames: "mssql-2", UnlistedSince: 50 * time.Second},
 			want:   preferred,
 			seen: RuleObservation{
 				Record:       rule(1, all3...),
@@ -199,7 +199,7 @@ func TestPlan(t *testing.T) {
 			plan: []string{"record k=1 of [mssql-0 mssql-1]: R17: a replica left"},
 		},
 		"R17: one that is recorded and not listed may be on its way": {
-			keeper: CommitRuleMemory{Leaving: "mssql-2", LeavingSince: 51 * time.Second},
+			keeper: CommitRuleMemory{UnlistedNames: "mssql-2", UnlistedSince: 51 * time.Second},
 			want:   preferred,
 			seen: RuleObservation{
 				Record:       rule(1, all3...),
@@ -210,21 +210,21 @@ func TestPlan(t *testing.T) {
 			plan: nil,
 		},
 		"R17: not while the rest does not": {
-			keeper: CommitRuleMemory{Leaving: "mssql-2"},
+			keeper: CommitRuleMemory{UnlistedNames: "mssql-2"},
 			want:   preferred,
 			seen:   RuleObservation{Record: rule(1, all3...), ServerK: 1, Configured: two},
 			plan:   nil,
 		},
 		"one that leaves does not count, whatever the durability": {
 			keeper: CommitRuleMemory{},
-			want:   RuleSpec{K: 2, Required: true, RelaxAfter: 15 * time.Second},
+			want:   RuleSpec{ExplicitK: 2, DurabilityIsRequired: true, RelaxAfter: 15 * time.Second},
 			seen: RuleObservation{
-				Record:       rule(2, all3...),
-				ServerK:      2,
-				Configured:   three(),
-				Synchronized: []string{"MSSQL-1", "MSSQL-2"},
-				Aside:        []string{"mssql-2"},
-				Leaving:      []string{"mssql-2"},
+				Record:        rule(2, all3...),
+				ServerK:       2,
+				Configured:    three(),
+				Synchronized:  []string{"MSSQL-1", "MSSQL-2"},
+				SteppingAside: []string{"mssql-2"},
+				Leaving:       []string{"mssql-2"},
 			},
 			plan: []string{
 				"record k=1 of [mssql-0 mssql-1 mssql-2]: R14: about to lower",
@@ -244,7 +244,7 @@ func TestPlan(t *testing.T) {
 		},
 		"an explicit 0 is kept": {
 			keeper: CommitRuleMemory{},
-			want:   RuleSpec{K: 0},
+			want:   RuleSpec{ExplicitK: 0},
 			seen: RuleObservation{
 				Record:       rule(0, all3...),
 				ServerK:      0,
@@ -281,8 +281,13 @@ func TestPlan(t *testing.T) {
 			plan: nil,
 		},
 		"where it was met since, a shortage is a lost secondary": {
-			keeper: CommitRuleMemory{Met: true, PromotedAt: 80 * time.Second, Counting: true, Short: 100 * time.Second},
-			want:   preferred,
+			keeper: CommitRuleMemory{
+				WasMetSincePromotion: true,
+				PromotedAt:           80 * time.Second,
+				HasShortage:          true,
+				ShortageSince:        100 * time.Second,
+			},
+			want: preferred,
 			seen: RuleObservation{
 				Record:        rule(1, all3...),
 				ServerK:       1,
@@ -294,7 +299,7 @@ func TestPlan(t *testing.T) {
 		},
 		"Required is never lowered, after a promotion either": {
 			keeper: CommitRuleMemory{},
-			want:   RuleSpec{K: -1, Required: true, RelaxAfter: 15 * time.Second},
+			want:   RuleSpec{ExplicitK: -1, DurabilityIsRequired: true, RelaxAfter: 15 * time.Second},
 			seen: RuleObservation{
 				Record:        rule(1, all3...),
 				ServerK:       1,
@@ -336,7 +341,7 @@ func TestPlan(t *testing.T) {
 
 func TestPlan_AShortageIsForgottenWhenItEnds(t *testing.T) {
 	t.Parallel()
-	want := RuleSpec{K: -1, RelaxAfter: 15 * time.Second}
+	want := RuleSpec{ExplicitK: -1, RelaxAfter: 15 * time.Second}
 	seen := RuleObservation{Self: "mssql-0", Record: rule(1, all3...), ServerK: 1, Configured: three()}
 	k, _ := CommitRuleMemory{}.Plan(want, seen, 0)
 	full := seen
@@ -358,7 +363,11 @@ func TestPlan_AShortageIsForgottenWhenItEnds(t *testing.T) {
 func TestKeeperHoldsTheRecord(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		want := RuleSpec{K: -1, Required: rapid.Bool().Draw(t, "required"), RelaxAfter: 5 * time.Second}
+		want := RuleSpec{
+			ExplicitK:            -1,
+			DurabilityIsRequired: rapid.Bool().Draw(t, "required"),
+			RelaxAfter:           5 * time.Second,
+		}
 		seen := RuleObservation{Self: "mssql-0", Record: rule(1, all3...), ServerK: 1, Configured: three()}
 
 		keeper := CommitRuleMemory{}

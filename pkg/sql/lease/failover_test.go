@@ -15,7 +15,7 @@ func TestStepDown_EndsOnlyAPromotionThatOutlastsItsAuthority(t *testing.T) {
 		Proof:       Proof{Valid: true, Sent: 100 * s},
 		ProvenUntil: 122 * s,
 	}
-	own := proven.SawFailover(true, 101*s)
+	own := proven.RecordRunningFailover(true, 101*s)
 	for name, c := range map[string]struct {
 		state State
 		now   time.Duration
@@ -24,9 +24,9 @@ func TestStepDown_EndsOnlyAPromotionThatOutlastsItsAuthority(t *testing.T) {
 		"still proven":                     {state: own, now: 119 * s, want: false},
 		"no longer proven":                 {state: own, now: 120 * s, want: true},
 		"of a grant that is not known yet": {state: proven, now: 200 * s, want: false},
-		"after an earlier one has ended":   {state: own.SawFailover(false, 110*s), now: 200 * s, want: false},
+		"after an earlier one has ended":   {state: own.RecordRunningFailover(false, 110*s), now: 200 * s, want: false},
 	} {
-		if got := c.state.SawFailover(true, c.now).ShouldTakeOffline(
+		if got := c.state.RecordRunningFailover(true, c.now).ShouldTakeOffline(
 			Server{Running: true, Role: ag.RoleResolving}, c.now,
 		); got.OK != c.want {
 			t.Errorf("%s: got %+v, want %t", name, got, c.want)

@@ -25,9 +25,9 @@ type FailsafeAnswer struct {
 	Replica string `json:"replica"`
 	OK      bool   `json:"ok"`
 	Why     string `json:"why,omitempty"`
-	// Later is set in a refusal if the instance manager has seen a later grant to another run. Older releases never set
-	// it.
-	Later *Tell `json:"later,omitempty"`
+	// LaterGrant is set in a refusal if the instance manager has seen a later grant to another run. Older
+	// releases never set it.
+	LaterGrant *HighestCounters `json:"later,omitempty"`
 }
 
 // LocalServer is what the instance manager that answers a [FailsafeQuestion] sees of its own server.
@@ -61,13 +61,13 @@ func (s State) AnswerFailsafe(
 	now time.Duration,
 ) (State, FailsafeAnswer) {
 	if why := s.whyNotConfirm(question, ownServer); why != "" {
-		return s, FailsafeAnswer{Replica: s.Self.Replica, Why: why, Later: s.findLaterGrant(question)}
+		return s, FailsafeAnswer{Replica: s.Self.Replica, Why: why, LaterGrant: s.findLaterGrant(question)}
 	}
 
-	s.Answered = true
-	s.AnsweredAt = now
+	s.HasConfirmedFailsafe = true
+	s.ConfirmedFailsafeAt = now
 	// Keep the holder's report of how far its secondaries lag, which it cannot write to the Lease now.
-	s.Heard = s.Heard.Receive(question.Lag)
+	s.LagReports = s.LagReports.Receive(question.Lag)
 
 	return s, FailsafeAnswer{Replica: s.Self.Replica, OK: true}
 }
@@ -119,13 +119,13 @@ func (s State) knowsOtherHolder(run ag.Run) bool {
 //
 // Only a completed grant to another container counts. A seal does not, because its grant may have failed. Nor does a
 // Lease that was recreated for the same holder, or without a holder.
-func (s State) findLaterGrant(question FailsafeQuestion) *Tell {
+func (s State) findLaterGrant(question FailsafeQuestion) *HighestCounters {
 	isReplaced := question.AGUID == s.AGUID && question.Epoch < s.Persisted.Epoch && s.knowsOtherHolder(question.Holder)
 	if !isReplaced || s.Omit.Has(ag.RuleSealBeforePromotion) || s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
 		return nil
 	}
 
-	return &Tell{AGUID: s.AGUID, Epoch: s.Persisted.Epoch, Holder: s.Persisted.Holder}
+	return &HighestCounters{AGUID: s.AGUID, Epoch: s.Persisted.Epoch, Holder: s.Persisted.Holder}
 }
 
 // FailsafePeers returns the replicas that a primary asks for failsafe confirmations, and how many of them must confirm.
@@ -180,8 +180,8 @@ func (s State) RecordFailsafeAnswers(
 	// One answer that names a later grant outweighs all confirmations: it raises Persisted.Epoch, which is checked
 	// below. The confirming peers may have been cut off together with this primary when a person forced a failover.
 	for _, answer := range answers {
-		if answer.Later != nil && !s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
-			s = s.MergeHighestSeen(*answer.Later)
+		if answer.LaterGrant != nil && !s.Omit.Has(ag.FeatureRefusalNamesLaterEpoch) {
+			s = s.MergeHighestSeen(*answer.LaterGrant)
 		}
 	}
 

@@ -293,15 +293,18 @@ func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 		goesOn  bool
 	}{
 		"it has seen the grant": {
-			refuses: sealed.MergeHighestSeen(Tell{AGUID: uid, Epoch: 4, Holder: forced}),
+			refuses: sealed.MergeHighestSeen(HighestCounters{AGUID: uid, Epoch: 4, Holder: forced}),
 			goesOn:  false,
 		},
 		"it is sealed, and saw no grant": {refuses: sealed, goesOn: true},
 		"the Lease was made anew for it": {
-			refuses: peer().MergeHighestSeen(Tell{AGUID: uid, Epoch: 4, Holder: self()}),
+			refuses: peer().MergeHighestSeen(HighestCounters{AGUID: uid, Epoch: 4, Holder: self()}),
 			goesOn:  true,
 		},
-		"the new Lease has no holder": {refuses: peer().MergeHighestSeen(Tell{AGUID: uid, Epoch: 4}), goesOn: true},
+		"the new Lease has no holder": {
+			refuses: peer().MergeHighestSeen(HighestCounters{AGUID: uid, Epoch: 4}),
+			goesOn:  true,
+		},
 		"it belongs to another resource": {
 			refuses: NewState(forced, "x", timing(), at(0), Persisted{AGUID: "x", Epoch: 9, Holder: forced}),
 			goesOn:  true,
@@ -328,8 +331,8 @@ func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 func TestHear(t *testing.T) {
 	t.Parallel()
 
-	s := peer().MergeHighestSeen(Tell{AGUID: uid, Epoch: 5, Rule: 9, Holder: self()})
-	if s.Persisted.Epoch != 5 || s.Persisted.Rule != 9 {
+	s := peer().MergeHighestSeen(HighestCounters{AGUID: uid, Epoch: 5, Rule: 9, Holder: self()})
+	if s.Persisted.Epoch != 5 || s.Persisted.CommitRuleNumber != 9 {
 		t.Errorf("not remembered: %+v", s.Persisted)
 	}
 
@@ -337,16 +340,17 @@ func TestHear(t *testing.T) {
 		t.Errorf("an older Lease is %s", st)
 	}
 
-	moment := peer().MergeHighestSeen(Tell{AGUID: uid, Epoch: 3, Rule: 7, Swaps: 21})
+	moment := peer().MergeHighestSeen(HighestCounters{AGUID: uid, Epoch: 3, Rule: 7, Swaps: 21})
 	if _, st := moment.ApplyRecord(lease3(), 9*time.Second); st != StandingNoProof || moment.HighestSeen().Swaps != 21 {
 		t.Errorf("a Lease of an earlier moment is %s; passed on as %+v", st, moment.HighestSeen())
 	}
 
-	if f := peer().MergeHighestSeen(Tell{AGUID: "x", Epoch: 50, Rule: 90}); f.Persisted.Epoch != 3 {
+	if f := peer().MergeHighestSeen(HighestCounters{AGUID: "x", Epoch: 50, Rule: 90}); f.Persisted.Epoch != 3 {
 		t.Error("another resource's numbers were remembered")
 	}
 
-	if l := s.MergeHighestSeen(Tell{AGUID: uid, Epoch: 4, Rule: 8}); l.Persisted.Epoch != 5 || l.Persisted.Rule != 9 {
+	if l := s.MergeHighestSeen(HighestCounters{AGUID: uid, Epoch: 4, Rule: 8}); l.Persisted.Epoch != 5 ||
+		l.Persisted.CommitRuleNumber != 9 {
 		t.Error("the highest numbers went back")
 	}
 }

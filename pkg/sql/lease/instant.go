@@ -21,9 +21,9 @@ const (
 	maxForwardJump  = time.Second
 )
 
-// Jumped reports whether the wall clock has moved against the monotonic clock between two readings: back by more than
-// 0.5 s, or forward by more than 1 s.
-func Jumped(last, now Instant) bool {
+// HasWallClockJumped reports whether the wall clock has moved against the monotonic clock between two readings: back by
+// more than 0.5 s, or forward by more than 1 s.
+func HasWallClockJumped(last, now Instant) bool {
 	drift := wallClockDrift(last, now)
 	return drift < -maxBackwardJump || drift > maxForwardJump
 }
@@ -39,14 +39,16 @@ func wallClockDrift(last, now Instant) time.Duration {
 // lengthen SQL Server's write lease, so it cancels the proof of authority (R6). The caller must then read the remaining
 // write lease, and pass it to [State.ShouldKill].
 func (s State) Tick(now Instant) (next State, jumped bool) {
-	if !s.Last.Wall.IsZero() && Jumped(s.Last, now) && !s.Omit.Has(ag.RuleClockJumpVoidsRenewals) {
+	if !s.LastClockReading.Wall.IsZero() &&
+		HasWallClockJumped(s.LastClockReading, now) &&
+		!s.Omit.Has(ag.RuleClockJumpVoidsRenewals) {
 		s.Proof = Proof{}
 		s.JumpedAt = now.Mono
 		s.JumpUnchecked = true
 		jumped = true
 	}
 
-	s.Last = now
+	s.LastClockReading = now
 
 	return s, jumped
 }

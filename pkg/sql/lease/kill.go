@@ -20,10 +20,10 @@ const (
 // diagnosticsStateError is the state "error" of a component in sp_server_diagnostics.
 const diagnosticsStateError = 3
 
-// DiagnosticsBad reports whether one health check (sp_server_diagnostics) has failed. It has if there was no response
-// in time, or if a watched component is in the state "error". The threshold says which components are watched: system
-// alone, system and resource, or those two and query processing.
-func DiagnosticsBad(result ag.Diagnostics, threshold Threshold) bool {
+// IsFailedHealthCheck reports whether one health check (sp_server_diagnostics) has failed. It has if there was no
+// response in time, or if a watched component is in the state "error". The threshold says which components are watched:
+// system alone, system and resource, or those two and query processing.
+func IsFailedHealthCheck(result ag.Diagnostics, threshold Threshold) bool {
 	switch {
 	case result.Error != "":
 		return true
@@ -124,7 +124,7 @@ func (s State) whyKillWithoutAuthority(server Server, now time.Duration) string 
 	}
 
 	isUnresponsivePrimary := server.Role == ag.RoleUnknown && server.LastRole == ag.RolePrimary
-	if isUnresponsivePrimary && (isPastDeadline || s.WriteLeaseOver(now)) {
+	if isUnresponsivePrimary && (isPastDeadline || s.IsWriteLeaseExpired(now)) {
 		return "R7: the write lease must have ended, and the server, which said PRIMARY last, does not answer"
 	}
 
@@ -145,11 +145,11 @@ func (s State) writeDeadline() (deadline time.Duration, known bool) {
 	return s.ProvenUntil, hasBeenProven
 }
 
-// SawFailover records whether the server is running a FAILOVER statement that belongs to this container's own
+// RecordRunningFailover records whether the server is running a FAILOVER statement that belongs to this container's own
 // promotion. A statement counts as such if it is seen while the proof of authority is fresh, and then until it ends.
 // The server is taken offline if that promotion outlasts its authority.
-func (s State) SawFailover(isFailoverRunning bool, now time.Duration) State {
-	s.OwnFailover = isFailoverRunning && (s.OwnFailover || s.hasFreshProof(now))
+func (s State) RecordRunningFailover(isFailoverRunning bool, now time.Duration) State {
+	s.IsRunningOwnFailover = isFailoverRunning && (s.IsRunningOwnFailover || s.hasFreshProof(now))
 	return s
 }
 
@@ -163,7 +163,7 @@ func (s State) ShouldTakeOffline(server Server, now time.Duration) Verdict {
 	}
 
 	// A server whose FAILOVER is still pending is taken offline too. It could otherwise become a second primary.
-	isBeingPromoted := s.OwnFailover && s.ProvenUntil > 0
+	isBeingPromoted := s.IsRunningOwnFailover && s.ProvenUntil > 0
 	if server.Role != ag.RolePrimary && !isBeingPromoted {
 		return Verdict{}
 	}
@@ -194,10 +194,10 @@ func (s State) NextCheckAt(now time.Duration) (time.Duration, bool) {
 	return 0, false
 }
 
-// JumpChecked takes the remaining write lease that the server has reported after a jump of the wall clock. If at most
-// one full write lease remains, the jump was harmless, and renewals may continue. Otherwise the jump stays marked as
-// unchecked, which leads to a kill.
-func (s State) JumpChecked(remaining, now time.Duration) State {
+// RecordWriteLeaseAfterJump takes the remaining write lease that the server has reported after a jump of the wall
+// clock. If at most one full write lease remains, the jump was harmless, and renewals may continue. Otherwise the jump
+// stays marked as unchecked, which leads to a kill.
+func (s State) RecordWriteLeaseAfterJump(remaining, now time.Duration) State {
 	if remaining <= s.Timing.WriteLease {
 		s.JumpUnchecked = false
 		s.WriteLease = WriteLease{Known: true, MayLastUntil: now + remaining}
@@ -209,10 +209,10 @@ func (s State) JumpChecked(remaining, now time.Duration) State {
 // CommitPendingMax is how long a change of the group's configuration may wait for its commit (FG 5.4).
 const CommitPendingMax = 60 * time.Second
 
-// PendingCommit decides what to do about a change of the group's configuration that still waits for its quorum. A short
-// wait is normal. A long one is reported in a status condition if this primary has a fresh proof of authority. Without
-// that proof, the server is taken offline.
-func (s State) PendingCommit(pendingFor, now time.Duration) Pending {
+// DecideOnPendingCommit decides what to do about a change of the group's configuration that still waits for its quorum.
+// A short wait is normal. A long one is reported in a status condition if this primary has a fresh proof of authority.
+// Without that proof, the server is taken offline.
+func (s State) DecideOnPendingCommit(pendingFor, now time.Duration) Pending {
 	switch {
 	case pendingFor <= CommitPendingMax:
 		return PendingNothing

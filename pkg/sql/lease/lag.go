@@ -23,10 +23,11 @@ type ReplicaLag struct {
 	// Behind is true if some copies are SYNCHRONIZING. Seconds is the largest lag among them.
 	Behind  bool
 	Seconds int64
-	// Stands is true if a copy receives no changes, and the server does not report its lag.
-	Stands bool
-	// Lacks is true if the secondary has no copy of some database that newer transaction log could bring up to date.
-	Lacks bool
+	// ReceivesNoChanges is true if a copy receives no changes, and the server does not report its lag.
+	ReceivesNoChanges bool
+	// LacksDatabase is true if the secondary has no copy of some database that newer transaction log
+	// could bring up to date.
+	LacksDatabase bool
 }
 
 // LagTracker tracks how far the holder's secondaries are behind, to bound the loss of a forced failover (ADR 0053). The
@@ -103,9 +104,9 @@ func (t *LagTracker) applyReading(reading LagReading) {
 
 	for _, replica := range slices.Sorted(maps.Keys(reading.Replicas)) {
 		switch lag := reading.Replicas[replica]; {
-		case lag.Lacks: // The secondary lacks a whole database, so its lag is unknown.
+		case lag.LacksDatabase: // The secondary lacks a whole database, so its lag is unknown.
 			delete(t.completeUntil, replica)
-		case lag.Stands:
+		case lag.ReceivesNoChanges:
 			// A copy receives no changes, so the old time stays.
 		case lag.Behind:
 			reportedLag := time.Duration(lag.Seconds+1) * time.Second // The server rounds down.
@@ -149,8 +150,8 @@ func (t *LagTracker) recordClockJump(now Instant) {
 	t.lastInstant = now
 }
 
-// Heard keeps the newest lag report that a run has received, from the Lease or with a failsafe question.
-type Heard struct {
+// ReceivedLagReports keeps the newest lag report that a run has received, from the Lease or with a failsafe question.
+type ReceivedLagReports struct {
 	newest *ag.LagReport
 	// reportCount is how often a newer report has arrived, up to reportsUntilComplete.
 	reportCount int
@@ -163,16 +164,16 @@ const reportsUntilComplete = 3
 
 // Receive keeps a lag report if it is newer than the one kept so far, and returns the updated value. The report may be
 // nil. The first few reports are counted, because they prove that this process was running before the newest was made.
-func (h Heard) Receive(report *ag.LagReport) Heard {
+func (h ReceivedLagReports) Receive(report *ag.LagReport) ReceivedLagReports {
 	if !report.IsNewerThan(h.newest) {
 		return h
 	}
 
-	return Heard{newest: report, reportCount: min(h.reportCount+1, reportsUntilComplete)}
+	return ReceivedLagReports{newest: report, reportCount: min(h.reportCount+1, reportsUntilComplete)}
 }
 
 // Status returns the newest lag report for the instance manager's status. Complete is true if so many reports have
 // arrived that this instance manager was certainly running before the newest one was made.
-func (h Heard) Status() ag.HeardLag {
+func (h ReceivedLagReports) Status() ag.HeardLag {
 	return ag.HeardLag{Report: h.newest, Complete: h.reportCount >= reportsUntilComplete}
 }

@@ -26,11 +26,11 @@ func TestLags_NeverSayLessThanAReplicaLacks(t *testing.T) {
 		"disconnected":           {{at: 10 * s, replica: behind(4), want: 6}, {at: 40 * s, want: 36}},
 		"suspended": {
 			{at: 10 * s, replica: &ReplicaLag{}, want: 1},
-			{at: 40 * s, replica: &ReplicaLag{Stands: true}, want: 31},
+			{at: 40 * s, replica: &ReplicaLag{ReceivesNoChanges: true}, want: 31},
 		},
 		"a copy is gone": {
 			{at: 10 * s, replica: &ReplicaLag{}, want: 1},
-			{at: 12 * s, replica: &ReplicaLag{Lacks: true}, want: unknown},
+			{at: 12 * s, replica: &ReplicaLag{LacksDatabase: true}, want: unknown},
 		},
 		"a database joins": {
 			{at: 10 * s, replica: &ReplicaLag{}, want: 1},
@@ -95,7 +95,7 @@ func TestLags_OnlyAPrimaryReportsAndThenAlways(t *testing.T) {
 func TestHeard_IsCompleteAfterThreeReportsInOrder(t *testing.T) {
 	t.Parallel()
 
-	var h Heard
+	var h ReceivedLagReports
 	for i, r := range []*ag.LagReport{
 		nil,
 		{Epoch: 1, At: 5},

@@ -17,7 +17,7 @@ func TestPersistedIsEqualWhenEveryPartIs(t *testing.T) {
 		{},
 		{AGUID: uid},
 		{Epoch: 3},
-		{Rule: 3},
+		{CommitRuleNumber: 3},
 		{Holder: ag.Run{Nonce: "n"}},
 		{Holder: ag.Run{BootID: "b"}},
 		{Seal: &Seal{}},

@@ -12,12 +12,12 @@ type Persisted struct {
 	AGUID string `json:"agUID" keep:"id"`
 	// Epoch and Rule are the highest epoch and number of a commit rule ever seen. A Lease with lower ones proves
 	// nothing (R4).
-	Epoch int64 `json:"epoch"`
-	Rule  int64 `json:"rule"`
+	Epoch            int64 `json:"epoch"`
+	CommitRuleNumber int64 `json:"rule"`
 	// Holder is the holder in Epoch.
 	Holder ag.Run `json:"holder"`
-	// Swaps is the highest count of changes ever seen in the Lease (R4).
-	Swaps int64 `json:"swaps,omitempty"`
+	// ChangeCount is the highest count of changes ever seen in the Lease (R4).
+	ChangeCount int64 `json:"swaps,omitempty"`
 	// Seal is the accepted seal, or nil (R22).
 	Seal *Seal `json:"seal,omitempty"`
 	// Damaged is true if what earlier runs stored is lost, including any seal. The replica then confirms no holder.
@@ -67,37 +67,39 @@ type State struct {
 	// ProvenUntil is the end of the last write that the proofs of this grant allow: ProofValidity,
 	// StatementTimeout and WriteLease after the newest proof was sent. It is 0 before the first proof.
 	ProvenUntil time.Duration
-	// OwnFailover is true if the FAILOVER that is pending on the server was seen while this run's authority was proven.
-	OwnFailover bool
+	// IsRunningOwnFailover is true if the FAILOVER that is pending on the server was seen while this
+	// run's authority was proven.
+	IsRunningOwnFailover bool
 	// PromotingSince is when this run first read that it is being promoted. It is 0 when no FAILOVER can wait any more.
 	PromotingSince time.Duration
 	// Record is the newest credible record of the Lease, or nil before the first.
 	Record *ag.Authority
 	// RecordSent is when the request that returned Record was sent.
 	RecordSent time.Duration
-	// Incredible is true if the newest read found the Lease missing, outdated, or of another resource (R4).
-	Incredible bool
+	// LeaseIsUntrusted is true if the newest read found the Lease missing, outdated, or of another resource (R4).
+	LeaseIsUntrusted bool
 	// GrantedEpoch is the epoch in which this run holds the Lease, or 0. GrantedAt is when it first saw that grant.
 	GrantedEpoch int64
 	GrantedAt    time.Duration
-	// Answered is true if this run has ever given a failsafe confirmation, and AnsweredAt is when it last did.
-	Answered   bool
-	AnsweredAt time.Duration
+	// HasConfirmedFailsafe is true if this run has ever given a failsafe confirmation, and
+	// ConfirmedFailsafeAt is when it last did.
+	HasConfirmedFailsafe bool
+	ConfirmedFailsafeAt  time.Duration
 	// SealedAt is when this run accepted Persisted.Seal. It is 0 for a seal of an earlier run.
 	SealedAt time.Duration
-	// Last is the reading of the clocks at the last call of [State.Tick].
-	Last Instant
+	// LastClockReading is the reading of the clocks at the last call of [State.Tick].
+	LastClockReading Instant
 	// JumpedAt is when the wall clock last jumped. JumpUnchecked is true until the remaining write lease has been
 	// checked after that jump.
 	JumpedAt      time.Duration
 	JumpUnchecked bool
 	WriteLease    WriteLease
-	// LeaseUnit is the unit in which the server reports its remaining write lease, or 0 until it was measured.
-	LeaseUnit time.Duration
+	// WriteLeaseTickUnit is the unit in which the server reports its remaining write lease, or 0 until it was measured.
+	WriteLeaseTickUnit time.Duration
 	// RenewedAt is when the server last confirmed a renewal of the write lease.
 	RenewedAt time.Duration
-	// Heard is the newest lag report that this run has received.
-	Heard Heard
+	// LagReports is the newest lag report that this run has received.
+	LagReports ReceivedLagReports
 	// Omit turns safety rules off. It is empty except in tests that show why a rule is needed.
 	Omit ag.Omit
 }
@@ -111,13 +113,13 @@ func NewState(self ag.Run, agUID string, timing ag.Timing, started Instant, pers
 	}
 
 	return State{
-		Self:      self,
-		AGUID:     agUID,
-		Timing:    timing,
-		Started:   started.Mono,
-		StartedAt: started.Wall.Round(0).UTC(),
-		Persisted: persisted,
-		Last:      started,
+		Self:             self,
+		AGUID:            agUID,
+		Timing:           timing,
+		Started:          started.Mono,
+		StartedAt:        started.Wall.Round(0).UTC(),
+		Persisted:        persisted,
+		LastClockReading: started,
 	}
 }
 
@@ -139,7 +141,7 @@ func (s State) ApplyRecord(record ag.Authority, sentAt time.Duration) (State, St
 	if !s.isCredible(record) {
 		// The Lease is missing or outdated, which must not stop the databases. So the last renewal (Proof) stays, and
 		// other replicas may still confirm this primary.
-		s.Incredible = true
+		s.LeaseIsUntrusted = true
 		return s, StandingNoProof
 	}
 
@@ -180,13 +182,13 @@ func (s State) storeRecord(record ag.Authority, sentAt time.Duration) State {
 	clone := record.Clone()
 	s.Record = &clone
 	s.RecordSent = sentAt
-	s.Incredible = false
-	s.Heard = s.Heard.Receive(record.LagReport)
+	s.LeaseIsUntrusted = false
+	s.LagReports = s.LagReports.Receive(record.LagReport)
 
 	s.Persisted.Epoch = record.Epoch
-	s.Persisted.Rule = record.CommitRule.Number
+	s.Persisted.CommitRuleNumber = record.CommitRule.Number
 	s.Persisted.Holder = record.Holder
-	s.Persisted.Swaps = max(s.Persisted.Swaps, record.ChangeCount)
+	s.Persisted.ChangeCount = max(s.Persisted.ChangeCount, record.ChangeCount)
 
 	// Damaged means that the stored state was lost, perhaps with a seal. One failover wait after the start, that no
 	// longer matters: the grant that the seal announced is either in this record, or was abandoned.
@@ -209,14 +211,16 @@ func (s State) isCredible(record ag.Authority) bool {
 		return false
 	}
 
-	return record.Epoch >= s.Persisted.Epoch && record.CommitRule.Number >= s.Persisted.Rule && !s.isFromBackup(record)
+	return record.Epoch >= s.Persisted.Epoch &&
+		record.CommitRule.Number >= s.Persisted.CommitRuleNumber &&
+		!s.isFromBackup(record)
 }
 
 // isFromBackup reports whether the Lease counts fewer changes than this replica has seen in it before, as a Lease that
 // was restored from a backup does. A count of 0 is exempt, because it was written by a release that did not count.
 func (s State) isFromBackup(record ag.Authority) bool {
 	return record.ChangeCount > 0 &&
-		record.ChangeCount < s.Persisted.Swaps &&
+		record.ChangeCount < s.Persisted.ChangeCount &&
 		!s.Omit.Has(ag.RuleFewerSwapsMeanOlderLease)
 }
 
@@ -233,7 +237,7 @@ func (s State) standingIn(record ag.Authority) Standing {
 // MergeHighestSeen takes over the Lease's counters from another instance manager, where they are higher than those seen
 // here. They count the grants (Epoch), the changes of the commit rule (Rule), and the changes of the record (Swaps). A
 // Lease with a lower counter is then recognized as outdated here too (R4).
-func (s State) MergeHighestSeen(peer Tell) State {
+func (s State) MergeHighestSeen(peer HighestCounters) State {
 	if peer.AGUID != s.AGUID {
 		return s
 	}
@@ -243,15 +247,15 @@ func (s State) MergeHighestSeen(peer Tell) State {
 		s.Persisted.Holder = peer.Holder
 	}
 
-	s.Persisted.Rule = max(s.Persisted.Rule, peer.Rule)
-	s.Persisted.Swaps = max(s.Persisted.Swaps, peer.Swaps)
+	s.Persisted.CommitRuleNumber = max(s.Persisted.CommitRuleNumber, peer.Rule)
+	s.Persisted.ChangeCount = max(s.Persisted.ChangeCount, peer.Swaps)
 
 	return s
 }
 
-// Tell has the highest numbers that an instance manager has seen in the Lease. The primary's instance manager sends it
-// to the others at each change of the record.
-type Tell struct {
+// HighestCounters has the highest numbers that an instance manager has seen in the Lease. The primary's instance
+// manager sends it to the others at each change of the record.
+type HighestCounters struct {
 	AGUID  string `json:"agUID"`
 	Epoch  int64  `json:"epoch"`
 	Rule   int64  `json:"rule"`
@@ -261,12 +265,12 @@ type Tell struct {
 
 // HighestSeen returns the highest counters that this instance manager has seen in the Lease, and the last known holder.
 // They are sent to the other instance managers, which use them to recognize an outdated Lease.
-func (s State) HighestSeen() Tell {
-	return Tell{
+func (s State) HighestSeen() HighestCounters {
+	return HighestCounters{
 		AGUID:  s.AGUID,
 		Epoch:  s.Persisted.Epoch,
-		Rule:   s.Persisted.Rule,
-		Swaps:  s.Persisted.Swaps,
+		Rule:   s.Persisted.CommitRuleNumber,
+		Swaps:  s.Persisted.ChangeCount,
 		Holder: s.Persisted.Holder,
 	}
 }
@@ -280,19 +284,19 @@ func (s State) ManagerStatus(now time.Duration) ag.ManagerStatus {
 		StartedAgo:         now - s.Started,
 		StartedAt:          s.StartedAt,
 		HighestEpoch:       s.Persisted.Epoch,
-		HighestRule:        s.Persisted.Rule,
-		HighestChangeCount: s.Persisted.Swaps,
+		HighestRule:        s.Persisted.CommitRuleNumber,
+		HighestChangeCount: s.Persisted.ChangeCount,
 		LastFailsafeAgo:    -1, // never
 		BootID:             s.Self.BootID,
 		Timing:             s.Timing,
-		Lag:                s.Heard.Status(),
+		Lag:                s.LagReports.Status(),
 	}
 	if s.GrantedEpoch > 0 {
 		status.GrantedAgo = now - s.GrantedAt
 	}
 
-	if s.Answered {
-		status.LastFailsafeAgo = now - s.AnsweredAt
+	if s.HasConfirmedFailsafe {
+		status.LastFailsafeAgo = now - s.ConfirmedFailsafeAt
 	}
 
 	if s.Persisted.Seal != nil {

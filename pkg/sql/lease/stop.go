@@ -9,23 +9,23 @@ import (
 // StopInput is what [PlanStop] needs to know after SIGTERM.
 type StopInput struct {
 	Server Server
-	// Holder is true if this run holds the Lease according to the newest record.
-	Holder bool
-	// Targets is the number of other synchronous replicas in the group.
-	Targets int
-	// Handover is spec.preStopFailover.enabled, and HandoverMax is its timeout.
-	Handover    bool
-	HandoverMax time.Duration
+	// IsHolder is true if this run holds the Lease according to the newest record.
+	IsHolder bool
+	// SwitchoverTargets is the number of other synchronous replicas in the group.
+	SwitchoverTargets int
+	// HandoverEnabled is spec.preStopFailover.enabled, and HandoverMax is its timeout.
+	HandoverEnabled bool
+	HandoverMax     time.Duration
 	// SinceSignal is how long ago SIGTERM arrived.
 	SinceSignal time.Duration
-	// APIAway is for how long the API server has not responded, or 0 if it responds.
-	APIAway time.Duration
+	// APIUnreachableFor is for how long the API server has not responded, or 0 if it responds.
+	APIUnreachableFor time.Duration
 	// StopMax is how long a clean stop may take before the server is killed.
 	StopMax time.Duration
-	// Stopping is for how long the clean stop has run, or 0 if it has not begun.
-	Stopping time.Duration
-	// Aside is true for a synchronous secondary that has yet to ask the primary to commit without it.
-	Aside bool
+	// StoppingFor is for how long the clean stop has run, or 0 if it has not begun.
+	StoppingFor time.Duration
+	// MustStepAside is true for a synchronous secondary that has yet to ask the primary to commit without it.
+	MustStepAside bool
 }
 
 // StopStep is the next step of a shutdown.
@@ -53,7 +53,7 @@ const maxAPIOutageAtStop = 5 * time.Second
 func PlanStop(input StopInput) (StopStep, string) {
 	step, why := planServerStop(input)
 	// Stopping is 0 until the clean stop has begun. Aside is true for a synchronous secondary that has yet to ask.
-	if step == StopServer && input.Stopping == 0 && input.Aside {
+	if step == StopServer && input.StoppingFor == 0 && input.MustStepAside {
 		return StopAside, "the primary is to go on without this replica"
 	}
 
@@ -67,19 +67,19 @@ func planServerStop(input StopInput) (StopStep, string) {
 	switch {
 	case !input.Server.Running:
 		return StopExit, "the server has stopped"
-	case input.Stopping > 0 && input.Stopping > input.StopMax:
+	case input.StoppingFor > 0 && input.StoppingFor > input.StopMax:
 		return StopKill, "the clean stop took more than " + input.StopMax.String()
-	case input.Stopping > 0: // The clean stop has already begun.
+	case input.StoppingFor > 0: // The clean stop has already begun.
 		return StopServer, "stopping"
-	case !input.Handover:
+	case !input.HandoverEnabled:
 		return StopServer, "hand-over is switched off"
 	case input.Server.Role != ag.RolePrimary && input.Server.Role != ag.RoleUnknown:
 		return StopServer, "the server is " + string(input.Server.Role)
-	case !input.Holder:
+	case !input.IsHolder:
 		return StopServer, "the Lease is held by another"
-	case input.Targets == 0:
+	case input.SwitchoverTargets == 0:
 		return StopServer, "there is no other synchronous replica"
-	case input.APIAway > maxAPIOutageAtStop:
+	case input.APIUnreachableFor > maxAPIOutageAtStop:
 		return StopServer, "the API server does not answer: no replica can be promoted"
 	case input.SinceSignal >= input.HandoverMax:
 		return StopServer, "the hand-over took more than " + input.HandoverMax.String()

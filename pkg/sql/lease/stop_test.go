@@ -11,12 +11,12 @@ func TestPlanStop(t *testing.T) {
 	t.Parallel()
 
 	base := StopInput{
-		Server:      primary(),
-		Holder:      true,
-		Targets:     2,
-		Handover:    true,
-		HandoverMax: 30 * time.Second,
-		StopMax:     60 * time.Second,
+		Server:            primary(),
+		IsHolder:          true,
+		SwitchoverTargets: 2,
+		HandoverEnabled:   true,
+		HandoverMax:       30 * time.Second,
+		StopMax:           60 * time.Second,
 	}
 	tests := map[string]struct {
 		change func(*StopInput)
@@ -32,23 +32,23 @@ func TestPlanStop(t *testing.T) {
 			want:   StopServer,
 		},
 		"not when there is nobody to hand over to": {
-			change: func(i *StopInput) { i.Targets = 0 },
+			change: func(i *StopInput) { i.SwitchoverTargets = 0 },
 			want:   StopServer,
 		},
 		"not when it is switched off": {
-			change: func(i *StopInput) { i.Handover = false },
+			change: func(i *StopInput) { i.HandoverEnabled = false },
 			want:   StopServer,
 		},
 		"not when the Lease is another's": {
-			change: func(i *StopInput) { i.Holder = false },
+			change: func(i *StopInput) { i.IsHolder = false },
 			want:   StopServer,
 		},
 		"not long without an API server": {
-			change: func(i *StopInput) { i.APIAway = 6 * time.Second },
+			change: func(i *StopInput) { i.APIUnreachableFor = 6 * time.Second },
 			want:   StopServer,
 		},
 		"a short silence of the API server is no reason": {
-			change: func(i *StopInput) { i.APIAway = 2 * time.Second },
+			change: func(i *StopInput) { i.APIUnreachableFor = 2 * time.Second },
 			want:   StopWait,
 		},
 		"a server that does not answer may still be one": {
@@ -56,11 +56,11 @@ func TestPlanStop(t *testing.T) {
 			want:   StopWait,
 		},
 		"a clean stop that takes too long ends in a kill": {
-			change: func(i *StopInput) { i.Stopping = 61 * time.Second },
+			change: func(i *StopInput) { i.StoppingFor = 61 * time.Second },
 			want:   StopKill,
 		},
 		"a clean stop goes on": {
-			change: func(i *StopInput) { i.Stopping = 5 * time.Second },
+			change: func(i *StopInput) { i.StoppingFor = 5 * time.Second },
 			want:   StopServer,
 		},
 		"a server that is gone ends the manager": {

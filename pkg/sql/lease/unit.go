@@ -16,17 +16,17 @@ func ticksToDuration(ticks int64, unit time.Duration) time.Duration {
 	return time.Duration(max(0, min(ticks, maxTicks))) * unit
 }
 
-// WriteLeaseRenewed records that the server has just confirmed a renewal of the write lease.
-func (s State) WriteLeaseRenewed(now time.Duration) State {
+// RecordWriteLeaseRenewed records that the server has just confirmed a renewal of the write lease.
+func (s State) RecordWriteLeaseRenewed(now time.Duration) State {
 	s.RenewedAt = now
 	return s
 }
 
 // MeasureUnit finds out in which unit the server reports its remaining write lease (ticks), because that is not
 // documented. Soon after a renewal, most of a full write lease must remain, and only one of the possible units gives
-// such a result. That unit is stored in LeaseUnit.
+// such a result. That unit is stored in WriteLeaseTickUnit.
 func (s State) MeasureUnit(ticks int64, now time.Duration) State {
-	if s.LeaseUnit > 0 {
+	if s.WriteLeaseTickUnit > 0 {
 		return s // The unit is known already.
 	}
 
@@ -42,7 +42,7 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 
 		isPlausible := left >= s.Timing.WriteLease/4 && left <= s.Timing.WriteLease+s.Timing.StatementTimeout
 		if isPlausible {
-			s.LeaseUnit = unit
+			s.WriteLeaseTickUnit = unit
 			break
 		}
 	}
@@ -57,8 +57,8 @@ func (s State) MeasureUnit(ticks int64, now time.Duration) State {
 // lease by then.
 func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	// An expired write lease is 0 in any unit. The max only avoids a division by zero.
-	if s.LeaseUnit > 0 || ticks <= 0 {
-		return ticksToDuration(ticks, max(s.LeaseUnit, 1)), true
+	if s.WriteLeaseTickUnit > 0 || ticks <= 0 {
+		return ticksToDuration(ticks, max(s.WriteLeaseTickUnit, 1)), true
 	}
 
 	for _, unit := range possibleTickUnits {
@@ -70,14 +70,14 @@ func (s State) WriteLeaseLeft(ticks int64) (left time.Duration, known bool) {
 	return s.Timing.WriteLease, false
 }
 
-// WriteLeaseGuessed records a guess of the remaining write lease, but only if nothing is known about its end yet.
+// RecordWriteLeaseGuess records a guess of the remaining write lease, but only if nothing is known about its end yet.
 // Repeated guesses would make the write lease seem longer than it is.
-func (s State) WriteLeaseGuessed(left, now time.Duration) State {
+func (s State) RecordWriteLeaseGuess(left, now time.Duration) State {
 	if s.WriteLease.Known {
 		return s
 	}
 
-	return s.WriteLeaseSeen(left, now)
+	return s.RecordRemainingWriteLease(left, now)
 }
 
 // ShouldKillAfterRefusedRenewal decides whether to kill a server that has refused a renewal because its write lease
@@ -85,7 +85,7 @@ func (s State) WriteLeaseGuessed(left, now time.Duration) State {
 // the grant, because the jump may have lengthened the write lease (R6).
 func (s State) ShouldKillAfterRefusedRenewal() Verdict {
 	// Once the unit is known in which the server reports its write lease, [State.ShouldKill] decides from that report.
-	if s.LeaseUnit > 0 || s.JumpedAt == 0 || s.JumpedAt < s.GrantedAt {
+	if s.WriteLeaseTickUnit > 0 || s.JumpedAt == 0 || s.JumpedAt < s.GrantedAt {
 		return Verdict{}
 	}
 

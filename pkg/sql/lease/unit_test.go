@@ -7,10 +7,10 @@ import (
 
 func TestMeasureUnit(t *testing.T) {
 	t.Parallel()
-	jumped := holder().WriteLeaseRenewed(20 * time.Second)
+	jumped := holder().RecordWriteLeaseRenewed(20 * time.Second)
 
 	jumped.JumpedAt = 21 * time.Second
-	renewed := holder().WriteLeaseRenewed(20 * time.Second)
+	renewed := holder().RecordWriteLeaseRenewed(20 * time.Second)
 	for name, tt := range map[string]struct {
 		s     State
 		ticks int64
@@ -36,7 +36,7 @@ func TestMeasureUnit(t *testing.T) {
 		"a lease that another made longer":     {s: renewed, ticks: 3_600_000, at: 22 * time.Second, want: 0},
 		"a lease that has ended, all the same": {s: renewed, ticks: 0, at: 22 * time.Second, want: 0},
 	} {
-		if got := tt.s.MeasureUnit(tt.ticks, tt.at).LeaseUnit; got != tt.want {
+		if got := tt.s.MeasureUnit(tt.ticks, tt.at).WriteLeaseTickUnit; got != tt.want {
 			t.Errorf("%s: unit %s, want %s", name, got, tt.want)
 		}
 	}
@@ -54,7 +54,8 @@ func TestWriteLeaseLeft_IsNeverMoreThanLUntilTheUnitIsKnown(t *testing.T) {
 			t.Errorf("unit %s: %s left, known: %t", unit, left, known)
 		}
 
-		guessed := s.WriteLeaseGuessed(left, 12*time.Second).WriteLeaseGuessed(s.Timing.WriteLease, 20*time.Second)
+		guessed := s.RecordWriteLeaseGuess(left,
+			12*time.Second).RecordWriteLeaseGuess(s.Timing.WriteLease, 20*time.Second)
 		if end, known := guessed.writeDeadline(); !known || end != 25*time.Second {
 			t.Errorf("unit %s: writes end at %s", unit, end)
 		}
@@ -64,7 +65,7 @@ func TestWriteLeaseLeft_IsNeverMoreThanLUntilTheUnitIsKnown(t *testing.T) {
 		t.Errorf("0 is 0 in each unit: %s, known: %t", left, known)
 	}
 
-	s.LeaseUnit = time.Millisecond
+	s.WriteLeaseTickUnit = time.Millisecond
 	if left, known := s.WriteLeaseLeft(3_600_000); left != time.Hour || !known {
 		t.Errorf("%s left, known: %t", left, known)
 	}

@@ -44,12 +44,12 @@ func (s State) MustCheckFailover(server Server, now time.Duration) bool {
 	return now >= authorityEnds-s.Timing.StatementTimeout
 }
 
-// CheckedFailover decides whether the server must be killed, because a FAILOVER statement still waits there and could
-// make it a second primary. The verdict's OK is true for a kill.
+// ShouldKillForWaitingFailover decides whether the server must be killed, because a FAILOVER statement still waits
+// there and could make it a second primary. The verdict's OK is true for a kill.
 //
 // oldestAlterAge is for how long the oldest ALTER AVAILABILITY GROUP has run on the server, or 0 if none runs. A short
 // one is tolerated, because it may be just a renewal of the write lease.
-func (s State) CheckedFailover(oldestAlterAge time.Duration) (State, Verdict) {
+func (s State) ShouldKillForWaitingFailover(oldestAlterAge time.Duration) (State, Verdict) {
 	if oldestAlterAge >= ag.LongAlter {
 		why := fmt.Sprintf("R7: its FAILOVER has waited for %s, and nothing proves the authority to become primary",
 			oldestAlterAge)
@@ -66,9 +66,9 @@ func (s State) CheckedFailover(oldestAlterAge time.Duration) (State, Verdict) {
 	return s, Verdict{}
 }
 
-// Promoted records that the server has become PRIMARY. It clears the start time of the promotion, which ends the checks
-// for a FAILOVER statement that hangs.
-func (s State) Promoted() State {
+// RecordPromotionComplete records that the server has become PRIMARY. It clears the start time of the promotion, which
+// ends the checks for a FAILOVER statement that hangs.
+func (s State) RecordPromotionComplete() State {
 	s.PromotingSince = 0
 
 	return s

@@ -16,7 +16,7 @@ func TestMustCheckFailover_OnlyWhenTheAuthorityOfAPossibleTargetEnds(t *testing.
 	}
 	target := atRest.notePromotion(ag.Authority{Operation: &ag.Operation{Phase: ag.PhasePromoting}}, 100*s)
 	sealed, _ := atRest.TakeSeal(Seal{Epoch: 2}, 100*s)
-	checked, _ := target.CheckedFailover(0)
+	checked, _ := target.ShouldKillForWaitingFailover(0)
 
 	renewing := target
 	renewing.ProvenUntil = 300 * s
@@ -33,7 +33,7 @@ func TestMustCheckFailover_OnlyWhenTheAuthorityOfAPossibleTargetEnds(t *testing.
 		"a target within its authority":           {state: target, now: 119 * s},
 		"a target at the end of its authority":    {state: target, now: 120 * s, want: true},
 		"a target that still renews the Lease":    {state: renewing, now: 200 * s},
-		"a target that has become primary":        {state: target.Promoted(), now: 200 * s},
+		"a target that has become primary":        {state: target.RecordPromotionComplete(), now: 200 * s},
 		"a former target on which nothing waited": {state: checked, now: 200 * s},
 		"a replica that has not read the grant":   {state: sealed, now: 120 * s, want: true},
 		"a replica that has read another's grant": {state: bystander, now: 200 * s},
@@ -46,7 +46,7 @@ func TestMustCheckFailover_OnlyWhenTheAuthorityOfAPossibleTargetEnds(t *testing.
 
 func TestCheckedFailover_SparesAServerWithAShortStatement(t *testing.T) {
 	for age, want := range map[time.Duration]bool{0: false, time.Second: false, ag.LongAlter: true} {
-		if _, verdict := (State{}).CheckedFailover(age); verdict.OK != want {
+		if _, verdict := (State{}).ShouldKillForWaitingFailover(age); verdict.OK != want {
 			t.Errorf("%s: got %+v, want %t", age, verdict, want)
 		}
 	}

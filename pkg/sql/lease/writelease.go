@@ -10,15 +10,15 @@ type WriteLease struct {
 	MayLastUntil time.Duration
 }
 
-// WriteLeaseSent records that a renewal of the write lease is about to be sent. It assumes the latest possible end of
-// that write lease, in which the statement takes its whole timeout.
-func (s State) WriteLeaseSent(now time.Duration) State {
+// RecordWriteLeaseRenewalSent records that a renewal of the write lease is about to be sent. It assumes the latest
+// possible end of that write lease, in which the statement takes its whole timeout.
+func (s State) RecordWriteLeaseRenewalSent(now time.Duration) State {
 	return s.extendWriteLease(now + s.Timing.StatementTimeout + s.Timing.WriteLease)
 }
 
-// WriteLeaseSeen records the remaining write lease that the server has just reported. That can be more than this run
-// has renewed, because the controller's promotion renews the write lease too.
-func (s State) WriteLeaseSeen(remaining, now time.Duration) State {
+// RecordRemainingWriteLease records the remaining write lease that the server has just reported. That can be more than
+// this run has renewed, because the controller's promotion renews the write lease too.
+func (s State) RecordRemainingWriteLease(remaining, now time.Duration) State {
 	return s.extendWriteLease(now + remaining)
 }
 
@@ -31,8 +31,8 @@ func (s State) extendWriteLease(until time.Duration) State {
 	return s
 }
 
-// WriteLeaseOver reports whether the write lease has certainly expired. It allows a margin for clocks that run at
+// IsWriteLeaseExpired reports whether the write lease has certainly expired. It allows a margin for clocks that run at
 // different speeds, and is false while nothing is known about the write lease.
-func (s State) WriteLeaseOver(now time.Duration) bool {
+func (s State) IsWriteLeaseExpired(now time.Duration) bool {
 	return s.WriteLease.Known && now > s.WriteLease.MayLastUntil+s.Timing.ClockMargin
 }

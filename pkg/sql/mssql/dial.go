@@ -32,8 +32,8 @@ type Login struct {
 	Password func(context.Context) (string, error)
 	// Database is the session's database. Empty means master.
 	Database string
-	// OwnDatabase makes an empty Database mean the login's default database.
-	OwnDatabase bool
+	// UseDefaultDatabase makes an empty Database mean the login's default database.
+	UseDefaultDatabase bool
 	// ReadOnlyIntent is ApplicationIntent=ReadOnly, which a secondary can demand.
 	ReadOnlyIntent bool
 	// TLS verifies the server: RootCAs and ServerName must be set. Nil means an
@@ -134,8 +134,8 @@ func (d *Dialer) newDriverConfig(ctx context.Context, address string, login Logi
 		}
 	}
 
-	// With OwnDatabase, the name stays empty, and the server chooses the login's default database.
-	if login.Database == "" && !login.OwnDatabase {
+	// With UseDefaultDatabase, the name stays empty, and the server chooses the login's default database.
+	if login.Database == "" && !login.UseDefaultDatabase {
 		login.Database = "master"
 	}
 

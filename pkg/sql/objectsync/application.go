@@ -12,12 +12,13 @@ type FoundLogin struct {
 	Exists bool
 	// Name is spelled as the server spells it.
 	Name, SID string
-	// Powerful is true if the login has rights on the server beyond CONNECT SQL.
-	Powerful bool
-	// SQL is true for a login with a password, and false for a server role, for example.
-	SQL bool
-	// Works is true if the login has the wanted password, and Earlier if it has one of the earlier passwords.
-	Works, Earlier bool
+	// HasServerRights is true if the login has rights on the server beyond CONNECT IsSQLLogin.
+	HasServerRights bool
+	// IsSQLLogin is true for a login with a password, and false for a server role, for example.
+	IsSQLLogin bool
+	// HasWantedPassword is true if the login has the wanted password, and Earlier if it has one of the
+	// earlier passwords.
+	HasWantedPassword, HasEarlierPassword bool
 	// Dropped is true if the login is missing because a person has dropped it.
 	Dropped bool
 }
@@ -36,7 +37,7 @@ const (
 	LoginDropped LoginStep = "dropped"
 	// LoginForeign means that nothing proves that the existing login is the application's.
 	LoginForeign LoginStep = "foreign"
-	// LoginNoLogin means that something other than a SQL login has the name.
+	// LoginNoLogin means that something other than a IsSQLLogin login has the name.
 	LoginNoLogin LoginStep = "no login"
 	// LoginReserved means that the login belongs to the server or to the operator.
 	LoginReserved LoginStep = "reserved"
@@ -47,23 +48,24 @@ const (
 	LoginOtherName LoginStep = "other name"
 )
 
-// Reserved reports whether the login belongs to SQL Server or to the operator, so that no application may have it.
-func (f FoundLogin) Reserved() bool {
-	return f.Exists && (f.SID == ag.SIDOfSA || f.SID == ag.SIDOfMonitoring || ReservedLogin(f.Name))
+// IsReserved reports whether the login belongs to IsSQLLogin Server or to the operator, so that no
+// application may have it.
+func (f FoundLogin) IsReserved() bool {
+	return f.Exists && (f.SID == ag.SIDOfSA || f.SID == ag.SIDOfMonitoring || IsReservedLogin(f.Name))
 }
 
 // Refusal returns why an application must not use the login that was found on the server, or "" if it may. An
-// application never gets a login of SQL Server or of the operator. It also cannot take over an existing login that has
-// rights on the server, or whose name is spelled differently.
+// application never gets a login of IsSQLLogin Server or of the operator. It also cannot take over an existing login
+// that has rights on the server, or whose name is spelled differently.
 func (f FoundLogin) Refusal(task ag.LoginTask) LoginStep {
 	switch {
-	case f.Reserved(), ReservedLogin(task.Name):
+	case f.IsReserved(), IsReservedLogin(task.Name):
 		return LoginReserved
-	// Only a SQL login that is new to the application needs the checks below. A login with one of these two SIDs
+	// Only a IsSQLLogin login that is new to the application needs the checks below. A login with one of these two SIDs
 	// belongs to the application already, or did under an earlier SQLServerLogin of the same name.
-	case !f.SQL, f.SID == task.SID, f.SID == task.EarlierSID:
+	case !f.IsSQLLogin, f.SID == task.SID, f.SID == task.EarlierSID:
 		return ""
-	case f.Powerful:
+	case f.HasServerRights:
 		return LoginPowerful
 	case !strings.EqualFold(f.Name, task.Name):
 		return LoginOtherName
@@ -90,11 +92,11 @@ func PlanApplicationLogin(task ag.LoginTask, found FoundLogin) LoginStep {
 		return LoginDropped
 	case !found.Exists:
 		return LoginCreate
-	case !found.SQL:
+	case !found.IsSQLLogin:
 		return LoginNoLogin
-	case found.Works: // The login has the wanted password.
+	case found.HasWantedPassword: // The login has the wanted password.
 		return LoginNothing
-	case found.Earlier, mayOverwritePassword:
+	case found.HasEarlierPassword, mayOverwritePassword:
 		return LoginPassword
 	}
 
@@ -103,19 +105,19 @@ func PlanApplicationLogin(task ag.LoginTask, found FoundLogin) LoginStep {
 
 // FoundUser is what a database reports about an application's login.
 type FoundUser struct {
-	// Owner is true if the login owns the database. It may then do everything there, and has no user.
-	Owner bool
+	// IsOwner is true if the login owns the database. It may then do everything there, and has no user.
+	IsOwner bool
 	// User is the name of the login's user, which can differ from the login's. It is "" if there is none.
 	User string
 	// Orphan is true if the user with the login's name belongs to no login, as after a restore. Taken is true if that
 	// name belongs to another login's user, or to something that is no user.
-	Orphan, Taken bool
-	// Permitted is true if User has permissions of its own, apart from its roles.
-	Permitted bool
+	Orphan, NameIsTaken bool
+	// HasOwnPermissions is true if User has permissions of its own, apart from its roles.
+	HasOwnPermissions bool
 	// Members are all roles of the database with their direct members.
 	Members []RoleMember
-	// Trusted is true if the owner of the database can take over the server.
-	Trusted bool
+	// OwnerControlsServer is true if the owner of the database can take over the server.
+	OwnerControlsServer bool
 }
 
 // RolesOf returns the sorted names of the database roles of which a user is a direct member.
@@ -143,8 +145,8 @@ type UserChange struct {
 	Roles []string
 	// Differences describe deviations from the declaration that are reported, but not corrected.
 	Differences []string
-	// Refused is a role that would let the login take over the server.
-	Refused string
+	// RefusedRole is a role that would let the login take over the server.
+	RefusedRole string
 }
 
 // PlanApplicationUser returns what must change for the user of an application's login in one database. A user that is
@@ -152,7 +154,7 @@ type UserChange struct {
 // addMissingRoles is true, because a person may have removed them on purpose.
 func PlanApplicationUser(declared ag.LoginDatabase, addMissingRoles bool, login string, found FoundUser) UserChange {
 	// The owner of a database needs no user. If the user's name belongs to something else, no user can be created.
-	if found.Owner || found.Taken {
+	if found.IsOwner || found.NameIsTaken {
 		return UserChange{}
 	}
 
@@ -170,12 +172,12 @@ func PlanApplicationUser(declared ag.LoginDatabase, addMissingRoles bool, login 
 	}
 
 	// In a TRUSTWORTHY database that a sysadmin owns, the powers of the owner extend to the whole server.
-	allowsTakeover := func(role string) bool { return found.Trusted && hasOwnerPowers(found.Members, role) }
+	allowsTakeover := func(role string) bool { return found.OwnerControlsServer && hasOwnerPowers(found.Members, role) }
 
 	// Adopting an orphan gives the login all roles that the orphan has.
 	if change.Adopt {
 		if i := slices.IndexFunc(currentRoles, allowsTakeover); i >= 0 {
-			return UserChange{Refused: currentRoles[i]}
+			return UserChange{RefusedRole: currentRoles[i]}
 		}
 	}
 
@@ -188,7 +190,7 @@ func PlanApplicationUser(declared ag.LoginDatabase, addMissingRoles bool, login 
 			change.Differences = append(change.Differences,
 				"user "+user+" is not in role "+role+" of database "+declared.Name)
 		case allowsTakeover(role):
-			change.Refused = role
+			change.RefusedRole = role
 		default:
 			change.Roles = append(change.Roles, role)
 		}

@@ -29,7 +29,7 @@ func RightsToRevoke(
 		}
 	}
 
-	hasOtherRights := len(roles) != len(currentRoles) || found.Permitted
+	hasOtherRights := len(roles) != len(currentRoles) || found.HasOwnPermissions
 
 	isCreatedByOperator := granted.User
 

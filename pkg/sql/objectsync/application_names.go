@@ -28,9 +28,9 @@ func normalizeRune(char rune) rune {
 	return unicode.ToLower(char)
 }
 
-// ReservedLogin reports whether a login name belongs to SQL Server or to the operator, however it is spelled. These are
-// sa and the logins that are never copied between servers, such as NT AUTHORITY\SYSTEM.
-func ReservedLogin(name string) bool {
+// IsReservedLogin reports whether a login name belongs to IsSQLLogin Server or to the operator, however it is spelled.
+// These are sa and the logins that are never copied between servers, such as NT AUTHORITY\SYSTEM.
+func IsReservedLogin(name string) bool {
 	name = normalizeName(name)
 	return name == "sa" || !IsCopiedLogin(name)
 }

@@ -25,32 +25,32 @@ func TestApplicationLogin(t *testing.T) {
 		"a role of that name":    {t: ag.LoginTask{}, f: FoundLogin{Exists: true}, want: LoginNoLogin},
 		"as it should be": {
 			t:    known,
-			f:    FoundLogin{Exists: true, SQL: true, Works: true},
+			f:    FoundLogin{Exists: true, IsSQLLogin: true, HasWantedPassword: true},
 			want: LoginNothing,
 		},
 		"the Secret has a new password": {
 			t:    known,
-			f:    FoundLogin{Exists: true, SQL: true, Earlier: true},
+			f:    FoundLogin{Exists: true, IsSQLLogin: true, HasEarlierPassword: true},
 			want: LoginPassword,
 		},
 		"a password that nobody told": {
 			t:    known,
-			f:    FoundLogin{Exists: true, SQL: true, SID: "AA"},
+			f:    FoundLogin{Exists: true, IsSQLLogin: true, SID: "AA"},
 			want: LoginForeign,
 		},
 		"the same, and asked for": {
 			t:    asked,
-			f:    FoundLogin{Exists: true, SQL: true, SID: "AA"},
+			f:    FoundLogin{Exists: true, IsSQLLogin: true, SID: "AA"},
 			want: LoginPassword,
 		},
 		"the same, before its first use": {
 			t:    ag.LoginTask{SID: "AA", Unused: true},
-			f:    FoundLogin{Exists: true, SQL: true, SID: "AA"},
+			f:    FoundLogin{Exists: true, IsSQLLogin: true, SID: "AA"},
 			want: LoginPassword,
 		},
 		"another one, before the first use": {
 			t:    ag.LoginTask{SID: "AA", Unused: true},
-			f:    FoundLogin{Exists: true, SQL: true, SID: "BB"},
+			f:    FoundLogin{Exists: true, IsSQLLogin: true, SID: "BB"},
 			want: LoginForeign,
 		},
 		"dropped before its first use": {
@@ -60,12 +60,12 @@ func TestApplicationLogin(t *testing.T) {
 		},
 		"another one of that name": {
 			t:    asked,
-			f:    FoundLogin{Exists: true, SQL: true, SID: "BB"},
+			f:    FoundLogin{Exists: true, IsSQLLogin: true, SID: "BB"},
 			want: LoginForeign,
 		},
 		"never ours, and asked for": {
 			t:    ag.LoginTask{PasswordRequested: true},
-			f:    FoundLogin{Exists: true, SQL: true},
+			f:    FoundLogin{Exists: true, IsSQLLogin: true},
 			want: LoginForeign,
 		},
 	} {
@@ -86,7 +86,7 @@ func TestApplicationUser(t *testing.T) {
 		want  UserChange
 	}{
 		"no user":   {apply: false, f: FoundUser{}, want: UserChange{Create: true, Roles: want.Roles}},
-		"the owner": {apply: true, f: FoundUser{Owner: true}, want: UserChange{}},
+		"the owner": {apply: true, f: FoundUser{IsOwner: true}, want: UserChange{}},
 		"as declared": {
 			apply: true,
 			f:     FoundUser{User: "WEB", Members: []RoleMember{reader, {Role: "Auditors", Member: "web"}}},
@@ -114,14 +114,14 @@ func TestApplicationUser(t *testing.T) {
 		"a way to sysadmin": {
 			apply: true,
 			f: FoundUser{
-				Trusted: true,
+				OwnerControlsServer: true,
 				Members: []RoleMember{
 					{Role: "chiefs", Member: "auditors"},
 					{Role: "auditors", Member: "chiefs"},
 					{Role: "db_owner", Member: "chiefs"},
 				},
 			},
-			want: UserChange{Create: true, Roles: []string{"db_datareader"}, Refused: "auditors"},
+			want: UserChange{Create: true, Roles: []string{"db_datareader"}, RefusedRole: "auditors"},
 		},
 	} {
 		if diff := cmp.Diff(x.want, PlanApplicationUser(want, x.apply, "web", x.f)); diff != "" {

@@ -2,10 +2,10 @@ package objectsync
 
 // Declaration is what the declaration of a database asks for.
 type Declaration struct {
-	// Outside is true if the database is to stay outside the group until a person adds it.
-	Outside bool
-	// Agreed is true if a person has requested this database by name, and accepts the consequences.
-	Agreed bool
+	// StaysOutsideGroup is true if the database is to stay outside the group until a person adds it.
+	StaysOutsideGroup bool
+	// RequestedByName is true if a person has requested this database by name, and accepts the consequences.
+	RequestedByName bool
 }
 
 // Found is what the primary and the record (ag.DatabaseRecord) say about a declared database.
@@ -55,9 +55,9 @@ func PlanDeclaredDatabase(declaration Declaration, found Found) Step {
 	switch {
 	case found.Grouped: // It is in the group now.
 		return StepNothing
-	case declaration.Agreed && found.Exists: // A person has requested it by name.
+	case declaration.RequestedByName && found.Exists: // A person has requested it by name.
 		return StepJoin
-	case declaration.Agreed:
+	case declaration.RequestedByName:
 		return StepCreate
 	case !found.Exists && found.Known: // The record has it, so a person has dropped it.
 		return StepDropped
@@ -67,7 +67,7 @@ func PlanDeclaredDatabase(declaration Declaration, found Found) Step {
 		return StepWait
 	case !found.Exists:
 		return StepCreate
-	case declaration.Outside:
+	case declaration.StaysOutsideGroup:
 		return StepNothing
 	case found.Joined: // It was in the group, so a person has removed it.
 		return StepRemoved

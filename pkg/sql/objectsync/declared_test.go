@@ -13,7 +13,12 @@ func TestDeclared_FoundAndDone(t *testing.T) {
 	}{
 		{name: "on no server and never seen", wish: Declaration{}, f: Found{Complete: true}, want: StepCreate},
 		{name: "on no server, and the record may lack it", wish: Declaration{}, f: Found{}, want: StepWait},
-		{name: "the same, and a person asks for it", wish: Declaration{Agreed: true}, f: Found{}, want: StepCreate},
+		{
+			name: "the same, and a person asks for it",
+			wish: Declaration{RequestedByName: true},
+			f:    Found{},
+			want: StepCreate,
+		},
 		{
 			name: "on the primary, never in the group",
 			wish: Declaration{},
@@ -41,7 +46,7 @@ func TestDeclared_FoundAndDone(t *testing.T) {
 		},
 		{
 			name: "taken out, and a person asks for it",
-			wish: Declaration{Agreed: true},
+			wish: Declaration{RequestedByName: true},
 			f:    Found{Exists: true, Known: true, Joined: true, Complete: true},
 			want: StepJoin,
 		},
@@ -53,7 +58,7 @@ func TestDeclared_FoundAndDone(t *testing.T) {
 		},
 		{
 			name: "the same, and a person asks for it",
-			wish: Declaration{Agreed: true},
+			wish: Declaration{RequestedByName: true},
 			f:    Found{Exists: true, Replaces: true},
 			want: StepJoin,
 		},
@@ -71,7 +76,7 @@ func TestDeclared_FoundAndDone(t *testing.T) {
 		},
 		{
 			name: "the same, and a person asks for it",
-			wish: Declaration{Agreed: true},
+			wish: Declaration{RequestedByName: true},
 			f:    Found{Seen: true, Complete: true},
 			want: StepCreate,
 		},
@@ -90,32 +95,37 @@ func TestDeclared_FoundAndDone(t *testing.T) {
 		},
 		{
 			name: "dropped, and a person asks for it",
-			wish: Declaration{Agreed: true},
+			wish: Declaration{RequestedByName: true},
 			f:    Found{Known: true, Joined: true, Complete: true},
 			want: StepCreate,
 		},
-		{name: "outside, on no server", wish: Declaration{Outside: true}, f: Found{Complete: true}, want: StepCreate},
+		{
+			name: "outside, on no server",
+			wish: Declaration{StaysOutsideGroup: true},
+			f:    Found{Complete: true},
+			want: StepCreate,
+		},
 		{
 			name: "outside, where it belongs",
-			wish: Declaration{Outside: true},
+			wish: Declaration{StaysOutsideGroup: true},
 			f:    Found{Exists: true, Known: true, Complete: true},
 			want: StepNothing,
 		},
 		{
 			name: "outside, on the former primary only",
-			wish: Declaration{Outside: true},
+			wish: Declaration{StaysOutsideGroup: true},
 			f:    Found{Known: true, Complete: true},
 			want: StepDropped,
 		},
 		{
 			name: "outside, and a person adds it",
-			wish: Declaration{Outside: true, Agreed: true},
+			wish: Declaration{StaysOutsideGroup: true, RequestedByName: true},
 			f:    Found{Exists: true},
 			want: StepJoin,
 		},
 		{
 			name: "outside, but in the group",
-			wish: Declaration{Outside: true},
+			wish: Declaration{StaysOutsideGroup: true},
 			f:    Found{Exists: true, Grouped: true},
 			want: StepNothing,
 		},

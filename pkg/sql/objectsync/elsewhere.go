@@ -9,8 +9,8 @@ import (
 // PeerReport is what another replica reports about a database name.
 type PeerReport struct {
 	Replica string
-	// Silent says why it is unknown what the replica has. It is "" if the replica has responded.
-	Silent string
+	// WhyUnknown says why it is unknown what the replica has. It is "" if the replica has responded.
+	WhyUnknown string
 	ag.PeerDatabase
 }
 
@@ -23,8 +23,8 @@ func FindNameConflict(reports []PeerReport) (firstConflict *PeerReport, unchecke
 	for i := range reports {
 		report := &reports[i]
 		switch {
-		case report.Silent != "":
-			uncheckedReplicas = append(uncheckedReplicas, report.Replica+" "+report.Silent)
+		case report.WhyUnknown != "":
+			uncheckedReplicas = append(uncheckedReplicas, report.Replica+" "+report.WhyUnknown)
 		case report.Name != "" && !report.Empty && firstConflict == nil:
 			firstConflict = report
 		}

@@ -15,7 +15,7 @@ func TestTaken_ByADatabaseThatAPersonMayMiss(t *testing.T) {
 	}
 
 	none := PeerReport{Replica: "shop-1"}
-	away := PeerReport{Replica: "shop-2", Silent: "does not respond"}
+	away := PeerReport{Replica: "shop-2", WhyUnknown: "does not respond"}
 	for name, x := range map[string]struct {
 		others []PeerReport
 		taken  string

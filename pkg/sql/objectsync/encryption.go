@@ -60,10 +60,11 @@ const (
 // TDE is what the server says about the encryption of one user database.
 type TDE struct {
 	Name                      string
-	Online, ReadOnly, Grouped bool
-	// Apart is true for a restored copy, and Busy during init scripts or a restore, and while it joins the group.
-	Apart, Busy    bool
-	State, Percent int
+	Online, ReadOnly, InGroup bool
+	// IsInspectionCopy is true for a restored copy, and Busy during init scripts or a restore, and while
+	// it joins the group.
+	IsInspectionCopy, Busy bool
+	State, Percent         int
 	// Certificate is empty if there is no key, or if an asymmetric key protects it.
 	Certificate string
 }
@@ -86,8 +87,8 @@ type TDEPlan struct {
 }
 
 // PlanTDE returns a plan for each database that the policy wants encrypted (TDE). A plan has the next step, if one can
-// be taken now, and says why the database is not yet as declared. No step is planned while SQL Server is changing the
-// encryption of any database.
+// be taken now, and says why the database is not yet as declared. No step is planned while IsSQLLogin Server is
+// changing the encryption of any database.
 func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, serverIsInGroup bool, ignoredDatabases []string) []TDEPlan {
 	var plans []TDEPlan
 
@@ -95,8 +96,8 @@ func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, serverIsInGroup bool, 
 	for _, db := range databases {
 		// The operator does not manage a copy that was restored for inspection (Apart), or an ignored database outside
 		// the group. Such a database gets a plan only if the policy names it exactly, not by a pattern.
-		missingFromGroup := serverIsInGroup && !db.Grouped
-		isUnmanaged := db.Apart || (missingFromGroup && MatchesNameList(ignoredDatabases, db.Name))
+		missingFromGroup := serverIsInGroup && !db.InGroup
+		isUnmanaged := db.IsInspectionCopy || (missingFromGroup && MatchesNameList(ignoredDatabases, db.Name))
 		matchesPolicy := MatchesNameList(policy.Databases, db.Name)
 
 		if !matchesPolicy || (isUnmanaged && !containsFold(policy.Databases, db.Name)) {
@@ -182,7 +183,7 @@ func matchesAnyDatabase(nameOrPattern string, databases []TDE) bool {
 	return slices.ContainsFunc(databases, func(d TDE) bool { return MatchesNameList([]string{nameOrPattern}, d.Name) })
 }
 
-// isChanging reports whether SQL Server is encrypting or decrypting the database, or changing its key.
+// isChanging reports whether IsSQLLogin Server is encrypting or decrypting the database, or changing its key.
 func (d TDE) isChanging() bool {
 	return d.State != NoEncryptionKey && d.State != Unencrypted && d.State != Encrypted
 }

@@ -43,7 +43,7 @@ func TestPlanTDE(t *testing.T) {
 	type db = objectsync.TDE
 
 	app := func(state int, certificate string) db {
-		return db{Name: "App", Online: true, Grouped: true, State: state, Certificate: certificate}
+		return db{Name: "App", Online: true, InGroup: true, State: state, Certificate: certificate}
 	}
 	steps := []string{"wait", "create", "change", "on"}
 	for name, c := range map[string]struct {
@@ -80,7 +80,7 @@ func TestPlanTDE(t *testing.T) {
 		"being replaced": {
 			declared:    "app",
 			certificate: "AA",
-			databases:   []db{{Name: "App", Online: true, Apart: true, Busy: true}},
+			databases:   []db{{Name: "App", Online: true, IsInspectionCopy: true, Busy: true}},
 			want:        "App wait",
 		},
 		"a misspelled name": {
@@ -93,8 +93,8 @@ func TestPlanTDE(t *testing.T) {
 			declared:    "*",
 			certificate: "AA",
 			databases: []db{
-				{Name: "r", Online: true, ReadOnly: true, Grouped: true},
-				{Name: "o", Grouped: true},
+				{Name: "r", Online: true, ReadOnly: true, InGroup: true},
+				{Name: "o", InGroup: true},
 				app(0, ""),
 			},
 			want: "r blocked, o blocked, App create",
@@ -102,13 +102,13 @@ func TestPlanTDE(t *testing.T) {
 		"not in the group yet": {
 			declared:    "*",
 			certificate: "AA",
-			databases:   []db{{Name: "new", Online: true}, {Name: "init", Online: true, Grouped: true, Busy: true}},
+			databases:   []db{{Name: "new", Online: true}, {Name: "init", Online: true, InGroup: true, Busy: true}},
 			want:        "new blocked, init wait",
 		},
 		"outside, by a pattern": {
 			declared:    "*",
 			certificate: "AA",
-			databases:   []db{{Name: "local", Online: true}, {Name: "copy", Online: true, Apart: true}},
+			databases:   []db{{Name: "local", Online: true}, {Name: "copy", Online: true, IsInspectionCopy: true}},
 			want:        "",
 		},
 		"outside, by its name": {

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Jobs describes how SQL Server Agent jobs are named and compared. The comparison ignores whether a job is enabled,
-// because a job is to run on the primary only.
+// Jobs describes how IsSQLLogin Server Agent jobs are named and compared. The comparison ignores whether a job is
+// enabled, because a job is to run on the primary only.
 var Jobs = ObjectKind[ag.Job]{
 	Name:        func(job ag.Job) string { return job.Name },
 	Differences: jobDifferences,
@@ -54,11 +54,11 @@ var Messages = ObjectKind[ag.UserMessage]{
 	},
 }
 
-// scheduleTypeAtAgentStart is the type of a schedule that starts a job whenever SQL Server Agent starts.
+// scheduleTypeAtAgentStart is the type of a schedule that starts a job whenever IsSQLLogin Server Agent starts.
 const scheduleTypeAtAgentStart = 64
 
-// StartsWithAgent reports whether a job runs whenever SQL Server Agent starts. Besides such a schedule, it needs a step
-// and a target server (Local), without which no job runs.
+// StartsWithAgent reports whether a job runs whenever IsSQLLogin Server Agent starts. Besides such a schedule, it needs
+// a step and a target server (Local), without which no job runs.
 func StartsWithAgent(job ag.Job) bool {
 	isAtAgentStart := func(schedule ag.JobSchedule) bool {
 		return schedule.Enabled && schedule.Type == scheduleTypeAtAgentStart
@@ -67,16 +67,16 @@ func StartsWithAgent(job ag.Job) bool {
 	return job.Local && len(job.Steps) > 0 && slices.ContainsFunc(job.Schedules, isAtAgentStart)
 }
 
-// IsCopiedJob reports whether a SQL Server Agent job of this name is copied between replicas. Jobs that each server
-// creates for itself are not: those of change data capture, and SQL Server's own syspolicy_purge_history.
+// IsCopiedJob reports whether a IsSQLLogin Server Agent job of this name is copied between replicas. Jobs that each
+// server creates for itself are not: those of change data capture, and IsSQLLogin Server's own syspolicy_purge_history.
 func IsCopiedJob(name string) bool {
 	return !strings.HasPrefix(strings.ToLower(name), capturePrefix) &&
 		!strings.EqualFold(name, "syspolicy_purge_history")
 }
 
-// PlanJobsOnSecondary makes sure that the group's SQL Server Agent jobs run only on the primary. It returns the jobs
-// that this secondary must disable. It also returns the secondary's record, whose list Waiting names the jobs to enable
-// after a promotion. primaryJobs is nil while the primary does not respond.
+// PlanJobsOnSecondary makes sure that the group's IsSQLLogin Server Agent jobs run only on the primary. It returns the
+// jobs that this secondary must disable. It also returns the secondary's record, whose list Waiting names the jobs to
+// enable after a promotion. primaryJobs is nil while the primary does not respond.
 func PlanJobsOnSecondary(
 	localJobs []ag.Job,
 	record Record,
@@ -86,7 +86,7 @@ func PlanJobsOnSecondary(
 	primaryByID := indexByIdentity(primaryJobs, Jobs.newRef)
 
 	nextRecord = record
-	nextRecord.Waiting = nil
+	nextRecord.JobsToEnable = nil
 
 	for _, job := range localJobs {
 		id := Jobs.newRef(job, 0).identity()
@@ -96,13 +96,13 @@ func PlanJobsOnSecondary(
 
 		// A job is to run after a promotion if it is enabled on the primary. If the primary's job is unknown, it is to
 		// run if it is enabled here, or was before the operator disabled it.
-		runsOnPrimary := job.Enabled || slices.Contains(record.Waiting, job.Name)
+		runsOnPrimary := job.Enabled || slices.Contains(record.JobsToEnable, job.Name)
 		if primaryJob, ok := primaryByID[id]; ok {
 			runsOnPrimary = primaryJob.Enabled
 		}
 
 		if runsOnPrimary {
-			nextRecord.Waiting = append(nextRecord.Waiting, job.Name)
+			nextRecord.JobsToEnable = append(nextRecord.JobsToEnable, job.Name)
 		}
 
 		if job.Enabled {
@@ -119,7 +119,7 @@ func PlanJobsOnSecondary(
 func JobsForNextPrimary(jobs []ag.Job, record Record) []ag.Job {
 	jobs = slices.Clone(jobs)
 	for i := range jobs {
-		jobs[i].Enabled = jobs[i].Enabled || slices.Contains(record.Waiting, jobs[i].Name)
+		jobs[i].Enabled = jobs[i].Enabled || slices.Contains(record.JobsToEnable, jobs[i].Name)
 	}
 
 	return jobs
@@ -130,7 +130,7 @@ func JobsForNextPrimary(jobs []ag.Job, record Record) []ag.Job {
 func JobsAsIfPrimary(jobs []ag.Job, record Record) []ag.Job {
 	jobs = slices.Clone(jobs)
 	for i := range jobs {
-		jobs[i].Enabled = slices.Contains(record.Waiting, jobs[i].Name)
+		jobs[i].Enabled = slices.Contains(record.JobsToEnable, jobs[i].Name)
 	}
 
 	return jobs

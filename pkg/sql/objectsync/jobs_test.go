@@ -19,7 +19,7 @@ func TestJobs_Plan(t *testing.T) {
 	source := objectsync.ObjectList[ag.Job]{
 		Complete: true,
 		Objects:  []ag.Job{job("nightly", "a", true), job("hourly", "b", true), job("weekly", "c", false)},
-		Dropped:  []objectsync.Ref{{Name: "old", Role: "old"}},
+		Dropped:  []objectsync.Ref{{Name: "old", LowerCaseName: "old"}},
 	}
 	here := []ag.Job{
 		job("Nightly", "a", false),
@@ -28,8 +28,11 @@ func TestJobs_Plan(t *testing.T) {
 		job("old", "y", false),
 	}
 	begun := objectsync.Record{
-		Begun: true,
-		Known: []objectsync.Ref{{Name: "hourly", Role: "hourly"}, {Name: "old", Role: "old"}},
+		CopyingHasBegun: true,
+		Known: []objectsync.Ref{
+			{Name: "hourly", LowerCaseName: "hourly"},
+			{Name: "old", LowerCaseName: "old"},
+		},
 	}
 
 	incomplete := source
@@ -105,8 +108,8 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 		{job("nightly", "a", true), job("paused", "b", false)},
 		{job("nightly", "a", false), job("paused", "b", false), job("own", "c", true)},
 	}
-	known := []objectsync.Ref{{Name: "nightly", Role: "nightly"}, {Name: "paused", Role: "paused"}}
-	records := []objectsync.Record{{Begun: true, Known: known}, {Begun: true, Known: known}}
+	known := []objectsync.Ref{{Name: "nightly", LowerCaseName: "nightly"}, {Name: "paused", LowerCaseName: "paused"}}
+	records := []objectsync.Record{{CopyingHasBegun: true, Known: known}, {CopyingHasBegun: true, Known: known}}
 
 	set := func(i int, names []string, enabled bool) {
 		for j := range servers[i] {
@@ -136,9 +139,9 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 		// The old primary does not know yet who is the next one.
 		records[primary], off = objectsync.PlanJobsOnSecondary(servers[primary], records[primary], nil)
 		set(primary, off, false)
-		set(other, records[other].Waiting, true)
+		set(other, records[other].JobsToEnable, true)
 
-		records[other].Waiting = nil
+		records[other].JobsToEnable = nil
 		for i, l := range servers {
 			var runs []string
 			for _, j := range l {
@@ -169,17 +172,17 @@ func TestDue_AJobThatWaitsIsNotDisabled(t *testing.T) {
 	t.Parallel()
 	here := []ag.Job{job("nightly", "a", false), job("hourly", "b", true), job("paused", "c", false)}
 	known := []objectsync.Ref{
-		{Name: "nightly", Role: "nightly"},
-		{Name: "hourly", Role: "hourly"},
-		{Name: "paused", Role: "paused"},
+		{Name: "nightly", LowerCaseName: "nightly"},
+		{Name: "hourly", LowerCaseName: "hourly"},
+		{Name: "paused", LowerCaseName: "paused"},
 	}
 
-	primary := objectsync.JobsForNextPrimary(here, objectsync.Record{Waiting: []string{"nightly"}})
+	primary := objectsync.JobsForNextPrimary(here, objectsync.Record{JobsToEnable: []string{"nightly"}})
 	next, _ := objectsync.PlanJobsOnSecondary(here, objectsync.Record{
-		Known:   known,
-		Waiting: []string{"nightly", "hourly"},
+		Known:        known,
+		JobsToEnable: []string{"nightly", "hourly"},
 	}, primary)
-	if !slices.Equal(next.Waiting, []string{"nightly", "hourly"}) {
-		t.Errorf("the next primary runs %q", next.Waiting)
+	if !slices.Equal(next.JobsToEnable, []string{"nightly", "hourly"}) {
+		t.Errorf("the next primary runs %q", next.JobsToEnable)
 	}
 }

@@ -22,11 +22,11 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 	var primary, secondary objectsync.Record
 	compare := func(epoch int64, now ...ag.Login) []string {
 		r := objectsync.Plan(objectsync.List{
-			Epoch:    epoch,
-			Complete: true,
-			Logins:   now,
-			Left:     primary.Left,
-			Changed:  primary.Changed,
+			Epoch:     epoch,
+			Complete:  true,
+			Logins:    now,
+			LeftAlone: primary.LeftAlone,
+			Changed:   primary.Changed,
 		}, here, secondary, objectsync.Sync)
 		secondary = r.Record
 
@@ -42,10 +42,10 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 	changed := login("web", "A1", password("new"))
 
 	primary, _ = primary.WithReading(objectsync.Reading{
-		Before: []ag.Login{web, app},
-		Now:    []ag.Login{changed, app},
-		Epoch:  1,
-		Proven: true,
+		Before:              []ag.Login{web, app},
+		Now:                 []ag.Login{changed, app},
+		Epoch:               1,
+		HasProofOfAuthority: true,
 	})
 	follows := []string{"alter web", "app differs in password"}
 	if d := cmp.Diff(follows, compare(1, changed, app)); d != "" {
@@ -54,8 +54,8 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 
 	// The next primary knows it too, so that a replica that was away gets it from there.
 	primary, secondary = secondary, objectsync.Record{
-		Begun: true,
-		Left:  []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}},
+		CopyingHasBegun: true,
+		LeftAlone:       []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}},
 	}
 
 	primary, _ = primary.WithReading(objectsync.Reading{FirstSinceStart: true, Now: []ag.Login{changed, app}, Epoch: 2})
@@ -82,7 +82,7 @@ func TestJobs_ThatWereLeftFollowTheNextChange(t *testing.T) {
 	}
 
 	primary, _ = objectsync.Jobs.RecordReading(
-		primary, objectsync.Reading{Epoch: 1, Proven: true}, []ag.Job{was}, []ag.Job{now},
+		primary, objectsync.Reading{Epoch: 1, HasProofOfAuthority: true}, []ag.Job{was}, []ag.Job{now},
 	)
 
 	changes, differences, secondary = objectsync.Jobs.Plan(

@@ -1,10 +1,12 @@
-// Package objectsync decides how the logins, SQL Server Agent jobs, user-defined messages and databases of a group are
-// kept the same on its replicas. It is pure: the instance managers read the servers, and carry out the decisions.
+// Package objectsync decides how the logins, IsSQLLogin Server Agent jobs, user-defined messages and
+// databases of a group are kept the same on its replicas. It is pure: the instance managers read the
+// servers, and carry out the decisions.
 //
-// SQL Server keeps logins and jobs on each server separately, so after a failover an application would meet a server
-// that does not know it. Therefore the primary's instance manager records changes of its logins ([Record.WithReading]
-// in logins.go), and the other instance managers fetch its list and make their logins equal ([Plan] in plan.go). A
-// login is never dropped just because another server lacks it, only because it has disappeared from a running primary.
+// IsSQLLogin Server keeps logins and jobs on each server separately, so after a failover an application would meet a
+// server that does not know it. Therefore the primary's instance manager records changes of its logins
+// ([Record.WithReading] in logins.go), and the other instance managers fetch its list and make their logins equal
+// ([Plan] in plan.go). A login is never dropped just because another server lacks it, only because it has disappeared
+// from a running primary.
 // Jobs and messages follow the same rules (named.go).
 //
 // For databases, it decides which join the group, which stay outside, and which are reported to a person: begin with
@@ -28,12 +30,12 @@ type Ref struct {
 	Name string `json:"name"`
 	// SID identifies a login.
 	SID string `json:"sid,omitempty" keep:"id"`
-	// Role is the name in lower case of an object that has no SID: a server role, a job or a message.
-	Role string `json:"role,omitempty" keep:"id"`
+	// LowerCaseName is the name in lower case of an object that has no SID: a server role, a job or a message.
+	LowerCaseName string `json:"role,omitempty" keep:"id"`
 	// Epoch is the epoch of the primary from which the object is known.
 	Epoch int64 `json:"epoch,omitempty"`
-	// At is when the object was dropped.
-	At time.Time `json:"at,omitzero"`
+	// DroppedAt is when the object was dropped.
+	DroppedAt time.Time `json:"at,omitzero"`
 }
 
 // newLoginRef returns the reference by which all servers recognize a login or a server role. A login is identified by
@@ -42,7 +44,7 @@ func newLoginRef(login ag.Login, epoch int64) Ref {
 	ref := Ref{Name: login.Name, SID: login.SID, Epoch: epoch}
 	if login.Kind == ag.LoginRole {
 		ref.SID = ""
-		ref.Role = strings.ToLower(login.Name)
+		ref.LowerCaseName = strings.ToLower(login.Name)
 	}
 
 	return ref
@@ -50,39 +52,39 @@ func newLoginRef(login ag.Login, epoch int64) Ref {
 
 // identity returns a key that is the same for the same object on all servers. A login has only a SID. A server role, a
 // job or a message has only its name in lower case, in the field Role.
-func (r Ref) identity() string { return r.SID + "/" + r.Role }
+func (r Ref) identity() string { return r.SID + "/" + r.LowerCaseName }
 
 // loginIdentity returns the key by which all servers recognize a login or server role. The epoch is no part of it.
 func loginIdentity(login ag.Login) string { return newLoginRef(login, 0).identity() }
 
 // Record is what an instance manager stores about the group's logins, or about its jobs or messages. It is kept outside
-// SQL Server, so it survives a restore of master.
+// IsSQLLogin Server, so it survives a restore of master.
 type Record struct {
 	// Epoch is the highest epoch of a primary whose list was applied here, or of this server as the primary.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Begun is true once the first list has been compared.
-	Begun bool `json:"begun,omitempty"`
+	// CopyingHasBegun is true once the first list has been compared.
+	CopyingHasBegun bool `json:"begun,omitempty"`
 	// Complete is true if this server lacks nothing that the group had.
 	Complete bool `json:"complete,omitempty"`
 	// Known are the logins that this server shares with the group.
 	Known []Ref `json:"known,omitempty"`
 	// Dropped are the logins that a person has dropped on a primary.
 	Dropped []Ref `json:"dropped,omitempty"`
-	// Left are the logins that are left alone: they were here before the record began, and differ from those of other
-	// replicas. They are only reported, also when this replica becomes the primary.
-	Left []Ref `json:"left,omitempty"`
+	// LeftAlone are the logins that are left alone: they were here before the record began, and differ from those of
+	// other replicas. They are only reported, also when this replica becomes the primary.
+	LeftAlone []Ref `json:"left,omitempty"`
 	// Changed are the logins that a person has changed on a primary since. They are copied even if they are in Left.
 	Changed []Ref `json:"changed,omitempty"`
-	// Unsent are the logins that were changed here as the primary, and that not every replica has confirmed yet.
-	Unsent []Ref `json:"unsent,omitempty"`
-	// Homes are the default databases of logins that this server lacks.
-	Homes []IntendedDatabase `json:"homes,omitempty"`
+	// Unconfirmed are the logins that were changed here as the primary, and that not every replica has confirmed yet.
+	Unconfirmed []Ref `json:"unsent,omitempty"`
+	// IntendedDatabases are the default databases of logins that this server lacks.
+	IntendedDatabases []IntendedDatabase `json:"homes,omitempty"`
 	// Notices are messages for people. They are stored so that a restart does not lose them.
 	Notices []ag.LoginNotice `json:"notices,omitempty"`
-	// Waiting are the jobs that are disabled here, and are enabled once this server is the primary.
-	Waiting []string `json:"waiting,omitempty"`
-	// Follows is true if the server was a secondary, and has not done the work of a new primary yet.
-	Follows bool `json:"follows,omitempty"`
+	// JobsToEnable are the jobs that are disabled here, and are enabled once this server is the primary.
+	JobsToEnable []string `json:"waiting,omitempty"`
+	// WasSecondary is true if the server was a secondary, and has not done the work of a new primary yet.
+	WasSecondary bool `json:"follows,omitempty"`
 }
 
 // containsRef reports whether one of the references has this identity, the key from [Ref.identity].
@@ -145,8 +147,8 @@ type Reading struct {
 	Now             []ag.Login
 	Epoch           int64
 	At              time.Time
-	// Proven is true if this server has just proven that it is the rightful primary.
-	Proven bool
+	// HasProofOfAuthority is true if this server has just proven that it is the rightful primary.
+	HasProofOfAuthority bool
 }
 
 // WithReading returns the primary's record, updated with what has happened to its logins since the previous reading.
@@ -162,7 +164,7 @@ func (r Record) WithReading(reading Reading) (next Record, notPropagated []strin
 
 	next, notPropagated = recordReading(r, reading, reading.Before, reading.Now, newLoginRef, areEqual)
 	// Homes has the intended default databases of the logins that have master as a substitute.
-	next.Homes = keepPendingIntendedDatabases(r.Homes, reading.Now)
+	next.IntendedDatabases = keepPendingIntendedDatabases(r.IntendedDatabases, reading.Now)
 
 	return next, notPropagated
 }
@@ -195,7 +197,7 @@ func recordReading[T any](
 		next.Known = withoutRefs(next.Known, gone)
 
 		// Other replicas repeat the drops only if this server is the rightful primary, and there are not too many.
-		if reading.Proven && len(gone) <= maxPropagatedDrops(len(previousByID)) {
+		if reading.HasProofOfAuthority && len(gone) <= maxPropagatedDrops(len(previousByID)) {
 			next.Dropped = addOrReplaceRefs(next.Dropped, gone)
 		} else {
 			for _, ref := range gone {
@@ -205,18 +207,18 @@ func recordReading[T any](
 
 		createdOrAltered, altered := findChanged(previousByID, currentObjects, reading.Epoch, newRef, areEqual)
 		next.Changed = addOrReplaceRefs(next.Changed, altered)
-		next.Unsent = addOrReplaceRefs(next.Unsent, slices.Concat(gone, createdOrAltered))
+		next.Unconfirmed = addOrReplaceRefs(next.Unconfirmed, slices.Concat(gone, createdOrAltered))
 	}
 
-	next.Begun = true
+	next.CopyingHasBegun = true
 	next.Epoch = max(record.Epoch, reading.Epoch)
 	next.Known = withRefsTo(next.Known, currentObjects, reading.Epoch, newRef)
 
 	// Forget a drop when the object is back or the drop is old. Forget the other marks when the object is gone.
 	next.Dropped = slices.DeleteFunc(slices.Clone(next.Dropped), func(dropped Ref) bool {
-		return !isMissing(dropped) || reading.At.Sub(dropped.At) > droppedRetention
+		return !isMissing(dropped) || reading.At.Sub(dropped.DroppedAt) > droppedRetention
 	})
-	next.Left = slices.DeleteFunc(slices.Clone(next.Left), isMissing)
+	next.LeftAlone = slices.DeleteFunc(slices.Clone(next.LeftAlone), isMissing)
 	next.Changed = slices.DeleteFunc(slices.Clone(next.Changed), isMissing)
 
 	return next, notPropagated
@@ -239,7 +241,7 @@ func findDisappeared[T any](previousByID, currentByID map[string]T, reading Read
 	for id, object := range previousByID {
 		if _, exists := currentByID[id]; !exists {
 			ref := newRef(object, reading.Epoch)
-			ref.At = reading.At.UTC().Truncate(time.Second)
+			ref.DroppedAt = reading.At.UTC().Truncate(time.Second)
 			gone = append(gone, ref)
 		}
 	}

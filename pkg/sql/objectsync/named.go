@@ -19,24 +19,24 @@ type ObjectKind[T any] struct {
 // ObjectList is what an instance manager sends to the others about its objects of one kind. The fields other than
 // Objects are those of its [Record].
 type ObjectList[T any] struct {
-	Complete bool  `json:"complete,omitempty"`
-	Objects  []T   `json:"objects,omitempty"`
-	Dropped  []Ref `json:"dropped,omitempty"`
-	Left     []Ref `json:"left,omitempty"`
-	Changed  []Ref `json:"changed,omitempty"`
+	Complete  bool  `json:"complete,omitempty"`
+	Objects   []T   `json:"objects,omitempty"`
+	Dropped   []Ref `json:"dropped,omitempty"`
+	LeftAlone []Ref `json:"left,omitempty"`
+	Changed   []Ref `json:"changed,omitempty"`
 }
 
 // IsZero reports whether the list is empty and not marked complete, as before the first reading of the server. The JSON
 // of a [List] then omits it.
 func (l ObjectList[T]) IsZero() bool {
-	return !l.Complete && len(l.Objects) == 0 && len(l.Dropped) == 0 && len(l.Left) == 0
+	return !l.Complete && len(l.Objects) == 0 && len(l.Dropped) == 0 && len(l.LeftAlone) == 0
 }
 
 // newRef returns the reference by which all servers recognize a job or a message. Such an object has no SID, so its
 // name in lower case identifies it, which is stored in the field Role.
 func (k ObjectKind[T]) newRef(object T, epoch int64) Ref {
 	name := k.Name(object)
-	return Ref{Name: name, Role: strings.ToLower(name), Epoch: epoch}
+	return Ref{Name: name, LowerCaseName: strings.ToLower(name), Epoch: epoch}
 }
 
 // RecordReading returns the primary's record, updated with the jobs or messages that were created, changed or dropped
@@ -51,7 +51,7 @@ func (k ObjectKind[T]) RecordReading(
 
 	next, notPropagated = recordReading(record, reading, previousObjects, currentObjects, k.newRef, areEqual)
 	// Unsent tracks changes until the other replicas confirm them, which they do only for logins.
-	next.Unsent = nil
+	next.Unconfirmed = nil
 
 	return next, notPropagated
 }
@@ -60,11 +60,11 @@ func (k ObjectKind[T]) RecordReading(
 // themselves, and the parts of its record that the others need to copy them.
 func (k ObjectKind[T]) ListForPeers(record Record, objects []T) ObjectList[T] {
 	return ObjectList[T]{
-		Complete: record.Complete,
-		Objects:  objects,
-		Dropped:  record.Dropped,
-		Left:     record.Left,
-		Changed:  record.Changed,
+		Complete:  record.Complete,
+		Objects:   objects,
+		Dropped:   record.Dropped,
+		LeftAlone: record.LeftAlone,
+		Changed:   record.Changed,
 	}
 }
 
@@ -114,7 +114,7 @@ func (k ObjectKind[T]) Plan(
 
 	localByID := indexByIdentity(localObjects, k.newRef)
 	wantedByID := indexByIdentity(primaryList.Objects, k.newRef)
-	wasLeftAlone := identitySet(slices.Concat(record.Left, primaryList.Left))
+	wasLeftAlone := identitySet(slices.Concat(record.LeftAlone, primaryList.LeftAlone))
 	isKnown := identitySet(record.Known)
 	wasDropped := identitySet(primaryList.Dropped)
 	wasChanged := identitySet(primaryList.Changed)
@@ -126,12 +126,12 @@ func (k ObjectKind[T]) Plan(
 	// An object that differed before copying began may differ on purpose. The mode Sync leaves it alone until a person
 	// changes it on a primary.
 	mustLeaveAlone := func(id string) bool {
-		differedBeforeRecord := !record.Begun || wasLeftAlone[id]
+		differedBeforeRecord := !record.CopyingHasBegun || wasLeftAlone[id]
 		return mode == Report || (mode == Sync && differedBeforeRecord && !wasChanged[id])
 	}
 
 	next = record
-	next.Left = nil
+	next.LeftAlone = nil
 
 	// Create or alter the objects that the primary has. shared collects all that are not left alone.
 	var shared []T
@@ -146,7 +146,7 @@ func (k ObjectKind[T]) Plan(
 
 		switch {
 		case len(differingParts) > 0 && mustLeaveAlone(ref.identity()):
-			next.Left = append(next.Left, ref)
+			next.LeftAlone = append(next.LeftAlone, ref)
 			addDifference(ref.Name, "has other "+strings.Join(differingParts, ", "))
 
 			continue
@@ -179,11 +179,11 @@ func (k ObjectKind[T]) Plan(
 
 	if mode == Report {
 		// The record begins only when something is copied.
-		return nil, differences, Record{Waiting: record.Waiting, Follows: record.Follows}
+		return nil, differences, Record{JobsToEnable: record.JobsToEnable, WasSecondary: record.WasSecondary}
 	}
 
 	// Remember which objects came from the primary, and what a person has dropped or changed there.
-	next.Begun = true
+	next.CopyingHasBegun = true
 	next.Epoch = max(record.Epoch, primaryEpoch)
 	next.Known = keepExistingRefs(record.Known, localByID, wantedByID)
 	next.Known = withRefsTo(next.Known, shared, primaryEpoch, k.newRef)

@@ -42,9 +42,9 @@ type List struct {
 	Uncopied []string `json:"uncopied,omitempty"`
 	// Inventory lists further things that are not copied.
 	Inventory Inventory `json:"inventory,omitzero"`
-	// Left are logins that the others keep as they are, unless they are Changed (see [Record]).
-	Left    []Ref `json:"left,omitempty"`
-	Changed []Ref `json:"changed,omitempty"`
+	// LeftAlone are logins that the others keep as they are, unless they are Changed (see [Record]).
+	LeftAlone []Ref `json:"left,omitempty"`
+	Changed   []Ref `json:"changed,omitempty"`
 	// Revision changes whenever another field does.
 	Revision string `json:"revision,omitempty"`
 }
@@ -197,9 +197,9 @@ func (p *planner) decideToLeaveAlone(login ag.Login) bool {
 		return false
 	}
 
-	differedBeforeRecord := !p.oldRecord.Begun ||
-		containsRef(p.oldRecord.Left, id) ||
-		containsRef(p.primaryList.Left, id)
+	differedBeforeRecord := !p.oldRecord.CopyingHasBegun ||
+		containsRef(p.oldRecord.LeftAlone, id) ||
+		containsRef(p.primaryList.LeftAlone, id)
 	if differedBeforeRecord {
 		p.leftAlone = append(p.leftAlone, newLoginRef(login, 0))
 	}
@@ -262,7 +262,7 @@ func (p *planner) planLogin(onPrimary ag.Login) {
 // is so if the login was changed here while this server was the primary, not every replica confirmed the change, and a
 // newer primary has taken over. The caller has found that the login differs from that primary's.
 func (p *planner) reportIfChangeIsLost(identity, loginName string) {
-	if p.primaryList.Epoch > p.oldRecord.Epoch && containsRef(p.oldRecord.Unsent, identity) {
+	if p.primaryList.Epoch > p.oldRecord.Epoch && containsRef(p.oldRecord.Unconfirmed, identity) {
 		p.result.Lost = append(p.result.Lost, loginName)
 	}
 }
@@ -335,7 +335,7 @@ func (p *planner) fitToServer(onPrimary, localLogin ag.Login) ag.Login {
 func (p *planner) nextRecord() Record {
 	record := p.oldRecord
 	record.Epoch = max(record.Epoch, p.primaryList.Epoch)
-	record.Unsent = nil // Only a primary has changes that wait for confirmation.
+	record.Unconfirmed = nil // Only a primary has changes that wait for confirmation.
 
 	if p.mode == Report {
 		return record // Nothing is copied, so there is nothing more to remember.
@@ -344,13 +344,13 @@ func (p *planner) nextRecord() Record {
 	isLeftAlone := func(login ag.Login) bool { return containsRef(p.leftAlone, loginIdentity(login)) }
 	shared := slices.DeleteFunc(slices.Clone(p.primaryList.Logins), isLeftAlone)
 
-	record.Begun = true
-	record.Left = p.leftAlone
+	record.CopyingHasBegun = true
+	record.LeftAlone = p.leftAlone
 	record.Known = keepExistingRefs(record.Known, p.localByID, p.wantedByID)
 	record.Known = withRefsTo(record.Known, shared, p.primaryList.Epoch, newLoginRef)
 	record.Dropped = slices.Clone(p.primaryList.Dropped)
 	record.Changed = slices.Clone(p.primaryList.Changed)
-	record.Homes = p.intendedDatabases
+	record.IntendedDatabases = p.intendedDatabases
 
 	return record
 }

@@ -39,7 +39,12 @@ func inRoles(roles ...string) func(*ag.Login) { return func(l *ag.Login) { l.Rol
 func TestPlan(t *testing.T) {
 	t.Parallel()
 	web := login("web", "A1")
-	begun := objectsync.Record{Begun: true, Complete: true, Epoch: 3, Known: []objectsync.Ref{{Name: "web", SID: "A1"}}}
+	begun := objectsync.Record{
+		CopyingHasBegun: true,
+		Complete:        true,
+		Epoch:           3,
+		Known:           []objectsync.Ref{{Name: "web", SID: "A1"}},
+	}
 	source := func(logins ...ag.Login) objectsync.List {
 		return objectsync.List{Epoch: 3, Primary: true, Complete: true, Logins: logins}
 	}
@@ -125,7 +130,7 @@ func TestPlan(t *testing.T) {
 		"dropped, and not from the group": {
 			source: dropped,
 			here:   []ag.Login{web},
-			record: objectsync.Record{Begun: true},
+			record: objectsync.Record{CopyingHasBegun: true},
 			want:   []string{"web is only here"},
 		},
 		"dropped, but the primary may lack it": {
@@ -207,10 +212,10 @@ func describeActions(r objectsync.Result) []string {
 func TestPlan_TellsWhatTheLastPrimaryHasChangedTooLate(t *testing.T) {
 	t.Parallel()
 	r := objectsync.Record{
-		Begun:    true,
-		Complete: true,
-		Epoch:    3,
-		Unsent:   []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}},
+		CopyingHasBegun: true,
+		Complete:        true,
+		Epoch:           3,
+		Unconfirmed:     []objectsync.Ref{{Name: "web", SID: "A1"}, {Name: "app", SID: "B2"}},
 	}
 	source := objectsync.List{Epoch: 4, Complete: true, Logins: []ag.Login{login("web", "A1"), login("app", "B2")}}
 
@@ -218,8 +223,8 @@ func TestPlan_TellsWhatTheLastPrimaryHasChangedTooLate(t *testing.T) {
 		Logins:    []ag.Login{login("web", "A1", password("newer")), login("app", "B2")},
 		Databases: []string{"master"},
 	}, r, objectsync.Sync)
-	if !slices.Equal(out.Lost, []string{"web"}) || len(out.Record.Unsent) != 0 {
-		t.Errorf("lost %q, and still unsent %v", out.Lost, out.Record.Unsent)
+	if !slices.Equal(out.Lost, []string{"web"}) || len(out.Record.Unconfirmed) != 0 {
+		t.Errorf("lost %q, and still unsent %v", out.Lost, out.Record.Unconfirmed)
 	}
 }
 
@@ -232,20 +237,20 @@ func TestWatch_BelievesInDropsOnlyAsFarAsAPersonMakesThem(t *testing.T) {
 		many = append(many, login(fmt.Sprintf("l%02d", i), fmt.Sprintf("%02X", i+16)))
 	}
 
-	begun := objectsync.Record{Begun: true, Complete: true, Epoch: 3}
+	begun := objectsync.Record{CopyingHasBegun: true, Complete: true, Epoch: 3}
 	for name, x := range map[string]struct {
 		w             objectsync.Reading
 		dropped, held int
 		complete      bool
 	}{
 		"some": {
-			w:        objectsync.Reading{Before: many, Now: many[12:], Proven: true},
+			w:        objectsync.Reading{Before: many, Now: many[12:], HasProofOfAuthority: true},
 			dropped:  12,
 			held:     0,
 			complete: true,
 		},
 		"too many": {
-			w:        objectsync.Reading{Before: many, Now: many[13:], Proven: true},
+			w:        objectsync.Reading{Before: many, Now: many[13:], HasProofOfAuthority: true},
 			dropped:  0,
 			held:     13,
 			complete: true,
@@ -257,7 +262,7 @@ func TestWatch_BelievesInDropsOnlyAsFarAsAPersonMakesThem(t *testing.T) {
 			complete: true,
 		},
 		"missing after a start": {
-			w:        objectsync.Reading{FirstSinceStart: true, Now: many[1:], Proven: true},
+			w:        objectsync.Reading{FirstSinceStart: true, Now: many[1:], HasProofOfAuthority: true},
 			dropped:  0,
 			held:     0,
 			complete: false,

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// agent is SQL Server Agent on one replica, with what its manager remembers.
+// agent is IsSQLLogin Server Agent on one replica, with what its manager remembers.
 type agent struct {
 	jobs, backup, before []ag.Job
 	record               objectsync.Record
@@ -52,10 +52,10 @@ func (g *agents) listForPeers(i int) objectsync.ObjectList[ag.Job] {
 func (g *agents) watch() {
 	p := g.servers[g.primary]
 	p.record, _ = objectsync.Jobs.RecordReading(p.record, objectsync.Reading{
-		FirstSinceStart: p.fresh,
-		Epoch:           g.epoch,
-		At:              g.at,
-		Proven:          true,
+		FirstSinceStart:     p.fresh,
+		Epoch:               g.epoch,
+		At:                  g.at,
+		HasProofOfAuthority: true,
 	}, p.before, p.jobs)
 	if !p.record.Complete {
 		var others []objectsync.ObjectList[ag.Job]
@@ -78,10 +78,10 @@ func (g *agents) watch() {
 		}
 	}
 
-	if p.record.Follows {
-		p.enable(p.record.Waiting, true)
-		p.record.Follows = false
-		p.record.Waiting = nil
+	if p.record.WasSecondary {
+		p.enable(p.record.JobsToEnable, true)
+		p.record.WasSecondary = false
+		p.record.JobsToEnable = nil
 	}
 
 	p.before = slices.Clone(p.jobs)
@@ -105,7 +105,7 @@ func (g *agents) follow(i int) (differences []ag.LoginDifference) {
 	}
 
 	next.Complete = source.Complete
-	next.Follows = true
+	next.WasSecondary = true
 	var off []string
 	a.record, off = objectsync.PlanJobsOnSecondary(a.jobs, next, source.Objects)
 	a.enable(off, false)
@@ -162,7 +162,7 @@ func (g *agents) act(t *rapid.T, n int) {
 		if other != g.primary {
 			var off []string
 			p.record, off = objectsync.PlanJobsOnSecondary(p.jobs, p.record, nil)
-			p.record.Follows = true
+			p.record.WasSecondary = true
 			p.enable(off, false)
 			g.primary = other
 			g.servers[other].fresh = true
@@ -230,7 +230,7 @@ func TestJobs_RunOnOneServerAndNoneDisappears(t *testing.T) {
 					t.Fatalf("server %d: %s differs, and nobody is told", i, j.Name)
 				} else if n >= 0 && !named && a.jobs[n].Enabled {
 					t.Fatalf("server %d: %s runs there as well", i, j.Name)
-				} else if n >= 0 && !named && j.Enabled != slices.Contains(a.record.Waiting, j.Name) {
+				} else if n >= 0 && !named && j.Enabled != slices.Contains(a.record.JobsToEnable, j.Name) {
 					t.Fatalf("server %d: %s would not be as the user left it", i, j.Name)
 				}
 			}

@@ -41,7 +41,7 @@ func (s *server) named(name string) (ag.Login, bool) {
 	return ag.Login{}, false
 }
 
-// applyAction does what SQL Server would do; busy logins cannot be dropped.
+// applyAction does what IsSQLLogin Server would do; busy logins cannot be dropped.
 func (s *server) applyAction(a objectsync.Action, busy bool) {
 	drop := func() bool {
 		if !busy {
@@ -82,12 +82,12 @@ func (g *group) listForPeers(i int) objectsync.List {
 	s := g.servers[i]
 
 	return objectsync.List{
-		Epoch:    s.record.Epoch,
-		Primary:  i == g.primary,
-		Complete: s.record.Complete,
-		Logins:   s.list(),
-		Dropped:  s.record.Dropped,
-		Left:     s.record.Left,
+		Epoch:     s.record.Epoch,
+		Primary:   i == g.primary,
+		Complete:  s.record.Complete,
+		Logins:    s.list(),
+		Dropped:   s.record.Dropped,
+		LeftAlone: s.record.LeftAlone,
 	}
 }
 
@@ -95,12 +95,12 @@ func (g *group) listForPeers(i int) objectsync.List {
 func (g *group) watch() {
 	p := g.servers[g.primary]
 	w := objectsync.Reading{
-		Before:          p.before,
-		FirstSinceStart: p.fresh,
-		Now:             p.list(),
-		Epoch:           g.epoch,
-		At:              g.at,
-		Proven:          true,
+		Before:              p.before,
+		FirstSinceStart:     p.fresh,
+		Now:                 p.list(),
+		Epoch:               g.epoch,
+		At:                  g.at,
+		HasProofOfAuthority: true,
 	}
 	p.record, _ = p.record.WithReading(w)
 

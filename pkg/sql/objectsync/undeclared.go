@@ -23,7 +23,7 @@ func UndeclaredOutsideGroup(policy ag.Policy, primary *ag.Replica) []ag.UserData
 			continue
 		}
 
-		if primary.Manager.Restores.Has(db.Name) || policy.Containment().System(db.Name) {
+		if primary.Manager.Restores.Has(db.Name) || policy.Containment().IsSystemDatabase(db.Name) {
 			continue
 		}
 
@@ -51,11 +51,11 @@ func CountNotJoined(seen []ag.SeenDatabase, ignored []string) int {
 func UndeclaredInGroup(policy ag.Policy, primary *ag.Replica) []string {
 	var names []string
 	for _, db := range primary.Local.UserDatabases {
-		if !db.InGroup || policy.JoinUndeclared || policy.Containment().System(db.Name) {
+		if !db.InGroup || policy.JoinUndeclared || policy.Containment().IsSystemDatabase(db.Name) {
 			continue
 		}
 
-		if !HasObject(policy, db.Name) && !containsFold(policy.Databases, db.Name) {
+		if !HasDatabaseObject(policy, db.Name) && !containsFold(policy.Databases, db.Name) {
 			names = append(names, db.Name)
 		}
 	}
@@ -80,14 +80,14 @@ func MatchesNameList(patterns []string, name string) bool {
 func WithDatabaseObjects(policy ag.Policy, names []string) ag.Policy {
 	policy.DatabasesWithObjects = names
 	policy.Databases = slices.DeleteFunc(slices.Clone(policy.Databases), func(name string) bool {
-		return HasObject(policy, name)
+		return HasDatabaseObject(policy, name)
 	})
 
 	return policy
 }
 
-// HasObject reports whether a database has a SQLServerDatabase of its own.
-func HasObject(policy ag.Policy, name string) bool {
+// HasDatabaseObject reports whether a database has a SQLServerDatabase of its own.
+func HasDatabaseObject(policy ag.Policy, name string) bool {
 	return containsFold(policy.DatabasesWithObjects, name)
 }
 
@@ -95,11 +95,11 @@ func HasObject(policy ag.Policy, name string) bool {
 // must allow that. The database must also be some minutes old, because installers create, drop and restore databases in
 // their first minutes.
 func JoinsUndeclared(policy ag.Policy, db ag.UserDatabase) bool {
-	if !policy.JoinUndeclared || HasObject(policy, db.Name) {
+	if !policy.JoinUndeclared || HasDatabaseObject(policy, db.Name) {
 		return false
 	}
 
-	// SQL Server adds only a database that is online, in multi-user mode, and in the full recovery model.
+	// IsSQLLogin Server adds only a database that is online, in multi-user mode, and in the full recovery model.
 	canJoin := db.State == ag.DatabaseOnline && db.MultiUser && db.FullRecovery
 
 	return canJoin && db.AgeMinutes >= settledAfterMinutes

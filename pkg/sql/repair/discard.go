@@ -14,7 +14,7 @@ func (p *pass) whyNotRejoin(replica *Replica) string {
 			p.Primary.Name, p.Policy.EndpointPort())
 	}
 
-	return replica.Needed // This says why its copies must be kept, or is "".
+	return replica.WhyCopiesAreNeeded // This says why its copies must be kept, or is "".
 }
 
 // whyNotReseed returns why the replica's copies must not be dropped and reseeded, or "".

@@ -40,15 +40,15 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 	}
 
 	// Leave alone a replica that a person has chosen as primary, that is being seeded, or that awaits its upgrade.
-	if replica.Contested || p.isBeingSeeded(replica) || p.hasOlderVersion(replica) {
+	if replica.IsChosenByPerson || p.isBeingSeeded(replica) || p.hasOlderVersion(replica) {
 		return false
 	}
 
-	if replica.Foreign != "" {
+	if replica.WhyForeign != "" {
 		// The server is not the expected one, for example because it runs on another volume. Its copies may hold
 		// commits that a forced failover has lost.
 		p.blockRepair(recovery,
-			replica.Foreign+": it is not helped before its own volume is back. "+
+			replica.WhyForeign+": it is not helped before its own volume is back. "+
 				"If that is gone, and you need nothing on this one: "+p.Policy.Commands().Reinit(replica.Name))
 
 		return false
@@ -60,7 +60,7 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 	}
 
 	// Following the primary would undo commits that perhaps only this replica has.
-	if replica.Overwritten {
+	if replica.WouldLoseCommitsByFollowing {
 		p.blockRepair(recovery, fmt.Sprintf(
 			"another replica was forced to primary, and what that has lost may be on %s "+
 				"alone: following %s would undo it. "+
@@ -86,7 +86,7 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 
 	// If a step has not helped and the primary is unreachable, the cause is the network. A replica that could follow
 	// an earlier primary (Rival) is handled when its step is taken.
-	needsNetwork := recovery.Attempts > 0 && replica.Rival == "" && IsCutOff(replica.Replica, p.Primary)
+	needsNetwork := recovery.Attempts > 0 && replica.RivalPrimary == "" && IsCutOff(replica.Replica, p.Primary)
 	if needsNetwork && !p.Omit.Has(ag.RuleRepairsAreLimited) {
 		p.awaitNetwork(replica, recovery)
 		return false
@@ -234,7 +234,7 @@ func (p *pass) remainingWaitBeforeFirstStep(replica *Replica, recovery *ag.Recov
 // if the step cannot be taken in this pass.
 func (p *pass) takeStep(replica *Replica, recovery *ag.Recovery, nextStep step) bool {
 	// Rival names an earlier primary, which the replica might follow instead of the present one.
-	if replica.Rival != "" && nextStep.makesReplicaFollow() {
+	if replica.RivalPrimary != "" && nextStep.makesReplicaFollow() {
 		p.blockUntilPrimaryIsReachable(replica, recovery)
 		return false
 	}
@@ -287,7 +287,7 @@ func (p *pass) blockUntilPrimaryIsReachable(replica *Replica, recovery *ag.Recov
 	why := fmt.Sprintf("it has no connection to the mirroring endpoint of %s, and stays offline so that it does not "+
 		"follow %s instead. "+
 		"Check the network and DNS between %s and %s; recovery then continues automatically",
-		p.Primary.Name, replica.Rival, replica.Name, p.Primary.Name)
+		p.Primary.Name, replica.RivalPrimary, replica.Name, p.Primary.Name)
 
 	p.addWait(time.Second, "%s to reach %s", replica.Name, p.Primary.Name)
 	p.blockRepair(recovery, why)

@@ -151,7 +151,7 @@ func (p *pass) nextStandardStep(replica *Replica, recovery *ag.Recovery, stepsTa
 
 	// If the replica may have commits that a forced failover has lost, only a person can allow the rejoin. Skipping to
 	// that step blocks the repair, so that a person is asked at once.
-	if staysRefused && replica.MayHoldMore {
+	if staysRefused && replica.MayHoldLostCommits {
 		return rejoinStepIndex
 	}
 

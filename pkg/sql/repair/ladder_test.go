@@ -100,8 +100,8 @@ func TestAPersonIsAskedSoonWhereOnlyTheRejoinIsLeft(t *testing.T) {
 	g := group(func(sick *Replica) {
 		sick.Local.Role = ag.RoleResolving
 		sick.Synchronized = false
-		sick.MayHoldMore = true
-		sick.Needed = "it is needed"
+		sick.MayHoldLostCommits = true
+		sick.WhyCopiesAreNeeded = "it is needed"
 	})
 
 	g.Memory = ill(ag.SymptomResolving, StepsThroughFirstRound, 0)

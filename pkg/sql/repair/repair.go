@@ -32,8 +32,8 @@ type Group struct {
 	// Primary is the primary, if it accepts writes and no operation is in progress. Otherwise it is nil, and no
 	// symptom can be determined.
 	Primary *ag.Replica
-	// Helping is true if replicas may be repaired in this pass. Otherwise they are only diagnosed.
-	Helping bool
+	// MayRepair is true if replicas may be repaired in this pass. Otherwise they are only diagnosed.
+	MayRepair bool
 	// Seedings is the result of [TrackSeedings] for this pass.
 	Seedings []ag.SeedingSighting
 	// Recovering is the result of [TrackRecoveries] for this pass.
@@ -42,25 +42,27 @@ type Group struct {
 	Omit ag.Omit
 }
 
-// Replica is one replica with the caller's conclusions about it, which are filled in only if [Group.Helping] is true.
+// Replica is one replica with the caller's conclusions about it, which are filled in only if [Group.MayRepair] is true.
 type Replica struct {
 	*ag.Replica
-	// Foreign says why the server that responds is not this replica, for example on another volume. Usually it is "".
-	Foreign string
+	// WhyForeign says why the server that responds is not this replica, for example on another volume.
+	// Usually it is "".
+	WhyForeign string
 	// Stale is true if the replica was, or may have been, the primary, and has not caught up since.
 	Stale bool
 	// Synchronized is true if the primary reports all of the replica's copies as synchronized.
 	Synchronized bool
-	// Contested is true if a person has chosen the replica as primary. Only a person can then judge its data.
-	Contested bool
-	// MayHoldMore is true if the replica may be the only one with commits that a forced failover has lost.
-	MayHoldMore bool
-	// Overwritten is true if it may hold such commits, and following the primary now would undo them.
-	Overwritten bool
-	// Rival names an earlier primary that the replica might follow instead of the present one after a re-seat.
-	Rival string
-	// Needed says why the replica's copies must not be discarded (I4). It is "" if the primary has all their data.
-	Needed string
+	// IsChosenByPerson is true if a person has chosen the replica as primary. Only a person can then judge its data.
+	IsChosenByPerson bool
+	// MayHoldLostCommits is true if the replica may be the only one with commits that a forced failover has lost.
+	MayHoldLostCommits bool
+	// WouldLoseCommitsByFollowing is true if it may hold such commits, and following the primary now would undo them.
+	WouldLoseCommitsByFollowing bool
+	// RivalPrimary names an earlier primary that the replica might follow instead of the present one after a re-seat.
+	RivalPrimary string
+	// WhyCopiesAreNeeded says why the replica's copies must not be discarded (I4). It is "" if the
+	// primary has all their data.
+	WhyCopiesAreNeeded string
 }
 
 // Plan is what to do for the replicas now, and what to report about them.
@@ -86,7 +88,7 @@ func Next(group Group) Plan {
 	p := &pass{Group: group}
 	p.diagnoseReplicas()
 
-	if group.Helping && group.Primary != nil {
+	if group.MayRepair && group.Primary != nil {
 		p.repairOneReplica()
 	}
 

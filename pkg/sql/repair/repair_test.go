@@ -13,7 +13,7 @@ var now = time.Date(2026, 8, 22, 8, 15, 17, 0, time.UTC)
 
 // group are three replicas, the first of which writes: all is well but for what change does to the second.
 func group(change func(*Replica)) Group {
-	g := Group{Now: now, Helping: true, Policy: ag.Policy{AllowReseed: true}}
+	g := Group{Now: now, MayRepair: true, Policy: ag.Policy{AllowReseed: true}}
 	for i := range 3 {
 		name := fmt.Sprintf("mssql-%d", i)
 		r := Replica{
@@ -102,7 +102,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		"rejoin": {
 			sick:     connected,
 			memory:   ill(ag.SymptomNotSynchronizing, rejoinStepIndex, 0),
-			fact:     func(r *Replica) { r.Needed = "it is needed" },
+			fact:     func(r *Replica) { r.WhyCopiesAreNeeded = "it is needed" },
 			without:  "rejoin mssql-1",
 			with:     "AttemptsUsedUp: it is not synchronizing after 18 steps of the ladder: it is needed",
 			reseedNo: false,
@@ -110,7 +110,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		"new copies": {
 			sick:     connected,
 			memory:   ill(ag.SymptomNotSynchronizing, rejoinStepIndex+2, 0),
-			fact:     func(r *Replica) { r.Needed = "it is needed" },
+			fact:     func(r *Replica) { r.WhyCopiesAreNeeded = "it is needed" },
 			without:  "re-seed mssql-1 [app]",
 			with:     "it is needed",
 			reseedNo: false,
@@ -126,7 +126,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		"new copies after RESUME": {
 			sick:     broken,
 			memory:   ill(ag.SymptomSuspended, 0, maxQuickResumes),
-			fact:     func(r *Replica) { r.Needed = "it is needed" },
+			fact:     func(r *Replica) { r.WhyCopiesAreNeeded = "it is needed" },
 			without:  "re-seed mssql-1 [app]",
 			with:     "CopySuspended: database app is suspended (SUSPEND_FROM_REDO): 5 RESUME have not helped",
 			reseedNo: false,
@@ -134,7 +134,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		"RESUME": {
 			sick:    suspended,
 			memory:  ill(ag.SymptomSuspended, 0, 0),
-			fact:    func(r *Replica) { r.MayHoldMore = true },
+			fact:    func(r *Replica) { r.MayHoldLostCommits = true },
 			without: "resume app on mssql-1",
 			with: "CopySuspended: database app is suspended (SUSPEND_FROM_PARTNER): " +
 				"resume it when nothing on it is needed",
@@ -143,7 +143,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		"a re-seat that would undo it": {
 			sick:     connected,
 			memory:   ill(ag.SymptomNotSynchronizing, 0, 0),
-			fact:     func(r *Replica) { r.Overwritten = true },
+			fact:     func(r *Replica) { r.WouldLoseCommitsByFollowing = true },
 			without:  "re-seat mssql-1",
 			with:     "following mssql-0 would undo it",
 			reseedNo: false,
@@ -151,7 +151,7 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		"another replica's volume": {
 			sick:     connected,
 			memory:   ill(ag.SymptomNotSynchronizing, 0, 0),
-			fact:     func(r *Replica) { r.Foreign = "the server that answers is called mssql-2" },
+			fact:     func(r *Replica) { r.WhyForeign = "the server that answers is called mssql-2" },
 			without:  "re-seat mssql-1",
 			with:     "the server that answers is called mssql-2: it is not helped",
 			reseedNo: false,
@@ -200,7 +200,7 @@ func TestACopyIsNotResumedWhileThePrimarySendsNothing(t *testing.T) {
 func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 	t.Parallel()
 	g := group(func(r *Replica) { r.Local.Role = ag.RoleResolving })
-	g.Helping = false
+	g.MayRepair = false
 
 	p := Next(g)
 	if len(p.Recoveries) != 1 {
@@ -238,7 +238,7 @@ func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 		g := group(func(r *Replica) {
 			r.Local.Role = ag.RoleResolving
 			r.SeenByPrimary.Connected = false
-			r.Rival = "mssql-2"
+			r.RivalPrimary = "mssql-2"
 		})
 
 		g.Memory = ill(ag.SymptomResolving, attempts, 0)
@@ -247,7 +247,7 @@ func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 			t.Errorf("after %d steps: got %q", attempts, got)
 		}
 
-		g.Replicas[1].Rival = ""
+		g.Replicas[1].RivalPrimary = ""
 		g.Memory.Recoveries = p.Recoveries
 		if got := text(Next(g)); !strings.HasPrefix(got, action+" mssql-1") {
 			t.Errorf("after %d steps and without the rival: got %q, want %s", attempts, got, action)

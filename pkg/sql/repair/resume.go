@@ -37,7 +37,7 @@ func isSuspendedOnlyOnPrimary(replica *Replica, db ag.Database) bool {
 // After maxQuickResumes attempts in vain, it reseeds the replica if that is allowed. Otherwise it retries slowly.
 func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 	retryDue := p.isResumeDue(recovery)
-	primaryHasAllData := replica.Needed == ""
+	primaryHasAllData := replica.WhyCopiesAreNeeded == ""
 	slowRetryDue := primaryHasAllData && p.timeSince(recovery.LastAttemptAt) >= slowResumeInterval
 
 	resumed := false
@@ -160,7 +160,7 @@ func (p *pass) whyNotResume(replica *Replica, db ag.Database) string {
 	}
 
 	switch {
-	case replica.MayHoldMore:
+	case replica.MayHoldLostCommits:
 		// After a forced failover, RESUME may discard the lost commits, whatever reason the copy shows.
 		return "resume it when nothing on it is needed any more, RESUME discards what the primary does not have. " +
 			"If it does not follow then: " + p.Policy.Commands().Reinit(replica.Name)

@@ -39,8 +39,8 @@ func hasUnjoinedRestoringCopy(replica *Replica) bool {
 // The replica is treated like a new one: spec.automaticReseed is not needed, and the steps that interrupt the primary
 // are skipped.
 func (p *pass) reseedOutdated(replica *Replica, recovery *ag.Recovery) bool {
-	if replica.Needed != "" { // Its copies may have data that the primary lacks.
-		p.blockRepair(recovery, replica.Needed)
+	if replica.WhyCopiesAreNeeded != "" { // Its copies may have data that the primary lacks.
+		p.blockRepair(recovery, replica.WhyCopiesAreNeeded)
 		return false
 	}
 

@@ -56,7 +56,7 @@ func TrackSeedings(snapshot ag.Snapshot, watch ag.Watch, clock ag.Clock) []ag.Se
 			continue
 		}
 
-		if replica.SeenByPrimary.Seeding || (lacksCopy(replica) && !replica.Rebuilding()) {
+		if replica.SeenByPrimary.Seeding || (lacksCopy(replica) && !replica.IsRestoringFromStore()) {
 			sightings = append(sightings, observeSeeding(replica, watch, clock))
 		}
 	}

@@ -150,7 +150,7 @@ func (p *pass) findSymptomOfSecondary(replica *Replica) (symptom ag.Symptom, kno
 	}
 
 	// The instance manager is restoring copies from the object store, and watches the progress itself.
-	if replica.Rebuilding() {
+	if replica.IsRestoringFromStore() {
 		return ag.SymptomNone, true
 	}
 

@@ -17,7 +17,7 @@ const olderVersionText = "it cannot follow a primary with a newer major version 
 // can help it, and some would disturb the primary or discard the copies. The rollout upgrades it.
 func (p *pass) hasOlderVersion(replica *Replica) bool {
 	// a.Upgrades(b) is true if a has a newer major version than b.
-	return replica.Mode != ag.ModeConfigurationOnly && p.Primary.Upgrades(replica.Replica)
+	return replica.Mode != ag.ModeConfigurationOnly && p.Primary.WouldUpgradeDatabases(replica.Replica)
 }
 
 // recordPendingUpgrade handles a replica that cannot follow the primary until it is upgraded to the primary's major

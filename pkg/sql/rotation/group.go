@@ -108,8 +108,8 @@ func (in Input) whyGroupNotReady() string {
 		}
 	}
 
-	if in.Busy != "" {
-		return "waiting for other work to finish: " + in.Busy
+	if in.OtherWork != "" {
+		return "waiting for other work to finish: " + in.OtherWork
 	}
 
 	return ""

@@ -23,12 +23,12 @@ type Input struct {
 	Memory    ag.Memory
 	Authority ag.Authority
 	Snapshot  ag.Snapshot
-	// Busy names other work on the group, which comes first. It is "" if there is none.
-	Busy string
-	// Running is the step that was still in progress when the snapshot was begun, or nil.
-	Running *Step
-	// Ended is the step that has ended since the last pass, or nil.
-	Ended *Outcome
+	// OtherWork names other work on the group, which comes first. It is "" if there is none.
+	OtherWork string
+	// RunningStep is the step that was still in progress when the snapshot was begun, or nil.
+	RunningStep *Step
+	// EndedStep is the step that has ended since the last pass, or nil.
+	EndedStep *Outcome
 	// Seen is from the last plan of this process.
 	Seen Seen
 }
@@ -61,13 +61,13 @@ type planner struct {
 // plan has no step and changes nothing.
 func Next(in Input) Plan {
 	p := &planner{Input: in, plan: Plan{Rotation: in.Memory.Rotation, Seen: in.Seen}}
-	if in.Ended != nil {
-		p.recordOutcome(*in.Ended)
+	if in.EndedStep != nil {
+		p.recordOutcome(*in.EndedStep)
 	}
 
 	switch {
-	case in.Running != nil: // The previous step has not ended yet.
-		p.setProgress("%s", in.Running)
+	case in.RunningStep != nil: // The previous step has not ended yet.
+		p.setProgress("%s", in.RunningStep)
 	case in.Policy.Paused:
 		p.setProgress("the group is paused: %s", in.Policy.Commands().Resume())
 	case in.Now.Before(p.plan.Seen.retryAt): // The previous step has just failed.
@@ -250,6 +250,6 @@ func (p *planner) finishRotation() {
 	case rotation.ConnectedAt.IsZero():
 		*rotation = ag.Rotation{Leftovers: true, ConnectedAt: p.Now}
 	case p.Now.Sub(rotation.ConnectedAt) >= DropAfter:
-		p.planStep(Step{Kind: Drop, UpTo: rotation.ConnectedAt})
+		p.planStep(Step{Kind: Drop, DropCreatedUpTo: rotation.ConnectedAt})
 	}
 }

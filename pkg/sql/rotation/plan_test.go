@@ -49,7 +49,7 @@ func play(in *Input, passes int, result func(Step) *ag.Error) (steps []string, l
 		last = Next(*in)
 		in.Memory.Rotation = last.Rotation
 		in.Seen = last.Seen
-		in.Ended = nil
+		in.EndedStep = nil
 		in.Now = in.Now.Add(time.Second)
 
 		s := last.Step
@@ -58,15 +58,15 @@ func play(in *Input, passes int, result func(Step) *ag.Error) (steps []string, l
 		}
 
 		text := strings.TrimSpace(string(s.Kind) + " " + s.Replica)
-		if s.Aside {
+		if s.StepsAside {
 			text += " aside"
 		}
 
-		steps, in.Ended = append(steps, text), &Outcome{Step: *s, Err: result(*s)}
+		steps, in.EndedStep = append(steps, text), &Outcome{Step: *s, Err: result(*s)}
 		switch r := in.Snapshot.Find(s.Replica); {
-		case in.Ended.Err != nil:
+		case in.EndedStep.Err != nil:
 		case s.Kind == Prepare:
-			in.Ended.Certificate = SuccessorName(r, nil, in.Policy, in.Now)
+			in.EndedStep.Certificate = SuccessorName(r, nil, in.Policy, in.Now)
 		case s.Certificate != "":
 			at, _ := CreationTime(s.Certificate, r.Name)
 			r.Local.EndpointCertificate = s.Certificate
@@ -124,7 +124,7 @@ func TestStepsAndWaits(t *testing.T) {
 		},
 		"during other work": {
 			replicas: 2,
-			change:   func(in *Input) { request(in); in.Busy = "join demo-2" },
+			change:   func(in *Input) { request(in); in.OtherWork = "join demo-2" },
 			steps:    "",
 			doing:    "join demo-2",
 		},

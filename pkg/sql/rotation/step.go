@@ -28,11 +28,11 @@ type Step struct {
 	Kind        Kind
 	Replica     string
 	Certificate string
-	// Aside is true if the secondary's instance manager does the reconnect, after it has asked the primary to stop
+	// StepsAside is true if the secondary's instance manager does the reconnect, after it has asked the primary to stop
 	// waiting for this secondary.
-	Aside bool
-	// UpTo is the latest creation time of a certificate that Drop removes. See [IsObsolete].
-	UpTo time.Time
+	StepsAside bool
+	// DropCreatedUpTo is the latest creation time of a certificate that Drop removes. See [IsObsolete].
+	DropCreatedUpTo time.Time
 
 	// serverRuns and rotateBefore are the servers' runs and the request for which Prepare prepares a certificate.
 	serverRuns   string

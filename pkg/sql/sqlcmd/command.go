@@ -145,7 +145,7 @@ func (r *Reader) exitScript(parentheses string) error {
 	if parentheses != "" {
 		query, closed := strings.CutSuffix(parentheses[1:], ")")
 		switch {
-		case !r.ExitQueries: // The caller does not allow this form.
+		case !r.AllowExitQuery: // The caller does not allow this form.
 			return errors.New(":exit with a statement is not supported: send the statement as a batch")
 		case !closed:
 			return errors.New("expected :exit(query) on one line")

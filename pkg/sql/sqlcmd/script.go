@@ -14,15 +14,15 @@ import (
 // maxFiles limits the number of includes in a script. Each inclusion of the same file counts.
 const maxFiles = 10000
 
-// ErrTooLarge means that the variables have inserted more than [Variables.Most].
+// ErrTooLarge means that the variables have inserted more than [Variables.MaxInsertedBytes].
 var ErrTooLarge = errors.New("the variables insert too much text")
 
 // Batch is one text between two GO lines, to be sent Count times.
 type Batch struct {
 	Text  string
 	Count int
-	// GoOn is true after ":on error ignore": the script continues if the batch fails.
-	GoOn bool
+	// ContinueOnError is true after ":on error ignore": the script continues if the batch fails.
+	ContinueOnError bool
 	// Exit is true for a batch that ends with the query of :exit(query), whose result is the script's exit code.
 	Exit bool
 }
@@ -66,8 +66,8 @@ type Reader struct {
 	Open func(file, from string) (Source, error)
 	// MaxBatch limits a batch, in bytes of UTF-16 as it is sent; 0 is no limit.
 	MaxBatch int
-	// ExitQueries allows :exit(query).
-	ExitQueries bool
+	// AllowExitQuery allows :exit(query).
+	AllowExitQuery bool
 
 	// handleBatch gets each complete batch, and handlerErr is its first error. It is nil if scripts are only checked.
 	handleBatch func(Batch, Places) error
@@ -308,7 +308,7 @@ func utf16Size(text string) int {
 // batch's count, and endBatch adds the text. An error of the handler is stored, and ends the reading.
 func (r *Reader) endBatch(batch Batch) {
 	batch.Text = strings.TrimRight(r.batch.String(), "\r\n")
-	batch.GoOn = r.ignoreErrors
+	batch.ContinueOnError = r.ignoreErrors
 
 	// A blank batch is skipped. That also covers a reader without a handler, because such a reader keeps no text.
 	if r.handlerErr == nil && strings.TrimSpace(batch.Text) != "" {

@@ -212,7 +212,7 @@ func TestRead_KnowsTheCommandsOfSqlcmd(t *testing.T) {
 		"errors": {
 			script: "A\nGO\n:On Error  Ignore\nB\nGO\n:on error exit\nC",
 			given:  "",
-			want:   []Batch{{Text: "A", Count: 1}, {Text: "B", Count: 1, GoOn: true}, {Text: "C", Count: 1}},
+			want:   []Batch{{Text: "A", Count: 1}, {Text: "B", Count: 1, ContinueOnError: true}, {Text: "C", Count: 1}},
 		},
 		"the end": {
 			script: "A\nGO\nB\n:quit\nC\nGO\n:connect x",
@@ -228,7 +228,7 @@ func TestRead_KnowsTheCommandsOfSqlcmd(t *testing.T) {
 		"comments behind other commands": {
 			script: ":on error ignore -- a\nA\n:reset -- b\n:r \"a file.sql\" -- c\nGO\nexit -- d\nB",
 			given:  "",
-			want:   []Batch{{Text: "SELECT 3", Count: 1, GoOn: true}},
+			want:   []Batch{{Text: "SELECT 3", Count: 1, ContinueOnError: true}},
 		},
 		"a name that begins with exit": {
 			script: "SELECT 1 AS\nexit_code -- a",

@@ -16,16 +16,16 @@ var (
 
 // Variables holds the scripting variables of sqlcmd. Their names are case-insensitive.
 type Variables struct {
-	// Most limits the bytes that all references together insert; 0 is no limit. A few lines can double a
+	// MaxInsertedBytes limits the bytes that all references together insert; 0 is no limit. A few lines can double a
 	// value again and again.
-	Most          int
-	insertedBytes int
+	MaxInsertedBytes int
+	insertedBytes    int
 	// Off makes $( plain text everywhere.
 	Off bool
 	// Environment, if set, has the values of variables that are not defined. Every reference then needs a value.
 	Environment func(name string) (value string, ok bool)
-	// Kept, if set, is told of each reference outside comments that stays text because it has no value.
-	Kept func(name string)
+	// OnUndefined, if set, is told of each reference outside comments that stays text because it has no value.
+	OnUndefined func(name string)
 
 	values map[string]string
 	// hasDefinitions becomes true with the first definition. Until then, $( is plain text.
@@ -42,7 +42,9 @@ func (v *Variables) Clone() *Variables {
 
 // isLimitExceeded reports whether the variables have inserted more bytes into the script than v.Most allows. A limit of
 // 0 means none.
-func (v *Variables) isLimitExceeded() bool { return v.Most > 0 && v.insertedBytes > v.Most }
+func (v *Variables) isLimitExceeded() bool {
+	return v.MaxInsertedBytes > 0 && v.insertedBytes > v.MaxInsertedBytes
+}
 
 // Set defines a variable.
 func (v *Variables) Set(name, value string) error {
@@ -189,8 +191,8 @@ func (v *Variables) Expand(text string, state State) (expanded, firstUndefined s
 
 		if !isDefined && !state.inComment() {
 			firstUndefined = cmp.Or(firstUndefined, name)
-			if v.Kept != nil { // This callback is told of each reference that stays as text.
-				v.Kept(name)
+			if v.OnUndefined != nil { // This callback is told of each reference that stays as text.
+				v.OnUndefined(name)
 			}
 		}
 

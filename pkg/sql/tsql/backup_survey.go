@@ -2,8 +2,9 @@ package tsql
 
 // BackupSurvey holds the options of [SurveyForBackups].
 type BackupSurvey struct {
-	// Grouped includes the databases of the group. Closed includes those with AUTO_CLOSE, which the query opens.
-	Grouped, Closed bool
+	// IncludeGroupDatabases includes the databases of the group. Closed includes those with AUTO_CLOSE,
+	// which the query opens.
+	IncludeGroupDatabases, IncludeAutoClose bool
 	// Progress adds a last result set, with a row for each running full or differential backup.
 	Progress bool
 }
@@ -22,18 +23,18 @@ func SurveyForBackups(survey BackupSurvey) string {
 	// Leave out tempdb and database snapshots. The options say whether databases in a group (Grouped) and those with
 	// AUTO_CLOSE (Closed) are included.
 	databaseFilter := "d.name <> N'tempdb' AND d.source_database_id IS NULL"
-	if !survey.Grouped {
+	if !survey.IncludeGroupDatabases {
 		databaseFilter += " AND d.replica_id IS NULL"
 	}
 
-	if !survey.Closed {
+	if !survey.IncludeAutoClose {
 		databaseFilter += " AND " + notAutoClose
 	}
 
 	seedings := ""
 	progress := ""
 
-	if survey.Grouped {
+	if survey.IncludeGroupDatabases {
 		seedings = unjoinedSeedings()
 	}
 

@@ -34,7 +34,7 @@ func switchBroker(name string, on bool) string {
 // replacement moves Service Broker from the old database to the new one (r.Broker). The statement ignores errors,
 // because a refusal must not keep the database unavailable. [DatabaseIdentities] shows whether it has worked.
 func (r Replacement) trySwitchBroker(name string, on bool) string {
-	if !r.Broker {
+	if !r.MovesBroker {
 		return ""
 	}
 

@@ -11,8 +11,8 @@ import (
 // Group describes an availability group at its creation (FG 1.1).
 type Group struct {
 	Name string
-	// External selects CLUSTER_TYPE = EXTERNAL. Otherwise the type is NONE.
-	External bool
+	// IsClusterTypeExternal selects CLUSTER_TYPE = EXTERNAL. Otherwise the type is NONE.
+	IsClusterTypeExternal bool
 	// Lease is WRITE_LEASE_VALIDITY, rounded down to seconds; 0 leaves the option out. The option cannot be added later
 	// (error 47116).
 	Lease time.Duration
@@ -31,19 +31,19 @@ func CreateGroup(group Group, expiry time.Time) string {
 	// The primary must be the preferred replica for backups. Users' backup jobs check that preference, and the jobs
 	// are disabled on secondaries.
 	options := []string{
-		"CLUSTER_TYPE = " + clusterType(group.External),
+		"CLUSTER_TYPE = " + clusterType(group.IsClusterTypeExternal),
 		"AUTOMATED_BACKUP_PREFERENCE = PRIMARY",
 		"DB_FAILOVER = ON",
 		"REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 0",
 	}
 	options = append(containmentOptions(group), options...)
-	if group.External && group.Lease > 0 {
+	if group.IsClusterTypeExternal && group.Lease > 0 {
 		options = append(options, fmt.Sprintf("WRITE_LEASE_VALIDITY = %d", wholeSeconds(group.Lease)))
 	}
 
 	return Guard{Group: group.Name, Until: expiry, Roles: []ag.Role{ag.RoleNone}}.Wrap(
 		fmt.Sprintf("CREATE AVAILABILITY GROUP %s\nWITH (%s)\nFOR REPLICA ON %s",
-			Ident(group.Name), strings.Join(options, ", "), replicaSpec(group.First, group.External)))
+			Ident(group.Name), strings.Join(options, ", "), replicaSpec(group.First, group.IsClusterTypeExternal)))
 }
 
 // DropGroup removes this server's metadata of the group, if it has any (FG 1.7). It must run on every replica,

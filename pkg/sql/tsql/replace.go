@@ -56,12 +56,12 @@ type Replacement struct {
 	Group string
 	// Name is the name that applications use. The old database is renamed from Name to Kept, and the new one from
 	// Staged to Name.
-	Name, Staged, Kept string
-	// Old and New are the GUIDs of the two databases. Old is empty if this server does not have the old database.
-	Old, New string
-	// Broker moves Service Broker to the new database just before that opens. Both databases have the same broker
+	Name, StagedName, KeptName string
+	// OldGUID and New are the GUIDs of the two databases. Old is empty if this server does not have the old database.
+	OldGUID, NewGUID string
+	// MovesBroker moves Service Broker to the new database just before that opens. Both databases have the same broker
 	// identifier, so only one can have it on.
-	Broker bool
+	MovesBroker bool
 }
 
 // Prepare gets the restored database ready to replace the old one, while it still has its temporary name (r.Staged). It
@@ -69,14 +69,14 @@ type Replacement struct {
 // batch is refused unless that name belongs to the expected database (GUID r.New).
 func (r Replacement) Prepare() string {
 	statements := []string{
-		setDatabaseOption(r.Staged, "MULTI_USER"+withRollbackImmediate),
-		setDatabaseOption(r.Staged, "READ_WRITE"+withRollbackImmediate),
+		setDatabaseOption(r.StagedName, "MULTI_USER"+withRollbackImmediate),
+		setDatabaseOption(r.StagedName, "READ_WRITE"+withRollbackImmediate),
 	}
 	if r.Group != "" {
-		statements = append(statements, SetAutoCloseOff(r.Staged), SetRecoveryFull(r.Staged))
+		statements = append(statements, SetAutoCloseOff(r.StagedName), SetRecoveryFull(r.StagedName))
 	}
 
-	return runOrRefuse(isOutsideGroup(r.Staged, r.New), stopAtFirstError(statements...))
+	return runOrRefuse(isOutsideGroup(r.StagedName, r.NewGUID), stopAtFirstError(statements...))
 }
 
 // Swap replaces a database with a restored one by renaming both. The old database leaves the group, gets the name
@@ -86,24 +86,24 @@ func (r Replacement) Prepare() string {
 // The batch is refused after the expiry (R5). It is also refused during an encryption scan of either database, which
 // would make it fail halfway.
 func (r Replacement) Swap(expiry time.Time) string {
-	allowed := isOutsideGroup(r.Staged, r.New) + " AND " + hasNoEncryptionScan(r.Staged)
+	allowed := isOutsideGroup(r.StagedName, r.NewGUID) + " AND " + hasNoEncryptionScan(r.StagedName)
 	var statements []string
 
 	// r.Old and r.New are the GUIDs of the two databases. r.Old is empty if this server does not have the old one.
-	if r.Old != "" {
-		oldIsSetAside := isOutsideGroup(r.Kept, r.Old)
-		oldCanBeSetAside := isOnlineWithGUID(r.Name, r.Old, "") + " AND " + isNameFree(r.Kept)
+	if r.OldGUID != "" {
+		oldIsSetAside := isOutsideGroup(r.KeptName, r.OldGUID)
+		oldCanBeSetAside := isOnlineWithGUID(r.Name, r.OldGUID, "") + " AND " + isNameFree(r.KeptName)
 		allowed += " AND " + hasNoEncryptionScan(r.Name) + " AND (" + oldIsSetAside + " OR " + oldCanBeSetAside + ")"
 
 		if r.Group != "" {
-			oldIsInGroup := isOnlineWithGUID(r.Name, r.Old, " AND d.replica_id IS NOT NULL")
+			oldIsInGroup := isOnlineWithGUID(r.Name, r.OldGUID, " AND d.replica_id IS NOT NULL")
 			statements = append(statements, sqlIf(oldIsInGroup, alterGroup(r.Group, "REMOVE DATABASE "+Ident(r.Name))))
 		}
 
 		statements = append(statements, r.setAsideStatement())
 	}
 
-	statements = append(statements, sqlIf(isNameFree(r.Name), r.renameNewDatabase(r.Staged)))
+	statements = append(statements, sqlIf(isNameFree(r.Name), r.renameNewDatabase(r.StagedName)))
 
 	return r.primaryGuard(expiry).Wrap(refuseUnless(allowed), stopAtFirstError(statements...))
 }
@@ -127,7 +127,7 @@ func (r Replacement) SetAside() string { return Guard{}.Wrap(stopAtFirstError(r.
 // read-only. It does nothing unless the database has the expected GUID (r.Old) and is outside the group, and r.Kept is
 // free.
 func (r Replacement) setAsideStatement() string {
-	canSetAside := isOutsideGroup(r.Name, r.Old) + " AND " + isNameFree(r.Kept)
+	canSetAside := isOutsideGroup(r.Name, r.OldGUID) + " AND " + isNameFree(r.KeptName)
 
 	return sqlIf(canSetAside, r.renameOldDatabase(r.Name))
 }
@@ -135,27 +135,27 @@ func (r Replacement) setAsideStatement() string {
 // renameOldDatabase returns the statement that gives the replaced database the name under which it is kept, and makes
 // it read-only. If Service Broker moves to the new database, it is turned off in the old one.
 func (r Replacement) renameOldDatabase(currentName string) string {
-	return renameInSingleUserMode(currentName, r.Kept, makeReadOnly, r.trySwitchBroker(r.Kept, turnOff))
+	return renameInSingleUserMode(currentName, r.KeptName, makeReadOnly, r.trySwitchBroker(r.KeptName, turnOff))
 }
 
 // FinishOld finishes a swap that was interrupted just after it renamed the old database to r.Kept. It repeats the steps
 // that follow the rename: the database becomes read-only and leaves single-user mode. The batch is refused unless the
 // database has the expected GUID (r.Old).
 func (r Replacement) FinishOld() string {
-	return runOrRefuse(isOutsideGroup(r.Kept, r.Old), stopAtFirstError(r.renameOldDatabase(r.Kept)))
+	return runOrRefuse(isOutsideGroup(r.KeptName, r.OldGUID), stopAtFirstError(r.renameOldDatabase(r.KeptName)))
 }
 
 // FinishNew finishes a swap that was interrupted just after it renamed the new database to r.Name. It repeats the steps
 // that follow the rename: the database leaves single-user mode, and becomes read-only if it belongs in a group. The
 // batch is refused unless the database has the expected GUID (r.New).
 func (r Replacement) FinishNew() string {
-	return runOrRefuse(isOutsideGroup(r.Name, r.New), stopAtFirstError(r.renameNewDatabase(r.Name)))
+	return runOrRefuse(isOutsideGroup(r.Name, r.NewGUID), stopAtFirstError(r.renameNewDatabase(r.Name)))
 }
 
 // Join adds the new database to the group. A read-only database cannot join (error 1466), so the database accepts
 // writes from just before ADD DATABASE. If it fails to join, the batch makes it read-only again.
 func (r Replacement) Join(expiry time.Time) string {
-	hasNotJoined := isOutsideGroup(r.Name, r.New)
+	hasNotJoined := isOutsideGroup(r.Name, r.NewGUID)
 	join := batch(
 		setDatabaseOption(r.Name, "READ_WRITE"+withRollbackImmediate),
 		r.trySwitchBroker(r.Name, turnOn),
@@ -172,7 +172,7 @@ func (r Replacement) Join(expiry time.Time) string {
 func (r Replacement) DropNew(currentName string) string {
 	endSessions := setDatabaseOption(currentName, "RESTRICTED_USER"+withRollbackImmediate)
 
-	return runOrRefuse(isOutsideGroup(currentName, r.New),
+	return runOrRefuse(isOutsideGroup(currentName, r.NewGUID),
 		stopAtFirstError(endSessions, "DROP DATABASE "+Ident(currentName)))
 }
 

@@ -107,9 +107,9 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{
 			name: "create group external",
 			text: tsql.CreateGroup(tsql.Group{
-				Name:     "ag1",
-				External: true,
-				Lease:    15 * time.Second,
+				Name:                  "ag1",
+				IsClusterTypeExternal: true,
+				Lease:                 15 * time.Second,
 				First: tsql.Replica{
 					Server:   "ag1-0",
 					URL:      "TCP://ag1-0.ag1.ns.svc:5022",
@@ -376,12 +376,12 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{
 			name: "swap with broker",
 			text: tsql.Replacement{
-				Name:   "a",
-				Staged: "b",
-				Kept:   "c",
-				Old:    "1",
-				New:    "2",
-				Broker: true,
+				Name:        "a",
+				StagedName:  "b",
+				KeptName:    "c",
+				OldGUID:     "1",
+				NewGUID:     "2",
+				MovesBroker: true,
 			}.Swap(time.Time{}),
 		},
 		{name: "set trustworthy", text: tsql.SetTrustworthy("app's [db]", true)},

@@ -93,8 +93,9 @@ func InSecret(namespace, secret, key string, content []byte) *Flaw {
 	return flaw
 }
 
-// HasMark reports whether the password begins with a byte order mark. Only that flaw has a command to repair it.
-func (f *Flaw) HasMark() bool { return f.Command != "" }
+// HasByteOrderMark reports whether the password begins with a byte order mark. Only that flaw has a
+// command to repair it.
+func (f *Flaw) HasByteOrderMark() bool { return f.Command != "" }
 
 // Finding says where the password is, and what is wrong with it.
 func (f *Flaw) Finding() string {
@@ -103,16 +104,16 @@ func (f *Flaw) Finding() string {
 
 // Remedy says how to correct the Secret. It ends with the command, if there is one.
 func (f *Flaw) Remedy() string {
-	if f.HasMark() {
+	if f.HasByteOrderMark() {
 		return "To remove the mark: " + f.Command
 	}
 
 	return "Write the password into the Secret again, as one line of UTF-8"
 }
 
-// InUse returns the warning for a login that already uses the flawed password. It says what a correction of the Secret
-// means for applications.
-func (f *Flaw) InUse(login string) string {
+// WarningForLogin returns the warning for a login that already uses the flawed password. It says what a correction of
+// the Secret means for applications.
+func (f *Flaw) WarningForLogin(login string) string {
 	return fmt.Sprintf("%s, which clients must send too. When you correct the Secret, %s gets the corrected password, "+
 		"and applications must read it again. %s", f.Finding(), login, f.Remedy())
 }

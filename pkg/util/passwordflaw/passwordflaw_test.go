@@ -39,7 +39,7 @@ func TestInSecret_NamesTheCauseAndNotThePassword(t *testing.T) {
 		{content: password + " \r\n", cause: "ends with a space", remedy: "one line of UTF-8"},
 		{content: "# sa\n" + password, cause: "contains a line end", remedy: "one line of UTF-8"},
 	} {
-		message := passwordflaw.InSecret("prod", "s", "k", []byte(c.content)).InUse("sa")
+		message := passwordflaw.InSecret("prod", "s", "k", []byte(c.content)).WarningForLogin("sa")
 
 		if !strings.Contains(message, c.cause) || !strings.Contains(message, c.remedy) {
 			t.Errorf("%q: got %q, want %q and %q", c.content, message, c.cause, c.remedy)

@@ -238,7 +238,7 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 		"closed for a cutover": {
 			change: func(f *facts) {
 				f.Group.Annotations = map[string]string{v1alpha1.AnnotationClosed: `{"id":"c"}`}
-				f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "it selects no pod")}
+				f.MissingRoute = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "it selects no pod")}
 			},
 			want: "|  | InProgress | Suspended",
 		},

@@ -373,10 +373,10 @@ func (c *container) primary() mssql.Conn {
 		tsql.CreateCertificate("c0", replica, time.Now().Add(-time.Hour), time.Now().AddDate(1, 0, 0)),
 		tsql.CreateEndpoint(tsql.Endpoint{Name: "mirroring", Port: freePort(c.t), Certificate: "c0"}),
 		tsql.CreateGroup(tsql.Group{
-			Name:     group,
-			External: true,
-			Lease:    10 * time.Second,
-			First:    tsql.Replica{Server: replica, URL: "TCP://localhost:5022", Mode: ag.ModeSynchronous},
+			Name:                  group,
+			IsClusterTypeExternal: true,
+			Lease:                 10 * time.Second,
+			First:                 tsql.Replica{Server: replica, URL: "TCP://localhost:5022", Mode: ag.ModeSynchronous},
 		}, time.Time{}))
 	c.eventually("the server is PRIMARY", func() bool { r, _ := c.role(conn); return r == ag.RolePrimary })
 	now := c.api.record()

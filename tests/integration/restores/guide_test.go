@@ -183,10 +183,10 @@ func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 	source.Insert("orders", 3)
 	source.BackUp("orders", chain.Log)
 	source.Must(serverbackup.NewSaver(source.Server, serverbackup.Deps{
-		Epoch:    func() int64 { return 0 },
-		ObjectOf: func(string) string { return "" },
-		Restores: func() (none ag.Restores) { return none },
-	}).Save(t.Context(), spool.Own{
+		Epoch:           func() int64 { return 0 },
+		LoginResourceOf: func(string) string { return "" },
+		Restores:        func() (none ag.Restores) { return none },
+	}).Save(t.Context(), spool.OwnStore{
 		Remote: source.Remote,
 		Policy: backup.Policy{Archive: ArchiveID, Recipient: key.Recipient().String()},
 	}))

@@ -231,7 +231,7 @@ func TestImport_NamesWhatLinuxLacks(t *testing.T) {
 	j := agops.Joining{
 		Dial:           m.DialSysadmin,
 		Clock:          clock.RealClock{},
-		Sysadmin:       true,
+		IsSysadmin:     true,
 		ReportProgress: func(string, int) {},
 		Task:           ag.DatabaseTask{Name: "stream", Imported: true},
 	}

@@ -215,11 +215,16 @@ func TestRestore_LeavesWhatTheOutcomeSays(t *testing.T) {
 		t.Errorf("the manager reports %+v", got)
 	}
 
-	if beside, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "beside", Outside: true}); !beside || err != nil {
+	if beside, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "beside", StaysOutsideGroup: true}); !beside ||
+		err != nil {
 		t.Errorf("with joinMode Manual: beside %v, %v", beside, err)
 	}
 
-	beside, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "beside", Outside: true, Agreed: true})
+	beside, err := w.BeforeTask(t.Context(), ag.DatabaseTask{
+		Name:              "beside",
+		StaysOutsideGroup: true,
+		PersonAgreed:      true,
+	})
 	got := state("Beside")
 	switch {
 	case beside:

@@ -20,7 +20,8 @@ func (s *Sandbox) checkOperator(ctx context.Context) error {
 		"upgrade the installation yourself with make deploy, or use a new cluster: make %s CLUSTER=kind", s.Name,
 	)
 	if o := s.found.operator; o != nil {
-		if v, err := installation.Parse(o.Version); err == nil && v.LessThan(utilversion.MustParseSemantic("0.3.0-0")) {
+		if v, err := installation.ParseVersion(o.Version); err == nil &&
+			v.LessThan(utilversion.MustParseSemantic("0.3.0-0")) {
 			return exit.Errorf(exit.Incompatible, hint,
 				"the operator in namespace %s has version %s, which takes no backups", o.Namespace, o.Version)
 		}

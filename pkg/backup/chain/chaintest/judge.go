@@ -18,9 +18,9 @@ var (
 	ErrWrong   = errors.New("wrong history")
 )
 
-// Moment returns a random time to restore to. Half of the results are within a few seconds of the end of a backup or
-// the start of a term, which are the edge cases of a plan.
-func (w *World) Moment() time.Time {
+// RandomMoment returns a random time to restore to. Half of the results are within a few seconds of the end of a backup
+// or the start of a term, which are the edge cases of a plan.
+func (w *World) RandomMoment() time.Time {
 	if len(w.Archive.Sets) == 0 || w.oneIn(2) {
 		return w.Begin.Add(time.Duration(w.randomBelow(int(w.Now.Sub(w.Begin)/time.Second))) * time.Second)
 	}
@@ -34,9 +34,9 @@ func (w *World) Moment() time.Time {
 	return at.Add(time.Duration(w.randomBelow(5)-3) * time.Second)
 }
 
-// NameAt returns the name that a random one of the databases had at a time. Before any existed, it returns the first
-// name.
-func (w *World) NameAt(at time.Time) string {
+// RandomNameAt returns the name that a random one of the databases had at a time. Before any existed, it
+// returns the first name.
+func (w *World) RandomNameAt(at time.Time) string {
 	if databases := w.acknowledgedAt(at); len(databases) > 0 {
 		return databases[w.randomBelow(len(databases))].name
 	}
@@ -198,10 +198,10 @@ func (w *World) hasAcknowledgedCommits(databaseNumber int, end *block, at time.T
 	return true
 }
 
-// Possible reports whether the archive has the files to restore a database to a time. Tests compare it with what a plan
-// finds. It looks at the model's true history, and so needs no record of failovers. A restored copy counts from its own
-// first full backup.
-func (w *World) Possible(name string, at time.Time) bool {
+// CanRestore reports whether the archive has the files to restore a database to a time. Tests compare it with what a
+// plan finds. It looks at the model's true history, and so needs no record of failovers. A restored copy counts from
+// its own first full backup.
+func (w *World) CanRestore(name string, at time.Time) bool {
 	databaseNumber := slices.IndexFunc(w.acknowledgedAt(at), func(d database) bool { return d.name == name })
 
 	return slices.ContainsFunc(w.Archive.Sets, func(lastSet chain.Set) bool {

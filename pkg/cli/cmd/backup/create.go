@@ -182,7 +182,7 @@ func (o *createOptions) submitRequest(ctx context.Context, result *change.Result
 	if o.kind == v1alpha1.RequestReleaseBackup {
 		plan.Title = fmt.Sprintf("Release backup %s of %s/%s", o.namedBackup.Name, o.Namespace, o.Name)
 		plan.Level = change.Loss
-		plan.Word = o.namedBackup.Name
+		plan.ConfirmationText = o.namedBackup.Name
 		plan.Add("effect",
 			"it can no longer be restored by its name, and its files are deleted once they are older "+
 				"than the retention")

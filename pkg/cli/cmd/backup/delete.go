@@ -163,9 +163,9 @@ func (o *deleteOptions) planDeletion(
 	}
 
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Delete archive %s in %s", o.Name, backups.Describe(spec)),
-		Level: change.Copy,
-		Word:  o.Name,
+		Title:            fmt.Sprintf("Delete archive %s in %s", o.Name, backups.Describe(spec)),
+		Level:            change.Copy,
+		ConfirmationText: o.Name,
 	}
 	if info.Name != "" {
 		plan.Add("server", "%s", backups.Printable(info.Namespace+"/"+info.Name))

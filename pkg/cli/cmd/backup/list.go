@@ -110,7 +110,7 @@ func (o *listOptions) run(ctx context.Context) error {
 
 // printListing prints the list of backups in the format that -o selects.
 func (o *listOptions) printListing(list listing) error {
-	if o.Output.Text() {
+	if o.Output.IsText() {
 		_, err := io.WriteString(o.Streams.Out,
 			o.Streams.Plain(list.formatText(o.Factory.Clock().Now(), o.Streams.Width)))
 

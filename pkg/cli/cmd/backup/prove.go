@@ -173,7 +173,7 @@ func (o *testOptions) reportResult(
 	result.Result = v1alpha1.RequestDone
 	progress.Done("proven in %s: %s", humanize.Age(last.CompletedAt.Sub(last.StartedAt.Time)), message)
 
-	for _, line := range backups.Unproven(tests.Proofs()) {
+	for _, line := range backups.DescribeUnproven(tests.Proofs()) {
 		progress.Warn("%s", line)
 	}
 

@@ -622,11 +622,12 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 		switch verdict {
 		case imagepull.Hopeless:
 			return exit.With(
-				exit.Timeout, failure.ForServer(o.factory.Program(), resourceKind(o.isInstance)+"/"+object.GetName()),
+				exit.Timeout,
+				failure.RemedyForServer(o.factory.Program(), resourceKind(o.isInstance)+"/"+object.GetName()),
 				failure,
 			)
 		case imagepull.Retrying:
-			progress.Step("%s", failure.Retrying())
+			progress.Step("%s", failure.RetryProgressLine())
 		case imagepull.Fine:
 			progress.Step("%s", lastStep)
 		}

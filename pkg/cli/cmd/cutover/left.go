@@ -83,7 +83,7 @@ func (c *plannedCutover) groupDatabases(ctx context.Context) (names []string, kn
 		names = append(names, reported.Database)
 	}
 
-	isSystemDatabase := ag.ContainedIf(c.source.Group.Spec.Contained, c.source.Group.TSQLName()).System
+	isSystemDatabase := ag.ContainedIf(c.source.Group.Spec.Contained, c.source.Group.TSQLName()).IsSystemDatabase
 
 	return slices.DeleteFunc(names, isSystemDatabase), len(copies) > 0
 }

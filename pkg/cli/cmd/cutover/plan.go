@@ -31,9 +31,9 @@ func (o *options) planForcedCutover() *change.Plan {
 	standby := backups.Of(&o.Call)
 	source := cmp.Or(standby.Restore.Standby.Source, "the source")
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Open the standby %s/%s without its source", o.Namespace, o.Name),
-		Level: change.Loss,
-		Word:  o.Name,
+		Title:            fmt.Sprintf("Open the standby %s/%s without its source", o.Namespace, o.Name),
+		Level:            change.Loss,
+		ConfirmationText: o.Name,
 	}
 	plan.Add("loss", "what %s has committed after %s is lost, unless the store still gets a backup of it",
 		source, o.formatTimeWithAge(standby.Restore.RestoredTo))
@@ -84,7 +84,7 @@ func (o *options) planLosslessCutover(source *change.Call, leftBehind []string) 
 
 	if len(leftBehind) > 0 {
 		plan.Level = change.Loss
-		plan.Word = o.Name
+		plan.ConfirmationText = o.Name
 		plan.Add("loss", "all of %s: left behind on the closed source",
 			backups.Printable(serverplan.ListNames(leftBehind)))
 		plan.Add("kept",
@@ -121,7 +121,7 @@ func (o *options) addStandbyEffects(plan *change.Plan, standby backups.Server) {
 	if len(dropped) > 0 {
 		plan.Add("given up", "%s: dropped from the standby", backups.Printable(serverplan.ListNames(dropped)))
 		plan.Level = change.Loss
-		plan.Word = o.Name
+		plan.ConfirmationText = o.Name
 	}
 
 	for _, note := range standby.Restore.Notes {

@@ -100,7 +100,7 @@ func (o *reopenOptions) buildPlan(closure *v1alpha1.Closure) *change.Plan {
 	}
 
 	plan.Level = change.Loss
-	plan.Word = o.Name
+	plan.ConfirmationText = o.Name
 	plan.Add("danger",
 		"%s has taken over, so there would be two writers. %s lacks all that was committed there, "+
 			"and nothing merges the two", standby, o.Name)

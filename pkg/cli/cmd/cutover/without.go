@@ -50,7 +50,8 @@ func (c *plannedCutover) isAbandonedByStandby(name string) bool {
 
 	restore := backups.Of(&c.Call).Restore
 
-	return advice.GivesUp(restore.Message, name) || advice.GivesUp(restore.Standby.Waiting, name)
+	return advice.SuggestsCutoverWithout(restore.Message, name) ||
+		advice.SuggestsCutoverWithout(restore.Standby.Waiting, name)
 }
 
 // sourceDatabases returns all database names that can be learned from the source, in order to check the names of

@@ -125,10 +125,10 @@ func (o *options) serveDashboard(ctx context.Context) error {
 // a mistake in the terminal, and not only in the browser.
 func (o *options) checkFirstPage(ctx context.Context, collector *status.Collector) error {
 	if o.name != "" {
-		return collector.Exists(ctx, o.name)
+		return collector.CheckReadable(ctx, o.name)
 	}
 
-	return collector.Listable(ctx, o.allNamespaces)
+	return collector.CheckListable(ctx, o.allNamespaces)
 }
 
 // listenOnLoopback opens the port. If the default port is in use, for example by the dashboard of another

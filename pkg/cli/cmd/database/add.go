@@ -155,7 +155,7 @@ func (o *addOptions) describeBackups() string {
 // addJoinConsequences adds to the plan the consequences of adding the database, which the user must consent to. They
 // come from the message of the Ready condition, without its closing advice to run `database add`.
 func (o *addOptions) addJoinConsequences(plan *change.Plan, ready *metav1.Condition) {
-	plan.Add("price", "%s", advice.BeforeAddDatabase(ready.Message))
+	plan.Add("price", "%s", advice.WithoutAddDatabaseAdvice(ready.Message))
 
 	if ready.Reason == v1alpha1.ReasonDropped || ready.Reason == v1alpha1.ReasonHistoryUnknown {
 		plan.Add("effect", "a new, empty database %s is created", o.database)

@@ -234,7 +234,7 @@ func (o *cutoverOptions) planCutover(object *v1alpha1.SQLServerDatabase) *change
 
 	if o.allowDataLoss {
 		plan.Level = change.Loss
-		plan.Word = object.DatabaseName()
+		plan.ConfirmationText = object.DatabaseName()
 		plan.Add("loss", "everything that %s has committed after the newest backup that the copy can reach",
 			otherServer)
 		plan.Add("effect", "nothing here stops %s: it can still accept writes, and those never arrive", otherServer)
@@ -311,7 +311,7 @@ func (o *cutoverOptions) showStatement(imported *v1alpha1.DatabaseImportStatus) 
 	o.progress.Stop()
 
 	out := o.Streams.Out
-	if !o.Output.Text() {
+	if !o.Output.IsText() {
 		out = o.Streams.ErrOut
 	}
 

@@ -99,9 +99,9 @@ func (o *dropOptions) run(ctx context.Context, result *change.Result) error {
 	restore := object.Status.Restore
 	name := backups.Printable(object.DatabaseName())
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Drop database %s of %s/%s", name, o.Namespace, o.Name),
-		Level: change.Loss,
-		Word:  object.DatabaseName(),
+		Title:            fmt.Sprintf("Drop database %s of %s/%s", name, o.Namespace, o.Name),
+		Level:            change.Loss,
+		ConfirmationText: object.DatabaseName(),
 	}
 	plan.Add("copy", "of %s as of %s, on %s", backups.Printable(restore.Database), restore.RestoredTo, restore.Replica)
 	plan.Add("lost", "the copy and all that was written to it: it has no backups")

@@ -367,7 +367,7 @@ func (w *importWatch) showNextSteps(object *v1alpha1.SQLServerDatabase) {
 func (w *importWatch) printNextStep(label, command string) {
 	w.progress.Stop()
 
-	if w.call.Output.Text() {
+	if w.call.Output.IsText() {
 		fmt.Fprintf(w.call.Streams.Out, "  %-9s %s\n", label, command)
 	}
 }

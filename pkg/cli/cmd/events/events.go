@@ -224,7 +224,7 @@ func (o *Options) listEvents(ctx context.Context, c client.Client, namespace str
 // not be read go to standard error.
 func (o *Options) printEvents(document Document) error {
 	streams := o.Streams
-	if !o.Output.Text() {
+	if !o.Output.IsText() {
 		var names []string
 		for _, event := range document.Items {
 			names = append(names, event.Object)

@@ -145,7 +145,7 @@ func printEntries(
 	entries []reasons.Entry,
 	formatText func(*iostreams.IOStreams, []reasons.Entry) string,
 ) error {
-	if !out.Text() {
+	if !out.IsText() {
 		names := make([]string, 0, len(entries))
 		for _, e := range entries {
 			names = append(names, e.Code)

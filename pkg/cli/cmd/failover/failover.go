@@ -53,10 +53,10 @@ const unlimitedLoss = -1
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{
 		Call: change.Call{
-			Factory: f,
-			Streams: s,
-			Verb:    "failover",
-			Alone:   "if no operator runs, add --direct to the same command",
+			Factory:             f,
+			Streams:             s,
+			Verb:                "failover",
+			HintWithoutOperator: "if no operator runs, add --direct to the same command",
 		},
 		Engine: newLiveEngine,
 		NewID:  func() string { return change.NewID("fo") },
@@ -147,7 +147,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 
 	result.From = group.Status.PrimaryReplica
 	// Look for other changes in progress. Whether a conflict refuses this call is decided below.
-	conflictErr := o.Intend(ctx, o.intendedChange())
+	conflictErr := o.DeclareChange(ctx, o.intendedChange())
 	if o.Dry() {
 		return o.dryRun(ctx, result)
 	}
@@ -197,7 +197,7 @@ func (o *Options) isForced() bool { return o.maxLossSeconds != 0 }
 // the primary has failed or the failover is forced.
 func (o *Options) intendedChange() running.Change {
 	status := &o.Group.Status
-	intended := running.Change{Kind: running.Switchover, Replicas: []string{status.PrimaryReplica}, Request: true}
+	intended := running.Change{Kind: running.Switchover, Replicas: []string{status.PrimaryReplica}, WritesRequest: true}
 
 	primary := change.StatusOf(o.Group, status.PrimaryReplica)
 	primaryDown := primary == nil || !primary.Reachable

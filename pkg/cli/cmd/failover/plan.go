@@ -35,9 +35,9 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 	}
 
 	plan := &change.Plan{
-		Title: planTitle(verb, group, to),
-		Level: change.Outage,
-		Word:  group.Name,
+		Title:            planTitle(verb, group, to),
+		Level:            change.Outage,
+		ConfirmationText: group.Name,
 	}
 	for _, candidate := range listCandidates(group, o.To) {
 		if candidate.Name == group.Status.PrimaryReplica || (o.To != "" && candidate.Name != o.To) {
@@ -299,11 +299,11 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
 
 	request := o.newRequest(ctx)
 	plan := o.buildPlan(ctx)
-	o.AddRunning(plan)
+	o.AddRunningWork(plan)
 
 	result.Request = request
 	result.Plan = plan.Lines
-	if o.Output.Text() {
+	if o.Output.IsText() {
 		o.printGroupState(result)
 
 		if o.DryRun == change.DryRunClient {
@@ -312,7 +312,7 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
 	}
 
 	if o.isAlreadyPrimary() {
-		if o.Output.Text() {
+		if o.Output.IsText() {
 			fmt.Fprintf(o.Streams.Out, "%s is already the primary\n", o.To)
 		}
 
@@ -321,7 +321,7 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
 		return nil
 	}
 
-	if o.Output.Text() && (result.To != "" || o.isForced()) {
+	if o.Output.IsText() && (result.To != "" || o.isForced()) {
 		o.WritePlan(o.Streams.Out, plan)
 	}
 
@@ -336,7 +336,7 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
 		return exit.Errorf(exit.Refused, "", "no replica can take over without data loss")
 	}
 
-	if o.Output.Text() {
+	if o.Output.IsText() {
 		conclusion := "would promote " + result.To
 		if op := change.Operation(group); op != nil && o.To == "" {
 			conclusion = "the request would wait: " + result.To + " is being promoted"

@@ -115,7 +115,7 @@ func (o *Options) fenceReplica(ctx context.Context, result *change.Result) error
 		return o.waitUntilFenced(ctx, result)
 	}
 
-	if err := o.Intend(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
+	if err := o.DeclareChange(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
 		return err
 	}
 
@@ -169,17 +169,18 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.RemovalEf
 	switch {
 	case !group.Status.InitializationComplete:
 		return exit.Errorf(exit.Refused, statusHint, "%s is not initialized yet", o.Name)
-	case impact.Primary && len(impact.Successors) == 0:
+	case impact.IsPrimary && len(impact.Successors) == 0:
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
 			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
 	case impact.NoQuorum():
 		return exit.Errorf(exit.Refused, statusHint,
 			"cannot fence %s: only %d of %d voting replicas would remain; without quorum, "+
-				"writes stop at the next configuration change", o.Target, impact.Left, impact.Voters)
-	case impact.Stalls() && impact.Required: // Commits would wait, and the operator may not relax the commit rule.
+				"writes stop at the next configuration change", o.Target, impact.VotersLeft, impact.Voters)
+	// Commits would wait, and the operator may not relax the commit rule.
+	case impact.Stalls() && impact.DurabilityIsRequired:
 		return exit.Errorf(exit.Refused, statusHint, "cannot fence %s: %s", o.Target, impact.Describe())
-	case impact.Primary && group.Status.PrimaryReplica != "":
+	case impact.IsPrimary && group.Status.PrimaryReplica != "":
 		return o.requireActiveOperator(ctx)
 	}
 
@@ -204,13 +205,13 @@ func (o *Options) requireActiveOperator(ctx context.Context) error {
 func (o *Options) buildPlan(ctx context.Context, impact change.RemovalEffect) *change.Plan {
 	group := o.Group
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Fence %s/%s: %s", group.Namespace, group.Name, o.Target),
-		Level: change.Reversible,
-		Word:  o.Target,
-		Undo:  o.Command("fence off", o.Name, o.Target),
+		Title:            fmt.Sprintf("Fence %s/%s: %s", group.Namespace, group.Name, o.Target),
+		Level:            change.Reversible,
+		ConfirmationText: o.Target,
+		Undo:             o.Command("fence off", o.Name, o.Target),
 	}
 
-	if impact.Primary {
+	if impact.IsPrimary {
 		plan.Add("checks", "can take over without data loss: %s", strings.Join(impact.Successors, ", "))
 		plan.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped",
 			change.DescribeExpectedOutage(group), o.Target)
@@ -226,7 +227,7 @@ func (o *Options) buildPlan(ctx context.Context, impact change.RemovalEffect) *c
 		plan.Raise(change.Outage)
 	}
 
-	if impact.Headless { // The group has no primary.
+	if impact.GroupHasNoPrimary { // The group has no primary.
 		plan.Add("risk",
 			"there is no primary: without %s, fewer replicas can prove what was committed, "+
 				"and failover may stay blocked", o.Target)

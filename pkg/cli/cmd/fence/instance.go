@@ -46,7 +46,7 @@ func (o *Options) fenceInstance(ctx context.Context, result *change.Result) erro
 		return o.waitForInstance(ctx, result, untilStopped)
 	}
 
-	if err := o.Intend(ctx, running.Change{Kind: running.Fence}); err != nil {
+	if err := o.DeclareChange(ctx, running.Change{Kind: running.Fence}); err != nil {
 		return err
 	}
 

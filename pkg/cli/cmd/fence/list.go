@@ -119,7 +119,7 @@ func (o *listOptions) run(ctx context.Context) error {
 		}
 	}
 
-	if !o.output.Text() {
+	if !o.output.IsText() {
 		return o.output.Write(o.streams.Out, doc, false, names...)
 	}
 

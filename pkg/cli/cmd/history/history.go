@@ -105,7 +105,7 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	document := rolechanges.Build(&group)
-	if !o.Output.Text() {
+	if !o.Output.IsText() {
 		var names []string
 		for _, change := range document.Items {
 			names = append(names, fmt.Sprintf("%d", change.Epoch))
@@ -156,10 +156,10 @@ func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
 // of data is painted red, and an aborted change yellow.
 func formatChanges(changes []rolechanges.Change, width int, paint func(iostreams.Style, string) string) string {
 	table := ui.Table{
-		Header: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},
-		Right:  []string{"TOOK"},
-		Whole:  []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT"},
-		Width:  width,
+		Header:         []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},
+		RightAligned:   []string{"TOOK"},
+		NeverTruncated: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT"},
+		Width:          width,
 		Paint: func(column, cell string, _ int) string {
 			switch {
 			case column == "LOSS" && cell != "none":
@@ -193,10 +193,10 @@ func formatChanges(changes []rolechanges.Change, width int, paint func(iostreams
 // formatOutages returns the table of the outages, newest last.
 func formatOutages(outages []rolechanges.Outage, width int) string {
 	table := ui.Table{
-		Header: []string{"WRITES DOWN SINCE", "FOR", "WHY"},
-		Right:  []string{"FOR"},
-		Whole:  []string{"WRITES DOWN SINCE", "FOR"},
-		Width:  width,
+		Header:         []string{"WRITES DOWN SINCE", "FOR", "WHY"},
+		RightAligned:   []string{"FOR"},
+		NeverTruncated: []string{"WRITES DOWN SINCE", "FOR"},
+		Width:          width,
 	}
 	for _, outage := range slices.Backward(outages) {
 		length := "ongoing"

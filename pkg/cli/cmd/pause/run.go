@@ -95,7 +95,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	if o.pausing {
-		if err := o.Intend(ctx, running.Change{Kind: running.Pause, Overrides: o.pauseNow}); err != nil {
+		if err := o.DeclareChange(ctx, running.Change{Kind: running.Pause, Overrides: o.pauseNow}); err != nil {
 			return err
 		}
 	}

@@ -150,10 +150,10 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	o.lostBackups = o.describeLostBackups(ctx)
-	o.restoredDatabases = o.RestoredOn(ctx, o.Target)
+	o.restoredDatabases = o.InspectionCopiesOn(ctx, o.Target)
 
 	if fence == nil {
-		if err := o.Intend(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
+		if err := o.DeclareChange(ctx, running.Change{Kind: running.Fence, Replicas: []string{o.Target}}); err != nil {
 			return err
 		}
 
@@ -247,10 +247,10 @@ func (o *Options) refuseUnsafeReinit(impact change.RemovalEffect) error {
 	switch {
 	case !group.Status.InitializationComplete:
 		return exit.Errorf(exit.Refused, statusHint, "%s is not initialized yet", o.Name)
-	case impact.Primary:
+	case impact.IsPrimary:
 		return exit.Errorf(exit.Refused, "switch over first: "+o.Command("failover", o.Name),
 			"cannot reinitialize %s: it is the primary, and the others are seeded from it", o.Target)
-	case impact.Headless:
+	case impact.GroupHasNoPrimary:
 		return exit.Errorf(exit.Refused, statusHint,
 			"cannot reinitialize %s: there is no primary, so it is unknown which replica has all the data", o.Target)
 	case o.wasAlreadyDisconnected:
@@ -258,8 +258,9 @@ func (o *Options) refuseUnsafeReinit(impact change.RemovalEffect) error {
 	case impact.NoQuorum():
 		return exit.Errorf(exit.Refused, statusHint,
 			"cannot reinitialize %s: only %d of %d voting replicas would remain; without quorum, "+
-				"writes stop at the next configuration change", o.Target, impact.Left, impact.Voters)
-	case impact.Stalls() && impact.Required: // Commits would wait, and the operator may not relax the commit rule.
+				"writes stop at the next configuration change", o.Target, impact.VotersLeft, impact.Voters)
+	// Commits would wait, and the operator may not relax the commit rule.
+	case impact.Stalls() && impact.DurabilityIsRequired:
 		return exit.Errorf(exit.Refused, statusHint, "cannot reinitialize %s: %s", o.Target, impact.Describe())
 	}
 
@@ -313,9 +314,9 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 	group := o.Group
 
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Reinitialize %s/%s: %s", group.Namespace, group.Name, o.Target),
-		Level: change.Copy,
-		Word:  o.Target,
+		Title:            fmt.Sprintf("Reinitialize %s/%s: %s", group.Namespace, group.Name, o.Target),
+		Level:            change.Copy,
+		ConfirmationText: o.Target,
 	}
 
 	claims := "the PVC of the data volume"
@@ -334,7 +335,7 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 			"reclaimPolicy is Retain: the old volume is released and stays in the cluster until you delete it")
 	}
 
-	outside := append(change.OutsideOn(group, o.Target), o.restoredDatabases...)
+	outside := append(change.DatabasesOutsideGroupOn(group, o.Target), o.restoredDatabases...)
 	if names := slices.Compact(slices.Sorted(slices.Values(outside))); len(names) > 0 {
 		plan.Add("missing", "databases that are outside the group on %s, and not on its new volume: %s",
 			o.Target, strings.Join(names, ", "))
@@ -350,12 +351,12 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 
 	// Once the target is fenced, the others often cannot take over only because the target does not respond. So it then
 	// counts only whether one of them is synchronized.
-	if impact.Synchronized <= 0 || (!fenced && len(impact.Successors) == 0) {
+	if impact.SynchronizedLeft <= 0 || (!fenced && len(impact.Successors) == 0) {
 		plan.Add("risk",
 			"until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost",
 			group.Status.PrimaryReplica)
 		plan.Level = change.Loss
-		plan.Word = group.Name
+		plan.ConfirmationText = group.Name
 	}
 
 	if node := o.oldVolumes.deletedNodeName(); node != "" {
@@ -368,7 +369,7 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 			"%s %s: it may hold acknowledged commits that no other replica has; deleting its volume loses them",
 			o.Target, why)
 		plan.Level = change.Loss
-		plan.Word = group.Name
+		plan.ConfirmationText = group.Name
 	}
 
 	o.acceptedCertificateLoss = o.describeCertificateAtRisk()
@@ -376,7 +377,7 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 		plan.Add("risk", "%s: %s; unless you have a backup of it, what it protects cannot be opened again",
 			o.Target, o.acceptedCertificateLoss)
 		plan.Level = change.Loss
-		plan.Word = group.Name
+		plan.ConfirmationText = group.Name
 	}
 
 	plan.Add("after", "the primary cannot truncate its transaction log until the replica has caught up")
@@ -394,7 +395,7 @@ func (o *Options) recheckBeforeDeletion(doneSoFar string) error {
 	switch {
 	case err != nil:
 	// The error gets its hint below.
-	case impact.Synchronized <= 0 && !o.lossAccepted:
+	case impact.SynchronizedLeft <= 0 && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: no other secondary is synchronized")
 	case o.whyMayHaveUniqueCommits() != "" && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: it may hold commits that no other replica has")

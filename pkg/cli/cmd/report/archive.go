@@ -58,8 +58,8 @@ func (a *Archive) RecordFailure(what string, err error) {
 	a.failures = append(a.failures, strings.Join(strings.Fields(line), " "))
 }
 
-// Errors returns the failures recorded so far, sorted.
-func (a *Archive) Errors() []string {
+// Failures returns the failures recorded so far, sorted.
+func (a *Archive) Failures() []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	out := slices.Clone(a.failures)

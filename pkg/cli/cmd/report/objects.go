@@ -324,7 +324,7 @@ func eventTime(e *corev1.Event) time.Time {
 func (g *gatherer) addStatusAndChecks(ctx context.Context) {
 	program := g.options.Factory.Program()
 
-	program.Cluster = "" // The files and contexts of this machine mean nothing where the archive is read.
+	program.ClusterFlags = "" // The files and contexts of this machine mean nothing where the archive is read.
 
 	if err := g.addStatus(ctx, program); err != nil {
 		g.archive.RecordFailure("status", err)
@@ -353,7 +353,7 @@ func (g *gatherer) addStatus(ctx context.Context, program cmdline.Program) error
 
 	collector.Self = program
 
-	snapshot, err := collector.Look(ctx, g.options.Name)
+	snapshot, err := collector.ReadSnapshot(ctx, g.options.Name)
 	if err != nil {
 		return err
 	}

@@ -134,7 +134,7 @@ func (o *Options) Run(ctx context.Context) error {
 	}
 
 	progress.Done("%d files collected; %d items could not be collected (errors.txt)",
-		len(g.archive.Paths()), len(g.archive.Errors()))
+		len(g.archive.Paths()), len(g.archive.Failures()))
 
 	if !o.Quiet {
 		fmt.Fprintln(o.Streams.ErrOut,

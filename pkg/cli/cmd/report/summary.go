@@ -16,7 +16,7 @@ func (g *gatherer) addSummaryFiles(now time.Time) {
 		g.archive.Add("history.txt", "role changes, newest first", []byte(text))
 	}
 
-	errs := g.archive.Errors()
+	errs := g.archive.Failures()
 	if len(errs) > 0 {
 		g.archive.Add("errors.txt", "what could not be collected, and why", []byte(strings.Join(errs, "\n")+"\n"))
 	}

@@ -47,9 +47,9 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 	}
 
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Resize %s/%s: %s", instance.Namespace, instance.Name, o.describeRequest()),
-		Level: change.Outage,
-		Word:  instance.Name,
+		Title:            fmt.Sprintf("Resize %s/%s: %s", instance.Namespace, instance.Name, o.describeRequest()),
+		Level:            change.Outage,
+		ConfirmationText: instance.Name,
 	}
 	if changesStorage {
 		if err := o.planStorage(ctx, plan, &instance.Spec.ServerSpec, ""); err != nil {
@@ -58,7 +58,7 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 	}
 
 	if replacesPod {
-		if err := o.Intend(ctx, running.Change{Kind: running.Rollout}); err != nil {
+		if err := o.DeclareChange(ctx, running.Change{Kind: running.Rollout}); err != nil {
 			return err
 		}
 

@@ -24,9 +24,9 @@ func (o *Options) checkAndPlan(
 ) (*change.Plan, error) {
 	group := o.Group
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Resize %s/%s: %s", group.Namespace, group.Name, o.describeRequest()),
-		Level: change.Outage,
-		Word:  group.Name,
+		Title:            fmt.Sprintf("Resize %s/%s: %s", group.Namespace, group.Name, o.describeRequest()),
+		Level:            change.Outage,
+		ConfirmationText: group.Name,
 	}
 	if changesStorage {
 		if err := o.planStorage(ctx, plan, &group.Spec.ServerSpec, " of every replica"); err != nil {
@@ -145,7 +145,7 @@ func (o *Options) planRollout(
 	// Name the first secondary whose restart affects writes.
 	for _, name := range change.RestartOrder(group) {
 		impact := change.EffectOfRemoving(group, name)
-		if text := impact.Describe(); text != "" && !impact.Primary {
+		if text := impact.Describe(); text != "" && !impact.IsPrimary {
 			plan.Add("writes", "while %s is down: %s", name, text)
 			break
 		}

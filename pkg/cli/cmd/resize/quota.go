@@ -29,7 +29,7 @@ func addStorageDemand(demand change.Demand, claims []claim, size resource.Quanti
 // checkQuota returns an error if the additional storage in demand exceeds a ResourceQuota of the namespace. Without
 // this check, some volumes would grow and the others would not.
 func (o *Options) checkQuota(ctx context.Context, plan *change.Plan, demand change.Demand) error {
-	shortage, err := o.Shortage(ctx, plan, demand)
+	shortage, err := o.FindQuotaShortage(ctx, plan, demand)
 	if shortage == nil {
 		return err
 	}

@@ -124,7 +124,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 
 	if !replacesPods {
 		result.Order = nil // No replica restarts.
-	} else if err := o.Intend(ctx, running.Change{Kind: running.Rollout}); err != nil {
+	} else if err := o.DeclareChange(ctx, running.Change{Kind: running.Rollout}); err != nil {
 		return err
 	}
 

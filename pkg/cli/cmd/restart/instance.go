@@ -24,15 +24,15 @@ func (o *Options) restartInstance(ctx context.Context, result *change.Result) er
 	result.Order = []string{instance.ReplicaName()}
 	requestID := runningRestartID(instance)
 	if requestID == "" {
-		intent := running.Change{Kind: running.Restart, Replicas: result.Order, Request: true, Overrides: true}
-		if err := o.Intend(ctx, intent); err != nil {
+		intent := running.Change{Kind: running.Restart, Replicas: result.Order, WritesRequest: true, Overrides: true}
+		if err := o.DeclareChange(ctx, intent); err != nil {
 			return err
 		}
 
 		plan := &change.Plan{
-			Title: fmt.Sprintf("Restart %s/%s", instance.Namespace, instance.Name),
-			Level: change.Outage,
-			Word:  instance.Name,
+			Title:            fmt.Sprintf("Restart %s/%s", instance.Namespace, instance.Name),
+			Level:            change.Outage,
+			ConfirmationText: instance.Name,
 		}
 		plan.Add("effect", "the server is down until it has restarted: there is no other replica")
 		o.addMajorUpgrade(plan, instance.Status.Version, instance.Status.Image, instance.Status.Backup)

@@ -23,10 +23,10 @@ func (o *Options) checkImagePulls(
 
 	switch verdict {
 	case imagepull.Hopeless:
-		remedy := failure.ForServer(o.Factory.Program(), kind+"/"+resource.GetName())
+		remedy := failure.RemedyForServer(o.Factory.Program(), kind+"/"+resource.GetName())
 		return exit.With(exit.Timeout, "the operator continues the restart once the pod runs; "+remedy, failure)
 	case imagepull.Retrying:
-		progress.Warn("%s", failure.Retrying())
+		progress.Warn("%s", failure.RetryProgressLine())
 	case imagepull.Fine:
 	}
 

@@ -173,9 +173,9 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 	}
 
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Restart %s/%s: %s", group.Namespace, group.Name, subject),
-		Level: change.Reversible,
-		Word:  group.Name,
+		Title:            fmt.Sprintf("Restart %s/%s: %s", group.Namespace, group.Name, subject),
+		Level:            change.Reversible,
+		ConfirmationText: group.Name,
 	}
 	if o.Target == "" && len(o.restartOrder()) > 1 {
 		plan.Add("order", "%s", change.DescribeRestartOrder(group))
@@ -206,7 +206,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 	mentioned := map[string]bool{}
 	for _, name := range o.restartOrder() {
 		impact := change.EffectOfRemoving(group, name)
-		if text := impact.Describe(); text != "" && !impact.Primary && !mentioned[text] {
+		if text := impact.Describe(); text != "" && !impact.IsPrimary && !mentioned[text] {
 			mentioned[text] = true
 			plan.Add("writes", "while %s is down: %s", name, text)
 			plan.Raise(change.Outage)
@@ -241,7 +241,7 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 		intent.Replicas = o.restartOrder()
 	}
 
-	if err := o.Intend(ctx, intent); err != nil {
+	if err := o.DeclareChange(ctx, intent); err != nil {
 		return err
 	}
 

@@ -221,7 +221,7 @@ func (f *follower) reportSuccess(database *v1alpha1.SQLServerDatabase, ready *me
 
 // printNextSteps prints the commands that query the restored database, and those that keep or drop a copy.
 func (f *follower) printNextSteps(database *v1alpha1.SQLServerDatabase) {
-	if !f.Output.Text() {
+	if !f.Output.IsText() {
 		return
 	}
 

@@ -70,7 +70,7 @@ func (r *restore) planLeftovers(ctx context.Context, plan *change.Plan, database
 		r.Command("sql", r.Name, "--replica", replicas[0], "-Q", tsql.RecoverManually(databaseName)))
 	plan.Detail("then", "to bring the opened copy back into the group, follow: %s explain Stranded", r.Factory.Name())
 	plan.Level = change.Loss
-	plan.Word = databaseName
+	plan.ConfirmationText = databaseName
 	r.leftovers.replicas = replicas
 }
 

@@ -53,7 +53,7 @@ func (r *restore) commandFor(database string, at time.Time) string {
 // addClusterFlags inserts this call's flags that select the cluster into each `sql … -Q` command that a
 // message suggests.
 func (r *restore) addClusterFlags(message string) string {
-	return strings.ReplaceAll(message, " -Q ", r.Factory.Program().Cluster+" -Q ")
+	return strings.ReplaceAll(message, " -Q ", r.Factory.Program().ClusterFlags+" -Q ")
 }
 
 // describeRestore turns the instance manager's restore plan into the plan that the user confirms. objectExists is true

@@ -137,9 +137,9 @@ func (r *restore) describeReplacement(
 ) *change.Plan {
 	name := backups.Printable(r.database)
 	userPlan := &change.Plan{
-		Title: fmt.Sprintf("Replace database %s of %s/%s", name, r.Namespace, r.Name),
-		Level: change.Loss,
-		Word:  r.database,
+		Title:            fmt.Sprintf("Replace database %s of %s/%s", name, r.Namespace, r.Name),
+		Level:            change.Loss,
+		ConfirmationText: r.database,
 	}
 	if plan.LogFirst && r.moment.At.IsZero() {
 		userPlan.Add("time", "the moment at which the restore starts")
@@ -363,7 +363,7 @@ func (r *restore) reportReplacement(
 // printCommandsForOldDatabase prints the commands that query and drop the old database, which a replacement keeps under
 // another name.
 func (r *restore) printCommandsForOldDatabase(replacement *v1alpha1.DatabaseReplacementStatus) {
-	if r.Output.Text() && replacement.KeptAs != "" {
+	if r.Output.IsText() && replacement.KeptAs != "" {
 		serverArgs := []string{r.Name}
 		if r.Group != nil {
 			serverArgs = append(serverArgs, "--replica", replacement.KeptOn)

@@ -48,7 +48,7 @@ func (o *options) rotateEncryption(ctx context.Context, result *change.Result) e
 
 	encryption := cmp.Or(o.Status().Encryption, &v1alpha1.EncryptionStatus{})
 	oldCertificate := encryption.Certificate
-	messageBefore := backups.Encrypted(o.View).Message
+	messageBefore := backups.EncryptedCondition(o.View).Message
 
 	if err := cmp.Or(
 		installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption),
@@ -102,7 +102,7 @@ func (o *options) checkCanRotateEncryption(certificate string) error {
 		return exit.Errorf(exit.Refused, hint, "cannot replace the certificate of %s: %s", o.Name, why)
 	}
 
-	condition := backups.Encrypted(o.View)
+	condition := backups.EncryptedCondition(o.View)
 	watchHint := "to watch: " + o.Command("status", o.Name, "-w")
 	spec := o.ServerSpec()
 	lastAskedToReplace := o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]

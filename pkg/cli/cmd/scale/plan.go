@@ -30,8 +30,8 @@ func (o *Options) newPlan() *change.Plan {
 	return &change.Plan{
 		Title: fmt.Sprintf("Scale %s/%s from %d to %s",
 			group.Namespace, group.Name, len(group.Replicas()), humanize.Count(o.Replicas, "replica")),
-		Level: change.Outage,
-		Word:  group.Name,
+		Level:            change.Outage,
+		ConfirmationText: group.Name,
 	}
 }
 

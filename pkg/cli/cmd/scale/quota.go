@@ -26,7 +26,7 @@ func (o *Options) addQuotaWarning(ctx context.Context, plan *change.Plan) error 
 		return fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
 
-	shortage, err := o.Shortage(ctx, plan, o.quotaDemand(claims.Items))
+	shortage, err := o.FindQuotaShortage(ctx, plan, o.quotaDemand(claims.Items))
 	if shortage != nil {
 		plan.Add("quota",
 			"the new replicas need %s more of %s, and ResourceQuota %s allows %s, of which %s are used: "+

@@ -133,7 +133,7 @@ func (o *Options) removeReplicas(ctx context.Context, result *change.Result) err
 		return err
 	}
 
-	if err := o.Intend(ctx, running.Change{Kind: running.Scaling, Replicas: o.leavingReplicas()}); err != nil {
+	if err := o.DeclareChange(ctx, running.Change{Kind: running.Scaling, Replicas: o.leavingReplicas()}); err != nil {
 		return err
 	}
 

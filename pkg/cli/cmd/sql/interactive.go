@@ -290,7 +290,7 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	defer files.Close()
 
 	reader := newScriptReader(files, &o.variables)
-	reader.ExitQueries = false
+	reader.AllowExitQuery = false
 	warnings := o.collectUnexpandedWarnings(&o.variables, func() string { return reader.At().String() })
 
 	completeBatches, remainder, err := reader.ReadPartial(typedInputName, strings.Join(append(*batch, line), "\n"))
@@ -305,7 +305,7 @@ func (o *Options) includeFile(ctx context.Context, conn mssql.Streamer, line str
 	for i, completeBatch := range completeBatches {
 		err := o.runInteractiveBatch(ctx, conn, completeBatch, reader.Places(i))
 
-		ignoreError := completeBatch.GoOn && isBatchError(err) // The file has ":on error ignore".
+		ignoreError := completeBatch.ContinueOnError && isBatchError(err) // The file has ":on error ignore".
 		if err != nil && !ignoreError {
 			return
 		}

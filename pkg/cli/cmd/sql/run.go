@@ -35,8 +35,8 @@ func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, checked *s
 			}
 
 			sendErr = o.sendBatch(ctx, conn, batch, places, results)
-			// GoOn means ":on error ignore", which does not apply to the query of ":exit".
-			if batch.GoOn && !batch.Exit && isBatchError(sendErr) {
+			// ContinueOnError means ":on error ignore", which does not apply to the query of ":exit".
+			if batch.ContinueOnError && !batch.Exit && isBatchError(sendErr) {
 				ignoredFailures++
 				sendErr = nil
 			}

@@ -132,7 +132,7 @@ func (o *Options) checkScript(s *script) error {
 }
 
 func newScriptReader(files *input.Files, v *sqlcmd.Variables) *sqlcmd.Reader {
-	return &sqlcmd.Reader{Variables: v, Open: files.Include, MaxBatch: mssql.MaxBatch, ExitQueries: true}
+	return &sqlcmd.Reader{Variables: v, Open: files.Include, MaxBatch: mssql.MaxBatch, AllowExitQuery: true}
 }
 
 // asUsageError turns an error about the input into a usage error with a hint.

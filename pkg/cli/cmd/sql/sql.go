@@ -344,11 +344,11 @@ func (o *Options) dialThroughTunnel(
 	dialer := &mssql.Dialer{AppName: "kubectl mssql sql", LoginTimeout: 15 * time.Second}
 
 	conn, err := dialer.Dial(dialCtx, tunnel.Addr(), mssql.Login{
-		User:           o.Login,
-		Database:       o.loginDatabase(),
-		OwnDatabase:    o.usesDefaultDatabase(),
-		ReadOnlyIntent: o.onSecondary,
-		Password:       func(context.Context) (string, error) { return password, nil },
+		User:               o.Login,
+		Database:           o.loginDatabase(),
+		UseDefaultDatabase: o.usesDefaultDatabase(),
+		ReadOnlyIntent:     o.onSecondary,
+		Password:           func(context.Context) (string, error) { return password, nil },
 	})
 	if err != nil {
 		tunnel.Close()

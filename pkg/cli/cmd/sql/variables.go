@@ -66,7 +66,7 @@ func (o *Options) isInEnvironment(name string) bool {
 func (o *Options) collectUnexpandedWarnings(variables *sqlcmd.Variables, currentPlace func() string) *[]string {
 	var warnings []string
 	warned := map[string]bool{}
-	variables.Kept = func(name string) {
+	variables.OnUndefined = func(name string) {
 		if !warned[name] && o.isInEnvironment(name) {
 			warned[name] = true
 			warnings = append(warnings, fmt.Sprintf("%s: $(%s) is sent as text although the environment has that "+

@@ -105,7 +105,7 @@ func TestLook_JudgesTheLeaseAfterItHasWaitedForThePrimary(t *testing.T) {
 				WithInterceptorFuncs(interceptor.Funcs{Get: getLease}).Build()
 			c := &status.Collector{Client: objects, Source: servers, Asker: servers, Namespace: "prod", Self: program}
 
-			seen, err := c.Look(t.Context(), g.Name)
+			seen, err := c.ReadSnapshot(t.Context(), g.Name)
 			if err != nil {
 				t.Fatal(err)
 			}

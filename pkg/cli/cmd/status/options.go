@@ -71,7 +71,7 @@ func (o *Options) Run(ctx context.Context) error {
 
 	collector.Verbose = o.Verbose
 	readScreen := func(ctx context.Context) (screen, error) {
-		snapshot, err := collector.Look(ctx, o.Name)
+		snapshot, err := collector.ReadSnapshot(ctx, o.Name)
 		if err != nil {
 			return nil, err
 		}
@@ -167,7 +167,7 @@ func (s *serverScreen) writeDocument(w io.Writer, compact bool) error {
 func (s *serverScreen) stateFingerprint() string { return s.snapshot.Fingerprint() }
 
 // isSpecUnprocessed reports whether the operator has yet to process the current spec.
-func (s *serverScreen) isSpecUnprocessed() bool { return s.snapshot.Behind() }
+func (s *serverScreen) isSpecUnprocessed() bool { return s.snapshot.IsSpecUnprocessed() }
 
 // overallState returns the server's level, its exit code for --exit-code, and a phrase such as "demo is
 // degraded" for error messages.

@@ -177,7 +177,7 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 		Self:      program,
 	}
 
-	seen, err := c.Look(t.Context(), v.Meta().Name)
+	seen, err := c.ReadSnapshot(t.Context(), v.Meta().Name)
 	if err != nil {
 		t.Fatal(err)
 	}

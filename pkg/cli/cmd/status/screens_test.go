@@ -107,9 +107,9 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 	in := status.Input{
 		Group: g,
 		Lease: &status.LeaseFacts{
-			Renewed:     before(time.Second),
-			Silent:      time.Second,
-			SilentKnown: true,
+			Renewed:  before(time.Second),
+			Age:      time.Second,
+			AgeKnown: true,
 			Authority: ag.Authority{
 				Exists:      true,
 				Holder:      ag.Run{Replica: "sales-0", PodUID: "u"},
@@ -123,12 +123,12 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 			},
 		},
 		CommonInput: status.CommonInput{
-			Now:      now,
-			Plugin:   "1.4.0",
-			Self:     program,
-			Pods:     map[string]status.PodFacts{},
-			Reports:  map[string]managerapi.Report{},
-			Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2},
+			Now:           now,
+			PluginVersion: "1.4.0",
+			Self:          program,
+			Pods:          map[string]status.PodFacts{},
+			Reports:       map[string]managerapi.Report{},
+			Operator:      &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2},
 		},
 	}
 	for i, name := range g.ReplicaNames() {
@@ -344,7 +344,7 @@ func suspectingScreen() status.Input {
 func ledElsewhereScreen() status.Input {
 	_, in := group()
 	in.WritesLeadTo = []string{"sales-1"}
-	in.LeadsKnown = true
+	in.WriteRoutingKnown = true
 
 	return in
 }
@@ -662,7 +662,7 @@ func ageLeaderLease(in status.Input, d time.Duration) {
 func operatorSilentScreen() status.Input {
 	_, in := group()
 	ageLeaderLease(in, 41*time.Second)
-	in.Lease.Silent = 33 * time.Second
+	in.Lease.Age = 33 * time.Second
 	loseReplica(in, "sales-0", 30*time.Second, "container ended: Error, exit code 137")
 
 	return in
@@ -672,7 +672,7 @@ func operatorSilentScreen() status.Input {
 func primarySilentScreen() status.Input {
 	_, in := group()
 	ageLeaderLease(in, time.Second)
-	in.Lease.Silent = 12 * time.Second
+	in.Lease.Age = 12 * time.Second
 	loseReplica(in, "sales-0", 12*time.Second, "")
 
 	return in
@@ -681,7 +681,7 @@ func primarySilentScreen() status.Input {
 // primaryDeniesScreen follows a manual failover, after which the old primary's manager has stopped renewing the Lease.
 func primaryDeniesScreen() status.Input {
 	_, in := group()
-	in.Lease.Silent = 7 * time.Second
+	in.Lease.Age = 7 * time.Second
 	in.Reports["sales-0"], in.Reports["sales-1"] = report("sales-0", false), report("sales-1", true)
 
 	return in
@@ -841,11 +841,18 @@ func instances() map[string]status.InstanceInput {
 			Instance: i,
 			PodsRead: true,
 			CommonInput: status.CommonInput{
-				Now:      now,
-				Plugin:   "1.4.0",
-				Self:     cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
-				Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 1, Replicas: 1},
-				Pods:     map[string]status.PodFacts{"one-0": {Created: before(41 * day), Node: "node-a", Ready: true}},
+				Now:           now,
+				PluginVersion: "1.4.0",
+				Self:          cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
+				Operator: &status.Operator{
+					Namespace: "kubectl-mssql-system",
+					Version:   "1.4.0",
+					Ready:     1,
+					Replicas:  1,
+				},
+				Pods: map[string]status.PodFacts{
+					"one-0": {Created: before(41 * day), Node: "node-a", Ready: true},
+				},
 				Reports: map[string]managerapi.Report{
 					"one-0": {Replica: "one-0", Version: "1.4.0", Server: "running"},
 				},
@@ -1204,21 +1211,21 @@ func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 		},
 		"it has not renewed, and nobody can be asked": {
 			change: func(in *status.Input) {
-				in.Lease.Silent = 9 * time.Second
+				in.Lease.Age = 9 * time.Second
 				in.Reports = map[string]managerapi.Report{}
 			},
 			want: "",
 		},
 		"it has not renewed for long, and nobody can be asked": {
 			change: func(in *status.Input) {
-				in.Lease.Silent = 12 * time.Second
+				in.Lease.Age = 12 * time.Second
 				in.Reports = map[string]managerapi.Report{}
 			},
 			want: "sales-0 has not renewed its Lease for 12s",
 		},
 		"the Lease is on its way to another one": {
 			change: func(in *status.Input) {
-				in.Lease.Silent = time.Minute
+				in.Lease.Age = time.Minute
 				in.Lease.Authority.Operation = &ag.Operation{
 					Kind:   ag.OperationFailover,
 					Phase:  ag.PhaseFencing,

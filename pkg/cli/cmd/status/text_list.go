@@ -22,7 +22,7 @@ func (o *Options) runList(ctx context.Context, collector *status.Collector) erro
 			return nil, err
 		}
 
-		return &listScreen{options: o, doc: doc, namespaceText: collector.Where(o.AllNamespaces)}, nil
+		return &listScreen{options: o, doc: doc, namespaceText: collector.DescribeNamespaces(o.AllNamespaces)}, nil
 	})
 }
 
@@ -52,9 +52,9 @@ func (l *listScreen) writeText(w io.Writer) error {
 
 	printer := &textPrinter{streams: streams, options: textOptions{Color: streams.ColorOut(), Width: width}}
 	table := ui.Table{
-		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
-		Whole:  []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"},
-		Width:  width,
+		Header:         []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
+		NeverTruncated: []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"},
+		Width:          width,
 		Paint: func(column, cell string, row int) string {
 			switch column {
 			case " ", "PHASE":

@@ -102,10 +102,10 @@ func (t *textPrinter) seedingTable(seeding status.Seeding) ui.Table {
 	}
 
 	table := ui.Table{
-		Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
-		Right:  []string{"COPIED", "RATE", "LEFT", "TRY"},
-		Whole:  []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
-		Width:  t.options.Width,
+		Header:         []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
+		RightAligned:   []string{"COPIED", "RATE", "LEFT", "TRY"},
+		NeverTruncated: []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
+		Width:          t.options.Width,
 		Paint: func(column, cell string, row int) string {
 			if column == "STATE" && (cell == "retry" || cell == "failed") {
 				return t.applyStyle(iostreams.StyleYellow, cell)
@@ -224,10 +224,10 @@ func (t *textPrinter) printReplicas() {
 		Header: []string{
 			"NAME", "ROLE", "MODE", "STATE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG", "READY", "AGE", "NODE",
 		},
-		Right: []string{"SEND Q", "REDO Q", "LAG"},
-		Whole: []string{"NAME", "ROLE", "MODE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG"},
-		Width: t.options.Width,
-		Paint: t.paintReplicaCell,
+		RightAligned:   []string{"SEND Q", "REDO Q", "LAG"},
+		NeverTruncated: []string{"NAME", "ROLE", "MODE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG"},
+		Width:          t.options.Width,
+		Paint:          t.paintReplicaCell,
 	}
 	for _, replica := range t.doc.Replicas {
 		age := "?"
@@ -441,10 +441,10 @@ func (t *textPrinter) printDatabasesBehind() {
 // databaseTable returns the table of all database copies, which -v shows.
 func (t *textPrinter) databaseTable() ui.Table {
 	table := ui.Table{
-		Header: []string{"DATABASE", "REPLICA", "SYNCHRONIZATION", "STATE", "SEND Q", "REDO Q", "LAG"},
-		Right:  []string{"SEND Q", "REDO Q", "LAG"},
-		Whole:  []string{"REPLICA"},
-		Width:  t.options.Width,
+		Header:         []string{"DATABASE", "REPLICA", "SYNCHRONIZATION", "STATE", "SEND Q", "REDO Q", "LAG"},
+		RightAligned:   []string{"SEND Q", "REDO Q", "LAG"},
+		NeverTruncated: []string{"REPLICA"},
+		Width:          t.options.Width,
 		Paint: func(column, cell string, row int) string {
 			if column == "SYNCHRONIZATION" && !t.doc.Databases[row].InStep {
 				return t.applyStyle(iostreams.StyleYellow, cell)
@@ -511,9 +511,9 @@ func (t *textPrinter) printConditions() {
 	t.startSection("Conditions")
 
 	conditions := ui.Table{
-		Header: []string{"TYPE", "STATUS", "REASON", "SINCE", "MESSAGE"},
-		Whole:  []string{"TYPE", "STATUS", "REASON", "SINCE"},
-		Width:  t.options.Width,
+		Header:         []string{"TYPE", "STATUS", "REASON", "SINCE", "MESSAGE"},
+		NeverTruncated: []string{"TYPE", "STATUS", "REASON", "SINCE"},
+		Width:          t.options.Width,
 	}
 	for _, c := range doc.Conditions {
 		since := "-"

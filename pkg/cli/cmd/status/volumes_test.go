@@ -36,7 +36,7 @@ func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 			}},
 		}
 	}
-	self := cmdline.Program{Name: "kubectl mssql", Namespace: "db", Cluster: " --context east"}
+	self := cmdline.Program{Name: "kubectl mssql", Namespace: "db", ClusterFlags: " --context east"}
 	in := status.Input{
 		Group: g,
 		CommonInput: status.CommonInput{

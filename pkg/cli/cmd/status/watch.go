@@ -104,7 +104,7 @@ func (o *Options) watchEndError(ctx context.Context, lastScreen screen) error {
 
 // writeScreen prints the screen as text or as a document, as -o selects.
 func (o *Options) writeScreen(s screen, compact bool) error {
-	if o.Output.Text() {
+	if o.Output.IsText() {
 		return s.writeText(o.Streams.Out)
 	}
 
@@ -130,7 +130,7 @@ func (w *watcher) printNext(current screen) error {
 	w.lastFingerprint = fingerprint
 
 	out := w.options.Streams.Out
-	if !w.options.Output.Text() {
+	if !w.options.Output.IsText() {
 		if !changed {
 			return nil
 		}

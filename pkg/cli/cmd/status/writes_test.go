@@ -81,7 +81,7 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 		"no operator": {in: operatorDownScreen(), says: "writes unknown", never: "writes OK"},
 		"a Service without endpoints": {
 			in: changed(healthyScreen(), func(in *status.Input) {
-				in.LeadsKnown = true
+				in.WriteRoutingKnown = true
 				in.WritesLeadTo = nil
 			}),
 			says:  "writes down",

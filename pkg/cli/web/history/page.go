@@ -56,7 +56,7 @@ type reader struct {
 // readView reads the group or instance, and renders the History page. Listing events is costly, so it reuses them until
 // the resource changes or maxEventsAge has passed.
 func (r *reader) readView(ctx context.Context) (web.View, error) {
-	group, instance, err := r.collector.Resource(ctx, r.target.Name)
+	group, instance, err := r.collector.ReadResource(ctx, r.target.Name)
 	if err != nil {
 		return web.View{}, err
 	}

@@ -49,7 +49,7 @@ func Group(base *status.Collector) web.Page {
 			collector.Asker = newFailFastAsker(ctx, collector.Asker, clk)
 
 			return func(ctx context.Context) (web.View, error) {
-				snapshot, err := collector.Look(ctx, target.Name)
+				snapshot, err := collector.ReadSnapshot(ctx, target.Name)
 				if err != nil {
 					return web.View{}, err
 				}

@@ -14,7 +14,7 @@ var (
 	target = web.Target{
 		Namespace: "prod",
 		Name:      "demo",
-		Self:      cmdline.Program{Name: "kubectl mssql", Namespace: "prod", Cluster: " --context eu"},
+		Self:      cmdline.Program{Name: "kubectl mssql", Namespace: "prod", ClusterFlags: " --context eu"},
 	}
 	now = time.Date(2026, 12, 17, 20, 0, 0, 0, time.FixedZone("CET", 3600))
 )

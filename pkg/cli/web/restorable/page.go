@@ -82,7 +82,7 @@ type reader struct {
 // readView reads the state of the backups, refreshes the listing of the archive if that is due, and renders the Backups
 // page without the system databases.
 func (r *reader) readView(ctx context.Context) (web.View, error) {
-	snapshot, err := r.collector.Look(ctx, r.target.Name)
+	snapshot, err := r.collector.ReadSnapshot(ctx, r.target.Name)
 	if err != nil {
 		return web.View{}, err
 	}
@@ -105,7 +105,7 @@ func (r *reader) readView(ctx context.Context) (web.View, error) {
 
 	shown := r.listing
 	shown.Databases = slices.DeleteFunc(slices.Clone(shown.Databases), func(d backup.DatabaseTimeline) bool {
-		return archive.Database{Name: d.Name}.IsSystem() || contained.System(d.Name) // restore refuses them
+		return archive.Database{Name: d.Name}.IsSystem() || contained.IsSystemDatabase(d.Name) // restore refuses them
 	})
 
 	return renderView(backupStatus, shown, r.target, r.collector.Source.Clock().Now)

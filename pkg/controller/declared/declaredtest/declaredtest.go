@@ -147,14 +147,14 @@ func BusyStart(t *testing.T, c client.Client) *declared.Start {
 	}
 
 	return &declared.Start{
-		Clock:      clocktesting.NewFakePassiveClock(time.Unix(1e9, 0)),
-		GroupsWait: func() bool { return true },
+		Clock:            clocktesting.NewFakePassiveClock(time.Unix(1e9, 0)),
+		AreGroupsWaiting: func() bool { return true },
 	}
 }
 
-// Asks reconciles the named object once, and reports whether the fake instance manager has received a task. It fails
-// the test unless the pass schedules another one.
-func (m *Manager) Asks(t *testing.T, r reconcile.Reconciler, name string) bool {
+// ReceivesTaskInPass reconciles the named object once, and reports whether the fake instance manager has received a
+// task. It fails the test unless the pass schedules another one.
+func (m *Manager) ReceivesTaskInPass(t *testing.T, r reconcile.Reconciler, name string) bool {
 	t.Helper()
 	before := len(m.Asked)
 

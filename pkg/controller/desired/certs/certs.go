@@ -163,12 +163,12 @@ func (a *Authority) PEM() []byte { return append(slices.Clone(a.pem), '\n') }
 // NotAfter returns when the authority expires.
 func (a *Authority) NotAfter() time.Time { return a.cert.NotAfter }
 
-// Since returns when the authority was created.
-func (a *Authority) Since() time.Time { return Issued(a.cert) }
+// CreatedAt returns when the authority was created.
+func (a *Authority) CreatedAt() time.Time { return IssuedAt(a.cert) }
 
-// Issued returns when an Authority signed the certificate. That is later than NotBefore, which is backdated to tolerate
-// slow clocks.
-func Issued(cert *x509.Certificate) time.Time { return cert.NotBefore.Add(backdate) }
+// IssuedAt returns when an Authority signed the certificate. That is later than NotBefore, which is backdated to
+// tolerate slow clocks.
+func IssuedAt(cert *x509.Certificate) time.Time { return cert.NotBefore.Add(backdate) }
 
 // Issue generates a key and signs a certificate for it. It returns both as PEM, the key in PKCS #8.
 func (a *Authority) Issue(leaf Leaf, now time.Time) (certPEM, keyPEM []byte, err error) {

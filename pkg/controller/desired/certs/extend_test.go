@@ -34,9 +34,9 @@ func TestAnExtendedAuthorityVerifiesTheSameLeaves(t *testing.T) {
 	}
 
 	if _, err := ParseAuthority(longer.PEM(), keyPEM); err != nil ||
-		!longer.Since().Equal(old.Since()) ||
+		!longer.CreatedAt().Equal(old.CreatedAt()) ||
 		longer.NeedsExtension(year(9.9)) {
-		t.Errorf("%v, since %s, until %s", err, longer.Since(), longer.NotAfter())
+		t.Errorf("%v, since %s, until %s", err, longer.CreatedAt(), longer.NotAfter())
 	}
 
 	leaf := Leaf{CommonName: "demo-0", DNSNames: []string{"demo-0"}, Server: true, Validity: ServerValidity}

@@ -18,18 +18,18 @@ import (
 // must not happen more than about once a month.
 const OwnValidity = 60 * day
 
-// Own is a certificate for SQL Server that a user provides.
-type Own struct {
+// UsersCertificate is a certificate for SQL Server that a user provides.
+type UsersCertificate struct {
 	// Cert is the leaf certificate, and Key its private key in PKCS #8. Both are PEM.
 	Cert, Key []byte
 	// Anchors are the certificates of its issuers. Clients need them, because SQL Server sends only the leaf.
 	Anchors []byte
 }
 
-// ReadOwn parses and validates a certificate that a user provides for SQL Server. chain, key and roots are tls.crt,
-// tls.key and ca.crt of the user's Secret. The certificate must cover all the given DNS names. An error tells the user
-// what to correct.
-func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, error) {
+// ReadUsersCertificate parses and validates a certificate that a user provides for SQL Server. chain, key and roots are
+// tls.crt, tls.key and ca.crt of the user's Secret. The certificate must cover all the given DNS names. An error tells
+// the user what to correct.
+func ReadUsersCertificate(chain, key, roots []byte, names []string, now time.Time) (*UsersCertificate, error) {
 	chainCerts, rootCerts, pair, err := parseTLSSecret(chain, key, roots)
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 		return nil, fmt.Errorf("encode the key: %w", err)
 	}
 
-	own := &Own{
+	own := &UsersCertificate{
 		Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: leaf.Raw}),
 		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
 	}

@@ -24,7 +24,7 @@ func TestReadOwn_ReadsEachSavedForm(t *testing.T) {
 	roots := savedtext.Padded(string(text(c.root)))
 
 	for name, saved := range savedtext.Padded(string(chain)) {
-		own, err := ReadOwn([]byte(saved), []byte(keys[name]), []byte(roots[name]), nil, start)
+		own, err := ReadUsersCertificate([]byte(saved), []byte(keys[name]), []byte(roots[name]), nil, start)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -39,7 +39,9 @@ func TestReadOwn_ReadsEachSavedForm(t *testing.T) {
 		"is binary":               x509.MarshalPKCS1PrivateKey(c.key),
 		"protected by a password": pem.EncodeToMemory(&pem.Block{Type: "ENCRYPTED PRIVATE KEY", Bytes: []byte("x")}),
 	} {
-		if _, err := ReadOwn(chain, content, text(c.root), nil, start); !strings.Contains(fmt.Sprint(err), cause) {
+		if _, err := ReadUsersCertificate(
+			chain, content, text(c.root), nil, start,
+		); !strings.Contains(fmt.Sprint(err), cause) {
 			t.Errorf("got %v, want %q", err, cause)
 		}
 	}

@@ -166,7 +166,7 @@ func TestAUsersCertificateIsCheckedBeforeSQLServerGetsIt(t *testing.T) {
 			now = start.Add(60 * day)
 		}
 
-		own, err := ReadOwn(x.chain, x.key, x.roots, names, now)
+		own, err := ReadUsersCertificate(x.chain, x.key, x.roots, names, now)
 		if x.want != "" {
 			if err == nil || !strings.Contains(err.Error(), x.want) {
 				t.Errorf("%s: %v, want %q", name, err, x.want)

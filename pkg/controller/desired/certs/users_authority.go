@@ -156,8 +156,8 @@ func (a *UsersAuthority) Permits(name string) bool {
 	})
 }
 
-// OfUsersAuthority reports whether the operator has signed the certificate with a CA that a user provides. The operator
-// marks such certificates with an organizational unit.
-func OfUsersAuthority(cert *x509.Certificate) bool {
+// IsIssuedByUsersAuthority reports whether the operator has signed the certificate with a CA that a user provides. The
+// operator marks such certificates with an organizational unit.
+func IsIssuedByUsersAuthority(cert *x509.Certificate) bool {
 	return slices.Equal(cert.Subject.OrganizationalUnit, []string{issuedUnit})
 }

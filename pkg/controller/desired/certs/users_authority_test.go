@@ -97,7 +97,7 @@ func TestReadAuthority_TakesWhatCertManagerWrites(t *testing.T) {
 		leaf, _ := ParseCertificate(text)
 		anchors, _ := ParseBundle(a.Anchors())
 		if _, err := verifyChain(leaf, anchors, time.Now()); err != nil ||
-			!OfUsersAuthority(leaf) ||
+			!IsIssuedByUsersAuthority(leaf) ||
 			!a.Expires().Equal(root.Cert.NotAfter) {
 			t.Errorf("%s: %v, expires %s", name, err, a.Expires())
 		}

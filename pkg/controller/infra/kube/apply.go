@@ -26,7 +26,7 @@ var errNameTaken = errors.New("the name is already in use")
 // unchanged object costs only a cache read. Changes by others to the operator's fields are reverted;
 // other fields are kept.
 func (c *Client) applyChanges(ctx context.Context, obj client.Object) (bool, error) {
-	want, _, err := desired.Applicable(obj)
+	want, _, err := desired.PrepareForApply(obj)
 	if err != nil {
 		return false, err
 	}
@@ -220,7 +220,7 @@ func (c *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.
 		return err
 	}
 
-	sc.Fatal = sc.Fatal || podsNeedIt
+	sc.BlocksPodCreation = sc.BlocksPodCreation || podsNeedIt
 	sc.AddProblem(scope.Problem{
 		Reason:  v1alpha1.ReasonNameTaken,
 		Message: err.Error() + ". Delete that object, or choose another name",
@@ -240,9 +240,9 @@ func (c *Client) ApplyIfOwned(ctx context.Context, obj client.Object) (bool, err
 	return true, err
 }
 
-// Rejected reports whether the API server, a quota or an admission policy has refused a request, so that a person must
-// act and a retry does not help. Admission webhooks use various status codes, so their message is matched too.
-func Rejected(err error) bool {
+// IsRejected reports whether the API server, a quota or an admission policy has refused a request, so that a person
+// must act and a retry does not help. Admission webhooks use various status codes, so their message is matched too.
+func IsRejected(err error) bool {
 	if err == nil {
 		return false
 	}

@@ -9,8 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
 )
 
-// Event records a Kubernetes event. Call it after the write that it reports has succeeded, so that it is recorded once.
-func (c *Client) Event(obj client.Object, kind, reason, action, format string, args ...any) {
+// RecordEvent records a Kubernetes event. Call it after the write that it reports has succeeded, so that
+// it is recorded once.
+func (c *Client) RecordEvent(obj client.Object, kind, reason, action, format string, args ...any) {
 	note := fmt.Sprintf(format, args...)
 	c.Recorder.Eventf(obj, nil, kind, reason, withNoteHash(action, note), "%s", note)
 }
@@ -24,9 +25,9 @@ func withNoteHash(action, note string) string {
 	return fmt.Sprintf("%s-%08x", action, h.Sum32())
 }
 
-// Events records the events that package events has derived from a change of status.
-func (c *Client) Events(obj client.Object, list []events.Event) {
+// RecordEvents records the events that package events has derived from a change of status.
+func (c *Client) RecordEvents(obj client.Object, list []events.Event) {
 	for _, e := range list {
-		c.Event(obj, e.Kind, e.Reason, "Reconcile", "%s", events.Shorten(e.Note))
+		c.RecordEvent(obj, e.Kind, e.Reason, "Reconcile", "%s", events.Shorten(e.Note))
 	}
 }

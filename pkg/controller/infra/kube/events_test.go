@@ -59,11 +59,11 @@ func TestEventsOfOnePassKeepTheirTexts(t *testing.T) {
 
 		return out
 	}
-	s.Events(g, events.Transitions(condition(metav1.ConditionFalse), condition(metav1.ConditionTrue), "", "", ""))
+	s.RecordEvents(g, events.Transitions(condition(metav1.ConditionFalse), condition(metav1.ConditionTrue), "", "", ""))
 
 	want := []string{"Available is True: ", "FailoverReady is True: "}
 	for _, replica := range g.ReplicaNames() {
-		s.Event(g, "Normal", v1alpha1.EventPodCreated, "Create", "created pod %s", replica)
+		s.RecordEvent(g, "Normal", v1alpha1.EventPodCreated, "Create", "created pod %s", replica)
 		want = append(want, "created pod "+replica)
 	}
 

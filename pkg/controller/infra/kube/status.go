@@ -40,7 +40,7 @@ func (c *Client) PatchStatus(
 		return client.IgnoreNotFound(fmt.Errorf("write the status: %w", err))
 	}
 
-	c.Events(next.Object(), eventsFor(next))
+	c.RecordEvents(next.Object(), eventsFor(next))
 
 	return nil
 }

@@ -102,8 +102,8 @@ func TestOnlyRequestsAfterASlowOneGetMoreTime(t *testing.T) {
 			{seconds: 60, stored: false, held: true},
 		} {
 			s.takes = time.Duration(step.seconds) * time.Second
-			if err := renew(); (err == nil) != step.stored || InDoubt(l.Context()) == step.held {
-				t.Errorf("step %d: %v, in doubt %t", i, err, InDoubt(l.Context()))
+			if err := renew(); (err == nil) != step.stored || IsLeadershipInDoubt(l.Context()) == step.held {
+				t.Errorf("step %d: %v, in doubt %t", i, err, IsLeadershipInDoubt(l.Context()))
 			}
 		}
 	})
@@ -121,7 +121,7 @@ func TestALeaderThatSeesAnotherHolderEndsAndLeavesItTheLock(t *testing.T) {
 		s.record.HolderIdentity = "other"
 
 		_, _, _ = l.Get(t.Context())
-		if err := l.Start(t.Context()); !errors.Is(err, ErrTakenOver) || !InDoubt(l.Context()) {
+		if err := l.Start(t.Context()); !errors.Is(err, ErrTakenOver) || !IsLeadershipInDoubt(l.Context()) {
 			t.Errorf("it goes on: %v", err)
 		}
 

@@ -14,8 +14,8 @@ func (l *Lock) Context() context.Context {
 	return context.WithValue(context.Background(), lockKey{}, l)
 }
 
-// InDoubt reports whether another controller may lead by now.
-func InDoubt(ctx context.Context) bool {
+// IsLeadershipInDoubt reports whether another controller may lead by now.
+func IsLeadershipInDoubt(ctx context.Context) bool {
 	l, ok := ctx.Value(lockKey{}).(*Lock)
 	return ok && l.heldContext() == nil
 }

@@ -22,8 +22,8 @@ const (
 
 // Alarm wakes groups that get no passes when their Lease is not renewed.
 type Alarm struct {
-	// Unattended returns those groups, each with the time after which a renewal is overdue.
-	Unattended func() map[ag.Key]time.Duration
+	// GroupsWithoutPasses returns those groups, each with the time after which a renewal is overdue.
+	GroupsWithoutPasses func() map[ag.Key]time.Duration
 	// Live reads from the API server itself.
 	Live client.Reader
 	// Wake is told how long the Lease had been unchanged when the read began.
@@ -41,7 +41,7 @@ func (w *Watcher) wakeOverdue(ctx context.Context) {
 		}
 
 		var due []ag.Key
-		due, pause = w.takeOverdueGroups(w.alarm.Unattended())
+		due, pause = w.takeOverdueGroups(w.alarm.GroupsWithoutPasses())
 		if len(due) > 0 {
 			readAll(ctx, due, w.confirmOverdue)
 		}

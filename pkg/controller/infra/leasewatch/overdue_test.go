@@ -88,7 +88,7 @@ func TestWakeOverdue_WakesOnlyWhenAReadShowsMoreThanRenewals(t *testing.T) {
 				began := time.Now()
 				reads := 0
 				w := New(nil, &fakeWitness{}, clock.RealClock{}, nil, Alarm{
-					Unattended: func() map[ag.Key]time.Duration {
+					GroupsWithoutPasses: func() map[ag.Key]time.Duration {
 						if !c.resting || len(wakes) > 0 {
 							return nil
 						}

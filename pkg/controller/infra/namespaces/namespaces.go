@@ -25,9 +25,9 @@ type Watch struct {
 	// Client must read from the API server directly, with a deadline for each call.
 	Client client.Client
 	Names  []string
-	// Every is the delay between two checks.
-	Every time.Duration
-	Log   logr.Logger
+	// PollInterval is the delay between two checks.
+	PollInterval time.Duration
+	Log          logr.Logger
 }
 
 // Served returns the namespaces in which the operator can work now, and logs the others.
@@ -68,7 +68,7 @@ func (w Watch) WaitForChange(ctx context.Context, served []string) bool {
 
 	const pollAtOnce = false
 
-	return wait.PollUntilContextCancel(ctx, w.Every, pollAtOnce, hasChanged) == nil
+	return wait.PollUntilContextCancel(ctx, w.PollInterval, pollAtOnce, hasChanged) == nil
 }
 
 // unblockDeletions removes the operator's finalizers in each watched namespace that is no longer usable and is being

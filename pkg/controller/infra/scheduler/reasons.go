@@ -36,7 +36,7 @@ func (p Pass) whyNotIdle() string {
 		return "the last pass has failed"
 	case !p.Complete:
 		return "its objects or its status are being updated"
-	case group.Status.Phase != v1alpha1.PhaseHealthy || p.CutOff != nil:
+	case group.Status.Phase != v1alpha1.PhaseHealthy || p.MissingRoute != nil:
 		return "it is not healthy"
 	case len(scope.Outdated)+len(scope.Retiring)+len(scope.Draining) > 0:
 		return "a pod must be replaced, removed or evicted"

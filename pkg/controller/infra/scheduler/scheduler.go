@@ -191,13 +191,16 @@ func (s *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay
 	state.generation = pass.Group.Generation
 	state.annotations = pass.Group.Annotations
 	isWatched := pass.Report != nil
-	isIdle := verdict.For > 0
+	isIdle := verdict.IdleFor > 0
 	s.setGroupFlags(state, isWatched, isIdle)
 	s.Metrics.CountPass()
 
 	switch {
 	case isIdle:
-		return ctrl.Result{RequeueAfter: pass.idleDuration(verdict.For, state.editedAt), Priority: new(priorityRoutine)}
+		return ctrl.Result{
+			RequeueAfter: pass.idleDuration(verdict.IdleFor, state.editedAt),
+			Priority:     new(priorityRoutine),
+		}
 	case pass.isUrgent():
 		state.urgent = true
 		return ctrl.Result{RequeueAfter: activeDelay, Priority: new(priorityUrgent)}

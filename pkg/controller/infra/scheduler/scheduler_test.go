@@ -37,7 +37,7 @@ type world struct {
 
 func (w *world) Passed(*agops.Report) idle.Verdict {
 	w.polling = true
-	return idle.Verdict{For: time.Minute}
+	return idle.Verdict{IdleFor: time.Minute}
 }
 
 func (w *world) Stop(ag.Key) { w.polling = false }
@@ -121,12 +121,12 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 	}{
 		"nothing": {change: func(p *Pass) { used(p, 10) }, after: time.Minute, priority: priorityRoutine},
 		"a routine check": {
-			change:   func(p *Pass) { p.Scope.Poll(15 * time.Second) },
+			change:   func(p *Pass) { p.Scope.RequeueUnlessIdle(15 * time.Second) },
 			after:    time.Minute,
 			priority: priorityRoutine,
 		},
 		"backups fail": {
-			change:   func(p *Pass) { p.Scope.Poll(15 * time.Second); p.Backups.Failing = new(true) },
+			change:   func(p *Pass) { p.Scope.RequeueUnlessIdle(15 * time.Second); p.Backups.Failing = new(true) },
 			after:    15 * time.Second,
 			priority: priorityRoutine,
 		},
@@ -175,7 +175,7 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 			priority: priorityUsual,
 		},
 		"the Service is late": {
-			change:   func(p *Pass) { p.CutOff = &status.CutOff{Recent: true} },
+			change:   func(p *Pass) { p.MissingRoute = &status.CutOff{WithinGrace: true} },
 			after:    awake,
 			priority: priorityUsual,
 		},

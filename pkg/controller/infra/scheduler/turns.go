@@ -128,8 +128,8 @@ func (s *Scheduler) Done(key ag.Key, now time.Time) {
 	s.enqueueNextTurns(now, key)
 }
 
-// GroupsWait reports whether any group waits for its turn.
-func (s *Scheduler) GroupsWait() bool {
+// HasWaitingGroups reports whether any group waits for its turn.
+func (s *Scheduler) HasWaitingGroups() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

@@ -39,7 +39,7 @@ func TestAdmit_GroupsTakeTurnsInTheOrderInWhichTheyCame(t *testing.T) {
 	w := newWorld(t)
 	now := statustest.Now
 
-	if w.fill(t); w.GroupsWait() {
+	if w.fill(t); w.HasWaitingGroups() {
 		t.Error("groups that have a turn count as waiting")
 	}
 
@@ -49,7 +49,7 @@ func TestAdmit_GroupsTakeTurnsInTheOrderInWhichTheyCame(t *testing.T) {
 		}
 	}
 
-	if got := w.shown(t); got != [3]float64{0, 0, 4} || len(w.GroupsWithoutPasses()) != 4 || !w.GroupsWait() {
+	if got := w.shown(t); got != [3]float64{0, 0, 4} || len(w.GroupsWithoutPasses()) != 4 || !w.HasWaitingGroups() {
 		t.Errorf("gauges %v, and the Leases of %v are watched", got, w.GroupsWithoutPasses())
 	}
 

@@ -81,7 +81,7 @@ func (r *Reconciler) recordChoice(
 		eventType = corev1.EventTypeWarning
 	}
 
-	r.Event(sc.Resource, eventType, v1alpha1.EventArchiveStarted, "Backup",
+	r.RecordEvent(sc.Resource, eventType, v1alpha1.EventArchiveStarted, "Backup",
 		"started archive %s, because %s; every database gets a full backup", chosen.Archive, chosen.whyNew)
 
 	return chosen.record, err

@@ -124,10 +124,10 @@ func (r *Reconciler) Ensure(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	if spec.Managed() {
-		sc.Poll(inputsRecheck)
+		sc.RequeueUnlessIdle(inputsRecheck)
 	}
 
-	if sc.Paused || sc.Fatal {
+	if sc.Paused || sc.BlocksPodCreation {
 		return sc.UseBackup(r.unchangedFindings(ctx, sc, deliveredPolicy))
 	}
 
@@ -242,7 +242,7 @@ func (r *Reconciler) readInputs(ctx context.Context, sc *scope.Scope, deliveredP
 
 	now := r.Clock.Now()
 	if last.generation == sc.Resource.GetGeneration() && now.Before(last.validUntil) {
-		sc.Poll(last.validUntil.Sub(now))
+		sc.RequeueUnlessIdle(last.validUntil.Sub(now))
 		return last
 	}
 

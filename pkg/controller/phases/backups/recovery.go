@@ -74,13 +74,13 @@ func (r *Reconciler) createRecoveryKey(ctx context.Context, sc *scope.Scope, del
 
 	isFirstKey := deliveredKey == "" && !hasArchive
 	if isFirstKey {
-		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventRecoveryKeyCreated, "Create",
+		r.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventRecoveryKeyCreated, "Create",
 			"created the recovery key in Secret %s. Save it outside the cluster: %s", name, saveCommand)
 
 		return public, nil
 	}
 
-	r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventRecoveryKeyReplaced, "Create",
+	r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventRecoveryKeyReplaced, "Create",
 		"Secret %s did not exist, so a new recovery key was created. Keep your copy of the previous key %s: "+
 			"earlier backups need it for "+
 			"passwords, jobs and certificates, and so for databases with TDE. Save the new key too: %s",

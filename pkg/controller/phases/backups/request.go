@@ -56,7 +56,7 @@ func (r *Reconciler) stepRequest(ctx context.Context, f facts, request *v1alpha1
 		var calls []taskCall
 		result, calls = current.nextStep(f)
 
-		if len(calls) > 0 && !current.sending && !leader.InDoubt(ctx) {
+		if len(calls) > 0 && !current.sending && !leader.IsLeadershipInDoubt(ctx) {
 			current.sending = true
 			key := ag.Key{Namespace: f.server.Namespace, Name: f.server.Name}
 			r.senders.Go(func() { r.sendTasks(context.WithoutCancel(ctx), key, current, calls) })

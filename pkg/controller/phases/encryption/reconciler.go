@@ -76,7 +76,7 @@ func (r *Reconciler) Advance(ctx context.Context, sc *scope.Scope, replicas []ag
 	}
 
 	sc.Encryption = f.judgeEncryption()
-	sc.Poll(recheckInterval)
+	sc.RequeueUnlessIdle(recheckInterval)
 
 	if sc.Encryption.Condition.Reason != v1alpha1.ReasonAsExpected {
 		sc.Requeue(scope.InputRecheck)

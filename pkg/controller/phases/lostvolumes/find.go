@@ -119,8 +119,8 @@ func (r *Reconciler) decideEmptyStart(
 
 	// A replica that was just added has lost nothing. The status has neither a volume nor a message for it.
 	isNewReplica := status.Volume == nil && status.Message == ""
-	if !sc.Paused && !sc.Fatal && !isNewReplica {
-		r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Create",
+	if !sc.Paused && !sc.BlocksPodCreation && !isNewReplica {
+		r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Create",
 			"%s has lost its volume, and gets an empty one that is seeded from the primary", affected.name)
 	}
 

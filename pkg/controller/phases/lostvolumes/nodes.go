@@ -47,8 +47,10 @@ func nodesOfLocalVolume(volume *corev1.PersistentVolume) []nodeRef {
 	return nodes
 }
 
-// OnOneNode reports whether only one node can use a volume.
-func OnOneNode(volume *corev1.PersistentVolume) bool { return len(nodesOfLocalVolume(volume)) == 1 }
+// IsLocalToOneNode reports whether only one node can use a volume.
+func IsLocalToOneNode(volume *corev1.PersistentVolume) bool {
+	return len(nodesOfLocalVolume(volume)) == 1
+}
 
 // selectsSingleNodes reports whether a requirement lists individual nodes. It recognizes the node's name, the label
 // kubernetes.io/hostname, and the labels of CSI drivers for local disks, such as topology.topolvm.io/node and

@@ -60,7 +60,7 @@ func (r *Reconciler) Replace(
 		}
 
 		next := planStep(group, name, lost, report.Writes().PrimaryUp(), report.VolumeHold(name), r.Clock.Now())
-		changesBlocked := sc.Paused || sc.Fatal
+		changesBlocked := sc.Paused || sc.BlocksPodCreation
 		mayActNow := mayAct && !acted && !changesBlocked
 
 		switch {
@@ -210,7 +210,7 @@ func (r *Reconciler) deleteClaims(
 			return fmt.Errorf("delete PVC %s: %w", claim.Name, err)
 		}
 
-		r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Delete",
+		r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Delete",
 			"deleted PVC %s to replace it: %s", claim.Name, why)
 	}
 

@@ -58,7 +58,7 @@ func (r *Reconciler) deleteScratch(
 	awaitsNode := scratch.kind == v1alpha1.VolumeBackup &&
 		scratch.loss == ag.VolumeNodeGone &&
 		r.Clock.Since(lost.Since.Time) < NodeGracePeriod
-	changesBlocked := sc.Paused || sc.Fatal
+	changesBlocked := sc.Paused || sc.BlocksPodCreation
 
 	if !awaitsNode && !changesBlocked && !r.wasDeletionForbidden(sc) {
 		err := r.deleteClaims(ctx, sc, []*corev1.PersistentVolumeClaim{scratch.claim}, "its volume is lost")

@@ -30,10 +30,10 @@ type Decision struct {
 	// Record and Mounts are what the data PVC must hold.
 	Record workload.LastPod
 	Mounts []workload.Mount
-	// Force asks to delete the pod without waiting for its node.
-	Force bool
-	// Reschedule asks to delete a pod that has no node yet, because the nodes to avoid have changed.
-	Reschedule bool
+	// ForceDeletePod asks to delete the pod without waiting for its node.
+	ForceDeletePod bool
+	// DeleteUnscheduledPod asks to delete a pod that has no node yet, because the nodes to avoid have changed.
+	DeleteUnscheduledPod bool
 	// NeedsNode says that the instance is down for lack of a node, and that Karpenter does not see this from its pod.
 	NeedsNode bool
 	// RecheckAfter is the time until the next decision.
@@ -92,9 +92,9 @@ func Decide(facts Facts) Decision {
 // mounted, so the pod must avoid them. It is created again if it avoids another set of nodes. If it avoids the right
 // ones and fits nowhere else, a new node is needed.
 func (d *Decision) decideOnUnscheduledPod(pod *corev1.Pod, staleNodes []string) {
-	d.Reschedule = pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(staleNodes, ",")
+	d.DeleteUnscheduledPod = pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(staleNodes, ",")
 	d.RecheckAfter = scope.InputRecheck
-	d.NeedsNode = len(staleNodes) > 0 && !d.Reschedule && fitsNoNode(pod)
+	d.NeedsNode = len(staleNodes) > 0 && !d.DeleteUnscheduledPod && fitsNoNode(pod)
 }
 
 // whyNoTargetNode returns why the instance has no node to move to, or "".
@@ -136,7 +136,7 @@ func (d *Decision) noteAttachments(facts Facts) {
 	}
 
 	// The first record of a running pod waits until its instance manager has shown that it is new enough.
-	awaitsManager := workload.Runs(facts.Pod) && !managerResponds && len(facts.LastPod.Attachments) == 0
+	awaitsManager := workload.HasRunningContainer(facts.Pod) && !managerResponds && len(facts.LastPod.Attachments) == 0
 
 	node := workload.ViewNode(facts.Nodes[facts.LastPod.Node])
 	mount := workload.Mount{Node: facts.LastPod.Node, BootID: node.BootID, ReadySince: node.ReadySince}
@@ -208,7 +208,7 @@ func (d *Decision) decideOnLostNode(facts Facts) {
 			" is not Ready, but the instance manager there responds; the instance moves when that ends, " +
 			"or when Kubernetes has evicted the pod, by default after five minutes"
 	default:
-		d.Force = true
+		d.ForceDeletePod = true
 
 		d.Step = "node " + node + " is lost; deleting the pod, so that Kubernetes detaches its volumes"
 		if len(facts.Pod.Finalizers) > 0 {

@@ -119,7 +119,7 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 			t.Errorf("the obstacle is %q, want none", d.Obstacle)
 		}
 
-		if d.Force {
+		if d.ForceDeletePod {
 			t.Errorf("%q: the pod is deleted by force before its node is lost: %+v", c.obstacle, d)
 		}
 
@@ -127,7 +127,7 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 
 		f.Nodes = nil
 		f.Manager = ag.ManagerStatus{}
-		if d := Decide(f); d.Force != c.moves {
+		if d := Decide(f); d.ForceDeletePod != c.moves {
 			t.Errorf("%q, after the deletion of the node: %+v", c.obstacle, d)
 		}
 
@@ -180,12 +180,12 @@ func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
 
 	f.Manager = ag.ManagerStatus{}
 	f.NotReadyFor = time.Minute
-	if d := Decide(f); !d.Force {
+	if d := Decide(f); !d.ForceDeletePod {
 		t.Errorf("%+v", d)
 	}
 
 	f.AllNodes[1].Spec.Unschedulable = true
-	if d := Decide(f); d.Force {
+	if d := Decide(f); d.ForceDeletePod {
 		t.Errorf("without another node: %+v", d)
 	}
 }

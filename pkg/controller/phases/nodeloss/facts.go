@@ -70,7 +70,7 @@ func (f Facts) whyVolumeCannotMove(volume Volume) string {
 	spec := volume.PV.Spec
 	subject := "the volume of PVC " + volume.Claim
 	switch class := f.Classes[spec.StorageClassName]; {
-	case lostvolumes.OnOneNode(volume.PV):
+	case lostvolumes.IsLocalToOneNode(volume.PV):
 		return subject + " is local to its node"
 	case spec.CSI == nil:
 		return subject + " is not a CSI volume, and its StorageClass cannot change. Create a StorageClass whose " +
@@ -80,7 +80,7 @@ func (f Facts) whyVolumeCannotMove(volume Volume) string {
 		return subject + " can be attached to several nodes at once"
 	case class != nil && class.Provisioner != spec.CSI.Driver:
 		return subject + " has the driver " + spec.CSI.Driver + ", which is not that of its StorageClass"
-	case f.Pod != nil && workload.Runs(f.Pod) && !isAttached(f.Attachments[volume.Attachment]):
+	case f.Pod != nil && workload.HasRunningContainer(f.Pod) && !isAttached(f.Attachments[volume.Attachment]):
 		return subject + " is not attached to the node by its driver, so no detach can cut the node off"
 	}
 

@@ -79,7 +79,7 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 	switch {
 	case sc.PauseRequested:
 		facts.WhyBlocked = "the instance is paused"
-	case sc.Fatal:
+	case sc.BlocksPodCreation:
 		facts.WhyBlocked = "a new pod could not be created; see the condition Configured"
 	}
 
@@ -137,7 +137,7 @@ func (m *Mover) applyDecision(
 
 	// An unscheduled pod is deleted if the nodes to avoid have changed. That comes first, because the records that are
 	// written below no longer show the change.
-	if decision.Reschedule {
+	if decision.DeleteUnscheduledPod {
 		unchanged := client.Preconditions{UID: &pod.UID, ResourceVersion: &pod.ResourceVersion}
 		if err := m.Delete(ctx, pod, unchanged); err != nil {
 			return fmt.Errorf("delete pod %s: %w", pod.Name, err)
@@ -156,7 +156,7 @@ func (m *Mover) applyDecision(
 		}
 	}
 
-	if !decision.Force {
+	if !decision.ForceDeletePod {
 		return nil
 	}
 
@@ -174,7 +174,7 @@ func (m *Mover) forceDeletePod(ctx context.Context, sc *scope.Scope, pod *corev1
 		return fmt.Errorf("delete pod %s by force: %w", pod.Name, err)
 	}
 
-	m.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete",
+	m.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete",
 		"deleted pod %s by force, to move it from the lost node %s", pod.Name, lostNode)
 
 	return nil

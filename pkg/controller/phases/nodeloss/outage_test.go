@@ -61,8 +61,8 @@ func TestDecide_OnlyNodesThatWereLostRecentlyPreventAMove(t *testing.T) {
 		addNotReadyNodes(&f, 15, test.ago, test.taints...)
 		loseNode(&f)
 
-		if decision := Decide(f); decision.Force != test.moves {
-			t.Errorf("%s: moves is %t, want %t: %s", name, decision.Force, test.moves, decision.Obstacle)
+		if decision := Decide(f); decision.ForceDeletePod != test.moves {
+			t.Errorf("%s: moves is %t, want %t: %s", name, decision.ForceDeletePod, test.moves, decision.Obstacle)
 		}
 	}
 }
@@ -103,8 +103,8 @@ func TestDecide_TheObstacleAtRestIsThatOfTheMove(t *testing.T) {
 			t.Fatalf("changes %b: %q at rest, but %q after the loss", subset, atRest.Obstacle, afterLoss.Obstacle)
 		}
 
-		if afterLoss.Force != (atRest.Obstacle == "") {
-			t.Fatalf("changes %b: moves is %t with the obstacle %q", subset, afterLoss.Force, atRest.Obstacle)
+		if afterLoss.ForceDeletePod != (atRest.Obstacle == "") {
+			t.Fatalf("changes %b: moves is %t with the obstacle %q", subset, afterLoss.ForceDeletePod, atRest.Obstacle)
 		}
 	}
 }

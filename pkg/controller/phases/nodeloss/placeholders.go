@@ -116,14 +116,14 @@ func (m *Mover) createPlaceholder(ctx context.Context, sc *scope.Scope, facts Fa
 
 	switch err := m.Create(ctx, placeholder, client.FieldOwner(kube.FieldManager)); {
 	case apierrors.IsAlreadyExists(err): // the cache is behind
-	case kube.Rejected(err):
+	case kube.IsRejected(err):
 		reportRejection(sc, err)
 
 		return nil
 	case err != nil:
 		return fmt.Errorf("create pod %s: %w", name, err)
 	default:
-		m.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create",
+		m.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create",
 			"created pod %s, so that Karpenter adds a node for %s", name, facts.Pod.Name)
 	}
 

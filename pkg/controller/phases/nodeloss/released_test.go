@@ -47,7 +47,7 @@ func TestReleased_APodThatAvoidsTheLostNodeIsKept(t *testing.T) {
 			r.Broken("annotation mounts", "the lost node counts as safe")
 		}
 
-		if Decide(facts).Reschedule {
+		if Decide(facts).DeleteUnscheduledPod {
 			r.Broken("annotation avoids", "the pod counts as one that avoids other nodes, and is deleted")
 		}
 	})

@@ -133,7 +133,7 @@ func (r *Reconciler) createAuthority(ctx context.Context, sc *scope.Scope) (*cor
 	}
 
 	if scope.HasStarted(sc.Server) {
-		r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
+		r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
 			"Secret %s was missing, and was created again with a new certificate authority, "+
 				"which each server uses after its next restart. "+
 				"Restore the Secret before then, or let applications trust the new authority in ConfigMap %s",
@@ -150,7 +150,7 @@ func (r *Reconciler) ensureReplicaCertificates(
 	ctx context.Context,
 	sc *scope.Scope,
 	authority *certs.Authority,
-	userCert *certs.Own,
+	userCert *certs.UsersCertificate,
 	userAuthority *signer,
 	replica string,
 ) error {
@@ -217,7 +217,7 @@ func (r *Reconciler) ensureReplicaCertificates(
 
 // whyCopyUserCertificate returns why the user's certificate must be copied into a replica's Secret, or "" if the
 // replica already has that certificate and its key.
-func whyCopyUserCertificate(sc *scope.Scope, userCert *certs.Own, tls desired.ReplicaTLS) string {
+func whyCopyUserCertificate(sc *scope.Scope, userCert *certs.UsersCertificate, tls desired.ReplicaTLS) string {
 	if bytes.Equal(userCert.Cert, tls.ServerCert) && bytes.Equal(userCert.Key, tls.ServerKey) {
 		return ""
 	}
@@ -251,7 +251,7 @@ func (r *Reconciler) storeCertificates(
 	sc.NoteSecret(replica, tls)
 
 	if oldSecret != nil {
-		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew",
+		r.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew",
 			"certificates of %s were renewed: %s",
 			replica, cause)
 	}

@@ -19,10 +19,10 @@ import (
 // keytabRecheck is the delay between readings of the user's keytab, which no watch covers.
 const keytabRecheck = 30 * time.Second
 
-// EnsureDirectory copies a usable keytab for Active Directory to the Secret that pods mount, and records in the scope
+// EnsureKeytab copies a usable keytab for Active Directory to the Secret that pods mount, and records in the scope
 // what that copy holds. A fault of the user's Secret is not an error, because pods must still be recreated: the last
 // usable copy stays in use.
-func (r *Reconciler) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
+func (r *Reconciler) EnsureKeytab(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.DirectorySecretName(sc.Server.Name)
 	if sc.Server.Spec.ActiveDirectory == nil {
 		return r.deleteKeytabCopy(ctx, sc, name)

@@ -59,7 +59,7 @@ func (r *Reconciler) extendAuthorityIfDue(
 	}
 
 	sc.NotePreviousAuthority(updated.Annotations[v1alpha1.AnnotationPreviousExpiry])
-	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventAuthorityRenewed, "Renew",
+	r.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventAuthorityRenewed, "Renew",
 		"the certificate authority was renewed with the same key. Clients with a copy of the old ca.crt need the new "+
 			"one from ConfigMap %s before %s",
 		v1alpha1.CAConfigMapName(sc.Server.Name), humanize.RFC3339(previousExpiry))
@@ -74,7 +74,7 @@ func whyRenew(authority *certs.Authority, cert, key []byte, leaf certs.Leaf, req
 		return why
 	}
 
-	if parsed, err := certs.ParseCertificate(cert); err == nil && certs.Issued(parsed).Before(requestedAt) {
+	if parsed, err := certs.ParseCertificate(cert); err == nil && certs.IssuedAt(parsed).Before(requestedAt) {
 		return "a rotation was requested"
 	}
 

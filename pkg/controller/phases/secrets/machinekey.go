@@ -75,7 +75,7 @@ func (r *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) erro
 // only before the first start, because pods on volumes that have the key must still be recreated.
 func reportMissingMachineKey(sc *scope.Scope, reason, fault string) {
 	server := sc.Server
-	sc.Fatal = sc.Fatal || !sc.HasPassword // sa has a password once a server has run
+	sc.BlocksPodCreation = sc.BlocksPodCreation || !sc.HasPassword // sa has a password once a server has run
 	sc.Requeue(scope.InputRecheck)
 	sc.AddProblem(scope.Problem{
 		Reason: reason,

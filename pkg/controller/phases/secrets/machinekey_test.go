@@ -73,8 +73,8 @@ func TestEnsureMachineKey(t *testing.T) {
 			t.Errorf("%s: EnsureMachineKey fails: %v", name, err)
 		}
 
-		if sc.Fatal != c.fatal {
-			t.Errorf("%s: pods are held back: %v, want %v", name, sc.Fatal, c.fatal)
+		if sc.BlocksPodCreation != c.fatal {
+			t.Errorf("%s: pods are held back: %v, want %v", name, sc.BlocksPodCreation, c.fatal)
 		}
 
 		if reason != c.reason {

@@ -94,7 +94,7 @@ func (r *Reconciler) createOperatorSecret(ctx context.Context, sc *scope.Scope, 
 
 	created, err := r.createSecret(ctx, sc.Server.OperatorSecret(password))
 	if created && scope.HasStarted(sc.Server) {
-		r.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
+		r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
 			"Secret %s was missing, and was created again with %s",
 			v1alpha1.OperatorSecretName(sc.Server.Name), recreatedWith)
 	}

@@ -31,7 +31,7 @@ func TestTheSecretOfALoginDoesNotBecomeTheOperatorsOwn(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if !sc.Fatal {
+	if !sc.BlocksPodCreation {
 		t.Error("pods are not held back")
 	}
 

@@ -20,7 +20,7 @@ import (
 
 // readUserCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or
 // if the certificate is unusable; in that case it records a problem, and the servers keep their current certificates.
-func (r *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
+func (r *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (*certs.UsersCertificate, error) {
 	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
 	}
@@ -40,7 +40,7 @@ func (r *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (
 		return nil, err
 	}
 
-	userCert, err := certs.ReadOwn(
+	userCert, err := certs.ReadUsersCertificate(
 		secret.Data[desired.KeyTLSCert],
 		secret.Data[desired.KeyTLSKey],
 		secret.Data[desired.KeyCA],
@@ -98,7 +98,7 @@ func (r *Reconciler) storeTrustAnchors(
 
 	wanted := userAnchors
 	if earlier := certs.Without(stored, wanted); len(earlier) > 0 {
-		olderPodsRun, err := r.hasOlderPods(ctx, sc, authority.Since())
+		olderPodsRun, err := r.hasOlderPods(ctx, sc, authority.CreatedAt())
 		if err != nil {
 			return nil, err
 		}

@@ -104,7 +104,7 @@ func (r *PasswordRotator) continueRotation(
 			return err
 		}
 
-		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Rotate",
+		r.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Rotate",
 			"every server has the new password of the login kubectl_mssql")
 	}
 
@@ -159,7 +159,7 @@ func (r *PasswordRotator) beginRotation(
 		return nil, err
 	}
 
-	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Request",
+	r.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Request",
 		"Secret %s has a new password, requested by %s (%s)", secret.Name, cmp.Or(request.By, "unknown"), request.ID)
 
 	return answer, nil

@@ -79,7 +79,7 @@ func TestAWeakPasswordIsRefusedWithCauseAndRemedyAndWithoutBeingTold(t *testing.
 	sc := &scope.Scope{}
 	checkPasswordSecret(secret, "SA_PASSWORD", sc)
 
-	if !sc.Fatal || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
+	if !sc.BlocksPodCreation || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
 		t.Fatalf("%+v", sc.Problems)
 	}
 
@@ -91,7 +91,7 @@ func TestAWeakPasswordIsRefusedWithCauseAndRemedyAndWithoutBeingTold(t *testing.
 	sc = &scope.Scope{}
 	checkPasswordSecret(secret, "password", sc)
 
-	if !sc.Fatal || sc.Problems[0].Reason != v1alpha1.ReasonSecretKeyMissing {
+	if !sc.BlocksPodCreation || sc.Problems[0].Reason != v1alpha1.ReasonSecretKeyMissing {
 		t.Errorf("%+v", sc.Problems)
 	}
 }
@@ -118,8 +118,11 @@ func TestAPasswordThatBecomesWeakKeepsNoServerAway(t *testing.T) {
 		} {
 			checkPasswordSecret(secret, "password", sc)
 
-			if sc.Fatal == worked || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
-				t.Errorf("%s that has worked: %v; no pods: %v, %+v", sc.Server.Kind, worked, sc.Fatal, sc.Problems)
+			if sc.BlocksPodCreation == worked ||
+				len(sc.Problems) != 1 ||
+				sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
+				t.Errorf("%s that has worked: %v; no pods: %v, %+v",
+					sc.Server.Kind, worked, sc.BlocksPodCreation, sc.Problems)
 			}
 		}
 	}

@@ -35,7 +35,9 @@ func (r *Reconciler) publishAuthority(
 			return err
 		}
 
-		predatesAuthority := func(pod corev1.Pod) bool { return pod.CreationTimestamp.Time.Before(authority.Since()) }
+		predatesAuthority := func(pod corev1.Pod) bool {
+			return pod.CreationTimestamp.Time.Before(authority.CreatedAt())
+		}
 		if slices.ContainsFunc(pods, predatesAuthority) {
 			bundle = slices.Concat(bundle, replacedAuthorities)
 		}

@@ -79,7 +79,7 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 			"Secret %s does not have the key %s with the password of sa. Add the key to the Secret, "+
 				"or name another key in spec.saPasswordSecretRef", secret.Name, key))
 	case weakness == "": // SQL Server accepts the password despite its flaw
-		sc.SAPasswordFlaw = flaw.InUse("sa")
+		sc.SAPasswordFlaw = flaw.WarningForLogin("sa")
 	default:
 		message := fmt.Sprintf("the password in Secret %s, key %s, does not meet SQL Server's policy: %s. "+
 			"It needs 8 to 128 characters from at least three of these classes: "+
@@ -90,7 +90,7 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonWeakPassword, Message: message})
 		// A weak password blocks only the first start. Later, an evicted pod must still be recreated.
-		sc.Fatal = sc.Fatal || !scope.HasStarted(sc.Server)
+		sc.BlocksPodCreation = sc.BlocksPodCreation || !scope.HasStarted(sc.Server)
 	}
 }
 

@@ -29,7 +29,7 @@ func TestSAPassword_WithAMarkIsNamedAndBlocksNothing(t *testing.T) {
 
 	sc := checkSAContent("\ufeffStr0ng-Passw0rd!\r\n")
 
-	if sc.Fatal || len(sc.Problems) > 0 {
+	if sc.BlocksPodCreation || len(sc.Problems) > 0 {
 		t.Errorf("the server is held back: %+v", sc.Problems)
 	}
 
@@ -43,7 +43,8 @@ func TestSAPassword_InUTF16IsRefusedWithTheConversion(t *testing.T) {
 
 	sc := checkSAContent(savedtext.UTF16("\ufeffStr0ng-Passw0rd!\r\n", binary.LittleEndian))
 
-	if message := scope.ProblemText(sc.Problems); !sc.Fatal || !strings.Contains(message, "iconv -f UTF-16") {
-		t.Errorf("held back: %v; %s", sc.Fatal, message)
+	if message := scope.ProblemText(sc.Problems); !sc.BlocksPodCreation ||
+		!strings.Contains(message, "iconv -f UTF-16") {
+		t.Errorf("held back: %v; %s", sc.BlocksPodCreation, message)
 	}
 }

@@ -59,7 +59,7 @@ func (v Volume) upTo(limit string) Volume {
 }
 
 func (v Volume) needs(size int64) Volume {
-	v.Needed = size * gib
+	v.BytesNeededByBackup = size * gib
 	return v
 }
 

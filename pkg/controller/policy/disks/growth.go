@@ -71,7 +71,7 @@ func (v Volume) needsExpansion() bool {
 		return false
 	}
 
-	workAwaitsSpace := max(v.Needed, v.Use.AwaitedBytes) > v.Use.TotalBytes
+	workAwaitsSpace := max(v.BytesNeededByBackup, v.Use.AwaitedBytes) > v.Use.TotalBytes
 	almostFull := v.Use.Percent() >= highPercent
 	fillsFast := v.Use.Percent() >= earlyPercent && isFullWithin(*v.Use, expansionLeadTime)
 
@@ -85,7 +85,7 @@ func (v Volume) nextSize() int64 {
 	expectedUse := float64(v.Use.UsedBytes) + v.Use.BytesPerSecond*expansionLeadTime.Seconds()
 	forGrowth := expectedUse / targetUsedShare
 	// A backup gets room to spare, because its file would otherwise start the next expansion.
-	forBackup := float64(v.Needed) * 100 / lowPercent
+	forBackup := float64(v.BytesNeededByBackup) * 100 / lowPercent
 	limited := min(max(forGrowth, forBackup, size*minFactor), size*maxFactor)
 
 	// A restore knows its size, so it gets all of it at once, even beyond maxFactor.

@@ -17,8 +17,8 @@ type Volume struct {
 	Claim *corev1.PersistentVolumeClaim
 	// Use is nil if the volume is not measured now.
 	Use *ag.VolumeUse
-	// Needed is the size of the file system at which a backup that waits for space would fit, or zero.
-	Needed int64
+	// BytesNeededByBackup is the size of the file system at which a backup that waits for space would fit, or zero.
+	BytesNeededByBackup int64
 }
 
 // UseOf returns what an instance manager has measured on a volume, or nil.

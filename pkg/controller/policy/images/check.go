@@ -13,21 +13,21 @@ import (
 
 // Facts holds the inputs of Check.
 type Facts struct {
-	// Wanted is spec.image, and Recorded is status.image.
-	Wanted   string
-	Recorded v1alpha1.ImageStatus
+	// WantedImage is spec.image, and Recorded is status.image.
+	WantedImage string
+	Recorded    v1alpha1.ImageStatus
 	// Edition is spec.edition.
 	Edition v1alpha1.Edition
-	// Started is true if a server has ever run. Until then there is nothing to protect.
-	Started bool
+	// HasEverStarted is true if a server has ever run. Until then there is nothing to protect.
+	HasEverStarted bool
 	// RolledOut is true if an operator that checks no images has reported that every pod has the present spec.
 	RolledOut bool
-	// Ready lists the images of the ready pods.
-	Ready []string
+	// ImagesOfReadyPods lists the images of the ready pods.
+	ImagesOfReadyPods []string
 	// Primary is the server that was primary last, or the instance.
 	Primary Server
-	// Manual is true if only a person starts an upgrade to a newer major version.
-	Manual bool
+	// ManualUpgrades is true if only a person starts an upgrade to a newer major version.
+	ManualUpgrades bool
 	// Probe is what the probe pod has found out about Wanted.
 	Probe Finding
 }
@@ -57,9 +57,9 @@ func (v Verdict) BlocksRollout() bool {
 // Check decides whether spec.image is accepted, and returns the next status.image with the condition ImageReady. A
 // changed image must pass a probe first. Until then, new pods get the image that was accepted before.
 func Check(f Facts) Verdict {
-	if !f.Started {
+	if !f.HasEverStarted {
 		// no server has run yet, so there is no data to protect
-		return Verdict{Image: v1alpha1.ImageStatus{Accepted: f.Wanted}}
+		return Verdict{Image: v1alpha1.ImageStatus{Accepted: f.WantedImage}}
 	}
 
 	verdict := Verdict{Image: f.Recorded}
@@ -71,13 +71,13 @@ func Check(f Facts) Verdict {
 	adoptImageOfPrimary(image, f)
 
 	// A refusal is remembered only while spec.image asks for the refused image.
-	if image.Refused != f.Wanted || image.Accepted == f.Wanted {
+	if image.Refused != f.WantedImage || image.Accepted == f.WantedImage {
 		image.Refused = ""
 		image.RefusedVersion = ""
 	}
 
 	switch {
-	case image.Accepted == f.Wanted:
+	case image.Accepted == f.WantedImage:
 		verdict.markAccepted(f)
 	case image.Refused != "":
 		// The status has the result of the earlier probe, so no new probe pod is needed.
@@ -101,7 +101,7 @@ func adoptImageOfPrimary(image *v1alpha1.ImageStatus, f Facts) {
 		return
 	}
 
-	if primary.Image != f.Wanted {
+	if primary.Image != f.WantedImage {
 		if !ag.NewerMajor(primary.Version, image.Version) {
 			return
 		}
@@ -119,7 +119,7 @@ func adoptImageOfPrimary(image *v1alpha1.ImageStatus, f Facts) {
 // old image that the primary still runs. At any other time it is empty.
 func updatePreviousImage(image *v1alpha1.ImageStatus, f Facts) {
 	// If a person must start an upgrade, an image of unknown version is treated as a newer major version.
-	mayBeNewerMajor := f.Manual && image.Version == "" && image.Previous != ""
+	mayBeNewerMajor := f.ManualUpgrades && image.Version == "" && image.Previous != ""
 	isUpgrade := mayBeNewerMajor || ag.NewerMajor(image.Version, f.Primary.Version)
 
 	switch {
@@ -134,15 +134,15 @@ func updatePreviousImage(image *v1alpha1.ImageStatus, f Facts) {
 // CRD was older.
 func (f Facts) guessImageInUse() string {
 	switch {
-	case f.RolledOut || slices.Contains(f.Ready, f.Wanted):
-		return f.Wanted
+	case f.RolledOut || slices.Contains(f.ImagesOfReadyPods, f.WantedImage):
+		return f.WantedImage
 	case f.Primary.Image != "":
 		return f.Primary.Image
-	case len(f.Ready) > 0:
-		return f.Ready[0]
+	case len(f.ImagesOfReadyPods) > 0:
+		return f.ImagesOfReadyPods[0]
 	}
 
-	return f.Wanted
+	return f.WantedImage
 }
 
 // applyFinding accepts or refuses spec.image by what the probe has found. While the probe has no result, the verdict is
@@ -157,15 +157,15 @@ func (v *Verdict) applyFinding(f Facts, finding Finding) {
 	case !finding.Done && finding.Pod == "":
 		v.Status = metav1.ConditionUnknown
 		v.Reason = v1alpha1.ReasonCheckingImage
-		v.Message = "image " + f.Wanted + " is not checked yet"
+		v.Message = "image " + f.WantedImage + " is not checked yet"
 	case !finding.Done:
 		v.Status = metav1.ConditionUnknown
 		v.Reason = v1alpha1.ReasonCheckingImage
-		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", finding.Pod, f.Wanted)
+		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", finding.Pod, f.WantedImage)
 	case finding.NoServer:
-		v.Image.Refused = f.Wanted
+		v.Image.Refused = f.WantedImage
 		v.markRefused(v1alpha1.ReasonNotSQLServer,
-			fmt.Sprintf("image %s does not contain SQL Server. Correct spec.image", f.Wanted))
+			fmt.Sprintf("image %s does not contain SQL Server. Correct spec.image", f.WantedImage))
 	default:
 		v.acceptOrRefuseVersion(f, finding)
 	}
@@ -174,30 +174,30 @@ func (v *Verdict) applyFinding(f Facts, finding Finding) {
 // acceptOrRefuseVersion accepts spec.image, unless its SQL Server is an older major version than the primary's, or
 // lacks the edition of the spec. If the probe could not read the version, the image's tag supplies it.
 func (v *Verdict) acceptOrRefuseVersion(f Facts, finding Finding) {
-	version := cmp.Or(finding.Version, ag.VersionOfTag(f.Wanted))
+	version := cmp.Or(finding.Version, ag.VersionOfTag(f.WantedImage))
 
 	switch {
 	case ag.NewerMajor(f.Primary.Version, version):
-		v.Image.Refused = f.Wanted
+		v.Image.Refused = f.WantedImage
 		v.Image.RefusedVersion = version
 		v.markRefused(v1alpha1.ReasonDowngrade,
 			fmt.Sprintf("image %s has %s, which cannot open the databases of %s. Set spec.image to %s or a newer one",
-				f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), v.Image.Accepted))
+				f.WantedImage, ag.ProductName(version), ag.ProductName(f.Primary.Version), v.Image.Accepted))
 	// A missing edition is refused only for another major version, so that the version that runs still gets updates.
 	case ag.EditionOf(string(f.Edition), version).Absent && ag.Major(version) != ag.Major(f.Primary.Version):
-		v.Image.Refused = f.Wanted
+		v.Image.Refused = f.WantedImage
 		v.Image.RefusedVersion = version
 		v.markRefused(v1alpha1.ReasonEditionNotInVersion,
 			fmt.Sprintf("image %s has %s, which has no edition %s. Set spec.image back, or change the edition first",
-				f.Wanted, ag.ProductName(version), f.Edition))
+				f.WantedImage, ag.ProductName(version), f.Edition))
 	default:
 		v.Image.Previous = cmp.Or(v.Image.Previous, v.Image.Accepted)
-		v.Image.Accepted = f.Wanted
+		v.Image.Accepted = f.WantedImage
 		v.Image.Version = version
 		v.markAccepted(f)
 
 		if finding.Version == "" {
-			v.Message = fmt.Sprintf("image %s is accepted without a check: %s", f.Wanted, finding.Unchecked)
+			v.Message = fmt.Sprintf("image %s is accepted without a check: %s", f.WantedImage, finding.WhyUnchecked)
 		}
 	}
 }
@@ -214,7 +214,7 @@ func (v *Verdict) markAccepted(f Facts) {
 	v.Status = metav1.ConditionTrue
 
 	v.Reason = v1alpha1.ReasonAsExpected
-	v.Message = "new pods get image " + f.Wanted
+	v.Message = "new pods get image " + f.WantedImage
 	if version := v.Image.Version; version != "" {
 		v.Message += " with " + ag.ProductName(version)
 	}

@@ -30,9 +30,9 @@ func TestCheck(t *testing.T) {
 		reason string
 		probes bool
 	}{
-		"at rest": {change: func(f *Facts) { f.Wanted = "old" }, want: old, reason: good, probes: false},
+		"at rest": {change: func(f *Facts) { f.WantedImage = "old" }, want: old, reason: good, probes: false},
 		"never started": {
-			change: func(f *Facts) { f.Started = false },
+			change: func(f *Facts) { f.HasEverStarted = false },
 			want:   recorded{Accepted: "new"},
 			reason: "",
 			probes: false,
@@ -105,7 +105,7 @@ func TestCheck(t *testing.T) {
 		},
 		"without a version, but with Microsoft's tag": {
 			change: func(f *Facts) {
-				f.Wanted = microsofts
+				f.WantedImage = microsofts
 				f.Probe = Finding{Done: true}
 			},
 			want:   recorded{Accepted: "old", Refused: microsofts, RefusedVersion: "15"},
@@ -114,9 +114,9 @@ func TestCheck(t *testing.T) {
 		},
 		"without a version, but with Microsoft's tag in another repository": {
 			change: func(f *Facts) {
-				f.Wanted = mirrored
+				f.WantedImage = mirrored
 				f.Probe = Finding{Done: true}
-				f.Manual = true
+				f.ManualUpgrades = true
 			},
 			want:   recorded{Accepted: mirrored, Version: "16"},
 			reason: good,
@@ -124,9 +124,9 @@ func TestCheck(t *testing.T) {
 		},
 		"without a version, where a person starts an upgrade": {
 			change: func(f *Facts) {
-				f.Wanted = dated
+				f.WantedImage = dated
 				f.Probe = Finding{Done: true}
-				f.Manual = true
+				f.ManualUpgrades = true
 			},
 			want:   recorded{Accepted: dated, Previous: "old"},
 			reason: good,
@@ -136,7 +136,7 @@ func TestCheck(t *testing.T) {
 			change: func(f *Facts) {
 				f.Recorded = recorded{Accepted: "new", Previous: "old"}
 				f.Primary.Image = "new"
-				f.Manual = true
+				f.ManualUpgrades = true
 			},
 			want:   recorded{Accepted: "new"},
 			reason: good,
@@ -154,7 +154,7 @@ func TestCheck(t *testing.T) {
 		"a wrong tag during an upgrade": {
 			change: func(f *Facts) {
 				f.Recorded = upgrading
-				f.Wanted = "wrong"
+				f.WantedImage = "wrong"
 				f.Probe.PullFailure = "no"
 			},
 			want:   upgrading,
@@ -164,7 +164,7 @@ func TestCheck(t *testing.T) {
 		"taken back": {
 			change: func(f *Facts) {
 				f.Recorded = upgrading
-				f.Wanted = "old"
+				f.WantedImage = "old"
 			},
 			want:   recorded{Accepted: "old", Version: v2022},
 			reason: good,
@@ -182,7 +182,7 @@ func TestCheck(t *testing.T) {
 		"taken back, but a failover has upgraded the databases": {
 			change: func(f *Facts) {
 				f.Recorded = recorded{Accepted: "old", Version: v2022}
-				f.Wanted = "old"
+				f.WantedImage = "old"
 				f.Primary = Server{Image: "new", Version: v2025, Ready: true}
 			},
 			want:   recorded{Accepted: "new", Version: v2025, Refused: "old", RefusedVersion: v2022},
@@ -202,7 +202,7 @@ func TestCheck(t *testing.T) {
 		"after an older operator, in its rollout": {
 			change: func(f *Facts) {
 				f.Recorded = recorded{}
-				f.Ready = []string{"old", "new"}
+				f.ImagesOfReadyPods = []string{"old", "new"}
 			},
 			want:   recorded{Accepted: "new"},
 			reason: good,
@@ -216,12 +216,12 @@ func TestCheck(t *testing.T) {
 		},
 	} {
 		f := Facts{
-			Wanted:   "new",
-			Recorded: old,
-			Started:  true,
-			Ready:    []string{"old"},
-			Primary:  Server{Image: "old", Version: v2022, Ready: true},
-			Probe:    Finding{Pod: "db-probe"},
+			WantedImage:       "new",
+			Recorded:          old,
+			HasEverStarted:    true,
+			ImagesOfReadyPods: []string{"old"},
+			Primary:           Server{Image: "old", Version: v2022, Ready: true},
+			Probe:             Finding{Pod: "db-probe"},
 		}
 		c.change(&f)
 
@@ -267,7 +267,7 @@ func TestRead(t *testing.T) {
 			state: ended("16.0.1.2 and more"),
 			node:  "n",
 			age:   0,
-			want:  Finding{Done: true, Unchecked: "its version cannot be read"},
+			want:  Finding{Done: true, WhyUnchecked: "its version cannot be read"},
 		},
 		"a slow pull": {state: waiting("PodInitializing"), node: "n", age: time.Hour, want: Finding{}},
 		"a failing pull": {
@@ -281,7 +281,7 @@ func TestRead(t *testing.T) {
 			state: corev1.ContainerState{},
 			node:  "",
 			age:   schedulingTimeout,
-			want:  Finding{Done: true, Unchecked: "no node has room for pod "},
+			want:  Finding{Done: true, WhyUnchecked: "no node has room for pod "},
 		},
 	} {
 		born := time.Unix(1e9, 0)

@@ -25,9 +25,9 @@ type Finding struct {
 	Done bool
 	// Version is that of SQL Server in the image. NoServer is true if the image has none. With neither,
 	// Unchecked says why.
-	Version   string
-	NoServer  bool
-	Unchecked string
+	Version      string
+	NoServer     bool
+	WhyUnchecked string
 }
 
 var productVersion = regexp.MustCompile(`^\d+(\.\d+){3}$`)
@@ -53,17 +53,17 @@ func ReadProbe(pod *corev1.Pod, now time.Time) Finding {
 		finding.NoServer = true
 	case finding.Done || pod.Status.Phase == corev1.PodFailed:
 		finding.Done = true
-		finding.Unchecked = "its version cannot be read"
+		finding.WhyUnchecked = "its version cannot be read"
 	case trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed:
 		finding.PullFailure = trouble.Message
 	case now.Sub(pod.CreationTimestamp.Time) < schedulingTimeout:
 		// The pod may still start.
 	case pod.Spec.NodeName == "":
 		finding.Done = true
-		finding.Unchecked = "no node has room for pod " + pod.Name
+		finding.WhyUnchecked = "no node has room for pod " + pod.Name
 	case trouble != nil:
 		finding.Done = true
-		finding.Unchecked = trouble.Message
+		finding.WhyUnchecked = trouble.Message
 	}
 
 	return finding

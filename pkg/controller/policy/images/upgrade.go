@@ -69,8 +69,9 @@ type Upgrade struct {
 	Snapshot ag.Snapshot
 	// Failing lists the replicas whose pods have a diagnosed fault.
 	Failing []string
-	// Operation is true while the primary changes. That change needs the votes of all replicas, so none is replaced.
-	Operation bool
+	// OperationInProgress is true while the primary changes. That change needs the votes of all replicas,
+	// so none is replaced.
+	OperationInProgress bool
 }
 
 // Apply returns the rollout's facts, completed with what follows from the replicas' versions: which secondaries are too
@@ -84,8 +85,8 @@ func (u Upgrade) Apply(rollout workload.RolloutFacts, allOutdated []string) work
 	}
 
 	// A switchover or failover needs the votes of all replicas, so none is replaced early during one.
-	if !u.Operation {
-		rollout.Stranded = u.olderThanPrimary(allOutdated)
+	if !u.OperationInProgress {
+		rollout.TooOldForPrimary = u.olderThanPrimary(allOutdated)
 	}
 
 	// A new replica starts with the primary's image, and is not ready until it is seeded. That does not make it broken.
@@ -151,12 +152,13 @@ func (u Upgrade) whyPrimaryAwaitsPerson(rollout workload.RolloutFacts) string {
 	}
 
 	switch successor := u.Snapshot.Find(rollout.Successor); {
-	case successor.Upgrades(u.Snapshot.Find(rollout.Holder)): // the successor has a newer major version
+	case successor.WouldUpgradeDatabases(u.Snapshot.Find(rollout.Holder)): // the successor has a newer major version
 		return fmt.Sprintf(
 			"the switchover to %s cannot be undone, and spec.rollout.majorVersion is Manual. To switch over: %s",
 			ag.ProductName(successor.Local.Version), advice.For(group.Namespace, group.Name).Failover(),
 		)
-	case rollout.Alone && u.Image.Previous != "" && !rollout.PrimaryRestartRequested: // a restart would upgrade
+	// a restart would upgrade
+	case rollout.PrimaryIsOnlyDataReplica && u.Image.Previous != "" && !rollout.PrimaryRestartRequested:
 		return ManualUpgradeMessage(u.Image, group.Namespace, group.Name)
 	}
 

@@ -57,7 +57,7 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 		"Manual, but not caught up": {
 			image:  v2025,
 			runs:   []string{v2022, v2025},
-			change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Unhealthy = "behind" },
+			change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.WhyUnhealthy = "behind" },
 			next:   "",
 			waits:  "behind",
 		},
@@ -86,8 +86,8 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 			image: v2025,
 			runs:  []string{v2025, v2022, v2025},
 			change: func(_ *Upgrade, f *workload.RolloutFacts) {
-				f.Unhealthy = "behind"
-				f.Busy = "db-2 is stopping"
+				f.WhyUnhealthy = "behind"
+				f.WhyBusy = "db-2 is stopping"
 			},
 			next:  "db-1",
 			waits: "",
@@ -96,7 +96,7 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 			image: v2025,
 			runs:  []string{v2022, v2025, v2022},
 			change: func(_ *Upgrade, f *workload.RolloutFacts) {
-				f.Unhealthy = "seeding"
+				f.WhyUnhealthy = "seeding"
 				f.Broken = []string{"db-2"}
 			},
 			next:  "",
@@ -106,7 +106,7 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 			image: v2025,
 			runs:  []string{v2022, v2025, v2022},
 			change: func(u *Upgrade, f *workload.RolloutFacts) {
-				f.Unhealthy = "down"
+				f.WhyUnhealthy = "down"
 				f.Broken = []string{"db-2"}
 				u.Failing = []string{"db-2"}
 			},
@@ -117,8 +117,8 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 			image: v2025,
 			runs:  []string{v2025, v2022},
 			change: func(u *Upgrade, f *workload.RolloutFacts) {
-				u.Operation = true
-				f.Busy = "a failover"
+				u.OperationInProgress = true
+				f.WhyBusy = "a failover"
 			},
 			next:  "",
 			waits: "a failover",
@@ -150,7 +150,7 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 			u.Image.Previous = c.runs[0]
 		}
 
-		f := workload.RolloutFacts{Holder: "db-0", Alone: len(c.runs) == 1}
+		f := workload.RolloutFacts{Holder: "db-0", PrimaryIsOnlyDataReplica: len(c.runs) == 1}
 		for i, version := range c.runs {
 			r := ag.Replica{Name: g.ReplicaName(i), Mode: ag.ModeSynchronous, Local: ag.Local{Version: version}}
 			u.Snapshot.Replicas, u.Images[r.Name], f.Replicas = append(u.Snapshot.Replicas, r), version,

@@ -19,11 +19,11 @@ type BudgetFacts struct {
 	Missing, Behind []string
 	// Operation names the switchover or failover in progress, or is "".
 	Operation string
-	// Unknown is true if no primary reports the state of the secondaries.
-	Unknown bool
-	// Drained is true if a ready pod is on a node that is being drained. LastSynchronizedAtRisk is true if the next
-	// eviction can take the last replica that is synchronized.
-	Drained, LastSynchronizedAtRisk bool
+	// SecondariesUnknown is true if no primary reports the state of the secondaries.
+	SecondariesUnknown bool
+	// HasPodOnDrainingNode is true if a ready pod is on a node that is being drained. LastSynchronizedAtRisk is true if
+	// the next eviction can take the last replica that is synchronized.
+	HasPodOnDrainingNode, LastSynchronizedAtRisk bool
 	// Rebuild is set while only one replica is synchronized.
 	Rebuild Rebuild
 }
@@ -35,8 +35,8 @@ type Budget struct {
 	Keep bool
 	// WhyAllEvictionsBlocked is why the operator blocks all evictions, or "".
 	WhyAllEvictionsBlocked string
-	// Blocked is why no ready pod can be evicted now, or "" if one can.
-	Blocked string
+	// WhyBlocked is why no ready pod can be evicted now, or "" if one can.
+	WhyBlocked string
 }
 
 // Timers holds what the budget of one group remembers between passes. A new process starts with the zero value.
@@ -69,9 +69,9 @@ func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
 	}
 
 	if len(f.Missing) > 0 {
-		budget.Blocked = missingReplicasText(f)
+		budget.WhyBlocked = missingReplicasText(f)
 	} else if budget.WhyAllEvictionsBlocked != "" {
-		budget.Blocked = budget.WhyAllEvictionsBlocked
+		budget.WhyBlocked = budget.WhyAllEvictionsBlocked
 	}
 
 	return budget
@@ -84,11 +84,11 @@ func blockingBudget(f BudgetFacts) Budget {
 	switch {
 	case f.Operation != "":
 		why = "the operator holds evictions during the " + f.Operation
-	case f.Unknown:
+	case f.SecondariesUnknown:
 		return Budget{
 			MinAvailable: f.Replicas - 1,
 			Keep:         true,
-			Blocked:      "no primary reports the state of the replicas, so the disruption budget stays as it is",
+			WhyBlocked:   "no primary reports the state of the replicas, so the disruption budget stays as it is",
 		}
 	case len(f.Rebuild.Replicas) > 0:
 		why = fmt.Sprintf("only one replica is synchronized: the operator holds evictions for the copies on %s, "+
@@ -108,7 +108,7 @@ func blockingBudget(f BudgetFacts) Budget {
 // during an operation, while a secondary catches up, and while the state of the secondaries is unknown, but for at most
 // HoldLimit.
 func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
-	if len(f.Behind)+len(f.Rebuild.Replicas) == 0 && f.Operation == "" && !f.Unknown {
+	if len(f.Behind)+len(f.Rebuild.Replicas) == 0 && f.Operation == "" && !f.SecondariesUnknown {
 		t.evictionsBlockedSince = time.Time{}
 		return false
 	}
@@ -131,7 +131,7 @@ func (t *Timers) shouldBlockEvictions(f BudgetFacts, now time.Time) bool {
 // for that. It allows one when they have blocked a drain for HoldLimit. Each further missing replica starts the time
 // again, so that a drain cannot take one pod after the other.
 func (t *Timers) shouldAllowExtraEviction(f BudgetFacts, now time.Time) bool {
-	if !f.Drained || len(f.Missing) == 0 || !f.canSpareReplica() {
+	if !f.HasPodOnDrainingNode || len(f.Missing) == 0 || !f.canSpareReplica() {
 		t.drainBlockedSince = time.Time{}
 		return false
 	}

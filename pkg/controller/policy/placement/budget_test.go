@@ -18,14 +18,14 @@ func TestBudget(t *testing.T) {
 	one := []string{"a-2"}
 	two := []string{"a-2", "a-3"}
 
-	pending := BudgetFacts{Replicas: 3, Missing: one, Behind: one, Drained: true}
+	pending := BudgetFacts{Replicas: 3, Missing: one, Behind: one, HasPodOnDrainingNode: true}
 	idle := BudgetFacts{Replicas: 3, Missing: one, Behind: one}
 	for name, steps := range map[string][]step{
-		"healthy": {{after: 0, facts: BudgetFacts{Replicas: 3, Drained: true}, stay: 2, blocked: ""}},
+		"healthy": {{after: 0, facts: BudgetFacts{Replicas: 3, HasPodOnDrainingNode: true}, stay: 2, blocked: ""}},
 		"a switchover": {
 			{
 				after:   0,
-				facts:   BudgetFacts{Replicas: 3, Operation: "switchover", Unknown: true},
+				facts:   BudgetFacts{Replicas: 3, Operation: "switchover", SecondariesUnknown: true},
 				stay:    3,
 				blocked: "during the switchover",
 			},
@@ -42,8 +42,8 @@ func TestBudget(t *testing.T) {
 			{after: time.Second, facts: BudgetFacts{Replicas: 3, Behind: one}, stay: 2, blocked: ""},
 		},
 		"a group that stays without a primary": {
-			{after: 0, facts: BudgetFacts{Replicas: 3, Unknown: true}, stay: kept, blocked: "no primary"},
-			{after: HoldLimit, facts: BudgetFacts{Replicas: 3, Unknown: true}, stay: 2, blocked: ""},
+			{after: 0, facts: BudgetFacts{Replicas: 3, SecondariesUnknown: true}, stay: kept, blocked: "no primary"},
+			{after: HoldLimit, facts: BudgetFacts{Replicas: 3, SecondariesUnknown: true}, stay: 2, blocked: ""},
 		},
 		"a replica that stays pending": {
 			{after: 0, facts: idle, stay: 3, blocked: "a-2 is not ready"},
@@ -56,47 +56,77 @@ func TestBudget(t *testing.T) {
 		"an asynchronous replica that stays pending": {
 			{
 				after:   0,
-				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true},
+				facts:   BudgetFacts{Replicas: 3, Missing: one, HasPodOnDrainingNode: true},
 				stay:    2,
 				blocked: "a-2 is not ready",
 			},
-			{after: HoldLimit, facts: BudgetFacts{Replicas: 3, Missing: one, Drained: true}, stay: 1, blocked: ""},
+			{
+				after:   HoldLimit,
+				facts:   BudgetFacts{Replicas: 3, Missing: one, HasPodOnDrainingNode: true},
+				stay:    1,
+				blocked: "",
+			},
 		},
 		"each further eviction waits again": {
 			{
 				after:   0,
-				facts:   BudgetFacts{Replicas: 5, Missing: one, Drained: true},
+				facts:   BudgetFacts{Replicas: 5, Missing: one, HasPodOnDrainingNode: true},
 				stay:    4,
 				blocked: "a-2 is not ready",
 			},
-			{after: HoldLimit, facts: BudgetFacts{Replicas: 5, Missing: one, Drained: true}, stay: 3, blocked: ""},
+			{
+				after:   HoldLimit,
+				facts:   BudgetFacts{Replicas: 5, Missing: one, HasPodOnDrainingNode: true},
+				stay:    3,
+				blocked: "",
+			},
 			{
 				after:   time.Second,
-				facts:   BudgetFacts{Replicas: 5, Missing: two, Drained: true},
+				facts:   BudgetFacts{Replicas: 5, Missing: two, HasPodOnDrainingNode: true},
 				stay:    4,
 				blocked: "a-2 and a-3 are not ready",
 			},
-			{after: HoldLimit, facts: BudgetFacts{Replicas: 5, Missing: two, Drained: true}, stay: 2, blocked: ""},
+			{
+				after:   HoldLimit,
+				facts:   BudgetFacts{Replicas: 5, Missing: two, HasPodOnDrainingNode: true},
+				stay:    2,
+				blocked: "",
+			},
 		},
 		"the last pod": {
-			{after: 0, facts: BudgetFacts{Replicas: 2, Missing: one, Drained: true}, stay: 1, blocked: "never allows"},
+			{
+				after:   0,
+				facts:   BudgetFacts{Replicas: 2, Missing: one, HasPodOnDrainingNode: true},
+				stay:    1,
+				blocked: "never allows",
+			},
 			{
 				after:   time.Hour,
-				facts:   BudgetFacts{Replicas: 2, Missing: one, Drained: true},
+				facts:   BudgetFacts{Replicas: 2, Missing: one, HasPodOnDrainingNode: true},
 				stay:    1,
 				blocked: "never allows",
 			},
 		},
 		"the last replica with data, beside a witness": {
 			{
-				after:   0,
-				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true, LastSynchronizedAtRisk: true},
+				after: 0,
+				facts: BudgetFacts{
+					Replicas:               3,
+					Missing:                one,
+					HasPodOnDrainingNode:   true,
+					LastSynchronizedAtRisk: true,
+				},
 				stay:    2,
 				blocked: "never allows",
 			},
 			{
-				after:   time.Hour,
-				facts:   BudgetFacts{Replicas: 3, Missing: one, Drained: true, LastSynchronizedAtRisk: true},
+				after: time.Hour,
+				facts: BudgetFacts{
+					Replicas:               3,
+					Missing:                one,
+					HasPodOnDrainingNode:   true,
+					LastSynchronizedAtRisk: true,
+				},
 				stay:    2,
 				blocked: "never allows",
 			},
@@ -113,8 +143,8 @@ func TestBudget(t *testing.T) {
 			}
 
 			if b.MinAvailable != s.stay ||
-				!strings.Contains(b.Blocked, s.blocked) ||
-				(b.Blocked == "") != (s.blocked == "") {
+				!strings.Contains(b.WhyBlocked, s.blocked) ||
+				(b.WhyBlocked == "") != (s.blocked == "") {
 				t.Errorf("%s, step %d: got %+v, want %d and %q", name, i, b, s.stay, s.blocked)
 			}
 		}

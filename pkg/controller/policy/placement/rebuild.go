@@ -19,7 +19,7 @@ type Rebuild struct {
 // secondary. replica.SeenByPrimary must not be nil.
 func (r *Rebuild) Add(replica *ag.Replica, databasesBehind []ag.Database) {
 	backlog := replica.Manager.Backlog
-	worksLocally := backlog.Advancing() || replica.Rebuilding()
+	worksLocally := backlog.Advancing() || replica.IsRestoringFromStore()
 	if !worksLocally && !isReceiving(replica.SeenByPrimary, databasesBehind) {
 		return
 	}

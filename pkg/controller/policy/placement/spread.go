@@ -102,9 +102,9 @@ func (l Layout) isFreeNode(node *corev1.Node) bool {
 	return workload.ViewNode(node).Ready && !kubestore.IsDraining(node)
 }
 
-// AwaitedNode returns a message for a replica whose pod cannot be scheduled, because every node that can use its
-// volumes is being drained. It returns "" in any other case.
-func (l Layout) AwaitedNode(replica string) string {
+// DescribeWaitForDrainedNode returns a message for a replica whose pod cannot be scheduled, because every node that can
+// use its volumes is being drained. It returns "" in any other case.
+func (l Layout) DescribeWaitForDrainedNode(replica string) string {
 	volumes := l.Volumes[replica]
 	var nodes []string
 	for i := range l.Nodes {

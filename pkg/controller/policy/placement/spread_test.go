@@ -130,7 +130,7 @@ func TestAPendingPodNamesTheDrainedNodeOfItsVolume(t *testing.T) {
 		{volumes: Volumes{Known: true}, want: ""},
 	} {
 		l.Volumes["a-1"] = c.volumes
-		if got := l.AwaitedNode("a-1"); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+		if got := l.DescribeWaitForDrainedNode("a-1"); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
 	}

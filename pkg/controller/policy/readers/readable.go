@@ -40,7 +40,7 @@ func PlanReadableLabels(pods map[string]*corev1.Pod, snapshot ag.Snapshot) []Lab
 func awaitsUpgrade(snapshot ag.Snapshot, secondary *ag.Replica, hasReadableLabel bool) bool {
 	return slices.ContainsFunc(snapshot.Primaries(), func(name string) bool {
 		primary := snapshot.Find(name)
-		if secondary.Upgrades(primary) {
+		if secondary.WouldUpgradeDatabases(primary) {
 			return true
 		}
 

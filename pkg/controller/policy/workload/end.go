@@ -168,8 +168,8 @@ func (n NodeView) CouldProveStop(f PodFacts) bool {
 		return true
 	}
 
-	recordedBootID := f.Last.BootID
-	if f.Pod != nil && (f.Pod.UID != f.Last.UID || f.Pod.Spec.NodeName != f.Last.Node) {
+	recordedBootID := f.LastPod.BootID
+	if f.Pod != nil && (f.Pod.UID != f.LastPod.UID || f.Pod.Spec.NodeName != f.LastPod.Node) {
 		recordedBootID = "" // the record describes another pod or another node
 	}
 
@@ -178,7 +178,7 @@ func (n NodeView) CouldProveStop(f PodFacts) bool {
 	}
 
 	// If none is recorded yet, the node's boot ID matters only for a running pod: it is about to be recorded.
-	return recordedBootID != "" || (f.Pod != nil && Runs(f.Pod))
+	return recordedBootID != "" || (f.Pod != nil && HasRunningContainer(f.Pod))
 }
 
 // proofOfStop returns a sentence that says why the last pod of a volume has certainly stopped, or "" if nothing proves

@@ -17,7 +17,7 @@ func CannotMount(pod *corev1.Pod, secret string, now time.Time) bool {
 		return false
 	}
 
-	if Runs(pod) || !requiresSecret(pod, secret) {
+	if HasRunningContainer(pod) || !requiresSecret(pod, secret) {
 		return false
 	}
 

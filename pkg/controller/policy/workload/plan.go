@@ -13,18 +13,18 @@ import (
 
 // PodFacts is what is known about one replica's pod and volume.
 type PodFacts struct {
-	Claim *corev1.PersistentVolumeClaim
-	Last  LastPod
+	Claim   *corev1.PersistentVolumeClaim
+	LastPod LastPod
 	// Pod is the existing pod, or nil.
 	Pod *corev1.Pod
 	// Node is the node of the existing pod or, if there is none, of the deleted one.
 	Node NodeView
 	// End is what the last status of the deleted pod proves.
 	End End
-	// Hold is true if no pod may be created now, because the resource is paused or its input is invalid.
-	Hold bool
-	// Avoid lists the nodes with a stale [Mount]. It is read only while there is no pod.
-	Avoid []string
+	// MustNotCreate is true if no pod may be created now, because the resource is paused or its input is invalid.
+	MustNotCreate bool
+	// NodesWithStaleMount lists the nodes with a stale [Mount]. It is read only while there is no pod.
+	NodesWithStaleMount []string
 }
 
 // PodPlan is what the caller must do for one replica. At most one of Create, Release and Remove is set.
@@ -49,7 +49,7 @@ func PlanPod(f PodFacts) PodPlan {
 		return planExistingPod(f)
 	}
 
-	if f.Claim == nil && f.Hold {
+	if f.Claim == nil && f.MustNotCreate {
 		return PodPlan{} // no pod may be created now, so the missing PVC is no fault
 	}
 
@@ -72,25 +72,27 @@ func planNewPod(f PodFacts) PodPlan {
 	var plan PodPlan
 
 	// Record a new proof on the PVC.
-	proof := proofOfStop(f.Last, f.Node, f.End)
-	if proof != "" && f.Last.UID != "" && f.Last.Ended == "" {
-		record := f.Last
+	proof := proofOfStop(f.LastPod, f.Node, f.End)
+	if proof != "" && f.LastPod.UID != "" && f.LastPod.Ended == "" {
+		record := f.LastPod
 		record.Ended = proof
 		plan.Record = &record
 	}
 
 	// The previous pod's node is safe even without a proof, because the instance manager locks the data volume there.
 	// But if the volumes have recorded attachments or a stale mount there, the operator waits for their detach.
-	sameNodeIsSafe := f.Node.Ready && len(f.Last.Attachments) == 0 && !slices.Contains(f.Avoid, f.Last.Node)
+	sameNodeIsSafe := f.Node.Ready &&
+		len(f.LastPod.Attachments) == 0 &&
+		!slices.Contains(f.NodesWithStaleMount, f.LastPod.Node)
 
 	switch {
-	case f.Hold:
+	case f.MustNotCreate:
 		// No pod may be created now.
 	case proof != "":
 		plan.Create = true
 	case sameNodeIsSafe:
 		plan.Create = true
-		plan.Node = f.Last.Node
+		plan.Node = f.LastPod.Node
 	default:
 		plan.Trouble = &Trouble{Reason: v1alpha1.ReasonEndNotProven, Message: endNotProvenText(f)}
 	}
@@ -102,7 +104,7 @@ func planNewPod(f PodFacts) PodPlan {
 // person can do.
 func endNotProvenText(f PodFacts) string {
 	if f.Node.Ready {
-		return "the previous pod is gone, but node " + f.Last.Node +
+		return "the previous pod is gone, but node " + f.LastPod.Node +
 			" may still have its volumes mounted. If this lasts, restart the node"
 	}
 
@@ -115,7 +117,7 @@ func endNotProvenText(f PodFacts) string {
 		"it may still be using the volume. "+
 		"The operator creates a new pod when the node is Ready again, has restarted, or has the taint %s. "+
 		"If the machine is certainly powered off, confirm it: %s",
-		f.Last.Node, state, corev1.TaintNodeOutOfService,
+		f.LastPod.Node, state, corev1.TaintNodeOutOfService,
 		advice.On(f.Claim.Namespace, "pvc", f.Claim.Name).RemoveAnnotation(v1alpha1.AnnotationLastPod))
 }
 
@@ -127,7 +129,7 @@ func planExistingPod(f PodFacts) PodPlan {
 	record := updatedRecord(f)
 
 	var plan PodPlan
-	if !record.Equal(f.Last) && f.Claim != nil {
+	if !record.Equal(f.LastPod) && f.Claim != nil {
 		plan.Record = &record
 	}
 
@@ -135,12 +137,12 @@ func planExistingPod(f PodFacts) PodPlan {
 		return plan
 	}
 
-	isRecorded := plan.Record != nil || f.Last.UID == pod.UID
+	isRecorded := plan.Record != nil || f.LastPod.UID == pod.UID
 	plan.Release = hasSchedulingGate(pod) && isRecorded
 
 	// An evicted pod remains as an object, and blocks its name.
 	hasStopped := record.Ended != "" || pod.Spec.NodeName == ""
-	plan.Remove = hasFinalPhase(pod) && hasStopped && !f.Hold
+	plan.Remove = hasFinalPhase(pod) && hasStopped && !f.MustNotCreate
 
 	return plan
 }
@@ -150,7 +152,7 @@ func planExistingPod(f PodFacts) PodPlan {
 func updatedRecord(f PodFacts) LastPod {
 	pod := f.Pod
 
-	record := f.Last
+	record := f.LastPod
 	if record.UID != pod.UID {
 		record = LastPod{UID: pod.UID, Unstarted: true}
 	}
@@ -163,7 +165,7 @@ func updatedRecord(f PodFacts) LastPod {
 
 	// A pod survives a reboot of its node. Record the latest boot ID under which it was seen running, because only a
 	// later reboot proves that it has stopped.
-	if record.Node != "" && f.Node.BootID != "" && Runs(pod) {
+	if record.Node != "" && f.Node.BootID != "" && HasRunningContainer(pod) {
 		record.BootID = f.Node.BootID
 	}
 
@@ -214,8 +216,8 @@ func Ready(pod *corev1.Pod) bool {
 	return false
 }
 
-// Runs reports whether a container of the pod is running.
-func Runs(pod *corev1.Pod) bool {
+// HasRunningContainer reports whether a container of the pod is running.
+func HasRunningContainer(pod *corev1.Pod) bool {
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.State.Running != nil {
 			return true

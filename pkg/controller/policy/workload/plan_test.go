@@ -158,66 +158,66 @@ func TestAPodIsMadeOnlyAfterTheEndOfThePreviousOneIsProven(t *testing.T) {
 		"the claim is being deleted": {facts: PodFacts{Claim: gone}, reason: v1alpha1.ReasonVolumePending},
 		"a new volume":               {facts: PodFacts{Claim: claim}, create: true},
 		"the end was recorded": {
-			facts:  PodFacts{Claim: claim, Last: LastPod{UID: "a", Node: "n", Ended: "seen"}, Node: silent},
+			facts:  PodFacts{Claim: claim, LastPod: LastPod{UID: "a", Node: "n", Ended: "seen"}, Node: silent},
 			create: true,
 		},
 		"never given to a node": {
-			facts:  PodFacts{Claim: claim, Last: LastPod{UID: "a"}},
+			facts:  PodFacts{Claim: claim, LastPod: LastPod{UID: "a"}},
 			create: true,
 			ended:  "it was never given to a node",
 		},
 		"removed gracefully": {
-			facts:  PodFacts{Claim: claim, Last: last, Node: ready, End: endCertain},
+			facts:  PodFacts{Claim: claim, LastPod: last, Node: ready, End: endCertain},
 			create: true,
 			ended:  "its node reported the end of its containers",
 		},
 		"its image could not be pulled": {
 			facts: PodFacts{
-				Claim: claim,
-				Last:  LastPod{UID: "a", Node: "n", Unstarted: true},
-				Node:  silent,
-				End:   endIfNeverStarted,
+				Claim:   claim,
+				LastPod: LastPod{UID: "a", Node: "n", Unstarted: true},
+				Node:    silent,
+				End:     endIfNeverStarted,
 			},
 			create: true,
 			ended:  "its node reported the end of its containers",
 		},
 		"a container was lost": {
-			facts:  PodFacts{Claim: claim, Last: last, Node: silent, End: endIfNeverStarted},
+			facts:  PodFacts{Claim: claim, LastPod: last, Node: silent, End: endIfNeverStarted},
 			reason: v1alpha1.ReasonEndNotProven,
 		},
 		"deleted by force, node alive": {
-			facts:  PodFacts{Claim: claim, Last: last, Node: ready},
+			facts:  PodFacts{Claim: claim, LastPod: last, Node: ready},
 			create: true,
 			node:   "n",
 		},
 		"deleted by force, node silent": {
-			facts:  PodFacts{Claim: claim, Last: last, Node: silent},
+			facts:  PodFacts{Claim: claim, LastPod: last, Node: silent},
 			reason: v1alpha1.ReasonEndNotProven,
 		},
 		"deleted by force, node object gone": {
-			facts:  PodFacts{Claim: claim, Last: last},
+			facts:  PodFacts{Claim: claim, LastPod: last},
 			reason: v1alpha1.ReasonEndNotProven,
 		},
 		"the node has restarted": {
-			facts:  PodFacts{Claim: claim, Last: last, Node: rebooted},
+			facts:  PodFacts{Claim: claim, LastPod: last, Node: rebooted},
 			create: true,
 			ended:  "its node has restarted since",
 		},
 		"the node is out of service": {
-			facts:  PodFacts{Claim: claim, Last: last, Node: outOfService},
+			facts:  PodFacts{Claim: claim, LastPod: last, Node: outOfService},
 			create: true,
 			ended:  "its node is marked out of service",
 		},
-		"input not usable": {facts: PodFacts{Claim: claim, Hold: true}},
+		"input not usable": {facts: PodFacts{Claim: claim, MustNotCreate: true}},
 		"input not usable, end still recorded": {
-			facts: PodFacts{Claim: claim, Last: last, Node: ready, End: endCertain, Hold: true},
+			facts: PodFacts{Claim: claim, LastPod: last, Node: ready, End: endCertain, MustNotCreate: true},
 			ended: "its node reported the end of its containers",
 		},
 		"boot id never seen, node has another": {
 			facts: PodFacts{
-				Claim: claim,
-				Last:  LastPod{UID: "a", Node: "n"},
-				Node:  NodeView{Exists: true, BootID: "b9"},
+				Claim:   claim,
+				LastPod: LastPod{UID: "a", Node: "n"},
+				Node:    NodeView{Exists: true, BootID: "b9"},
 			},
 			reason: v1alpha1.ReasonEndNotProven,
 		},
@@ -316,7 +316,7 @@ func TestTheClaimRemembersThePodThatUsesIt(t *testing.T) {
 			want: &LastPod{UID: "a", Node: "n", Unstarted: true},
 		},
 	} {
-		plan := PlanPod(PodFacts{Claim: claim, Last: c.last, Pod: c.pod, Node: node})
+		plan := PlanPod(PodFacts{Claim: claim, LastPod: c.last, Pod: c.pod, Node: node})
 		if diff := cmp.Diff(c.want, plan.Record); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
@@ -341,16 +341,16 @@ func TestAPodGoesToTheSchedulerWhenItsClaimRemembersIt(t *testing.T) {
 			want:  true,
 		},
 		"written down before": {
-			facts: PodFacts{Claim: claim, Pod: testPod("a", "", held), Last: LastPod{UID: "a"}},
+			facts: PodFacts{Claim: claim, Pod: testPod("a", "", held), LastPod: LastPod{UID: "a"}},
 			want:  true,
 		},
 		"there is no claim to write it down on": {facts: PodFacts{Pod: testPod("a", "", held)}, want: false},
 		"told to stop": {
-			facts: PodFacts{Claim: claim, Pod: testPod("a", "", held, deleting), Last: LastPod{UID: "a"}},
+			facts: PodFacts{Claim: claim, Pod: testPod("a", "", held, deleting), LastPod: LastPod{UID: "a"}},
 			want:  false,
 		},
 		"released already": {
-			facts: PodFacts{Claim: claim, Pod: testPod("a", ""), Last: LastPod{UID: "a"}},
+			facts: PodFacts{Claim: claim, Pod: testPod("a", ""), LastPod: LastPod{UID: "a"}},
 			want:  false,
 		},
 		"held back by somebody else": {
@@ -359,7 +359,7 @@ func TestAPodGoesToTheSchedulerWhenItsClaimRemembersIt(t *testing.T) {
 				Pod: testPod("a", "", func(p *corev1.Pod) {
 					p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "example.com/x"}}
 				}),
-				Last: LastPod{UID: "a"},
+				LastPod: LastPod{UID: "a"},
 			},
 			want: false,
 		},
@@ -396,8 +396,8 @@ func TestTheProblemTellsWhatToDoWhenAMachineIsOff(t *testing.T) {
 	t.Parallel()
 
 	plan := PlanPod(PodFacts{
-		Claim: &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-shop-0"}},
-		Last:  LastPod{UID: "a", Node: "worker-3", BootID: "b"},
+		Claim:   &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-shop-0"}},
+		LastPod: LastPod{UID: "a", Node: "worker-3", BootID: "b"},
 	})
 	if plan.Trouble == nil {
 		t.Fatal("no problem")

@@ -37,26 +37,26 @@ type RolloutFacts struct {
 	RestartTarget string
 	// Broken lists the replicas whose pods are not ready.
 	Broken []string
-	// Unhealthy is why the group is not writable with every replica synchronized; empty when it is.
-	Unhealthy string
-	// Busy describes what is in progress, such as an operation or another pod that is missing or
+	// WhyUnhealthy is why the group is not writable with every replica synchronized; empty when it is.
+	WhyUnhealthy string
+	// WhyBusy describes what is in progress, such as an operation or another pod that is missing or
 	// stopping. It is "" if nothing is.
-	Busy string
+	WhyBusy string
 	// Recovering is true while the operator is repairing a replica.
 	Recovering bool
 	// Holder is the primary. Successor is the replica that takes over without data loss when the
 	// primary's pod is deleted.
 	Holder, Successor string
-	// Alone is true if the primary is the only replica with data.
-	Alone bool
+	// PrimaryIsOnlyDataReplica is true if the primary is the only replica with data.
+	PrimaryIsOnlyDataReplica bool
 	// WhyNoSwitchover says why the settings let no replica take over, and what a person can do. It is "" if one can.
 	WhyNoSwitchover string
 	// PrimaryRestartRequested is true if a person has requested a restart of the primary.
 	PrimaryRestartRequested bool
 	// Asynchronous lists the replicas for which commits never wait.
 	Asynchronous []string
-	// Stranded lists the outdated replicas that cannot follow the primary until their pods are replaced.
-	Stranded []string
+	// TooOldForPrimary lists the outdated replicas that cannot follow the primary until their pods are replaced.
+	TooOldForPrimary []string
 	// AwaitingPerson holds, by replica, why its pod is not replaced until a person acts.
 	AwaitingPerson map[string]string
 }
@@ -65,13 +65,13 @@ type RolloutFacts struct {
 // are "" if no pod is outdated. Pods are replaced one at a time, the secondaries first and the primary last.
 func NextRollout(f RolloutFacts) (replica, whyWaiting string) {
 	switch {
-	case len(f.Stranded) > 0:
+	case len(f.TooOldForPrimary) > 0:
 		// This replica is too old to follow the primary. Commits may be waiting for it, so it waits for nothing.
-		return f.Stranded[0], ""
+		return f.TooOldForPrimary[0], ""
 	case len(f.Outdated) == 0:
 		return "", ""
-	case f.Busy != "":
-		return "", f.Busy
+	case f.WhyBusy != "":
+		return "", f.WhyBusy
 	}
 
 	// A secondary that is not ready, or that a person has named, is replaced even while the group is unhealthy. That
@@ -84,13 +84,13 @@ func NextRollout(f RolloutFacts) (replica, whyWaiting string) {
 	}
 
 	// A primary that is the only replica with data has no other replica to wait for.
-	if f.Alone && slices.Contains(f.Outdated, f.Holder) && whyAwaitingPerson == "" {
+	if f.PrimaryIsOnlyDataReplica && slices.Contains(f.Outdated, f.Holder) && whyAwaitingPerson == "" {
 		return f.Holder, ""
 	}
 
 	switch {
-	case f.Unhealthy != "":
-		return "", f.Unhealthy
+	case f.WhyUnhealthy != "":
+		return "", f.WhyUnhealthy
 	case f.Recovering:
 		return "", "the operator is bringing a replica back"
 	case len(secondaries) > 0:

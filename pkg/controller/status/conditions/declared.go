@@ -9,10 +9,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Declared sets Progressing, Degraded, Reconciling and Stalled of a database or a login object, from its condition
-// Ready. The reason of a False Ready decides whether the object counts as in progress, as failed, or as failed
-// permanently.
-func Declared(declaration v1alpha1.Declaration, now time.Time) {
+// SummarizeDeclared sets Progressing, Degraded, Reconciling and Stalled of a database or a login object,
+// from its condition Ready. The reason of a False Ready decides whether the object counts as in progress,
+// as failed, or as failed permanently.
+func SummarizeDeclared(declaration v1alpha1.Declaration, now time.Time) {
 	existing := conditions(*declaration.Conditions)
 	notReady := existing.causeIfFalse(v1alpha1.ConditionReady)
 	readyUnknown := existing.causeWithStatus(v1alpha1.ConditionReady, metav1.ConditionUnknown)

@@ -22,9 +22,13 @@ type serverStatus struct {
 	unavailableDatabases []v1alpha1.UnavailableDatabase
 }
 
-// Group sets Progressing, Degraded, Reconciling and Stalled from the rest of a group's status. It also turns Ready to
-// Unknown if a volume of the primary is full.
-func Group(status *v1alpha1.SQLServerAvailabilityGroupStatus, storedConditions []metav1.Condition, now time.Time) {
+// SummarizeGroup sets Progressing, Degraded, Reconciling and Stalled from the rest of a group's status. It also turns
+// Ready to Unknown if a volume of the primary is full.
+func SummarizeGroup(
+	status *v1alpha1.SQLServerAvailabilityGroupStatus,
+	storedConditions []metav1.Condition,
+	now time.Time,
+) {
 	server := serverStatus{
 		phase:                status.Phase,
 		phaseMessage:         status.Reason,
@@ -46,9 +50,9 @@ func Group(status *v1alpha1.SQLServerAvailabilityGroupStatus, storedConditions [
 	server.summarize().writeConditions(&status.Conditions, status.ObservedGeneration, now)
 }
 
-// Instance sets Progressing, Degraded, Reconciling and Stalled from the rest of a standalone instance's status. It also
-// turns Ready to Unknown if a volume is full.
-func Instance(
+// SummarizeInstance sets Progressing, Degraded, Reconciling and Stalled from the rest of a standalone instance's
+// status. It also turns Ready to Unknown if a volume is full.
+func SummarizeInstance(
 	status *v1alpha1.SQLServerInstanceStatus,
 	podName string,
 	storedConditions []metav1.Condition,

@@ -165,7 +165,7 @@ func (f Facts) remedyFor(cert v1alpha1.CertificateExpiry) string {
 // isRenewedInWindow reports whether a restart window will put a renewed TDS certificate into use in time. That needs a
 // renewed certificate in the Secret, and a window that ends before the served certificate expires.
 func (f Facts) isRenewedInWindow(served v1alpha1.CertificateExpiry) bool {
-	windowEnd := f.Scope.Window.This.End
+	windowEnd := f.Scope.Window.CurrentOrNext.End
 
 	return !f.SupersededCertificateExpiry(served.Name).IsZero() &&
 		served.Expires.After(windowEnd) &&

@@ -140,7 +140,7 @@ func (f Facts) MarkRestarts() bool {
 	sc := f.Scope
 	mustLastUntil := f.Now.Add(scope.RestartAhead)
 	// An open window may be the last chance to restart before the expiry, so look ahead to the end of the next window.
-	if window := sc.Window; window.This.IsOpenAt(f.Now) && window.Following.End.After(mustLastUntil) {
+	if window := sc.Window; window.CurrentOrNext.IsOpenAt(f.Now) && window.Following.End.After(mustLastUntil) {
 		mustLastUntil = window.Following.End
 	}
 

@@ -32,8 +32,9 @@ const checkInterval = 9 * time.Minute
 type Deps struct {
 	// Epoch returns the epoch of this server's grant to be the primary, or zero.
 	Epoch func() int64
-	// ObjectOf returns the name of the SQLServerLogin that declares the login with a SID, or "" if that is not known.
-	ObjectOf func(sid string) string
+	// LoginResourceOf returns the name of the SQLServerLogin that declares the login with a SID, or "" if
+	// that is not known.
+	LoginResourceOf func(sid string) string
 	// Restores returns the databases that get no backups, because they belong to a restore.
 	Restores func() ag.Restores
 	// Closing returns the last backups of a server that is closed, or nil. It can be nil.
@@ -91,7 +92,7 @@ func (s *Saver) lockSaving() (unlock func()) {
 
 // SaveCertificate makes sure that the archive has a copy of a certificate. If the last saved copy of the server's
 // objects lacks it, it saves them again. It does nothing if the policy has no recovery key.
-func (s *Saver) SaveCertificate(ctx context.Context, ownStore spool.Own, thumbprint string) error {
+func (s *Saver) SaveCertificate(ctx context.Context, ownStore spool.OwnStore, thumbprint string) error {
 	if ownStore.Policy.Recipient == "" || s.hasSaved(ownStore, thumbprint) {
 		return nil
 	}
@@ -108,7 +109,7 @@ func (s *Saver) SaveCertificate(ctx context.Context, ownStore spool.Own, thumbpr
 
 // hasSaved reports whether this server is known to have saved a certificate in the current archive, encrypted for the
 // current recovery key.
-func (s *Saver) hasSaved(ownStore spool.Own, thumbprint string) bool {
+func (s *Saver) hasSaved(ownStore spool.OwnStore, thumbprint string) bool {
 	unlock := s.lockSaving()
 	defer unlock()
 
@@ -120,7 +121,7 @@ func (s *Saver) hasSaved(ownStore spool.Own, thumbprint string) bool {
 // Save writes the server's logins, jobs, messages and certificates to the archive, as one set. It skips the write if
 // they are unchanged and the store still has the last set. If some certificates cannot be exported, it writes the set
 // without them and returns an error that names them.
-func (s *Saver) Save(ctx context.Context, ownStore spool.Own) error {
+func (s *Saver) Save(ctx context.Context, ownStore spool.OwnStore) error {
 	// The operator gives out no policy without a recovery key. The simulation does, to stay free of randomness.
 	if ownStore.Policy.Recipient == "" {
 		return nil
@@ -251,20 +252,20 @@ func isLostObject(err error) bool {
 
 // isCurrent reports whether the cache still applies: the archive, the credentials and the primary's epoch are
 // unchanged. It is false for a nil cache.
-func (c *archiveCache) isCurrent(ownStore spool.Own, epoch int64) bool {
+func (c *archiveCache) isCurrent(ownStore spool.OwnStore, epoch int64) bool {
 	if c == nil {
 		return false
 	}
 
 	return c.archive.Info().ID == ownStore.Policy.Archive &&
-		c.credentialsGeneration == ownStore.Generation &&
+		c.credentialsGeneration == ownStore.CredentialsGeneration &&
 		c.epoch == epoch
 }
 
 // currentCache returns what is known about the archive and the server's objects that were last saved there. It reads
 // the archive again if the cache may be out of date: after a change of the archive, the credentials or the primary, and
 // after a long time without a call.
-func (s *Saver) currentCache(ctx context.Context, ownStore spool.Own) (*archiveCache, error) {
+func (s *Saver) currentCache(ctx context.Context, ownStore spool.OwnStore) (*archiveCache, error) {
 	now := s.Clock.Now().Mono
 	epoch := s.deps.Epoch()
 
@@ -292,7 +293,7 @@ func (s *Saver) currentCache(ctx context.Context, ownStore spool.Own) (*archiveC
 	previous, _ := serverset.Decode(data) // A missing or damaged set passes nothing on.
 	s.cache = &archiveCache{
 		archive:               arch,
-		credentialsGeneration: ownStore.Generation,
+		credentialsGeneration: ownStore.CredentialsGeneration,
 		epoch:                 epoch,
 		confirmedAt:           now,
 		loginResources:        previous.Objects,
@@ -316,7 +317,7 @@ func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, previ
 
 	set.Objects = map[string]string{}
 	for _, login := range slices.Concat(set.Logins, cmp.Or(set.Inside, &serverset.Inside{}).Logins) {
-		if name := cmp.Or(s.deps.ObjectOf(login.SID), previousResources[login.SID]); name != "" {
+		if name := cmp.Or(s.deps.LoginResourceOf(login.SID), previousResources[login.SID]); name != "" {
 			set.Objects[login.SID] = name
 		}
 	}

@@ -133,9 +133,9 @@ func (k *kubeAPI) Swap(ctx context.Context, oldRecord, newRecord ag.Authority) (
 
 	leases := kubestore.Leases{Reader: k.client, Writer: k.client}
 	owner := kubestore.LeaseOwner{
-		Key:   ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name},
-		UID:   k.cfg.UID,
-		Lease: k.cfg.Timing.L.Duration, // the duration of the write lease
+		Key:        ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name},
+		UID:        k.cfg.UID,
+		WriteLease: k.cfg.Timing.WriteLease.Duration, // the duration of the write lease
 	}
 
 	return leases.Swap(ctx, owner, oldRecord, newRecord, renewalsMatter)

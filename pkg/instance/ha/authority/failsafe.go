@@ -65,7 +65,7 @@ func (g *Guard) askPeersToConfirm(ctx context.Context) bool {
 // failsafePeers returns the replicas that this primary asks for confirmation, and how many of them must give it. If
 // the server and the Lease disagree on the number of required secondaries, the lower number counts.
 func (g *Guard) failsafePeers(facts local.Facts, state lease.State) (peers []string, required int) {
-	requiredSecondaries := facts.Local.K // the number that SQL Server reports
+	requiredSecondaries := facts.Local.RequiredSecondaries // the number that SQL Server reports
 	if state.Record != nil {
 		requiredSecondaries = min(requiredSecondaries, state.Record.CommitRule.RequiredSecondaries)
 	}
@@ -122,7 +122,11 @@ func (g *Guard) askOnePeer(ctx context.Context, question lease.FailsafeQuestion,
 	answer := lease.FailsafeAnswer{Replica: replica, OK: response.Granted, Why: response.Reason}
 	// The peer may know of a later grant of the Lease, which means that this primary has been replaced.
 	if laterGrant := response.Later; laterGrant != nil {
-		answer.Later = &lease.Tell{AGUID: laterGrant.AGUID, Epoch: laterGrant.Epoch, Holder: laterGrant.Holder}
+		answer.LaterGrant = &lease.HighestCounters{
+			AGUID:  laterGrant.AGUID,
+			Epoch:  laterGrant.Epoch,
+			Holder: laterGrant.Holder,
+		}
 	}
 
 	return answer
@@ -209,7 +213,7 @@ func (g *Guard) AnswerFailsafe(request managerapi.FailsafeRequest) (managerapi.F
 
 	response := managerapi.FailsafeAnswer{Granted: answer.OK, Reason: answer.Why, Nonce: g.Run.Nonce}
 	// If this replica knows of a later grant of the Lease, tell the primary that it has been replaced.
-	if laterGrant := answer.Later; laterGrant != nil {
+	if laterGrant := answer.LaterGrant; laterGrant != nil {
 		response.Later = &managerapi.Seen{AGUID: laterGrant.AGUID, Epoch: laterGrant.Epoch, Holder: laterGrant.Holder}
 	}
 
@@ -236,7 +240,7 @@ func describeLocalServer(facts local.Facts) lease.LocalServer {
 // are on the disk.
 func (g *Guard) RecordPeerEpoch(seen managerapi.Seen) error {
 	g.updateState(func(s lease.State) lease.State {
-		return s.MergeHighestSeen(lease.Tell{
+		return s.MergeHighestSeen(lease.HighestCounters{
 			AGUID:  seen.AGUID,
 			Epoch:  seen.Epoch,
 			Rule:   seen.Rule,

@@ -27,7 +27,7 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		facts := g.View.Snapshot()
 		running := facts.Phase == local.PhaseRunning || facts.Phase == local.PhaseHandover
 		// Accepted is false until a login has succeeded. A server that is starting or stopping is not checked.
-		if !facts.Accepted || !running {
+		if !facts.HasAcceptedLogin || !running {
 			failures = 0
 			session.Close()
 
@@ -49,11 +49,12 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		}
 
 		switch {
-		case !lease.DiagnosticsBad(diagnostics, lease.Threshold(g.Config.Health.Threshold)): // The server is healthy.
+		// The server is healthy.
+		case !lease.IsFailedHealthCheck(diagnostics, lease.Threshold(g.Config.Health.Threshold)):
 			failures = 0
 		case local.IsShutOut(err):
 			// The server responds and only refuses this login, so the check counts as neither good nor bad.
-		case err != nil && g.View.Snapshot().AdminAt > askedAt:
+		case err != nil && g.View.Snapshot().DACRespondedAt > askedAt:
 			// The check failed, but the server has since responded over the administrator connection. It only lacks a
 			// free worker thread, so this too counts as neither good nor bad.
 		default:
@@ -187,7 +188,7 @@ func (g *Guard) recordHealthCheck(diagnostics ag.Diagnostics, failures int) {
 
 	server := g.serverForKillRules(g.View.Snapshot())
 	// Only a possible primary is killed, and only in a group with clusterType EXTERNAL, which alone has leases.
-	if !g.Config.External || !local.MaybePrimary(server) {
+	if !g.Config.IsClusterTypeExternal || !local.MaybePrimary(server) {
 		return
 	}
 

@@ -22,7 +22,7 @@ func (g *Guard) buildLagReport(sentAt lease.Instant) *ag.LagReport {
 	facts := g.View.Snapshot()
 	state := g.State()
 
-	report := g.lags.Report(state, facts.ForLease().Role, facts.Local.Lag, sentAt)
+	report := g.lags.Report(state, facts.ServerForLeaseRules().Role, facts.Local.Lag, sentAt)
 	if report == nil {
 		return nil
 	}

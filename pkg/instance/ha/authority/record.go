@@ -17,7 +17,7 @@ import (
 func (g *Guard) HoldsLease() bool {
 	state := g.State()
 	// Incredible means that the last read found the Lease missing, outdated, or owned by another resource.
-	isValid := state.Record != nil && !state.Incredible
+	isValid := state.Record != nil && !state.LeaseIsUntrusted
 
 	return isValid && state.Record.Holder.IsSameRun(state.Self)
 }
@@ -67,7 +67,7 @@ func (g *Guard) RecordRule(ctx context.Context, oldRecord ag.Authority, rule ag.
 	newRecord := oldRecord.Clone()
 	newRecord.CommitRule = rule
 	// Continue from the highest count of changes ever seen, or the new record would be taken for an old one (R4).
-	newRecord.ChangeCount = max(newRecord.ChangeCount, g.State().Persisted.Swaps)
+	newRecord.ChangeCount = max(newRecord.ChangeCount, g.State().Persisted.ChangeCount)
 
 	sentAt := g.Clock.Now().Mono
 	written, err := g.api.Swap(ctx, oldRecord, newRecord)
@@ -92,7 +92,7 @@ func (g *Guard) RecordRule(ctx context.Context, oldRecord ag.Authority, rule ag.
 // than 60 s, which blocks commits. With a recent proof of authority, it only reports the problem. Without one, it takes
 // the group offline on this server.
 func (g *Guard) HandlePendingConfigChange(ctx context.Context, session *local.Session, reading local.State) error {
-	action := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
+	action := g.State().DecideOnPendingCommit(reading.ConfigChangePendingFor, g.Clock.Now().Mono)
 	g.View.Update(func(v *local.View) { v.CommitPending = action != lease.PendingNothing })
 
 	switch action {
@@ -118,7 +118,7 @@ func (g *Guard) HandlePendingConfigChange(ctx context.Context, session *local.Se
 	defer cancel()
 
 	g.Log.Warn("Taking the group offline: a configuration change has no quorum, and this server cannot prove that it "+
-		"holds the Lease", "pending", reading.Pending.String())
+		"holds the Lease", "pending", reading.ConfigChangePendingFor.String())
 
 	// The server runs the statement only if it is still PRIMARY and the statement has not expired (R5).
 	guard := tsql.Guard{

@@ -64,7 +64,7 @@ func (g *Guard) renewOrReadLease(
 	lastLease *coordinationv1.Lease,
 ) (_ *coordinationv1.Lease, canPause bool) {
 	facts := g.View.Snapshot()
-	mayRenew := g.State().MayRenewLease(facts.ForLease())
+	mayRenew := g.State().MayRenewLease(facts.ServerForLeaseRules())
 	if !mayRenew.OK || !facts.Serving() || lastLease == nil {
 		return g.readAndApplyLease(ctx, lastLease)
 	}
@@ -122,7 +122,7 @@ func (g *Guard) readAndApplyLease(
 	case lease.StandingHolder:
 		facts := g.View.Snapshot()
 		// This container holds the Lease. Only a renewal lets its server write, so one follows at once.
-		renewalDue := facts.Serving() && g.State().MayRenewLease(facts.ForLease()).OK
+		renewalDue := facts.Serving() && g.State().MayRenewLease(facts.ServerForLeaseRules()).OK
 
 		return current, !renewalDue
 	case lease.StandingOther: // Another container holds the Lease, or none does, so there is nothing to renew.
@@ -137,7 +137,7 @@ func (g *Guard) recordAPISuccess(verb string) {
 	g.LogOnce("API server", nil)
 	now := g.Clock.Now().Mono
 	g.View.Update(func(v *local.View) {
-		v.APIOK = now
+		v.APIRespondedAt = now
 		v.APIKnown = true
 	})
 }
@@ -234,8 +234,8 @@ func (g *Guard) applyLeaseRecord(
 	g.logGrantChange(before.GrantedEpoch, after.GrantedEpoch)
 
 	countersHaveRisen := before.Persisted.Epoch != after.Persisted.Epoch ||
-		before.Persisted.Rule != after.Persisted.Rule ||
-		before.Persisted.Swaps != after.Persisted.Swaps
+		before.Persisted.CommitRuleNumber != after.Persisted.CommitRuleNumber ||
+		before.Persisted.ChangeCount != after.Persisted.ChangeCount
 	// Only the holder of the Lease (GrantedEpoch > 0) informs the other instance managers.
 	if countersHaveRisen && after.GrantedEpoch > 0 {
 		g.broadcastEpoch(after)
@@ -249,8 +249,8 @@ func (g *Guard) applyLeaseRecord(
 func (g *Guard) logInvalidLease(record ag.Authority, whyInvalid string, highestSeen lease.Persisted) {
 	if whyInvalid == "" {
 		whyInvalid = fmt.Sprintf("epoch %d, rule %d or change %d is older than already seen (%d, %d, %d)",
-			record.Epoch, record.CommitRule.Number, record.ChangeCount, highestSeen.Epoch, highestSeen.Rule,
-			highestSeen.Swaps)
+			record.Epoch, record.CommitRule.Number, record.ChangeCount, highestSeen.Epoch, highestSeen.CommitRuleNumber,
+			highestSeen.ChangeCount)
 	}
 
 	g.LogOnce("Lease", fmt.Errorf("the Lease is not valid: %s", whyInvalid))

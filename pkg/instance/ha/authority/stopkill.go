@@ -15,7 +15,7 @@ import (
 func (g *Guard) killIfStopOutlastsLease(facts local.Facts) {
 	// A stopping server accepts no logins, so its last reported role counts.
 	stoppingAsPrimary := facts.Phase == local.PhaseStopping && facts.LastRole == ag.RolePrimary
-	hasLeases := g.Config.External // Only clusterType EXTERNAL has leases.
+	hasLeases := g.Config.IsClusterTypeExternal // Only clusterType EXTERNAL has leases.
 
 	if !stoppingAsPrimary || !hasLeases {
 		return
@@ -26,7 +26,7 @@ func (g *Guard) killIfStopOutlastsLease(facts local.Facts) {
 		return
 	}
 
-	server := facts.ForLease()
+	server := facts.ServerForLeaseRules()
 	server.Role = ag.RolePrimary // The server cannot report its role any more.
 
 	mustKill := g.State().ShouldKill(lease.KillInput{Now: g.Clock.Now().Mono, Server: server})

@@ -16,18 +16,18 @@ import (
 func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, session *local.Session, reading local.State) error {
 	if reading.Role == ag.RolePrimary {
 		// The FAILOVER has completed, so it no longer needs to be watched.
-		g.updateState(lease.State.Promoted)
+		g.updateState(lease.State.RecordPromotionComplete)
 
 		return nil
 	}
 
 	// A FAILOVER that the server has begun to carry out (FailoverPending) needs no kill, because taking the group
 	// offline ends it. Only a group with clusterType EXTERNAL has leases.
-	if reading.FailoverPending || !g.Config.External {
+	if reading.FailoverPending || !g.Config.IsClusterTypeExternal {
 		return nil
 	}
 
-	if !g.State().MustCheckFailover(g.View.Snapshot().ForLease(), g.Clock.Now().Mono) {
+	if !g.State().MustCheckFailover(g.View.Snapshot().ServerForLeaseRules(), g.Clock.Now().Mono) {
 		return nil
 	}
 
@@ -40,7 +40,7 @@ func (g *Guard) killIfFailoverOutlastsLease(ctx context.Context, session *local.
 	var mustKill lease.Verdict
 
 	g.updateState(func(state lease.State) lease.State {
-		state, mustKill = state.CheckedFailover(statementAge)
+		state, mustKill = state.ShouldKillForWaitingFailover(statementAge)
 
 		return state
 	})

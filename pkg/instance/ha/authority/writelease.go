@@ -42,7 +42,7 @@ func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 			session.Close()
 
 			pause = retryPause
-			if !g.View.Snapshot().Accepted {
+			if !g.View.Snapshot().HasAcceptedLogin {
 				pause = local.StartupLoginInterval // The server is still starting, so retry less often.
 			}
 		}
@@ -64,7 +64,7 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 	g.detectClockJump()
 
 	facts := g.View.Snapshot()
-	neverResponded := !facts.Accepted && facts.LastRole == ag.RoleUnknown
+	neverResponded := !facts.HasAcceptedLogin && facts.LastRole == ag.RoleUnknown
 	// The server is starting, stopping or down, so it is not queried. Accepted is false until a login has succeeded.
 	if !facts.Serving() || neverResponded {
 		g.View.RecordNoResponse(facts.LoginProblem)
@@ -125,15 +125,15 @@ func (g *Guard) takeOfflineIfAuthorityEnds(
 	session *local.Session,
 	reading local.State,
 ) (local.State, error) {
-	if !g.Config.External { // Only clusterType EXTERNAL has leases.
+	if !g.Config.IsClusterTypeExternal { // Only clusterType EXTERNAL has leases.
 		return reading, nil
 	}
 
 	now := g.Clock.Now().Mono
 	// Record whether a promotion is running, because one that outlasts its authority is taken offline too.
-	g.updateState(func(s lease.State) lease.State { return s.SawFailover(reading.FailoverPending, now) })
+	g.updateState(func(s lease.State) lease.State { return s.RecordRunningFailover(reading.FailoverPending, now) })
 
-	mustGoOffline := g.State().ShouldTakeOffline(g.View.Snapshot().ForLease(), now)
+	mustGoOffline := g.State().ShouldTakeOffline(g.View.Snapshot().ServerForLeaseRules(), now)
 	if !mustGoOffline.OK {
 		return reading, nil
 	}
@@ -196,7 +196,7 @@ func (g *Guard) updateState(change func(lease.State) lease.State) {
 // server that does not respond while this container holds the Lease: that it is PRIMARY. It may have been promoted
 // since its last response, and no other replica can take over while the Lease is renewed.
 func (g *Guard) serverForKillRules(facts local.Facts) lease.Server {
-	server := facts.ForLease()
+	server := facts.ServerForLeaseRules()
 	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 { // Only the holder has a granted epoch.
 		server.LastRole = ag.RolePrimary
 	}
@@ -207,7 +207,7 @@ func (g *Guard) serverForKillRules(facts local.Facts) lease.Server {
 // applyKillRules has the server killed if a clock jump has extended its write lease (R6), or if it may still be PRIMARY
 // after its write lease must have expired (R7). reading is nil if the server did not respond.
 func (g *Guard) applyKillRules(reading *local.State) {
-	if !g.Config.External { // Only clusterType EXTERNAL has leases.
+	if !g.Config.IsClusterTypeExternal { // Only clusterType EXTERNAL has leases.
 		return
 	}
 
@@ -232,7 +232,7 @@ func (g *Guard) applyKillRules(reading *local.State) {
 	if input.RemainingKnown {
 		g.updateState(func(s lease.State) lease.State {
 			if s.JumpUnchecked {
-				return s.JumpChecked(input.Remaining, reading.Received)
+				return s.RecordWriteLeaseAfterJump(input.Remaining, reading.ReceivedAt)
 			}
 
 			return s
@@ -243,7 +243,7 @@ func (g *Guard) applyKillRules(reading *local.State) {
 
 	// A jump cannot have extended a write lease that does not exist. If the server reports one in a unit that is not
 	// known yet, the first renewal reveals whether it lasts too long.
-	hasNoWriteLease := reading.LeaseOff || reading.Role != ag.RolePrimary
+	hasNoWriteLease := reading.HasNoWriteLease || reading.Role != ag.RolePrimary
 	reportedInUnknownUnit := reading.LeaseKnown
 	if hasNoWriteLease || reportedInUnknownUnit {
 		g.updateState(func(s lease.State) lease.State {
@@ -260,7 +260,7 @@ func (g *Guard) applyKillRules(reading *local.State) {
 // guess and known is false.
 func (g *Guard) recordReportedWriteLease(reading local.State) (remaining time.Duration, known bool) {
 	g.updateState(func(state lease.State) lease.State {
-		state = state.MeasureUnit(reading.LeaseTicks, reading.Received)
+		state = state.MeasureUnit(reading.LeaseTicks, reading.ReceivedAt)
 		remaining, known = state.WriteLeaseLeft(reading.LeaseTicks)
 
 		switch {
@@ -269,10 +269,10 @@ func (g *Guard) recordReportedWriteLease(reading local.State) (remaining time.Du
 		case state.JumpUnchecked: // A clock jump may have extended the write lease, so the report is not trusted.
 			return state
 		case !known:
-			return state.WriteLeaseGuessed(remaining, reading.Received)
+			return state.RecordWriteLeaseGuess(remaining, reading.ReceivedAt)
 		}
 
-		return state.WriteLeaseSeen(remaining, reading.Received)
+		return state.RecordRemainingWriteLease(remaining, reading.ReceivedAt)
 	})
 
 	return remaining, known
@@ -291,9 +291,10 @@ func (g *Guard) renewWriteLease(ctx context.Context, session *local.Session, rea
 	var sentAt time.Duration
 	g.updateState(func(s lease.State) lease.State {
 		sentAt = g.Clock.Now().Mono
-		mayRenew = s.MayRenewWriteLease(facts.ForLease(), sentAt)
+		mayRenew = s.MayRenewWriteLease(facts.ServerForLeaseRules(), sentAt)
 		if mayRenew.OK {
-			return s.WriteLeaseSent(sentAt) // Record it first: the renewal may take effect even if the call fails.
+			// Record it first: the renewal may take effect even if the call fails.
+			return s.RecordWriteLeaseRenewalSent(sentAt)
 		}
 
 		return s
@@ -323,7 +324,7 @@ func (g *Guard) handleRenewalResult(session *local.Session, renewErr error) erro
 	switch {
 	case renewErr == nil:
 		respondedAt := g.Clock.Now().Mono
-		g.updateState(func(s lease.State) lease.State { return s.WriteLeaseRenewed(respondedAt) })
+		g.updateState(func(s lease.State) lease.State { return s.RecordWriteLeaseRenewed(respondedAt) })
 	case errors.As(renewErr, &sqlErr) && sqlErr.Has(ag.MsgLeaseShorter):
 		// The server already has a longer write lease. That is harmless, unless a clock jump has extended it (R6).
 		renewErr = nil

@@ -62,7 +62,7 @@ func (w *Watcher) Now() ag.ChangePoll {
 		return ag.ChangePoll{}
 	}
 
-	return w.counter.Now()
+	return w.counter.Current()
 }
 
 // PollChanges responds to a change poll for [managerapi.Handler]. It waits, for a limited time, for the count of
@@ -92,7 +92,7 @@ func (w *Watcher) Loop(ctx context.Context) {
 		w.countIfChanged(reading)
 
 		if reading != nil {
-			w.counter.Measured(ended)
+			w.counter.RecordReading(ended)
 		}
 
 		// After a slow reading, pause longer, to spare a server that is overloaded.
@@ -117,7 +117,7 @@ func (w *Watcher) countIfChanged(reading *observe.StableState) {
 
 // tryReadState returns the server's state, or nil if the server is not running or the query fails.
 func (w *Watcher) tryReadState(ctx context.Context, session *local.Session) *observe.StableState {
-	if facts := w.View.Snapshot(); !facts.Accepted || !facts.Serving() {
+	if facts := w.View.Snapshot(); !facts.HasAcceptedLogin || !facts.Serving() {
 		session.Close()
 		return nil
 	}

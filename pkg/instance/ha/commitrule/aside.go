@@ -48,7 +48,7 @@ func (r *Reconciler) asideTimeoutWithoutStop() time.Duration {
 	// secondary's own.
 	const readings = 4
 
-	slowReadingTime := r.View.Snapshot().Local.Slow // 0 if the last reading was fast
+	slowReadingTime := r.View.Snapshot().Local.SlowQueryTime // 0 if the last reading was fast
 
 	return StepAsideTimeout + readings*slowReadingTime
 }
@@ -97,12 +97,12 @@ func (a *asideRequests) addOrRenew(task ag.AsideTask, now time.Duration) ag.Task
 	}
 
 	expired := now >= request.expiresAt
-	isNewlyLeaving := task.Leaves && !request.becomesAsyncOrLeaves
+	isNewlyLeaving := task.BecomesAsynchronous && !request.becomesAsyncOrLeaves
 	// Begin a new request, and wake the loop that changes the commit rule. That is also needed if a replica that only
 	// wanted to restart now wants to stop being synchronous.
 	if !exists || expired || isNewlyLeaving {
 		request = asideRequest{
-			becomesAsyncOrLeaves: task.Leaves,
+			becomesAsyncOrLeaves: task.BecomesAsynchronous,
 			answer:               ag.TaskAnswer{State: ag.TaskRunning, Step: "detaching " + replica},
 		}
 		a.newRequest.Signal()
@@ -259,7 +259,7 @@ func (r *Reconciler) requireReturnedSecondaries(synchronizedReplicas []string) {
 // that secondary wait, instead of refusing its request to step aside.
 func (r *Reconciler) expectsSynchronousReplacement(observed lease.RuleObservation) bool {
 	// Aside lists all replicas that ask to step aside. Those that are not in Leaving want to stop.
-	noneIsStopping := len(observed.Aside) == len(observed.Leaving)
+	noneIsStopping := len(observed.SteppingAside) == len(observed.Leaving)
 	if noneIsStopping || r.joining.hasDatabases() {
 		return false
 	}
@@ -423,7 +423,7 @@ func (r *Reconciler) shouldResumeDatabases(facts local.Facts) bool {
 		return false
 	}
 
-	running := facts.Accepted && facts.Phase == local.PhaseRunning
+	running := facts.HasAcceptedLogin && facts.Phase == local.PhaseRunning
 	// The server may have been promoted in the meantime, and a primary sends no transaction log for a suspended
 	// database.
 	hasRole := facts.LocalKnown && (facts.Local.Role == ag.RoleSecondary || facts.Local.Role == ag.RolePrimary)

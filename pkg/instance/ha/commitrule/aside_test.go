@@ -12,7 +12,7 @@ import (
 func TestStepAside_AReplicaThatLeavesCountsAgainOnlyIfItStays(t *testing.T) {
 	t.Parallel()
 	a := newAsideRequests()
-	a.addOrRenew(ag.AsideTask{Replica: "ag1-1", Leaves: true}, 0)
+	a.addOrRenew(ag.AsideTask{Replica: "ag1-1", BecomesAsynchronous: true}, 0)
 	a.removeReturned(nil, 0)
 	a.removeReturned([]string{"ag1-1"}, leaveNoticedWithin-time.Second)
 

@@ -98,7 +98,7 @@ func (l *ruleLoop) timeUntilNextRound() time.Duration {
 	facts := r.View.Snapshot()
 
 	// Commits on a new primary are blocked until the commit rule is met or lowered.
-	newPrimaryIsBlocked := facts.PrimaryKnown && !l.ruleMemory.Met &&
+	newPrimaryIsBlocked := facts.PrimaryKnown && !l.ruleMemory.WasMetSincePromotion &&
 		r.Clock.Now().Mono-facts.PrimaryAt < local.NewPrimaryPeriod
 	_, _, asideIsPending := r.asideRequests.listCurrent(r.Clock.Now().Mono)
 	awaitsSlowServer := l.isWaitingForSlowServer(facts)
@@ -108,7 +108,7 @@ func (l *ruleLoop) timeUntilNextRound() time.Duration {
 		return urgentInterval
 	case newPrimaryIsBlocked && r.mayMaintainRule():
 		return urgentInterval
-	case l.ruleMemory.Met: // Enough secondaries are synchronized for the commit rule.
+	case l.ruleMemory.WasMetSincePromotion: // Enough secondaries are synchronized for the commit rule.
 		// Wake together with the other loops, which saves CPU. Before the rule is met, that could delay a new
 		// primary: each round might run just before the Lease is read.
 		return r.UntilNextRound(r.Timing().RenewInterval)
@@ -120,7 +120,7 @@ func (l *ruleLoop) timeUntilNextRound() time.Duration {
 // isWaitingForSlowServer reports whether this primary is slow, and a query of its databases or an ALTER of the commit
 // rule is still running. The loop then pauses only briefly, so that it does not add to the delay.
 func (l *ruleLoop) isWaitingForSlowServer(facts local.Facts) bool {
-	isSlow := facts.Local.Slow > 0
+	isSlow := facts.Local.SlowQueryTime > 0
 	if !isSlow || !l.reconciler.mayMaintainRule() {
 		return false
 	}
@@ -148,7 +148,7 @@ func (l *ruleLoop) runRound(ctx context.Context) error {
 
 	// A reading is discarded if an ALTER's result is collected after it. On a slow server that wastes much time, so
 	// collect the result first.
-	if r.View.Snapshot().Local.Slow > 0 && !l.databases.Busy() {
+	if r.View.Snapshot().Local.SlowQueryTime > 0 && !l.databases.Busy() {
 		if _, err := l.collectAlterResult(); err != nil {
 			return err
 		}
@@ -232,31 +232,31 @@ func (l *ruleLoop) planSteps(
 	r := l.reconciler
 	facts := r.View.Snapshot()
 	observed := lease.RuleObservation{
-		Record:        record.CommitRule,
-		ServerK:       reading.K,
-		Self:          r.Identity.Pod,
-		Configured:    reading.Configured,
-		Synchronized:  reading.Synchronized,
-		PromotedAt:    facts.PrimaryAt,
-		PromotedKnown: facts.PrimaryKnown,
-		Aside:         asideReplicas,
-		Leaving:       leavingReplicas,
-		Disconnected:  reading.Disconnected,
-		Stale:         record.StaleReplicas,
-		Pending:       reading.Pending > 0,
+		Record:                       record.CommitRule,
+		ServerK:                      reading.RequiredSecondaries,
+		Self:                         r.Identity.Pod,
+		Configured:                   reading.Configured,
+		Synchronized:                 reading.Synchronized,
+		PromotedAt:                   facts.PrimaryAt,
+		PromotedKnown:                facts.PrimaryKnown,
+		SteppingAside:                asideReplicas,
+		Leaving:                      leavingReplicas,
+		Disconnected:                 reading.Disconnected,
+		Stale:                        record.StaleReplicas,
+		IsConfigurationChangePending: reading.ConfigChangePendingFor > 0,
 	}
 	spec := lease.RuleSpec{
-		Required:   r.Config.Commit.Required,
-		K:          r.Config.Commit.K,
-		RelaxAfter: r.Config.Commit.RelaxAfter.Duration,
-		Omit:       r.Omit,
+		DurabilityIsRequired: r.Config.Commit.Required,
+		ExplicitK:            r.Config.Commit.ExplicitRequiredSecondaries,
+		RelaxAfter:           r.Config.Commit.RelaxAfter.Duration,
+		Omit:                 r.Omit,
 	}
 
 	var steps []lease.RuleStep
 	l.ruleMemory, steps = l.ruleMemory.Plan(spec, observed, r.Clock.Now().Mono)
 
 	// K is negative unless the spec names the number of required secondaries.
-	policyForbidsLowering := spec.Required || spec.K >= 0
+	policyForbidsLowering := spec.DurabilityIsRequired || spec.ExplicitK >= 0
 	switch {
 	case observed.IsMetWithoutStopping(): // Commits no longer need the secondaries that ask.
 		r.asideRequests.answerPending(asideReplicas, ag.TaskAnswer{State: ag.TaskDone})

@@ -80,7 +80,7 @@ func (p *Prober) Loop(ctx context.Context) {
 			reachable = p.listReachableReplicas(ctx, primary)
 		}
 
-		p.View.Update(func(v *local.View) { v.Reaches = reachable })
+		p.View.Update(func(v *local.View) { v.ReachablePeers = reachable })
 
 		// Except after a failover, probe less often: a replica may stay disconnected for days.
 		if primary != "" && !afterFailover {
@@ -113,7 +113,7 @@ func (p *Prober) waitForNextRound(ctx context.Context, lastRoundWasIdle bool) bo
 // databases receives transaction log.
 func followsNoPrimary(facts local.Facts) bool {
 	resolving := facts.LastRole == ag.RoleResolving
-	hasDatabases := facts.Local.Count > 0
+	hasDatabases := facts.Local.LocalDatabaseCount > 0
 	disconnected := facts.LastRole == ag.RoleSecondary && hasDatabases && len(facts.Local.Following) == 0
 
 	return resolving || disconnected

@@ -46,7 +46,7 @@ func (r *Reader) Loop(ctx context.Context) {
 	query := tsql.Statistics(counterNames())
 	for {
 		wait := startCheckInterval // until the server accepts logins
-		if facts := r.server.View.Snapshot(); facts.Accepted && facts.Serving() {
+		if facts := r.server.View.Snapshot(); facts.HasAcceptedLogin && facts.Serving() {
 			wait = readInterval
 
 			err := r.readStatistics(ctx, session, query)

@@ -39,7 +39,7 @@ func (m *Meter) readHeldLog(ctx context.Context) (int64, error) {
 	isAlmostFullLogVolume := func(u ag.VolumeUse) bool {
 		return u.Kind == string(m.logVolume()) && u.Percent() >= heldLogMinPercent
 	}
-	isServingPrimary := facts.Accepted && facts.Serving() && facts.Local.Role == ag.RolePrimary
+	isServingPrimary := facts.HasAcceptedLogin && facts.Serving() && facts.Local.Role == ag.RolePrimary
 
 	if !isServingPrimary || !slices.ContainsFunc(m.Volumes(), isAlmostFullLogVolume) {
 		return 0, nil

@@ -29,7 +29,7 @@ func (m *Maintainer) BackupLoop(ctx context.Context) {
 	var nextRead time.Duration
 	for m.Pause(ctx, m.Timing().RenewInterval) {
 		now := m.Clock.Now().Mono
-		if v := m.View.Snapshot(); !v.Accepted || !v.Serving() {
+		if v := m.View.Snapshot(); !v.HasAcceptedLogin || !v.Serving() {
 			session.Close()
 			nextRead = 0 // read as soon as the server is back
 		} else if now >= nextRead {

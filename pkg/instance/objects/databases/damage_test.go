@@ -26,7 +26,7 @@ func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
 	m.View.Update(func(v *local.View) {
-		v.Accepted = true
+		v.HasAcceptedLogin = true
 		v.Alive = true
 		v.Phase = local.PhaseRunning
 	})

@@ -43,12 +43,12 @@ func (m *Maintainer) AskOtherReplicas(ctx context.Context, name string) []object
 			// Neither the leftover of a deleted database nor a copy that is being seeded occupies the name.
 			replicaReport.Name = ""
 		case managerapi.IsUnsupported(err):
-			replicaReport.Silent = "runs an older instance manager (to update it: " +
+			replicaReport.WhyUnknown = "runs an older instance manager (to update it: " +
 				advice.For(m.Config.Namespace, m.Config.Name).RestartReplica(replica.Name) + ")"
 		case err != nil && mayBeMember:
 			m.Log.Info("Another replica does not tell which databases it has",
 				"replica", replica.Name, "err", err.Error())
-			replicaReport.Silent = "does not respond"
+			replicaReport.WhyUnknown = "does not respond"
 		}
 
 		reports = append(reports, replicaReport)

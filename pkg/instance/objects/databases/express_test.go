@@ -87,7 +87,7 @@ func TestExpress_TheSurveyNamesLargeAndClosingDatabases(t *testing.T) {
 		"CREATE DATABASE [less]", "ALTER DATABASE [less] MODIFY FILE (NAME = less, SIZE = 8191MB)",
 		"ALTER DATABASE [less] MODIFY FILE (NAME = less_log, SIZE = 4096MB)")
 	m.View.Update(func(v *local.View) {
-		v.Accepted = true
+		v.HasAcceptedLogin = true
 		v.Alive = true
 		v.Phase = local.PhaseRunning
 	})

@@ -36,7 +36,7 @@ func (m *Maintainer) freeSpace() (int64, error) {
 // measures them.
 func (m *Maintainer) LogLoop(ctx context.Context) {
 	for m.Pause(ctx, LogsEvery) {
-		if v := m.View.Snapshot(); v.Accepted && v.Serving() {
+		if v := m.View.Snapshot(); v.HasAcceptedLogin && v.Serving() {
 			m.LogOnce("size of transaction logs", m.measureStandaloneLogs(ctx))
 		}
 	}

@@ -107,7 +107,7 @@ func (m *Maintainer) joinOrCreate(
 		},
 		Clock:                    clock.RealClock{},
 		Task:                     task,
-		Sysadmin:                 sysadminLogin != "",
+		IsSysadmin:               sysadminLogin != "",
 		ReportProgress:           progress,
 		Restorable:               policy != nil && policy.Mode == backup.ModeManaged,
 		Record:                   record{m},
@@ -115,9 +115,9 @@ func (m *Maintainer) joinOrCreate(
 		CommitWithoutSecondaries: m.deps.WithoutSecondaries,
 		FreeBytes:                m.freeSpace,
 		Window:                   &m.joinWindow,
-		Copies:                   m.deps.Seeding,
+		StoreCopies:              m.deps.Seeding,
 	}
-	joining.Owner = prepareOwner
+	joining.CreateOnlyAs = prepareOwner
 	joining.AwaitCertificate = m.deps.AwaitCertificate
 	joining.LogBackups = joining.Restorable &&
 		!slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, task.Name) })

@@ -108,8 +108,8 @@ func (m *Maintainer) RecordLost(name, family string) error {
 	return record{m}.Enter(ag.RecordedDatabase{Name: name, Family: family})
 }
 
-// BeginRecord marks the record of databases as complete: it lacks no database that the group ever had.
-func (m *Maintainer) BeginRecord() error {
+// MarkRecordComplete marks the record of databases as complete: it lacks no database that the group ever had.
+func (m *Maintainer) MarkRecordComplete() error {
 	return record{m}.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {
 		current.Complete = true
 		return current
@@ -166,7 +166,7 @@ func (m *Maintainer) RecordLoop(ctx context.Context) {
 // server. A secondary copies the primary's record, but only in the rounds in which readDue is true.
 func (u *recordUpdater) runRound(ctx context.Context, readDue bool) error {
 	view := u.maintainer.View.Snapshot()
-	if !view.Accepted || !view.Serving() || !view.LocalKnown {
+	if !view.HasAcceptedLogin || !view.Serving() || !view.LocalKnown {
 		u.session.Close()
 		return nil
 	}
@@ -282,10 +282,10 @@ func (u *recordUpdater) readDatabases(ctx context.Context) ([]ag.SeenDatabase, e
 	}
 
 	var seen []ag.SeenDatabase
-	restores := u.maintainer.Objects.Get().Unmanaged()
+	restores := u.maintainer.Objects.Get().UnmanagedDatabases()
 	for _, row := range rows {
 		belongsToRestore := !row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))
-		if belongsToRestore || u.maintainer.Config.Containment().System(row.Text(tsql.DatabaseName)) {
+		if belongsToRestore || u.maintainer.Config.Containment().IsSystemDatabase(row.Text(tsql.DatabaseName)) {
 			continue
 		}
 
@@ -331,7 +331,7 @@ func (u *recordUpdater) mergePeerRecords(ctx context.Context) error {
 			strings.Join(unreachable, ", "))
 	}
 
-	return u.maintainer.BeginRecord()
+	return u.maintainer.MarkRecordComplete()
 }
 
 // copyFromPrimary copies the primary's record of databases to this secondary. It also starts the seedings through the

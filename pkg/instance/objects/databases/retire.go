@@ -9,9 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// Retire marks a database as deleted in the record, so that the secondaries drop their copies. It is called when a
-// restore replaces the database. It returns the record's entry, and can be repeated.
-func (m *Maintainer) Retire(name, family string) (ag.RecordedDatabase, error) {
+// RecordReplacedAsDeleted marks a database as deleted in the record, so that the secondaries drop their copies. It is
+// called when a restore replaces the database. It returns the record's entry, and can be repeated.
+func (m *Maintainer) RecordReplacedAsDeleted(name, family string) (ag.RecordedDatabase, error) {
 	for _, recorded := range m.Record().Databases {
 		if recorded.Deleted && recorded.Name == name && recorded.Family == family {
 			return recorded, nil

@@ -18,7 +18,7 @@ const maxStrayFiles = 20
 
 // ReadStrayFiles returns the files that would be lost with the pod now, without waiting for the next survey.
 func (m *Maintainer) ReadStrayFiles(ctx context.Context) ([]string, error) {
-	if v := m.View.Snapshot(); !v.Accepted || !v.Serving() {
+	if v := m.View.Snapshot(); !v.HasAcceptedLogin || !v.Serving() {
 		return nil, errors.New("the files of the databases cannot be read, because SQL Server accepts no logins")
 	}
 

@@ -25,14 +25,14 @@ func TestReadStrayFiles_FindsADatabaseThatIsNewerThanTheSurvey(t *testing.T) {
 	m.Options.Ephemeral = []string{"/tmp"}
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
 
-	m.View.Update(func(v *local.View) { v.Accepted = false })
+	m.View.Update(func(v *local.View) { v.HasAcceptedLogin = false })
 
 	if _, err := m.ReadStrayFiles(t.Context()); err == nil {
 		t.Error("a server that has not started gives an all-clear")
 	}
 
 	m.View.Update(func(v *local.View) {
-		v.Accepted = true
+		v.HasAcceptedLogin = true
 		v.Alive = true
 		v.Phase = local.PhaseRunning
 	})

@@ -49,7 +49,7 @@ func (m *Maintainer) SurveyLoop(ctx context.Context) {
 func (s *survey) runRound(ctx context.Context) {
 	view := s.maintainer.View.Snapshot()
 	now := s.maintainer.Clock.Now().Mono
-	if !view.Accepted || !view.Serving() {
+	if !view.HasAcceptedLogin || !view.Serving() {
 		s.session.Close()
 		s.nextSurvey = 0
 		s.maintainer.View.Update(func(view *local.View) {

@@ -45,7 +45,7 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 			"CREATE USER [inner] WITHOUT LOGIN; USE master",
 		"DROP LOGIN [web]", "DROP LOGIN [old]", "CREATE LOGIN [web]"+create)
 	m.View.Update(func(v *local.View) {
-		v.Accepted = true
+		v.HasAcceptedLogin = true
 		v.Alive = true
 		v.Phase = local.PhaseRunning
 	})

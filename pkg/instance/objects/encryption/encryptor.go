@@ -108,7 +108,7 @@ func (e *Encryptor) Loop(ctx context.Context) {
 		policy := config.Encryption
 		last := e.lastReading.Load()
 
-		applies := policy != nil && view.Accepted && view.Serving()
+		applies := policy != nil && view.HasAcceptedLogin && view.Serving()
 		if applies && !config.Paused && !e.temporaryLoginIsDropped {
 			e.dropLeftoverLogin(ctx)
 		}
@@ -368,27 +368,27 @@ func (e *Encryptor) readDatabases(
 ) (databases []objectsync.TDE, haltReasons map[string]string, _ error) {
 	rows, err := mssql.Rows(conn.Query(ctx, tsql.EncryptionStates()))
 	objects := e.Objects.Get()
-	unmanaged := objects.Unmanaged()
+	unmanaged := objects.UnmanagedDatabases()
 
 	joining := e.deps.Joining()
 	haltReasons = map[string]string{}
 	for _, row := range rows {
-		if name := row.Text(tsql.DatabaseName); !e.Config.Containment().System(name) {
+		if name := row.Text(tsql.DatabaseName); !e.Config.Containment().IsSystemDatabase(name) {
 			runsInitScripts := strings.HasPrefix(row.Text(tsql.InitOwner), tsql.InitLoginPrefix)
 			isJoining := slices.Contains(joining, name) && !row.Bool(tsql.DatabaseGrouped)
 			// A scan would keep a replacement from making the database read-only.
 			isBeingRestored := slices.Contains(unmanaged.Running, name) || objects.IsBeingReplaced(name)
 
 			databases = append(databases, objectsync.TDE{
-				Name:        name,
-				Online:      row.Int("state") == 0, // 0 is ONLINE
-				ReadOnly:    row.Bool("is_read_only"),
-				Grouped:     row.Bool(tsql.DatabaseGrouped),
-				Apart:       unmanaged.Has(name),
-				Busy:        runsInitScripts || isJoining || isBeingRestored,
-				State:       int(row.Int(tsql.EncryptionState)),
-				Percent:     int(row.Int(tsql.EncryptionPercent)),
-				Certificate: strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint))),
+				Name:             name,
+				Online:           row.Int("state") == 0, // 0 is ONLINE
+				ReadOnly:         row.Bool("is_read_only"),
+				InGroup:          row.Bool(tsql.DatabaseGrouped),
+				IsInspectionCopy: unmanaged.Has(name),
+				Busy:             runsInitScripts || isJoining || isBeingRestored,
+				State:            int(row.Int(tsql.EncryptionState)),
+				Percent:          int(row.Int(tsql.EncryptionPercent)),
+				Certificate:      strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint))),
 			})
 			if added := databases[len(databases)-1]; added.State != objectsync.Unencrypted &&
 				added.State != objectsync.Encrypted {

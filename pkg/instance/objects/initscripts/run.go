@@ -168,7 +168,7 @@ func (j *job) runScript(
 				return &ag.InitFailure{Cause: ag.InitTimeout, Line: batch.Line(1)}, nil
 			case ctx.Err() != nil || first.number == 0:
 				return nil, errInterrupted
-			case !batch.GoOn: // the script does not ask to ignore errors
+			case !batch.ContinueOnError: // the script does not ask to ignore errors
 				return &ag.InitFailure{Cause: ag.InitError, Line: batch.Line(first.line), Msg: first.number}, nil
 			}
 		}

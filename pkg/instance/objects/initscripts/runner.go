@@ -83,7 +83,7 @@ func (r *Runner) Loop(ctx context.Context) {
 		view := r.View.Snapshot()
 
 		start := r.Starts.Load()
-		serving := view.Accepted && view.Serving()
+		serving := view.HasAcceptedLogin && view.Serving()
 		if serving && (r.needsSweep.Swap(false) || sweptStart != start) {
 			err := r.Sweep(ctx)
 			r.LogOnce("temporary logins of init scripts", err)

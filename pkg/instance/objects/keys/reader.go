@@ -53,7 +53,7 @@ func (r *Reader) Loop(ctx context.Context) {
 
 	var nextHistory time.Duration
 	for pause := time.Second; r.Pause(ctx, pause); {
-		if v := r.View.Snapshot(); !v.Accepted || !v.Serving() {
+		if v := r.View.Snapshot(); !v.HasAcceptedLogin || !v.Serving() {
 			session.Close()
 			continue
 		}
@@ -108,8 +108,8 @@ func (r *Reader) readHistory(ctx context.Context, conn mssql.Conn) error {
 	return err
 }
 
-// Names reads the keys now, and returns the names of the certificates by thumbprint.
-func (r *Reader) Names(ctx context.Context, c mssql.Conn) (map[string]string, error) {
+// ReadCertificateNames reads the keys now, and returns the names of the certificates by thumbprint.
+func (r *Reader) ReadCertificateNames(ctx context.Context, c mssql.Conn) (map[string]string, error) {
 	return r.refreshKeys(ctx, c)
 }
 

@@ -70,7 +70,7 @@ type report struct{ released, problems []string }
 func New(server *local.Server, deps Deps) *Reconciler {
 	reconciler := &Reconciler{Server: server, deps: deps, wantedVolumes: server.Config.Volumes}
 	if deps.Spool != nil {
-		deps.Spool.SetLeaving(!reconciler.wantsVolume(v1alpha1.VolumeBackup))
+		deps.Spool.SetBackupVolumeRemoved(!reconciler.wantsVolume(v1alpha1.VolumeBackup))
 	}
 
 	return reconciler
@@ -190,7 +190,7 @@ func (r *Reconciler) reconcileTempDB(ctx context.Context, status *report) {
 
 	untried := r.lastAttempt == nil || r.lastAttempt.onVolume != onVolume
 	due := untried || (r.lastAttempt.err != nil && now-r.lastAttempt.at >= retryEvery)
-	if v := r.View.Snapshot(); due && v.Accepted && v.Serving() {
+	if v := r.View.Snapshot(); due && v.HasAcceptedLogin && v.Serving() {
 		if conn, err := r.DialSysadmin(ctx); err != nil {
 			r.lastAttempt = &attempt{onVolume: onVolume, at: now, err: err}
 		} else {
@@ -221,7 +221,7 @@ func (r *Reconciler) reconcileSpool(status *report) {
 
 	leaving := !r.wantsVolume(v1alpha1.VolumeBackup)
 	now := r.Clock.Now().Mono
-	r.deps.Spool.SetLeaving(leaving)
+	r.deps.Spool.SetBackupVolumeRemoved(leaving)
 
 	if !leaving {
 		r.spoolLeavingSince = nil

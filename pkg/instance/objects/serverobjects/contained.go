@@ -36,10 +36,10 @@ func (cp *Copier) dialInsideIfRestored(ctx context.Context) (mssql.Conn, error) 
 	return cp.DialInside(ctx)
 }
 
-// Admit copies the server's logins that have a user in a database into the contained group. Call it before the database
-// joins, because from then on only logins inside the group can use it. It changes no login that the group has, and
-// returns one sentence for each login that it could not copy.
-func (cp *Copier) Admit(ctx context.Context, database string) (refused []string, err error) {
+// CopyLoginsIntoContainedGroup copies the server's logins that have a user in a database into the contained group. Call
+// it before the database joins, because from then on only logins inside the group can use it. It changes no login that
+// the group has, and returns one sentence for each login that it could not copy.
+func (cp *Copier) CopyLoginsIntoContainedGroup(ctx context.Context, database string) (refused []string, err error) {
 	instanceSession := cp.NewSysadminSession()
 	groupSession := local.SessionOf(cp.dialInsideIfRestored)
 	defer instanceSession.Close()
@@ -98,10 +98,10 @@ func openLogins(ctx context.Context, s *local.SysadminSession) (mssql.Conn, []ag
 	return c, server.Logins, err
 }
 
-// InsideLoop keeps the sa login inside a contained group equal to the instance's sa, until ctx ends. The group's sa is
-// a copy made when the group was created, so an old password would otherwise stay valid after a rotation. Only the
-// primary does this, and its session also maintains the instance managers' login in the group.
-func (cp *Copier) InsideLoop(ctx context.Context) {
+// ContainedGroupLoop keeps the sa login inside a contained group equal to the instance's sa, until ctx ends. The
+// group's sa is a copy made when the group was created, so an old password would otherwise stay valid after a rotation.
+// Only the primary does this, and its session also maintains the instance managers' login in the group.
+func (cp *Copier) ContainedGroupLoop(ctx context.Context) {
 	var lastSyncedSA ag.Login
 	var nextCheck, failingSince time.Duration
 	for cp.Config.Contained && cp.Pause(ctx, cp.Timing().RenewInterval) {
@@ -112,7 +112,7 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 		cp.machineKeyProblem.Store(new(volume.DescribeMachineKeyMismatch(cp.Options, cp.Config, cp.Identity.Pod)))
 
 		isPrimary := view.LocalKnown && view.Local.Role == ag.RolePrimary
-		if !view.Accepted || !view.Serving() || !isPrimary {
+		if !view.HasAcceptedLogin || !view.Serving() || !isPrimary {
 			nextCheck = 0
 			failingSince = 0
 			cp.insideProblem.Store(nil)
@@ -144,9 +144,9 @@ func (cp *Copier) InsideLoop(ctx context.Context) {
 	}
 }
 
-// InsideProblems returns what keeps this replica from serving its contained group: it has another machine key, or it
-// cannot log in to the group.
-func (cp *Copier) InsideProblems() (problems []string) {
+// ContainedGroupProblems returns what keeps this replica from serving its contained group: it has another machine key,
+// or it cannot log in to the group.
+func (cp *Copier) ContainedGroupProblems() (problems []string) {
 	for _, p := range []*string{cp.machineKeyProblem.Load(), cp.insideProblem.Load()} {
 		if p != nil && *p != "" {
 			problems = append(problems, *p)

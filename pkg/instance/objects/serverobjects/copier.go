@@ -41,7 +41,7 @@ type Copier struct {
 	objectNames sync.Map
 	// verified lets the tasks for logins skip the hashing of a password that has not changed.
 	verified verifiedPasswords
-	// These are the findings of InsideLoop.
+	// These are the findings of ContainedGroupLoop.
 	insideProblem, machineKeyProblem atomic.Pointer[string]
 }
 

@@ -105,7 +105,7 @@ func (jc *jobCopier) addPrimaryJobsToList(
 	jobRecord, messageRecord := jc.jobRecords()
 	now := jc.Clock.Now().Mono
 
-	hasJobsToEnable := jobRecord.Follows && len(jobRecord.Waiting) > 0
+	hasJobsToEnable := jobRecord.WasSecondary && len(jobRecord.JobsToEnable) > 0
 	isStale := !state.hasReading || now-state.readAt >= jobsInterval
 	if forceRead || hasJobsToEnable || isStale {
 		localJobs, err := readJobs(ctx, conn)
@@ -124,18 +124,18 @@ func (jc *jobCopier) addPrimaryJobsToList(
 			localJobs.messages,
 		)
 
-		mayLackJobs := jobRecord.Begun && !jobRecord.Complete
-		mayLackMessages := messageRecord.Begun && !messageRecord.Complete
+		mayLackJobs := jobRecord.CopyingHasBegun && !jobRecord.Complete
+		mayLackMessages := messageRecord.CopyingHasBegun && !messageRecord.Complete
 		if mayLackJobs || mayLackMessages {
 			localJobs, jobRecord, messageRecord, problem = jc.recoverJobs(
 				ctx, conn, localJobs, jobRecord, messageRecord,
 			)
 		}
 
-		if jobRecord.Follows { // this server was a secondary, and has not enabled all of the primary's jobs yet
-			jobRecord.Waiting, err = enableJobs(ctx, conn, &localJobs, jobRecord.Waiting)
+		if jobRecord.WasSecondary { // this server was a secondary, and has not enabled all of the primary's jobs yet
+			jobRecord.JobsToEnable, err = enableJobs(ctx, conn, &localJobs, jobRecord.JobsToEnable)
 			err = errors.Join(err, jc.setUpChangeCapture(ctx, conn, localJobs))
-			jobRecord.Follows = err != nil // try again in the next round
+			jobRecord.WasSecondary = err != nil // try again in the next round
 			problem = errors.Join(problem, err)
 		} else if err := jc.saveCapture(objectsync.Capture{Known: true, Jobs: localJobs.captureJobs}); err != nil {
 			return err
@@ -180,7 +180,7 @@ func updateNamedRecord[T any](
 	previousObjects, currentObjects []T,
 ) objectsync.Record {
 	if mode == objectsync.Report {
-		return objectsync.Record{Waiting: record.Waiting, Follows: record.Follows}
+		return objectsync.Record{JobsToEnable: record.JobsToEnable, WasSecondary: record.WasSecondary}
 	}
 
 	record, vanished := kind.RecordReading(record, reading, previousObjects, currentObjects)
@@ -220,11 +220,11 @@ func (jc *jobCopier) recoverJobs(
 	var lostJobs []ag.Job
 	var lostMessages []ag.UserMessage
 
-	if jobRecord.Begun {
+	if jobRecord.CopyingHasBegun {
 		lostJobs, jobRecord = objectsync.Jobs.Recover(jobRecord, localJobs.jobs, theirJobs)
 	}
 
-	if messageRecord.Begun {
+	if messageRecord.CopyingHasBegun {
 		lostMessages, messageRecord = objectsync.Messages.Recover(messageRecord, localJobs.messages, theirMessages)
 	}
 
@@ -289,7 +289,7 @@ func (jc *jobCopier) followJobs(
 	jobChanges, unresolvedJobs, jobRecord := objectsync.Jobs.Plan(
 		primaryList.Jobs, primaryList.Epoch, localJobs.jobs, jobRecord, jc.jobMode(),
 	)
-	jobRecord.Follows = true
+	jobRecord.WasSecondary = true
 	if err := jc.saveJobRecords(jobRecord, messageRecord); err != nil {
 		return nil, nil, err
 	}
@@ -320,8 +320,8 @@ func (jc *jobCopier) followJobs(
 	}
 
 	// Disable the jobs that must run only on the primary, except in Report mode.
-	jobRecord.Complete = jobRecord.Begun && primaryList.Jobs.Complete
-	messageRecord.Complete = messageRecord.Begun && primaryList.Messages.Complete
+	jobRecord.Complete = jobRecord.CopyingHasBegun && primaryList.Jobs.Complete
+	messageRecord.Complete = messageRecord.CopyingHasBegun && primaryList.Messages.Complete
 	if jc.jobMode() == objectsync.Report {
 		err = jc.saveJobRecords(jobRecord, messageRecord)
 	} else { // disablePrimaryOnlyJobs retries a failure in each round and reports the error

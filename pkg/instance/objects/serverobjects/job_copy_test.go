@@ -204,8 +204,8 @@ func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 
 		isSA := func(d ag.LoginDifference) bool { return d.Login == local.SALogin }
 		if s := g.managers[1].status().Objects; slices.ContainsFunc(s.Differences, isSA) ||
-			g.managers[0].LoginRecord().Begun ||
-			g.managers[1].LoginRecord().Begun {
+			g.managers[0].LoginRecord().CopyingHasBegun ||
+			g.managers[1].LoginRecord().CopyingHasBegun {
 			t.Errorf("while logins are only shown, nothing of them is copied, and sa has the password of its Secret "+
 				"everywhere: %+v", s.Differences)
 		}

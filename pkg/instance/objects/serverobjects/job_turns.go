@@ -72,8 +72,8 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 func (jc *jobCopier) disablePrimaryOnlyJobs(ctx context.Context, session *local.SysadminSession) error {
 	jobRecord, messageRecord := jc.jobRecords()
 	// Jobs are not copied, or not yet, so none is disabled. Only record that this server has been a secondary.
-	if !jobRecord.Begun || jc.jobMode() == objectsync.Report {
-		jobRecord.Follows = true
+	if !jobRecord.CopyingHasBegun || jc.jobMode() == objectsync.Report {
+		jobRecord.WasSecondary = true
 		jc.state.primaryJobsDisabled = true
 
 		return jc.saveJobRecords(jobRecord, messageRecord)
@@ -104,7 +104,7 @@ func (jc *jobCopier) disableJobs(
 	primaryJobs []ag.Job,
 ) error {
 	jobRecord, namesToDisable := objectsync.PlanJobsOnSecondary(localJobs.jobs, jobRecord, primaryJobs)
-	jobRecord.Follows = true // a promotion must enable the jobs
+	jobRecord.WasSecondary = true // a promotion must enable the jobs
 	if err := jc.saveJobRecords(jobRecord, messageRecord); err != nil {
 		return err
 	}

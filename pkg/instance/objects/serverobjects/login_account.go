@@ -127,7 +127,7 @@ func (a applicationLogin) findDormantRight(ctx context.Context, sid []byte) (str
 		switch user, err := a.findUser(ctx, &loginDatabase{name: database.Text("name")}, login); {
 		case err != nil:
 			return "", err
-		case user.User != "" || user.Owner:
+		case user.User != "" || user.IsOwner:
 			return "has a user in the system or TRUSTWORTHY database " + database.Text("name"), nil
 		}
 	}

@@ -159,7 +159,7 @@ func (cp *Copier) publishOrFollow(
 	forceRead bool,
 ) (time.Duration, error) {
 	view := cp.View.Snapshot()
-	if !view.Accepted || !view.Serving() || !view.LocalKnown {
+	if !view.HasAcceptedLogin || !view.Serving() || !view.LocalKnown {
 		session.Close()
 		return askInterval, nil
 	}

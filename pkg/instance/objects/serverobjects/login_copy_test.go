@@ -419,7 +419,7 @@ func TestLogins_LostChangesAreToldAfterARestartOfTheManager(t *testing.T) {
 		g := startLoginGroup(t)
 		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
 		g.until("the first comparison", g.carried)
-		g.until("all have said so", func() bool { return len(g.managers[0].LoginRecord().Unsent) == 0 })
+		g.until("all have said so", func() bool { return len(g.managers[0].LoginRecord().Unconfirmed) == 0 })
 		g.run(0, "ALTER LOGIN [web] WITH PASSWORD = N'Second;Passw0rd'")
 		g.roundOf(0)
 		g.cluster.Nodes[0].Kill()

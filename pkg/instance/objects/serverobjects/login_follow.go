@@ -105,7 +105,7 @@ func (cp *Copier) applyPrimaryList(
 
 		record := cp.LoginRecord()
 		mode := cp.LoginMode()
-		if !record.Begun { // this is the first comparison
+		if !record.CopyingHasBegun { // this is the first comparison
 			cp.alignSAHash(primaryList.Logins, server.Logins)
 
 			if v := cp.View.Snapshot(); mode == objectsync.Sync && v.Local.Role == ag.RoleNone {
@@ -177,7 +177,7 @@ func (cp *Copier) finishComparison(
 	// The record knows a login by its SID, and a role by its name.
 	known := map[string]bool{}
 	for _, ref := range record.Known {
-		known[ref.SID+ref.Role] = true
+		known[ref.SID+ref.LowerCaseName] = true
 	}
 
 	// This server publishes only the logins and roles that it shares with the group.

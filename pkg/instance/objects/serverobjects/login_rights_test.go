@@ -50,7 +50,7 @@ func TestLogins_WithRightsOnEachOtherAreCopiedAtOnce(t *testing.T) {
 		whole(1)
 		// A master that was restored has none of them.
 		g.until("all have said so", func() bool {
-			return len(g.managers[0].LoginRecord().Unsent) == 0 && g.managers[1].LoginRecord().Complete
+			return len(g.managers[0].LoginRecord().Unconfirmed) == 0 && g.managers[1].LoginRecord().Complete
 		})
 		g.run(0, "DROP LOGIN [api]", "DROP LOGIN [batch]", "ALTER SERVER ROLE [the staff] DROP MEMBER [a team]",
 			"DROP SERVER ROLE [a team]", "DROP SERVER ROLE [the staff]")
@@ -226,7 +226,7 @@ func TestLogins_ThePasswordOfAPersonForSAOutlivesAFailover(t *testing.T) {
 		for i, m := range g.managers {
 			write(t, m.Options.SAPasswordFile, "Of;The;Secret1")
 
-			if err := m.FollowSASecret(t.Context()); err != nil {
+			if err := m.ApplyChangedSASecret(t.Context()); err != nil {
 				t.Fatalf("ag1-%d: %v", i, err)
 			}
 		}
@@ -237,7 +237,7 @@ func TestLogins_ThePasswordOfAPersonForSAOutlivesAFailover(t *testing.T) {
 		g.move(0, 1)
 		g.until("the new primary is watched", func() bool { return g.managers[1].logins.publishesAsPrimary })
 
-		if err := g.managers[1].FollowSASecret(t.Context()); err != nil {
+		if err := g.managers[1].ApplyChangedSASecret(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 

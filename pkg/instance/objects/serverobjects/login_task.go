@@ -51,9 +51,9 @@ func (cp *Copier) serveLoginTasks(ctx context.Context, queue *task.Queue) {
 	})
 }
 
-// ObjectOf returns the name of the SQLServerLogin that manages the login with this SID. It returns "" if no task has
-// found that login since the container started.
-func (cp *Copier) ObjectOf(sid string) string {
+// LoginObjectNameOf returns the name of the SQLServerLogin that manages the login with this SID. It returns "" if no
+// task has found that login since the container started.
+func (cp *Copier) LoginObjectNameOf(sid string) string {
 	value, _ := cp.objectNames.Load(sid)
 	name, _ := value.(string)
 
@@ -170,11 +170,11 @@ type serverLogin struct {
 
 func (l serverLogin) toFoundLogin() objectsync.FoundLogin {
 	return objectsync.FoundLogin{
-		Exists:   l.Name != "",
-		Name:     l.Name,
-		SID:      l.SID,
-		SQL:      l.Kind == ag.LoginSQL,
-		Powerful: l.hasServerRights,
+		Exists:          l.Name != "",
+		Name:            l.Name,
+		SID:             l.SID,
+		IsSQLLogin:      l.Kind == ag.LoginSQL,
+		HasServerRights: l.hasServerRights,
 	}
 }
 
@@ -271,17 +271,19 @@ func (a applicationLogin) inspectLogin(
 		return found, err
 	}
 
-	if !found.SQL {
+	if !found.IsSQLLogin {
 		return found, nil
 	}
 
 	// Try the wanted password, and then the earlier ones.
-	if found.Works, err = a.hasPassword(ctx, login.Login, a.task.Password); found.Works || err != nil {
+	if found.HasWantedPassword, err = a.hasPassword(ctx, login.Login, a.task.Password); found.HasWantedPassword ||
+		err != nil {
 		return found, err
 	}
 
 	for _, earlier := range a.task.EarlierPasswords {
-		if found.Earlier, err = a.hasPassword(ctx, login.Login, earlier); found.Earlier || err != nil {
+		if found.HasEarlierPassword, err = a.hasPassword(ctx, login.Login, earlier); found.HasEarlierPassword ||
+			err != nil {
 			return found, err
 		}
 	}
@@ -350,7 +352,7 @@ func (a applicationLogin) dropLogin(ctx context.Context, login serverLogin) (*ag
 		return &ag.LoginResult{}, nil // the object has never had a login
 	}
 
-	if login.SID == a.task.SID && !login.toFoundLogin().Reserved() {
+	if login.SID == a.task.SID && !login.toFoundLogin().IsReserved() {
 		err := a.exec(ctx, tsql.DropLogin(login.Login))
 		if e := mssql.AsError(err); slices.ContainsFunc(msgsLoginInUse, e.Has) {
 			return nil, ag.NewPersonError(ag.ReasonInUse, "login %s is not dropped yet: %s", login.Name, e.Message)

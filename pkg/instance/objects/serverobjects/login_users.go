@@ -44,7 +44,7 @@ func (a applicationLogin) findDatabases(
 		}
 
 		name = row.Text(tsql.DatabaseName)
-		if a.copier.Config.Containment().System(name) {
+		if a.copier.Config.Containment().IsSystemDatabase(name) {
 			return nil, nil
 		}
 
@@ -151,7 +151,7 @@ func (a applicationLogin) reconcileUser(
 		return readErr
 	}
 
-	if found.Taken && database.declared != nil {
+	if found.NameIsTaken && database.declared != nil {
 		return ag.NewPersonError(ag.ReasonNameTaken,
 			"database %s has a user or role %s that does not belong to the login",
 			database.name, login.Name)
@@ -191,12 +191,12 @@ func (a applicationLogin) reconcileUser(
 	database.granted = objectsync.StillGranted(database.granted, found)
 	reportUser(database, login.Name, found, result)
 
-	if err == nil && change.Refused != "" {
+	if err == nil && change.RefusedRole != "" {
 		return ag.NewPersonError(ag.ReasonRoleRefused,
 			"with role %s in database %s login %s could take over the whole server, "+
 				"because the database is TRUSTWORTHY and belongs to a member of sysadmin. "+
 				"Choose another role, or run: ALTER DATABASE %s SET TRUSTWORTHY OFF",
-			change.Refused, database.name, login.Name, tsql.Ident(database.name))
+			change.RefusedRole, database.name, login.Name, tsql.Ident(database.name))
 	}
 
 	return err
@@ -235,7 +235,7 @@ func userSteps(
 func reportUser(database *loginDatabase, login string, found objectsync.FoundUser, result *ag.LoginResult) {
 	actual := ag.LoginDatabase{Name: database.name, Roles: found.RolesOf(found.User)}
 	switch {
-	case found.Owner:
+	case found.IsOwner:
 		actual.Roles = []string{"db_owner"}
 	case found.User == "":
 		return
@@ -381,7 +381,7 @@ func (a applicationLogin) findUser(
 		return found, errors.New("the server did not tell the users of database " + database.name)
 	}
 
-	found.Trusted = database.trusted
+	found.OwnerControlsServer = database.trusted
 	for _, row := range results[0].All() {
 		switch {
 		// This user has the login's name, but does not belong to the login.
@@ -389,17 +389,17 @@ func (a applicationLogin) findUser(
 			// Adopt an orphaned user only if its name differs at most in case. With another spelling, its
 			// roles are not detected here.
 			found.Orphan = row.Bool(tsql.UserOrphan) && strings.EqualFold(row.Text("name"), login.Name)
-			found.Taken = !found.Orphan
+			found.NameIsTaken = !found.Orphan
 		case row.Bool(tsql.UserOwner):
-			found.Owner = true
+			found.IsOwner = true
 		default:
 			found.User = row.Text("name")
-			found.Permitted = row.Bool(tsql.UserPermitted)
+			found.HasOwnPermissions = row.Bool(tsql.UserPermitted)
 		}
 	}
 
 	// A name that is taken does not matter if the login has another user, or owns the database.
-	found.Taken = found.Taken && found.User == "" && !found.Owner
+	found.NameIsTaken = found.NameIsTaken && found.User == "" && !found.IsOwner
 	for _, row := range results[1].All() {
 		found.Members = append(found.Members, objectsync.RoleMember{
 			Role:   row.Text(tsql.RoleColumn),

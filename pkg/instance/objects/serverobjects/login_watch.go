@@ -39,7 +39,7 @@ func (cp *Copier) publishAsPrimary(
 		FirstSinceStart: cp.logins.previousLogins == nil,
 		Epoch:           leaseState.GrantedEpoch,
 		At:              began.Wall,
-		Proven: leaseState.Proof.Valid &&
+		HasProofOfAuthority: leaseState.Proof.Valid &&
 			leaseState.Proof.Epoch == leaseState.GrantedEpoch &&
 			began.Mono-leaseState.Proof.Sent <= cp.Timing().ProofValidity,
 	}
@@ -94,8 +94,8 @@ func (cp *Copier) readLoginsIfChanged(
 
 	now := cp.Clock.Now().Mono
 	cp.logins.readDuration = 0
-	if len(record.Unsent) > 0 && cp.isRevisionConfirmed(now) {
-		record.Unsent = nil // clear it before this read adds changes that no replica has yet
+	if len(record.Unconfirmed) > 0 && cp.isRevisionConfirmed(now) {
+		record.Unconfirmed = nil // clear it before this read adds changes that no replica has yet
 	}
 
 	mustRead := forceRead || reading.FirstSinceStart || !record.Complete
@@ -111,10 +111,10 @@ func (cp *Copier) readLoginsIfChanged(
 
 	cp.logins.readDuration = cp.Clock.Now().Mono - now
 	reading.Now = server.Logins
-	begun := record.Begun || cp.LoginMode() != objectsync.Report
+	begun := record.CopyingHasBegun || cp.LoginMode() != objectsync.Report
 	record, vanished := record.WithReading(reading)
 	// Report mode does not begin the record, so logins that differ are kept when copying is turned on
-	record.Begun = begun
+	record.CopyingHasBegun = begun
 
 	if len(vanished) > 0 {
 		cp.Log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, "+
@@ -140,7 +140,7 @@ func (cp *Copier) readLoginsIfChanged(
 	list.Complete = record.Complete
 	list.Logins = record.WithIntendedDatabases(server.Logins)
 	list.Dropped = record.Dropped
-	list.Left = record.Left
+	list.LeftAlone = record.LeftAlone
 	list.Changed = record.Changed
 
 	return true, recoveryErr, nil

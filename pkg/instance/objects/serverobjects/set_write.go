@@ -126,7 +126,7 @@ func (w *SetWriter) Certificates(ctx context.Context, certificates []serverset.C
 func (w *SetWriter) Logins(ctx context.Context, logins []ag.Login, hashesBySID map[string]string) error {
 	// The login for monitoring tools is left out too: it must exist only where the spec declares it.
 	logins = slices.DeleteFunc(slices.Clone(logins), func(login ag.Login) bool {
-		return login.SID == ag.SIDOfSA || login.SID == ag.SIDOfMonitoring || objectsync.ReservedLogin(login.Name)
+		return login.SID == ag.SIDOfSA || login.SID == ag.SIDOfMonitoring || objectsync.IsReservedLogin(login.Name)
 	})
 
 	server, err := readLogins(ctx, w.Conn)

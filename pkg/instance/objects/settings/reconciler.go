@@ -63,7 +63,7 @@ func (r *Reconciler) Loop(ctx context.Context) {
 
 // runRound compares the server with the spec if the spec has changed or a comparison is due, and publishes the result.
 func (r *Reconciler) runRound(ctx context.Context) {
-	if v := r.View.Snapshot(); !v.Accepted || !v.Serving() {
+	if v := r.View.Snapshot(); !v.HasAcceptedLogin || !v.Serving() {
 		r.session.Close()
 		r.report.Store(nil)
 		r.compareAt = 0

@@ -121,7 +121,7 @@ func (a *activeClosure) startLastBackups(ctx context.Context) {
 		sets, err := a.deps.BackUpLast(ctx)
 		for _, set := range sets {
 			// A standby does not restore a contained group's master and msdb. It gets the logins and jobs separately.
-			if !a.Config.Containment().System(set.Database) {
+			if !a.Config.Containment().IsSystemDatabase(set.Database) {
 				ends.Ends = append(ends.Ends, serverset.EndOf(set))
 			}
 		}

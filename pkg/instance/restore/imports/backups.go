@@ -61,7 +61,7 @@ func (b *importBackups) refreshLibrary(ctx context.Context) error {
 
 		// Once the import has begun, the search continues from the last restored backup.
 		if b.position != nil {
-			search.Last = &b.position.Last
+			search.LastRestored = &b.position.Last
 		}
 
 		err := b.library.refreshHeaders(ctx, conn, state.origin, search)
@@ -150,7 +150,7 @@ func (b *importBackups) makeRoom(ctx context.Context, plan chain.Restore) error 
 		}
 	}
 
-	checked, err := b.restorer.PlanOf(ctx, "", plan, largestPending)
+	checked, err := b.restorer.CheckImport(ctx, "", plan, largestPending)
 	lacksSpace := slices.ContainsFunc(checked.Obstacles, func(o backup.Obstacle) bool {
 		return o.Reason == backup.ObstacleSpace
 	})
@@ -227,7 +227,7 @@ func (b *importBackups) planAndCheck(ctx context.Context) (plan chain.Restore, o
 
 	features, notes := source.CheckFeatures(plan.Steps, foreign.Target{
 		Replica:                 b.restorer.Identity.Pod,
-		Grouped:                 b.restorer.Config.Group != "",
+		JoinsGroup:              b.restorer.Config.Group != "",
 		Follow:                  b.task.Import.Follow,
 		FullText:                rows[0].Bool(tsql.HasFullText),
 		ContainedAuthentication: rows[0].Bool(tsql.AllowsContained),
@@ -274,7 +274,7 @@ func (b *importBackups) Next(ctx context.Context, position chain.Position, _ []s
 
 	// Clear the TDE certificate of each log backup, so that the checks do not refuse all steps for a missing one. SQL
 	// Server then stops only at the log that needs it, and a cutover with data loss gets the earlier logs.
-	next := chain.Next(source.Archive(), source.Locate(position), nil)
+	next := chain.Next(source.Archive(), source.RefreshPosition(position), nil)
 	for i := range next.Steps {
 		if set := &next.Steps[i].Set; set.Kind == chain.Log {
 			set.TDE = ""
@@ -373,7 +373,7 @@ func (b *importBackups) compareWithFiles(
 		return nil, nil, false
 	}
 
-	position := source.Locate(*b.position)
+	position := source.RefreshPosition(*b.position)
 	b.updateReport(source, position.Last)
 
 	hasMore = len(chain.Next(source.Archive(), position, nil).Steps) > 0
@@ -404,7 +404,7 @@ func (b *importBackups) shouldRecover(status restore.FollowStatus) bool {
 	case source == nil:
 		waitsFor = "the source has no backups of " + status.Last.Database
 	default:
-		waitsFor = source.WhyNotReadyForCutover(cutover.BackupName, source.Locate(*b.position).Last)
+		waitsFor = source.WhyNotReadyForCutover(cutover.BackupName, source.RefreshPosition(*b.position).Last)
 	}
 
 	var recovers bool

@@ -335,7 +335,7 @@ func (m *Importer) Plan(
 
 	// SQL Server cannot read the start of a file that is still arriving, so only the name can be checked.
 	if backups.library.hasDoubtfulIncompleteFile() {
-		return m.restorer.PlanOf(ctx, cmp.Or(newName, foreign.DatabaseNameIn(sourceName)), chain.Restore{}, 0)
+		return m.restorer.CheckImport(ctx, cmp.Or(newName, foreign.DatabaseNameIn(sourceName)), chain.Restore{}, 0)
 	}
 
 	plan, obstacles, err := backups.planAndCheck(ctx)
@@ -353,7 +353,7 @@ func (m *Importer) Plan(
 	// Add the checks of this server, and the details of the import.
 	state := backups.shared.snapshot()
 	received, total := upload.Bytes()
-	result, err := m.restorer.PlanOf(ctx, cmp.Or(newName, chosen), plan, total-received)
+	result, err := m.restorer.CheckImport(ctx, cmp.Or(newName, chosen), plan, total-received)
 	result.Database = chosen
 	result.Databases = backups.library.buildCatalog().Databases()
 	result.Import = &state.report

@@ -78,19 +78,19 @@ func (l *library) refreshHeaders(ctx context.Context, conn mssql.Conn, from orig
 
 		for i := range l.files {
 			file := &l.files[i]
-			if file.Unread && file.Bytes > store.PartBytes && len(result.Next) > 0 {
+			if file.Unread && file.Bytes > store.PartBytes && len(result.NextFiles) > 0 {
 				keep[file.Key] = true // An earlier run may have begun its download.
 			}
 		}
 
-		if err := l.removeDownloadsExcept(keep); err != nil || len(result.Next) == 0 {
+		if err := l.removeDownloadsExcept(keep); err != nil || len(result.NextFiles) == 0 {
 			return err
 		}
 
 		// Last is set once the import has restored a backup.
-		hasBegun := search.Last != nil
+		hasBegun := search.LastRestored != nil
 		var bytes int64
-		for _, file := range result.Next {
+		for _, file := range result.NextFiles {
 			if bytes >= batchBytes {
 				break
 			}

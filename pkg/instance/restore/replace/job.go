@@ -117,8 +117,8 @@ func (j *job) runRound(ctx context.Context) error {
 
 	// Record (Keeps) that the old database now exists read-only under its new name.
 	oldIsSetAside := state.kept.hasGUID(j.note.Old) && state.kept.readOnly && state.kept.multiUser
-	if oldIsSetAside && !j.note.Keeps {
-		return j.updateNote(func(note *volume.ReplaceNote) { note.Keeps = true })
+	if oldIsSetAside && !j.note.KeepsOldDatabase {
+		return j.updateNote(func(note *volume.ReplaceNote) { note.KeepsOldDatabase = true })
 	}
 
 	next, abortReason := chooseStep(state)
@@ -189,7 +189,7 @@ func (j *job) createNote(task ag.ReplaceTask, state facts) error {
 	note.Task.Cancel = false
 	if earlier, noted := j.findNote(task.Identity); noted {
 		// Keep tracking an old database that an earlier attempt has set aside here.
-		note.Keeps = earlier.Keeps
+		note.KeepsOldDatabase = earlier.KeepsOldDatabase
 	}
 
 	switch startingPoint {
@@ -245,7 +245,7 @@ func (j *job) publishAnswer(answer ag.TaskAnswer, awaitedStage ag.ReplaceStage) 
 
 	answer.State = ag.TaskRunning
 	// Kept tells the operator that the old database exists under its new name.
-	answer.Replace = &ag.ReplaceReport{AwaitedStage: awaitedStage, Kept: j.note.Keeps}
+	answer.Replace = &ag.ReplaceReport{AwaitedStage: awaitedStage, Kept: j.note.KeepsOldDatabase}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.answer = answer
@@ -275,12 +275,12 @@ func (j *job) databaseName() string { return j.note.Task.Source.Database }
 func (j *job) buildStatements() tsql.Replacement {
 	task := j.note.Task
 	statements := tsql.Replacement{
-		Name:   j.databaseName(),
-		Staged: task.StagedName(),
-		Kept:   task.KeptName(),
-		Old:    j.note.Old,
-		New:    j.note.New,
-		Broker: j.note.Broker,
+		Name:        j.databaseName(),
+		StagedName:  task.StagedName(),
+		KeptName:    task.KeptName(),
+		OldGUID:     j.note.Old,
+		NewGUID:     j.note.New,
+		MovesBroker: j.note.Broker,
 	}
 	if task.Live.InGroup {
 		statements.Group = j.Config.Group

@@ -146,7 +146,7 @@ func (r *Replacer) runJob(ctx context.Context, identity string, j *job) {
 // one, renamed it or made it writable, its record stops tracking it (Keeps becomes false).
 func (r *Replacer) reviewKeptDatabases(ctx context.Context) error {
 	for _, note := range r.Objects.Get().Replacements {
-		if note.Ended.IsZero() || !note.Keeps {
+		if note.Ended.IsZero() || !note.KeepsOldDatabase {
 			continue
 		}
 
@@ -163,7 +163,7 @@ func (r *Replacer) reviewKeptDatabases(ctx context.Context) error {
 		err = r.updateNotes(func(notes []volume.ReplaceNote) []volume.ReplaceNote {
 			for i := range notes {
 				if notes[i].Identity == note.Identity {
-					notes[i].Keeps = false
+					notes[i].KeepsOldDatabase = false
 				}
 			}
 
@@ -197,7 +197,7 @@ func (r *Replacer) updateNotes(edit func([]volume.ReplaceNote) []volume.ReplaceN
 func (r *Replacer) storeNote(note volume.ReplaceNote) error {
 	now := r.now()
 	isObsolete := func(other volume.ReplaceNote) bool {
-		hasExpired := !other.Ended.IsZero() && !other.Keeps && now.Sub(other.Ended) > noteRetention
+		hasExpired := !other.Ended.IsZero() && !other.KeepsOldDatabase && now.Sub(other.Ended) > noteRetention
 
 		return other.Identity == note.Identity || hasExpired
 	}
@@ -212,7 +212,7 @@ func finalAnswer(note volume.ReplaceNote) ag.TaskAnswer {
 	answer := ag.TaskAnswer{
 		State:   ag.TaskDone,
 		Restore: &note.Report,
-		Replace: &ag.ReplaceReport{Kept: note.Keeps, Canceled: note.Canceled},
+		Replace: &ag.ReplaceReport{Kept: note.KeepsOldDatabase, Canceled: note.Canceled},
 	}
 	if note.Failure != "" {
 		answer.State = ag.TaskFailed

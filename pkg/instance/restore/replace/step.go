@@ -169,7 +169,7 @@ func chooseStepAfterSwap(state facts) (step, string) {
 
 	// The old database is settled once it is read-only and open to all users under the kept name.
 	keptIsSettled := state.kept.readOnly && state.kept.multiUser
-	oldIsUnsettled := state.kept.hasGUID(note.Old) && !keptIsSettled && !note.Keeps
+	oldIsUnsettled := state.kept.hasGUID(note.Old) && !keptIsSettled && !note.KeepsOldDatabase
 
 	liveIsDroppableLeftover := state.live.isLeftover && note.Old == ""
 	nameCanBeTaken := !state.live.exists() || state.live.hasGUID(note.Old) || liveIsDroppableLeftover

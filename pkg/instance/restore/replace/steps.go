@@ -119,7 +119,7 @@ func lacksStore(answer ag.TaskAnswer) bool {
 // its first full backup. The note then records that, along with the epoch in which the backup was taken.
 func (j *job) prepareStaged(ctx context.Context, state facts) error {
 	statements := j.buildStatements()
-	j.showStep("backing up the restored database %s", statements.Staged)
+	j.showStep("backing up the restored database %s", statements.StagedName)
 
 	if err := j.execBatch(ctx, statements.Prepare()); err != nil {
 		return err
@@ -130,7 +130,7 @@ func (j *job) prepareStaged(ctx context.Context, state facts) error {
 		return err
 	}
 
-	if err := j.backUp(ctx, statements.Staged, chain.Full); err != nil {
+	if err := j.backUp(ctx, statements.StagedName, chain.Full); err != nil {
 		return err
 	}
 
@@ -462,7 +462,7 @@ func (j *job) discardNewDatabase(ctx context.Context, state facts) error {
 	}
 
 	// The old database has its new name, but is not known to be read-only yet.
-	if state.kept.hasGUID(j.note.Old) && !j.note.Keeps {
+	if state.kept.hasGUID(j.note.Old) && !j.note.KeepsOldDatabase {
 		return j.execThenPause(ctx, j.buildStatements().FinishOld())
 	}
 

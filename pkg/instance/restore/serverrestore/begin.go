@@ -117,11 +117,11 @@ func (r *Recoverer) buildPlan(ctx context.Context, task ag.RecoverTask) (serverp
 	request.Key = key
 	// OwnStore is where the new server will write its own backups.
 	if err == nil && task.OwnStore != nil {
-		request.Own, err = r.connectStore(*task.OwnStore)
+		request.OwnStore, err = r.connectStore(*task.OwnStore)
 	}
 
 	if err == nil && key != nil {
-		request.Held, err = r.heldCertificates(ctx)
+		request.ExistingCertificates, err = r.heldCertificates(ctx)
 	}
 
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 func userDatabasesOf(set serverset.Set) []string {
 	var names []string
 	for _, d := range set.Databases {
-		if !set.Containment().System(d.Name) {
+		if !set.Containment().IsSystemDatabase(d.Name) {
 			names = append(names, d.Name)
 		}
 	}

@@ -169,7 +169,7 @@ func (r *Recoverer) runStep(ctx context.Context, task ag.RecoverTask) (backup.Re
 
 	view := r.View.Snapshot()
 	roleIsUnknown := r.Config.Group != "" && !view.LocalKnown
-	if !view.Accepted || !view.Serving() || roleIsUnknown {
+	if !view.HasAcceptedLogin || !view.Serving() || roleIsUnknown {
 		return planningReport("waiting for SQL Server on " + r.Identity.Pod), pauseWhileWaiting
 	}
 
@@ -324,13 +324,13 @@ func (r *Recoverer) AllowsJoin(task ag.DatabaseTask) bool {
 
 	// The database is declared to stay outside, and no user has asked for it by name (Agreed). Remember that, so that
 	// the restore stops waiting for it to join.
-	if task.Outside && !task.Agreed {
+	if task.StaysOutsideGroup && !task.PersonAgreed {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.keptOutside = append(r.keptOutside, task.Name)
 	}
 
-	return !task.Outside
+	return !task.StaysOutsideGroup
 }
 
 // LoginObjectName returns the name of the SQLServerLogin that had a restored login, or "".

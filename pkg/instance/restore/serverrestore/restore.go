@@ -76,7 +76,7 @@ func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTas
 	}
 
 	// Select the objects for this kind of server. Those for a contained group wait on the volume until it exists.
-	objects := r.objects.For(r.Config.Contained)
+	objects := r.objects.AdaptToContainment(r.Config.Contained)
 	if err := r.saveContainedObjects(objects, task.EnableJobs); err != nil {
 		return err
 	}
@@ -225,7 +225,7 @@ func (r *Recoverer) restoreDependents(ctx context.Context) error {
 
 	rec := r.record.Load()
 	// r.objects is nil if spec.restoreFrom was removed before this run could read them.
-	objects := cmp.Or(r.objects, &serverplan.Objects{}).For(r.Config.Contained)
+	objects := cmp.Or(r.objects, &serverplan.Objects{}).AdaptToContainment(r.Config.Contained)
 
 	refused, err := r.withSetWriter(ctx, func(w *serverobjects.SetWriter) error {
 		err := errors.Join(

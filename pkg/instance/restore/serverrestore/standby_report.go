@@ -66,7 +66,7 @@ func (r *Recoverer) describeStandbyDatabase(rec *record, i int) backup.Recovered
 	case status.Usable:
 		described.State = backup.DatabaseRestored
 		described.Percent = 100
-		described.Until = status.Last.Reach()
+		described.Until = status.Last.RestorableUntil()
 		described.Message = whyBehind(status)
 	default:
 		described.State = backup.DatabaseRestoring
@@ -84,7 +84,7 @@ func (f *follower) dataTime(rec *record) time.Time {
 	var newest, lagging time.Time
 	for _, db := range rec.Plan.Databases {
 		status := f.statuses[db.Name]
-		switch reach := status.Last.Reach(); {
+		switch reach := status.Last.RestorableUntil(); {
 		case !status.Usable:
 		// Newer is set if the database cannot apply the source's newer backups.
 		case !status.Newer.IsZero() && (lagging.IsZero() || reach.Before(lagging)):
@@ -170,7 +170,7 @@ func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, proble
 		case whyBehind(status) != "":
 			whyIsBehind = cmp.Or(whyIsBehind,
 				described.Name+": "+whyBehind(status)+backupRemedy(rec.Standby.Source, described.Name, status))
-		case !status.Current():
+		case !status.HasAllBackups():
 			loading = true
 		case status.Last.RecoveryModel != chain.Simple && status.PolledAt.Sub(described.Until) > maxBackupAge:
 			whyIsSilent = cmp.Or(whyIsSilent,

@@ -99,9 +99,9 @@ func (s *Seeder) activeRequests() map[string]copyRequest {
 	return maps.Clone(s.requests)
 }
 
-// Wanted returns the databases that the primary wants the secondaries to restore from the store, each with the LSN to
-// reach, sorted by name.
-func (s *Seeder) Wanted() (wanted []ag.WantedCopy) {
+// WantedCopies returns the databases that the primary wants the secondaries to restore from the store, each with the
+// LSN to reach, sorted by name.
+func (s *Seeder) WantedCopies() (wanted []ag.WantedCopy) {
 	for name, request := range s.activeRequests() {
 		if !request.targetLSN.IsZero() {
 			wanted = append(wanted, ag.WantedCopy{

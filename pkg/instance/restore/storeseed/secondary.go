@@ -288,16 +288,16 @@ func (j *job) readFacts(ctx context.Context, conn mssql.Conn) (observed facts, r
 	observed.isInGroup = groupRow != nil
 	observed.copyExists = localCopy.Exists
 	observed.hasJoined = localCopy.Grouped
-	observed.restoredLSN = localCopy.Reached
+	observed.restoredLSN = localCopy.NextLSN
 
 	observed.receivesLog = observed.isInGroup && groupRow.Int(tsql.ReceivesLogColumn) > 0
 	observed.finishedOnce = j.finishedOnce
 	observed.joinRefused = j.joinRefused
 	// The copy is still where it was when more log backups were last requested.
-	observed.noMoreLogs = !localCopy.Reached.IsZero() && localCopy.Reached == j.extendedFrom
+	observed.noMoreLogs = !localCopy.NextLSN.IsZero() && localCopy.NextLSN == j.extendedFrom
 
 	if observed.restoreState == ag.TaskDone && localCopy.Exists {
-		reportedState.NextLSN = localCopy.Reached.String()
+		reportedState.NextLSN = localCopy.NextLSN.String()
 		reportedState.Percent = 100
 	}
 

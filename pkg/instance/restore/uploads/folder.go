@@ -84,7 +84,7 @@ func ByID(disk spool.Disk, id string) (*Upload, error) {
 func listIDs(disk spool.Disk) (found []string, _ error) {
 	entries, err := disk.List("")
 	for _, e := range entries {
-		if id, ok := strings.CutPrefix(e.Name, folderPrefix); ok && e.Folder && upload.ValidID(id) {
+		if id, ok := strings.CutPrefix(e.Name, folderPrefix); ok && e.IsFolder && upload.ValidID(id) {
 			found = append(found, id)
 		}
 	}

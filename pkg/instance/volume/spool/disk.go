@@ -41,9 +41,9 @@ type Disk interface {
 // File is an entry of a folder.
 type File struct {
 	// Name is without the folder.
-	Name   string
-	Bytes  int64
-	Folder bool
+	Name     string
+	Bytes    int64
+	IsFolder bool
 }
 
 // Space is the size of a volume and what is left of it, in bytes.
@@ -89,7 +89,7 @@ func (d Directory) List(folder string) ([]File, error) {
 			return nil, err
 		}
 
-		files = append(files, File{Name: entry.Name(), Bytes: info.Size(), Folder: entry.IsDir()})
+		files = append(files, File{Name: entry.Name(), Bytes: info.Size(), IsFolder: entry.IsDir()})
 	}
 
 	return files, nil

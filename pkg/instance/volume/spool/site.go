@@ -73,7 +73,7 @@ type Site struct {
 	MaxSize func(v1alpha1.VolumeKind) int64
 
 	mu          sync.Mutex
-	ownStore    Own
+	ownStore    OwnStore
 	credentials backup.Credentials
 	// awaited has what each caller of AwaitGrowth waits for.
 	awaited []*backup.Obstacle
@@ -84,14 +84,14 @@ func NewSite(ports Ports, commands advice.Server, maxSize func(v1alpha1.VolumeKi
 	return &Site{Ports: ports, Commands: commands, MaxSize: maxSize}
 }
 
-// Own is the server's own backup store, which the current policy names, opened with the current credentials.
-type Own struct {
+// OwnStore is the server's own backup store, which the current policy names, opened with the current credentials.
+type OwnStore struct {
 	Remote
 	Policy backup.Policy
-	// Generation rises when the store or its credentials change.
-	Generation int
-	// Origin says where the credentials come from.
-	Origin string
+	// CredentialsGeneration rises when the store or its credentials change.
+	CredentialsGeneration int
+	// CredentialsOrigin says where the credentials come from.
+	CredentialsOrigin string
 	// ManifestKey authenticates the manifests of the server's archive. It can be empty.
 	ManifestKey backup.ManifestKey
 }
@@ -99,25 +99,25 @@ type Own struct {
 // ErrNoStore means that the mode is not Managed.
 var ErrNoStore = errors.New("spec.backup names no store")
 
-// ReasonNoCredentials is the failure of [Site.Own] until the kubelet has delivered the credentials for
+// ReasonNoCredentials is the failure of [Site.OpenOwnStore] until the kubelet has delivered the credentials for
 // the policy's store.
 const ReasonNoCredentials store.Reason = "NoCredentials"
 
-// Own returns the server's own backup store, as opposed to one that a restore reads from. It returns [ErrNoStore] if
-// the current policy names none.
-func (s *Site) Own() (Own, error) { return s.StoreFor(s.Policy()) }
+// OpenOwnStore returns the server's own backup store, as opposed to one that a restore reads from. It returns
+// [ErrNoStore] if the current policy names none.
+func (s *Site) OpenOwnStore() (OwnStore, error) { return s.StoreFor(s.Policy()) }
 
 // StoreFor returns the backup store that a policy names, opened with the mounted credentials, or [ErrNoStore] if it
 // names none. It reuses the last connection until the credentials change. They include the store's location, so that
 // also covers a change of the store.
-func (s *Site) StoreFor(policy *backup.Policy) (Own, error) {
+func (s *Site) StoreFor(policy *backup.Policy) (OwnStore, error) {
 	if policy == nil || policy.Mode != backup.ModeManaged {
-		return Own{}, ErrNoStore
+		return OwnStore{}, ErrNoStore
 	}
 
 	credentials, err := s.credentialsFor(policy.Store)
 	if err != nil {
-		return Own{}, err
+		return OwnStore{}, err
 	}
 
 	// The code that talks to the store must never get the key that authenticates the manifests.
@@ -130,10 +130,14 @@ func (s *Site) StoreFor(policy *backup.Policy) (Own, error) {
 	if s.ownStore.Store == nil || !reflect.DeepEqual(credentials, s.credentials) {
 		remote, err := s.Connect(policy.Store, credentials)
 		if err != nil {
-			return Own{}, err
+			return OwnStore{}, err
 		}
 
-		s.ownStore = Own{Remote: remote, Generation: s.ownStore.Generation + 1, Origin: credentials.Origin}
+		s.ownStore = OwnStore{
+			Remote:                remote,
+			CredentialsGeneration: s.ownStore.CredentialsGeneration + 1,
+			CredentialsOrigin:     credentials.Origin,
+		}
 		s.credentials = credentials
 	}
 

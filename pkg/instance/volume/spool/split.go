@@ -37,8 +37,9 @@ func NewSplit(options config.Options) *Split {
 	return &Split{data: OnDataVolume(options), backup: OnVolume(options.VolumeDir(v1alpha1.VolumeBackup))}
 }
 
-// SetLeaving records whether the backup volume was removed from the spec. If so, new files go to the data volume.
-func (s *Split) SetLeaving(leaving bool) { s.leaving.Store(leaving) }
+// SetBackupVolumeRemoved records whether the backup volume was removed from the spec. If so, new files go
+// to the data volume.
+func (s *Split) SetBackupVolumeRemoved(leaving bool) { s.leaving.Store(leaving) }
 
 // OnBackupVolume returns the part of the spool that is on the backup volume.
 func (s *Split) OnBackupVolume() Disk { return s.backup }

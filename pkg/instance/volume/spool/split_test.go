@@ -34,7 +34,7 @@ func TestSplit_KeepsWaitingFilesWhenTheVolumeComesAndGoes(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	s.SetLeaving(true)
+	s.SetBackupVolumeRemoved(true)
 	put(s, "out/a", "2.trn", "with")
 	put(s, "out/a", "3.trn", "after")
 

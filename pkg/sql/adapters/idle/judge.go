@@ -19,8 +19,8 @@ const (
 
 // Verdict says whether a group is idle after a pass.
 type Verdict struct {
-	// For is the time until the next pass of an idle group. It is 0 if the group is not idle.
-	For time.Duration
+	// IdleFor is the time until the next pass of an idle group. It is 0 if the group is not idle.
+	IdleFor time.Duration
 	// Why is the reason why the group is not idle.
 	Why string
 }
@@ -60,7 +60,7 @@ func Judge(report *agops.Report, maxIdleTime time.Duration) Verdict {
 		}
 	}
 
-	return Verdict{For: idleFor}
+	return Verdict{IdleFor: idleFor}
 }
 
 // jitterFor returns a duration below limit that looks random, but is always the same for the same name.

@@ -84,8 +84,10 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		},
 		{why: "stalled", change: func(r *report, _ *replica) { r.Decision.Watch.Stall.Sightings = 2 }},
 		{
-			why:    "a doubt",
-			change: func(r *report, _ *replica) { r.Doubt = &ag.Writes{State: ag.WritesUnknown, Why: "a doubt"} },
+			why: "a doubt",
+			change: func(r *report, _ *replica) {
+				r.LaterWriteProblem = &ag.Writes{State: ag.WritesUnknown, Why: "a doubt"}
+			},
 		},
 		{why: "in progress", change: func(r *report, _ *replica) { r.Authority.Operation = &ag.Operation{} }},
 		{why: "not settled", change: func(r *report, _ *replica) { r.Authority.UnfencedGrants = []ag.Grant{{}} }},
@@ -146,12 +148,12 @@ func TestWhatKeepsAGroupAwake(t *testing.T) {
 		r := healthy()
 		tt.change(r, &r.Snapshot.Replicas[1])
 
-		if v := idle.Judge(r, time.Minute); v.For != 0 || !strings.Contains(v.Why, tt.why) {
+		if v := idle.Judge(r, time.Minute); v.IdleFor != 0 || !strings.Contains(v.Why, tt.why) {
 			t.Errorf("got %+v, want no rest because of %q", v, tt.why)
 		}
 	}
 
-	if v := idle.Judge(healthy(), 2*time.Second); v.For != 0 {
+	if v := idle.Judge(healthy(), 2*time.Second); v.IdleFor != 0 {
 		t.Errorf("with an interval of 2 s: %+v", v)
 	}
 }
@@ -163,7 +165,7 @@ func TestAnAsynchronousReplicaNeedNotBeSynchronized(t *testing.T) {
 	x.Mode = ag.ModeAsynchronous
 	x.SeenByPrimary.Databases[0].Sync = ag.SyncSynchronizing
 
-	if v := idle.Judge(r, time.Minute); v.For == 0 {
+	if v := idle.Judge(r, time.Minute); v.IdleFor == 0 {
 		t.Error(v.Why)
 	}
 }
@@ -174,7 +176,7 @@ func TestARestEndsWithTheDecisionsWait(t *testing.T) {
 
 	r.Policy.PreferredPrimaries = []string{"ag1-1"}
 	r.Decision.Wait = &ag.Wait{Until: r.Now.Add(20 * time.Second)}
-	if v := idle.Judge(r, time.Minute); v.For != 20*time.Second {
+	if v := idle.Judge(r, time.Minute); v.IdleFor != 20*time.Second {
 		t.Errorf("got %+v", v)
 	}
 }
@@ -188,11 +190,11 @@ func TestRestsAreSpreadBelowTheInterval(t *testing.T) {
 		r.Policy.UID = strconv.Itoa(i)
 
 		v := idle.Judge(r, time.Minute)
-		if v.For < 54*time.Second || v.For > time.Minute {
+		if v.IdleFor < 54*time.Second || v.IdleFor > time.Minute {
 			t.Fatalf("got %+v", v)
 		}
 
-		seconds[v.For.Truncate(time.Second)] = true
+		seconds[v.IdleFor.Truncate(time.Second)] = true
 	}
 
 	if len(seconds) < 6 {

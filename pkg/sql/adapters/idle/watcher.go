@@ -67,7 +67,8 @@ type Options struct {
 const earlyWakeBackoff = 10 * time.Second
 
 // Watcher knows which groups are idle, and polls their replicas for changes. After every pass of a group, its caller
-// must call either [Watcher.Passed] or [Watcher.Stop]. One Watcher serves many groups, and is safe for concurrent use.
+// must call either [Watcher.AfterPass] or [Watcher.Stop]. One Watcher serves many groups, and is safe for
+// concurrent use.
 type Watcher struct {
 	options Options
 
@@ -104,12 +105,12 @@ func New(options Options) *Watcher {
 	return &Watcher{options: options, groups: map[ag.Key]*groupState{}}
 }
 
-// Passed must be called after each successful pass, and decides whether the group is now idle. If it is, Passed starts
-// change polls, which wake the group when something happens. The caller must run the next pass after the verdict's For
-// at the latest.
-func (w *Watcher) Passed(report *agops.Report) Verdict {
+// AfterPass must be called after each successful pass, and decides whether the group is now idle. If it is, Passed
+// starts change polls, which wake the group when something happens. The caller must run the next pass after the
+// verdict's For at the latest.
+func (w *Watcher) AfterPass(report *agops.Report) Verdict {
 	verdict := Judge(report, w.options.Interval)
-	if verdict.For == 0 { // The group is not idle.
+	if verdict.IdleFor == 0 { // The group is not idle.
 		w.Stop(report.Key)
 		return verdict
 	}

@@ -93,7 +93,7 @@ func (s *watchedGroup) ReadReplica(
 func (s *watchedGroup) rests(t *testing.T, r *agops.Report) {
 	t.Helper()
 
-	if first, second := s.Passed(r), s.Passed(r); first.For != 0 || second.For == 0 {
+	if first, second := s.AfterPass(r), s.AfterPass(r); first.IdleFor != 0 || second.IdleFor == 0 {
 		t.Fatalf("first pass %+v, second pass %+v", first, second)
 	}
 }
@@ -174,7 +174,7 @@ func TestWhatAManagersAnswerWakes(t *testing.T) {
 				t.Errorf("%s: overdue for %s, and the other replica for %s", name, got, other)
 			}
 
-			if s.Passed(r); s.Overdue(r.Key, "ag1-1") != 0 {
+			if s.AfterPass(r); s.Overdue(r.Key, "ag1-1") != 0 {
 				t.Errorf("%s: still overdue after the next pass", name)
 			}
 		})
@@ -219,7 +219,7 @@ func TestGlancesKeepTheirPaceAndEndWithTheRest(t *testing.T) {
 		s.rests(t, r)
 		time.Sleep(9500 * ms)
 
-		if v := s.Passed(r); v.For == 0 || s.Count() != 1 {
+		if v := s.AfterPass(r); v.IdleFor == 0 || s.Count() != 1 {
 			t.Fatalf("the pass at rest: %+v", v)
 		}
 
@@ -254,7 +254,7 @@ func TestAGlanceThatAlwaysFailsAddsFewPasses(t *testing.T) {
 			return ag.ChangePoll{}, errors.New("refused")
 		}
 		for began := time.Now(); time.Since(began) < time.Minute && passes < 100; passes++ {
-			if s.Passed(healthy()).For == 0 {
+			if s.AfterPass(healthy()).IdleFor == 0 {
 				time.Sleep(2 * time.Second)
 			}
 

@@ -67,7 +67,7 @@ func scheme(t *testing.T) *runtime.Scheme {
 	return s
 }
 
-var owner = kubestore.LeaseOwner{Key: ag.Key{Namespace: "ns", Name: "ag1"}, UID: "uid-1", Lease: 15 * time.Second}
+var owner = kubestore.LeaseOwner{Key: ag.Key{Namespace: "ns", Name: "ag1"}, UID: "uid-1", WriteLease: 15 * time.Second}
 
 func TestRecordSurvivesTheLease(t *testing.T) {
 	t.Parallel()

@@ -85,7 +85,7 @@ func PolicyFromGroup(group *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, err
 
 	for _, database := range spec.Databases {
 		// Leave out the system databases of a contained group.
-		if !policy.Containment().System(database.Name) {
+		if !policy.Containment().IsSystemDatabase(database.Name) {
 			policy.Databases = append(policy.Databases, database.Name)
 		}
 	}

@@ -84,7 +84,7 @@ func (s Store) Load(ctx context.Context, key ag.Key) (agops.Loaded, error) {
 }
 
 func leaseOwnerOf(key ag.Key, policy ag.Policy) LeaseOwner {
-	return LeaseOwner{Key: key, UID: policy.UID, Lease: policy.Timing.WriteLease}
+	return LeaseOwner{Key: key, UID: policy.UID, WriteLease: policy.Timing.WriteLease}
 }
 
 // Save writes newMemory, the state that a pass leaves for the next one, into the group's status. It is a

@@ -31,8 +31,8 @@ type Leases struct {
 type LeaseOwner struct {
 	Key ag.Key
 	UID string
-	// Lease is the length of the write lease (L). The Lease object shows it only for people.
-	Lease time.Duration
+	// WriteLease is the length of the write lease (L). The Lease object shows it only for people.
+	WriteLease time.Duration
 }
 
 // ErrSwapLost means that a compare-and-swap failed because the record has changed since it was read (R1). The caller
@@ -123,7 +123,7 @@ func (s Leases) Swap(
 		// A step that must be confirmed by a write of its own relies on that (R18).
 		counted := newRecord
 		counted.ChangeCount = max(newRecord.ChangeCount, oldRecord.ChangeCount) + 1
-		if err := Encode(lease, counted, owner.Lease); err != nil {
+		if err := Encode(lease, counted, owner.WriteLease); err != nil {
 			return ag.Authority{}, err
 		}
 

@@ -100,7 +100,7 @@ func (p *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error)
 
 	commitsAboutToBlock := areCommitsAboutToBlock(&report)
 	if probed.isPrimaryLate && commitsAboutToBlock {
-		report.Doubt = &ag.Writes{
+		report.LaterWriteProblem = &ag.Writes{
 			State: ag.WritesUnknown,
 			Why:   "primary " + report.Pass().Holder() + " is slow to respond, and a secondary does not respond",
 		}
@@ -189,7 +189,7 @@ type probeResult struct {
 // working commits, its list of promotable replicas is outdated too. The replicas that the probe has found unready are
 // then marked in that list.
 func (r probeResult) addToReport(report *agops.Report) {
-	report.Doubt = r.doubtfulWrites
+	report.LaterWriteProblem = r.doubtfulWrites
 	if len(r.noLongerPromotable) == 0 || report.Pass().Writes().State != ag.WritesOK {
 		return
 	}

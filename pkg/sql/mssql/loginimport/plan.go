@@ -53,7 +53,9 @@ func (s Server) SQLLogins() []string {
 			continue
 		}
 
-		isReserved := login.SID == ag.SIDOfSA || login.SID == ag.SIDOfMonitoring || objectsync.ReservedLogin(login.Name)
+		isReserved := login.SID == ag.SIDOfSA ||
+			login.SID == ag.SIDOfMonitoring ||
+			objectsync.IsReservedLogin(login.Name)
 		if !isReserved {
 			names = append(names, login.Name)
 		}
@@ -120,7 +122,7 @@ func whyNotImportable(login *ag.Login, target Server) string {
 		return "is the administrator sa of the source; the target has its own, with the password in its Secret"
 	case login.SID == ag.SIDOfMonitoring:
 		return "is the monitoring login of the source; declare one in spec.monitoringLogin of the target"
-	case objectsync.ReservedLogin(login.Name):
+	case objectsync.IsReservedLogin(login.Name):
 		return "has a name that belongs to SQL Server or to the operator"
 	case login.Kind == ag.LoginWindows || login.Kind == ag.LoginWindowsGroup:
 		return "is a Windows login, which has no password to copy; create a SQL login for the application, " +

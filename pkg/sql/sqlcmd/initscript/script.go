@@ -67,7 +67,7 @@ func Read(database string, content []byte) (Script, error) {
 	}
 
 	reader := &sqlcmd.Reader{
-		Variables: &sqlcmd.Variables{Most: MaxBytes},
+		Variables: &sqlcmd.Variables{MaxInsertedBytes: MaxBytes},
 		Open:      func(string, string) (sqlcmd.Source, error) { return sqlcmd.Source{}, errInclude },
 	}
 

@@ -86,14 +86,14 @@ func Format(captured Captured) ([]byte, error) {
 	b.WriteString("input\n")
 	b.Write(text)
 	b.WriteString("\n" + divider)
-	b.WriteString(Decided(captured.Input))
+	b.WriteString(ExpectedOutput(captured.Input))
 
 	return b.Bytes(), nil
 }
 
-// Decided runs the failover rules on the input, and returns the text that a scenario file expects: the decision, and
-// whether each replica could be promoted.
-func Decided(in decide.Input) string {
+// ExpectedOutput runs the failover rules on the input, and returns the text that a scenario file expects: the decision,
+// and whether each replica could be promoted.
+func ExpectedOutput(in decide.Input) string {
 	decision := decide.Decide(in)
 	var b strings.Builder
 	for line := range strings.SplitSeq(decide.Explain(decision)+decide.ExplainReadiness(decision), "\n") {

@@ -188,7 +188,7 @@ func TestFormat_RoundTrips(t *testing.T) {
 			t.Errorf("%s: %s", name, diff)
 		}
 
-		if got := Decided(back.Input); got != Decided(c.Input) || got == "" {
+		if got := ExpectedOutput(back.Input); got != ExpectedOutput(c.Input) || got == "" {
 			t.Errorf("%s: another decision after the round trip:\n%s", name, got)
 		}
 
@@ -227,7 +227,7 @@ func TestCaptured_AreDecidedAsBefore(t *testing.T) {
 				t.Fatalf("%s: %v", d.Pos, err)
 			}
 
-			return Decided(in)
+			return ExpectedOutput(in)
 		})
 	})
 
@@ -265,6 +265,6 @@ func FuzzParse_NeverPanics(f *testing.F) {
 			return
 		}
 
-		_ = Decided(c.Input)
+		_ = ExpectedOutput(c.Input)
 	})
 }
