@@ -30,7 +30,7 @@ type restingEngine struct {
 	rests    atomic.Int32
 }
 
-func (e *restingEngine) Passed(*agops.Report) idle.Verdict {
+func (e *restingEngine) AfterPass(*agops.Report) idle.Verdict {
 	e.rests.Add(1)
 	e.glancing.Store(true)
 

@@ -160,7 +160,7 @@ func hasRecordedPromotion(pass Pass, action ag.Promote) bool {
 // preparePromotion renews the replica's write lease, and returns the guard for FAILOVER: the conditions that the server
 // checks before it runs the statement.
 //
-// The guard expires Timing.StatementTimeout after the pass wrote the promotion to the Lease (pass.Swapped), so that a
+// The guard expires Timing.StatementTimeout after the pass wrote the promotion to the Lease (pass.LeaseWrittenAt), so that a
 // late FAILOVER does nothing. The renewal is a batch of its own, so that every error is seen.
 func (x SQLExecutor) preparePromotion(
 	ctx context.Context,

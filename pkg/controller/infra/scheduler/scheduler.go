@@ -34,7 +34,7 @@ const causeLeaseOverdue idle.Cause = "lease"
 
 // IdleWatcher watches idle groups for changes. *idle.Watcher implements it.
 type IdleWatcher interface {
-	Passed(*agops.Report) idle.Verdict
+	AfterPass(*agops.Report) idle.Verdict
 	Stop(ag.Key)
 }
 
@@ -178,7 +178,7 @@ func (s *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay
 	state := s.stateOf(key)
 	state.mayBeIdle = verdict.Why == ""
 	if state.mayBeIdle {
-		verdict = s.IdleWatcher.Passed(pass.Report)
+		verdict = s.IdleWatcher.AfterPass(pass.Report)
 	} else {
 		s.IdleWatcher.Stop(key)
 	}

@@ -35,7 +35,7 @@ type world struct {
 	queued   []string
 }
 
-func (w *world) Passed(*agops.Report) idle.Verdict {
+func (w *world) AfterPass(*agops.Report) idle.Verdict {
 	w.polling = true
 	return idle.Verdict{IdleFor: time.Minute}
 }

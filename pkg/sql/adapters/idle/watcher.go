@@ -105,7 +105,7 @@ func New(options Options) *Watcher {
 	return &Watcher{options: options, groups: map[ag.Key]*groupState{}}
 }
 
-// AfterPass must be called after each successful pass, and decides whether the group is now idle. If it is, Passed
+// AfterPass must be called after each successful pass, and decides whether the group is now idle. If it is, it
 // starts change polls, which wake the group when something happens. The caller must run the next pass after the
 // verdict's For at the latest.
 func (w *Watcher) AfterPass(report *agops.Report) Verdict {
