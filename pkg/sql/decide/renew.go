@@ -36,13 +36,17 @@ const (
 	repairStepsBeforeSelfPromotion = repair.StepsThroughFirstRound
 )
 
+// rivalCause is the cause of blocked commits when a replica that competed for the primary role does not follow.
+const rivalCause = "replicas that were promoted manually, or not chosen in a forced failover, never follow, " +
+	"and may have told it of later configuration changes"
+
 // ruleSelfPromotion unblocks a primary that cannot commit, by taking it offline and promoting it again (a
 // self-promotion). That gives it a newer configuration of the group, and loses no data, because it acknowledges no
 // commit meanwhile. If a self-promotion cannot help or is not allowed, the rule only reports the blocked commits, with
 // the command that a person can run.
 func ruleSelfPromotion(v *view, d *draft) verdict {
 	primary := v.confirmedPrimary()
-	if primary == nil || !v.policy.IsClusterTypeExternal {
+	if primary == nil {
 		return tryNextRule
 	}
 
@@ -51,6 +55,15 @@ func ruleSelfPromotion(v *view, d *draft) verdict {
 		len(v.authority.UnfencedGrants) > 0 ||
 		v.hasUnsettledManualPromotion()
 	if rolesAreUnsettled {
+		return tryNextRule
+	}
+
+	// With clusterType NONE the operator changes no role by itself.
+	if !v.policy.IsClusterTypeExternal {
+		if v.commitsWaitForRival(primary) {
+			v.reportBlockedCommits(d, primary, rivalCause)
+		}
+
 		return tryNextRule
 	}
 
@@ -108,10 +121,7 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 	if v.formerRivalDoesNotFollow(primary) {
 		whyItHelps = cmp.Or(unfollowingMajority, v.whySelfPromotionCanSucceed(primary))
 		if whyItHelps != "" {
-			cause = "replicas that were promoted manually, or not chosen in a forced failover, never follow, " +
-				"and may have told it of later configuration changes"
-
-			return cause, whyItHelps
+			return rivalCause, whyItHelps
 		}
 	}
 
@@ -121,6 +131,20 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 	}
 
 	return "", ""
+}
+
+// commitsWaitForRival reports whether the primary's commits are blocked while a replica refuses to follow it, because
+// that replica's configuration looks newer. This happens after a person has forced a failover past that replica. No
+// repair step ends it, only another promotion of the primary.
+func (v *view) commitsWaitForRival(primary *ag.Replica) bool {
+	hasRival := slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
+		return v.looksNewerThanChosenPrimary(&replica, primary) && v.hadRoundOfRepairs(&replica)
+	})
+	if !hasRival || len(v.connectedSynchronousSecondaries(primary)) > 0 {
+		return false
+	}
+
+	return primary.Local.RequiredToCommit >= 1 || v.commitsStallWithoutCause(primary)
 }
 
 // holdBackSelfPromotion limits how often the primary is promoted again when that has not unblocked its commits. It

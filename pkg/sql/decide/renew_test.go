@@ -133,6 +133,55 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 	}
 }
 
+func TestWithClusterTypeNoneAPersonCanPromoteThePrimaryPastARival(t *testing.T) {
+	t.Parallel()
+
+	for name, tt := range map[string]struct {
+		ahead    int64
+		required int32
+		attempts int32
+		want     bool
+	}{
+		"the rival does not follow":      {ahead: 1, required: 1, attempts: repairStepsBeforeSelfPromotion, want: true},
+		"repairs have only begun":        {ahead: 1, required: 1, attempts: 1},
+		"commits need no secondary":      {ahead: 1, required: 0, attempts: repairStepsBeforeSelfPromotion},
+		"its configuration is not newer": {ahead: 0, required: 1, attempts: repairStepsBeforeSelfPromotion},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			in := settledInput(t)
+			in.Policy.IsClusterTypeExternal = false
+			in.Authority.StaleReplicas = []string{"mssql-1", "mssql-2"}
+			in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-2", Attempts: tt.attempts}}
+
+			primary := in.Snapshot.Find("mssql-0")
+			primary.Local.RequiredToCommit = tt.required
+
+			for _, name := range in.Authority.StaleReplicas {
+				in.Snapshot.Find(name).Local.Sequence = primary.Local.Sequence + tt.ahead
+				in.Snapshot.Find(name).SeenByPrimary = &ag.Remote{}
+			}
+
+			v := newView(in)
+			d := newDraft(v)
+
+			if ruleSelfPromotion(v, d) == claimPass {
+				t.Error("the operator has changed a role by itself")
+			}
+
+			if got := d.hasBlock(ag.ReasonCommitPending); got != tt.want {
+				t.Errorf("blocked: %v, want %v", got, tt.want)
+			}
+
+			request := &ag.Request{ID: "r1", Kind: "failover", Target: "mssql-0", AllowDataLoss: true}
+			if got := v.handleRequestForCurrentPrimary(newDraft(v), request, primary) == claimPass; got != tt.want {
+				t.Errorf("the request has started a promotion: %v, want %v", got, tt.want)
+			}
+		})
+	}
+}
+
 // Whatever makes the primary wait, the command that its block names is carried out, and not answered
 // with "is primary already".
 func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {

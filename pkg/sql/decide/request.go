@@ -103,9 +103,12 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 // A forced failover to the primary itself is different: it takes the primary offline and promotes it again. That is how
 // a person unblocks its commits, or chooses it over a replica that was promoted manually.
 func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) verdict {
-	wantsNewPromotion := request.AllowDataLoss &&
-		(v.commitsMayNeedSelfPromotion(primary) || v.hasUnsettledManualPromotion())
-	if wantsNewPromotion && v.policy.IsClusterTypeExternal {
+	newPromotionHelps := v.commitsMayNeedSelfPromotion(primary) || v.hasUnsettledManualPromotion()
+	if !v.policy.IsClusterTypeExternal {
+		newPromotionHelps = v.commitsWaitForRival(primary)
+	}
+
+	if request.AllowDataLoss && newPromotionHelps {
 		return v.startSelfPromotion(d, primary, ag.OperationForced, requestCause(request), request)
 	}
 
