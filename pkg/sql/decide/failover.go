@@ -319,7 +319,9 @@ func longestOpenFence(fences []fence) (fence, bool) {
 
 		// For an open fence, 0 does not mean that the wait is over. It means that no wait is long enough.
 		waitingCannotHelp := current.remainingWait == 0
-		if !found || current.remainingWait > longest.remainingWait || waitingCannotHelp {
+		outlastsLongest := longest.remainingWait > 0 && current.remainingWait > longest.remainingWait
+
+		if !found || waitingCannotHelp || outlastsLongest {
 			longest = current
 			found = true
 		}
