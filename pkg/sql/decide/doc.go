@@ -32,13 +32,14 @@
 //  2. There is one holder at a time, because the Lease record changes only by compare-and-swap (R1). The swap that
 //     grants the Lease also lists the revoked grant as unfenced, unless a switchover has already taken its run offline
 //     or SQL Server has refused to promote it (grant.go). A Lease that is missing or was restored proves nothing, and
-//     is recreated (R4, authority.go).
+//     is recreated (R4, authority.go). The only replica that is PRIMARY then gets it without a wait, unless another
+//     replica shows that an unreachable one may have been promoted later.
 //  3. The nominee is promoted only after every revoked grant is fenced (failover.go). There are three proofs
 //     (fence.go): the run is dead (R8), its server reports another role, or the failover wait has passed, which
 //     outlasts any write lease (R9, timing.go, watch.go). Being unreachable is no proof.
-//  4. The failsafe cannot prolong the write lease beyond that wait. The instance managers are sealed before the grant
-//     (R22, grant.go). The wait counts from their last confirmation, and is a proof only if the unsealed ones are
-//     too few to confirm the old primary (fence.go).
+//  4. The failsafe cannot prolong the write lease beyond that wait. The instance managers are sealed before a nominee
+//     gets the Lease (R22, grant.go). The wait counts from their last confirmation, and is a proof only if the unsealed
+//     ones are too few to confirm the old primary (fence.go).
 //  5. Unless the old primary is proven dead or is itself the nominee, Ns − k secondaries must also promise, which
 //     leaves it fewer than k to commit with (R11, promise.go). With k = 0 all secondaries promise, but a primary
 //     needs none of them, and only steps 1 to 4 stop it.
@@ -46,6 +47,7 @@
 //     abandoned promotion is fenced like a primary (R21, promoting.go, abandonedpromotion.go, waitingfailover.go).
 //     On an unreachable target, only its instance manager can end the statement, and one of 0.4.0 or older does not.
 //
+// These steps assume that SQL Server behaves as failover.md lists, for example that a restarted primary is RESOLVING.
 // A group that is known to have no write lease, such as one with clusterType NONE, is not fenced by waiting. For an
 // adopted group, only the Lease records that.
 //
@@ -67,15 +69,16 @@
 //     With a witness, a majority of the voters is enough too.
 //  5. The winner has the highest sequence number (R12, elect.go), is not one that the primary has left behind
 //     (leftout.go), and is not behind another candidate in the transaction log, unless each of them is behind in
-//     some database. SQL Server checks once more, and refuses a replica that is not synchronized (Msg 41142). It
-//     does not check a promotion that is sent as FORCE, as all are with clusterType NONE.
+//     some database and the quorum makes that harmless (isMutualLagHarmless). SQL Server checks once more, and refuses
+//     a replica that is not synchronized (Msg 41142). It does not check a promotion that is sent as FORCE, as all are
+//     with clusterType NONE.
 //  6. The old primary may still commit after the first election, which therefore only chooses a nominee. The election
 //     is repeated in every pass, up to the one that finds the old primary fenced and promotes (R10, failover.go).
 //
 // If the last primary responds on its own volume, no quorum is needed: it has every commit, and so has a replica that
-// equals it. A switchover compares both replicas after the old primary is offline (R20, demoting.go). Only a forced
-// failover skips these checks, on request or with allowDataLoss (forced.go). The Lease then notes which replicas may
-// have the lost commits (notes.go, abandoned.go).
+// equals it. A switchover compares both replicas after the old primary is offline (R20, demoting.go). The only
+// promotion that skips these checks is a forced failover, on request or with allowDataLoss (forced.go). The Lease then
+// notes which replicas may have the lost commits (notes.go, abandoned.go).
 //
 // # The phases of an operation
 //
@@ -83,10 +86,13 @@
 //
 //	switchover, handover:  demoting ──► promoting ──► publishing ──► (none)
 //	                          │  ▲          │
-//	     target behind (R20)  └──┘          └─► fencing (R21: a failover away from the target)
+//	     compare again (R20)  └──┘          └─► fencing (R21: a failover away from the target)
 //	failover, forced:      fencing ──► promoting ──► publishing ──► (none)
 //	                          ▲ │           │
 //	     another wins (R10)   └─┘           └─► fencing (Msg 41142, death, deadline)
+//
+// If a switchover's target is behind, the promoting phase promotes the old primary again. If an earlier holder is not
+// fenced yet, demoting leads to fencing. A forced failover holds no election, so no other replica can win it.
 //
 // # The files in reading order
 //
