@@ -25,8 +25,8 @@ func (v *view) hasAbandonedHistory(replica *ag.Replica) bool {
 	return v.authority.LastPrimary != "" && v.mayHoldLostCommits(replica) && !v.wasNewestPrimary(replica)
 }
 
-// awaitChoiceOfHistory reports whether a person must choose the replica to force, so that the allowDataLoss policy may
-// not. It then adds a block that says why.
+// awaitChoiceOfHistory reports whether a person must choose the replica to force. If so, the allowDataLoss policy must
+// not force any, and a block says why.
 //
 // An earlier forced failover splits the data into two histories. The current history has the commits since that
 // failover, and the abandoned history lacks them. The operator never chooses between the two.

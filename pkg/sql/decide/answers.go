@@ -210,8 +210,9 @@ func (v *view) wasLastPrimary(replica *ag.Replica) bool {
 		return slices.Contains(primaries, replica.Name)
 	}
 
-	// The Lease was lost and recreated, and names no primary. So the replica's own configuration decides. Going offline
-	// erases the primary's name from it, so the target of the role change in progress counts too.
+	// The Lease was lost and recreated, and names no primary. So the function asks whether the replica's own
+	// configuration names it as the primary. Going offline erases that name, so the target of the role change in
+	// progress counts too.
 	op := v.authority.Operation
 
 	return replica.IsPrimaryInOwnConfiguration() || (op != nil && op.Target == replica.Name)

@@ -176,8 +176,8 @@ func (v *view) replicaWithUnknownRole() string {
 // nil if there is none.
 //
 // The record makes the most cautious assumptions. Its counters continue from the highest that were seen. Its commit
-// rule requires no secondary, so an election needs every synchronous replica. Beside a holder, all other replicas are
-// stale.
+// rule requires no secondary, so an election needs every synchronous replica. If there is a holder, the other
+// synchronous replicas are stale.
 func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	epoch, ruleNumber := v.highestEpochAndRuleSeen()
 	next := ag.Authority{
@@ -216,7 +216,8 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	next.Holder = runOf(holder)
 	next.LastPrimary = holder.Name
 	next.GroupID = holder.Local.GroupID
-	// An unrecorded forced failover may have left other replicas behind, but not the primary.
+	// UncheckedReplicas lists the replicas that an unrecorded forced failover may have left behind. The primary is not
+	// one of them.
 	next.Notes.UncheckedReplicas = withoutName(next.Notes.UncheckedReplicas, holder.Name)
 
 	return next
@@ -227,6 +228,7 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 func (v *view) addSynchronousMembers(next *ag.Authority, holder *ag.Replica) {
 	for i := range v.snapshot.Replicas {
 		replica := &v.snapshot.Replicas[i]
+		// A replica that the group's newest configuration does not list is new or was removed, so it is no member.
 		if replica.Mode != ag.ModeSynchronous || v.isMissingFromNewestConfiguration(replica, holder) {
 			continue
 		}

@@ -18,8 +18,8 @@ import (
 // The election waits only if the primary crashed soon after an automatic promotion. That keeps repeated crashes from
 // moving the role from one replica to the next.
 func (v *view) crashLoopDelay(memory *ag.Memory) time.Duration {
-	// If the restarted container crashes too, the proof that the primary is dead is lost. Only the expiry of a write
-	// lease can replace that proof, so a group without a write lease does not wait.
+	// If the restarted container crashes too, the operator must replace the primary like an unreachable one, by the
+	// failover wait. That needs a write lease, so a group without one has no crash loop delay.
 	if !v.policy.AutoFailover || !v.canFenceByWaiting() {
 		return 0
 	}

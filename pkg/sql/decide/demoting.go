@@ -69,8 +69,8 @@ func (v *view) continueDemoting(d *draft, op *ag.Operation) verdict {
 	case state == holderWriting && v.isOverdue(op):
 		return v.cancelOperation(d, op, "the primary was not offline in time")
 	case state == holderWriting:
-		// The primary still writes, so check the target again before interrupting it. A primary that is to be promoted
-		// again is its own target, and needs no check.
+		// The primary still writes, so check the target again before interrupting it. In a self-promotion, the primary
+		// is taken offline only to be promoted again. It is then its own target, and needs no check.
 		if refused := v.whyNoSwitchoverTo(target); refused.applies() && !isSelfPromotion(op) {
 			return v.cancelOperation(d, op, fmt.Sprintf("%s: %s: %s", op.Target, refused.rule, refused.why))
 		}
@@ -153,7 +153,8 @@ func (v *view) abortSwitchover(d *draft, op *ag.Operation, oldPrimary *ag.Replic
 	next.Operation.SequenceBefore = 0 // The sequence number of a former primary does not show which commits it has.
 	next.Operation.AbortReason = why
 	next.Operation.Target = oldPrimary.Name
-	// The old deadline may have passed, so the promotion gets a new one, counted from now.
+	// The old deadline may have passed, so the promotion gets a new one, counted from now. It is expressed as an offset
+	// from StartedAt, because isOverdue uses only the difference between the two.
 	next.Operation.Deadline = next.Operation.StartedAt.Add(
 		timeBetween(op.StartedAt, v.now) + recoverySlackSeconds*second,
 	)
@@ -174,6 +175,8 @@ func (v *view) promoteSwitchoverTarget(d *draft, op *ag.Operation, oldPrimary, t
 	// The old primary is offline and no earlier holder can write, so no grant is left to fence.
 	next := v.grantLease(grantOptions{to: target, proofAgainstHolder: ag.ProofDemoted, isOrderly: true})
 	next.UnfencedGrants = nil
+	// The target will commit by its own configuration, which may require fewer secondaries than the recorded rule. The
+	// Lease must not claim more copies of a commit than exist.
 	next.CommitRule = v.weakerCommitRule(target)
 	// The target may be PRIMARY from now on. It goes to the end of the list, where the newest one belongs.
 	next.MaybePrimary = append(withoutName(next.MaybePrimary, target.Name), target.Name)
@@ -273,6 +276,8 @@ func (v *view) awaitEarlierHolders(d *draft, oldPrimary *ag.Replica) bool {
 // continueAsFailover turns a switchover into a failover, because an earlier holder of the Lease may still write. The
 // target gets the Lease now, but is promoted only after that holder is fenced.
 func (v *view) continueAsFailover(d *draft, op *ag.Operation, target *ag.Replica) verdict {
+	// The switchover has taken the old primary offline as planned (isOrderly). So that primary needs no fencing, and
+	// does not become stale.
 	next := v.grantLease(grantOptions{to: target, proofAgainstHolder: ag.ProofDemoted, isOrderly: true})
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s nominated; an earlier holder is not fenced yet", target.Name)
 

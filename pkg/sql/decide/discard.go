@@ -23,8 +23,8 @@ func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 			replica.Name, v.commands().Reinit(replica.Name))
 	}
 
-	// A witness has no data. If the Lease records its sequence number, only a known forced failover can have left it
-	// ahead of the primary.
+	// A witness has no data, but its sequence number can reveal a manual promotion. A number that the Lease has
+	// recorded reveals nothing new: only a known forced failover can have left it above the primary's.
 	if replica.Mode == ag.ModeConfigurationOnly && replica.Local.Sequence <= v.recordedSequence(replica.Name) {
 		return ""
 	}
@@ -54,6 +54,8 @@ func (v *view) hasNoCommitThatPrimaryLacks(rival, primary *ag.Replica) bool {
 		return false // As a primary, an asynchronous replica waits for no secondary (FG 4.8).
 	}
 
+	// The first proof covers commits from before the present primary was promoted. A manual promotion of the rival may
+	// have come later, so only the second proof counts then.
 	_, promotedManually := v.recordedManualPromotion(rival.Name)
 	if !promotedManually && v.allCommitsWaitedForPrimary(rival, primary) {
 		return true
@@ -68,7 +70,8 @@ func (v *view) hasNoCommitThatPrimaryLacks(rival, primary *ag.Replica) bool {
 //
 // A replica is counted unless its sequence number shows that it never had the rival's configuration.
 func (v *view) countPossibleFollowersOf(rival, primary *ag.Replica) int {
-	// This is the rival's sequence number from before it got ahead of the primary, or 0 if that is unknown.
+	// This is the rival's sequence number from before it got ahead of the primary, or 0 if that is unknown. A recorded
+	// number above the primary's is ahead already, so it cannot serve.
 	rivalSequenceBefore := v.recordedSequence(rival.Name)
 	if rivalSequenceBefore > primary.Local.Sequence {
 		rivalSequenceBefore = 0
@@ -100,7 +103,8 @@ func (v *view) countPossibleFollowersOf(rival, primary *ag.Replica) int {
 	}
 
 	if rival.Mode == ag.ModeConfigurationOnly && ruledOut == 0 && followers > 0 {
-		// A witness is never primary. So one of the counted replicas was the primary, and not a secondary.
+		// A witness is never primary. So one of the counted replicas was the primary of the witness's configuration,
+		// and not a secondary. If any replica was ruled out, the higher and more cautious count stays.
 		followers--
 	}
 

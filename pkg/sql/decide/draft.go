@@ -57,8 +57,8 @@ func (d *draft) addAction(action ag.Action) bool {
 
 		d.writesLease = true
 
-		// A swap replaces the Lease record. The notes in the record, such as which replicas may hold lost commits, are
-		// updated here so that no rule can forget them.
+		// A swap replaces the Lease record. The record's notes are updated here, so that no rule can forget them: which
+		// replicas may hold lost commits, which replicas the primary has left out of its commits, and the succession.
 		d.view.carryNotesForward(&swap.Next)
 		d.view.noteLeftOut(&swap.Next)
 		d.view.noteSuccession(&swap.Next)
@@ -165,7 +165,8 @@ func (d *draft) checkAgainIn(delay time.Duration, format string, args ...any) {
 func (d *draft) checkAgainExactlyIn(delay time.Duration, format string, args ...any) {
 	d.checkAgainIn(delay, format, args...)
 
-	// If an earlier call has asked for a shorter wait, the stored wait has another message and stays as it is.
+	// The decision keeps only the shortest wait. Its message (For) tells whether that is the wait that was just asked
+	// for. Any other wait stays as it is.
 	if wait := d.result.Wait; wait.For == fmt.Sprintf(format, args...) {
 		wait.ExactDelay = delay
 	}

@@ -104,7 +104,8 @@ func (e *elector) chooseWinner() {
 func (e *elector) reliableLastPrimary() *ag.Replica {
 	lastPrimary := e.view.lastPrimaryOnOwnVolume(e.options)
 
-	// An election that may only promote the last primary again cannot do so once another replica was sent FAILOVER.
+	// With onlyLastPrimary, the election may only promote the last primary again. It must not do so if another replica
+	// may have been primary since.
 	if e.options.onlyLastPrimary && lastPrimary != nil && !e.view.isOnlyPossiblePrimary(lastPrimary.Name) {
 		return nil
 	}
@@ -259,7 +260,7 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 		return nil
 	}
 
-	// A person has promoted another replica since, which may have commits that this one lacks.
+	// If a person has promoted another replica since, that replica may have commits that the newest primary lacks.
 	if v.hasUnknownLaterPromotion(highestSequence) {
 		return nil
 	}
@@ -270,8 +271,8 @@ func (v *view) lastPrimaryOnOwnVolume(options electionOptions) *ag.Replica {
 // hasUnknownLaterPromotion reports whether a person has promoted a replica without the operator seeing it. The last
 // primary may then lack commits.
 //
-// Part of a sequence number counts promotions. The sign is a replica with a higher count than the last primary's number
-// has, if nothing in the Lease explains that.
+// The upper half of a sequence number counts promotions. The function looks for a replica whose count is higher than
+// the count in lastPrimarySequence, and whose number the Lease does not explain.
 func (v *view) hasUnknownLaterPromotion(lastPrimarySequence int64) bool {
 	if v.testOmits(ag.RuleLaterPromotionOutranksLastPrimary) {
 		return false
@@ -338,11 +339,13 @@ func (e *elector) eligibleCandidates(countedReplicas []*ag.Replica, highestSeque
 // that the primary has committed without it.
 func (e *elector) mayHaveBeenLeftOut(replica *ag.Replica, countedReplicas []*ag.Replica) bool {
 	isMarkedSynchronized := notFailoverReadyDatabase(replica) == ""
-	// Without a quorum the replica cannot win this way, so it needs no check.
+	// The check serves the election by quorum. Without a quorum, that election has no winner anyway.
 	if isMarkedSynchronized || !e.result.hasQuorum {
 		return false
 	}
 
+	// If the synchronous replicas alone are too few, the witness has completed the quorum. A witness has no transaction
+	// log to compare with.
 	quorumNeedsWitness := len(countedReplicas) < e.view.authority.CommitRule.ResponsesNeeded()
 
 	return quorumNeedsWitness || (!e.options.primaryIsLive && e.view.isLeftOut(replica, countedReplicas))
@@ -354,6 +357,7 @@ func (e *elector) mayHaveBeenLeftOut(replica *ag.Replica, countedReplicas []*ag.
 // This matters only if the Lease names no former primary, as after it was lost. The replica that is ahead may then have
 // been the primary, with commits that no secondary has.
 func (e *elector) ineligibleReplicaAhead(candidate *ag.Replica, countedReplicas []*ag.Replica) *ag.Replica {
+	// While a primary is writing, log positions keep moving and cannot be compared.
 	if e.options.primaryIsLive || len(e.view.possiblePrimaries()) > 0 {
 		return nil
 	}

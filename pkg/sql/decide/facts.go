@@ -78,6 +78,7 @@ func unreachableText(replica *ag.Replica) string {
 		return "it responds, but has not reported the state of its databases in time"
 	case replica.Local.Reach == ag.ReachUnknown:
 		return "it was not asked"
+	// This case is for the replica of the Lease holder. Its server responds, but is not the run that got the Lease.
 	case replica.Local.Reach == ag.ReachOK:
 		return "it responds, but its container has restarted since it got the Lease"
 	}

@@ -81,8 +81,8 @@ func (v *view) continueFencing(d *draft, op *ag.Operation) verdict {
 		return v.continueForcedFencing(d, op)
 	}
 
-	// Look up the target of a failed promotion first, because the corrected view may no longer list it. All later steps
-	// use that view.
+	// All later steps use a view without the promotions that are proven to have had no effect. That view may no longer
+	// list the target of a failed promotion, so look the target up first.
 	failedTarget := v.failedTarget(op)
 	v = v.withoutIneffectivePromotions()
 
@@ -129,6 +129,8 @@ func (v *view) withoutIneffectivePromotions() *view {
 		if corrected.isProvenNeverPrimary(grant) {
 			corrected = corrected.withChangedRecord(func(record *ag.Authority) {
 				record.StaleReplicas = withoutName(record.StaleReplicas, grant.Run.Replica)
+				// This takes the target off MaybePrimary. It also clears the stale mark of the primary that the target
+				// was to replace.
 				undoPromotion(record, withoutName(record.MaybePrimary, grant.Run.Replica))
 			})
 		}
@@ -187,8 +189,9 @@ func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected electio
 func (v *view) fenceAndPromote(d *draft, op *ag.Operation, elected election, fences []fence) verdict {
 	nominee := v.snapshot.Find(elected.winner)
 
-	// First stop any old primary, and any FAILOVER that was abandoned earlier. Each call returns true if it has added
-	// an action, whose effect the next pass will see.
+	// First stop any old primary, and any FAILOVER that was abandoned earlier. If such a FAILOVER still waits although
+	// the Lease marks its target as taken offline, the mark is retracted so that OFFLINE is sent again later. Each call
+	// returns true if it has added an action, whose effect the next pass will see.
 	if v.takeOldPrimaryOffline(d, fences, nominee.Name) ||
 		v.retractOfflineMark(d, op) ||
 		v.takeAbandonedTargetOffline(d, op, fences) {
@@ -255,8 +258,8 @@ func (v *view) prematurePrimary() *ag.Replica {
 	return nil
 }
 
-// prematureNominee returns the name of the nominee if it was found PRIMARY too early after the Lease was lost, and
-// otherwise "".
+// prematureNominee returns the name of the nominee if the Lease was lost and the nominee was then seen as PRIMARY
+// before the operator promoted it. Otherwise it returns "".
 //
 // The election prefers that nominee to an equal replica. Replacing it would make it stale, and that would block the
 // election: after a lost Lease, every synchronous replica must count.
@@ -536,6 +539,8 @@ func (v *view) sendPromotion(
 	next := v.authority.Clone()
 	next.UnfencedGrants = nil
 	next.ManualPromotions = nil
+	// The target will commit by its own configuration, which may require fewer secondaries than the recorded rule. The
+	// Lease must not claim more copies of a commit than exist.
 	next.CommitRule = v.weakerCommitRule(target)
 
 	if op.Kind == ag.OperationForced {
@@ -544,13 +549,16 @@ func (v *view) sendPromotion(
 		v.markAllStaleExcept(&next, target)
 	}
 
+	// A synchronous replica that has missed the election may have more of the old primary's log than the target. It
+	// becomes stale, so that it cannot win the next election without the target's new commits.
 	v.markAbsentStale(&next, target)
 
 	// If the promotion is forced, this call also notes in next which replicas may hold lost commits.
 	promote := v.promotionStatement(op, &next, target)
 	next.Sequences = v.highestSequences()
 
-	// The target may be PRIMARY from now on. It goes to the end of the list, where the newest one belongs.
+	// The target may be PRIMARY from now on. It goes to the end of the list, where the newest one belongs. Duplicates
+	// from earlier attempts are removed first. A last primary that is the only possible primary needs no entry.
 	if !v.isOnlyPossiblePrimary(target.Name) {
 		next.MaybePrimary = append(keepLastOccurrences(next.MaybePrimary), target.Name)
 	}

@@ -351,7 +351,8 @@ func (f formerHolder) whyWaitProvesNothing() string {
 		return ""
 	}
 
-	// A manager is sealed against this holder if it is sealed with any later epoch.
+	// A seal refuses only the epochs below its own. So it takes a seal with the holder's epoch + 1, or a later one, to
+	// refuse this holder.
 	var unsealed []string
 
 	for _, name := range f.view.authority.CommitRule.Names() {

@@ -142,6 +142,7 @@ func (v *view) continueForcedFencing(d *draft, op *ag.Operation) verdict {
 	}
 
 	fences := v.fencesOfOldHolders()
+	// A requested force is canceled if a replica can be promoted without data loss by now.
 	if v.takeOldPrimaryOffline(d, fences, target.Name) || v.cancelUnneededForce(d, op) {
 		return claimPass
 	}
@@ -276,6 +277,8 @@ func (v *view) lastPossibleCommit(d *draft) time.Time {
 	// An unreachable holder may have written for one failover wait after its last renewal.
 	lastRenewal := v.now.Add(-v.timeSince(v.watchSoFar.RenewalSeenAt))
 
+	// This process may have started after that renewal. The stored failure of the primary survives a restart, and can
+	// show that the same renewal is older.
 	failure := memory.PrimaryFailure
 	if failure != nil && failure.RenewalStamp == v.authority.RenewalStamp && failure.Since.Before(lastRenewal) {
 		lastRenewal = failure.Since // An earlier controller had already seen the same renewal then.
@@ -360,6 +363,8 @@ func (v *view) losesLess(replica, other *ag.Replica) bool {
 		return otherIsStale
 	}
 
+	// Here either both replicas are synchronous, or neither is. The sequence numbers of asynchronous
+	// replicas are not compared.
 	if isSynchronous && replica.Local.Sequence != other.Local.Sequence {
 		return replica.Local.Sequence > other.Local.Sequence
 	}
