@@ -81,6 +81,8 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 	}
 
 	if revoked.MayBePromoted {
+		// The two SequenceBefore fields can differ. The grant's serves to prove that the holder never was primary. So
+		// it takes the operation's number, which is 0 if the holder was forced or may have been primary earlier.
 		revoked.SequenceBefore = v.authority.Operation.SequenceBefore
 		next.AbandonedPromotions = append(withoutAbandonedPromotion(next.AbandonedPromotions, holder.Replica),
 			ag.AbandonedPromotion{
@@ -96,7 +98,7 @@ func (v *view) recordRevokedGrant(next *ag.Authority, options grantOptions) {
 
 // weakerCommitRule returns the commit rule to record in the Lease when the target is promoted. It merges the recorded
 // rule with the target's own configuration: it takes the lower number of required secondaries, and the synchronous
-// replicas of both.
+// replicas of both. Both changes weaken the rule: a commit may have fewer copies, and more replicas may hold them.
 //
 // The target will commit by its own configuration, and the Lease must never claim more copies of a commit than exist.
 // Until the promotion the old rule stays, because an election looks for commits that were made under it.
@@ -161,7 +163,8 @@ func (v *view) sealManagers(target *ag.Replica, epoch int64, targetSealSuffices 
 // (R22). For example, take three synchronous replicas and one required secondary. One confirmation lets the old primary
 // keep writing, so both other managers must be sealed.
 //
-// targetSealSuffices is set for a forced failover, and for an election that relies on the last primary.
+// With targetSealSuffices, only the manager of the replica to promote must be sealed. It is set for a forced failover
+// (docs/adr/0026-force.md), and for an election in which the last primary itself responds in place of a quorum.
 func (v *view) sealsNeeded(targetSealSuffices bool) int {
 	synchronousReplicas := len(v.authority.CommitRule.Members)
 	requiredSecondaries := int(v.authority.CommitRule.RequiredSecondaries)

@@ -69,7 +69,9 @@ func (v *view) replaceIsolatedPrimary(d *draft, primary *ag.Replica, elected ele
 		primary.Name, v.policy.EndpointPort())
 
 	if elected.winner != "" {
-		const forMissedRenewals = false // The primary still renews the Lease, which must not cancel the grant.
+		// With true, one more renewal by the old primary would make the grant to the winner fail. But an isolated
+		// primary still renews the Lease.
+		const forMissedRenewals = false
 
 		d.nextMemory.IsolatedAt = v.now
 
@@ -97,6 +99,7 @@ func (v *view) secondaryEqualToPrimary(primary *ag.Replica) *ag.Replica {
 	}
 
 	for _, secondary := range v.countedSecondaries(primary) {
+		// The primary is disputed if a manual promotion may have left two replicas with different commits.
 		mayTakeOver := v.canWinAutomatically(secondary) && !v.isPrimaryDisputed()
 		if mayTakeOver &&
 			notFailoverReadyDatabase(secondary) == "" &&
@@ -186,7 +189,8 @@ func (v *view) successorsReachMajority(primary *ag.Replica, successors []string)
 			return 0, false
 		}
 
-		// This successor does not report the primary's port as closed, so the replicas may still reconnect.
+		// CutOffFrom names the primary if the successor's pod cannot connect to the primary's endpoint port. Otherwise
+		// the port may be open, and the replicas get more time to reconnect.
 		if manager.CutOffFrom != primary.Name {
 			gracePeriod = portOpenGracePeriod
 		}

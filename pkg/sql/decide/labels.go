@@ -26,7 +26,7 @@ func ruleLabels(v *view, d *draft) {
 	}
 
 	// A new primary gets its label only when its databases are ONLINE. After a manual failover no operation watches for
-	// that, so ask for another pass here.
+	// that, so ask for another pass here, for as long as the recovery of the databases may take.
 	if confirmed := v.confirmedPrimary(); confirmed != nil && primaryName == "" {
 		changedRecently := timeBetween(v.previousMemory.LastRoleChangeAt, v.now) < recoverySlackSeconds*second
 		if v.authority.Operation == nil && changedRecently {

@@ -18,6 +18,7 @@ import (
 // the lag of each replica. Once the primary is gone, it is the last moment at which the primary was allowed to write.
 func ruleLag(v *view, d *draft) {
 	if v.holderState() != holderWriting {
+		// PrimaryMissingSince moves forward for as long as the unseen primary may still get permission to write.
 		d.nextWatch.PrimaryMissingSince, d.nextWatch.PrimaryDied = v.lastProofOfAuthority()
 		return
 	}
@@ -72,6 +73,8 @@ func (v *view) currentLagOf(replica *ag.Replica) (seconds int64, known bool) {
 func (v *view) lastProofOfAuthority() (lastProofAt time.Duration, died bool) {
 	now := v.input.Clock.Ended
 	holderIsDead := v.proofOfDeath(v.authority.Holder) != ""
+	// The holder may be a nominee that has not been sent FAILOVER yet. Its death or renewals then say nothing about
+	// the missing primary.
 	holderMayHaveWritten := slices.Contains(v.possiblePrimaries(), v.authority.Holder.Replica)
 
 	if v.watchSoFar.PrimaryMissingSince == 0 { // This is the first pass that does not see the primary writing.
@@ -216,15 +219,15 @@ func (v *view) mayHavePromotionAfter(report *ag.LagReport) bool {
 		return false
 	}
 
-	// The Lease was granted again after the report. A promotion may have followed if it went to the same replica, or if
-	// a later FAILOVER was abandoned.
+	// The Lease was granted again after the report. A promotion may have followed if the reporting replica is the
+	// holder again, or if a later FAILOVER was abandoned.
 	isLater := func(abandoned ag.AbandonedPromotion) bool { return abandoned.Epoch > report.Epoch }
 	if record.Holder.Replica == report.Replica || slices.ContainsFunc(record.AbandonedPromotions, isLater) {
 		return true
 	}
 
-	// The same replica may have been promoted again, which raises its sequence number. If the Lease records no number
-	// for it, that cannot be ruled out.
+	// The reporting replica may have been promoted again, which raises its sequence number. If the Lease records no
+	// number for it, that cannot be ruled out.
 	recordedSequence := v.recordedSequence(report.Replica)
 
 	return !record.CommitRule.Has(report.Replica) || recordedSequence == 0 || recordedSequence > report.Sequence
@@ -239,7 +242,8 @@ func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
 		return report.Replica + " can keep writing without the API server and without any other replica"
 	}
 
-	// A peer is ruled out if its instance manager responds and would have any later report. The others are in doubt.
+	// A peer is ruled out if its instance manager responds, and no earlier run of it can have received a later report
+	// (Lag.Complete). The others are in doubt.
 	ruledOut := 0
 
 	var inDoubt []string
@@ -256,8 +260,8 @@ func (v *view) whyReportMayBeOutdated(report *ag.LagReport) string {
 		}
 	}
 
-	// The report is the newest if too few peers are in doubt, both by the report's own list of peers and by the commit
-	// rule in the Lease.
+	// The report is the newest if the peers in doubt are too few to have confirmed the primary. That must hold both by
+	// the report's own list of peers and by the commit rule in the Lease, which whyFailsafeCanContinue checks.
 	isUnrecorded := func(name string) bool { return !v.authority.CommitRule.Has(name) }
 	recordedInDoubt := slices.DeleteFunc(slices.Clone(inDoubt), isUnrecorded)
 

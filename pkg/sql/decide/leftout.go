@@ -50,7 +50,8 @@ func (v *view) isLeftOut(replica *ag.Replica, others []*ag.Replica) bool {
 			return true
 		}
 
-		// The newest primary needs no mark to have every commit.
+		// The remaining signs do not apply to the newest replica that was or may have been primary. It has every
+		// commit, even if it is not marked as synchronized.
 		if other.Name == replica.Name || v.isNewestPossiblePrimary(replica.Name) {
 			return false
 		}

@@ -168,8 +168,8 @@ func (v *view) updateRecordedNotes(update *leaseUpdate, primary *ag.Replica) {
 		update.next.Notes = current
 		update.addChange("which copies may hold lost commits")
 
-	// Every write of the Lease refreshes the other two parts of the notes. So the last two cases only have to cause a
-	// write.
+	// Every write of the Lease refreshes the list of unsynchronized replicas (LeftOut) and the log positions
+	// (Succession). So the last two cases only have to cause a write.
 	case len(update.changes) == 0 && !slices.Equal(v.leftOutReplicas(update.next.Sequences), recorded.LeftOut):
 		update.addChange("which replicas are synchronized")
 	case v.successionNeedsTrimming():
@@ -244,7 +244,8 @@ func (v *view) rememberBlocks(d *draft, isWritable bool) {
 		}
 	}
 
-	// The block of the crash loop delay is the exception: it never stays from an earlier pass.
+	// During the crash loop delay, the election waits for a crashed primary to restart. Unlike other blocks, the
+	// block that says so never stays from an earlier pass.
 	memory.Blocks = slices.DeleteFunc(memory.Blocks, isCrashLoopDelay)
 	delayIndex := slices.IndexFunc(blocks, isCrashLoopDelay)
 

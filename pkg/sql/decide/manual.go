@@ -221,8 +221,8 @@ func (v *view) recordManualPromotion(d *draft, promoted *ag.Replica, why string)
 func (v *view) manualPromotionOf(promoted *ag.Replica) ag.ManualPromotion {
 	entry := newManualPromotion(promoted, v.recordedSequence(promoted.Name))
 
-	// If the primary had already committed without this replica, the recorded number does not prove it synchronized. It
-	// is cleared only here, because the call above needs it to put the promotions in order.
+	// If the primary had already committed without this replica, the recorded number does not prove it synchronized.
+	// The number is cleared only after newManualPromotion has used it to set OrderIsUnknown.
 	if v.wasLeftOut(promoted.Name) {
 		entry.SequenceBefore = 0
 	}
@@ -250,6 +250,7 @@ func (v *view) findEndedManualPromotion() *ag.Replica {
 		return nil // A manual promotion is recorded already.
 	}
 
+	// SequenceAfter is 0 while the outcome of an abandoned promotion is unknown.
 	for _, abandoned := range v.authority.AbandonedPromotions {
 		if abandoned.SequenceAfter == 0 {
 			return nil // The operator's own abandoned FAILOVER may still explain a higher sequence number.
@@ -435,7 +436,7 @@ func (v *view) refuseUntilChosen(firstName, secondName, format string, args ...a
 }
 
 // mayHaveHiddenCommits reports whether a manually promoted replica may have commits of its own, although its sequence
-// number does not show that. It applies while the replica is neither PRIMARY nor SECONDARY.
+// number did not show the promotion (OrderIsUnknown). It applies while the replica is neither PRIMARY nor SECONDARY.
 //
 // Such a replica must not be repaired. As a secondary it would roll back those commits without any error (FG 4.8).
 func (v *view) mayHaveHiddenCommits(replica *ag.Replica) bool {
@@ -542,8 +543,8 @@ func keptConfigurationSince(oldPrimary *ag.Replica, entry ag.ManualPromotion) bo
 // followsManualPrimary reports whether the replica has left the holder of the Lease for a manually promoted replica.
 // The promoted replica's configuration must be newer than the holder's, and the replica must have received it.
 func followsManualPrimary(replica, promoted, holder *ag.Replica) bool {
-	// Part of a sequence number counts promotions. Compare that part if it tells the two primaries apart, and otherwise
-	// the whole numbers.
+	// The upper 32 bits of a sequence number count promotions. Compare that count if it tells the two primaries apart,
+	// and otherwise the whole numbers.
 	if promotionCount(promoted.Local.Sequence) > promotionCount(holder.Local.Sequence) {
 		return promotionCount(replica.Local.Sequence) >= promotionCount(promoted.Local.Sequence)
 	}
@@ -584,6 +585,9 @@ func (v *view) whyPrimaryIsDisputed() refusal {
 
 // whyDisputedWithLastPrimary returns why a manually promoted replica may lack commits of the last primary. It tries
 // several proofs that the replica has them all, and returns a zero refusal as soon as one holds.
+//
+// entry is what the Lease records about the manual promotion. Its OrderIsUnknown is set if the replica's sequence
+// number did not show the promotion. The numbers then cannot tell which of the two primaries is the later one.
 func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualPromotion) refusal {
 	if refused := v.whyNotOnOwnVolume(promoted); refused.applies() {
 		return newRefusal("R12", "%s was promoted manually, and what it has acknowledged may be on it alone: %s",
@@ -768,9 +772,9 @@ func (v *view) lastPrimaryIsDead() bool {
 		!isReachable(v.snapshot.Find(v.authority.LastPrimary))
 }
 
-// hasUnsettledManualPromotion reports whether any manually promoted replica may still have commits that
-// the primary lacks.
-// The primary's sequence number must not change meanwhile, because it is the evidence that decides between the two.
+// hasUnsettledManualPromotion reports whether any manually promoted replica may still have commits that the primary
+// lacks. While that is so, ruleSelfPromotion does not promote the primary again. That would change the primary's
+// sequence number, which is the evidence that decides between the two replicas.
 func (v *view) hasUnsettledManualPromotion() bool {
 	for _, entry := range v.authority.ManualPromotions {
 		// A promotion is settled only if its replica responds, is not PRIMARY and is no longer ahead, as after a

@@ -131,7 +131,8 @@ func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
 // isSuspendedByForce reports whether the replica's copy of a database is suspended as it is after a
 // forced failover to another replica.
 func isSuspendedByForce(replica *ag.Replica, db ag.Database) bool {
-	// The replica's own report comes first. If it gives no reason, assume the worst.
+	// The replica's own report comes first. A forced failover shows there as a log that has diverged (forked) from
+	// the primary's. If the report gives no reason, assume a forced failover.
 	if db.Suspended {
 		return isSuspendedByFork(db) || db.SuspendReason == ""
 	}
@@ -228,6 +229,7 @@ func (v *view) promotionStatement(op *ag.Operation, nextRecord *ag.Authority, ta
 	}
 
 	// A forced statement can still be lossless: the last primary is sometimes forced only to suspend the other copies.
+	// The flag only affects messages.
 	lossless := op.Kind != ag.OperationForced
 
 	return v.failoverStatement(target, nextRecord.Epoch, force, lossless)
@@ -265,6 +267,8 @@ func (v *view) carryNotesForward(next *ag.Authority) {
 	}
 
 	next.Notes = next.Notes.Clone()
+
+	// A new epoch also clears UpdatedInEpoch.Forced. Notes that have this epoch already keep that flag.
 	if next.Notes.UpdatedInEpoch.Epoch != next.Epoch {
 		next.Notes.UpdatedInEpoch = ag.EpochInfo{Epoch: next.Epoch}
 	}
@@ -289,8 +293,9 @@ func (v *view) noteForcedPromotion(next *ag.Authority, target *ag.Replica) {
 		}
 
 		// The last primary has all that its own secondaries have, so only three kinds of replica may hold more: one
-		// that a person promoted, one that is suspected already, and a stale one. An unnoticed forced failover may have
-		// left the stale one behind, and forcing now would hide the signs of that.
+		// that a person promoted, one that may hold lost commits already, and a stale one. An unnoticed forced
+		// failover may have left the stale one behind. Its suspended copies would show that, but forcing now suspends
+		// the copies of all other replicas.
 		_, wasPromotedManually := v.recordedManualPromotion(replica.Name)
 		isStale := v.policy.IsClusterTypeExternal && slices.Contains(v.authority.StaleReplicas, replica.Name)
 

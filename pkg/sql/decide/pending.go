@@ -120,7 +120,7 @@ func (v *view) whyRequestCannotStart() (reasonCode, message string) {
 	case op != nil:
 		return ag.ReasonOperationInFlight, "a role change to " + cmp.Or(op.Target, "another replica") +
 			" is in progress; send the request again when it has ended"
-	// FailoverOnly is set while another controller may be the leader.
+	// FailoverOnly is set while another controller may be the leader. This one then starts no switchover.
 	case v.input.FailoverOnly && v.confirmedPrimary() != nil:
 		return ag.ReasonStaleView,
 			"the operator cannot renew its leader Lease, and begins no switchover meanwhile; " +

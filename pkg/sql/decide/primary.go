@@ -230,8 +230,10 @@ func (v *view) failedCheckInterval() time.Duration {
 // Only failed checks in a row count. So a new record begins, and isNew is true, if there is no previous
 // record or its last check is too long ago.
 func (v *view) countUnreachableCheck(previous *ag.Failure) (failure *ag.Failure, isNew bool) {
+	// A strike is a failed check. Two of them are in a row if they are at most maxGap apart.
 	maxGap := max(strikeGapRenewals*v.timing.RenewInterval, minStrikeGap)
 
+	// SlowViews is set if reading the state of a replica's databases takes longer than a pass usually waits.
 	isSlowToReport := func(replica ag.Replica) bool { return replica.Local.SlowViews != nil }
 	if slices.ContainsFunc(v.snapshot.Replicas, isSlowToReport) {
 		// The pass has kept checking the primary while it waited for a slow replica, so that time is no gap.
@@ -262,8 +264,9 @@ func (v *view) countUnreachableCheck(previous *ag.Failure) (failure *ag.Failure,
 func (v *view) timeUntilConfirmedDown(failure *ag.Failure) time.Duration {
 	suspectedFor := timeBetween(failure.Since, v.now)
 
-	// Every controller watches the Lease for renewals, also before it becomes the leader. Counting from the first read
-	// without a renewal keeps a change of the leader from restarting the wait.
+	// Every controller watches the Lease for renewals, also before it becomes the leader. Reads is its present series
+	// of reads that found no new renewal. Counting from the first of them (From) keeps a change of the leader from
+	// restarting the wait.
 	readsWithoutRenewal := v.watchSoFar.Reads
 	downFor := max(suspectedFor, v.timeSince(readsWithoutRenewal.From))
 	// Once the primary can no longer write, there is no point in waiting for a longer threshold.
@@ -354,7 +357,8 @@ func (v *view) recentFailsafeConfirmer() string {
 	for i := range v.snapshot.Replicas {
 		manager := v.snapshot.Replicas[i].Manager
 
-		// LastFailsafeAgo is negative if the instance manager has never confirmed.
+		// LastFailsafeAgo is negative if this run of the instance manager has never confirmed. HasConfirmedFailsafe
+		// also rejects a status without that field, whose zero would read as "just now".
 		hasConfirmed := manager.Reach == ag.ReachOK && manager.LastFailsafeAgo >= 0 && manager.HasConfirmedFailsafe()
 		if hasConfirmed && manager.LastFailsafeAgo <= v.timing.ProofValidity {
 			return v.snapshot.Replicas[i].Name

@@ -96,8 +96,9 @@ func (v *view) checkPromises(nominee *ag.Replica, fences []fence) promiseStatus 
 	status.waitingFor = fmt.Sprintf("synchronous secondaries to stop following %s: %d of %d needed have",
 		oldPrimary, promised, needed)
 
-	// In the first round of an epoch, only the RESOLVING replicas are taken offline if that is enough. Readers on the
-	// other secondaries then keep their connections.
+	// The first round lasts until the Lease records a request for promises in this epoch. In that round, only the
+	// RESOLVING replicas are taken offline if that is enough. Readers on the other secondaries then keep their
+	// connections.
 	isFirstRound := v.authority.Operation.Promises.Epoch != v.authority.Epoch
 	if isFirstRound && v.wouldPromisesSuffice(nominee, resolvingToAsk) {
 		status.toAsk = resolvingToAsk
@@ -226,6 +227,7 @@ func (v *view) witnessMayStillFollow() bool {
 // A re-seat does not say which primary to follow. So a replica that is cut off from the new primary follows any that it
 // finds. An old primary can still be writing if its machine was paused during the failover wait.
 func (v *view) rivalPrimary(replica, primary *ag.Replica) string {
+	// Only a RESOLVING replica is re-seated. Only one that is cut off from the new primary is held back.
 	if replica.Local.Role != ag.RoleResolving ||
 		!repair.IsCutOff(replica, primary) ||
 		v.testOmits(ag.RulePromiseLastsUntilReachable) {

@@ -351,7 +351,8 @@ func (v *view) isOperationOrPhaseOverdue(op *ag.Operation) bool {
 // revokeRefusedTarget takes the Lease from a target that has refused FAILOVER with Msg 41142 (not synchronized), and
 // gives it to another replica if one can be elected.
 func (v *view) revokeRefusedTarget(d *draft, op *ag.Operation, target *ag.Replica) verdict {
-	// The error proves that the promotion never took effect. So the election uses a Lease record without it.
+	// The error proves that the promotion never took effect. So the election uses a Lease record without it:
+	// withoutFailedPromotion takes it off the list MaybePrimary if that is safe, and undoPromotion stores that list.
 	withoutPromotion := v.withChangedRecord(func(record *ag.Authority) {
 		undoPromotion(record, withoutFailedPromotion(record, op, target.Name))
 	})
@@ -465,7 +466,7 @@ func (v *view) nominateNextTarget(d *draft, op *ag.Operation, elected election, 
 	}
 
 	next.Operation = v.withStep(op, ag.PhaseFencing, "%s; %s nominated", why, target.Name)
-	next.Operation.AbortReason = why
+	next.Operation.AbortReason = why // Only the previous target is abandoned. The operation itself continues.
 	next.Operation.Target = target.Name
 	v.extendDeadline(op, next.Operation)
 
