@@ -129,7 +129,8 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected election) refusal {
 	if !elected.hasQuorum {
 		refused := refusal{rule: elected.rule, why: elected.why}
-		// While the primary runs, the message must say that the quorum would be missing only without it.
+		// While the primary runs, the message must say that the quorum would be missing only without it. If no commit
+		// rule is recorded (no Members), the election's own message says that, and stays.
 		if primary != nil && elected.reason == ag.ReasonNotEnoughAnswers && len(v.authority.CommitRule.Members) > 0 {
 			refused.why = v.whyNoQuorumWithoutPrimary(elected)
 		}
@@ -189,6 +190,8 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 // because each has a message of its own.
 func (v *view) whyNoQuorumWithoutPrimary(elected election) string {
 	witness, witnessRefusal := v.checkWitness()
+	// If there is no witness and commits wait for no secondary, an election needs all synchronous replicas, including
+	// the primary. "It" in the text is the secondary whose readiness is reported.
 	if witness == nil && v.authority.CommitRule.RequiredSecondaries == 0 {
 		return "commits do not wait for a secondary at present, so it may lack the newest ones"
 	}

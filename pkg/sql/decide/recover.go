@@ -81,6 +81,7 @@ func (v *view) assessForRepair(replica *repair.Replica, observed, primary *ag.Re
 	replica.Synchronized = v.isReportedSynchronized(replica.Replica)
 
 	// The next facts say whether a repair could destroy commits, so they consider all databases.
+	// IsChosenByPerson marks a manually promoted replica that may have commits which its sequence number does not show.
 	replica.IsChosenByPerson = v.mayHaveHiddenCommits(observed)
 	replica.MayHoldLostCommits = v.mayHoldLostCommits(observed)
 	replica.WouldLoseCommitsByFollowing = v.followingWouldDiscardCommits(observed)

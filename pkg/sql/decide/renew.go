@@ -97,7 +97,8 @@ func ruleSelfPromotion(v *view, d *draft) verdict {
 // causeForSelfPromotion returns what blocks the primary's commits, or "". whyItHelps says why taking the primary
 // offline and promoting it again (a self-promotion) can unblock them. It is "" if that would not help.
 //
-// A self-promotion helps if it needs no other replica's vote, or if a majority responds and only fails to follow.
+// A self-promotion helps if it needs no other replica's vote, or if a majority of the voters respond. They can vote
+// although they do not follow the primary.
 func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps string) {
 	// This text is empty unless a majority of the replicas responds and yet does not follow the primary.
 	unfollowingMajority := v.unfollowingMajorityText(primary)
@@ -134,8 +135,8 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 }
 
 // commitsWaitForRival reports whether the primary's commits are blocked while a replica refuses to follow it, because
-// that replica's configuration looks newer. This happens after a person has forced a failover past that replica. No
-// repair step ends it, only another promotion of the primary.
+// that replica's configuration looks newer. This happens after a person has chosen the primary over that replica (the
+// rival) in a forced failover. No repair step ends it, only another promotion of the primary.
 func (v *view) commitsWaitForRival(primary *ag.Replica) bool {
 	hasRival := slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
 		return v.looksNewerThanChosenPrimary(&replica, primary) && v.hadRoundOfRepairs(&replica)
@@ -215,8 +216,8 @@ func (v *view) lacksQuorumAfterSelfPromotion(primary *ag.Replica) bool {
 
 // commitsMayNeedSelfPromotion reports whether the primary's commits may be blocked in a way that
 // promoting it again can end.
-// Only then does a person's forced failover to the current primary have that effect. The operator suggests that command
-// for blocked commits, so each such case must be covered here.
+// A person's forced failover to the current primary then promotes it again, instead of being answered with "primary
+// already". The operator suggests that command for blocked commits, so each such case must be covered here.
 func (v *view) commitsMayNeedSelfPromotion(primary *ag.Replica) bool {
 	if configurationCommitIsStuck(primary) ||
 		v.noSecondaryIsConnected(primary) ||
@@ -267,7 +268,7 @@ func (v *view) mayKnowOfLaterPromotion(primary *ag.Replica) bool {
 }
 
 // staysResolvingWithoutCause reports whether a synchronous replica stays RESOLVING for no visible reason: it has the
-// primary's sequence number, is not cut off, and repair steps have not helped.
+// primary's sequence number, is not cut off from the primary by the network, and repair steps have not helped.
 //
 // That suggests that the replica once had the configuration of a later promotion. The sign is used only if the Lease
 // cannot tell, for example because it was lost.
@@ -306,7 +307,8 @@ func (v *view) whySelfPromotionNeedsNoVote() string {
 // the primary, which promoting it again requires.
 func (v *view) unfollowingMajorityText(primary *ag.Replica) string {
 	doesNotFollow := func(replica *ag.Replica) bool {
-		// No repairs are awaited for a replica that the Lease records with a newer configuration than the primary's.
+		// A replica counts once the first repair steps (a re-seat and restarts of the endpoints) have failed. It counts
+		// at once if the Lease records a higher sequence number for it than the primary has.
 		return v.hadRoundOfRepairs(replica) || v.recordedSequence(replica.Name) > primary.Local.Sequence
 	}
 
@@ -404,7 +406,8 @@ func (v *view) formerRivalDoesNotFollow(primary *ag.Replica) bool {
 			return false
 		}
 
-		// Either a person chose the primary over this replica, whose configuration looks newer.
+		// Either a person chose the primary over this replica, whose configuration looks newer. One
+		// repair step is then enough.
 		if v.looksNewerThanChosenPrimary(&replica, primary) && recovery.Attempts > 0 {
 			return true
 		}
@@ -501,8 +504,10 @@ func (v *view) completeSelfPromotion(d *draft, op *ag.Operation, primary *ag.Rep
 	next.Operation = v.withStep(op, ag.PhasePromoting, "%s is offline; promote it again", primary.Name)
 	v.extendDeadline(op, next.Operation)
 
-	// Only a replica that was promoted manually can have commits that the primary lacks.
+	// If the statement is the forced form, this call also notes in next which replicas may hold lost commits.
 	promotion := v.promotionStatement(op, &next, primary)
+	// Lossless only affects messages. It is false after a manual promotion, because that replica can have
+	// commits that the primary lacks.
 	promotion.Lossless = len(v.authority.ManualPromotions) == 0
 
 	if op.Kind == ag.OperationForced {

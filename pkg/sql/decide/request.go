@@ -20,7 +20,8 @@ func ruleRequest(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
-	// The request was started, but its operation is gone. Otherwise an earlier rule would have handled this pass.
+	// The request was started, but its operation is gone. While the operation is in the Lease, ruleOperation handles it
+	// before this rule runs.
 	if v.isMarkedRunning(request) {
 		return v.settleInterruptedRequest(d, request)
 	}
@@ -42,8 +43,9 @@ func ruleRequest(v *view, d *draft) verdict {
 	}
 
 	if request.AllowDataLoss {
+		// The person accepted data loss after reading the stored status. The group may have recovered since.
 		if why := v.whyConsentIsOutdated(primary); why != "" {
-			d.nextMemory.Blocks = nil // Otherwise the outdated blocks would refuse the next request too.
+			d.nextMemory.Blocks = nil // The check reads the stored blocks, and would refuse the next request too.
 			return d.answerRequest(request, ResultRefused, ag.ReasonStaleView, "%s. %s", why, checkGroupAdvice(v))
 		}
 
@@ -105,6 +107,7 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	newPromotionHelps := v.commitsMayNeedSelfPromotion(primary) || v.hasUnsettledManualPromotion()
 	if !v.policy.IsClusterTypeExternal {
+		// With clusterType NONE, ruleSelfPromotion suggests this command in only one case.
 		newPromotionHelps = v.commitsWaitForRival(primary)
 	}
 
@@ -234,7 +237,7 @@ func (v *view) bestSwitchoverTargetAmong(filter func(*ag.Replica) bool) string {
 // nil. The older major version always wins, because an upgrade of the databases cannot be undone. With equal versions,
 // the replica is better if it would win a failover, or has clearly less log to redo.
 func isBetterSwitchoverTarget(replica, bestSoFar *ag.Replica, failoverWinner string) bool {
-	// a.Upgrades(b) means that a has a newer major version than b.
+	// a.WouldUpgradeDatabases(b) means that a has a newer major version than b.
 	if bestSoFar == nil || bestSoFar.WouldUpgradeDatabases(replica) {
 		return true
 	}
@@ -278,7 +281,8 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 
 	target := v.snapshot.Find(request.Target)
 	if refused := v.whyCannotForce(target); refused.applies() {
-		// No other replica can be forced either, so point to the last resort.
+		// No other replica can be forced either, so point to the last resort: copies of the databases that a replica
+		// still has outside the group.
 		if primary == nil && v.mostCompleteReplica() == nil {
 			refused.why += v.ungroupedCopyAdvice("; bring back another replica; if that is not possible, ")
 		}

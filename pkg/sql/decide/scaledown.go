@@ -128,6 +128,7 @@ func (v *view) refuseFormerWitness(witness *ag.Replica) refusal {
 // mayHaveOutdatedVolume reports whether the replica was removed from the group, is being added again, and may still
 // have its old volume. The operator never suggests a forced failover to such a replica.
 func (v *view) mayHaveOutdatedVolume(replica *ag.Replica) bool {
+	// The commit rule lists the synchronous replicas. A replica that is in it no longer counts as returning.
 	isReturning := v.previousMemory.MayHaveOldVolume(replica.Name) && !v.authority.CommitRule.Has(replica.Name)
 
 	// If the Lease records no sequence number for the last primary (0), assume the worst.

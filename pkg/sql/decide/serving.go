@@ -21,7 +21,8 @@ func (v *view) isServing(primary *ag.Replica) bool {
 	// During a role change, the primary must first reach the last phase (publishing), and give the
 	// remaining databases a moment.
 	if op := v.authority.Operation; op != nil {
-		// If the query for the primary's databases was slow, that query has already used up the wait.
+		// If the query for the primary's databases was slow (SlowViews is set), that query has already
+		// used up the wait.
 		hasWaited := v.timeInPhase() >= publishGracePeriod || primary.Local.SlowViews != nil
 		if op.Phase != ag.PhasePublishing || !hasWaited {
 			return false

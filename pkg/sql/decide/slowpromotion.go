@@ -30,6 +30,7 @@ func (v *view) isFailoverPending() bool {
 
 	state := target.Local.OperationalState
 
+	// FailoverWaits means that an ALTER AVAILABILITY GROUP has been running on the target for seconds.
 	return target.Local.FailoverWaits || state == ag.OperationalPendingFailover || state == ag.OperationalPending
 }
 
@@ -59,7 +60,7 @@ func (v *view) trackPromotion() {
 	}
 
 	// The writes below change the watch through this pointer. Progressed is the time of the last progress, and Active
-	// that of the last sign of life, which a pending FAILOVER is too.
+	// that of the last sign of life. A sign of life is either progress or a pending FAILOVER.
 	promotion := &v.watchSoFar.Promotion
 	now := v.input.Clock.Ended
 
@@ -139,7 +140,8 @@ func (v *view) promotionIsOutOfTime(op *ag.Operation) bool {
 		return false
 	}
 
-	// A switchover gets no extra time, because the old primary can take its role back.
+	// A switchover gets no time beyond its deadline, because the old primary can take its role back. The check above
+	// also passes if only the phase is overdue, so the deadline is tested again.
 	if abortsAtDeadline(op) && v.isOverdue(op) {
 		return true
 	}

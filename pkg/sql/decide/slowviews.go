@@ -35,7 +35,8 @@ func AwaitsSlowViews(in Input) bool {
 	case op == nil && v.confirmedPrimary() != nil:
 		return len(Decide(in).Actions) == 0 // The wait delays nothing if there is nothing to do.
 	case op == nil || op.Phase == ag.PhaseFencing:
-		// A new primary is needed. Waiting helps only if the replicas that have responded cannot elect one.
+		// A new primary is needed. Waiting helps only if the replicas that have responded cannot elect one. With
+		// automatic failover off, only the last primary can be elected.
 		return v.holdElection(electionOptions{onlyLastPrimary: !v.policy.AutoFailover}).winner == ""
 	case op.Phase == ag.PhaseDemoting:
 		// A switchover needs the log positions of its target.

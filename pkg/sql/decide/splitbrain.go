@@ -28,7 +28,8 @@ func ruleTwoPrimaries(v *view, d *draft) verdict {
 		return result
 	}
 
-	// A stray that is the only PRIMARY gets the Lease if that is safe.
+	// A stray that is the only PRIMARY gets the Lease if that is safe. The holder must be known not to be PRIMARY, so
+	// an unreachable holder rules this out, and so does an operation in progress.
 	state := v.holderState()
 	if len(strays) == 1 && state != holderWriting && v.holderIsNotPrimary(state) {
 		return v.acceptManualPrimary(d, strays[0])
@@ -232,6 +233,8 @@ func (v *view) grantLeaseToManualPrimary(d *draft, promoted *ag.Replica, confirm
 	next.MaybePrimary = nil
 	next.StaleReplicas = withoutName(next.StaleReplicas, promoted.Name)
 	next.ManualPromotions = nil
+	// The person may have promoted other synchronous replicas too (rivals). One of those could win the next election
+	// without this primary's commits.
 	v.markRivalsStale(&next, promoted)
 
 	cause := "manual FAILOVER"
@@ -295,6 +298,7 @@ func (v *view) whyNotAccepted(promoted *ag.Replica) refusal {
 		return refused
 	}
 
+	// After a manual promotion, it may be unknown which replica has all commits.
 	if refused := v.whyPersonMustChoose(promoted); refused.applies() {
 		return refused
 	}
@@ -371,8 +375,8 @@ func (v *view) recordManualForce(d *draft, forced *ag.Replica) verdict {
 	if len(next.StaleReplicas) != len(v.authority.StaleReplicas) {
 		v.noteForcedPromotion(&next, forced)
 
-		// The call above also notes that the holder of the Lease was forced. Undo that: the forced replica does not get
-		// the Lease until a person confirms it.
+		// The call above also notes that the present epoch began with a forced failover. Undo that: the forced replica
+		// does not get the Lease until a person confirms it.
 		next.Notes.UpdatedInEpoch.Forced = false
 
 		d.addAction(ag.Swap{Next: next, Why: forced.Name + " was forced manually: the others are stale"})

@@ -38,7 +38,8 @@ func (v *view) noteSuccession(next *ag.Authority) {
 		v.advanceSuccession(&succession, next)
 	}
 
-	// Only the first promotion of an epoch gets an entry. By a second one, the replica may have written log itself.
+	// Only the first promotion of an epoch gets an entry. By a second one, the replica may have written log itself. The
+	// first promotion either begins the epoch or follows its fencing phase.
 	isFirstPromotion := phaseOf(*next) == ag.PhasePromoting && (isNewEpoch || phaseOf(v.authority) == ag.PhaseFencing)
 
 	hasSomethingToStore := hasSuccession || isNewEpoch || isFirstPromotion
@@ -94,8 +95,8 @@ func phaseOf(record ag.Authority) ag.OperationPhase {
 // wrote no log, so backups can skip it. In doubt the result is false.
 func (v *view) epochHadNoPrimary() bool {
 	succession, isRecorded := v.authority.Succession()
-	// An epoch without a holder has no primary. That is trusted only if the succession was recorded for
-	// this very epoch.
+	// An epoch without a holder has no primary. That is trusted only if the succession was recorded for this very
+	// epoch, which is what isRecorded means.
 	if v.authority.Holder.IsEmpty() {
 		return isRecorded
 	}
@@ -135,6 +136,7 @@ func (v *view) describeEpochStart(succession ag.Succession, next *ag.Authority, 
 		At:       v.now,
 		Forced:   next.HasCurrentNotes() && next.Notes.UpdatedInEpoch.Forced,
 	}
+	// Sequence is the number from before the promotion. It stays 0 if the holder is PRIMARY already.
 	if !isPrimary(holder) {
 		start.Sequence = holder.Local.Sequence
 	}
@@ -145,7 +147,7 @@ func (v *view) describeEpochStart(succession ag.Succession, next *ag.Authority, 
 	// describes another replica, nothing says where that log began.
 	hasUnconfirmedPrimary := len(v.authority.MaybePrimary) > 0
 	hasLogOfUnknownOrigin := hasUnconfirmedPrimary && !v.isNewestPossiblePrimary(previousStart.Replica)
-	hasFollowed := true // The holder has received the previous primary's log, unless the last case below doubts it.
+	hasFollowed := true // The holder has received the previous primary's log, unless a case below doubts it.
 
 	switch {
 	case v.authority.LastPrimary == "" || len(v.authority.ManualPromotions) > 0 || hasLogOfUnknownOrigin:
@@ -189,7 +191,8 @@ func sharedLogPositions(replica *ag.Replica, hasFollowed bool, previousStart ag.
 // receivedLSN returns an LSN below which this copy of a database has all log, or "" if none is known.
 //
 // That is the higher of the hardened LSN and the end of the last log backup. The hardened LSN alone can be too low: it
-// may name the last log block instead of the next one, and the backup of an idle database then ends above it.
+// may name the last log block that was written, instead of the position after that block. The backup of an idle
+// database then ends above it.
 func receivedLSN(db ag.Database) string {
 	highest := ""
 	for _, lsn := range []string{db.HardenedLSN, db.BackedUpLSN} {

@@ -96,7 +96,7 @@ func (v *view) sequenceFitsAbandonedPromotion(replica *ag.Replica) bool {
 		}
 
 		// If the target has not come back to report its number, that is recorded as 0. Its promotion can then have
-		// raised the count of promotions, which is part of the number, by one at most (FG 5.1).
+		// raised the count of promotions, which is the upper half of the number, by one at most (FG 5.1).
 		outcomeIsUnknown := abandoned.SequenceAfter == 0 && !isReachable(v.snapshot.Find(abandoned.Run.Replica))
 		if outcomeIsUnknown && promotionCount(replica.Local.Sequence) <= promotionCount(abandoned.SequenceBefore)+1 {
 			return true
@@ -134,7 +134,7 @@ func (v *view) withConfirmedPrimary(primary *ag.Replica) ag.Authority {
 // lists the replicas that may have been primary since the last confirmed one. remainingNames is that list without the
 // failed promotion, and replaces it.
 func undoPromotion(record *ag.Authority, remainingNames []string) {
-	// The caller could not take the target off the list, so there is nothing to undo.
+	// The caller could not take the failed promotion off the list, so there is nothing to undo.
 	if len(remainingNames) == len(record.MaybePrimary) {
 		return
 	}
@@ -156,7 +156,8 @@ func undoPromotion(record *ag.Authority, remainingNames []string) {
 func withoutFailedPromotion(record *ag.Authority, op *ag.Operation, target string) []string {
 	names := record.MaybePrimary
 
-	// The operation has this number only if the target cannot have been primary earlier. All its entries can then go.
+	// SequenceBefore is set only if the target is not forced and cannot have been primary earlier. All of
+	// the target's entries can then go.
 	if op.SequenceBefore > 0 {
 		return withoutName(names, target)
 	}

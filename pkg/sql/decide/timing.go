@@ -12,7 +12,7 @@ import (
 // starts. The failover wait must allow for them.
 //
 // A very old manager reports no timing and is not listed. It runs with the values that the spec had at its start, and
-// those are never shortened.
+// the timing in the spec can never be shortened.
 func (v *view) longerTimings() []ag.RunTiming {
 	var timings []ag.RunTiming
 
@@ -22,6 +22,7 @@ func (v *view) longerTimings() []ag.RunTiming {
 		// Longest takes the maximum of each duration, so its result differs from the spec if any of the manager's
 		// durations is longer. The pod's UID and the nonce identify one start of the manager.
 		if hasKnownNonce(manager) && v.policy.Timing.Longest(manager.Timing) != v.policy.Timing {
+			// Longest on an empty Timing copies only the durations that make up the failover wait.
 			timings = append(timings, ag.RunTiming{
 				PodUID: manager.PodUID,
 				Nonce:  manager.Nonce,

@@ -28,13 +28,14 @@ func (v *view) whyPersonMustChoose(seenPrimary *ag.Replica) refusal {
 }
 
 // refuseAfterUnseenPromotion returns a refusal if a person may have forced a failover that lost commits, without the
-// operator seeing it. A person must then choose the primary. If seenPrimary is not nil, only that replica is examined.
+// operator seeing it. A person must then choose the primary. seenPrimary is a replica that is PRIMARY already and is
+// about to get the Lease. Only that replica is then examined. In an election it is nil.
 //
 // For example, db-1 falls behind the primary db-0, and a person forces db-1. Then db-2 follows db-1, and both have the
 // same configuration. Nothing shows which of them was promoted. So every replica is suspected that has a configuration
 // from an unknown promotion, and had fallen behind before.
 func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
-	// Manual promotions that the operator did see are judged elsewhere.
+	// Manual promotions that the operator did see are judged by whyPrimaryIsDisputed.
 	if !v.policy.IsClusterTypeExternal ||
 		len(v.authority.ManualPromotions) > 0 ||
 		v.testOmits(ag.RuleUnseenPromotionBlocksElection) {
@@ -132,7 +133,8 @@ func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequ
 		return false
 	}
 
-	// The usual sign is a sequence number that counts more promotions than any known one.
+	// The upper half of a sequence number counts promotions. The usual sign is a higher count than any
+	// recorded primary has.
 	if promotionCount(replica.Local.Sequence) > promotionCount(highestKnown) {
 		return true
 	}
@@ -152,7 +154,8 @@ func (v *view) hadFallenBehind(replica *ag.Replica, finalSequence int64) bool {
 		return false // The Lease has no number for this replica.
 	}
 
-	// The replica had the last configuration, but that very configuration may have marked it as not synchronized.
+	// The replica had the last configuration, but that very configuration may have marked it as not synchronized. A
+	// higher number now means that a newer configuration has replaced that one. The Lease keeps the mark (wasLeftOut).
 	if recorded == finalSequence {
 		return replica.Local.Sequence > recorded && v.wasLeftOut(replica.Name)
 	}
@@ -178,7 +181,8 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 		replica := &v.snapshot.Replicas[i]
 		isAsynchronous := replica.Mode == ag.ModeAsynchronous
 
-		// An election can do without some replicas. But any of them may have been forced, so here all must respond.
+		// An election can do without an asynchronous replica, and with a witness also without a synchronous one. But
+		// such a replica may have been forced, so here it must respond.
 		isOptionalInElection := isAsynchronous || (replica.Mode == ag.ModeSynchronous && v.witnessReplica() != nil)
 		if isOptionalInElection && !isReachable(replica) {
 			refused := newRefusal("R12",
@@ -190,7 +194,8 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 			return refused
 		}
 
-		// Two replicas claim to have been primary last, and no recorded promotion explains that.
+		// Two replicas claim to have been primary last, and the Lease records no promotion (MaybePrimary)
+		// that explains it.
 		if len(v.authority.MaybePrimary) == 0 && bothClaimToBeLastPrimary(replica, newest) {
 			return v.refuseUntilChosen(newest.Name, replica.Name,
 				"%s and %s each say that they were primary last, and their sequence numbers are equal",

@@ -26,7 +26,8 @@ const (
 func ruleCommitsWait(v *view, d *draft) {
 	op := v.authority.Operation
 	if op != nil && op.Target == v.authority.LastPrimary {
-		// The same primary is being promoted again. Returning here keeps the timer below from being reset.
+		// The same primary is being promoted again. Returning here keeps the timer below running, so that the grace
+		// period does not begin again if commits are still blocked afterward.
 		return
 	}
 

@@ -24,6 +24,7 @@ func (v *view) isAbandonedFailoverStillWaiting(grant ag.Grant) bool {
 		return false
 	}
 
+	// The replica is offline, and yet an ALTER AVAILABILITY GROUP has been running on it for seconds.
 	return replica.Local.FailoverWaits && replica.Local.OperationalState == ag.OperationalOffline
 }
 

@@ -64,9 +64,9 @@ func hasSeenRenewal(watch ag.Watch, epoch int64, renewalStamp string, now time.D
 	return watch.Epoch == epoch && watch.RenewalStamp == renewalStamp && watch.RenewalSeenAt <= now
 }
 
-// updateGrantSighting returns the two times that this process keeps for a revoked grant. Seen is when it
-// first saw that the grant was revoked. From is when the failover wait for that grant began. Both are
-// now, unless the previous watch knows better.
+// updateGrantSighting returns the two times that this process keeps for a revoked grant. RevocationSeenAt is when it
+// first saw that the grant was revoked. WaitStartsAt is when the failover wait for that grant began. Both are now,
+// unless the previous watch has an earlier time.
 func updateGrantSighting(previous ag.Watch, grant ag.Grant, now time.Duration) ag.GrantSighting {
 	sighting := ag.GrantSighting{Epoch: grant.Epoch, RevocationSeenAt: now, WaitStartsAt: now}
 
@@ -76,7 +76,7 @@ func updateGrantSighting(previous ag.Watch, grant ag.Grant, now time.Duration) a
 		sighting.WaitStartsAt = previous.RenewalSeenAt
 	}
 
-	// A grant that was seen before keeps its times.
+	// A grant that was seen before keeps its times. A time in the future is not trusted.
 	for _, earlier := range previous.UnfencedGrants {
 		if earlier.Epoch == grant.Epoch && earlier.RevocationSeenAt <= now {
 			sighting = earlier
@@ -108,6 +108,7 @@ func withOperationSighting(previous ag.Watch, record ag.Authority, now time.Dura
 	watch.OperationSeenAt = now
 	watch.PhaseSeenAt = now
 
+	// An operation that was seen before keeps its time. A time in the future is not trusted.
 	isSameOperation := operationID(previous.Operation) == op.ID && previous.OperationSeenAt <= now
 	if !isSameOperation {
 		return watch
@@ -127,8 +128,8 @@ func withOperationSighting(previous ag.Watch, record ag.Authority, now time.Dura
 // has only this reading.
 func countReading(series, newSeries ag.Reads, clock ag.Clock, renewInterval time.Duration) ag.Reads {
 	maxGap := max(maxReadingGapRenewals*renewInterval, minAllowedReadingGap)
-	// The series is broken if it is empty, lies in the future, or has a long gap. A gap can be an outage of the API
-	// server, which has kept the holder from renewing too.
+	// The series is broken if it is empty, has a long gap, or has a time in the future, which is not trusted. A gap can
+	// be an outage of the API server, which has kept the holder from renewing too.
 	if series.Counted == 0 || series.Last > clock.Ended || clock.Began-series.Last > maxGap {
 		return newSeries
 	}

@@ -142,8 +142,8 @@ func (p Pass) outageWithoutPrimary(why string) ag.Writes {
 }
 
 // writesOfUnreachableHolder returns whether applications can write while the holder of the Lease does not respond.
-// After one failed check that is unknown. It counts as an outage if a role change is running, the holder is suspected
-// to have failed, or the group is known to have no primary.
+// A missing response alone leaves that unknown. The result is an outage only if a role change is running, the holder is
+// suspected to have failed, or the group is known to have no primary.
 func (p Pass) writesOfUnreachableHolder(holder *ag.Replica) ag.Writes {
 	reach := string(holder.Local.Reach)
 
