@@ -2,6 +2,7 @@ package decide
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -19,12 +20,20 @@ func ruleRecreateLostLease(v *view, d *draft) verdict {
 
 	var holder *ag.Replica
 
-	switch primaries := v.replicasInPrimaryRole(); len(primaries) {
+	primaries := v.replicasInPrimaryRole()
+	finding := "no PRIMARY is seen"
+
+	if len(primaries) == 1 && v.mayHaveUnreachableSuccessor(primaries[0]) {
+		finding = primaries[0].Name + " is PRIMARY, but another replica was promoted after it,"
+		primaries = nil
+	}
+
+	switch len(primaries) {
 	case 0:
 		// A replica that does not respond may be the primary.
 		if missing := v.replicaWithUnknownRole(); missing != "" && !v.canForceWithoutRecord() {
 			d.addBlock(ag.ReasonAuthorityLost, "R4", missing,
-				"%s, and no PRIMARY is seen while %s does not respond%s", why, missing, v.lostRecordAdvice(missing))
+				"%s, and %s while %s does not respond%s", why, finding, missing, v.lostRecordAdvice(missing))
 
 			return claimPass
 		}
@@ -49,6 +58,18 @@ func ruleRecreateLostLease(v *view, d *draft) verdict {
 	d.checkAgainSoon("the new record")
 
 	return claimPass
+}
+
+// mayHaveUnreachableSuccessor reports whether a replica that does not respond may have replaced this primary. The sign
+// is a third replica that has the configuration of a later promotion. The successor may have commits that this primary
+// lacks, and may still be writing.
+func (v *view) mayHaveUnreachableSuccessor(primary *ag.Replica) bool {
+	knowsOfLaterPromotion := func(replica ag.Replica) bool {
+		return isReachable(&replica) &&
+			promotionCount(replica.Local.Sequence) > promotionCount(primary.Local.Sequence)
+	}
+
+	return v.replicaWithUnknownRole() != "" && slices.ContainsFunc(v.snapshot.Replicas, knowsOfLaterPromotion)
 }
 
 // canForceWithoutRecord reports whether a person has requested a forced failover that can begin although the Lease
@@ -210,9 +231,9 @@ func (v *view) recreatedRecord(holder *ag.Replica) ag.Authority {
 	// The only visible PRIMARY is taken to be the last holder, so there is no former holder to fence. The operator has
 	// fenced all earlier ones before it promoted this one (R9), and their own instance managers stop them (R7).
 	//
-	// That assumption is wrong if a person has promoted this replica, or an earlier holder has stayed PRIMARY. An
-	// unreachable rival then writes until it learns of the new epoch or loses its failsafe confirmations. It is marked
-	// stale, although it may have commits that this holder lacks.
+	// That assumption is wrong if a person has promoted this replica, or if it is an earlier holder and no responding
+	// replica knows of its successor. The unreachable rival then writes until it learns of the new epoch or loses its
+	// failsafe confirmations. It is marked stale, although it may have commits that this holder lacks.
 	next.Holder = runOf(holder)
 	next.LastPrimary = holder.Name
 	next.GroupID = holder.Local.GroupID
