@@ -57,8 +57,8 @@ func (r *reader) isBesideGroup(ctx context.Context, database Database, at time.T
 		return !lastInGroup.IsZero(), nil
 	}
 
-	// A database on another server counts even if it is not grouped, because the primary's database is outside the
-	// group for a while during a replacement.
+	// The primary's database of that name counts as the group's if it is in the group. If the examined database is on
+	// another replica, the primary's always counts, because it is outside the group for a while during a replacement.
 	return slices.ContainsFunc(serverSet.Databases, func(listed serverset.Database) bool {
 		return listed.Name == database.Name && (listed.Grouped || serverSet.Replica != database.Server)
 	}), nil
@@ -232,6 +232,7 @@ func (r *reader) serverSetBetween(ctx context.Context, since, until time.Time) (
 		return nil, err
 	}
 
+	// If the object is missing or damaged, the decoding fails and found stays nil.
 	if set, err := serverset.Decode(data); err == nil {
 		found = &set
 	}
@@ -300,6 +301,7 @@ func (a *Archive) withoutListedBesideGroup(ctx context.Context, all []Listed, at
 	var remaining []Listed
 
 	for _, listed := range all {
+		// Server is empty for a database of the group. Only a name that the group has had needs the check.
 		if slices.ContainsFunc(all, func(other Listed) bool {
 			return other.Name == listed.Name && other.Server == ""
 		}) {

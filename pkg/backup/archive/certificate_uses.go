@@ -63,7 +63,8 @@ func (u *CertificateUses) addCertificatesOfSet(set setWithCertificates, unneeded
 	case chain.Full:
 		u.addFull(set)
 	case chain.Differential:
-		// A differential keeps its base in use, also after a copy-only full backup.
+		// A restore of a differential needs the certificates of its base too. The base need not be the newest full
+		// backup, because that one can be copy-only.
 		if i := slices.IndexFunc(u.fulls, func(full setWithCertificates) bool {
 			return full.guid == set.baseGUID
 		}); i >= 0 {
@@ -183,7 +184,7 @@ func (s *certificateSearch) markBypassed(ctx context.Context, folder string) err
 	}
 
 	for _, at := range moments {
-		// A moment without a plan is not called restorable.
+		// A moment without a plan has no restore that could bypass a full backup.
 		if plan, err := chain.Plan(history, database, at, nil); err == nil {
 			s.uses.markBypassedBetween(plan.Steps[0].Set.Finish, at)
 		}
@@ -224,6 +225,7 @@ func (s *certificateSearch) addDataBackups(ctx context.Context, folder string) e
 		case set.hasFlag(flagDamaged): // No restore uses it.
 		case set.kind() == chain.Differential:
 			differentials = append(differentials, set)
+			// This records only the certificates of the differential's base. The bisection below finds its own.
 			s.uses.addCertificatesOfSet(setWithCertificates{nameFacts: set.nameFacts}, momentBefore(&set))
 		default:
 			full, err := s.readVerifiedManifest(ctx, &set)
@@ -251,6 +253,7 @@ func (s *certificateSearch) addLogs(ctx context.Context, folder string) error {
 			continue
 		}
 
+		// This batch ends with the last log but one. The next batch begins with that same log.
 		if err := s.addByBisection(ctx, logs, 0, len(logs)-2); err != nil {
 			return err
 		}

@@ -39,7 +39,7 @@ func (a *Archive) PutSet(ctx context.Context, set chain.Set) error {
 	}
 
 	// An earlier attempt can have used another key for the MAC, or none. Its manifest stays, because objects are never
-	// overwritten. So the write succeeds if the stored manifest differs only in its MAC.
+	// overwritten. The second putJSON only compares, and succeeds if the stored manifest differs only in its MAC.
 	stored, readErr := getJSON[chain.Set](ctx, a, key, maxManifestBytes)
 	if readErr != nil {
 		return err

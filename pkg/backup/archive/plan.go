@@ -172,6 +172,7 @@ func (r *reader) planInFolder(ctx context.Context, folder string, allFolders []s
 		return nil, err
 	}
 
+	// A return is a forced failover back to an earlier history. Only older backups show whether there was one.
 	needsWholeHistory := !result.hasPlan() || !result.restore.Newer.IsZero() || mayFollowReturn(result.restore)
 	if !needsWholeHistory && !req.At.IsZero() {
 		// The commits that a later forced failover has lost can begin before the newest backups.
@@ -285,7 +286,8 @@ func (r *reader) planOnWholeHistory(
 			continue // The rough plan counted on a set that cannot be used.
 		}
 
-		// The plan can need a log or a term from outside that part, such as the first log after a forced failover.
+		// The plan can need a log or a term from outside the rough plan's time, such as the first log after a forced
+		// failover.
 		if !exact.hasPlan() || !endsInOneTerm(exact.restore, rough.restore) {
 			var allSets scope
 

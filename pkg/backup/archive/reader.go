@@ -135,7 +135,7 @@ func (r *reader) readVerifiedManifest(ctx context.Context, listed *listedSet) (*
 	for _, file := range set.Files {
 		if err := r.verifyFile(ctx, file); err != nil {
 			usable = false
-			r.cacheManifest(listed.key, nil)
+			r.cacheManifest(listed.key, nil) // A cached nil marks the set as unusable.
 
 			if err := r.reportIfProblem(err); err != nil {
 				return nil, err

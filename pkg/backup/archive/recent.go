@@ -43,8 +43,8 @@ func (r *reader) chooseListingStart(ctx context.Context, family []listedFolder, 
 
 		timePerPage := log.endTime().Sub(ends[0])
 
-		pagesBeforeHorizon := recentStart.Sub(ends[0]).Seconds() / timePerPage.Seconds()
-		if pagesBeforeHorizon*keysPerPage*float64(familyCount) > maxOlderLogs {
+		olderPages := recentStart.Sub(ends[0]).Seconds() / timePerPage.Seconds()
+		if olderPages*keysPerPage*float64(familyCount) > maxOlderLogs {
 			return recentStart, nil
 		}
 

@@ -294,6 +294,7 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, history *outlin
 			// The choice of the kept sets has not seen this one, which a listing may only have missed.
 			return true
 		default:
+			// An expired set stays only if a named backup (backup create --name) uses it.
 			return p.prefixesOfNamedSets[dataPrefix(folder, set.stem)]
 		}
 	}

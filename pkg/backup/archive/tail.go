@@ -187,7 +187,7 @@ func (t *Tail) addToChain(set chain.Set) {
 		}
 	}
 
-	set.Quiet = chain.Quiet{} // In a restorable set, the idle time would count as restorable without that check.
+	set.Quiet = chain.Quiet{} // Otherwise the idle time could count as restorable without the check above.
 
 	switch {
 	case set.Damaged: // No plan uses it.

@@ -75,6 +75,7 @@ func (r *reader) readTimeline(ctx context.Context, name string, includeOld bool)
 	hasName := func(folder string) bool { return strings.HasPrefix(folder, namePrefix(name)) }
 
 	group, groupCtx := errgroup.WithContext(ctx)
+	// Each listing holds pages in memory, so only an archive with many databases gets parallel listings.
 	group.SetLimit(min(maxParallelRequests, 1+len(families)/familiesPerListing))
 
 	for i, family := range families {
@@ -147,6 +148,7 @@ func (r *reader) readFamilyTimelines(
 	}
 
 	// If nothing recent can be restored, the older backups are all that the database has. So list again, with them.
+	// listingStart is set only for a database with one folder, so there is only one timeline.
 	if !listingStart.IsZero() && len(timelines[0].Windows) == 0 {
 		return r.readFamilyTimelines(ctx, folders, familyCount, true)
 	}

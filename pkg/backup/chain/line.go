@@ -185,6 +185,7 @@ func (h *history) addTerm(epoch, previousEpoch int64, since time.Time, forced bo
 		h.epochs = append(h.epochs, epoch)
 	}
 
+	// Zero means that no previous epoch is known. Two sources that name different ones cancel each other.
 	if known.previousEpoch == 0 {
 		known.previousEpoch = previousEpoch
 	} else if previousEpoch != 0 && previousEpoch != known.previousEpoch {
@@ -402,7 +403,7 @@ func BranchPoints(archive Archive) []LSN {
 
 	for _, term := range h.terms {
 		for _, start := range term.starts {
-			// The term rule compares whole blocks, so the point is at the last slot of the block.
+			// termLimitsOf compares whole log blocks, so the point is at the last slot of the block.
 			points = append(points, LSN{file: start.lsn.file, offset: start.lsn.Block().offset + slotsPerBlock - 1})
 		}
 	}

@@ -88,6 +88,8 @@ func (h *history) failoverNotes(lastSet *Set, at time.Time) []string {
 			h.describeLossResult(loss, lastSet)))
 	}
 
+	// A return is a forced failover back to an earlier history, such as from B back to A, which never received the log
+	// of B. It abandons the commits of the terms in between.
 	if forcedReturn := h.findReturnThatAbandoned(lastSet, at); forcedReturn != nil {
 		return append(notes, forcedReturn.formatNote("follows the abandoned branch: it has those up to its moment, "+
 			"and lacks what only the live history had committed before "+humanize.Exact(forcedReturn.abandonedFrom)))

@@ -179,6 +179,7 @@ func (h *history) findLossAtTermStart(lastSet *Set, at time.Time, forcedEpoch in
 		return Loss{From: lossStart, Until: failoverTime, Abandoned: true}, true
 	}
 
+	// A line is one history of the database. The surviving line is the one that the new primary continues.
 	survivingLine := h.lineEndingIn(branch{epoch: forcedEpoch, fork: start.fork})
 	lossStart := survivingLine.lastSurvivingMoment(forcedEpoch, start, lastSet.Database)
 

@@ -79,7 +79,8 @@ func (h *history) whyCannotStop(previousSet, log *Set, target goal) Reason {
 		return ClockChanged
 	}
 
-	// The log has local times only. If the clock went back within it, STOPAT cannot tell the two passes apart.
+	// The log has local times only. If the clock went back within it, some local times occur twice, and STOPAT cannot
+	// tell which is meant.
 	if change, shift := findClockSetBack(zone, target.at); shift > 0 {
 		logSpansChange := previousSet.End.Before(change) && !log.Finish.Before(change)
 		localTimeOccursTwice := !target.at.Before(change.Add(-shift)) && target.at.Before(change.Add(shift))

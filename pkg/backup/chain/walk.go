@@ -41,7 +41,8 @@ type route struct {
 func (h *history) findExactRoute(database string, at time.Time) (route, Reason) {
 	target := goal{database: database, at: at, minEpoch: h.epochAt(at)}
 
-	// Try each history that has a log backup which covers the moment. If none has, the moment is too late.
+	// Failovers can split a database's past into several histories, which are called lines. Try each line that has a
+	// log backup which covers the moment. If none has, the moment is too late.
 	firstReason := TooLate
 	for _, lastLog := range h.findHeads(target) {
 		found, reason := h.findRouteOnLine(h.lineEndingIn(branchOf(lastLog)), target)
@@ -68,8 +69,9 @@ func (h *history) findExactRoute(database string, at time.Time) (route, Reason) 
 }
 
 // findHeads returns the log backups with which a restore to the target can end, in the order in which to try them. For
-// each term and recovery fork, that is the first log backup that covers the target moment. The oldest comes first.
-// Those come last that can lack commits which a later forced failover has brought back.
+// each term and recovery fork, that is the first log backup that covers the target moment. The oldest comes first. A
+// backup comes last if a forced failover has abandoned its term and gone back to the primary of the target moment. Such
+// a backup can lack that primary's last commits.
 func (h *history) findHeads(target goal) []*Set {
 	var heads, superseded []*Set
 	var seen []branch
@@ -80,6 +82,7 @@ func (h *history) findHeads(target goal) []*Set {
 
 		seen = append(seen, branchOf(set))
 
+		// The set is useless if its history went back to a copy from before the target moment.
 		if h.lineSkipsMoment(set, target.at) {
 			continue
 		}
@@ -177,7 +180,7 @@ func (h *history) withBaseIfDifferential(dataBackup *Set) []*Set {
 	return nil
 }
 
-// findRouteOnLine returns the sets of one history that restore a database to the target. It tries each full or
+// findRouteOnLine returns the sets of one history (a line) that restore a database to the target. It tries each full or
 // differential backup as the start, the newest first, and adds log backups to it. If all fail, it returns the reason
 // why the newest one did.
 func (h *history) findRouteOnLine(line *line, target goal) (route, Reason) {

@@ -109,7 +109,7 @@ func (c *Catalog) addBackup(parts []stripe) {
 	for _, part := range parts {
 		if n := len(chosen); n == 0 || chosen[n-1].file.Stripe != part.file.Stripe {
 			chosen = append(chosen, part)
-		} else if len(part.file.Headers) == 1 {
+		} else if len(part.file.Headers) == 1 { // A file with further backups may still be used for those.
 			c.leftOut = append(c.leftOut,
 				fmt.Sprintf("%s has the same backup as %s", part.file.Name, chosen[n-1].file.Name))
 		}
@@ -150,6 +150,8 @@ func describeFlaw(stripes []stripe) string {
 		bytes += part.file.Bytes
 	}
 
+	// stated is about how large the files must be, according to their headers. If header.Inexact is set, that size
+	// cannot prove that a file is cut short.
 	stated := first.statedBytes(header.Position) * int64(len(stripes))
 	switch {
 	case header.Kind == "":

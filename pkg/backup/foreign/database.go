@@ -142,7 +142,7 @@ func (d *Database) flawsAbove(lsn chain.LSN) (flaws []string) {
 func (d *Database) Plan() (chain.Restore, []backup.Obstacle) {
 	plan, err := chain.Plan(d.Archive(), d.Name, time.Time{}, nil)
 	if err == nil {
-		plan.Notes = nil // they have the times of an archive
+		plan.Notes = nil // The notes quote times as exact, which those in another server's headers are not.
 		return plan, nil
 	}
 

@@ -89,18 +89,19 @@ func (h history) isOneDatabase() bool {
 func (h history) continuesChainOf(earlier history) bool {
 	first := h[0]
 	end := earlier.newestBackup()
+	// Source is the server that took the backup, and Binding is the GUID of the database on that server.
 	isSameDatabase := func(b *Backup) bool { return b.Source == first.Source && b.Binding == first.Binding }
 
 	if first.Finished < end.Finished || !earlier.hasBackup(isSameDatabase) {
 		return false
 	}
 
-	truncates := func(b *Backup) bool { return b.Kind == chain.Log && !b.CopyOnly }
+	truncatesLog := func(b *Backup) bool { return b.Kind == chain.Log && !b.CopyOnly }
 	for _, next := range h {
 		switch {
 		case next.Kind == chain.Log && !end.LastLSN.Less(next.FirstLSN):
 			// One database does not back up the same log twice.
-			return !earlier.hasBackup(func(b *Backup) bool { return truncates(b) && next.FirstLSN.Less(b.LastLSN) })
+			return !earlier.hasBackup(func(b *Backup) bool { return truncatesLog(b) && next.FirstLSN.Less(b.LastLSN) })
 		case next.Kind == chain.Differential &&
 			earlier.hasBackup(func(b *Backup) bool { return b.ID == next.BaseGUID }):
 			return true

@@ -38,6 +38,7 @@ func HintOf(name string) Hint {
 	rest := stampInName.ReplaceAllStringFunc(hint.lowerName, func(text string) string {
 		groups := stampInName.FindStringSubmatch(text)
 		date := groups[1] + groups[2] + groups[3]
+		// A date without a time counts as the end of that day.
 		clock := cmp.Or(groups[4], "23") + cmp.Or(groups[5], "59") + cmp.Or(groups[6], "59")
 
 		at, err := time.Parse("20060102150405", date+clock)

@@ -86,6 +86,7 @@ func (s Search) Step(files []File) Reading {
 	if len(reading.NextFiles) == 0 && s.All {
 		reading.NextFiles = unread
 	} else if len(unread) > 0 {
+		// So far, reading.Note is empty or a clause about newer files. It becomes the end of the first sentence.
 		reading.Note = fmt.Sprintf("%d of %d files were not read, because their names and times suggest older "+
 			"backups or other databases%s. "+
 			"If names can mislead, import with --read-all (importFrom.readAll)", len(unread), len(files), reading.Note)
@@ -292,10 +293,11 @@ func (s *searchState) filesRequiredAfter(baseStart time.Time, hasGap bool) []*Fi
 	for _, file := range s.candidates {
 		hint := &file.Hint
 
-		// The newest file and the newest log of each series are always read. They reveal another server's history, and
-		// names in another time zone.
+		// A series is the files whose names differ only in time, number and kind of backup. The newest file and the
+		// newest log of each series are always read. They reveal another server's history, and names in another time
+		// zone.
 		isNewestOfSeries := !seenSeries[hint.series] || (hint.isLog && !seenLogInSeries[hint.series])
-		isRequired := isRecent(file) || file.Late || isNewestOfSeries
+		isRequired := isRecent(file) || file.Late || isNewestOfSeries // A late file came after the first listing.
 
 		if file.Unread && isRequired {
 			next = append(next, file)

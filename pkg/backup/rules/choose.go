@@ -108,7 +108,7 @@ func (d *Database) NextLogBackup(situation Situation) (Choice, bool) {
 		return choice, false
 	case d.waitsForSeededCopy(situation) && !d.needsFirstLogBackupAsPrimary(situation):
 		return choice, false
-	// Held means that backups must be encrypted, and cannot be yet.
+	// Backups must be encrypted, and cannot be yet.
 	case situation.WaitsForEncryption && !d.NeedsNoLog():
 		// A restore can need this log, so it waits until its backup can be encrypted.
 		return choice, false
@@ -224,7 +224,7 @@ func (d *Database) spoolIsFull(situation Situation) bool {
 func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 	history := d.History
 
-	// Held means that backups must be encrypted, and cannot be yet. State is empty if the database can be backed up.
+	// d.State is empty if the database can be backed up.
 	serverTakesBackups := situation.Mode == backup.ModeManaged &&
 		!situation.WaitsForEncryption &&
 		!situation.StoreFailure.Failing()
@@ -264,6 +264,7 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 		return d.FullBackup(situation, Scheduled), true
 	case differentialIsDue && !d.hasForeignDifferentials(situation):
 		return d.smallestDataBackup(situation, Scheduled), true
+	// Unproven means that the manifest of the newest full backup has failed authentication.
 	case d.needsFullBackupForRebuilds(situation):
 		return d.FullBackup(situation, Unproven), true
 	}
@@ -303,7 +304,8 @@ func (d *Database) needsBackupAfterHole(situation Situation) bool {
 	logIsOfForcedTerm := d.InGroup && situation.LastForcedTerm != nil && lastLog.Epoch == situation.LastForcedTerm.Epoch
 	logIsOnNewFork := logIsOfForcedTerm && lastLog.Start.After(lastData.Start) && lastLog.Fork != lastData.Fork
 
-	// A term gets a second fork if its primary is promoted again. That fork does not wait for the hour to pass.
+	// A term gets a second fork if its primary is promoted again. The data backup for that fork is exempt from the
+	// limit of one an hour.
 	closedHoleRecently := situation.Now.Sub(d.HoleClosedAt) < minChainRepairInterval
 	forkLacksDataBackup := logIsOnNewFork && lastLog.Fork != d.HoleClosedOnFork
 	if (closedHoleRecently && !forkLacksDataBackup) || d.LogsPaused(situation) {

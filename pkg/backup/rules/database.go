@@ -149,7 +149,8 @@ func (d *Database) Observe(facts Facts, at time.Time) {
 		return
 	}
 
-	// If the next backup can lie behind a hole, its manifest records the idle time, which then stays restorable.
+	// A hole may come before the next log backup. No backup would then cover the idle time before the hole, so d.Quiet
+	// passes that time to the next manifest, which keeps it restorable.
 	if history.Hole != nil || history.Log.Damaged || facts.NextLogBackupLSN != d.LastLog.Last {
 		d.Quiet = d.lastIdleState
 	}

@@ -24,8 +24,8 @@ type sample struct {
 // minRateSpan is the least time from which a rate is derived.
 const minRateSpan = 5 * time.Minute
 
-// observeLog compares two readings of a database, and records when its log was last backed up (g.Moved) and last
-// changed. It also samples the used space, from which the time until the log is full is estimated.
+// observeLog compares two readings of a database, and records when its log was last backed up and last changed. It also
+// samples the used space, from which the time until the log is full is estimated.
 func (g *Growth) observeLog(previous, current Facts, at time.Time) {
 	switch {
 	case g.LastBackupAt.IsZero() && !current.Log.BackedUp.IsZero():

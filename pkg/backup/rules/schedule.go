@@ -117,8 +117,8 @@ func (s Schedule) stretchFactor(databases []*Database) int {
 	return max(1, (backupsPerDay+limit-1)/limit) // This rounds up.
 }
 
-// lastSlot returns the newest slot of a schedule that is not after now, or zero if there was none within the last four
-// years. A schedule can only be searched forward, so lastSlot starts further and further back until it finds a slot.
+// lastSlot returns the newest slot of a schedule that is not after now, or zero if there was none in about eight years.
+// A schedule can only be searched forward, so lastSlot starts further and further back until it finds a slot.
 func (s Schedule) lastSlot(schedule cron.Schedule, now time.Time) time.Time {
 	const lookBackLimit = 8 * 365 * day
 

@@ -76,6 +76,7 @@ func (d *Database) Forecast(kind chain.Kind, isRequestedByUser bool) Forecast {
 // zero if that is unknown. The estimate assumes the compression and the speed of the last full backup.
 func (f Forecast) Cost(pageBytes int64, compressed bool) Cost {
 	rawBytes := float64(cmp.Or(pageBytes, f.fallbackBytes))
+	// f.Least is a lower bound, learned from attempts that were canceled for lack of space.
 	cost := Cost{Takes: f.Least.Takes}
 
 	compressionRatio := 1.0
@@ -95,6 +96,7 @@ func (f Forecast) Cost(pageBytes int64, compressed bool) Cost {
 	cost.File = max(int64((rawBytes+logBytes)*compressionRatio), f.Least.File)
 
 	if logBytes >= 1 {
+		// The backup is canceled once the log is fullPercent full, so the log must grow enough to stay below that.
 		neededLogSize := (f.log.Used + int64(logBytes)) * 100 / fullPercent
 		cost.Log = max(0, neededLogSize-f.log.Size)
 	}

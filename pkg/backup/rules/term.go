@@ -45,7 +45,7 @@ func (o Origin) Databases(opened []Opened) []chain.TermDatabase {
 		// This is how far the new primary had received the previous primary's log.
 		case o.Received != nil:
 			start = o.Received(db.Name)
-		case o.PreviousDatabases == nil:
+		case o.PreviousDatabases == nil: // Only a group without a Lease has PreviousDatabases.
 			// recovery_lsn refers to the previous primary. It is not used without a Lease, because there the archive's
 			// last term need not be that of the previous primary.
 			start = db.Recovery

@@ -71,7 +71,8 @@ func affectsOnlyOneSet(err error) bool {
 }
 
 // loadNeededCertificates adds the certificates that the planned backups need to the objects, and refuses the plan if
-// one cannot be had. Without the recovery key, the plan has a note instead.
+// one cannot be had. Without the recovery key it does nothing; prependSummaryNotes then warns of the encrypted
+// databases.
 func (p *planner) loadNeededCertificates(ctx context.Context, candidates []*candidate) error {
 	if p.request.Key == nil {
 		return nil

@@ -105,6 +105,7 @@ func (p *planner) existingDatabases(listed []archive.Listed) []*candidate {
 	var candidates []*candidate
 	var dropped []string
 	for _, database := range listed {
+		// p.Set is the key of the server set, or "" if the archive has none. inSet is true if it lists the database.
 		entry, inSet := p.findInServerSet(database)
 		switch {
 		case entry.Excluded: // Its backups are from before it was excluded.
@@ -151,6 +152,7 @@ func (p *planner) wasDropped(database archive.Listed) bool {
 // Those that were excluded from backups or not online are recorded in p.Excluded. The others are appended to the
 // candidates with a failure, so that the user learns of them.
 func (p *planner) addDatabasesWithoutBackup(candidates []*candidate) []*candidate {
+	// A list of databases from after the requested moment does not show which ones existed then.
 	if p.isServerSetTooNew() {
 		return candidates
 	}
@@ -240,7 +242,7 @@ func (p *planner) selectRequested(candidates []*candidate, listed []archive.List
 		return candidates, nil
 	}
 
-	p.Excluded = nil
+	p.Excluded = nil // The plan reports excluded databases only if all databases are requested.
 	var chosen []*candidate
 	for _, name := range p.request.Databases {
 		candidateIndex := slices.IndexFunc(candidates, func(c *candidate) bool {
@@ -251,6 +253,8 @@ func (p *planner) selectRequested(candidates []*candidate, listed []archive.List
 		case candidateIndex >= 0:
 			chosen = append(chosen, candidates[candidateIndex])
 		case listedIndex >= 0:
+			// The archive has backups of it, but it is no candidate, as when it was dropped. It is planned without the
+			// server's record of it.
 			chosen = append(chosen, p.newCandidate(listed[listedIndex], serverset.Database{}, false))
 		default:
 			var names []string

@@ -104,6 +104,8 @@ func (p *planner) planFromNamedBackup(ctx context.Context) error {
 			err = nil
 		}
 
+		// A named backup has no target time. NoMoment makes an older instance manager, which ignores the name, refuse
+		// the restore.
 		c.applyPlan(plan, backup.NoMoment())
 
 		return err

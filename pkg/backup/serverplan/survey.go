@@ -59,6 +59,7 @@ func (p Plan) CompareWithEarlier(objects Objects, earlier Database) (current Dat
 			return d.Name == earlier.Name && !d.Excluded
 		})
 
+		// p.Set is empty if the archive has no list of the server's databases. Nothing then proves one gone.
 		return earlier, p.Set != "" && !isStillListed
 	}
 

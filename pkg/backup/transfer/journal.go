@@ -164,7 +164,7 @@ func (j *journal) Add(ctx context.Context, part store.Part) error {
 	j.parts[part.Offset] = part
 	j.state.Part = part
 	j.state.Refusals = 0
-	err := j.appendState(0)
+	err := j.appendState(0) // The file is opened without extra flags.
 
 	contiguousEnd := j.state.Hashed
 	for j.parts[contiguousEnd].Bytes > 0 {

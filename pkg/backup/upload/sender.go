@@ -110,6 +110,7 @@ func (s *Sender) findResumePoints(receiver io.Writer, receivedMarks map[int]Mark
 	foundBytes := int64(0)
 
 	for i := range s.Files {
+		// An earlier session has compared the file up to this mark. Start again if the receiver now has less.
 		start := s.verifiedMarks[i]
 		if start.Received > receivedMarks[i].Received {
 			start = Mark{}

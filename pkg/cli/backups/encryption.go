@@ -139,6 +139,8 @@ func FollowEncryption(
 			return true, nil
 		}
 
+		// The status cannot show whether the operator has seen the annotation that asks for a rotation. So a status
+		// from before the rotation is tolerated for a while.
 		inReactionTime := func() bool { return call.Factory.Clock().Since(began) < annotationReactionTime }
 
 		return reportEncryption(call, progress, result, view, stateBeforeRotation{
@@ -188,6 +190,8 @@ func reportEncryption(
 		progress.Done("%s", encrypted.Message)
 
 		return true, nil
+	// CertificateUse is set only while the condition is blocked by databases without an encryption key. Those do not
+	// hold up a rotation.
 	case rotating && !hasOldCertificate && status.CertificateUse == v1alpha1.CertificateUseComplete:
 		// The rotation is complete. Whatever keeps the condition from being true is only a warning.
 		result.Result = change.ResultDone

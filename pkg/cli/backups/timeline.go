@@ -164,7 +164,7 @@ func Bar(windows []backup.Window, lastLog, from, until time.Time, width int) str
 	for _, window := range windows {
 		switch {
 		case window.Abandoned:
-		// It cannot be restored, so it is not drawn.
+		// A forced failover has lost this span, so it is not drawn.
 		case isSingleMoment(window):
 			paint(window, "|")
 		default:

@@ -269,6 +269,7 @@ func (c *Call) PatchServer(ctx context.Context, action string, apply func(server
 			return err
 		}
 
+		// This catches a bug in a verb: a change of the spec that its plan has not declared.
 		if err := c.checkPlanned(current, modified.Object()); err != nil {
 			return err
 		}

@@ -119,6 +119,7 @@ func (c *Call) Ask(plan *Plan) error {
 	c.AddRunningWork(plan)
 
 	if plan.Level == Reversible {
+		// Even --quiet shows a plan that warns of objects which are managed in Git.
 		if !c.Quiet || len(plan.gitNotices) > 0 {
 			c.WritePlan(c.Streams.ErrOut, plan)
 		}
@@ -130,7 +131,7 @@ func (c *Call) Ask(plan *Plan) error {
 
 	// The second argument of ConfirmTyped says whether the flags have already confirmed the plan.
 	switch plan.Level {
-	case Copy:
+	case Copy: // The change loses a copy of the data, such as a replica's.
 		return ui.ConfirmTyped(c.Streams, c.Yes && c.Confirm == plan.ConfirmationText, c.Confirm, plan.ConfirmationText,
 			fmt.Sprintf("Type %s to continue: ", plan.ConfirmationText),
 			fmt.Sprintf("--yes --confirm=%s", plan.ConfirmationText))

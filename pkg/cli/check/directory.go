@@ -21,7 +21,7 @@ func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, resourc
 		return
 	}
 
-	// a foreign keytab is already among the problems
+	// A keytab is foreign if none of its names is for this server. The server's problems already list that.
 	if len(directory.ServicePrincipals) > 0 && !view.HasForeignKeytab() {
 		s.addOK(principalsRow, "in the keytab: "+strings.Join(directory.ServicePrincipals, ", "))
 	}
@@ -32,7 +32,7 @@ func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, resourc
 			"register those that clients use for the account, and add them to the keytab")
 	}
 
-	hasKeytab := len(directory.ServicePrincipals) > 0 // its key version can be 0
+	hasKeytab := len(directory.ServicePrincipals) > 0 // The key version cannot tell, because it can be 0.
 	if ch.LookUpAccount == nil || !hasKeytab {
 		return
 	}

@@ -44,6 +44,8 @@ func (ch *Checker) checkServers(ctx context.Context, apiServer APIServerInfo, na
 		overall.addReadError("instances", err)
 	}
 
+	// The notes about declared databases and logins are kept apart, because any row in overall means below that the
+	// servers could not be listed.
 	declared := &section{title: overall.title}
 	hasServers := len(groups.Items)+len(instances.Items) > 0
 

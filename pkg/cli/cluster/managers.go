@@ -234,7 +234,7 @@ func (m *Managers) fetchThroughProxy(ctx context.Context, request managerRequest
 func (m *Managers) fetchThroughTunnel(ctx context.Context, request managerRequest) ([]byte, error) {
 	tunnel, err := OpenTunnel(ctx, m.config, request.namespace, request.pod, v1alpha1.PortProbes)
 	if err != nil {
-		if strings.Contains(err.Error(), "forbidden") { // the upgrade's error has no type
+		if strings.Contains(err.Error(), "forbidden") { // The port-forward's error has no type to check.
 			return nil, ErrManagersForbidden
 		}
 

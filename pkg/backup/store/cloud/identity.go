@@ -170,7 +170,8 @@ func (id *identity) azureCredential() (azcore.TokenCredential, error) {
 	var err error
 	if id.getenv("AZURE_FEDERATED_TOKEN_FILE") != "" {
 		credential.source = "Microsoft Entra for the workload identity " + clientID
-		// The webhook names the authority, so it needs no confirmation by the public cloud.
+		// Azure's workload identity webhook puts the address of the login service into the pod's environment. So the
+		// client need not ask Microsoft's public cloud to confirm that address.
 		credential.wrapped, err = azidentity.NewWorkloadIdentityCredential(
 			&azidentity.WorkloadIdentityCredentialOptions{ClientOptions: options, DisableInstanceDiscovery: true})
 	} else {

@@ -122,6 +122,7 @@ func (d stallDetector) RoundTrip(request *http.Request) (*http.Response, error) 
 
 	// Send the request, and record its outcome in call, from which errors are explained later.
 	resp, err := d.next.RoundTrip(request)
+	// After a failure, this also blocks further reads of the request's body, which the client rewinds for a retry.
 	body.stopWatching(err != nil || resp.StatusCode >= 300)
 	watchdog.Stop()
 

@@ -54,6 +54,7 @@ func (o *configureOptions) waitForEffects(ctx context.Context, result *change.Re
 		checksAccess: effects.checksAccess || backupsAreDelayed,
 	})
 
+	// Encryption begins only when the recovery key is saved, so the command does not wait for it before that.
 	if err == nil && effects.encrypts && o.unsavedKeyWarning == "" {
 		const oldCertificate, oldMessage = "", "" // No certificate is being rotated.
 

@@ -148,6 +148,7 @@ func (o *createOptions) run(ctx context.Context, result *change.Result) error {
 
 		return nil
 	case request == nil:
+		// After a dry run, request stays nil.
 		if request, err = o.submitRequest(ctx, result); err != nil || request == nil {
 			return err
 		}

@@ -164,7 +164,7 @@ func (o *deleteOptions) planDeletion(
 
 	plan := &change.Plan{
 		Title:            fmt.Sprintf("Delete archive %s in %s", o.Name, backups.Describe(spec)),
-		Level:            change.Copy,
+		Level:            change.Copy, // The user types the name, or passes both --yes and --confirm.
 		ConfirmationText: o.Name,
 	}
 	if info.Name != "" {

@@ -146,7 +146,7 @@ func (o *testOptions) reportResult(
 	result *change.Result,
 	tests v1alpha1.RestoreTestStatus,
 ) error {
-	// A status without a last result is reported as a skipped test.
+	// The operator clears the results when the backups move to another archive. That is reported as a skipped test.
 	last := cmp.Or(tests.Last, &v1alpha1.RestoreTestResult{
 		Result:  v1alpha1.RestoreTestSkipped,
 		Message: "the backups go to another archive now",

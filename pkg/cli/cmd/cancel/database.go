@@ -44,6 +44,7 @@ func (o *Options) cancelDatabaseWork(
 	result *change.Result,
 	database *v1alpha1.SQLServerDatabase,
 ) error {
+	// phase is "" until the operator has started the work.
 	noun, phase := o.matchDatabaseWork(database)
 	switch {
 	case phase != "" && phase != v1alpha1.RestoreRunning:
@@ -69,7 +70,8 @@ func (o *Options) cancelDatabaseWork(
 			delete(updated.Annotations, v1alpha1.AnnotationRequest)
 		}
 
-	// Deleting this object could drop a complete database, so only the restore or import is removed from its spec.
+	// Status.Found means that the database was seen on a server. Deleting this object could drop a complete database,
+	// so only the restore or import is removed from its spec.
 	case database.Status.Found || database.Spec.DeletionPolicy == v1alpha1.DeletionDelete:
 		updated.Spec.RestoreFrom = nil
 		updated.Spec.ImportFrom = nil

@@ -39,7 +39,7 @@ type options struct {
 
 // New returns the completion command, with a subcommand for each shell. argv0 is the path by which the program was
 // started, pathDirectories has the directories of PATH, and name is what the user types to call the plugin.
-func New(argv0 string, pathList []string, name string, s *iostreams.IOStreams) *cobra.Command {
+func New(argv0 string, pathDirectories []string, name string, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "completion",
 		Short: "Complete names and flags with the Tab key",
@@ -71,7 +71,7 @@ creates it. The Debian, RPM and Homebrew packages include it.`,
 		cmd.AddCommand(child)
 	}
 
-	cmd.AddCommand(newKubectlCommand(argv0, pathList, name, s))
+	cmd.AddCommand(newKubectlCommand(argv0, pathDirectories, name, s))
 
 	return cmd
 }

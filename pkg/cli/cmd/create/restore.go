@@ -139,6 +139,7 @@ func (o *options) resolveKeySecret(ctx context.Context, kube client.Reader) erro
 		return nil
 	}
 
+	// Only a key from a file can reach the second name, if the first Secret has another key.
 	for _, name := range []string{ref.Name, restoreKeySecretName(o.settings.Name)} {
 		var secret corev1.Secret
 

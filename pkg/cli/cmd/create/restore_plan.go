@@ -62,6 +62,7 @@ func (o *options) showPlan(ctx context.Context, kube client.Reader) error {
 		},
 	}
 
+	// This object serves only to derive the name that the new group gets in T-SQL.
 	group := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.settings.Name}}
 
 	request.Contained = ag.ContainedIf(o.settings.Contained, group.TSQLName())

@@ -68,7 +68,7 @@ func (o *options) waitUntilOpen(
 
 		// The databases are recovered. What remains is for the server to accept clients, and for them to
 		// join the group.
-		if restore.Standby.Closure != "" {
+		if restore.Standby.Closure != "" { // It is empty after a cutover with data loss.
 			progress.Done("recovered %s with the last backups of the source",
 				humanize.Count(int(restore.RestoredDatabases), "database"))
 		} else {

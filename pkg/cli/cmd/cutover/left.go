@@ -53,7 +53,8 @@ func (c *plannedCutover) findLeftBehind(ctx context.Context) loss {
 
 	slices.Sort(leftBehind)
 
-	// A standby that follows only selected databases may miss others that are not known here.
+	// If the standby follows only selected databases, the source can have further ones that are not known here. The
+	// user's consent must then cover every database that is not selected.
 	mayLoseDatabases := len(leftBehind) > 0 || !isSourceListComplete
 
 	return loss{databases: slices.Compact(leftBehind), includesUnlisted: len(selected) > 0 && mayLoseDatabases}

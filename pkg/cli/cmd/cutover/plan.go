@@ -41,6 +41,7 @@ func (o *options) planForcedCutover() *change.Plan {
 	now := o.Factory.Clock().Now()
 	var endingEarlier []string
 	for _, database := range standby.Restore.Databases {
+		// Both times are formatted in the same zone and to the second, and are compared as text.
 		restoredTo := backups.InZone(database.RestoredTo, now)
 		if !slices.Contains(o.abandonedDatabases, database.Name) &&
 			restoredTo < backups.InZone(standby.Restore.RestoredTo, now) {

@@ -181,7 +181,8 @@ func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, err
 // as handed over. Each stage is recorded on the source, so that a second run continues where an interrupted one has
 // stopped.
 func (c *plannedCutover) closeSource(ctx context.Context) error {
-	// The standby's answer proves that its operator and its instance manager work, before any client is cut off.
+	// The first request holds the standby, so that it does not open yet. Its answer proves that its operator and its
+	// instance manager work, before any client is cut off.
 	if err := c.sendRequest(ctx, holdStandby); err != nil {
 		return err
 	}

@@ -100,6 +100,7 @@ func (o *options) serveDashboard(ctx context.Context) error {
 	}
 
 	site := newSite(collector)
+	// The commands on the pages name the context, so that they still reach this cluster when pasted later.
 	site.Context, site.Self = o.factory.Pinned()
 	if !o.allNamespaces {
 		site.Namespace = collector.Namespace
@@ -112,6 +113,7 @@ func (o *options) serveDashboard(ctx context.Context) error {
 	fmt.Fprintln(o.streams.Out, server.Address(path))
 
 	if o.opensBrowser {
+		// The address becomes an argument of the browser's process, so it gets a token that works only once.
 		if err := openBrowser(ctx, server.AddressOnce(path)); err != nil {
 			fmt.Fprintf(o.streams.ErrOut, "%s cannot start a browser, so open the address manually: %v\n",
 				o.streams.Mark(iostreams.MarkWarn), err)

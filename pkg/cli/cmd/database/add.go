@@ -210,7 +210,7 @@ func (o *addOptions) waitUntilReady(
 	ctx, cancel := o.WithTimeout(ctx)
 	defer cancel()
 
-	// joinRequestID is empty until this call has sent a join request.
+	// joinRequestID is empty until the loop below has sent a join request.
 	var joinRequestID, earlierJoinBackup string
 	if objectExisted {
 		earlierJoinBackup = object.Status.JoinBackup
@@ -266,6 +266,7 @@ func (o *addOptions) waitUntilReady(
 				"cannot add database %s: %s", o.database, ready.Message)
 		case current.Status.Step != "" && current.Status.ProgressPercent > 0:
 			progress.Step("%s (%d %%)", current.Status.Step, current.Status.ProgressPercent)
+		// StepBeginning is a placeholder until the task has found something to do.
 		case current.Status.Step != "" && current.Status.Step != ag.StepBeginning:
 			progress.Step("%s", current.Status.Step)
 		default:

@@ -151,7 +151,8 @@ func (o *cutoverOptions) withdrawCommand(object *v1alpha1.SQLServerDatabase) str
 
 // requestCutover shows the plan and sends the request, unless the same request is already running.
 func (o *cutoverOptions) requestCutover(ctx context.Context, object *v1alpha1.SQLServerDatabase) error {
-	// A cutover needs an import that the operator has started, and that has restored at least one backup.
+	// A cutover needs an import that the operator has started, and that has restored at least one backup. ImportAsked
+	// is true until the status shows the import.
 	if object.ImportAsked() || importPhase(object) != v1alpha1.RestoreRunning || object.Import().LastBackup == nil {
 		return exit.Errorf(exit.Refused, "follow the import: "+o.Command("status", o.Name, "-w"),
 			"cannot cut over %s: %s", backups.Printable(object.DatabaseName()),

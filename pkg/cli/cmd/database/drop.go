@@ -69,6 +69,7 @@ func (o *dropOptions) findRestoredCopy(ctx context.Context) (*v1alpha1.SQLServer
 	switch {
 	case object == nil:
 		hint := o.Command("database list", o.Name)
+		// restore --replace keeps the old database under such a name.
 		if strings.Contains(o.database, "_before_") {
 			hint = "to drop a database that restore --replace has kept (add --replica if the primary has " +
 				"changed since): " +
@@ -80,6 +81,7 @@ func (o *dropOptions) findRestoredCopy(ctx context.Context) (*v1alpha1.SQLServer
 		return nil, exit.Errorf(exit.Refused,
 			"to cancel it: "+backups.CancelRestoreCommand(o.Factory.Program(), object),
 			"cannot drop %s: its restore has not ended", name)
+	// Beside marks a copy to look at, which is on one replica only and has no backups.
 	case object.Status.Restore == nil || !object.Status.Restore.Beside:
 		return nil, exit.Errorf(exit.Refused,
 			"to drop another database, set deletionPolicy: Delete in its object, and delete that",

@@ -253,6 +253,8 @@ func (im *importer) planFileImport(restorePlan backup.RestorePlan, name string) 
 	plan.Add("files", "%s with %s, sent to %s and deleted there afterwards",
 		humanize.Count(len(sender.Files), "file"), humanize.Size(sender.Bytes()), restorePlan.Replica)
 
+	// Import is nil until SQL Server has read the headers. An obstacle that the caller has let pass is taken for a
+	// certificate that is not installed yet.
 	if restorePlan.Import == nil && len(restorePlan.Obstacles) == 0 {
 		plan.Add("checks", "SQL Server reads the headers once the whole files are sent")
 	} else if restorePlan.Import == nil {

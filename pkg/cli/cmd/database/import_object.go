@@ -86,6 +86,7 @@ func (im *importer) declareDatabase(
 func (im *importer) applyObject(
 	ctx context.Context, plan *change.Plan, existing, desired *v1alpha1.SQLServerDatabase, beforeWrite func() error,
 ) (_ *v1alpha1.SQLServerDatabase, err error) {
+	// desired has a UID only if it is a copy of existing, whose import continues. Otherwise it is a new object.
 	var addsCertificates bool
 	if desired.UID != "" {
 		addsCertificates, err = im.planMoreCertificates(plan, existing, desired)
@@ -215,7 +216,7 @@ func (im *importer) isSameImport(object *v1alpha1.SQLServerDatabase) bool {
 		return existing.Same(&requested)
 	default:
 		// An object from Git names the database and the certificate itself, and waits for files. An object that has
-		// received other files never takes those of this call.
+		// received other files never takes the files on this command line.
 		waitsForAnyFiles := existing.Upload != nil && awaitsFiles(object) && object.Annotations[annotationUpload] == ""
 
 		return waitsForAnyFiles && (im.from.Database == "" || im.from.Database == existing.Database)

@@ -267,7 +267,8 @@ func (u *uploader) stopTransfer() bool {
 // advanceTransfer is called with each new state of an import that waits for its files. It starts the transfer if
 // necessary, shows its progress, and reports whether the files have arrived. It does not wait for the transfer.
 func (u *uploader) advanceTransfer(ctx context.Context, object *v1alpha1.SQLServerDatabase) (arrived bool, _ error) {
-	// After a failover, the status names another replica as the one that waits for the files.
+	// After a failover, the status names another replica as the one that waits for the files. While ImportAsked is
+	// true, the status does not describe this import yet.
 	if restore := object.Status.Restore; !object.ImportAsked() && restore.Replica != "" && restore.Replica != u.pod {
 		u.switchToPod(ctx, restore.Replica)
 	}
@@ -359,7 +360,7 @@ func (u *uploader) showProgress() {
 		humanize.Seconds(int64(float64(total-bytesOnPod)/speed)))
 	if u.call.Streams.StderrTTY {
 		u.progress.Step("%s  %s", u.progress.Bar(int(percent)), text)
-	} else if tenth := percent/10 + 1; tenth != u.printedTenth {
+	} else if tenth := percent/10 + 1; tenth != u.printedTenth { // 0 means that none was printed.
 		u.printedTenth = tenth
 		u.progress.Step("%d%%, %s", percent, text)
 	}

@@ -192,7 +192,7 @@ func (w *importWatch) checkImport(ctx context.Context, object *v1alpha1.SQLServe
 		)
 	case blocked:
 		hint := "the operator keeps trying; to cancel the import: " + w.cancelCommand(object)
-		// An import that this call has created is removed if nothing has been restored yet.
+		// An import that this run of the command has created is removed if nothing has been restored yet.
 		w.needsCleanup = w.createdObject && (object.ImportAsked() || object.Status.Restore.Bytes == 0)
 		if w.needsCleanup {
 			hint = ""
@@ -328,6 +328,7 @@ func (w *importWatch) checkJoin(
 		return false, exit.Errorf(exit.Refused, call.Factory.Name()+" explain "+ready.Reason,
 			"%s was imported, and is not ready: %s", name, joinLines(ready.Message))
 	case !call.Wait: // The database joins the group in the background.
+	// StepBeginning is a placeholder until the task has found something to do.
 	case object.Status.Step != "" && object.Status.Step != ag.StepBeginning:
 		w.progress.Step("%s", object.Status.Step)
 		return false, nil

@@ -178,6 +178,7 @@ func (o *initOptions) waitForScripts(
 		case needsManualFix(ready.Reason) || needsConsent(ready.Reason):
 			return false, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason,
 				"database %s is not ready: %s", o.database, ready.Message)
+		// StepBeginning is a placeholder until the task has found something to do.
 		case object.Status.Step != "" && object.Status.Step != ag.StepBeginning:
 			progress.Step("%s", object.Status.Step)
 		default:

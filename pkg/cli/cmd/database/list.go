@@ -115,7 +115,8 @@ func listDatabaseObjects(ctx context.Context, call *change.Call) ([]v1alpha1.SQL
 
 // buildItems returns the rows of `database list`, sorted by name. It merges the copies that the primary reports, the
 // server's spec and status, and the SQLServerDatabase objects. If several of them give a reason for one database, the
-// later one wins, except that an object does not hide a stranded database.
+// later one wins, except that an object does not replace the reason Stranded (the database is on secondaries only,
+// outside the group).
 func buildItems(view server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServerDatabase) []Item {
 	var items []Item
 
