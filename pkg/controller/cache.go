@@ -84,6 +84,7 @@ func slimNode(object any) (any, error) {
 	slim.Status.NodeInfo.BootID = node.Status.NodeInfo.BootID
 	for _, condition := range node.Status.Conditions {
 		if condition.Type == corev1.NodeReady {
+			// The heartbeat changes even if the condition does not.
 			condition.LastHeartbeatTime = metav1.Time{}
 			slim.Status.Conditions = append(slim.Status.Conditions, condition)
 		}

@@ -42,5 +42,6 @@ func NewName(
 
 	sum := sha256.Sum256([]byte(call.Name + "/" + name))
 
+	// The object's name now differs from the name in SQL Server, so spec.name must be set.
 	return objectName + "-" + hex.EncodeToString(sum[:4]), name, err
 }

@@ -118,6 +118,7 @@ func (w screen) printCommand(cmd *cobra.Command, shared *pflag.FlagSet) {
 		w.printExamples(cmd.Example)
 	}
 
+	// A long description may begin with the short one, which is already printed.
 	for paragraph := range strings.SplitSeq(strings.TrimPrefix(cmd.Long, cmd.Short+"."), "\n\n") {
 		if paragraph != "" {
 			fmt.Fprintln(w)

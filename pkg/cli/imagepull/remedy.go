@@ -49,7 +49,7 @@ func (f Failure) RemedyForServer(program cmdline.Program, resource string) strin
 			SetPullSecretCommand(program, f.Namespace, resource, "registry")
 	case f.Cause == Denied:
 		return f.wrongSecretRemedy(program)
-		// The init container runs the operator's image, not that of SQL Server.
+	// The init container runs the operator's image, not that of SQL Server.
 	case f.IsInitContainer && (f.Cause == Unreachable || f.Cause == Untrusted):
 		return f.networkRemedy() + "; the pods of SQL Server need the operator's image too"
 	case f.IsInitContainer:

@@ -50,7 +50,8 @@ func Leftovers(
 		wanted[objectID(object)] = true
 	}
 
-	// Bindings are listed before roles, so boundRoles is complete when the roles are checked.
+	// A role of an older version has no installation label, and is recognized by a binding of this installation that
+	// refers to it. Bindings are listed before roles, so boundRoles is complete when the roles are checked.
 	boundRoles := map[string]bool{}
 	for _, gvk := range prunableKinds() {
 		list := &unstructured.UnstructuredList{}

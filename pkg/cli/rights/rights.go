@@ -158,6 +158,7 @@ func Union(scope Scope, levels ...Level) []Rule {
 	verbsByResource := map[key]map[string]bool{}
 	for _, need := range needsByVerb() {
 		for _, rule := range need.Rules {
+			// A rule has the level of its verb, unless rule.At names another one.
 			if rule.Scope != scope || !slices.Contains(levels, cmp.Or(rule.At, need.Level)) {
 				continue
 			}

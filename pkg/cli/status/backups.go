@@ -224,11 +224,13 @@ func (f backupFacts) recordUnconfirmed(backups *Backups) {
 		switch {
 		case !responded:
 			whyUnconfirmed = "there is no report from " + replica
+		// Level says which features the instance manager has.
 		case report.Level < ag.LevelBackups:
 			whyUnconfirmed = replica + " runs an older instance manager"
 			backups.addProblem(f.olderManagerProblem(replica))
 		case report.Backups == nil || report.Backups.Mode != backup.ModeManaged:
 			whyUnconfirmed = "the backup policy has not reached " + replica + " yet"
+		// A secondary counts only if it reports databases of its own to back up.
 		case !f.relevantSummary(replica).Known && (replica == f.primary || report.Backups.Databases > 0):
 			whyUnconfirmed = replica + " has not compared its databases with the store yet"
 		}

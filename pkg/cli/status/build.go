@@ -255,6 +255,7 @@ func (d *Document) setLease(in Input) {
 		return
 	}
 
+	// K, the number of required secondaries, is known only if the Lease has a record, or the status has a commit rule.
 	if (in.Lease != nil && in.Lease.Authority.Exists) || status.CommitRule != nil {
 		requiredSecondaries := d.Lease.K
 		d.CommitsWaitFor = &requiredSecondaries

@@ -192,6 +192,7 @@ func (row *ReplicaRow) fillFromPod(in Input, statusUntrusted bool) {
 func (row *ReplicaRow) fillFromReports(in Input, primary *managerapi.Report, groupHasNoPrimary bool) {
 	ownReport, responded := in.Reports[row.Name]
 	if responded && ownReport.Role != ag.RoleUnknown && ownReport.Role != ag.RoleNone {
+		// The last primary matters only for an unknown role.
 		row.Role = formatRole(string(ownReport.Role), row.Name, "")
 	}
 
@@ -268,6 +269,7 @@ func (d *Document) lossIfPromoted(row ReplicaRow, status v1alpha1.ReplicaStatus,
 		return ag.IfPromotedNever
 	case cluster.CouldTakeOver(&status):
 		return ag.IfPromotedNoLoss
+	// FailoverRefusal says why a promotion without data loss is refused, and ForceRefusal why even a forced one is.
 	case status.FailoverRefusal == "":
 		return "?"
 	case status.ForceRefusal != "":

@@ -71,6 +71,7 @@ func (d *Document) detectOutdatedStatus(in Input) {
 
 	d.markOutdated(doubt)
 
+	// If the primary that the status names has not responded, it may still accept writes, so their state is unknown.
 	_, responded := in.Reports[status.PrimaryReplica]
 	d.setPrimaryFromReports(in)
 	d.WritesKnown = d.WritesKnown && responded

@@ -250,8 +250,11 @@ func (d *Document) WritesText(wide bool) string {
 		return "writes down " + humanize.Age(time.Duration(*d.WritesDownSeconds*float64(time.Second)))
 	case !d.WritesKnown:
 		return "writes unknown"
+	// From here on, writes are known to be down, but not since when.
 	case d.Phase == string(v1alpha1.PhaseDegraded) || (d.Operation != nil && d.Operation.From != ""):
 		return "writes down"
+	// In the phases Unattended and Unknown the status is not trusted, so only the roles of the replicas
+	// are left to judge by.
 	case d.Phase != PhaseUnattended && d.Phase != PhaseUnknown:
 		return "no writes yet"
 	case !slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool { return r.Role != "?" }):

@@ -170,7 +170,7 @@ func (t Table) String() string {
 }
 
 // newTableWriter returns a table writer without borders or wrapping, whose columns are two spaces apart. The columns
-// listed in t.Right are right-aligned.
+// listed in t.RightAligned are right-aligned.
 func (t Table) newTableWriter(out io.Writer) *tablewriter.Table {
 	align := make([]tw.Align, 0, len(t.Header))
 	for _, header := range t.Header {

@@ -151,6 +151,7 @@ func printEntries(
 			names = append(names, e.Code)
 		}
 
+		// false asks for an indented document. names are the lines of -o name.
 		return out.Write(streams.Out, Document{
 			APIVersion: cmdline.APIVersion,
 			Kind:       "Explanation",

@@ -113,7 +113,8 @@ func (o *Options) observeDirectly(ctx context.Context) error {
 
 	overwriteStatus(o.Group, report)
 
-	// While another process owns an operation, the engine stops early, and its blocks are not usable.
+	// The blocks say why the engine does not act, and can suggest targets for a forced failover. While another process
+	// owns an operation, the engine stops early, and its blocks are not usable.
 	if report.Authority.Operation == nil {
 		o.suggestedForceTargets = forceTargetsInBlocks(report.Decision.Blocks)
 	}
@@ -217,7 +218,8 @@ func (o *Options) runDirect(ctx context.Context, result *change.Result, pending 
 	o.progress.Stop()
 
 	if pending == nil && change.Operation(o.Group) != nil {
-		// An unfinished operation comes first. This call sends its own request only if that operation waits for it.
+		// An unfinished operation comes first. The command sends a request only if that operation is blocked and waits
+		// for the forced failover that the user asks for.
 		if blocked, err := o.finishOperation(ctx, result); !blocked {
 			return err
 		}
@@ -269,7 +271,8 @@ func (o *Options) driveRequest(ctx context.Context, result *change.Result, reque
 		return o.releaseUnfinishedOperation(driveCtx, result, err)
 	}
 
-	// The history in the status predates this run, so the details come from the engine's report.
+	// The history in the status predates this run, so the details come from the engine's report. reportOutcome gets a
+	// group without a history, so that it does not overwrite them.
 	group := o.Group.DeepCopy()
 	group.Status.History = nil
 	for _, roleChange := range report.Memory.History {

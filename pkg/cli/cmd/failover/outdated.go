@@ -38,6 +38,7 @@ func (o *Options) whyStatusOutdated(ctx context.Context) string {
 		return ""
 	}
 
+	// A is how long a renewal of the Lease proves the primary's authority.
 	proofValidity := group.Spec.AutomaticFailover.Timing.Effective().A
 	maxAge := 2 * proofValidity
 	if age, known := cluster.LeaseAge(&groupLease, o.Factory); known && age > maxAge {

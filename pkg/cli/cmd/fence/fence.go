@@ -227,7 +227,8 @@ func (o *Options) buildPlan(ctx context.Context, impact change.RemovalEffect) *c
 		plan.Raise(change.Outage)
 	}
 
-	if impact.GroupHasNoPrimary { // The group has no primary.
+	// The level Copy makes the user confirm by typing the replica's name.
+	if impact.GroupHasNoPrimary {
 		plan.Add("risk",
 			"there is no primary: without %s, fewer replicas can prove what was committed, "+
 				"and failover may stay blocked", o.Target)

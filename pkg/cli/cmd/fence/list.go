@@ -120,6 +120,7 @@ func (o *listOptions) run(ctx context.Context) error {
 	}
 
 	if !o.output.IsText() {
+		// false asks for an indented document. names are the lines of -o name.
 		return o.output.Write(o.streams.Out, doc, false, names...)
 	}
 

@@ -111,6 +111,7 @@ func (o *Options) Run(ctx context.Context) error {
 			names = append(names, fmt.Sprintf("%d", change.Epoch))
 		}
 
+		// false asks for an indented document. names are the lines of -o name.
 		return o.Output.Write(o.Streams.Out, document, false, names...)
 	}
 
@@ -152,8 +153,8 @@ func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
 	return err
 }
 
-// formatChanges returns the table of the role changes, fitted to width. The newest is last, next to the prompt. A loss
-// of data is painted red, and an aborted change yellow.
+// formatChanges returns the table of the role changes, fitted to width. changes has the newest first, but the table has
+// it last, next to the prompt. A loss of data is painted red, and an aborted change yellow.
 func formatChanges(changes []rolechanges.Change, width int, paint func(iostreams.Style, string) string) string {
 	table := ui.Table{
 		Header:         []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},

@@ -129,7 +129,8 @@ func (o *addOptions) addToPlan(result *change.Result, plan *change.Plan, login *
 	result.Plan = plan.Lines
 }
 
-// waitUntilReady waits until an application can use the login.
+// waitUntilReady waits until an application can use the login. It ignores its last argument, which says whether the
+// object existed before the command.
 func (o *addOptions) waitUntilReady(
 	ctx context.Context,
 	result *change.Result,

@@ -88,6 +88,8 @@ func (s *source) configureTLS(host string) error {
 		InsecureSkipVerify: s.trustCertificate,
 		MinVersion:         tls.VersionTLS12,
 	} //nolint:gosec // only on request
+	// --allow-old-tls is for a SQL Server 2014 or older that lacks updates. It allows TLS 1.0, and two ciphers of that
+	// version besides those that Go considers secure.
 	if s.oldTLS {
 		s.tls.MinVersion = tls.VersionTLS10
 		for _, suite := range tls.CipherSuites() {

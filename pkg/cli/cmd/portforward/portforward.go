@@ -118,7 +118,7 @@ func (o *options) forwardPort(ctx context.Context) error {
 		clk:         o.Factory.Clock(),
 		streams:     o.Streams,
 		dial: func(ctx context.Context, pod string) (net.Conn, error) {
-			return dial(ctx, o.Namespace, pod, "", route.Port)
+			return dial(ctx, o.Namespace, pod, "", route.Port) // A tunnel needs no IP address of the pod.
 		},
 	}
 

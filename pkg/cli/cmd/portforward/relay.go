@@ -98,6 +98,7 @@ func (r *relay) relayConnection(ctx context.Context, local net.Conn) error {
 		r.mu.Unlock()
 	}()
 
+	// When ctx ends, acceptConnections closes the registered connections. It may have missed this one.
 	if ctx.Err() != nil {
 		return nil
 	}

@@ -349,8 +349,8 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 		plan.Add("writes", "%s", text)
 	}
 
-	// Once the target is fenced, the others often cannot take over only because the target does not respond. So it then
-	// counts only whether one of them is synchronized.
+	// Successors are the replicas that can take over. Once the target is fenced, there are often none, only because the
+	// target does not respond. So a synchronized secondary is enough then.
 	if impact.SynchronizedLeft <= 0 || (!fenced && len(impact.Successors) == 0) {
 		plan.Add("risk",
 			"until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost",
@@ -393,8 +393,7 @@ func (o *Options) recheckBeforeDeletion(doneSoFar string) error {
 	impact := change.EffectOfRemoving(o.Group, o.Target)
 	err := o.refuseUnsafeReinit(impact)
 	switch {
-	case err != nil:
-	// The error gets its hint below.
+	case err != nil: // The error gets its hint below.
 	case impact.SynchronizedLeft <= 0 && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: no other secondary is synchronized")
 	case o.whyMayHaveUniqueCommits() != "" && !o.lossAccepted:
@@ -425,6 +424,7 @@ func (o *Options) confirmAndFence(
 			"%s has no volume: the operator creates one without this command", o.Target)
 	}
 
+	// The fence records this PVC's UID, so that a repeated command can tell the old volume from the new one.
 	claim := o.oldVolumes[0]
 	dryRun := o.DryRun
 	if dryRun != change.DryRunClient {

@@ -24,6 +24,7 @@ func (o *Options) restartInstance(ctx context.Context, result *change.Result) er
 	result.Order = []string{instance.ReplicaName()}
 	requestID := runningRestartID(instance)
 	if requestID == "" {
+		// Overrides means that the restart cancels another pending request, and takes its place.
 		intent := running.Change{Kind: running.Restart, Replicas: result.Order, WritesRequest: true, Overrides: true}
 		if err := o.DeclareChange(ctx, intent); err != nil {
 			return err

@@ -235,7 +235,8 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 		}
 	}
 
-	// Check for a conflict with other changes in progress.
+	// Check for a conflict with other changes in progress. Without Replicas the intent is to restart all replicas,
+	// which is refused during a rollout or a scaling.
 	intent := running.Change{Kind: running.Restart}
 	if o.Target != "" || change.DataReplicas(group) == 1 {
 		intent.Replicas = o.restartOrder()
@@ -252,6 +253,7 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 	}
 
 	restartsPrimary := primary != "" && (o.Target == "" || o.Target == primary)
+	// RestartsInPlace returns "" unless a setting keeps the operator from switching over.
 	needsSwitchover := restartsPrimary && change.DataReplicas(group) > 1 && group.RestartsInPlace(primary) == ""
 	if needsSwitchover && len(change.EffectOfRemoving(group, primary).Successors) == 0 {
 		return exit.Errorf(exit.Refused,

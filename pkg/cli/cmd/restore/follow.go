@@ -229,7 +229,8 @@ func (f *follower) printNextSteps(database *v1alpha1.SQLServerDatabase) {
 
 	name := database.DatabaseName()
 	printCommand := func(label, command string) { fmt.Fprintf(f.Streams.Out, "  %-9s %s\n", label, command) }
-	if !restoreStatus.Beside { // Beside means a copy for inspection, outside the group.
+	// Beside is true for a copy for inspection, which is outside the group. Only such a copy is kept or dropped.
+	if !restoreStatus.Beside {
 		printCommand("query it", f.Command("sql", f.Name, "-d", name))
 		return
 	}

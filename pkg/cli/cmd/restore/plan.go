@@ -142,6 +142,7 @@ func (r *restore) describeTDE(userPlan *change.Plan, plan backup.RestorePlan, ou
 	status := r.Status().Encryption
 	wantsTDE := objectsync.MatchesNameList(spec.EncryptedDatabases(), r.database)
 
+	// A certificate that the operator has recorded for the database is a sign of TDE, even if the spec asks for none.
 	isForDatabase := func(c v1alpha1.EncryptionCertificate) bool { return strings.EqualFold(c.Database, r.database) }
 	hasCertificate := r.Group != nil &&
 		slices.ContainsFunc(cmp.Or(r.Group.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates, isForDatabase)
@@ -289,6 +290,7 @@ func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 
 			fallthrough
 		default:
+			// If the obstacle names an earlier moment (Before), suggestOtherMoments has given the command for it.
 			if obstacle.Remedy != "" && obstacle.Before.IsZero() {
 				remedies = append(remedies, obstacle.Remedy)
 			}

@@ -225,7 +225,8 @@ func (r *restore) isAlreadyRestored(
 		})
 	}
 
-	// A dropped database was restored under its own name, and has yet to join the group.
+	// A dropped database was restored under its own name, and has yet to join the group. plan.Live is true if the
+	// server has a database of that name now.
 	ready := change.ReadyOf(database)
 	isJoining := ready != nil && (ready.Reason == v1alpha1.ReasonJoining || ag.NeedsPerson(ready.Reason))
 
@@ -261,6 +262,8 @@ func (r *restore) fetchPlan(ctx context.Context, restoredName string) (backup.Re
 	plan, err := r.requestPlanFromPrimary(ctx, restoredName)
 	r.notBefore = ""
 
+	// plan.Binding is true if the instance manager checks notBefore, the earliest time at which the restore may end. An
+	// instance manager of 0.3.0 does not.
 	switch {
 	case err != nil:
 		return plan, err
@@ -270,7 +273,6 @@ func (r *restore) fetchPlan(ctx context.Context, restoredName string) (backup.Re
 	case plan.Until.IsZero() || plan.Until.Equal(r.moment.At):
 		// The plan has no moment, or the request already names it.
 	case plan.Binding:
-		// The instance manager supports notBefore, the earliest time at which the restore may end.
 		r.notBefore = backups.Exact(plan.Until.UTC())
 	case plan.LogFirst && r.moment.At.IsZero():
 		// An instance manager of 0.3.0 lacks notBefore, so name the present moment and plan again.
@@ -301,6 +303,7 @@ func (r *restore) requestPlanFromPrimary(ctx context.Context, restoredName strin
 		progress.Step("checking the backups of %s", backups.Printable(r.database))
 	}
 
+	// The primary is the first of these pods.
 	pod := backups.Of(&r.Call).Pods[0]
 	plan, err := managers.RestorePlan(ctx, r.Namespace, pod, managerapi.PlanQuery{
 		Archive:  r.archive,

@@ -152,6 +152,7 @@ func (o *Options) checkRemoval(ctx context.Context) error {
 	}
 
 	// Release 0.2.0 would stop observing the replicas that the spec lacks, and leave them in the group.
+	// RequestAPIBackup serves only to recognize a newer operator.
 	if err := installation.RequireRequestAPI(
 		ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup,
 	); err != nil {
@@ -165,6 +166,7 @@ func (o *Options) checkRemoval(ctx context.Context) error {
 	}
 
 	all := group.Replicas()
+	// The removal of a witness needs two synchronous replicas, or it can block commits.
 	removesWitness := countReplicas(all, isWitness) > countReplicas(o.desiredReplicas(group), isWitness)
 	if removesWitness && countReplicas(all, isSynchronous) < 2 && group.Status.InitializationComplete {
 		return exit.Errorf(exit.Refused, scaling.AddVoter, "cannot scale %s to %d: %s",
@@ -190,7 +192,7 @@ func (o *Options) confirmAndApply(
 	plan *change.Plan,
 	request map[string]any,
 ) error {
-	// This edit of a copy only serves the plan, so its consent names no user.
+	// This edit of a copy only serves the plan, so the annotation that records the consent to a removal names no user.
 	desired := o.Group.DeepCopy()
 	if err := o.editSpec(desired, ""); err != nil {
 		return err

@@ -274,6 +274,8 @@ func (o *Options) runClientCommand(
 		if err := reader.ForEachBatch(nil, sqlcmd.Text(typedInputName, line)); err != nil {
 			o.printError(err)
 		}
+
+	// A line that begins with "::" is left to the server as T-SQL.
 	case strings.HasPrefix(word, ":") && !strings.HasPrefix(word, "::"):
 		o.printError(fmt.Errorf("unknown command %s; :help lists them", word))
 	default:

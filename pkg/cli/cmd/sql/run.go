@@ -19,6 +19,7 @@ const stopState = 127
 // runScript sends the batches of a checked script in order, and prints their results. It stops at the first failure,
 // unless the script says ":on error ignore".
 func (o *Options) runScript(ctx context.Context, conn mssql.Streamer, checked *script) error {
+	// The files are read a second time now. Seal fails if one has changed since the script was checked.
 	if err := checked.files.Seal(); err != nil {
 		return o.asUsageError(err)
 	}

@@ -34,6 +34,7 @@ func (c *csvWriter) escapeOrWarnOfFormula(cell string, column int) string {
 
 	if c.forSpreadsheet {
 		for i, part := range parts {
+			// A cell such as "=;x" is a formula as a whole, although its first part alone is none.
 			if isFormula(part) || (i == 0 && isFormula(cell)) {
 				parts[i] = "'" + part
 			}

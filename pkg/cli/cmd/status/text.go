@@ -298,6 +298,7 @@ func (t *textPrinter) printProblems() {
 
 	hasBlockSection := len(t.doc.Refusals) > 0 && t.doc.BlockedReason != ""
 	for _, problem := range t.doc.Problems {
+		// A block that says why a primary that cannot commit is not replaced is shown here too, beside the refusals.
 		repeatsBlock := problem.Reason == t.doc.BlockedReason && !strings.Contains(problem.Message, advice.NotReplaced)
 		if hasBlockSection && repeatsBlock {
 			continue // "Why failover is blocked" has it

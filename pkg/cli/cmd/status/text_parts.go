@@ -622,12 +622,15 @@ func (t *textPrinter) printLease() {
 	t.printRow("Holder", "%s · epoch %d", cmp.Or(lease.Holder, "-"), lease.Epoch)
 
 	switch {
+	// Silent is the number of seconds since the last renewal. Without it, the age compares this machine's
+	// clock with that of the holder.
 	case lease.Silent != nil:
 		t.printRow("Renewed", "%s ago, by the API server's clock", humanize.Seconds(int64(*lease.Silent)))
 	case lease.Renewed != nil:
 		t.printRow("Renewed", "%s ago, by two different clocks", humanize.Age(t.options.Now.Sub(*lease.Renewed)))
 	}
 
+	// A commit waits for K of the replicas in Set. Rule is the number of that commit rule.
 	t.printRow("Commit rule", "%d of %s · record %d", lease.K, cmp.Or(strings.Join(lease.Set, ", "), "-"), lease.Rule)
 	t.printRow("Pending fencing", "%s", cmp.Or(strings.Join(lease.Unfenced, ", "), "-"))
 	t.printRow("Former primaries", "%s", cmp.Or(strings.Join(lease.Stale, ", "), "-"))

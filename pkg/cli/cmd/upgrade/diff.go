@@ -82,6 +82,7 @@ func diffBySubsequence(before, after []string) []diffLine {
 		return diff
 	}
 
+	// common[i*width+j] is the length of the longest common subsequence of before[i:] and after[j:].
 	width := len(after) + 1
 	common := commonSubsequenceLengths(before, after)
 

@@ -258,6 +258,7 @@ func (o *Options) nextOptions(installed *installation.Installation) (manifests.O
 			fmt.Fprintf(o.Streams.ErrOut, noticeFormat, image)
 		}
 
+		// The CRDs and the other manifests still come from this plugin, so its version counts.
 		newVersion = version.Get().Version
 	}
 

@@ -55,9 +55,9 @@ func Page(collector *status.Collector) web.Page {
 				}
 
 				pods := slices.Sorted(slices.Values(server.Pods))
-				scrapes, unseen := scrapeAll(ctx, collector.Managers, target.Namespace, pods)
+				scrapes, readFailures := scrapeAll(ctx, collector.Managers, target.Namespace, pods)
 				now := collector.Source.Clock().Now()
-				body, err := page.Render(newData(history.addScrapes(now, scrapes), pods, scrapes, unseen, now))
+				body, err := page.Render(newData(history.addScrapes(now, scrapes), pods, scrapes, readFailures, now))
 
 				return web.View{Body: body}, err
 			}

@@ -131,6 +131,7 @@ func (p point) addReplicaValues(pod string, metrics scrape) {
 // addSecondaryValues adds each secondary's lag, send queue and redo queue from the primary's metrics. It leaves a value
 // out if any database lacks it, as a suspended one lacks the lag, because the value would be too low.
 func (p point) addSecondaryValues(primary string, metrics scrape) {
+	// The metric synchronized has a sample for each copy of a database. Its label "target" names the replica.
 	databaseCounts := map[string]int{}
 	for _, copyState := range metrics[synchronized] {
 		databaseCounts[copyState.labelValue("target")]++

@@ -45,8 +45,8 @@ type sample struct {
 	value  float64
 }
 
-// parseMetrics reads Prometheus' text format. It skips the other metrics before parsing, because they are
-// most of the text.
+// parseMetrics reads Prometheus' text format. It skips the metrics that are not in usedMetrics before parsing, because
+// they are most of the text.
 func parseMetrics(text []byte) (scrape, error) {
 	var wanted bytes.Buffer
 	for line := range bytes.Lines(text) {
@@ -65,6 +65,7 @@ func parseMetrics(text []byte) (scrape, error) {
 	metrics := scrape{}
 	for name, family := range families {
 		for _, m := range family.GetMetric() {
+			// The "# TYPE" lines were skipped too, so every metric is untyped.
 			if v := m.GetUntyped().GetValue(); !math.IsNaN(v) && !math.IsInf(v, 0) {
 				metrics[name] = append(metrics[name], sample{labels: m.GetLabel(), value: v})
 			}

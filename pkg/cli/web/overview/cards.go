@@ -129,7 +129,7 @@ func newSeedings(doc *status.Document) (all []seeding) {
 // newSeedingRow returns the table row for the seeding of one database, with as much as is known of its progress, rate
 // and time left.
 func newSeedingRow(db status.SeedingStatus) seedingRow {
-	row := seedingRow{Database: db.Database, State: db.State, Percent: -1}
+	row := seedingRow{Database: db.Database, State: db.State, Percent: -1} // -1 means unknown
 	if share, known := db.Share(); known {
 		row.Percent = int(share * 100)
 	}

@@ -63,8 +63,10 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 			Safe:    "–",
 		},
 	}
+	// Shown turns a healthy server with a problem or with failing backups into a warning.
 	row.Level = item.Shown()
 	if item.Level != status.LevelOK {
+		// The sample of a server in trouble counts as older by this much, so that it is refreshed sooner.
 		row.source.headStart = time.Minute
 	}
 

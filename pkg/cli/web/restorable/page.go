@@ -123,6 +123,7 @@ func (r *reader) refreshListing(ctx context.Context, backupStatus status.Backups
 	lastDuration := max(0, r.listing.receivedAt.Sub(r.requestedAt))
 	changedOrFailed := state != r.stateAtRequest || r.listing.err != nil
 	due := sinceRequest >= maxListingAge || (sinceRequest >= minListingInterval && changedOrFailed)
+	// The longer the last listing took, the longer the next one waits. That spares large archives.
 	hasPausedEnough := sinceRequest >= listingPauseFactor*lastDuration
 
 	if r.pendingListing == nil && hasPausedEnough && due {
@@ -177,6 +178,7 @@ func (r *reader) fetchListing(readErrors []status.ReadError) (fetched listing) {
 
 	server.Pods = respondingFirst(server.Pods, readErrors)
 
+	// The empty name asks for no specific database.
 	fetched.Listing, fetched.err = server.Timeline(ctx, r.collector.Managers, r.target.Self, "")
 	if fetched.err == nil {
 		fetched.receivedAt = r.collector.Source.Clock().Now()

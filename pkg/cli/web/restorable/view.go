@@ -94,8 +94,9 @@ func renderView(
 	}
 	for _, reported := range backupStatus.Problems {
 		shown := problem{
-			Level:  "unknown",
-			Text:   backups.ProblemText(reported, now),
+			Level: "unknown",
+			Text:  backups.ProblemText(reported, now),
+			// false leaves out the clause "writes continue".
 			Effect: backups.Effect(reported, false, now),
 			Remedy: reported.Remedy,
 		}
@@ -190,6 +191,7 @@ func newRow(database backup.DatabaseTimeline, axis chart.Axis, now time.Time) ro
 	}
 	drawn.addWindowsAndHoles(database, axis, zone)
 
+	// An older instance manager reports only its last full backup.
 	fulls := database.Fulls
 	if len(fulls) == 0 && !database.LastFull.IsZero() {
 		fulls = []time.Time{database.LastFull}
