@@ -164,6 +164,7 @@ func (c cutover) endWithoutRequest(result outcome, report *backup.ImportReport) 
 	case !report.Following && c.status.Phase == v1alpha1.RestoreRunning:
 		return result // the replica may be opening the database, so keep the cutover
 	default:
+		// The user may have run the cutover's T-SQL statement, which closes the source database.
 		message += "; if its statement has closed the source, this opens it again: " + importStatus.Cutover.Undo
 		importStatus.Cutover = nil
 	}

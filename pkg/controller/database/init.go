@@ -164,6 +164,7 @@ func (p *initPass) sendTask(ctx context.Context, initTask ag.InitTask) (ag.TaskA
 		kind = ag.TaskInitWithKey
 	}
 
+	// The suffix becomes part of the task's ID. It makes each run, and the drop of its database, a separate task.
 	return replicaServer.SendTask(ctx, p.reconciler.Tasks, p.db,
 		fmt.Sprintf("/init/%s/%t", initTask.Run, initTask.Drop),
 		ag.Task{
@@ -204,8 +205,7 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 		}
 
 		return result, nil
-		// InitForeign means that the database was not created for the scripts, and InitKept that it is used
-		// although they did not finish.
+	// InitForeign means that the database was not created for the scripts.
 	case report.State == ag.InitForeign && report.Empty && isListedInGroupSpec(p.server, p.db.DatabaseName()):
 		result := p.notReadyOutcome(v1alpha1.ReasonInitBlocked,
 			fmt.Sprintf("database %s is empty, and its init scripts cannot run: spec.databases of %s lists it, "+
@@ -215,12 +215,14 @@ func (p *initPass) pollRun(ctx context.Context) (outcome, error) {
 		result.databaseExists = true
 
 		return result, nil
+	// InitKept means that the database is used although its scripts did not finish.
 	case report.State == ag.InitForeign, report.State == ag.InitKept:
 		return p.endRunWithDatabase(v1alpha1.InitSkipped,
 			"database "+p.db.DatabaseName()+" exists, so no init script runs"), nil
 	case report.State == ag.InitUnfinished: // a script has failed or was interrupted
 		p.status.ID = cmp.Or(report.Run, p.status.ID)
 
+		// report.Started counts scripts, so the script that was started last has the index Started-1.
 		lastScriptChanged := p.reconciler.hasScriptChanged(ctx, p.db, report, report.Started-1)
 		failure := describeInitFailure(p.db, *report, lastScriptChanged)
 

@@ -146,6 +146,7 @@ func (r *Reconciler) ensureMasterKey(
 
 	key, fault := r.sendMasterKey(ctx, db, server, task)
 	task.Copy = true // a secondary stores the password without verifying it
+	// The secondaries need the password only if the database is in the group.
 	if fault == nil && key != nil && key.Grouped {
 		for _, replicaServer := range secondaries {
 			_, secondaryFault := r.sendMasterKey(ctx, db, replicaServer, task)

@@ -128,7 +128,7 @@ func succeededOutcome(server declared.Server, task ag.DatabaseTask) outcome {
 		switch {
 		case !strings.EqualFold(outside.Name, task.Name): // the entry is about another database
 
-			// The status lists the database as outside the group, but a user's request (Agreed) has just added it.
+			// The status lists the database as outside the group, but a user's request has just added it.
 		case task.StaysOutsideGroup && len(outside.Replicas) > 0 && task.PersonAgreed:
 			result.step = "waiting for the group to report the database"
 			result.ready = declared.NotReady(v1alpha1.ReasonJoining, result.step)

@@ -36,7 +36,7 @@ type Server struct {
 }
 
 // FindServer returns the group or instance with the given name, and the address of its primary. A server that is
-// missing or cannot receive tasks now is not an error: the field Why of the result then has the reason.
+// missing or cannot receive tasks now is not an error: WhyUnavailable of the result then has the reason.
 func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Server, error) {
 	target := Server{Key: ag.Key{Namespace: key.Namespace, Name: key.Name}}
 	group := &v1alpha1.SQLServerAvailabilityGroup{}
@@ -142,6 +142,7 @@ func affectsDeclaredObjects(e event.UpdateEvent) bool {
 	}
 
 	primaryChanged := oldGroup.Status.PrimaryReplica != newGroup.Status.PrimaryReplica
+	// The configuration sequence number changes when a database is added to the group or removed from it.
 	databasesChanged := !equality.Semantic.DeepEqual(
 		oldGroup.Status.OutsideDatabases, newGroup.Status.OutsideDatabases,
 	) ||

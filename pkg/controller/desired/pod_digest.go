@@ -65,7 +65,7 @@ func (s Server) Digest(replica, configDigest string) string {
 	inputs.ProductKey = s.Spec.ProductKeySecretRef
 
 	inputs.PodSettings = s.Spec.PodSettings
-	inputs.ServiceAccount = nil
+	inputs.ServiceAccount = nil // part of PodSettings, but a change of it must restart nothing
 	if domain := s.Directory; domain != nil {
 		inputs.Directory = append([]string{domain.Realm, domain.Account}, domain.Controllers...)
 	}

@@ -94,7 +94,7 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 	var statusWasCurrent bool
 	var writeErr error
 
-	// Write a status only if there is something to say: an upkeep has finished (Unchecked is false), or the engine has
+	// Write a status only if there is something to say: an upkeep has finished, or the engine has
 	// reported on an initialized group.
 	hasFindings := !facts.PhasesHaveNotRun || (report != nil && facts.Initialized())
 	if hasFindings {

@@ -36,7 +36,7 @@ func whyPrimaryNeedsRestartRequest(group *v1alpha1.SQLServerAvailabilityGroup, p
 }
 
 // advanceRollout replaces at most one outdated pod of the group. It skips pods whose replacement would lose database
-// files, and does nothing while the group is paused or no new pod could be created (Fatal).
+// files, and does nothing while the group is paused or no new pod could be created.
 func (r *Reconciler) advanceRollout(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -145,7 +145,8 @@ func upgradeFacts(facts status.GroupFacts) images.Upgrade {
 }
 
 // replaceNext replaces the pod that is next in the rollout, unless that would interrupt work such as a backup. If the
-// busy pod is not ready, another pod may go first, so that one stuck pod does not block the repair of others.
+// pod that does such work is not ready, another pod may go first, so that one stuck pod does not block
+// the repair of others.
 func (r *Reconciler) replaceNext(
 	ctx context.Context,
 	sc *scope.Scope,
@@ -158,7 +159,7 @@ func (r *Reconciler) replaceNext(
 	}
 
 	for sc.Pods[next] != nil {
-		// A stranded replica cannot follow the primary until its pod is replaced. Replace it even if it is busy,
+		// This replica cannot follow the primary until its pod is replaced. Replace it even if it is busy,
 		// because commits may be waiting for it.
 		if slices.Contains(rollout.TooOldForPrimary, next) {
 			break

@@ -70,7 +70,7 @@ type upkeepFunc func(
 
 // startAndWait starts an upkeep, which is the background work on a group's Kubernetes objects, and waits a short time
 // for it. If one is already running, it neither starts nor waits. It returns the group's latest result, or nil. fresh
-// is true if that result comes from this call.
+// is true if that result comes from the upkeep that startAndWait has just started.
 func (u *upkeeps) startAndWait(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,

@@ -96,6 +96,7 @@ func (r *Reconciler) loadPasswords(
 		return passwords, problem, err
 	}
 
+	// The origin is the user's Secret that the password has come from, if there is one.
 	passwords.originSecret = passwordOrigin(login, secret)
 	if why := whyNotSharable(login, secret); why != "" {
 		return passwords, newProblem(v1alpha1.ReasonSecretRefused, "%s", why), nil
@@ -235,6 +236,7 @@ func checkPasswordSecret(login *v1alpha1.SQLServerLogin, secret *corev1.Secret) 
 	case declared.IsRecoveryKey(secret.Data[key]):
 		return newProblem(v1alpha1.ReasonSecretRefused,
 			"the key %s of Secret %s holds a recovery key. Name another Secret in spec.passwordSecretRef", key, name)
+	// A database can take its master key's password only from a Secret with this label.
 	case key == v1alpha1.MasterKeyPasswordKey && secret.Labels[v1alpha1.LabelUsable] != "":
 		return newProblem(v1alpha1.ReasonSecretRefused,
 			"the key %s of Secret %s holds the password of a master key. Name another Secret in spec.passwordSecretRef",

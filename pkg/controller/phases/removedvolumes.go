@@ -20,8 +20,8 @@ import (
 )
 
 // findRemovedVolumes finds the PVCs of tempdb and backup volumes that were removed from the spec, and adds remarks
-// about them to the status. Those that a server may still need go into sc.Server.Leaving, so that new pods still mount
-// them. Otherwise a restart could cut the server off from log backups that wait there for their upload.
+// about them to the status. Those that a server may still need go into sc.Server.VolumesBeingRemoved, so that new pods
+// still mount them. Otherwise a restart could cut the server off from log backups that wait there for their upload.
 func (r *Runner) findRemovedVolumes(ctx context.Context, sc *scope.Scope) error {
 	sc.Server.VolumesBeingRemoved = map[string][]v1alpha1.VolumeKind{}
 	var leaving, retained []string
@@ -123,8 +123,8 @@ func (r *Runner) ReleaseVolumes(ctx context.Context, sc *scope.Scope, replica st
 }
 
 // releaseUnmounted handles volumes that were removed from the spec before this pod ever mounted them. It marks their
-// PVCs as released, and takes them off sc.Server.Leaving. Otherwise the pod would be replaced only to mount and release
-// them.
+// PVCs as released, and takes them off sc.Server.VolumesBeingRemoved. Otherwise the pod would be replaced
+// only to mount and release them.
 func (r *Runner) releaseUnmounted(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) error {
 	var mounted []v1alpha1.VolumeKind
 	for _, kind := range sc.Server.VolumesBeingRemoved[pod.Name] {

@@ -120,6 +120,7 @@ func (s state) concludeTest(proofs []backup.Proof, restore *v1alpha1.ServerResto
 			entry.FoundAt = nil
 		}
 
+		// Marked is true if the source has written the test's marker, which the restored copy must then have.
 		if !database.Marked {
 			unmarked = append(unmarked, database.Name)
 		}

@@ -100,6 +100,7 @@ func (p *pass) chooseDatabases(ctx context.Context) error {
 	p.Current.Databases = chosen
 
 	switch {
+	// p.Databases lists the source's databases, and p.Current.Databases only those that this test takes.
 	case len(p.Databases) == 0:
 		p.skipTest("there is no database with a full backup")
 	case len(p.Current.Databases) == 0:

@@ -47,6 +47,7 @@ func (s *Scope) NoteSecret(replica string, secret desired.ReplicaTLS) {
 
 	if cert, err := certs.ParseCertificate(secret.ServerCert); err == nil {
 		dates.TDS = cert.NotAfter
+		// Issued is the time of the older of the two certificates. A user's certificate does not count.
 		if !s.Server.HasOwnCertificate() && certs.IssuedAt(cert).Before(dates.Issued) {
 			dates.Issued = certs.IssuedAt(cert)
 		}

@@ -69,6 +69,7 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 	hasProgress := report.Total > 0 || report.Standby != nil
 	isVolumeObstacle := func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleVolume }
 
+	// With ObstacleVolume, the volume's record may be that of another restore, so its progress does not count.
 	if hasProgress && !slices.ContainsFunc(report.Obstacles, isVolumeObstacle) {
 		p.recordProgress(report)
 	}

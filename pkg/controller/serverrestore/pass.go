@@ -167,7 +167,8 @@ func (p pass) restoreCertificatesOnOthers(ctx context.Context, task ag.RecoverTa
 		switch {
 		case err != nil:
 			unfinished = err
-		case len(report.Obstacles) > 0 && task.Set != "": // a standby must open without the store
+		// Only the task for a standby has a Set. A standby must open even if the store cannot be read.
+		case len(report.Obstacles) > 0 && task.Set != "":
 			notes = append(notes, fmt.Sprintf(
 				"%s cannot read the certificates, which it needs for a database with TDE: %s",
 				replica, report.Obstacles[0],
@@ -216,6 +217,7 @@ func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
 	}
 
 	// A restore that has not begun also gets the store of the server's own backups, if that is another one.
+	// The replica looks there too for an archive that is newer than the chosen one.
 	ownBackups := p.server.Spec.Backup
 	isPending := p.status.Phase == v1alpha1.ServerRestorePending
 

@@ -159,7 +159,7 @@ func (r *Reconciler) collectFacts(
 
 	if pod := sc.Pods[instance.ReplicaName()]; workload.Ready(pod) {
 		service, err := r.ReadService(ctx, pod.Namespace, instance.ServiceName())
-		// CutOff stays nil if the Service selects the pod.
+		// MissingRoute stays nil if the Service selects the pod.
 		facts.MissingRoute = status.CheckSelector(instance.ServiceName(), service, err, pod)
 	}
 

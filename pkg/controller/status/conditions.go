@@ -110,6 +110,7 @@ func addVerdictsFromReport(verdicts map[string]Verdict, f GroupFacts) {
 		verdicts[v1alpha1.ConditionEncryptionKeysInSync] = verdict
 	}
 
+	// A stored difference between the replicas stays while a good verdict is premature, as just after a failover.
 	verdict, known := judgeServerObjectsInSync(f)
 	if known && f.Initialized() && !mustKeepDifference(f, verdict, verdicts) {
 		verdicts[v1alpha1.ConditionServerObjectsInSync] = verdict

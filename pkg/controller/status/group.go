@@ -359,7 +359,7 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		keepStoredPhaseFindings(before, status)
 	}
 
-	// CutOff is set while the write Service is not known to route to the primary.
+	// MissingRoute is set while the write Service is not known to route to the primary.
 	if f.MissingRoute != nil {
 		f.MissingRoute.overrideStatus(f, before, status)
 	}

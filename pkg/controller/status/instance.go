@@ -87,7 +87,7 @@ func (f InstanceFacts) isUp() bool {
 // judgeAvailable returns the verdict for Available of an instance, which says whether clients can connect to its
 // endpoint. If they cannot, the verdict names the most specific cause.
 func (f InstanceFacts) judgeAvailable(configured Verdict, endpoint string) Verdict {
-	// CutOff is set while the Service is not known to route to the pod. That is intended during a cutover.
+	// MissingRoute is set while the Service is not known to route to the pod. That is intended during a cutover.
 	if f.MissingRoute != nil {
 		if closed := closedForCutoverVerdict(f.Instance, *f.MissingRoute); closed != nil {
 			return *closed

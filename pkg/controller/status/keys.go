@@ -26,6 +26,7 @@ func judgeEncryptionKeysInSync(f GroupFacts) (Verdict, bool) {
 
 	missingCertificates := describeMissingCertificates(report)
 	keys := masterKeysNeedingPassword(dataReplicas, report.Policy)
+	// primary is "" unless its databases may come from another server. Only then can it need a password for a key.
 	primary := primaryWithInheritedDatabases(f)
 	missingPasswords, affectedOnPrimary := describeMissingKeyPasswords(dataReplicas, keys, primary)
 

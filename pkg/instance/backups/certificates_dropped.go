@@ -133,6 +133,7 @@ func (a *archiver) readServerCertificates(ctx context.Context, thumbprints []str
 		return reading, errors.New("the server did not list its certificates")
 	}
 
+	// The first result lists the certificates of master. The second lists the databases with TDE.
 	var onServer []string
 	for _, row := range results[0].All() {
 		onServer = append(onServer, hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))

@@ -200,6 +200,7 @@ func (a *archiver) searchForOtherWriterIfDue() {
 	}
 
 	for _, db := range a.databases {
+		// The search leaves out a replica's databases outside the group, which the archive files under the pod's name.
 		if db.skipReason == "" && a.serverNameInArchive(db) == "" {
 			self.Databases = append(self.Databases, archive.Database{Name: db.Name, Family: db.Family})
 		}

@@ -74,6 +74,7 @@ func (a *archiver) encryptionReport(situation rules.Situation) backup.Encryption
 	result := backup.Encryption{Certificate: strings.ToUpper(encryptor), Held: situation.WaitsForEncryption}
 
 	for _, db := range a.scheduledDatabases {
+		// State is set only for a database that cannot be backed up, such as one that is OFFLINE.
 		if !situation.Encrypts || db.State != "" {
 			continue
 		}

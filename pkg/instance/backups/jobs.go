@@ -223,6 +223,7 @@ func (a *archiver) startJob(job *job, keepsBackup bool) {
 	} else {
 		db.minSurveyForDataBackup = backupInProgress
 		timeout = dataBackupTimeout
+		// Only TaskLoop sets onlyScheduledDatabases, for the backups that the operator has requested as tasks.
 		isRequestedByUser := job.request != nil && job.request.onlyScheduledDatabases
 		job.forecast = db.Forecast(job.Kind, isRequestedByUser)
 		job.reserve = rules.Reserve(a.volumes.SpaceFor(v1alpha1.VolumeBackup).Total, a.scheduledDatabases)
@@ -279,6 +280,7 @@ func (a *archiver) newJob(db *database, choice rules.Choice, req *request, encry
 		set:     a.draftManifest(db, choice),
 	}
 	job.set.Encryptor = encryptor
+	// With a certificate for spec.encryption, the database may have received a TDE key since the last survey.
 	job.mayHaveNewKey = a.newestCertificate() != ""
 
 	if a.Omit.Has(ag.FeatureRecordQuietLog) {
@@ -363,7 +365,8 @@ func (a *archiver) cancelJobsThatMustYield() {
 func (a *archiver) recordJobResult(endedJob *job, spooled *spooledBackup, err error) {
 	a.jobs = slices.DeleteFunc(a.jobs, func(j *job) bool { return j == endedJob })
 
-	// The next backup of this kind waits for a survey that shows the effect of this one.
+	// A survey reads the state of the databases. The next backup of this kind waits for a survey that shows the effect
+	// of the ended one.
 	db := endedJob.db
 	if endedJob.Kind == chain.Log {
 		db.minSurveyForLogBackup = a.surveysBegun + 1

@@ -64,7 +64,8 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 			ch <- metric
 		}
 	}
-	// Only a server with a store has a tolerance and a spool.
+	// The tolerance is how long a change may wait for its backup. Only a server with a store has a tolerance and a
+	// spool.
 	if published.tolerance > 0 {
 		emit(c.tolerance, published.tolerance.Seconds())
 		emit(c.spool, float64(published.SpoolBytes))

@@ -252,7 +252,7 @@ func (a *Authority) WhyRenew(certPEM, keyPEM []byte, leaf Leaf, now time.Time) s
 	}
 
 	// A certificate is cut short if a user's authority expires soon. Once that is renewed, issue a full-length one.
-	isUsersAuthority := a.organizationalUnit != nil
+	isUsersAuthority := a.organizationalUnit != nil // only ReadAuthority sets that field
 	if isUsersAuthority && lifetime < leaf.Validity && canEndLater {
 		return "the authority was renewed"
 	}

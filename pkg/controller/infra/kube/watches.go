@@ -79,6 +79,7 @@ func (c *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, compon
 		Owns(&rbacv1.Role{}).
 		Owns(&rbacv1.RoleBinding{}).
 		Watches(&corev1.Pod{}, podHandler{EventHandler: owner, ends: c.Ends}).
+		// PVCs and some Secrets, such as that of sa, have no owner reference. Their labels name the resource.
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(mapByLabels(component))).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(mapByLabels(component))).
 		Watches(

@@ -91,7 +91,7 @@ func (l *Lock) writeRecord(
 	send func(context.Context, resourcelock.LeaderElectionRecord) error,
 ) (err error) {
 	if l.notTakenOver.Err() != nil {
-		return ErrTakenOver // client-go would release the other's lock when it stops
+		return ErrTakenOver // client-go would release the new leader's lock when it stops
 	}
 
 	// Candidates use the duration in the record, so shorten it. The duration that client-go is configured with must be

@@ -66,6 +66,7 @@ func (w *Watcher) takeOverdueGroups(overdueAfter map[ag.Key]time.Duration) (due 
 		untilOverdue := limit - now.Sub(state.changedAt)
 		pause = min(pause, untilOverdue)
 		if untilOverdue <= 0 && now.Sub(state.readAt) >= readInterval {
+			// wasOnlyRenewed compares the Lease that is read next with this record.
 			state.recordWhenOverdue = state.newestRecord
 			state.readAt = now
 			due = append(due, key)

@@ -141,6 +141,7 @@ func (w *Watcher) recordLease(o any) {
 		known = &lease{}
 	}
 
+	// The empty UID accepts the record of any group resource.
 	record, why := known.decoder.Decode(object, "")
 	if why != "" {
 		return // an invalid record proves nothing

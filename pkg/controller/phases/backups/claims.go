@@ -123,7 +123,7 @@ func (r *Reconciler) writeRecord(
 	claim *corev1.PersistentVolumeClaim,
 	chosen record,
 ) error {
-	chosen.UID = claim.UID
+	chosen.UID = claim.UID // a copy of the PVC has another UID, and is recognized by that
 	text, err := json.Marshal(chosen)
 	if err != nil {
 		return fmt.Errorf("cannot encode the archive of PVC %s: %w", claim.Name, err)

@@ -19,6 +19,7 @@ import (
 // applyCredentials writes the store's credentials and the manifest key into the Secret <name>-backup, which the pods
 // mount. It returns a [SpecError] if a user's Secret has that name.
 func (r *Reconciler) applyCredentials(ctx context.Context, sc *scope.Scope, credentials backup.Credentials) error {
+	// The replicas authenticate the manifests of their backups with this key.
 	manifestKey, err := r.readOrCreateManifestKey(ctx, sc.Server)
 	if err != nil {
 		return err
@@ -71,6 +72,7 @@ func (r *Reconciler) Deliver(ctx context.Context, sc *scope.Scope) error {
 		return fmt.Errorf("read Secret %s: %w", key.Name, err)
 	}
 
+	// A changed annotation of a pod makes the kubelet refresh the pod's mounted files at once.
 	r.annotateRevision(ctx, sc, policy, encryptionDigest, secret.ResourceVersion)
 
 	credentialsNeeded := isManaged(policy) || sc.Server.Spec.Backup.Managed()

@@ -92,7 +92,8 @@ func (p *progress) followTasks(f facts) (v1alpha1.LastRequestStatus, []taskCall)
 	replicas := f.responsibleReplicas(p.request.Target)
 
 	if p.namedTask() != nil {
-		replicas = replicas[:1] // one instance manager writes the name, when it has all backups
+		// One instance manager stores the name of a named backup, once it has taken all the backups.
+		replicas = replicas[:1]
 	}
 
 	var calls []taskCall
@@ -243,6 +244,7 @@ func (f facts) responsibleReplicas(database string) []*ag.Replica {
 
 	for _, replica := range f.dataReplicas() {
 		summary := f.summaryOf(replica)
+		// summary.Databases is the number of databases that the replica backs up.
 		if replica == primary || summary == nil || summary.Databases <= 0 {
 			continue
 		}

@@ -81,6 +81,7 @@ func (r *Reconciler) createRecoveryKey(ctx context.Context, sc *scope.Scope, del
 	}
 
 	r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventRecoveryKeyReplaced, "Create",
+		// The second value reads "KEY safe", or only "safe" if the previous public key is unknown.
 		"Secret %s did not exist, so a new recovery key was created. Keep your copy of the previous key %s: "+
 			"earlier backups need it for "+
 			"passwords, jobs and certificates, and so for databases with TDE. Save the new key too: %s",

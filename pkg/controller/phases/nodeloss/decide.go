@@ -48,6 +48,7 @@ func Decide(facts Facts) Decision {
 		Mounts:       slices.DeleteFunc(slices.Clone(facts.Mounts), facts.isUnmounted),
 		RecheckAfter: idleRecheck,
 	}
+	// The volumes may have been detached from these nodes while they were mounted, so a new pod must avoid them.
 	staleNodes := facts.nodesWithStaleMounts()
 
 	podIsUnscheduled := facts.Pod != nil && facts.Pod.Spec.NodeName == ""
@@ -181,6 +182,7 @@ func (d *Decision) checkDetachIsProof(facts Facts) bool {
 // MoveReady must show each one before the node is lost.
 func (d *Decision) decideOnLostNode(facts Facts) {
 	d.RecheckAfter = moveRecheck
+	// The pod stays unless a detach of its volumes would prove that the old server can no longer write.
 	if !d.checkDetachIsProof(facts) {
 		return
 	}
@@ -222,7 +224,8 @@ func (d *Decision) decideOnLostNode(facts Facts) {
 func (d *Decision) awaitDetach(facts Facts) {
 	d.RecheckAfter = moveRecheck
 	if !d.checkDetachIsProof(facts) {
-		// The next pod starts on that node, where the lock on the data volume keeps out a second server.
+		// Without recorded attachments, the next pod may start on the last pod's node. There the lock on the data
+		// volume keeps out a second server.
 		if !slices.Contains(facts.nodesWithStaleMounts(), facts.LastPod.Node) {
 			d.Record.Attachments = nil
 		}

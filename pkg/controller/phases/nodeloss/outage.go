@@ -21,6 +21,7 @@ const taintShutDown = "node.cloudprovider.kubernetes.io/shutdown"
 // likely cause, and otherwise "". The instance must not move then. Its own node always counts as lost, so that the
 // status can warn before that node fails.
 func (f Facts) whyOutageIsWidespread() string {
+	// own is 1 if the instance's node exists. ready and lost count only the other nodes.
 	var own, ready, lost int
 
 	for i := range f.AllNodes {

@@ -29,6 +29,8 @@ func newMachineKey() []byte {
 
 // EnsureMachineKey creates the Secret with the machine key that the replicas of a contained group share. It generates
 // a key only while no volume can have one, and never changes a key. Call CheckSASecret first.
+//
+// The machine key is the file with which SQL Server opens the service master key in the group's master database.
 func (r *Reconciler) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Group.Contained() == "" {
 		return nil

@@ -99,6 +99,7 @@ func cutoverResult(update statusUpdate, request *v1alpha1.Request) *requestStatu
 		return nil
 	case request.Cutover == nil || request.Cutover.UID != string(standby.UID):
 		result.Message = "the cutover was requested for another resource"
+	// Closure identifies the closing of the source, whose last backups the standby must have.
 	case request.Cutover.Closure == "" && !request.AllowDataLoss:
 		result.Message = "a cutover needs a closed source, or allowDataLoss"
 	case v1alpha1.Following(standby.Spec.RestoreFrom, restore):
