@@ -207,8 +207,9 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 	return result
 }
 
-// generalProblems returns the problems that concern no single database. A failure of the store or of the survey begins
-// as a note, and counts as failing once it has lasted longer than the policy tolerates.
+// generalProblems returns the problems that concern no single database. A failure of the store or of the survey (the
+// reading of the server's databases) begins as a note. It counts as failing once it has lasted longer than the policy
+// tolerates.
 func (a *archiver) generalProblems(situation rules.Situation) (problems []backup.Problem) {
 	if situation.StoreFailure.Failing() && !a.hasConflict() {
 		// The age of the backlog in the spool covers the part of the failure from before this run.

@@ -288,7 +288,7 @@ func (a *archiver) resolveAllDatabases(req *request) {
 		return
 	}
 
-	// On a secondary, the name would stand for a backup without the group's databases.
+	// A named backup must have the group's databases, which only the primary backs up.
 	if req.isNamed && isReplica && !a.surveyedScope.asPrimary {
 		a.closeRequest(req, errors.New(a.Identity.Pod+" is not the primary"))
 		return
@@ -296,6 +296,7 @@ func (a *archiver) resolveAllDatabases(req *request) {
 
 	for _, db := range a.databases {
 		isPossible := db.State != rules.StateOffline && (req.kindFor(db) != chain.Log || db.HasLogs())
+		// A request with isFinal covers only the user databases.
 		isLeftOut := req.isFinal && db.System
 
 		if db.isScheduledOrNew() && isPossible && !isLeftOut {

@@ -101,6 +101,7 @@ func (a *archiver) recordRetentionResult(pruned archive.Pruned, err error) {
 		a.retentionJob.dueAt = a.monotonicNow() + time.Hour
 	}
 
+	// Notes say which old backups stay, and why. Problems are objects in the store that are missing or unusable.
 	var note, lost error
 	if len(pruned.Notes) > 0 {
 		note = errors.New(pruned.Notes[0])

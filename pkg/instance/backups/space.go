@@ -61,6 +61,7 @@ func (a *archiver) checkSpace(ctx context.Context, conn mssql.Conn, job *job) er
 	log := job.facts.Log
 	logGrowth := min(job.expectedCost.Log, max(0, log.Limit-log.Size))
 
+	// Refuse only after an earlier attempt was canceled for lack of space. Least holds the cost of such attempts.
 	if logGrowth < job.expectedCost.Log && job.forecast.Least.Takes > 0 {
 		refusal = &explainedError{
 			reason: rules.ReasonLogFull,
@@ -143,6 +144,7 @@ func (a *archiver) freeSpaceForWrites() {
 	situation.SpoolTotal = space.Total
 
 	for _, job := range a.jobs {
+		// cancelForLackOfSpace sets this duration.
 		isAlreadyCanceled := job.costAtCancel.Takes > 0
 		if !job.passedSpaceCheck.Load() || isAlreadyCanceled {
 			continue

@@ -69,6 +69,7 @@ func (a *archiver) readSpan(db *database) {
 			// A loss that was found during the reading makes the result invalid.
 			case db.ObjectLostAt.Equal(lastLossAt):
 				db.span.Span = span
+				// BesideGroup marks a secondary's own database that has the name of one in the group.
 				db.BesideGroup = groupHasSameName && !a.serverState.isPrimary
 				db.span.failure = rules.Failure{}
 			}

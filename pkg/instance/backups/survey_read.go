@@ -58,7 +58,8 @@ func (a *archiver) readServer(
 			db := &result.databases[i]
 
 			mayBeCopy := !db.InGroup && !db.System && knownNonCopies[db.Name] != db.Family
-			// The check opens the database, so the survey must allow that, and the database must be online.
+			// The check opens the database, so the survey must allow that (IncludeAutoClose), and the database must be
+			// online (an empty State).
 			if query.IncludeAutoClose && db.State == "" && mayBeCopy {
 				db.isRestoredCopy, err = isRestoredCopy(ctx, conn, db.Name)
 				db.wasCheckedForCopy = err == nil

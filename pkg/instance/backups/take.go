@@ -64,6 +64,7 @@ func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*spo
 		// The draft is durable before the statement, so that a later run knows whose file this is.
 		draft := &spooledBackup{set: job.set}
 		draft.set.Start = a.now()
+		// Quiet records a time in which the database was idle, so that this time stays restorable despite a hole.
 		draft.set.Quiet = job.facts.Quiet
 
 		if err := a.saveManifest(draft.set); err != nil {

@@ -160,6 +160,7 @@ func (a *archiver) startStoreWork() {
 	}
 
 	a.beginUploads()
+	// A database's tail is its newest backups, and its span is the time to which it can be restored.
 	a.beginTailReadings()
 	a.beginSpanReadings()
 	a.searchForOtherWriterIfDue()

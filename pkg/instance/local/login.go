@@ -326,6 +326,7 @@ func (srv *Server) ensureOperatorLogin(ctx context.Context, sysadmin mssql.Conn)
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 
+	// The batches also create the master key of master, which the login may not do itself. Its password is not stored.
 	masterKeyPassword, err := RandomPassword()
 	if err != nil {
 		return "", err

@@ -52,6 +52,7 @@ func Ready(facts local.Facts, now time.Duration) error {
 		return fmt.Errorf("the server is %s", facts.Phase)
 	case !facts.HasAcceptedLogin:
 		return errors.New(cmp.Or(facts.LoginProblem, "no login has succeeded yet"))
+	// A server that responds but refuses the login of the check (ShutOutAt) stays ready.
 	case now-max(facts.CheckedAt(), facts.ShutOutAt) > local.MaxReadyAge:
 		return fmt.Errorf("no login has succeeded for %s: %s", humanize.Age(now-facts.AcceptedAt), facts.LoginProblem)
 	}

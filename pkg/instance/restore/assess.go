@@ -69,7 +69,7 @@ func (r *Restorer) assessRestore(
 			Now:      r.now(),
 			Archive:  task.Source.Archive,
 			Database: task.Source.Database,
-			Binding:  true,
+			Binding:  true, // This instance manager checks Source.NotBefore, unlike that of release 0.3.0.
 		},
 	}
 	assessed.Backup = task.Source.Backup

@@ -60,8 +60,8 @@ func (r *Restorer) isAbandoned(note volume.RestoreNote, loopBegan time.Duration)
 // adds such a copy to the group first turns it into an ordinary database.
 func (r *Restorer) BeforeTask(ctx context.Context, task ag.DatabaseTask) (isInspectionCopy bool, err error) {
 	for _, note := range r.Objects.Get().Restores {
-		// A note is the record of one restore. task.Copy means that this server is a secondary. The copy that was
-		// restored for a secondary stays RESTORING after its restore has ended, until it joins the group.
+		// A note is the record of one restore. The copy that was restored for a secondary stays RESTORING after its
+		// restore has ended, until it joins the group.
 		isCopyAwaitingJoin := task.OnSecondary && note.Outcome == ag.RestoreCopy && note.Failure == nil
 
 		switch {

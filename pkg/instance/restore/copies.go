@@ -68,6 +68,7 @@ func (j *job) planAlongLogs(ctx context.Context, newestPlan archive.Plan) (plan 
 		plan, err = j.backups.Plan(ctx, time.Time{}, avoidedSetIDs)
 	}
 
+	// The older plan needs a set that anyone with access to the store can have written.
 	if isUnauthenticated(err) {
 		return newestPlan, nil
 	}

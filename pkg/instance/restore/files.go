@@ -103,6 +103,7 @@ func (l *fileLayout) planMoves(
 			kind = v1alpha1.VolumeLog
 		}
 
+		// The column is either text or an integer, and the other reading gives 0.
 		bytes[kind] += max(size, row.Int(tsql.FileBytes))
 
 		move := tsql.Move{Logical: key.logical, Path: l.pathFor(key.id, row.Text(tsql.FileType))}

@@ -101,9 +101,8 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 			return finalAnswer(j.note)
 		}
 
-		// Keep a log-shipping database despite the failure.
+		// Keep a log-shipping database despite the failure, because it can be the only copy that is left.
 		if j.follower != nil {
-			// A database that followed another server can be the only copy that is left.
 			err = fmt.Errorf("%w: %w", errKeepDatabase, err)
 		}
 	}

@@ -246,7 +246,6 @@ func (p *poller) applyNewBackups(ctx context.Context) error {
 
 	// SQL Server has refused this chain before. So apply nothing, and report the new backups as unreachable.
 	if p.logRejected && len(next.Steps) > 0 {
-		// SQL Server has refused this chain before, so its backups count as unreachable.
 		next = chain.Continuation{
 			Head:   following.Position.Last,
 			Newer:  next.Head.RestorableUntil(),

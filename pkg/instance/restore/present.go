@@ -33,7 +33,7 @@ const (
 func (r *Restorer) canHaveNewCommits(ctx context.Context, db *database) (bool, error) {
 	switch {
 	case db == nil || r.Objects.Get().ExtraDatabases().Has(db.name):
-		// Copies are the extra databases of restores and replacements, which applications do not use.
+		// Applications do not use the extra databases that restores and replacements create.
 		return false, nil
 	case db.state != ag.DatabaseOnline:
 		// The transaction log of a damaged database can still be backed up.
@@ -77,7 +77,7 @@ func (a *assessment) canLogBackupExtend(plan archive.Plan) bool {
 // which a new log backup could be added to reach that time. failure is the error of the first plan. The bool is false
 // if no new log backup can help.
 func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.PlanError) (archive.Plan, bool) {
-	// Passed means that no future log backup can cover the time.
+	// Waiting is useless if no future log backup can cover the time.
 	if failure.WaitingIsUseless || (failure.Reason != chain.TooLate && failure.Reason != chain.MissingLog) {
 		return archive.Plan{}, false
 	}

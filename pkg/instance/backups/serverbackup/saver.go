@@ -312,6 +312,7 @@ func (s *Saver) addOperatorFacts(set *serverset.Set, policy backup.Policy, previ
 	set.Recipient = policy.Recipient
 	set.LogIntervalSeconds = policy.LogIntervalSeconds
 	if s.deps.Closing != nil {
+		// Closing lists the last backups of a server that is closed for a cutover.
 		set.Closing = s.deps.Closing()
 	}
 

@@ -26,7 +26,7 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 	for local.Sleep(ctx, g.Config.Health.Interval.Duration) {
 		facts := g.View.Snapshot()
 		running := facts.Phase == local.PhaseRunning || facts.Phase == local.PhaseHandover
-		// Accepted is false until a login has succeeded. A server that is starting or stopping is not checked.
+		// A server that is starting or stopping is not checked.
 		if !facts.HasAcceptedLogin || !running {
 			failures = 0
 			session.Close()

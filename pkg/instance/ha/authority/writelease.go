@@ -65,7 +65,7 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 
 	facts := g.View.Snapshot()
 	neverResponded := !facts.HasAcceptedLogin && facts.LastRole == ag.RoleUnknown
-	// The server is starting, stopping or down, so it is not queried. Accepted is false until a login has succeeded.
+	// The server is starting, stopping or down, so it is not queried.
 	if !facts.Serving() || neverResponded {
 		g.View.RecordNoResponse(facts.LoginProblem)
 		g.killIfStopOutlastsLease(facts)

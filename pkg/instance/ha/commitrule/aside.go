@@ -109,7 +109,7 @@ func (a *asideRequests) addOrRenew(task ag.AsideTask, now time.Duration) ag.Task
 	}
 
 	request.expiresAt = now + AsideRequestLifetime
-	request.seenUnsynchronized = false
+	request.seenUnsynchronized = false // Only what is seen after the last request counts.
 	a.byReplica[replica] = request
 
 	return request.answer
@@ -258,7 +258,7 @@ func (r *Reconciler) requireReturnedSecondaries(synchronizedReplicas []string) {
 // The controller needs the vote of the stopping secondary to make the candidate synchronous. The caller therefore lets
 // that secondary wait, instead of refusing its request to step aside.
 func (r *Reconciler) expectsSynchronousReplacement(observed lease.RuleObservation) bool {
-	// Aside lists all replicas that ask to step aside. Those that are not in Leaving want to stop.
+	// SteppingAside lists all replicas that ask to step aside. Those that are not in Leaving want to stop.
 	noneIsStopping := len(observed.SteppingAside) == len(observed.Leaving)
 	if noneIsStopping || r.joining.hasDatabases() {
 		return false

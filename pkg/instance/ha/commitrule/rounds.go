@@ -163,7 +163,7 @@ func (l *ruleLoop) runRound(ctx context.Context) error {
 	r.requireReturnedSecondaries(reading.Synchronized)
 	r.asideRequests.removeDeparted(reading.Configured)
 
-	// Commits must wait for a returned secondary from this round on, because the next one may be asking to stop.
+	// Commits must wait for a returned secondary from this round on, because another secondary may be asking to stop.
 	stillAside, _, _ := r.asideRequests.listCurrent(r.Clock.Now().Mono)
 	hasReturned := func(replica string) bool { return !slices.Contains(stillAside, replica) }
 	aside = slices.DeleteFunc(aside, hasReturned)
@@ -255,7 +255,7 @@ func (l *ruleLoop) planSteps(
 	var steps []lease.RuleStep
 	l.ruleMemory, steps = l.ruleMemory.Plan(spec, observed, r.Clock.Now().Mono)
 
-	// K is negative unless the spec names the number of required secondaries.
+	// ExplicitK is negative unless the spec names the number of required secondaries.
 	policyForbidsLowering := spec.DurabilityIsRequired || spec.ExplicitK >= 0
 	switch {
 	case observed.IsMetWithoutStopping(): // Commits no longer need the secondaries that ask.

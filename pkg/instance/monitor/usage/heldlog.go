@@ -62,7 +62,7 @@ func (m *Meter) readHeldLog(ctx context.Context) (int64, error) {
 
 	var held int64
 	for _, row := range rows {
-		// The column is in KiB. Each listed database counts with at least 1 KiB.
+		// The column is in KiB. Each listed database counts with at least 1 KiB, because 0 means that no log is held.
 		held += max(row.Int(tsql.HeldColumn), 1) << 10
 	}
 

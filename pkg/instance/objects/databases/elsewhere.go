@@ -20,8 +20,8 @@ import (
 const peerTimeout = 3 * time.Second
 
 // AskOtherReplicas asks each other replica whether it has a database of this name, and returns one report for each. If
-// a replica cannot answer, the field Silent of its report says why. An unreachable replica that has never been in the
-// group counts as having no such database.
+// a replica cannot answer, the field WhyUnknown of its report says why. An unreachable replica that has never been in
+// the group counts as having no such database.
 func (m *Maintainer) AskOtherReplicas(ctx context.Context, name string) []objectsync.PeerReport {
 	var reports []objectsync.PeerReport
 	members := m.View.Snapshot().Local.Configured

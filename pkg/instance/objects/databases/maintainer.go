@@ -123,8 +123,10 @@ func (m *Maintainer) joinOrCreate(
 		!slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, task.Name) })
 	joining.SizeFlag = m.Options.VolumeFor(v1alpha1.VolumeBackup).SizeFlag()
 	joining.Contained = m.Config.Containment()
+	// Admit copies the logins of the database's users into a contained group.
 	joining.CopyLogins = m.deps.Admit
 	joining.DialInside = m.DialInside
+	// A database that was restored with the whole server joins without asking a person.
 	joining.Recovered = m.deps.Recovered != nil && m.deps.Recovered(task)
 	answer.Backup, err = joining.Run(ctx)
 	answer.Differences = joining.Differences

@@ -188,6 +188,7 @@ func (u *recordUpdater) runRound(ctx context.Context, readDue bool) error {
 	defer cancel()
 
 	switch {
+	// The primary must hold the Lease, unless the group has none.
 	case view.Local.Role == ag.RolePrimary && (u.maintainer.deps.HoldsLease() || !u.maintainer.HasLease()):
 		return u.runPrimaryRound(ctx, view, readDue)
 	case view.Local.Role == ag.RoleSecondary && readDue:
@@ -351,6 +352,7 @@ func (u *recordUpdater) copyFromPrimary(ctx context.Context, primary string) err
 		u.maintainer.deps.Seeding.StartCopies(primaryRecord.Wanted)
 	}
 
+	// The wanted copies are only a message from the primary, and are never stored.
 	primaryRecord.Wanted = nil
 
 	err = u.record.updateOnDisk(func(current ag.DatabaseRecord) ag.DatabaseRecord {

@@ -333,6 +333,7 @@ func (r *reading) addDatabase(
 		return
 	}
 
+	// WithoutKey means that the database has no encryption key, or does not exist.
 	if database.Blocked && database.WithoutKey {
 		r.BlockedWithoutKey++
 	}

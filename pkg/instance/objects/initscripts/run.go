@@ -30,6 +30,7 @@ func (j *job) createAndInitialize(
 	initTask ag.InitTask,
 	progress func(string, int),
 ) (ag.InitReport, error) {
+	// Open stays true until transferToSA has taken the database from the temporary login.
 	record := &initscript.Record{InitReport: ag.InitReport{Run: initTask.Run}, Open: true}
 	// Check the scripts and the master key's password before anything is created.
 	for i, content := range initTask.Scripts {
@@ -166,7 +167,7 @@ func (j *job) runScript(
 			case err == nil: // continue with the next batch
 			case errors.Is(ctx.Err(), context.DeadlineExceeded):
 				return &ag.InitFailure{Cause: ag.InitTimeout, Line: batch.Line(1)}, nil
-			case ctx.Err() != nil || first.number == 0:
+			case ctx.Err() != nil || first.number == 0: // Without an error number, SQL Server has reported no error.
 				return nil, errInterrupted
 			case !batch.ContinueOnError: // the script does not ask to ignore errors
 				return &ag.InitFailure{Cause: ag.InitError, Line: batch.Line(first.line), Msg: first.number}, nil

@@ -67,8 +67,8 @@ func (j *job) transferToSA(ctx context.Context, db *database) error {
 		}
 	}
 
-	// If the record cannot be written, the login must stay the owner: nothing else shows that the database is
-	// unfinished.
+	// If the record cannot be written, the temporary login must stay the owner: nothing else shows that the
+	// database is unfinished. Open means that the transfer has not ended.
 	record.Open = true
 	if err := j.writeRecord(ctx, record); err != nil {
 		return err
@@ -81,6 +81,7 @@ func (j *job) transferToSA(ctx context.Context, db *database) error {
 			}
 		}
 
+		// The batches above put the database into single-user mode.
 		multiUserErr := c.Exec(ctx, tsql.SetMultiUser(j.databaseName)) // also after a failure
 
 		return cmp.Or(err, multiUserErr)

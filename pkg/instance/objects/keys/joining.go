@@ -26,7 +26,7 @@ func (r *Reader) AwaitCertificate(
 	database string,
 	askOthers func(context.Context, string) []objectsync.PeerReport,
 ) error {
-	if r.Status() == nil { // the operator knows of no certificate either
+	if r.Status() == nil { // The keys have not been read, so the operator knows of no certificate to copy.
 		return nil
 	}
 

@@ -271,6 +271,7 @@ func (jc *jobCopier) followJobs(
 	logins []ag.Login,
 	ownList *objectsync.List,
 ) (messageDiffs []ag.LoginDifference, jobDiffs []string, err error) {
+	// Store the primary's jobs for change data capture, so that this server can set them up after a promotion.
 	if err := jc.saveCapture(primaryList.Capture); err != nil {
 		return nil, nil, err
 	}

@@ -124,7 +124,7 @@ func readJobs(ctx context.Context, conn mssql.Conn) (serverJobs, error) {
 		switch {
 		case row.Int("state") != 0:
 			server.notOnline = append(server.notOnline, row.Text("name"))
-		case !row.Bool("is_published"):
+		case !row.Bool("is_published"): // A published database gets no capture job.
 			server.capturedDatabases = append(server.capturedDatabases, row.Text("name"))
 		}
 	}

@@ -24,6 +24,8 @@ func (a applicationLogin) ensureWindowsLogin(
 	login serverLogin,
 ) (_ serverLogin, lookedUpSID string, err error) {
 	task := a.task
+	// The object is the SQLServerLogin. A login belongs to it if it has the object's SID, or that of an earlier object
+	// of the same name. A login that was restored with the server belongs to it if the backup names this object.
 	restored := task.ObjectName != "" && a.copier.recovery.LoginObjectName(login.SID) == task.ObjectName
 	belongsToObject := restored || login.SID == task.SID || login.SID == task.EarlierSID
 

@@ -173,7 +173,7 @@ func (cp *Copier) publishOrFollow(
 
 	if view.Local.Role == ag.RolePrimary {
 		if cp.HasLease() && cp.leaseState().GrantedEpoch == 0 {
-			return askInterval, nil // a primary that does not hold the Lease must not publish
+			return askInterval, nil // The group has a Lease, and this primary does not hold it, so it must not publish.
 		}
 
 		return cp.publishAsPrimary(ctx, session, forceRead)

@@ -425,8 +425,8 @@ func (cp *Copier) findLaggingReplicas(login ag.Login) (behind, unreachable []str
 	for _, replica := range cp.Replicas() {
 		// The kubelet can take a minute to update the configuration file after a scale-down.
 		notInGroup := len(members) > 0 &&
-			!slices.ContainsFunc(members, func(confirmed ag.ConfiguredReplica) bool {
-				return strings.EqualFold(confirmed.Server, replica.Name)
+			!slices.ContainsFunc(members, func(member ag.ConfiguredReplica) bool {
+				return strings.EqualFold(member.Server, replica.Name)
 			})
 		if replica.Name == cp.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly || notInGroup {
 			continue

@@ -113,7 +113,8 @@ func (cp *Copier) readLoginsIfChanged(
 	reading.Now = server.Logins
 	begun := record.CopyingHasBegun || cp.LoginMode() != objectsync.Report
 	record, vanished := record.WithReading(reading)
-	// Report mode does not begin the record, so logins that differ are kept when copying is turned on
+	// WithReading has set CopyingHasBegun. In Report mode it keeps its old value, so that logins that differ are kept
+	// when copying is turned on.
 	record.CopyingHasBegun = begun
 
 	if len(vanished) > 0 {

@@ -119,7 +119,7 @@ func (p *pass) readAndPlan(ctx context.Context, spec map[string]int32) (plan, er
 func (p *pass) applyAll(ctx context.Context, changes []change) error {
 	hasAdvanced := slices.ContainsFunc(changes, func(c change) bool { return p.options[c.key].advanced })
 	if hasAdvanced && p.options[showAdvanced].inUse == 0 {
-		// Record this first, so that the option is turned off again even after an interruption.
+		// Record this first (Shows), so that the option is turned off again even after an interruption.
 		p.record.Shows = true
 		if err := p.save(p.record); err != nil {
 			return err
@@ -153,6 +153,7 @@ func (p *pass) applyChange(ctx context.Context, wanted change) error {
 	current := p.options[wanted.key]
 	recordEntry, recorded := p.record.Options[wanted.key]
 
+	// A pending value still waits for RECONFIGURE, so the value in use counts as the previous one.
 	previousValue := current.value
 	if current.isPending() {
 		previousValue = current.inUse

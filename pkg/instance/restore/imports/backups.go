@@ -53,6 +53,7 @@ func (b *importBackups) refreshLibrary(ctx context.Context) error {
 			// Read every file if the user asks for that, or if the files are an upload, which has no store.
 			All: state.readAll || b.task.Source.Store == nil,
 		}
+		// TrustNames skips the newer files that are named like the backups of another database.
 		search.TrustNames = state.trustNames
 
 		// A cutover with data loss has no last backup that would show a missing one, so it must read all newer files.

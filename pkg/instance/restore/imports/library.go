@@ -69,7 +69,7 @@ func (l *library) refreshHeaders(ctx context.Context, conn mssql.Conn, from orig
 	l.mergeListing(listed, certificates)
 
 	for {
-		// The search names the files to read next (Next), and those that the restore can use (Useful).
+		// The search names the files to read next (NextFiles), and those that the restore can use (Useful).
 		result := search.Step(l.files)
 		l.unreadNote = result.Note
 
@@ -87,7 +87,7 @@ func (l *library) refreshHeaders(ctx context.Context, conn mssql.Conn, from orig
 			return err
 		}
 
-		// Last is set once the import has restored a backup.
+		// LastRestored is set once the import has restored a backup.
 		hasBegun := search.LastRestored != nil
 		var bytes int64
 		for _, file := range result.NextFiles {
@@ -297,7 +297,8 @@ func (l *library) readFile(ctx context.Context, conn mssql.Conn, from origin, fi
 		return err
 	}
 
-	// A file that is still arriving is read again if more bytes can change the result.
+	// A file that is still arriving is read again if more bytes can change the result. They cannot if the server lacks
+	// the certificate of the file (Locked).
 	if !spooled.isComplete && updated.Locked == "" {
 		mayHaveMoreSets := len(updated.Headers) > 0 && !updated.IsSizeExplained()
 		if updated.Doubtful || mayHaveMoreSets {

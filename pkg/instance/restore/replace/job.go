@@ -115,7 +115,7 @@ func (j *job) runRound(ctx context.Context) error {
 		return j.createNote(task, state)
 	}
 
-	// Record (Keeps) that the old database now exists read-only under its new name.
+	// Record that the old database now exists read-only under its new name.
 	oldIsSetAside := state.kept.hasGUID(j.note.Old) && state.kept.readOnly && state.kept.multiUser
 	if oldIsSetAside && !j.note.KeepsOldDatabase {
 		return j.updateNote(func(note *volume.ReplaceNote) { note.KeepsOldDatabase = true })

@@ -143,7 +143,7 @@ func (r *Replacer) runJob(ctx context.Context, identity string, j *job) {
 }
 
 // reviewKeptDatabases checks the old databases that finished replacements have kept read-only. If a user has dropped
-// one, renamed it or made it writable, its record stops tracking it (Keeps becomes false).
+// one, renamed it or made it writable, its record stops tracking it.
 func (r *Replacer) reviewKeptDatabases(ctx context.Context) error {
 	for _, note := range r.Objects.Get().Replacements {
 		if note.Ended.IsZero() || !note.KeepsOldDatabase {

@@ -197,7 +197,8 @@ func (j *job) inheritOwner(ctx context.Context, state facts) (remarks []string, 
 func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 	waiting, stop := context.WithCancel(ctx)
 	defer stop()
-	// A cancellation counts only while the old database exists, and no swap was sent.
+	// A cancellation counts only while the old database exists (Old is its GUID), and no swap was sent
+	// (SwapUntil is zero).
 	cancelable := j.note.Old != "" && j.note.SwapUntil.IsZero()
 	go func() {
 		defer stop()
@@ -223,6 +224,7 @@ func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 func (j *job) swapDatabases(ctx context.Context, state facts) error {
 	isFirstAttempt := state.isOldInPlace() || j.note.SwapUntil.IsZero()
 	if isFirstAttempt {
+		// The check is about taking the old database out of the group, so it does not count for one outside.
 		if err := j.checkSwapIsSafe(); err != nil && j.note.Task.Live.InGroup {
 			return err
 		}

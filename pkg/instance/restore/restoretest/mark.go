@@ -56,6 +56,7 @@ func (p *Tester) markDatabases(ctx context.Context, task ag.ProofTask) ([]backup
 		proofs = append(proofs, proof)
 	}
 
+	// The times of commits and backups are rounded, so pause to put every marker before the first log backup.
 	if !local.Sleep(ctx, pauseAfterMarkers) {
 		return nil, ctx.Err()
 	}

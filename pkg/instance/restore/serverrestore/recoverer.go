@@ -322,8 +322,8 @@ func (r *Recoverer) AllowsJoin(task ag.DatabaseTask) bool {
 		return false
 	}
 
-	// The database is declared to stay outside, and no user has asked for it by name (Agreed). Remember that, so that
-	// the restore stops waiting for it to join.
+	// The database is declared to stay outside, and no user has asked for it by name (PersonAgreed). Remember that, so
+	// that the restore stops waiting for it to join.
 	if task.StaysOutsideGroup && !task.PersonAgreed {
 		r.mu.Lock()
 		defer r.mu.Unlock()

@@ -292,6 +292,7 @@ func (s *Seeder) advanceTarget(ctx context.Context, name string, request *copyRe
 			return err
 		}
 
+		// The last argument says that the database is not damaged, so this is an ordinary log backup.
 		set, err := s.deps.BackUpLog(limited, name, false)
 		if err != nil {
 			return err

@@ -138,7 +138,8 @@ func (p *rebuildProgress) whyAbandon(now, stalledFor, fillTime time.Duration, an
 }
 
 // chooseStep chooses the next step for a copy that a secondary rebuilds from backups. The copy is restored, tries to
-// join, and applies more log backups whenever the join is refused. chooseStep also records when such a pass begins.
+// join, and applies more log backups whenever the join is refused. Each such attempt is a pass, and
+// chooseStep records when one begins.
 func (p *rebuildProgress) chooseStep(now time.Duration, state facts) step {
 	switch {
 	case state.role == ag.RolePrimary: // After a forced failover this can be the last copy, so it is not dropped.
