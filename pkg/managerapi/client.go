@@ -134,6 +134,7 @@ func (c *Client) roundTrip(ctx context.Context, peer Peer, method, path string, 
 	}
 
 	req.Header.Set("Content-Type", "application/json")
+	// This tells the manager which level (version) of instance managers the caller puts into new pods.
 	req.Header.Set(levelHeader, strconv.Itoa(int(ag.ManagerLevel)))
 	transport := &http.Transport{
 		DisableKeepAlives: true,

@@ -56,9 +56,9 @@ func checkWritable(dir string) error {
 	return ExplainAccess(dir, err)
 }
 
-// checkLogVolumePair returns an error if the data volume and the log volume do not belong together. Volumes that do
-// have the same mark, which is an empty directory with a random name. If the data volume never had a log volume and the
-// new one is unused, it marks both.
+// checkLogVolumePair returns an error if the data volume and the log volume do not belong together. The two volumes of
+// a pair have the same mark, which is an empty directory with a random name. If the data volume never had a log volume
+// and the new one is unused, it marks both.
 func checkLogVolumePair(options config.Options, cfg config.Config, replica string) error {
 	dataPVC := v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(replica)
 	logPVC := v1alpha1.VolumeLog.ClaimName(replica)

@@ -127,6 +127,7 @@ func Guard(work Work, change Change) Verdict {
 
 		return Verdict{Outcome: Waits, Reason: loss, Limit: PauseLimit}
 	case rules.loss == "" || !rulesByKind[change.Kind].stopsServers || !affectsWork(change, work):
+		// rules.loss says what stopping a server does to this kind of work. It is "" if that does no harm.
 		return Verdict{} // the change does not disturb the work
 	case change.Kind == Rollout && !work.Idle:
 		return Verdict{Outcome: Waits, Reason: rules.loss, Limit: rolloutLimit}

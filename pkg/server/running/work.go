@@ -184,6 +184,9 @@ func workOfReplicas(facts Facts) (all []Work) {
 
 // workOfReplica returns the upgrade, recovery, seeding, upload or backup that runs on the named replica. state is the
 // replica's state in the group's status, or "" for an instance.
+//
+// A seeding whose repair is blocked, and a backup that waits for a retry, are marked Idle, so that nothing waits for
+// them.
 func workOfReplica(facts Facts, name, state string) (all []Work) {
 	if state == "upgrading" || slices.Contains(facts.Upgrading, name) {
 		all = append(all, Work{

@@ -203,6 +203,7 @@ func (c Certificate) findNeed(snapshot Snapshot, primary *Replica) (merged Certi
 			}
 
 			found = true
+			// Unused marks a new certificate that is copied before its first use. One report of a use clears the mark.
 			merged.Unused = merged.Unused && need.Unused
 
 			// Only the primary knows what protects a database of the group now, because a secondary can be behind.

@@ -105,6 +105,7 @@ func canReuseSystemDatabases(ctx context.Context, conn mssql.Conn, group ag.Cont
 			return false, err
 		}
 
+		// A database is left over only if it exists and belongs to no group.
 		if row == nil || row.Bool(tsql.DatabaseGrouped) {
 			continue
 		}

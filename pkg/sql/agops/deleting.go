@@ -20,6 +20,7 @@ func (j *Joining) deleteDatabase(ctx context.Context) (backup string, err error)
 		return "", err
 	}
 
+	// SQL Server refuses to drop a database during an encryption scan.
 	if err := j.refuseDuringScan(ctx, db.name); err != nil {
 		return "", err
 	}

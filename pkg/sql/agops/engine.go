@@ -167,6 +167,7 @@ func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 		return Report{Key: key, Next: idleInterval}, err
 	}
 
+	// A database with its own SQLServerDatabase object is managed by that object, not by the group's spec.
 	loaded.Policy = e.setup.omitDatabasesWithObjects(ctx, key, loaded.Policy)
 	report := Report{
 		Key:       key,
@@ -182,6 +183,7 @@ func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 		return report, err
 	}
 
+	// A cached node must not serve as proof that a primary has stopped, so such nodes are read again (R8).
 	e.refreshNodes(ctx, loaded.Authority, &snapshot)
 	report.Snapshot = snapshot
 	snapshotSpan := ag.Clock{Began: began, Ended: e.clock.Since(e.started)}
@@ -257,7 +259,8 @@ func (e *Engine) makeDecision(ctx context.Context, report *Report, loaded Loaded
 }
 
 // applyDecision persists the report's decision, executes its actions, records their outcomes, and schedules the next
-// pass. If there is time left, it also runs a step of the setup.
+// pass. It also runs a step of the setup, unless an action has failed or has cut connections, or the primary is
+// suspected to be down.
 func (e *Engine) applyDecision(ctx context.Context, report *Report, passBegan time.Duration) error {
 	if err := e.saveMemory(ctx, report, report.Decision.Memory); err != nil {
 		return absorbConflict(report, err)
@@ -386,6 +389,7 @@ func (e *Engine) stepSetup(ctx context.Context, report *Report, request *ag.Requ
 	}
 
 	if plan.Step == nil {
+		// With no step to run, the pass checks that the servers still trust each other's endpoint certificates.
 		e.renewTrust(ctx, report)
 		return nil
 	}
@@ -396,6 +400,7 @@ func (e *Engine) stepSetup(ctx context.Context, report *Report, request *ag.Requ
 // runSetupStep runs a step and saves how it ended. A failure of the step goes into the report, and is not returned.
 func (e *Engine) runSetupStep(ctx context.Context, report *Report, step SetupStep) error {
 	if step.kind == stepRecreateEndpoint {
+		// A later pass then exchanges the endpoint certificates again, even if this step fails halfway.
 		e.forgetTrust(report.Policy.UID)
 	}
 
@@ -474,7 +479,7 @@ func (e *Engine) executeActions(ctx context.Context, report *Report, actions []a
 }
 
 // executeSwap replaces the record in the Lease. On success, the report and the later actions of the pass get the new
-// record.
+// record. started is when the swap began, and the time limit of a promotion counts from then.
 func (e *Engine) executeSwap(
 	ctx context.Context,
 	report *Report,
@@ -482,6 +487,7 @@ func (e *Engine) executeSwap(
 	swap ag.Swap,
 	started time.Time,
 ) *ag.Error {
+	// The store refuses the swap if the spec's timing is no longer the one with which this pass has decided.
 	if !e.omittedRules.Has(ag.RuleSwapChecksTiming) {
 		swap.Timing = report.Policy.Timing
 	}

@@ -80,7 +80,7 @@ type Joining struct {
 	FreeBytes func() (int64, error)
 	// SizeFlag is the flag of the verb resize for that volume; empty means that of the data volume.
 	SizeFlag string
-	// CreateOnlyAs, if set, limits Run to creating the database, as the login that Owner returns. The database
+	// CreateOnlyAs, if set, limits Run to creating the database, as the login that it returns. The database
 	// is prepared and does not join.
 	CreateOnlyAs func(context.Context) (login string, err error)
 	// StoreCopies is nil if a large database can only be seeded.
@@ -134,7 +134,7 @@ type database struct {
 // Run carries out the task: it adds or deletes the database on the primary, or resolves a name conflict on a secondary.
 // It returns the backup that it had to leave on the data volume, even with an error.
 func (j *Joining) Run(ctx context.Context) (backup string, err error) {
-	if j.Task.OnSecondary { // The task runs on a secondary.
+	if j.Task.OnSecondary {
 		return "", j.resolveNameConflict(ctx)
 	}
 
@@ -149,7 +149,7 @@ func (j *Joining) Run(ctx context.Context) (backup string, err error) {
 	const protectFailover = true
 
 	backup, err = j.addDatabase(ctx, protectFailover)
-	// A task with an Owner only creates the database, so it reports no warnings.
+	// With CreateOnlyAs, the task only creates the database, so it reports no warnings.
 	if err == nil && j.CreateOnlyAs == nil {
 		j.Differences = append(j.Differences, j.describeOrphanedUsers(ctx)...)
 		j.Differences = append(j.Differences, j.describeImportedSettings(ctx)...)
@@ -210,6 +210,7 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 	case objectsync.StepRemoved:
 		return "", j.removedError(db.name)
 	case objectsync.StepSettle:
+		// A person has just restored the database in place of another one, and may not be done.
 		return "", ag.NewPersonError(ag.ReasonJoinNeedsConsent,
 			"database %s was restored or created in the place of one that was in the group: "+
 				"it joins when it is ten minutes old, "+
@@ -269,7 +270,7 @@ func (j *Joining) addNewDatabase(ctx context.Context, protectFailover bool) (bac
 		return "", err
 	}
 
-	// A task with an Owner only creates the database.
+	// With CreateOnlyAs, the task only creates the database.
 	if !joinsGroup || j.CreateOnlyAs != nil {
 		return "", nil
 	}
@@ -508,7 +509,7 @@ func (j *Joining) createDatabase(ctx context.Context, joinsGroup bool) (*databas
 		return nil, &ag.Error{Kind: ag.ErrUnknown, Message: "database " + name + " was created and is gone again"}
 	}
 
-	// The database is given to sa, unless the task names another owner.
+	// The database is given to sa, unless CreateOnlyAs names another owner.
 	if j.IsSysadmin && !db.ownedBySA && j.CreateOnlyAs == nil {
 		if err := j.execBatch(ctx, statementTimeout, tsql.OwnDatabase(name, db.saLogin)); err != nil {
 			return db, err

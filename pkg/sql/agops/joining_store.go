@@ -56,6 +56,7 @@ func (j *Joining) prepareLargeDatabase(ctx context.Context, db *database) error 
 
 	// If the restores have failed, a person's consent still allows seeding.
 	if err == nil || j.Task.PersonAgreed {
+		// The database may join, unless the task was canceled meanwhile.
 		return ctx.Err()
 	}
 

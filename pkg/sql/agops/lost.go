@@ -151,7 +151,6 @@ func (r *Report) VolumeHold(name string) Hold {
 	}
 
 	// The volume may hold the last copy of a certificate that databases or backups need.
-	// The volume may hold the last copy of a certificate that databases or backups need.
 	if why, stuck := r.Memory.Certificates.WhyLastCopy(name, r.Snapshot.KeepsKeys(r.Policy)); why != "" {
 		return Hold{Why: why, NeedsPerson: stuck}
 	}

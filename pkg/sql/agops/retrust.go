@@ -32,6 +32,7 @@ type trustState struct {
 // For example, a server was down while another one got a new volume and a new certificate. Every restart of a server
 // also causes one exchange, because its volume may be an older copy.
 func (e *Engine) renewTrust(ctx context.Context, report *Report) {
+	// A switchover or failover goes first, unless it is blocked.
 	operationProgresses := report.Authority.Operation != nil && len(report.Decision.Blocks) == 0
 	if !report.Memory.Initialized || report.Policy.Paused || operationProgresses {
 		return
@@ -56,7 +57,7 @@ func (e *Engine) renewTrust(ctx context.Context, report *Report) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	state.nextIdentities = nil // A server may be new since the next identities were trusted.
+	state.nextIdentities = nil // A server may have appeared since a rotation made all trust a next certificate.
 	if err != nil {
 		state.retryAt = e.clock.Since(e.started) + firstRetryDelay
 		return

@@ -77,6 +77,8 @@ func (r *Rotator) startStep(state *rotationState, report Report, step rotation.S
 		certificate, err := rotationSteps{setup: r.Setup, report: &report}.runStep(ctx, step)
 		outcome := rotation.Outcome{Step: step, Certificate: certificate, Err: mssql.AsError(err)}
 
+		// Only the step Prepare returns a certificate. All servers that respond trust it now, so the switch to it
+		// needs no further exchange of certificates.
 		if certificate != "" {
 			engine.noteTrusted(&report, step.Replica, certificate)
 		}

@@ -52,6 +52,8 @@ func planDatabases(
 
 			draft.addWait("database %s joins when a replica has joined", name)
 		case specWasEdited && isMissing && awaitsDatabaseObject(draft, memory, addDatabase, now):
+			// The manifest that has added the database may also bring a SQLServerDatabase for it, which
+			// takes precedence.
 			draft.addWait("database %s is created in a few seconds, unless a SQLServerDatabase declares it", name)
 		case hasConflict:
 			draft.addWait("database %s joins when no replica has another one of that name", name)
@@ -114,6 +116,7 @@ func planNameConflicts(
 			continue
 		}
 
+		// In a contained group, no copy can join before the secondary's copy of the group's master has.
 		if grouped && awaitsMaster(policy, replica, name) {
 			continue
 		}
@@ -229,7 +232,7 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 		mustRestart := maySeed && (hasFailed || isStalled)
 
 		if mustStop || mustRestart {
-			// This step does both.
+			// The same step stops a seeding and restarts one: see [Setup.restartSeeding].
 			draft.addStep(SetupStep{kind: stepRestartSeeding, replica: replica.Name, database: name})
 			continue
 		}
@@ -527,6 +530,8 @@ func (s *Setup) restartSeeding(ctx context.Context, report *Report, step SetupSt
 	stoppedDatabase := databaseWithStoppedSeeding(report.Snapshot, primary, replica)
 	isSeeding := replica.SeenByPrimary != nil && replica.SeenByPrimary.Seeding
 
+	// stoppedDatabase is a database that must not be seeded now, or "". With such a database, the restart only
+	// serves to end a running seeding.
 	if stoppedDatabase == "" || isSeeding {
 		for _, batch := range tsql.RetrySeeding(report.Policy.GroupName, step.replica) {
 			if err := s.execOnPrimary(ctx, report, batch); err != nil {

@@ -395,6 +395,9 @@ func recordForAdoption(
 		// New notes replace those of an earlier resource, whose epoch may be the same.
 		Notes: &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: epoch}},
 	}
+
+	// Without earlier notes, any secondary with data may have commits that a forced failover has lost. So each is
+	// listed as unchecked until it has followed a primary.
 	for _, declared := range policy.Replicas {
 		if declared.Name != primary.Name && declared.Mode != ag.ModeConfigurationOnly {
 			record.Notes.UncheckedReplicas = append(record.Notes.UncheckedReplicas, declared.Name)
@@ -731,6 +734,7 @@ func isNearlyCaughtUp(primary, replica *ag.Replica) bool {
 		db := replica.SeenByPrimary.Databases[i]
 		isSynchronizing := db.Sync == ag.SyncSynchronizing || db.Sync == ag.SyncSynchronized
 		receivesLog := db.Joined && !db.Suspended && isSynchronizing
+		// A copy with an empty send queue counts as caught up, whatever lag it reports.
 		lags := db.SendQueueKB > 0 && (db.LagUnknown || db.LagSeconds >= maxJoinLagSeconds)
 
 		if !receivesLog || lags {

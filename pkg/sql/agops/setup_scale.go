@@ -77,7 +77,7 @@ func planRemoval(draft *draftPlan, group scaling.Group) {
 	step := SetupStep{replica: next.Replica}
 	switch next.Step {
 	case scaling.Wait, scaling.SwitchOver, scaling.Unlabel, scaling.LeaveCommitRule:
-		// The decision and planLeavingCommitRule take these steps.
+		// These steps are not planned here. The pass's decision and planLeavingCommitRule take them.
 		draft.addWait("removing %s: %s", next.Replica, next.Text)
 		return
 	case scaling.LowerRequired:
@@ -140,10 +140,11 @@ func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) (ha
 
 	switch {
 	case configured != nil && mayHoldLostCommits(group.Authority, replica.Name):
-		return false // The Lease clears that suspicion only once the replica is a full member.
+		return false // The Lease lists the replica as a possible holder of lost commits until it is a full member.
 	case group.IsNeededAsSubstitute(replica):
 		return false // The replica becomes synchronous again, and enters the commit rule as a new one does (R16).
 	case group.Policy.IsBeingRemoved(replica.Name):
+		// planRemoval handles the replica, unless it has lost its volume and must join again so that it can vote.
 		return !mustRejoinForQuorum(group, configured, replica)
 	case configured != nil && mustBeRemovedBeforeRestore(group, configured, replica):
 		step := SetupStep{kind: stepRemove, replica: replica.Name} // It is then added like a new replica.

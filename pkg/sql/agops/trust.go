@@ -68,6 +68,7 @@ func readTrust(ctx context.Context, conn mssql.Conn) (trustFacts, error) {
 	}
 
 	for _, row := range results[1].All() {
+		// The column says how the private key is encrypted, and is NA if there is none.
 		key := row.Text("private_key")
 		facts.certificates = append(facts.certificates, certificate{
 			name:          row.Text("name"),
@@ -152,7 +153,7 @@ func (s *Setup) makeEndpoint(
 		Name:        endpointName,
 		Port:        port,
 		Certificate: name,
-		Witness:     replica.Local.Express,
+		Witness:     replica.Local.Express, // Express can create an endpoint only in the role WITNESS.
 	}))
 }
 

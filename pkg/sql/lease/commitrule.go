@@ -342,7 +342,6 @@ func (s RuleObservation) isStuckInMinority() bool {
 	isInMinority := connected <= voters/2
 	othersCanElect := eligibleOthers > voters/2
 
-	// Pending is true while a change of the group's configuration waits for its quorum.
 	return s.IsConfigurationChangePending && isInMinority && othersCanElect
 }
 

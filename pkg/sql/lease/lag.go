@@ -110,6 +110,7 @@ func (t *LagTracker) applyReading(reading LagReading) {
 			// A copy receives no changes, so the old time stays.
 		case lag.Behind:
 			reportedLag := time.Duration(lag.Seconds+1) * time.Second // The server rounds down.
+			// hiddenLag is the lag that the server does not report because its clock was set back.
 			t.completeUntil[replica] = reading.AskedAt - reportedLag - t.hiddenLag(replica)
 		default: // All copies are SYNCHRONIZED.
 			t.completeUntil[replica] = reading.AskedAt

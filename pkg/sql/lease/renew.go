@@ -48,7 +48,6 @@ func (s State) MayRenewLease(server Server) Verdict {
 	// A server that does not respond may still be PRIMARY, so renewals continue until the server is killed.
 	case server.Role == ag.RoleUnknown:
 		return Verdict{OK: true, Why: "holder, the server does not answer"}
-		// Only tests omit a rule.
 	case server.Role != ag.RolePrimary && !s.Omit.Has(ag.RuleOnlyPrimaryRenews):
 		return Verdict{Why: "the server is " + string(server.Role) + " and no operation is in flight"}
 	}

@@ -152,6 +152,7 @@ func (s State) ApplyRecord(record ag.Authority, sentAt time.Duration) (State, St
 	}
 
 	s = s.storeRecord(record, sentAt)
+	// A seal is removed if the record shows that the grant for which it was requested can no longer happen.
 	s = s.dropLostSeal(record, sentAt)
 
 	standing := s.standingIn(record)

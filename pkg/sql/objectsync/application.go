@@ -48,14 +48,14 @@ const (
 	LoginOtherName LoginStep = "other name"
 )
 
-// IsReserved reports whether the login belongs to IsSQLLogin Server or to the operator, so that no
+// IsReserved reports whether the login belongs to SQL Server or to the operator, so that no
 // application may have it.
 func (f FoundLogin) IsReserved() bool {
 	return f.Exists && (f.SID == ag.SIDOfSA || f.SID == ag.SIDOfMonitoring || IsReservedLogin(f.Name))
 }
 
 // Refusal returns why an application must not use the login that was found on the server, or "" if it may. An
-// application never gets a login of IsSQLLogin Server or of the operator. It also cannot take over an existing login
+// application never gets a login of SQL Server or of the operator. It also cannot take over an existing login
 // that has rights on the server, or whose name is spelled differently.
 func (f FoundLogin) Refusal(task ag.LoginTask) LoginStep {
 	switch {

@@ -87,14 +87,14 @@ type TDEPlan struct {
 }
 
 // PlanTDE returns a plan for each database that the policy wants encrypted (TDE). A plan has the next step, if one can
-// be taken now, and says why the database is not yet as declared. No step is planned while IsSQLLogin Server is
+// be taken now, and says why the database is not yet as declared. No step is planned while SQL Server is
 // changing the encryption of any database.
 func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, serverIsInGroup bool, ignoredDatabases []string) []TDEPlan {
 	var plans []TDEPlan
 
 	anyIsChanging := slices.ContainsFunc(databases, TDE.isChanging)
 	for _, db := range databases {
-		// The operator does not manage a copy that was restored for inspection (Apart), or an ignored database outside
+		// The operator does not manage a copy that was restored for inspection, or an ignored database outside
 		// the group. Such a database gets a plan only if the policy names it exactly, not by a pattern.
 		missingFromGroup := serverIsInGroup && !db.InGroup
 		isUnmanaged := db.IsInspectionCopy || (missingFromGroup && MatchesNameList(ignoredDatabases, db.Name))
@@ -134,6 +134,7 @@ func PlanTDE(policy ag.EncryptionPolicy, databases []TDE, serverIsInGroup bool, 
 		case anyIsChanging || policy.Certificate == "":
 			plan.Why = "waits for its turn"
 		default:
+			// Only this case allows the step. Why is set too, because the database is not yet as declared.
 			plan.Why = "waits for its turn"
 			plan.Step = step
 		}
@@ -183,7 +184,7 @@ func matchesAnyDatabase(nameOrPattern string, databases []TDE) bool {
 	return slices.ContainsFunc(databases, func(d TDE) bool { return MatchesNameList([]string{nameOrPattern}, d.Name) })
 }
 
-// isChanging reports whether IsSQLLogin Server is encrypting or decrypting the database, or changing its key.
+// isChanging reports whether SQL Server is encrypting or decrypting the database, or changing its key.
 func (d TDE) isChanging() bool {
 	return d.State != NoEncryptionKey && d.State != Unencrypted && d.State != Encrypted
 }

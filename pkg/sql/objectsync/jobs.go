@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Jobs describes how IsSQLLogin Server Agent jobs are named and compared. The comparison ignores whether a job is
+// Jobs describes how SQL Server Agent jobs are named and compared. The comparison ignores whether a job is
 // enabled, because a job is to run on the primary only.
 var Jobs = ObjectKind[ag.Job]{
 	Name:        func(job ag.Job) string { return job.Name },
@@ -54,10 +54,10 @@ var Messages = ObjectKind[ag.UserMessage]{
 	},
 }
 
-// scheduleTypeAtAgentStart is the type of a schedule that starts a job whenever IsSQLLogin Server Agent starts.
+// scheduleTypeAtAgentStart is the type of a schedule that starts a job whenever SQL Server Agent starts.
 const scheduleTypeAtAgentStart = 64
 
-// StartsWithAgent reports whether a job runs whenever IsSQLLogin Server Agent starts. Besides such a schedule, it needs
+// StartsWithAgent reports whether a job runs whenever SQL Server Agent starts. Besides such a schedule, it needs
 // a step and a target server (Local), without which no job runs.
 func StartsWithAgent(job ag.Job) bool {
 	isAtAgentStart := func(schedule ag.JobSchedule) bool {
@@ -67,16 +67,16 @@ func StartsWithAgent(job ag.Job) bool {
 	return job.Local && len(job.Steps) > 0 && slices.ContainsFunc(job.Schedules, isAtAgentStart)
 }
 
-// IsCopiedJob reports whether a IsSQLLogin Server Agent job of this name is copied between replicas. Jobs that each
-// server creates for itself are not: those of change data capture, and IsSQLLogin Server's own syspolicy_purge_history.
+// IsCopiedJob reports whether a SQL Server Agent job of this name is copied between replicas. Jobs that each
+// server creates for itself are not: those of change data capture, and SQL Server's own syspolicy_purge_history.
 func IsCopiedJob(name string) bool {
 	return !strings.HasPrefix(strings.ToLower(name), capturePrefix) &&
 		!strings.EqualFold(name, "syspolicy_purge_history")
 }
 
-// PlanJobsOnSecondary makes sure that the group's IsSQLLogin Server Agent jobs run only on the primary. It returns the
-// jobs that this secondary must disable. It also returns the secondary's record, whose list Waiting names the jobs to
-// enable after a promotion. primaryJobs is nil while the primary does not respond.
+// PlanJobsOnSecondary makes sure that the group's SQL Server Agent jobs run only on the primary. It returns the
+// jobs that this secondary must disable. It also returns the secondary's record, whose list JobsToEnable names the jobs
+// to enable after a promotion. primaryJobs is nil while the primary does not respond.
 func PlanJobsOnSecondary(
 	localJobs []ag.Job,
 	record Record,

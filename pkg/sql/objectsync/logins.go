@@ -1,8 +1,8 @@
-// Package objectsync decides how the logins, IsSQLLogin Server Agent jobs, user-defined messages and
+// Package objectsync decides how the logins, SQL Server Agent jobs, user-defined messages and
 // databases of a group are kept the same on its replicas. It is pure: the instance managers read the
 // servers, and carry out the decisions.
 //
-// IsSQLLogin Server keeps logins and jobs on each server separately, so after a failover an application would meet a
+// SQL Server keeps logins and jobs on each server separately, so after a failover an application would meet a
 // server that does not know it. Therefore the primary's instance manager records changes of its logins
 // ([Record.WithReading] in logins.go), and the other instance managers fetch its list and make their logins equal
 // ([Plan] in plan.go). A login is never dropped just because another server lacks it, only because it has disappeared
@@ -58,7 +58,7 @@ func (r Ref) identity() string { return r.SID + "/" + r.LowerCaseName }
 func loginIdentity(login ag.Login) string { return newLoginRef(login, 0).identity() }
 
 // Record is what an instance manager stores about the group's logins, or about its jobs or messages. It is kept outside
-// IsSQLLogin Server, so it survives a restore of master.
+// SQL Server, so it survives a restore of master.
 type Record struct {
 	// Epoch is the highest epoch of a primary whose list was applied here, or of this server as the primary.
 	Epoch int64 `json:"epoch,omitempty"`

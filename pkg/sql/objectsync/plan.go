@@ -244,6 +244,7 @@ func (p *planner) planLogin(onPrimary ag.Login) {
 		return
 	}
 
+	// The difference may be a change that this server got as the primary, and that a failover has lost.
 	p.reportIfChangeIsLost(id, want.Name)
 
 	if nameIsTaken {

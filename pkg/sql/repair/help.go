@@ -85,7 +85,7 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 	}
 
 	// If a step has not helped and the primary is unreachable, the cause is the network. A replica that could follow
-	// an earlier primary (Rival) is handled when its step is taken.
+	// an earlier primary (RivalPrimary) is handled when its step is taken.
 	needsNetwork := recovery.Attempts > 0 && replica.RivalPrimary == "" && IsCutOff(replica.Replica, p.Primary)
 	if needsNetwork && !p.Omit.Has(ag.RuleRepairsAreLimited) {
 		p.awaitNetwork(replica, recovery)
@@ -233,7 +233,7 @@ func (p *pass) remainingWaitBeforeFirstStep(replica *Replica, recovery *ag.Recov
 // takeStep adds the action of a repair step to the plan, and notes the step in the replica's recovery. It reports false
 // if the step cannot be taken in this pass.
 func (p *pass) takeStep(replica *Replica, recovery *ag.Recovery, nextStep step) bool {
-	// Rival names an earlier primary, which the replica might follow instead of the present one.
+	// RivalPrimary names an earlier primary, which the replica might follow instead of the present one.
 	if replica.RivalPrimary != "" && nextStep.makesReplicaFollow() {
 		p.blockUntilPrimaryIsReachable(replica, recovery)
 		return false

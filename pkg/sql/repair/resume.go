@@ -166,8 +166,8 @@ func (p *pass) whyNotResume(replica *Replica, db ag.Database) string {
 			"If it does not follow then: " + p.Policy.Commands().Reinit(replica.Name)
 	case db.SuspendReason == ag.SuspendedByUser:
 		return "a person has suspended it: resume it when that is no longer wanted"
-		// The replica lacks a certificate that it needs to open an encrypted database.
 	case db.SuspendReason != ag.SuspendedByPartner && p.Memory.Certificates.WhyUnfit(replica.Replica) != "":
+		// The replica lacks a certificate that it needs to open an encrypted database.
 		return p.Memory.Certificates.WhyUnfit(replica.Replica)
 	case db.SuspendReason == ag.SuspendedBeforeRestart:
 		return fmt.Sprintf("it was suspended before its server restarted, perhaps by a person, "+

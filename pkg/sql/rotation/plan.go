@@ -216,6 +216,7 @@ func (p *planner) changeCertificate(replica *ag.Replica, certificate string) {
 		return
 	}
 
+	// A new trial begins, so the failure of an earlier one is cleared.
 	p.plan.Rotation.FailedAt = time.Time{}
 	p.plan.Rotation.Error = ""
 	p.plan.Rotation.Trial = ag.Trial{

@@ -69,7 +69,8 @@ func (g Group) findUnrecordedReplicas(firstOrdinal int) []ag.KnownReplica {
 		candidate := ag.KnownReplica{
 			Name: fmt.Sprintf("%s-%d", g.Policy.Name, ordinal),
 			Mode: ag.ModeAsynchronous,
-			// A scale-down must be confirmed for a later generation than this, and so for the current spec.
+			// Only a confirmation for a later generation removes the replica. With this value, a confirmation for the
+			// current spec is enough.
 			Generation: g.Policy.Generation - 1,
 		}
 

@@ -120,8 +120,8 @@ func (g Group) nextStepFor(leaving *ag.Replica) Removal {
 		}
 	}
 
-	switch {
 	// These are the steps in their order. The first one that is not done yet is next.
+	switch {
 	case leaving == g.Primary:
 		return Removal{Step: SwitchOver, Text: "switching over to a replica that stays"}
 	case leaving.Pod.Exists && leaving.Pod.RoleLabel != ag.RoleUnknown:

@@ -20,8 +20,8 @@ WHERE d.state = 0 AND d.user_access <> 1`
 // their files, and their transaction logs. The logs come third, so that a database whose log cannot be read does not
 // hide the first two sets. Two optional sets follow: unfinished seedings, and the progress of running backups.
 func SurveyForBackups(survey BackupSurvey) string {
-	// Leave out tempdb and database snapshots. The options say whether databases in a group (Grouped) and those with
-	// AUTO_CLOSE (Closed) are included.
+	// Leave out tempdb and database snapshots. Databases in a group, and those with AUTO_CLOSE, are included
+	// only on request.
 	databaseFilter := "d.name <> N'tempdb' AND d.source_database_id IS NULL"
 	if !survey.IncludeGroupDatabases {
 		databaseFilter += " AND d.replica_id IS NULL"
@@ -43,6 +43,8 @@ func SurveyForBackups(survey BackupSurvey) string {
 			"WHERE r.command = N'BACKUP DATABASE'"
 	}
 
+	// The state 0 is ONLINE. The query for the logs skips the system databases (IDs up to 4) and the recovery model
+	// SIMPLE (3).
 	return batch("SET NOCOUNT ON", setLockTimeout,
 		`SELECT d.database_id, d.name, d.state, d.recovery_model, d.is_read_only, d.is_in_standby, d.is_encrypted,
   d.log_reuse_wait_desc,

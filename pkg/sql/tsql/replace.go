@@ -80,8 +80,8 @@ func (r Replacement) Prepare() string {
 }
 
 // Swap replaces a database with a restored one by renaming both. The old database leaves the group, gets the name
-// r.Kept, and becomes read-only. The new one is renamed from r.Staged to r.Name; if it belongs in a group, it stays
-// read-only until it joins. Swap also continues a swap that was interrupted.
+// r.KeptName, and becomes read-only. The new one is renamed from r.StagedName to r.Name; if it belongs in a group, it
+// stays read-only until it joins. Swap also continues a swap that was interrupted.
 //
 // The batch is refused after the expiry (R5). It is also refused during an encryption scan of either database, which
 // would make it fail halfway.
@@ -89,7 +89,7 @@ func (r Replacement) Swap(expiry time.Time) string {
 	allowed := isOutsideGroup(r.StagedName, r.NewGUID) + " AND " + hasNoEncryptionScan(r.StagedName)
 	var statements []string
 
-	// r.Old and r.New are the GUIDs of the two databases. r.Old is empty if this server does not have the old one.
+	// r.OldGUID is empty if this server does not have the old database.
 	if r.OldGUID != "" {
 		oldIsSetAside := isOutsideGroup(r.KeptName, r.OldGUID)
 		oldCanBeSetAside := isOnlineWithGUID(r.Name, r.OldGUID, "") + " AND " + isNameFree(r.KeptName)

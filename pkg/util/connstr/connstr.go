@@ -205,6 +205,7 @@ func (t Target) dotnetString() string {
 
 	if t.ReadOnly {
 		settings.addIfSet("ApplicationIntent", "ReadOnly")
+		// This is the lifetime of a pooled connection, in seconds.
 		settings.addIfSet("Load Balance Timeout", "300")
 	}
 

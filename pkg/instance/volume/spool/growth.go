@@ -93,6 +93,7 @@ func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, sho
 		current := volumes[kind]
 
 		// Deleted files can free the missing space just as well as an expansion adds it.
+		// GrowsTo is the size that the file system needs, so its difference to the old size is the missing space.
 		hasGrown := current.Total > before.Total
 		freedEnough := current.Free-before.Free >= obstacle.GrowsTo-before.Total
 		if hasGrown || freedEnough {

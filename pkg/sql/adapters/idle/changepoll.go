@@ -104,6 +104,7 @@ func (w *Watcher) pollManager(ctx context.Context, group *groupState, replica *a
 		return causeOfFailedPoll(ctx)
 	}
 
+	// The nonce identifies the run of the container. MeasuredAgo is the age of its last reading of SQL Server.
 	isSameRun := response.Nonce == replica.Manager.Nonce
 	if isSameRun && response.MeasuredAgo >= ag.ChangePollMaxAge {
 		// The manager responds, but its server does not. The server's response was due one renew interval after the

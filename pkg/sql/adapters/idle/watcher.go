@@ -107,7 +107,7 @@ func New(options Options) *Watcher {
 
 // AfterPass must be called after each successful pass, and decides whether the group is now idle. If it is, it
 // starts change polls, which wake the group when something happens. The caller must run the next pass after the
-// verdict's For at the latest.
+// verdict's IdleFor at the latest.
 func (w *Watcher) AfterPass(report *agops.Report) Verdict {
 	verdict := Judge(report, w.options.Interval)
 	if verdict.IdleFor == 0 { // The group is not idle.
@@ -142,8 +142,9 @@ func (w *Watcher) AfterPass(report *agops.Report) Verdict {
 // recordPass stores what a pass has seen, ends the change polls of the previous pass, and marks the group as idle if it
 // can be. It returns why the group is not idle yet, or "".
 //
-// Two passes in a row must have seen the same. One pass is not enough, because its change count may already include a
-// change that its snapshot lacks. No change poll would then report that change.
+// Two passes in a row must have seen the same. One pass is not enough, because the ChangeCounter that it has read from
+// an instance manager may already include a change that it has not read from the server. No change poll
+// would then report that change.
 func (w *Watcher) recordPass(group *groupState) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -136,6 +136,7 @@ func (o Observer) startReadingReplica(
 	podID := key.Namespace + "/" + target.Name + "/" + target.Pod.UID
 
 	fullTimeout := o.replicaTimeout(policy)
+	// The timeout is shorter if a change poll has already waited for this replica in vain.
 	remaining := o.remainingTimeout(key, target.Name, fullTimeout)
 
 	var managerResponds atomic.Bool
@@ -235,6 +236,7 @@ func (o Observer) ReadReplica(
 		}
 	}
 
+	// Only the named replica has a view here, so it is passed as the holder: if it is PRIMARY, its view is used.
 	applyPrimaryView(&snapshot, views, name)
 
 	return StableStateOf(snapshot, name)

@@ -160,7 +160,8 @@ func (o Observer) Complete(
 	slowCtx, cancel := context.WithTimeout(ctx, maxSlowWait)
 	defer cancel()
 
-	// The time that a change poll has waited counts only against the first snapshot of a pass.
+	// Overdue shortens a replica's timeout by the time that a change poll has already waited for that replica. That
+	// applies only to the first snapshot of a pass, which the caller has taken.
 	o.Overdue = nil
 	timeout := o.replicaTimeout(policy)
 
@@ -275,8 +276,8 @@ func waitUntilClosed(done <-chan struct{}, timeout time.Duration) bool {
 }
 
 // applySlowReading stores the full reading of a slow server in replica and view. It drops a reading that has failed, or
-// whose role or configuration differs from what the server has reported since. In either case it adjusts the server's
-// timeout for the next reading.
+// whose role or configuration differs from what the server has reported since. Whether it stores or drops the reading,
+// it adjusts the server's timeout for the next one.
 func (o Observer) applySlowReading(
 	replica *ag.Replica,
 	view *remoteView,

@@ -131,6 +131,7 @@ const volumeStepPercent = 5
 // equal unless something has happened. Percentages are reduced to steps of volumeStepPercent. Shared pointers and
 // slices are copied before they are changed.
 func stableManager(status ag.ManagerStatus) ag.ManagerStatus {
+	// The age becomes a flag, which says whether the manager has recently given a failsafe confirmation.
 	status.LastFailsafeAgo = oneIfTrue(
 		status.HasConfirmedFailsafe() && status.LastFailsafeAgo <= recentFailsafeAge,
 	)

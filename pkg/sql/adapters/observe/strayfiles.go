@@ -12,8 +12,8 @@ import (
 type StrayFilesFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error)
 
 // rereadStrayFiles updates, for replicas that are being removed, the list of database files that are on no persistent
-// volume. Such files would be lost with the pod. The list in the status comes from a periodic check, so an empty one
-// may miss a new database.
+// volume. Such files would be lost with the pod. The list in an instance manager's status comes from a periodic check,
+// so an empty one may miss a new database.
 //
 // It must be called after the servers have listed their databases.
 func (o Observer) rereadStrayFiles(ctx context.Context, key ag.Key, policy ag.Policy, replicas []ag.Replica) {

@@ -116,6 +116,7 @@ func (p *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error)
 		p.recordPass(&report, err, group.usualDuration, p.clock.Since(began))
 	}
 
+	// "Writes OK" needs a recent reading of the primary, so the next pass must come before this one is too old.
 	if report.Writes().State == ag.WritesOK {
 		report.Next = min(report.Next, p.maxPauseBeforeNextPass(began, probed))
 	}
