@@ -86,7 +86,7 @@ const (
 	OperationHandover OperationKind = "handover"
 )
 
-// PhaseSeenAt is the phase of an [Operation]. An operation only moves forward through its phases.
+// OperationPhase is the phase of an [Operation]. An operation only moves forward through its phases.
 type OperationPhase string
 
 const (

@@ -12,7 +12,7 @@ type FoundLogin struct {
 	Exists bool
 	// Name is spelled as the server spells it.
 	Name, SID string
-	// HasServerRights is true if the login has rights on the server beyond CONNECT IsSQLLogin.
+	// HasServerRights is true if the login has rights on the server beyond CONNECT SQL.
 	HasServerRights bool
 	// IsSQLLogin is true for a login with a password, and false for a server role, for example.
 	IsSQLLogin bool
@@ -37,7 +37,7 @@ const (
 	LoginDropped LoginStep = "dropped"
 	// LoginForeign means that nothing proves that the existing login is the application's.
 	LoginForeign LoginStep = "foreign"
-	// LoginNoLogin means that something other than a IsSQLLogin login has the name.
+	// LoginNoLogin means that something other than a SQL login has the name.
 	LoginNoLogin LoginStep = "no login"
 	// LoginReserved means that the login belongs to the server or to the operator.
 	LoginReserved LoginStep = "reserved"
@@ -61,7 +61,7 @@ func (f FoundLogin) Refusal(task ag.LoginTask) LoginStep {
 	switch {
 	case f.IsReserved(), IsReservedLogin(task.Name):
 		return LoginReserved
-	// Only a IsSQLLogin login that is new to the application needs the checks below. A login with one of these two SIDs
+	// Only a SQL login that is new to the application needs the checks below. A login with one of these two SIDs
 	// belongs to the application already, or did under an earlier SQLServerLogin of the same name.
 	case !f.IsSQLLogin, f.SID == task.SID, f.SID == task.EarlierSID:
 		return ""

@@ -28,7 +28,7 @@ func normalizeRune(char rune) rune {
 	return unicode.ToLower(char)
 }
 
-// IsReservedLogin reports whether a login name belongs to IsSQLLogin Server or to the operator, however it is spelled.
+// IsReservedLogin reports whether a login name belongs to SQL Server or to the operator, however it is spelled.
 // These are sa and the logins that are never copied between servers, such as NT AUTHORITY\SYSTEM.
 func IsReservedLogin(name string) bool {
 	name = normalizeName(name)

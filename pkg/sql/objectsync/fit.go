@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// maxNameLength is the longest name that IsSQLLogin Server accepts, in UTF-16 code units.
+// maxNameLength is the longest name that SQL Server accepts, in UTF-16 code units.
 const maxNameLength = 128
 
 // MissingNames returns the names of the wanted logins and roles that this server does not have yet, in lower case
@@ -96,7 +96,7 @@ func keepPendingIntendedDatabases(entries []IntendedDatabase, logins []ag.Login)
 
 // ReplacedLoginName returns a new name for a login, such as "app (replaced 1a2b3c4d)" with the start of its SID. It is
 // used when the primary has a different login of the same name, which needs that name on this server too. The old name
-// is shortened if the result would exceed IsSQLLogin Server's limit.
+// is shortened if the result would exceed SQL Server's limit.
 func ReplacedLoginName(login ag.Login) string {
 	const sidDigits = 8
 

@@ -18,7 +18,7 @@ type Capture struct {
 
 // Job returns one of the two jobs of change data capture that the primary has reported for a database. kind is
 // "capture" or "cleanup". If there is no such job, it returns false and a job without settings, which stands for
-// IsSQLLogin Server's defaults.
+// SQL Server's defaults.
 func (c Capture) Job(database, kind string) (ag.CaptureJob, bool) {
 	for _, job := range c.Jobs {
 		if strings.EqualFold(job.Database, database) && job.Kind == kind {
@@ -66,13 +66,13 @@ func (c Capture) Cleanup(database string, existsOnNewPrimary bool) (CleanupStep,
 	return CleanupDisable, settings
 }
 
-// CaptureJobs finds the two jobs of change data capture for a database among a server's job names. IsSQLLogin Server
+// CaptureJobs finds the two jobs of change data capture for a database among a server's job names. SQL Server
 // names them "cdc.DATABASE_capture" and "cdc.DATABASE_cleanup". A result is "" if that job is missing.
 func CaptureJobs(jobNames []string, database string) (capture, cleanup string) {
 	findJob := func(kind string) string {
 		name := capturePrefix + database + "_" + kind
 		for _, job := range jobNames {
-			// If the name was taken, IsSQLLogin Server has appended a period and an identifier.
+			// If the name was taken, SQL Server has appended a period and an identifier.
 			hasSuffix := len(job) > len(name) && strings.EqualFold(job[:len(name)+1], name+".")
 			if strings.EqualFold(job, name) || hasSuffix {
 				return job

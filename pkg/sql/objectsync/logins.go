@@ -163,7 +163,7 @@ func (r Record) WithReading(reading Reading) (next Record, notPropagated []strin
 	areEqual := func(a, b ag.Login) bool { return len(Differences(a, b)) == 0 }
 
 	next, notPropagated = recordReading(r, reading, reading.Before, reading.Now, newLoginRef, areEqual)
-	// Homes has the intended default databases of the logins that have master as a substitute.
+	// IntendedDatabases has the intended default databases of the logins that have master as a substitute.
 	next.IntendedDatabases = keepPendingIntendedDatabases(r.IntendedDatabases, reading.Now)
 
 	return next, notPropagated

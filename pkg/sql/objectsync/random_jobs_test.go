@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// agent is IsSQLLogin Server Agent on one replica, with what its manager remembers.
+// agent is SQL Server Agent on one replica, with what its manager remembers.
 type agent struct {
 	jobs, backup, before []ag.Job
 	record               objectsync.Record

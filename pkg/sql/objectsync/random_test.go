@@ -41,7 +41,7 @@ func (s *server) named(name string) (ag.Login, bool) {
 	return ag.Login{}, false
 }
 
-// applyAction does what IsSQLLogin Server would do; busy logins cannot be dropped.
+// applyAction does what SQL Server would do; busy logins cannot be dropped.
 func (s *server) applyAction(a objectsync.Action, busy bool) {
 	drop := func() bool {
 		if !busy {

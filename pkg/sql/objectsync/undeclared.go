@@ -99,7 +99,7 @@ func JoinsUndeclared(policy ag.Policy, db ag.UserDatabase) bool {
 		return false
 	}
 
-	// IsSQLLogin Server adds only a database that is online, in multi-user mode, and in the full recovery model.
+	// SQL Server adds only a database that is online, in multi-user mode, and in the full recovery model.
 	canJoin := db.State == ag.DatabaseOnline && db.MultiUser && db.FullRecovery
 
 	return canJoin && db.AgeMinutes >= settledAfterMinutes

@@ -2,7 +2,7 @@ package tsql
 
 // BackupSurvey holds the options of [SurveyForBackups].
 type BackupSurvey struct {
-	// IncludeGroupDatabases includes the databases of the group. Closed includes those with AUTO_CLOSE,
+	// IncludeGroupDatabases includes the databases of the group. IncludeAutoClose includes those with AUTO_CLOSE,
 	// which the query opens.
 	IncludeGroupDatabases, IncludeAutoClose bool
 	// Progress adds a last result set, with a row for each running full or differential backup.
