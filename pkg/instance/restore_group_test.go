@@ -19,7 +19,7 @@ import (
 )
 
 // restoreGroup starts a group of two that backs up its database orders, which has one row.
-func restoreGroup(t *testing.T) *databaseGroup {
+func restoreGroup(t *testing.T, changes ...func(*managerFixture)) *databaseGroup {
 	t.Helper()
 	remote := spool.InProcess(storetest.New())
 	policy := &backup.Policy{
@@ -37,6 +37,10 @@ func restoreGroup(t *testing.T) *databaseGroup {
 			Policy:      func() *backup.Policy { return policy },
 			Credentials: func() (backup.Credentials, error) { return backup.Credentials{}, nil },
 			Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return remote, nil },
+		}
+
+		for _, change := range changes {
+			change(b)
 		}
 	})
 	g.declared(0, "orders")

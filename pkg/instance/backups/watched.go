@@ -16,8 +16,7 @@ import (
 // When a restore lists the backups of a database or cannot download a file, the scheduler reads that database's backups
 // again. Thus the status never shows a backup that a restore has found missing.
 func (s *Scheduler) WatchedSite() *spool.Site {
-	ports := s.site.Ports
-	ports.Connect = func(location backup.Location, credentials backup.Credentials) (spool.Remote, error) {
+	return s.site.WithConnect(func(location backup.Location, credentials backup.Credentials) (spool.Remote, error) {
 		remote, err := s.site.Connect(location, credentials)
 		recheck := func(key string, downloadErr error) {
 			s.postToLoop(func() {
@@ -31,9 +30,7 @@ func (s *Scheduler) WatchedSite() *spool.Site {
 			Store: watchedStore{Store: remote.Store, recheck: recheck},
 			Mover: watchedMover{Mover: remote.Mover, recheck: recheck},
 		}, err
-	}
-
-	return &spool.Site{Ports: ports, Commands: s.site.Commands}
+	})
 }
 
 // watchedStore is a store that reports each listing to the scheduler.

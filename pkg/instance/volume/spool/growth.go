@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -67,10 +68,10 @@ func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, sho
 	before := volumes[kind]
 
 	// This tells the operator which size is needed.
-	s.addAwaited(obstacle)
+	s.awaited.add(obstacle)
 	defer func() {
 		showActivity("")
-		s.removeAwaited(obstacle)
+		s.awaited.remove(obstacle)
 	}()
 
 	showActivity("waiting for the operator to expand the volume: " + obstacle.Message)
@@ -104,34 +105,40 @@ func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, sho
 	return false
 }
 
-// addAwaited registers that work is waiting for a volume to grow. The operator learns the needed size from
-// [Site.AwaitedSize].
-func (s *Site) addAwaited(obstacle *backup.Obstacle) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	s.awaited = append(s.awaited, obstacle)
-}
-
-// removeAwaited records that work no longer waits for the volume of an obstacle to grow.
-func (s *Site) removeAwaited(obstacle *backup.Obstacle) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	s.awaited = slices.DeleteFunc(s.awaited, func(other *backup.Obstacle) bool { return other == obstacle })
-}
-
 // AwaitedSize returns the size to which a volume must grow for all the work that is waiting for it, or zero if none
 // waits.
 func (s *Site) AwaitedSize(kind string) (size int64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	s.awaited.mu.Lock()
+	defer s.awaited.mu.Unlock()
 
-	for _, o := range s.awaited {
+	for _, o := range s.awaited.obstacles {
 		if o.Volume == kind {
 			size = max(size, o.GrowsTo)
 		}
 	}
 
 	return size
+}
+
+// awaitedGrowth has what each caller of [Site.AwaitGrowth] waits for.
+type awaitedGrowth struct {
+	mu        sync.Mutex
+	obstacles []*backup.Obstacle
+}
+
+// add registers that work is waiting for a volume to grow. The operator learns the needed size from
+// [Site.AwaitedSize].
+func (a *awaitedGrowth) add(obstacle *backup.Obstacle) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	a.obstacles = append(a.obstacles, obstacle)
+}
+
+// remove records that work no longer waits for the volume of an obstacle to grow.
+func (a *awaitedGrowth) remove(obstacle *backup.Obstacle) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+
+	a.obstacles = slices.DeleteFunc(a.obstacles, func(other *backup.Obstacle) bool { return other == obstacle })
 }

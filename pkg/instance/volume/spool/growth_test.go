@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 func TestAwaitGrowth_EndsWithTheSpaceOrThePatience(t *testing.T) {
@@ -29,7 +30,7 @@ func TestAwaitGrowth_EndsWithTheSpaceOrThePatience(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			s := &Site{MaxSize: func(v1alpha1.VolumeKind) int64 { return 100 * gib }}
+			s := NewSite(Ports{}, advice.Server{}, func(v1alpha1.VolumeKind) int64 { return 100 * gib })
 
 			s.Measure = func() (Volumes, error) {
 				if time.Since(began) < time.Minute {

@@ -64,7 +64,7 @@ func CredentialsIn(dir string) func() (backup.Credentials, error) {
 	}
 }
 
-// Site is the spool and the store of one instance manager. It is safe for concurrent use.
+// Site is the spool and the store of one instance manager. Create it with [NewSite]. It is safe for concurrent use.
 type Site struct {
 	Ports
 	// Commands builds the commands in remedies.
@@ -75,13 +75,23 @@ type Site struct {
 	mu          sync.Mutex
 	ownStore    OwnStore
 	credentials backup.Credentials
-	// awaited has what each caller of AwaitGrowth waits for.
-	awaited []*backup.Obstacle
+
+	// awaited is shared with the sites that WithConnect returns.
+	awaited *awaitedGrowth
 }
 
 // NewSite returns a site that opens its store on first use.
 func NewSite(ports Ports, commands advice.Server, maxSize func(v1alpha1.VolumeKind) int64) *Site {
-	return &Site{Ports: ports, Commands: commands, MaxSize: maxSize}
+	return &Site{Ports: ports, Commands: commands, MaxSize: maxSize, awaited: &awaitedGrowth{}}
+}
+
+// WithConnect returns a site for the same volumes that opens stores with connect. Work that waits for a larger volume
+// at either site shows in [Site.AwaitedSize] of both.
+func (s *Site) WithConnect(connect func(backup.Location, backup.Credentials) (Remote, error)) *Site {
+	ports := s.Ports
+	ports.Connect = connect
+
+	return &Site{Ports: ports, Commands: s.Commands, MaxSize: s.MaxSize, awaited: s.awaited}
 }
 
 // OwnStore is the server's own backup store, which the current policy names, opened with the current credentials.
