@@ -262,7 +262,12 @@ func (a applicationLogin) inspectLogin(
 	}
 
 	if !found.Exists && a.task.SID != "" {
-		if name, _ := a.loginNameOfSID(ctx, a.task.SID); name != "" {
+		name, err := a.loginNameOfSID(ctx, a.task.SID)
+		if err != nil {
+			return found, err
+		}
+
+		if name != "" {
 			return found, ag.NewPersonError(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
 		}
 
