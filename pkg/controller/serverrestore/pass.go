@@ -1,6 +1,7 @@
 package serverrestore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -303,7 +304,8 @@ func (p pass) sendTask(ctx context.Context, replica string, task ag.RecoverTask)
 	case err != nil:
 		return backup.RecoveryReport{}, fmt.Errorf("waiting for the instance manager of %s: %w", replica, err)
 	case answer.Recovery == nil:
-		return backup.RecoveryReport{}, fmt.Errorf("%s refuses the restore: %s", replica, answer.Error.Error())
+		why := cmp.Or(answer.Error, &ag.Error{Message: "it gave no reason"})
+		return backup.RecoveryReport{}, fmt.Errorf("%s refuses the restore: %s", replica, why.Error())
 	}
 
 	return *answer.Recovery, nil
