@@ -118,19 +118,30 @@ func areAttemptsUsedUp(memory ag.Memory, step SetupStep) bool {
 	})
 }
 
-// RemovalFailure returns the error of a failed step in the removal of a replica, or "" if the memory has none.
+// RemovalFailure returns the error of the step that failed last in the removal of a replica, or "" if the memory has
+// none.
 func RemovalFailure(memory ag.Memory, replica string) string {
-	for _, attempt := range memory.Setup {
-		for _, kind := range []stepKind{stepChangeMode, stepRemove, stepDropGroup, stepDropTrust} {
-			step := SetupStep{kind: kind, replica: replica}
-			hasFailed := attempt.Attempts > 0 && attempt.LastError != ""
-			if attempt.Step == step.String() && hasFailed {
-				return attempt.LastError
-			}
+	return newestFailure(memory, replica, stepChangeMode, stepRemove, stepDropGroup, stepDropTrust)
+}
+
+// newestFailure returns the newest error among a replica's steps of the given kinds, or "" if none has failed.
+func newestFailure(memory ag.Memory, replica string, kinds ...stepKind) string {
+	var newest ag.SetupStep
+	for _, kind := range kinds {
+		i := indexOfAttempt(memory.Setup, SetupStep{kind: kind, replica: replica})
+		if i < 0 {
+			continue
+		}
+
+		attempt := memory.Setup[i]
+		hasFailed := attempt.Attempts > 0 && attempt.LastError != ""
+
+		if hasFailed && !attempt.LastAttemptAt.Before(newest.LastAttemptAt) {
+			newest = attempt
 		}
 	}
 
-	return ""
+	return newest.LastError
 }
 
 // planScaling plans the special cases of a secondary that is being added to the group or removed from it. It returns
@@ -295,7 +306,7 @@ func warnAboutRemainingTrust(report *Report, step SetupStep) SetupResult {
 		Message: fmt.Sprintf(
 			"removed %s from group %s; its volumes are kept. Other replicas may still trust its certificate %s%s_*: %s",
 			step.replica, report.Policy.GroupName, certificatePrefix, step.replica,
-			cmp.Or(RemovalFailure(report.Memory, step.replica), "no answer was recorded")),
+			cmp.Or(newestFailure(report.Memory, step.replica, stepDropTrust), "no answer was recorded")),
 	}}}
 }
 
