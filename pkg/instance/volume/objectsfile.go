@@ -137,18 +137,18 @@ func (d *document) writeJSON(value any) error {
 	}
 
 	if err != nil {
-		return fmt.Errorf("store the names of objects: %w", err)
+		return fmt.Errorf("write %s: %w", d.path, err)
 	}
 
 	var text bytes.Buffer
 	if err := json.Indent(&text, merged, "", "  "); err != nil {
-		return fmt.Errorf("store the names of objects: %w", err)
+		return fmt.Errorf("write %s: %w", d.path, err)
 	}
 
 	text.WriteByte('\n')
 
 	if err := d.write(d.path, text.Bytes()); err != nil {
-		return fmt.Errorf("store the names of objects: %w", err)
+		return fmt.Errorf("write %s: %w", d.path, err)
 	}
 
 	d.text = text.Bytes()
