@@ -2,6 +2,7 @@ package agops
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -21,7 +22,11 @@ func (j *Joining) describeImportedSettings(ctx context.Context) (warnings []stri
 		rows, err = mssql.Rows(conn.Query(ctx, tsql.ImportedDatabase(j.Task.Name)))
 		return err
 	})
-	if err != nil || len(rows) == 0 {
+	if err == nil && len(rows) == 0 {
+		err = errors.New("SQL Server does not list the database")
+	}
+
+	if err != nil {
 		return []string{fmt.Sprintf("the settings that the database has kept from its source are unknown: %v", err)}
 	}
 
