@@ -136,8 +136,7 @@ func readSetWithLaterCertificates(
 		}
 
 		for _, certificate := range later.Secrets.Certificates {
-			isSame := func(known serverset.Certificate) bool { return known.Thumbprint == certificate.Thumbprint }
-			if !slices.ContainsFunc(objects.Secrets.Certificates, isSame) {
+			if !objects.hasCertificate(certificate.Thumbprint) {
 				objects.Secrets.Certificates = append(objects.Secrets.Certificates, certificate)
 			}
 		}

@@ -241,7 +241,8 @@ func failedDatabaseNames(status *v1alpha1.ServerRestoreStatus) (names []string) 
 	return names
 }
 
-// describeFailures names the databases that have failed, and why the first has.
+// describeFailures names the databases that have failed, and why the first has. The instance manager lists the failed
+// databases before all others.
 func describeFailures(status *v1alpha1.ServerRestoreStatus) string {
 	if len(status.Databases) == 0 {
 		return "the others"

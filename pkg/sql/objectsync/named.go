@@ -27,7 +27,7 @@ type ObjectList[T any] struct {
 }
 
 // IsZero reports whether the list is empty and not marked complete, as before the first reading of the server. The JSON
-// of a [List] then omits it.
+// of a [List] then omits it. Changed does not count, because it only marks entries of Objects.
 func (l ObjectList[T]) IsZero() bool {
 	return !l.Complete && len(l.Objects) == 0 && len(l.Dropped) == 0 && len(l.LeftAlone) == 0
 }

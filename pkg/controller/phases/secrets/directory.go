@@ -102,7 +102,7 @@ func (r *Reconciler) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.S
 	}
 
 	keytabCopy := sc.Server.DirectorySecret(domain, userSecret.Data[ref.Key])
-	if owned, err := r.ApplyIfOwned(ctx, keytabCopy); owned {
+	if owned, err := r.ApplyIfOwned(ctx, keytabCopy); err != nil || owned {
 		return keytabCopy, err
 	}
 
