@@ -41,7 +41,7 @@ func awaitAPI(ctx context.Context, cfg *rest.Config, healthAddress string, log l
 		return nil
 	}
 
-	log.Info("waiting for the API server", "error", err.Error())
+	log.Info("Waiting for the API server", "error", err.Error())
 
 	stop, err := serveUnreadyProbes(ctx, healthAddress, "the API server does not respond")
 	if err != nil {

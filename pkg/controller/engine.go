@@ -40,7 +40,7 @@ func newEngineSystem(
 	withdrawAvailable := func(ctx context.Context, key ag.Key, writes ag.Writes, unready []ag.Readiness) {
 		err := group.WithdrawAvailable(ctx, mgr.GetAPIReader(), mgr.GetClient(), key, writes, clk.Now(), unready...)
 		if err != nil && ctx.Err() == nil {
-			log.Info("failed: update the condition Available",
+			log.Info("Cannot update the condition Available",
 				"namespace", key.Namespace, "group", key.Name, "error", err.Error())
 		}
 	}
@@ -70,11 +70,11 @@ func logEngineAction(log logr.Logger, action agops.Done) {
 		action.Took.Round(time.Millisecond).String(),
 	)
 	if action.Err != nil {
-		log.Info("failed: "+action.What, "error", action.Err.Error())
+		log.Info("Action has failed", "action", action.What, "error", action.Err.Error())
 		return
 	}
 
-	log.Info(action.What)
+	log.Info("Action is done", "action", action.What)
 }
 
 // newVersionFunc returns a function that queries a server's product version with the operator's login.

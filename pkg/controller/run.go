@@ -84,7 +84,7 @@ func runManager(ctx context.Context, cfg *rest.Config, options Options, log logr
 	}
 
 	build := version.Get()
-	log.Info("starting", "version", build.Version, "commit", build.Commit, "identity", options.Identity, "namespaces",
+	log.Info("Starting", "version", build.Version, "commit", build.Commit, "identity", options.Identity, "namespaces",
 		options.sortedNamespaces())
 
 	err = mgr.Start(ctx)
@@ -97,7 +97,7 @@ func runManager(ctx context.Context, cfg *rest.Config, options Options, log logr
 	case <-mgr.Elected():
 		// controller-runtime has no error value for lost leadership, but an elected manager stops for no other reason.
 		if options.LeaderElect && ctx.Err() == nil {
-			log.Info("restarting", "why", err.Error())
+			log.Info("Restarting", "why", err.Error())
 			return fmt.Errorf("%w: %w", ErrLeadershipLost, err)
 		}
 	default:

@@ -64,7 +64,7 @@ func runInPermittedNamespaces(
 	cancel()
 
 	if <-rightsChanged {
-		log.Info("restarting", "why", ErrNamespacesChanged.Error())
+		log.Info("Restarting", "why", ErrNamespacesChanged.Error())
 		return errors.Join(ErrNamespacesChanged, err)
 	}
 

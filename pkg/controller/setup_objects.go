@@ -49,7 +49,7 @@ func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Cloc
 	for kind, reconciler := range reconcilers {
 		err := setupIfCRDExists(mgr, kind, reconciler.SetupWithManager)
 		if meta.IsNoMatchError(err) {
-			mgr.GetLogger().Info("objects of this kind wait for its CRD, which is missing: Helm does not update CRDs",
+			mgr.GetLogger().Info("Objects of this kind wait for its CRD, which is missing: Helm does not update CRDs",
 				"kind", kind)
 			err = mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
 				return setupWhenCRDExists(ctx, mgr, clk, kind, reconciler.SetupWithManager)
@@ -104,7 +104,7 @@ func setupWhenCRDExists(
 			continue // the CRD is still missing, or the API server does not respond
 		}
 
-		mgr.GetLogger().Info("the CRD is there", "kind", kind)
+		mgr.GetLogger().Info("The CRD is there", "kind", kind)
 
 		return setup(mgr)
 	}

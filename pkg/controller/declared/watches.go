@@ -42,7 +42,9 @@ func NewControllerBuilder(mgr ctrl.Manager, object Object, newList func() client
 		if err := mgr.GetClient().List(
 			ctx, all, client.InNamespace(server.GetNamespace()), client.UnsafeDisableDeepCopy,
 		); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "list "+kindName+"s", "namespace", server.GetNamespace())
+			ctrl.LoggerFrom(ctx).Error(err, "Cannot list the objects of a server",
+				"kind", kindName, "namespace", server.GetNamespace())
+
 			return nil
 		}
 

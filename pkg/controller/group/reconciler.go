@@ -119,7 +119,7 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 
 	// Errors are logged, not returned: the queue's back-off would delay the engine's next step.
 	if err := kube.IgnoreCanceled(ctx, writeErr); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "cannot write the status of the group")
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot write the status of the group")
 	}
 
 	// The next pass is due when the engine wants its next step, or earlier if the scope asks for that.

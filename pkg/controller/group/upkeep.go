@@ -191,7 +191,7 @@ func runUpkeepSafely(
 	log := ctrl.LoggerFrom(ctx)
 	defer func() {
 		if p := recover(); p != nil {
-			log.Error(fmt.Errorf("panic: %v", p), "cannot keep the objects of the group",
+			log.Error(fmt.Errorf("panic: %v", p), "Cannot keep the objects of the group",
 				"stack", string(debug.Stack()))
 		}
 	}()
@@ -202,7 +202,7 @@ func runUpkeepSafely(
 	}
 
 	if err != nil {
-		log.Error(err, "cannot keep the objects of the group")
+		log.Error(err, "Cannot keep the objects of the group")
 	}
 
 	return &upkeepResult{group: group, scope: sc, err: err}

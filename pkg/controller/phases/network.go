@@ -116,7 +116,7 @@ func (r *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 			return fmt.Errorf("delete Service %s, which the spec no longer names: %w", service.Name, err)
 		}
 
-		ctrl.LoggerFrom(ctx).Info("deleted a Service that the spec no longer names", "service", service.Name)
+		ctrl.LoggerFrom(ctx).Info("Deleted a Service that the spec no longer names", "service", service.Name)
 	}
 
 	return nil

@@ -255,7 +255,7 @@ func (r *Reconciler) productVersion(ctx context.Context, sc *scope.Scope, instan
 		Name:      instance.Name,
 	}, pod.Name, addressOf(sc, pod))
 	if err != nil {
-		ctrl.LoggerFrom(ctx).V(1).Info("the server did not report its version", "error", err.Error())
+		ctrl.LoggerFrom(ctx).V(1).Info("The server did not report its version", "error", err.Error())
 		return instance.Status.Version
 	}
 

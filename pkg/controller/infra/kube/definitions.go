@@ -85,7 +85,7 @@ func (d *definitions) compareSchemas(ctx context.Context) {
 	}
 
 	if err != nil {
-		ctrl.LoggerFrom(ctx).V(1).Info("cannot compare the CRDs with this version", "error", err.Error())
+		ctrl.LoggerFrom(ctx).V(1).Info("Cannot compare the CRDs with this version", "error", err.Error())
 		return
 	}
 

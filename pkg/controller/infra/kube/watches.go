@@ -126,7 +126,7 @@ func (c *Client) mapNodeToResources(component string) handler.MapFunc {
 				v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 				v1alpha1.LabelComponent: component,
 			}); err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "list the pods of a node", "node", o.GetName())
+			ctrl.LoggerFrom(ctx).Error(err, "Cannot list the pods of a node", "node", o.GetName())
 			return nil
 		}
 

@@ -140,7 +140,7 @@ func (l *Lock) holdUntil(deadline time.Time) {
 	l.heldUntil = deadline
 	l.expiry = l.clock.AfterFunc(deadline.Sub(l.clock.Now()), func() {
 		cancelHeld()
-		l.log.Info("the leader Lease was not renewed in time: only failovers go on until the next renewal")
+		l.log.Info("The leader Lease was not renewed in time: only failovers go on until the next renewal")
 	})
 }
 

@@ -36,7 +36,7 @@ func (w Watch) Served(ctx context.Context) []string {
 	for _, name := range w.Names {
 		if !slices.Contains(served, name) {
 			w.Log.Error(errNoRights,
-				"a watched namespace is left out, and its groups have no failover. If it was created again, "+
+				"A watched namespace is left out, and its groups have no failover. If it was created again, "+
 					"repeat the installation "+
 					"with the same options to restore the operator's Role; otherwise remove it from --watch-namespaces",
 				"namespace", name)
@@ -80,7 +80,7 @@ func (w Watch) unblockDeletions(ctx context.Context, usable []string) {
 		}
 
 		if err := w.removeFinalizers(ctx, name); err != nil && ctx.Err() == nil {
-			w.Log.Error(err, "cannot remove the finalizers of databases and logins in a namespace that is left out",
+			w.Log.Error(err, "Cannot remove the finalizers of databases and logins in a namespace that is left out",
 				"namespace", name)
 		}
 	}

@@ -206,7 +206,7 @@ func (s *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay
 		return ctrl.Result{RequeueAfter: activeDelay, Priority: new(priorityUrgent)}
 	}
 
-	ctrl.LoggerFrom(ctx).V(1).Info("the group does not rest", "why", verdict.Why)
+	ctrl.LoggerFrom(ctx).V(1).Info("The group does not rest", "why", verdict.Why)
 
 	return ctrl.Result{RequeueAfter: activeDelay, Priority: new(priorityUsual)}
 }

@@ -206,7 +206,7 @@ func (r *PasswordRotator) replicasWithoutPassword(
 			hasPassword, err := r.HasPassword(ctx, key, server.Name, server.Pod, password)
 			if err != nil {
 				log := ctrl.LoggerFrom(ctx).V(1)
-				log.Info("cannot check the operator's password", "replica", server.Name, "error", err.Error())
+				log.Info("Cannot check the operator's password", "replica", server.Name, "error", err.Error())
 			} else if hasPassword {
 				remaining[i] = ""
 			}
