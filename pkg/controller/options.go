@@ -99,9 +99,9 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&o.LogLevel, "log-level", o.LogLevel, "Log level: error, warn, info or debug")
 	flags.StringVar(&o.LogFormat, "log-format", o.LogFormat, "Log format: json or text")
 	flags.DurationVar(&o.IdleInterval, "rest-interval", o.IdleInterval,
-		"Time between two reconciliations of a healthy group while nothing changes; 2s turns resting off")
+		"Time between two reconciliations of a healthy group while nothing changes; with 2s no group is idle")
 	flags.BoolVar(&o.PollBySQL, "glance-by-sql", o.PollBySQL,
-		"Watch resting groups with SQL queries, as for instance managers of earlier releases")
+		"Watch idle groups with SQL queries, as for instance managers of earlier releases")
 	flags.Lookup("glance-by-sql").Hidden = true
 }
 

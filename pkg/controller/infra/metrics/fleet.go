@@ -30,11 +30,11 @@ func newFleet(prefix string) fleet {
 		}),
 		changePolls: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "glances_total",
-			Help: "Checks of a resting group's replica for changes, by method.",
+			Help: "Change polls of the replicas of idle groups, by method.",
 		}, []string{"by"}),
 		wakes: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "wakes_total",
-			Help: "Rests that a check has ended early, by reason.",
+			Help: "Idle periods that a check has ended early, by reason.",
 		}, []string{"reason"}),
 	}
 }

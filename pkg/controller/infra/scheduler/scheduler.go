@@ -98,7 +98,7 @@ func (s *Scheduler) Start(_ context.Context, q workqueue.TypedRateLimitingInterf
 }
 
 // String names the source in the log.
-func (*Scheduler) String() string { return "wakes of resting groups" }
+func (*Scheduler) String() string { return "wakes of idle groups" }
 
 // Wake starts a pass over a group, or another one after the pass in progress. It does not block.
 //
@@ -206,7 +206,7 @@ func (s *Scheduler) ScheduleNextPass(ctx context.Context, pass Pass, activeDelay
 		return ctrl.Result{RequeueAfter: activeDelay, Priority: new(priorityUrgent)}
 	}
 
-	ctrl.LoggerFrom(ctx).V(1).Info("The group does not rest", "why", verdict.Why)
+	ctrl.LoggerFrom(ctx).V(1).Info("The group is not idle", "why", verdict.Why)
 
 	return ctrl.Result{RequeueAfter: activeDelay, Priority: new(priorityUsual)}
 }

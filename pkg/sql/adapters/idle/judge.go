@@ -34,7 +34,7 @@ func LeaseOverdue(renewInterval time.Duration) time.Duration { return renewInter
 // could become due without such a change, for example because a timeout expires.
 func Judge(report *agops.Report, maxIdleTime time.Duration) Verdict {
 	if maxIdleTime <= activeInterval {
-		return Verdict{Why: "resting is turned off"}
+		return Verdict{Why: "idle periods are turned off"}
 	}
 
 	firstReason := cmp.Or(

@@ -162,7 +162,7 @@ func (w *Watcher) recordPass(group *groupState) string {
 	case previous == nil || !group.hasSameState(previous):
 		return "the last two passes differ"
 	case now.Before(group.activeUntil): // The group was woken right after it last became idle.
-		return "the last rest has ended at once"
+		return "the last idle period has ended at once"
 	}
 
 	group.idleSince = now
