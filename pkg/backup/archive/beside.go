@@ -295,13 +295,19 @@ func (r *reader) markWindowsBesideGroup(ctx context.Context, timeline backup.Tim
 	return nil
 }
 
-// withoutListedBesideGroup returns a list without the databases outside the group whose name belonged to one of the
-// group's databases at a moment.
+// withoutListedBesideGroup settles which database a name means when the archive has two of that name.
+//
+// A replica can have a database of its own, outside the availability group, with the same name as a database of the
+// group. An example is a copy that a person has opened after a forced failover. Both are backed up. If the group had
+// its database at the time at, the name means that one, and the replica's own is left out of the result. All other
+// databases stay. The zero time means the latest moment.
 func (a *Archive) withoutListedBesideGroup(ctx context.Context, all []Listed, at time.Time) ([]Listed, error) {
 	var remaining []Listed
 
 	for _, listed := range all {
-		// Server is empty for a database of the group. Only a name that the group has had needs the check.
+		// Server names the replica that has a database of its own, and is empty for a database of the group.
+		// IsBesideGroup reads the store, so it is asked only about names that the group has had. It is false for the
+		// group's database itself, which therefore stays.
 		if slices.ContainsFunc(all, func(other Listed) bool {
 			return other.Name == listed.Name && other.Server == ""
 		}) {

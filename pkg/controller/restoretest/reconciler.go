@@ -94,32 +94,42 @@ func (r *Reconciler) reconcilerFor(kind client.Object) reconcile.Func {
 }
 
 // Pass advances the restore tests of one group or instance by one step, and returns the delay until the next pass.
-// object is an empty object of the resource's kind. Unless there is nothing to do, the resource is read from the API
-// server, because a stale status could delete or create a temporary instance by mistake.
+// A delay of 0 asks for no further pass. A test restores the backups of that resource, its source, into a temporary
+// instance.
+//
+// object is an empty object of the source's kind, which Pass fills. Unless there is nothing to do, it is read from the
+// API server, because a stale status could delete or create a temporary instance by mistake.
 func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, object client.Object) (time.Duration, error) {
 	if delay := r.delayIfIdle(ctx, name, object); delay > 0 {
 		return delay, nil
 	}
 
+	// If the source no longer exists, object stays empty. The pass continues, to free its slot and remove its metrics.
 	err := r.Live.Get(ctx, name, object)
 	if client.IgnoreNotFound(err) != nil {
 		return 0, err
 	}
 
+	// stored is status.restoreTest as it was read, and p works on a copy of it.
 	source := sourceOf(object)
 	p, stored := r.newPass(source)
+
+	// Only a limited number of tests run at a time, each in a slot. A source that runs no test, or is being deleted,
+	// leaves its slot to others.
 	if stored.Current == nil || object.GetDeletionTimestamp() != nil {
 		r.releaseTestSlot(sourceKey{kind: source.Kind, name: name})
 	}
 
+	// statusField points to status.restoreTest, which is nil if no test was ever recorded.
 	isGone := apierrors.IsNotFound(err) || object.GetDeletionTimestamp() != nil
 	hasNoTests := !source.hasManagedBackups() && *source.statusField == nil
 
 	if isGone || hasNoTests {
-		r.Metrics.ObserveRestoreTests(source.Kind, name, nil, 0)
+		r.Metrics.ObserveRestoreTests(source.Kind, name, nil, 0) // nil removes the source's metrics
 		return 0, nil
 	}
 
+	// Delete the temporary instance of a test that is over. Then advance the current test, or begin one that is due.
 	if err := p.loadOrDeleteInstance(ctx); err != nil {
 		return 0, err
 	}
@@ -129,7 +139,10 @@ func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, object cli
 		return 0, err
 	}
 
+	// Note in the status if no recent test has proven the backups. period is the longest time between scheduled tests.
 	period := p.updateUnproven()
+
+	// If the source has changed or vanished since it was read, a new pass soon starts over.
 	switch err := r.writeStatus(ctx, object, stored, p.RestoreTestStatus); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		return testPollInterval, nil

@@ -209,26 +209,33 @@ func (a *archiver) adoptStrayLogs(db *database, strays []archive.Stray) {
 	}
 }
 
-// downloadStray downloads, in a worker, a log backup that is in the store without a manifest. It puts the file into the
-// spool with set as its draft manifest, so that the manifest can be completed. After a failure it removes both again.
+// downloadStray begins to rescue a stray: a log backup whose file is in the store without the manifest that describes
+// it, as after a crash between the two uploads. Restores cannot use such a file, so the log chain may have a gap.
+//
+// It downloads the file in the background into the spool, the local folder of backups that await their upload. set is
+// a draft of the manifest, with what the file's key tells. A later step completes it from the file's header, and
+// uploads it. After a failure, the file and the draft are removed from the spool.
 func (a *archiver) downloadStray(set chain.Set, stray archive.Stray) {
 	adopted := &spooledBackup{set: set, isInUse: true}
 	mover := a.ownStore.Mover
 	object := chain.File{Key: a.archive.Key(stray.Key), Bytes: stray.Bytes}
 
+	// The entry is listed at once, so that no second download starts. isInUse keeps other work away from it meanwhile.
 	a.addSpooledBackup(adopted)
 	a.startWorker(logBackupTimeout, func(ctx context.Context) func() {
+		// This part runs in its own goroutine, and touches only files. The draft is saved in the spool, not the store.
 		err := a.saveManifest(set)
 		if err == nil {
 			err = mover.Download(ctx, object, a.site.Disk.Path(a.dataFile(set)), nil)
 		}
 
-		a.LogOnce("backups: file without a manifest", err)
+		a.LogOnce("backups: file without a manifest", err) // nil marks an earlier problem as solved
 
 		if err != nil {
 			a.removeFromSpool(set)
 		}
 
+		// The archiver's loop runs this part afterward, because only the loop may change the list of spooled backups.
 		return func() {
 			adopted.isInUse = false
 			if err != nil {

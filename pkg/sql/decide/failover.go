@@ -161,23 +161,31 @@ func (v *view) repeatElection(op *ag.Operation, failedTarget string) election {
 	return elected
 }
 
-// continueWithoutWinner handles a failover in which no replica can be promoted without data loss. If a person has
-// accepted data loss meanwhile, a forced failover starts. Otherwise the failover is blocked, until a replica can win or
-// the allowDataLoss policy forces one.
+// continueWithoutWinner handles a failover in which no replica can be promoted without data loss. It has
+// three outcomes:
+//   - A forced failover starts, because a person or the allowDataLoss policy has accepted the loss.
+//   - The failover is canceled, because it was allowed to promote only the last primary.
+//   - The failover stays blocked, and the next pass repeats the election.
+//
+// op is the failover, elected is the election that had no winner, and d collects what this pass decides.
 func (v *view) continueWithoutWinner(d *draft, op *ag.Operation, elected election) verdict {
 	if request := v.forceRequestedMeanwhile(op); request != nil {
 		return v.startRequestedForce(d, request, nil /* no primary */)
 	}
 
-	// Automatic failover is off, and the last primary cannot be promoted again.
+	// With automatic failover off, the operator began this failover only to give the last primary its role back. That
+	// replica has not won, and no other one may be chosen.
 	if v.mayOnlyRepromote(op) {
-		// No FAILOVER was sent in this epoch, so canceling is safe, and it lets a person choose another replica.
+		// The replica that now holds the Lease was not sent a FAILOVER statement, so no promotion is left half done.
+		// Canceling is therefore safe, and it lets a person choose another replica.
 		return v.cancelOperation(d, op, elected.why)
 	}
 
+	// Tell people why no replica wins. If the policy accepts data loss and its grace period is over, force a failover.
 	blockOnElection(d, elected)
 	v.forceIfPolicyAllows(d)
 
+	// Forced or not, the failover is still in progress, so the rules of lower priority must not act in this pass.
 	return claimPass
 }
 
@@ -244,11 +252,16 @@ func (v *view) forceRequestedMeanwhile(op *ag.Operation) *ag.Request {
 	return request
 }
 
-// prematurePrimary returns a replica that is PRIMARY during the fencing phase, before the operator has promoted it, or
-// nil. Usually that is the nominee, which holds the Lease. After the Lease was lost, it can be any replica that is not
-// a known former holder.
+// prematurePrimary returns a replica that has become PRIMARY too early in a failover, or nil. The operator first gives
+// the Lease to the replica that it has chosen, then proves that the former holders cannot write (fencing), and only
+// then promotes. The caller is still fencing, so a new primary could write at the same time as an old one.
+//
+// A former holder that is still PRIMARY is not premature: it is the old primary, which the fencing deals with.
 func (v *view) prematurePrimary() *ag.Replica {
 	for _, primary := range v.replicasInPrimaryRole() {
+		// There are two cases. This primary is the chosen replica: its running container holds the Lease. Or the Lease
+		// was lost and recreated, so that it does not tell who held it before. Then every primary counts, except one
+		// that the Lease names as a former holder.
 		if isCertainlyInRun(primary, v.authority.Holder) ||
 			(v.hasUnknownHolder() && !v.hasUnfencedGrant(primary.Name)) {
 			return primary

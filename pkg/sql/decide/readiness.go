@@ -80,7 +80,8 @@ func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Re
 
 // whyReplicaIsNotReady returns why this replica could not be promoted automatically, or no refusal. It looks only at
 // the replica, not at the quorum or the group's settings. Of several reasons it returns the most useful one for a
-// person. elected is the result of a trial election, and primary is nil if there is none.
+// person. elected is the result of a trial election, which shows who would win if the primary failed now. primary is
+// nil if there is none.
 func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected election) refusal {
 	// A fenced replica does not respond either, but the fence is what people need to know.
 	if replica.Fenced {
@@ -104,8 +105,9 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 		return refused
 	}
 
-	// Some replicas are promoted only on request, such as those with failoverMode Manual. The trial election refuses
-	// them in any case, so it tells something only about the others.
+	// At this point a person could promote the replica. If the operator still may not, as with failoverMode Manual,
+	// onlyOnRequest holds that reason. The trial election would only repeat it, so the election's refusal is used only
+	// for a replica that the operator may promote.
 	onlyOnRequest := v.whyCannotWinAutomatically(replica)
 	if onlyOnRequest.isNone() {
 		if refused, _ := elected.refusalOf(replica.Name); refused.applies() {
@@ -119,7 +121,8 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 		}
 	}
 
-	// This reason comes last, because it suggests that the replica lacks nothing else.
+	// "Only on request" comes last, because a reader takes it to mean that the replica lacks nothing else. For a
+	// replica that is ready, onlyOnRequest is empty.
 	return onlyOnRequest
 }
 

@@ -94,13 +94,18 @@ func ruleSelfPromotion(v *view, d *draft) verdict {
 	return v.startSelfPromotion(d, primary, ag.OperationSwitchover, cause+": "+whyItHelps, nil /* request */)
 }
 
-// causeForSelfPromotion returns what blocks the primary's commits, or "". whyItHelps says why taking the primary
-// offline and promoting it again (a self-promotion) can unblock them. It is "" if that would not help.
+// causeForSelfPromotion looks for a blockage of the primary's commits that a self-promotion may clear. In a
+// self-promotion, the operator takes the primary offline and promotes the same replica again.
 //
-// A self-promotion helps if it needs no other replica's vote, or if a majority of the voters respond. They can vote
-// although they do not follow the primary.
+// Both results are texts for people. cause says what blocks the commits, and is "" if nothing is found. whyItHelps says
+// why the promotion would get the votes that SQL Server requires for it. If only whyItHelps is "", commits are blocked,
+// but a self-promotion would not help.
+//
+// The votes suffice if none is needed, or if a majority of the voters respond. A replica can vote even if it does not
+// follow the primary, that is, does not receive its transaction log.
 func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps string) {
-	// This text is empty unless a majority of the replicas responds and yet does not follow the primary.
+	// This text serves both as a condition and as whyItHelps. It is empty unless the replicas that respond, but do not
+	// follow the primary, form a majority together with it.
 	unfollowingMajority := v.unfollowingMajorityText(primary)
 
 	// First cause: a change of the group's configuration gets no quorum.
@@ -117,8 +122,9 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 		return cause, unfollowingMajority
 	}
 
-	// Third cause: a replica that competed for the primary role may have told this primary of a newer configuration. No
-	// system view shows that, so the suspicion counts only if a self-promotion can succeed.
+	// Third cause: a replica that once competed for the primary role (a rival) may have told this primary of a newer
+	// configuration, after which a primary acknowledges no commit. No system view shows that. Because it is only a
+	// suspicion, it is reported only if a self-promotion can succeed.
 	if v.formerRivalDoesNotFollow(primary) {
 		whyItHelps = cmp.Or(unfollowingMajority, v.whySelfPromotionCanSucceed(primary))
 		if whyItHelps != "" {

@@ -122,13 +122,19 @@ func (v *view) finalSequenceOfLastPrimary(seenPrimary *ag.Replica) int64 {
 }
 
 // showsUnseenPromotion reports whether the replica's configuration comes from a promotion that the Lease does not
-// record. Only synchronous replicas that are not stale are examined. highestKnown is the highest sequence number of any
-// recorded primary, and finalSequence is that of the last primary.
+// record, such as a FAILOVER that a person ran while the operator was down.
+//
+// The evidence is the sequence number, which SQL Server raises with each change of the group's configuration.
+// highestKnown is the highest number of any primary that the Lease records. finalSequence is the number with which the
+// last of those primaries ended.
 func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequence int64) bool {
+	// Only the number of a synchronous replica that responds is evidence.
 	if replica.Mode != ag.ModeSynchronous || !v.respondsWithTrustedSequence(replica) {
 		return false
 	}
 
+	// A high number has a known cause if the operator began a promotion and abandoned it, or if the Lease lists the
+	// replica as stale, which means that it may still have the state of a former primary.
 	if v.sequenceFitsAbandonedPromotion(replica) || slices.Contains(v.authority.StaleReplicas, replica.Name) {
 		return false
 	}
@@ -139,8 +145,9 @@ func (v *view) showsUnseenPromotion(replica *ag.Replica, highestKnown, finalSequ
 		return true
 	}
 
-	// A replica that had missed the previous promotion only reaches the same count when it is promoted. The sign is
-	// then that its own configuration names it as primary, and the Lease does not.
+	// The count can also be equal. Say the last primary has the count 5, and this replica missed that promotion and has
+	// 4. Its own promotion then gives it 5 too. The sign in that case is that its number is not behind, and its own
+	// configuration names it as primary, although the Lease does not list it as a possible one.
 	return replica.Local.Sequence >= finalSequence &&
 		replica.IsPrimaryInOwnConfiguration() &&
 		!slices.Contains(v.possiblePrimaries(), replica.Name)
