@@ -27,7 +27,7 @@ type Volume struct {
 }
 
 // measuredVolumes lists the use of each volume in the spec, as the instance managers have measured it. The result is
-// ordered by the kind of volume, and then by replica.
+// sorted by the kind of volume, and then by replica.
 func measuredVolumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.Report) []Volume {
 	volumes := []Volume{}
 	for _, declared := range spec.AllVolumes() {

@@ -190,7 +190,7 @@ func (v *view) statusShowedNoSafeCandidate() bool {
 // nil if the group has no confirmed primary.
 func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 	if primary == nil {
-		// The status said that no replica can be promoted without loss, but now one can.
+		// The status said that no replica can be promoted without data loss, but now one can.
 		if winner := v.losslessWinner(); winner != "" && v.statusShowedNoSafeCandidate() {
 			return noLossNeededText(winner)
 		}

@@ -215,7 +215,7 @@ func isOwnAndEmpty(name string) string {
 const EmptyColumn = "own_and_empty"
 
 // OwnAndEmpty reads whether a database was created by the operator on this server, is in no group, and holds no object
-// of a user. Such a database can be dropped without loss. The database must be online.
+// of a user. Such a database can be dropped without data loss. The database must be online.
 func OwnAndEmpty(name string) string {
 	return batch("SELECT CASE WHEN " + isOwnAndEmpty(name) + " THEN 1 ELSE 0 END AS " + EmptyColumn)
 }

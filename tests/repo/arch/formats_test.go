@@ -52,7 +52,7 @@ var otherFormats = []string{
 	"cli/cmd/events.Run",
 	"cli/cmd/failover.lossText",
 	"cli/cmd/resize.addMemoryLine",
-	"cli/cmd/status.Run",
+	"cli/cmd/status.validateFlags",
 	"controller.Validate",
 	"controller/status.lagText",
 	"instance/local.limitMemory",
@@ -61,7 +61,7 @@ var otherFormats = []string{
 	"sql/decide.whyLossExceedsLimit",
 	// Logs, in which parts of a second matter.
 	"cli/cmd/logs.printLine",
-	"controller.logDone",
+	"controller.logEngineAction",
 	"instance/ha/authority.HandlePendingConfigChange",
 	"sql/ag.String",
 	"sql/lease",

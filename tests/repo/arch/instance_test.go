@@ -50,7 +50,7 @@ func TestInstance_OnlyTheAuthorityAndTheSupervisorCanKillTheServer(t *testing.T)
 	signals := regexp.MustCompile(
 		`\b(syscall|unix)\.(Kill|Tgkill|Exit)\(|\bos\.(Exit|FindProcess|StartProcess)\(|"os/exec"`,
 	)
-	kill := regexp.MustCompile(`(?m)^.*(\.kill\b|\.kills <-).*$`)
+	kill := regexp.MustCompile(`(?m)^.*(\.requestKill\b|\.killRequests <-).*$`)
 	var uses []string
 	goFiles(t, func(path, text string) {
 		file, ok := strings.CutPrefix(path, "pkg/instance/")
@@ -69,6 +69,6 @@ func TestInstance_OnlyTheAuthorityAndTheSupervisorCanKillTheServer(t *testing.T)
 	// One line sends the request to the supervisor, and one gives that function to the guard.
 	given := func(line string) bool { return strings.Contains(line, "authority.NewGuard(") }
 	if len(uses) != 2 || !slices.ContainsFunc(uses, given) {
-		t.Errorf("pkg/instance must give its function kill to authority.NewGuard only, and uses it in %q", uses)
+		t.Errorf("pkg/instance must give its function requestKill to authority.NewGuard only, and uses it in %q", uses)
 	}
 }

@@ -20,7 +20,7 @@ var otherSearches = []string{
 	"cli/cluster.fetchThroughTunnel",
 	"cli/cmd/create.isUnknownField", "cli/cmd/create.explainAPIError", "cli/complete.describeFailure",
 	"cli/status.mentionsUnnamedTaints",
-	"controller/infra/kube.Rejected",
+	"controller/infra/kube.IsRejected",
 	"controller/phases.quotaRemedy", "controller/phases/podcheck.fitsWithout",
 	"controller/policy/workload.withoutVolume", "instance/restore/imports.missingThumbprint",
 	"instance/objects/serverobjects.execSecret", "instance/objects/serverobjects.redactRefusal",
