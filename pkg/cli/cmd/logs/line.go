@@ -187,26 +187,42 @@ func IsAboutResource(rawLine, namespace, name string, replicas ...string) bool {
 		return false
 	}
 
-	if loggedNamespace, ok := fields["namespace"].(string); ok &&
-		loggedNamespace != "" &&
-		loggedNamespace != namespace {
+	if isAboutOtherNamespace(fields, namespace) {
 		return false
 	}
 
-	return containsValue(fields, func(value string) bool {
-		isResource := value == name || value == namespace+"/"+name
-		isReplica := slices.Contains(replicas, value) ||
-			slices.Contains(replicas, strings.TrimPrefix(value, namespace+"/"))
+	return containsField("", fields, func(key, value string) bool {
+		if key == "msg" || key == "namespace" {
+			return false
+		}
 
-		if isResource || isReplica {
+		value = strings.TrimPrefix(value, namespace+"/")
+		if value == name || slices.Contains(replicas, value) {
 			return true
 		}
 
-		// Without a list of replicas, every value of the form NAME-NUMBER counts as a replica.
+		// A replica can be newer than the list of replicas, or gone. Elsewhere than in a field for replicas,
+		// NAME-NUMBER can be the name of another server.
 		suffix, hasPrefix := strings.CutPrefix(value, name+"-")
+		canBeReplica := key == "replica" || key == "pod" || len(replicas) == 0
 
-		return hasPrefix && len(replicas) == 0 && isOrdinal(suffix)
+		return canBeReplica && hasPrefix && isOrdinal(suffix)
 	})
+}
+
+// isAboutOtherNamespace reports whether the fields of a log line place it outside a namespace. The line's own field
+// decides. Without one, the namespaces of the objects in the line do, as in the lines about events.
+func isAboutOtherNamespace(fields map[string]any, namespace string) bool {
+	if own, _ := fields["namespace"].(string); own != "" {
+		return own != namespace
+	}
+
+	namesAny := containsField("", fields, func(key, value string) bool { return key == "namespace" && value != "" })
+	namesThis := containsField("", fields, func(key, value string) bool {
+		return key == "namespace" && value == namespace
+	})
+
+	return namesAny && !namesThis
 }
 
 // isOrdinal reports whether s is a number such as the 2 in the replica name demo-2.
@@ -215,21 +231,20 @@ func isOrdinal(s string) bool {
 	return err == nil
 }
 
-// containsValue reports whether a decoded JSON value contains a matching string at any depth. It ignores
-// the message ("msg").
-func containsValue(v any, matches func(string) bool) bool {
+// containsField reports whether a decoded JSON value, which stands under key, has a matching string at any depth.
+func containsField(key string, v any, matches func(key, value string) bool) bool {
 	switch v := v.(type) {
 	case string:
-		return matches(v)
+		return matches(key, v)
 	case map[string]any:
-		for key, child := range v {
-			if key != "msg" && containsValue(child, matches) {
+		for childKey, child := range v {
+			if containsField(childKey, child, matches) {
 				return true
 			}
 		}
 	case []any:
 		for _, child := range v {
-			if containsValue(child, matches) {
+			if containsField(key, child, matches) {
 				return true
 			}
 		}

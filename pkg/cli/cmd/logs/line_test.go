@@ -91,8 +91,46 @@ func TestConcerns_FindsTheGroupAndItsReplicasOnly(t *testing.T) {
 		`{"msg":"x","ag":"other"}`:                                                    false,
 		`{"msg":"x","namespace":"test","name":"demo"}`:                                false,
 		`{"msg":"demo","ag":"other"}`:                                                 false,
-		`{"msg":"x","replica":"demo-7"}`:                                              false,
+		`{"msg":"x","group":"demo-7"}`:                                                false,
 		`no JSON about "demo"`:                                                        false,
+	} {
+		if got := IsAboutResource(raw, "prod", "demo", "demo-0", "demo-1"); got != want {
+			t.Errorf("%s: %v, want %v", raw, got, want)
+		}
+	}
+}
+
+func TestIsAboutResource_ReadsTheNamespaceAtAnyDepth(t *testing.T) {
+	t.Parallel()
+
+	for raw, want := range map[string]bool{
+		`{"msg":"x","object":{"name":"demo","namespace":"test"}}`:                false,
+		`{"msg":"x","event":{"regarding":{"name":"demo-1","namespace":"test"}}}`: false,
+		`{"msg":"x","objects":[{"name":"demo","namespace":"test"}]}`:             false,
+		`{"msg":"x","object":{"name":"demo","namespace":"prod"}}`:                true,
+		`{"msg":"x","name":"demo","namespace":"prod","to":{"namespace":"test"}}`: true,
+	} {
+		if got := IsAboutResource(raw, "prod", "demo", "demo-0", "demo-1"); got != want {
+			t.Errorf("%s: %v, want %v", raw, got, want)
+		}
+	}
+}
+
+func TestIsAboutResource_DoesNotTakeANamespaceForAName(t *testing.T) {
+	t.Parallel()
+
+	if IsAboutResource(`{"msg":"x","namespace":"shop","group":"other"}`, "shop", "shop", "shop-0") {
+		t.Error("a line about another group in the namespace shop counts for the group shop")
+	}
+}
+
+func TestIsAboutResource_KnowsAReplicaThatAppearsLater(t *testing.T) {
+	t.Parallel()
+
+	for raw, want := range map[string]bool{
+		`{"msg":"x","replica":"demo-7"}`:   true,
+		`{"msg":"x","pod":"prod/demo-7"}`:  true,
+		`{"msg":"x","replica":"demo-7-0"}`: false,
 	} {
 		if got := IsAboutResource(raw, "prod", "demo", "demo-0", "demo-1"); got != want {
 			t.Errorf("%s: %v, want %v", raw, got, want)
