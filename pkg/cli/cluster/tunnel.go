@@ -58,7 +58,7 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 
 	select {
 	case <-ready:
-	case err := <-done:
+	case err := <-done: // Until the tunnel is closed, the forwarder ends only with an error.
 		return nil, fmt.Errorf("forward to port %d of pod %s: %w", port, pod, err)
 	case <-ctx.Done():
 		// The dial has no deadline and hangs for a pod on a dead node, so it is left to finish in the background.
@@ -67,9 +67,14 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 	}
 
 	ports, err := forwarder.GetPorts()
-	if err != nil || len(ports) == 0 {
+	if err != nil {
 		tunnel.Close()
 		return nil, fmt.Errorf("forward to pod %s: no local port: %w", pod, err)
+	}
+
+	if len(ports) == 0 {
+		tunnel.Close()
+		return nil, fmt.Errorf("forward to pod %s: no local port", pod)
 	}
 
 	tunnel.addr = net.JoinHostPort("127.0.0.1", fmt.Sprint(ports[0].Local))

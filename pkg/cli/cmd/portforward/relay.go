@@ -41,12 +41,11 @@ func (r *relay) acceptConnections(ctx context.Context, listener net.Listener) er
 	defer wg.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	// When ctx ends, closing the listener and all connections unblocks Accept and the goroutines.
-	stop := context.AfterFunc(ctx, func() {
+	// When ctx ends or Accept fails, closing the listener and all connections unblocks Accept and the goroutines.
+	context.AfterFunc(ctx, func() {
 		_ = listener.Close()
 		r.closeConnections(func(string) bool { return true })
 	})
-	defer stop()
 	ticker := r.clk.NewTicker(podCheckInterval)
 	defer ticker.Stop()
 	wg.Go(func() { r.closeStaleConnectionsLoop(ctx, ticker) })
@@ -54,7 +53,7 @@ func (r *relay) acceptConnections(ctx context.Context, listener net.Listener) er
 	for {
 		conn, err := listener.Accept()
 		switch {
-		case ctx.Err() != nil:
+		case err != nil && ctx.Err() != nil:
 			return nil
 		case err != nil:
 			return fmt.Errorf("accept a connection on %s: %w", listener.Addr(), err)

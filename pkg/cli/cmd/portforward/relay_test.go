@@ -152,3 +152,46 @@ func TestRelay(t *testing.T) {
 		}
 	}
 }
+
+func TestRelay_ClosesItsConnectionsWhenTheListenerFails(t *testing.T) {
+	t.Parallel()
+	cluster := &fakeCluster{pods: []string{"demo-0"}}
+	streams, _, _, _ := iostreams.Test()
+	r := &relay{
+		servicePods: cluster.now,
+		dial:        cluster.dial,
+		clk:         clocktesting.NewFakeClock(time.Unix(0, 0)),
+		streams:     streams,
+	}
+
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	ended := make(chan error, 1)
+	go func() { ended <- r.acceptConnections(t.Context(), listener) }()
+
+	conn, err := net.Dial("tcp", listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	defer func() { _ = conn.Close() }()
+	_ = conn.SetDeadline(time.Now().Add(10 * time.Second))
+
+	fromPod := bufio.NewReader(conn)
+	if _, err := fromPod.ReadString('\n'); err != nil {
+		t.Fatal(err)
+	}
+
+	_ = listener.Close()
+
+	if _, err := fromPod.ReadByte(); !errors.Is(err, io.EOF) {
+		t.Fatalf("the connection was not closed: %v", err)
+	}
+
+	if err := <-ended; !errors.Is(err, net.ErrClosed) {
+		t.Errorf("got %v, want the listener's error", err)
+	}
+}
