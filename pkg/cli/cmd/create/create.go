@@ -252,10 +252,8 @@ func (o *options) validateServerFlags() error {
 		return usageErrorf("use Always, IfNotPresent or Never", "unknown image pull policy %q", settings.PullPolicy)
 	}
 
-	for flag, value := range map[string]string{"memory": settings.Memory, "cpu": settings.CPU} {
-		if _, err := resource.ParseQuantity(value); err != nil {
-			return usageErrorf("write it as 10Gi or 500m", "--%s %q is not a quantity: %v", flag, value, err)
-		}
+	if err := cmp.Or(validateQuantity("memory", settings.Memory), validateQuantity("cpu", settings.CPU)); err != nil {
+		return err
 	}
 
 	if err := validateNodeSelector(settings.NodeSelector); err != nil {
@@ -280,6 +278,15 @@ func (o *options) validateServerFlags() error {
 	if memory := resource.MustParse(settings.Memory); memory.Cmp(resource.MustParse("2000Mi")) < 0 {
 		return usageErrorf("use at least --memory 2000Mi",
 			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", settings.Memory)
+	}
+
+	return nil
+}
+
+// validateQuantity checks that the value of a flag is a quantity of Kubernetes.
+func validateQuantity(flag, value string) error {
+	if _, err := resource.ParseQuantity(value); err != nil {
+		return usageErrorf("write it as 10Gi or 500m", "--%s %q is not a quantity: %v", flag, value, err)
 	}
 
 	return nil

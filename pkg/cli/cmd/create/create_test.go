@@ -193,3 +193,17 @@ func TestReplicaList_FirstIsThePrimary(t *testing.T) {
 		t.Errorf("the first replica is %s", got)
 	}
 }
+
+func TestValidate_ReportsTheSameErrorFirstEveryTime(t *testing.T) {
+	t.Parallel()
+
+	for range 100 {
+		o := valid()
+		o.settings.Memory = "much"
+		o.settings.CPU = "many"
+
+		if err := o.validateServerFlags(); err == nil || !strings.HasPrefix(err.Error(), "--memory") {
+			t.Fatalf("got %v, want the error of --memory", err)
+		}
+	}
+}
