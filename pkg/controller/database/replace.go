@@ -77,7 +77,7 @@ func (r *Reconciler) acceptReplacement(
 	}
 
 	if err == nil {
-		_, err = parseSource(archive, db.DatabaseName(), replaceSpec.PointInTime, replaceSpec.NotBefore)
+		_, err = parseSource("replace", archive, db.DatabaseName(), replaceSpec.PointInTime, replaceSpec.NotBefore)
 	}
 
 	blockedOutcome, blocked := outcomeIfBlocked(db, server)
@@ -131,7 +131,7 @@ func buildReplaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
 	status := db.Status.Replacement
 	request := pendingReplaceRequest(db)
 	source, err := parseSource(
-		status.Request.Archive, db.DatabaseName(), status.Request.PointInTime, status.Request.NotBefore,
+		"replace", status.Request.Archive, db.DatabaseName(), status.Request.PointInTime, status.Request.NotBefore,
 	)
 
 	return ag.ReplaceTask{

@@ -68,7 +68,9 @@ func (r *Reconciler) beginRestore(db *v1alpha1.SQLServerDatabase, server declare
 	restoreFrom := db.Spec.RestoreFrom
 	archive, err := resolveOwnArchive(server, restoreFrom.Archive)
 	if err == nil {
-		_, err = parseSource(archive, restoreFrom.Database, restoreFrom.PointInTime, restoreFrom.NotBefore)
+		_, err = parseSource(
+			"restoreFrom", archive, restoreFrom.Database, restoreFrom.PointInTime, restoreFrom.NotBefore,
+		)
 	}
 
 	if err != nil {
@@ -114,9 +116,9 @@ func resolveOwnArchive(server declared.Server, requestedArchive string) (string,
 }
 
 // parseSource converts the text fields of a restore request into a backup.Source. pointInTime is empty, an RFC 3339
-// time, or [backup.NamePrefix] followed by the name of a backup.
-func parseSource(archive, database, pointInTime, notBefore string) (backup.Source, error) {
-	earliest, notBeforeErr := parseTime("notBefore", notBefore)
+// time, or [backup.NamePrefix] followed by the name of a backup. Errors name a field as a part of parentField.
+func parseSource(parentField, archive, database, pointInTime, notBefore string) (backup.Source, error) {
+	earliest, notBeforeErr := parseTime(parentField+".notBefore", notBefore)
 	source := backup.Source{Archive: archive, Database: database, NotBefore: earliest}
 
 	var pointErr error
@@ -125,7 +127,7 @@ func parseSource(archive, database, pointInTime, notBefore string) (backup.Sourc
 		source.At = backup.NoMoment() // a time that older instance managers refuse, as they know no named backups
 		pointErr = backup.CheckName(name)
 	} else {
-		source.At, pointErr = parseTime("pointInTime", pointInTime)
+		source.At, pointErr = parseTime(parentField+".pointInTime", pointInTime)
 	}
 
 	if pointErr != nil {
@@ -135,7 +137,7 @@ func parseSource(archive, database, pointInTime, notBefore string) (backup.Sourc
 	return source, notBeforeErr
 }
 
-// parseTime parses a field of restoreFrom as an RFC 3339 time. It returns the zero time for an empty field.
+// parseTime parses a field as an RFC 3339 time. It returns the zero time for an empty field.
 func parseTime(field, text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
@@ -143,7 +145,7 @@ func parseTime(field, text string) (time.Time, error) {
 
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil || at.IsZero() {
-		return at, fmt.Errorf("restoreFrom.%s must be a time such as 2026-12-17T14:00:00Z, got %q", field, text)
+		return at, fmt.Errorf("%s must be a time such as 2026-12-17T14:00:00Z, got %q", field, text)
 	}
 
 	return at, nil
@@ -268,7 +270,7 @@ func (p restorePass) buildTask() (ag.RestoreTask, error) {
 
 	var err error
 	task.Source, err = parseSource(
-		p.status.Archive, p.status.Database, p.status.Request.PointInTime, p.status.Request.NotBefore,
+		"restoreFrom", p.status.Archive, p.status.Database, p.status.Request.PointInTime, p.status.Request.NotBefore,
 	)
 
 	return task, err
