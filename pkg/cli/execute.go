@@ -32,9 +32,14 @@ func Args(argv []string) []string {
 
 // Execute runs the command that args name, prints any error with its hints, and returns the exit code.
 func Execute(ctx context.Context, root *cobra.Command, streams *iostreams.IOStreams, args []string) exit.Code {
+	args = joinDryRunMode(root, args)
 	root.SetArgs(args)
 
-	err := root.ExecuteContext(ctx)
+	err := checkVerb(root, args)
+	if err == nil {
+		err = root.ExecuteContext(ctx)
+	}
+
 	if err == nil {
 		return exit.OK
 	}

@@ -115,6 +115,10 @@ Every verb works in the namespace of the current context unless you set -n.`,
 				return err
 			}
 
+			if err := resolveNames(c, args, f); err != nil {
+				return err
+			}
+
 			if ownPreRun != nil {
 				if err := ownPreRun(c, args); err != nil {
 					return err
@@ -142,6 +146,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 	root.SetHelpCommandGroupID(groupShell)
 	help.AddTo(root, s, sharedFlags)
 	markArgumentErrorsAsUsage(root)
+	unifyDryRun(root)
 
 	return root
 }
@@ -224,15 +229,12 @@ func rejectUnknownVerb(programName string) cobra.PositionalArgs {
 	}
 }
 
-// explainFlagError turns an error in the flags into a usage error with a hint. --dry-run gets its own hints, because it
-// takes a value in some commands and none in others.
+// explainFlagError turns an error in the flags into a usage error with a hint. --dry-run gets its own hint, because
+// some commands have no dry run on the server.
 func explainFlagError(cmd *cobra.Command, err error) error {
-	if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok && e.GetSpecifiedName() == "dry-run" {
-		return exit.With(exit.Usage, "use --dry-run=client or --dry-run=server", err)
-	}
-
 	if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok && e.GetFlag().Name == "dry-run" {
-		return exit.Errorf(exit.Usage, "use --dry-run alone", "--dry-run of %s takes no value", cmd.CommandPath())
+		return exit.Errorf(exit.Usage, "use --dry-run alone",
+			"--dry-run of %s takes no value other than client or none", cmd.CommandPath())
 	}
 
 	return exit.With(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()), err)
@@ -264,10 +266,7 @@ func sendsRequests(helpGroup string, cmd *cobra.Command) bool {
 		return false
 	}
 
-	dryRun := cmd.Flag("dry-run")
-	isDryRun := dryRun != nil && dryRun.Value.String() != "" && dryRun.Value.String() != "false"
-
-	return cmd.Runnable() && !isDryRun
+	return cmd.Runnable() && !isDryRun(cmd)
 }
 
 // markArgumentErrorsAsUsage wraps the argument check of cmd and of all its subcommands, so that an error without an

@@ -145,9 +145,11 @@ func (c *Call) LoadAny(ctx context.Context) error {
 	case instanceErr == nil:
 		c.Instance = instance
 		return nil
-	case apierrors.IsNotFound(instanceErr), meta.IsNoMatchError(instanceErr), apierrors.IsForbidden(instanceErr):
+	case apierrors.IsNotFound(instanceErr), meta.IsNoMatchError(instanceErr):
 		return exit.Errorf(exit.NotFound, c.Command("status")+" lists all groups and instances",
 			"there is no availability group or instance %s in namespace %s", c.Name, c.Namespace)
+	case apierrors.IsForbidden(instanceErr):
+		return exit.InstanceForbidden(c.Namespace, c.Name, instanceErr)
 	default:
 		return c.explainAPIError(instanceErr, "read", "get")
 	}

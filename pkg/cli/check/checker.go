@@ -26,6 +26,8 @@ type Checker struct {
 	LookUpAccount func(ctx context.Context, namespace, pod string) error
 	// Namespace is where groups will be created, or where they are checked.
 	Namespace string
+	// LabelsClause says which servers Client lists, such as " with the labels team=shop". It is empty if it lists all.
+	LabelsClause string
 	// Self formats the commands in hints.
 	Self cmdline.Program
 	// Render holds the options of the installation to check for.

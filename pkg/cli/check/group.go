@@ -210,7 +210,7 @@ func (ch *Checker) reportNoServer(s *section, namespace, name string) {
 		where = "any namespace"
 	}
 
-	s.addOK(rowNoServer, "there is no group or instance in "+where)
+	s.addOK(rowNoServer, "there is no group or instance"+ch.LabelsClause+" in "+where)
 }
 
 // checkNamespaceWatched adds a failure if none of the operators watches the namespace. findErr is the error from

@@ -33,6 +33,8 @@ type Event struct {
 	Code    string    `json:"code"` // code for explain; empty if there is none
 	Object  string    `json:"object"`
 	Message string    `json:"message"`
+	// Namespace is set only in a list of the events of several servers.
+	Namespace string `json:"namespace,omitempty"`
 
 	// UID identifies a series of equal events.
 	UID string `json:"-"`
@@ -52,12 +54,50 @@ func EventsOf(ctx context.Context, kube client.Client, namespace, name string) (
 	return events, err
 }
 
+// EventsOfServers returns the events of several groups and instances, and of their other objects, with one request.
+// namespace is that of the servers, or "" if they are in several.
+func EventsOfServers(
+	ctx context.Context,
+	kube client.Client,
+	namespace string,
+	servers []client.Object,
+) ([]Event, error) {
+	filtersByNamespace := map[string][]objectFilter{}
+	for _, server := range servers {
+		group, _ := server.(*v1alpha1.SQLServerAvailabilityGroup)
+		filters := filtersByNamespace[server.GetNamespace()]
+		filtersByNamespace[server.GetNamespace()] = append(filters, objectFilterOf(server.GetName(), group))
+	}
+
+	var list corev1.EventList
+	if err := kube.List(ctx, &list, client.InNamespace(namespace)); err != nil {
+		return nil, fmt.Errorf("list events: %w", err)
+	}
+
+	var events []Event
+	for i := range list.Items {
+		source := &list.Items[i]
+
+		acceptsSource := func(isRelevant objectFilter) bool { return isRelevant(source.InvolvedObject) }
+		if slices.ContainsFunc(filtersByNamespace[source.Namespace], acceptsSource) {
+			event := convertEvent(source, "")
+			event.Namespace = source.Namespace
+			events = append(events, event)
+		}
+	}
+
+	return events, nil
+}
+
+// objectFilter reports whether an object belongs to a certain group or instance.
+type objectFilter func(corev1.ObjectReference) bool
+
 // readEvents returns the events of a namespace whose object isRelevant accepts.
 func readEvents(
 	ctx context.Context,
 	kube client.Client,
 	namespace string,
-	isRelevant func(corev1.ObjectReference) bool,
+	isRelevant objectFilter,
 ) ([]Event, error) {
 	var list corev1.EventList
 	if err := kube.List(ctx, &list, client.InNamespace(namespace)); err != nil {
@@ -85,29 +125,33 @@ func SortEvents(list []Event) {
 	})
 }
 
-// newObjectFilter returns a function that reports whether an object belongs to the named group or instance, to select
-// its events. If the group cannot be found, it assumes a single replica, which covers an instance and a deleted
-// resource.
-func newObjectFilter(
-	ctx context.Context,
-	kube client.Client,
-	namespace, name string,
-) (func(corev1.ObjectReference) bool, error) {
-	isServerKind := map[string]bool{kindGroup: true, kindInstance: true}
-	var replicas []string
-
+// newObjectFilter returns the filter for the events of the named group or instance. If the group cannot be found, it
+// assumes a single replica, which covers an instance and a deleted resource.
+func newObjectFilter(ctx context.Context, kube client.Client, namespace, name string) (objectFilter, error) {
 	var group v1alpha1.SQLServerAvailabilityGroup
+
 	err := kube.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &group)
 	switch {
 	case err == nil:
-		replicas = group.ReplicaNames()
-	case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err):
-		return nil, fmt.Errorf("read %s: %w", name, err)
-	default:
-		replicas = []string{name + "-0"}
+		return objectFilterOf(name, &group), nil
+	case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
+		return objectFilterOf(name, nil), nil
 	}
 
-	names := dependentObjectNames(name, &group, replicas)
+	return nil, fmt.Errorf("read %s: %w", name, err)
+}
+
+// objectFilterOf returns the filter for the events of a server. group is nil for an instance.
+func objectFilterOf(name string, group *v1alpha1.SQLServerAvailabilityGroup) objectFilter {
+	replicas := []string{name + "-0"}
+	if group == nil {
+		group = &v1alpha1.SQLServerAvailabilityGroup{}
+	} else {
+		replicas = group.ReplicaNames()
+	}
+
+	isServerKind := map[string]bool{kindGroup: true, kindInstance: true}
+	names := dependentObjectNames(name, group, replicas)
 
 	return func(ref corev1.ObjectReference) bool {
 		switch {
@@ -120,7 +164,7 @@ func newObjectFilter(
 		}
 
 		return names[ref.Name]
-	}, nil
+	}
 }
 
 // dependentObjectNames returns the names of the Services, Secrets, pods and other objects that the operator creates for

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -365,6 +366,10 @@ func kindsOf(cmd *cobra.Command) Kinds {
 func typedServerName(placeholders, args []string) string {
 	for i, placeholder := range placeholders {
 		if placeholder == "NAME" && i < len(args) {
+			if server, err := arguments.ParseServer(args[i]); err == nil && server.Kind != "" {
+				return server.Name
+			}
+
 			return args[i]
 		}
 	}

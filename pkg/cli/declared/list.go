@@ -5,6 +5,7 @@ package declared
 import (
 	"context"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/selection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
@@ -39,6 +41,14 @@ type List[T any] struct {
 	Row    func(T) []string
 	// EmptyMessage is printed after the server's name if it has no items.
 	EmptyMessage string
+	// OwnerOf returns the place where an item names its server.
+	OwnerOf func(*T) *Owner
+}
+
+// Owner is the group or instance of an item. It is set only in a list without the name of a server.
+type Owner struct {
+	Namespace string `json:"namespace,omitempty"`
+	Server    string `json:"server,omitempty"`
 }
 
 // document is the machine-readable output of list.
@@ -52,27 +62,40 @@ type document[T any] struct {
 func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	call := &change.Call{Factory: f, Streams: s, Verb: l.Noun + " list"}
 	output := ui.NewOutput()
+	selected := &selection.Flags{}
 	cmd := &cobra.Command{
-		Use:     "list NAME",
-		Short:   l.Short,
-		Example: fmt.Sprintf("  %[1]s %[2]s list demo\n\n  %[1]s %[2]s list demo -o json", f.Name(), l.Noun),
-		Args:    arguments.OneName("group or instance"),
+		Use:   "list [NAME]",
+		Short: l.Short,
+		Example: fmt.Sprintf(`  %[1]s %[2]s list demo
+
+  # of all groups and instances
+  %[1]s %[2]s list -A -o json`, f.Name(), l.Noun),
+		Args: arguments.Between(0, 1, "group or instance name"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := output.Validate(); err != nil {
+				return err
+			}
+
+			if len(args) == 0 {
+				return l.printItemsOfServers(cmd.Context(), call, selected, output)
+			}
+
 			call.Name = args[0]
-			return l.printItems(cmd.Context(), call, output)
+			if err := selected.Validate(call.Name); err != nil {
+				return err
+			}
+
+			return l.printItemsOfServer(cmd.Context(), call, output)
 		},
 	}
 	output.AddTo(cmd)
+	selected.AddTo(cmd)
 
 	return cmd
 }
 
-// printItems prints the databases or logins of the call's server: as a table, or in the format that -o selects.
-func (l List[T]) printItems(ctx context.Context, call *change.Call, output *ui.Output) error {
-	if err := output.Validate(); err != nil {
-		return err
-	}
-
+// printItemsOfServer prints the databases or logins of the call's server.
+func (l List[T]) printItemsOfServer(ctx context.Context, call *change.Call, output *ui.Output) error {
 	if err := call.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -82,27 +105,30 @@ func (l List[T]) printItems(ctx context.Context, call *change.Call, output *ui.O
 		return err
 	}
 
-	names := make([]string, 0, len(items))
-	rows := make([][]string, 0, len(items))
-	for _, item := range items {
-		row := l.Row(item)
-		names = append(names, l.Noun+"/"+row[0])
-		rows = append(rows, row)
-	}
-
 	switch {
 	case !output.IsText():
-		const compact = false
-
-		return output.Write(call.Streams.Out, document[T]{
-			APIVersion: cmdline.APIVersion,
-			Kind:       l.Kind,
-			Items:      items,
-		}, compact, names...)
-	case len(rows) == 0:
+		return l.writeDocument(call.Streams.Out, output, items)
+	case len(items) == 0:
 		fmt.Fprintf(call.Streams.ErrOut, "%s %s\n", call.Name, l.EmptyMessage)
 		return nil
 	}
 
+	rows := make([][]string, 0, len(items))
+	for _, item := range items {
+		rows = append(rows, l.Row(item))
+	}
+
 	return ui.WriteTable(call.Streams.Out, l.Header, rows)
+}
+
+// writeDocument prints the items in the format that -o selects.
+func (l List[T]) writeDocument(w io.Writer, output *ui.Output, items []T) error {
+	const compact = false
+
+	names := make([]string, 0, len(items))
+	for _, item := range items {
+		names = append(names, l.Noun+"/"+l.Row(item)[0])
+	}
+
+	return output.Write(w, document[T]{APIVersion: cmdline.APIVersion, Kind: l.Kind, Items: items}, compact, names...)
 }

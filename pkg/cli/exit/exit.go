@@ -57,6 +57,13 @@ func With(code Code, hint string, err error) error {
 	return &Error{Code: code, Err: err, Hint: hint}
 }
 
+// InstanceForbidden returns the error for a name that no group has, if the user may not look for an instance.
+func InstanceForbidden(namespace, name string, err error) error {
+	return Errorf(Forbidden, "check the name, or ask an administrator for get on sqlserverinstances",
+		"there is no availability group %s in namespace %s, and you are not allowed to read instances: %w",
+		name, namespace, err)
+}
+
 // Silent returns an error that only sets the exit code, for a command that has already printed its result. It returns
 // nil for OK.
 func Silent(code Code) error {

@@ -104,7 +104,8 @@ func needsByVerb() map[string]Need {
 		"events": {
 			Level: View,
 			Rules: []Rule{
-				optional(readGroup("get")),
+				optional(readGroup("get", "list")),
+				optional(readInstance("get", "list")),
 				rule("read events", "", "events", InNamespace, "list"),
 				optional(rule("find the operator", apps, "deployments", InCluster, "list")),
 				optional(rule("read its events", "", "events", AtOperator, "list")),
@@ -136,7 +137,8 @@ func needsByVerb() map[string]Need {
 			Level: View,
 			Rules: []Rule{
 				readGroup("get"),
-				optional(readInstance("get")),
+				optional(rule("without a name: find the groups", v1alpha1.Group, groups, InNamespace, "list")),
+				optional(readInstance("get", "list")),
 				rule("see which databases are declared", v1alpha1.Group, databases, InNamespace, "list"),
 				optional(rule("ask the primary's instance manager which databases it has",
 					"", "pods/proxy", InNamespace, "get")),
@@ -236,7 +238,8 @@ func needsByVerb() map[string]Need {
 			Level: View,
 			Rules: []Rule{
 				readGroup("get"),
-				optional(readInstance("get")),
+				optional(rule("without a name: find the groups", v1alpha1.Group, groups, InNamespace, "list")),
+				optional(readInstance("get", "list")),
 				rule("see which logins are declared", v1alpha1.Group, logins, InNamespace, "list"),
 			},
 		},

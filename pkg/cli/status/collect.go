@@ -340,8 +340,9 @@ func (c *Collector) ReadResource(
 	switch {
 	case err == nil:
 		return nil, &instance, nil
-	// The permission to read instances is optional, so a user without it gets the same answer.
-	case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
+	case apierrors.IsForbidden(err):
+		return nil, nil, exit.InstanceForbidden(c.Namespace, name, err)
+	case apierrors.IsNotFound(err):
 		return nil, nil, exit.Errorf(exit.NotFound, c.Self.Command("list")+" shows all groups and instances",
 			"there is no availability group or instance %s in namespace %s", name, c.Namespace)
 	}

@@ -283,7 +283,7 @@ func TestDryRun_SaysWhereItTakesNoValue(t *testing.T) {
 	t.Parallel()
 
 	root, s, _, errOut := newRoot()
-	if code := cli.Execute(t.Context(), root, s, []string{"uninstall", "--dry-run=client"}); code != exit.Usage ||
+	if code := cli.Execute(t.Context(), root, s, []string{"uninstall", "--dry-run=server"}); code != exit.Usage ||
 		!strings.Contains(errOut.String(), "takes no value") {
 		t.Errorf("exit %d, %s", code, errOut)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/selection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
@@ -28,6 +29,7 @@ type Options struct {
 	Name              string
 	Pre               bool
 	AllNamespaces     bool
+	Labels            selection.Labels
 	OperatorNamespace string
 	Output            string
 	Production        bool
@@ -91,6 +93,7 @@ Exit status: 0 for success, notes or warnings, 1 if a check failed, 10 for warni
 	flags := cmd.Flags()
 	flags.BoolVar(&o.Pre, "pre", false, "Check whether the operator can be installed here")
 	flags.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Check the groups and instances of all namespaces")
+	o.Labels.AddTo(cmd)
 	flags.StringVar(&o.OperatorNamespace, "operator-namespace", o.OperatorNamespace,
 		"With --pre: namespace to install the operator in")
 	flags.StringVarP(&o.Output, "output", "o", o.Output, "Output format: text, short (problems only) or json")
@@ -113,6 +116,8 @@ func (o *Options) Validate() error {
 	switch {
 	case o.Pre && o.Name != "":
 		return exit.Errorf(exit.Usage, "leave out the name", "--pre checks the cluster, not %s", o.Name)
+	case o.Pre && o.Labels.String() != "":
+		return exit.Errorf(exit.Usage, "leave out --selector", "--pre checks the cluster, not groups or instances")
 	case o.Pre && o.Production:
 		return exit.Errorf(exit.Usage, "use --production once a group or an instance exists",
 			"--pre and --production cannot be combined")
@@ -179,9 +184,10 @@ func (o *Options) newChecker() (*check.Checker, error) {
 	installOptions.Namespace = o.OperatorNamespace
 
 	return &check.Checker{
-		Client:        kubeClient,
+		Client:        o.Labels.Filter(kubeClient),
 		Server:        check.NewAPIServerReader(config, o.Factory.Clock()),
 		Namespace:     namespace,
+		LabelsClause:  o.Labels.Clause(),
 		Self:          o.Factory.Program(),
 		Render:        installOptions,
 		LookUpAccount: managers.LookUpAccount,

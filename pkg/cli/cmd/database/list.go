@@ -21,6 +21,7 @@ import (
 
 // Item is one database.
 type Item struct {
+	declared.Owner
 	Name string `json:"name"`
 	// Replicas are those that have a copy in the group. The list is empty for a database outside the group.
 	Replicas []string `json:"replicas"`
@@ -46,6 +47,7 @@ var listCommand = declared.List[Item]{
 		return []string{item.Name, strings.Join(item.Replicas, ", "), item.DeclaredBy, item.Reason}
 	},
 	EmptyMessage: "has no databases that are declared or in the group.",
+	OwnerOf:      func(item *Item) *declared.Owner { return &item.Owner },
 	Items: func(ctx context.Context, call *change.Call) ([]Item, error) {
 		objects, err := listDatabaseObjects(ctx, call)
 		if err != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/selection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -44,6 +45,7 @@ type Options struct {
 	Since      time.Duration
 	Warnings   bool
 	NoOperator bool
+	Selection  selection.Flags
 	Output     *ui.Output
 
 	Factory factory.Factory
@@ -54,11 +56,11 @@ type Options struct {
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput()}
 	cmd := &cobra.Command{
-		Use:   "events NAME",
+		Use:   "events [NAME]",
 		Short: "Show the events of a group or an instance in time order",
 		Long: `Show the events of an availability group or instance, of its pods, volumes, Lease, Services and Secrets,
 and of the operator, newest last. By default Kubernetes keeps events for an hour; role changes are kept longer:
-see history.`,
+see history. Without a name, show those of all groups and instances in the namespace.`,
 		Example: fmt.Sprintf(`  # all events
   %[1]s events demo
 
@@ -66,14 +68,21 @@ see history.`,
   %[1]s events demo -w
 
   # warnings of the last ten minutes
-  %[1]s events demo --warnings --since 10m`, f.Name()),
-		Args: arguments.OneName("group or instance"),
+  %[1]s events demo --warnings --since 10m
+
+  # warnings of all groups and instances
+  %[1]s events -A --warnings`, f.Name()),
+		Args: arguments.Between(0, 1, "group or instance name"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name = args[0]
+			if len(args) == 1 {
+				o.Name = args[0]
+			}
+
 			return o.Run(cmd.Context())
 		},
 	}
 	o.Output.AddTo(cmd)
+	o.Selection.AddTo(cmd)
 	flags := cmd.Flags()
 	flags.BoolVarP(&o.Watch, "watch", "w", false, "Keep watching for new events")
 	flags.DurationVar(&o.Interval, "interval", 2*time.Second, "With -w: time between two checks")
@@ -88,6 +97,10 @@ see history.`,
 // Run prints the events once, or keeps watching.
 func (o *Options) Run(ctx context.Context) error {
 	if err := o.Output.Validate(); err != nil {
+		return err
+	}
+
+	if err := o.Selection.Validate(o.Name); err != nil {
 		return err
 	}
 
@@ -107,6 +120,10 @@ func (o *Options) Run(ctx context.Context) error {
 	namespace, _, err := o.Factory.Namespace()
 	if err != nil {
 		return err
+	}
+
+	if o.Selection.AllNamespaces {
+		namespace = ""
 	}
 
 	document, err := o.listEvents(ctx, c, namespace)
@@ -192,7 +209,7 @@ func (o *Options) listEvents(ctx context.Context, c client.Client, namespace str
 		Items:      []cluster.Event{},
 		Errors:     []string{},
 	}
-	resourceEvents, err := cluster.EventsOf(ctx, c, namespace, o.Name)
+	resourceEvents, warnings, err := o.readServerEvents(ctx, c, namespace)
 	switch {
 	case meta.IsNoMatchError(err):
 		return document, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
@@ -202,8 +219,15 @@ func (o *Options) listEvents(ctx context.Context, c client.Client, namespace str
 	}
 
 	document.Items = append(document.Items, resourceEvents...)
+	document.Errors = append(document.Errors, warnings...)
+
 	if !o.NoOperator {
 		operatorEvents, failures := cluster.OperatorEvents(ctx, c, namespace)
+
+		// With -A, the Lease of a group in the operator's namespace passes for the operator's own.
+		operatorEvents = slices.DeleteFunc(operatorEvents, func(event cluster.Event) bool {
+			return slices.ContainsFunc(resourceEvents, func(other cluster.Event) bool { return other.UID == event.UID })
+		})
 		document.Items = append(document.Items, operatorEvents...)
 		document.Errors = append(document.Errors, failures...)
 	}
@@ -218,6 +242,46 @@ func (o *Options) listEvents(ctx context.Context, c client.Client, namespace str
 	cluster.SortEvents(document.Items)
 
 	return document, nil
+}
+
+// readServerEvents returns the events of the named server or, without a name, of those that -A and -l select. The
+// warnings say which servers are missing.
+func (o *Options) readServerEvents(
+	ctx context.Context,
+	c client.Client,
+	namespace string,
+) (events []cluster.Event, warnings []string, err error) {
+	if o.Name != "" {
+		events, err = cluster.EventsOf(ctx, c, namespace, o.Name)
+		return events, nil, err
+	}
+
+	servers, err := o.Selection.List(ctx, o.Factory)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	events, err = cluster.EventsOfServers(ctx, c, namespace, servers.Items)
+
+	return events, servers.Warnings, err
+}
+
+// describeServers names the server or the servers whose events are shown, for a message.
+func (o *Options) describeServers(namespace string) string {
+	if o.Name == "" {
+		return o.Selection.Describe(namespace)
+	}
+
+	return o.Name + " in namespace " + namespace
+}
+
+// describeObject returns the object of an event as the text shows it: with -A, after its namespace.
+func (o *Options) describeObject(event cluster.Event) string {
+	if o.Selection.AllNamespaces && event.Namespace != "" {
+		return event.Namespace + "/" + event.Object
+	}
+
+	return event.Object
 }
 
 // printEvents prints the events in the format of --output. As text, each event is one line, and the sources that could
@@ -238,15 +302,15 @@ func (o *Options) printEvents(document Document) error {
 	}
 
 	if len(document.Items) == 0 && !o.Watch {
-		fmt.Fprintf(streams.ErrOut, "No events of %s in namespace %s; by default Kubernetes keeps them for an hour.\n",
-			document.Name, document.Namespace)
+		fmt.Fprintf(streams.ErrOut, "No events of %s; by default Kubernetes keeps them for an hour.\n",
+			o.describeServers(document.Namespace))
 
 		return nil
 	}
 
 	objectWidth := 0
 	for _, event := range document.Items {
-		objectWidth = max(objectWidth, len(event.Object))
+		objectWidth = max(objectWidth, len(o.describeObject(event)))
 	}
 
 	var b strings.Builder
@@ -280,6 +344,6 @@ func (o *Options) formatEvent(event cluster.Event, objectWidth int) string {
 	message := iostreams.EscapeLine(strings.ReplaceAll(event.Message, "\n", " "))
 
 	return fmt.Sprintf("%s  %s  %-*s  %s: %s%s%s\n",
-		iostreams.Paint(useColor, iostreams.StyleDim, humanize.RFC3339(event.Time)), kind, objectWidth, event.Object,
-		event.Reason, message, repeats, code)
+		iostreams.Paint(useColor, iostreams.StyleDim, humanize.RFC3339(event.Time)), kind, objectWidth,
+		o.describeObject(event), event.Reason, message, repeats, code)
 }

@@ -26,8 +26,8 @@ SQL Server stays stopped when the pod or the operator restarts; the pod, the vol
 fenced the replica, when and why is recorded in an annotation of the group.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()),
-					"unknown verb %q: expected on, off or list", args[0])
+				hint := arguments.DidYouMean(cmd, args[0]) + fmt.Sprintf("see %s --help", cmd.CommandPath())
+				return exit.Errorf(exit.Usage, hint, "unknown verb %q: expected on, off or list", args[0])
 			}
 
 			return nil

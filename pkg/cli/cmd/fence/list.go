@@ -7,22 +7,17 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/selection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
-
-// listTimeout limits the reading of the groups and instances.
-const listTimeout = 30 * time.Second
 
 // List is the JSON or YAML output of `fence list`.
 type List struct {
@@ -43,11 +38,11 @@ type Item struct {
 }
 
 type listOptions struct {
-	name          string
-	allNamespaces bool
-	output        *ui.Output
-	factory       factory.Factory
-	streams       *iostreams.IOStreams
+	name      string
+	selection selection.Flags
+	output    *ui.Output
+	factory   factory.Factory
+	streams   *iostreams.IOStreams
 }
 
 // newListCommand returns the command `fence list`.
@@ -67,7 +62,7 @@ func newListCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		},
 	}
 	o.output.AddTo(cmd)
-	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false, "List the fenced replicas of all namespaces")
+	o.selection.AddTo(cmd)
 
 	return cmd
 }
@@ -158,77 +153,21 @@ func replicaState(object client.Object, replica string) string {
 	return ""
 }
 
-// listServers returns the group or instance that the user has named. Without a name, it returns all groups and
-// instances of the namespace, or of all namespaces with -A.
+// listServers returns the group or instance that the user has named or, without a name, those that -A and -l select.
 func (o *listOptions) listServers(ctx context.Context) ([]client.Object, error) {
-	namespace, _, err := o.factory.Namespace()
-	if err != nil {
-		return nil, err
-	}
-
-	c, err := o.factory.Client()
-	if err != nil {
-		return nil, err
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-
 	if o.name != "" {
-		return o.getNamedServer(ctx, c, namespace)
-	}
-
-	var opts []client.ListOption
-	if !o.allNamespaces {
-		opts = append(opts, client.InNamespace(namespace))
-	}
-
-	var groups v1alpha1.SQLServerAvailabilityGroupList
-	if err := c.List(ctx, &groups, opts...); err != nil {
-		if meta.IsNoMatchError(err) {
-			return nil, exit.Errorf(exit.NotFound, o.factory.Program().In("").Install(),
-				"the operator is not installed in this cluster")
+		call := &change.Call{Factory: o.factory, Streams: o.streams, Verb: "fence list", Name: o.name}
+		if err := call.LoadAny(ctx); err != nil {
+			return nil, err
 		}
 
-		return nil, fmt.Errorf("list availability groups: %w", err)
+		return []client.Object{call.Object()}, nil
 	}
 
-	var servers []client.Object
-	for i := range groups.Items {
-		servers = append(servers, &groups.Items[i])
+	servers, err := o.selection.List(ctx, o.factory)
+	for _, warning := range servers.Warnings {
+		fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkWarn), warning)
 	}
 
-	var instances v1alpha1.SQLServerInstanceList
-	if err := c.List(ctx, &instances, opts...); err != nil {
-		fmt.Fprintf(o.streams.ErrOut, "%s instances are not included: %v\n", o.streams.Mark(iostreams.MarkWarn), err)
-	}
-
-	for i := range instances.Items {
-		servers = append(servers, &instances.Items[i])
-	}
-
-	return servers, nil
-}
-
-// getNamedServer returns the group or instance that the user has named, as a list of one. It looks for a group first.
-func (o *listOptions) getNamedServer(ctx context.Context, c client.Client, namespace string) ([]client.Object, error) {
-	key := client.ObjectKey{Namespace: namespace, Name: o.name}
-
-	group := &v1alpha1.SQLServerAvailabilityGroup{}
-	err := c.Get(ctx, key, group)
-	if err == nil {
-		return []client.Object{group}, nil
-	}
-
-	if !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err) {
-		return nil, fmt.Errorf("read availability group %s: %w", o.name, err)
-	}
-
-	instance := &v1alpha1.SQLServerInstance{}
-	if err := c.Get(ctx, key, instance); err != nil {
-		return nil, exit.Errorf(exit.NotFound, o.factory.Program().Command("status")+" lists all groups and instances",
-			"there is no availability group or instance %s in namespace %s", o.name, namespace)
-	}
-
-	return []client.Object{instance}, nil
+	return servers.Items, err
 }

@@ -12,6 +12,7 @@ import (
 
 // Item is one login.
 type Item struct {
+	declared.Owner
 	Name string `json:"name"`
 	// DeclaredBy is the name of its object.
 	DeclaredBy string `json:"declaredBy"`
@@ -38,6 +39,7 @@ var listCommand = declared.List[Item]{
 		return []string{item.Name, item.describeAccess(), item.Secret, item.Reason}
 	},
 	EmptyMessage: "has no declared logins. Logins that were created with T-SQL are not listed.",
+	OwnerOf:      func(item *Item) *declared.Owner { return &item.Owner },
 	Items: func(ctx context.Context, call *change.Call) ([]Item, error) {
 		all, err := declared.Logins(ctx, call.Client, call.Namespace, call.Name)
 		items := make([]Item, 0, len(all))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -22,8 +23,8 @@ func NewMaintenance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 These are the names that the verbs had in release 0.1.0; use %[1]s pause and %[1]s resume.`, f.Name()),
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return exit.Errorf(exit.Usage, fmt.Sprintf("see %s --help", cmd.CommandPath()),
-					"unknown verb %q: expected on or off", args[0])
+				hint := arguments.DidYouMean(cmd, args[0]) + fmt.Sprintf("see %s --help", cmd.CommandPath())
+				return exit.Errorf(exit.Usage, hint, "unknown verb %q: expected on or off", args[0])
 			}
 
 			return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/selection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
@@ -21,6 +22,7 @@ import (
 type Options struct {
 	Name          string
 	AllNamespaces bool
+	Labels        selection.Labels
 	Watch         bool
 	Interval      time.Duration
 	Until         string
@@ -46,6 +48,7 @@ func (o *Options) addListFlags(cmd *cobra.Command) {
 	o.Output.AddTo(cmd)
 	flags := cmd.Flags()
 	flags.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
+	o.Labels.AddTo(cmd)
 	flags.BoolVarP(&o.Watch, "watch", "w", false, "Keep watching, and show every change")
 	flags.DurationVar(&o.Interval, "interval", 2*time.Second, "With -w: time between two checks")
 	flags.StringVar(&o.Until, "until", "", "With -w: stop when the state is \"healthy\"")

@@ -16,6 +16,8 @@ import (
 // runList shows all groups and instances, worst first. It reads only the resources, and whether an
 // operator is running.
 func (o *Options) runList(ctx context.Context, collector *status.Collector) error {
+	collector.Client = o.Labels.Filter(collector.Client)
+
 	return o.showScreens(ctx, func(ctx context.Context) (screen, error) {
 		doc, err := collector.List(ctx, o.AllNamespaces)
 		if err != nil {
@@ -41,7 +43,9 @@ func (l *listScreen) writeText(w io.Writer) error {
 	}
 
 	if len(l.doc.Items) == 0 {
-		fmt.Fprintf(streams.ErrOut, "No availability group or instance in %s.\n", l.namespaceText)
+		fmt.Fprintf(streams.ErrOut, "No availability group or instance%s in %s.\n",
+			l.options.Labels.Clause(), l.namespaceText)
+
 		return nil
 	}
 
