@@ -58,7 +58,7 @@ func joinDryRunMode(root *cobra.Command, args []string) []string {
 	}
 
 	mode := args[i+1]
-	if mode != "client" && mode != "server" {
+	if !slices.Contains([]string{"client", "server", "none", ""}, mode) {
 		return args
 	}
 

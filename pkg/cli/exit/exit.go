@@ -57,9 +57,10 @@ func With(code Code, hint string, err error) error {
 	return &Error{Code: code, Err: err, Hint: hint}
 }
 
-// InstanceForbidden returns the error for a name that no group has, if the user may not look for an instance.
+// InstanceForbidden returns the error for a name that no group has, if the user may not look for an instance. The
+// exit code is NotFound, because the permission to read instances is optional, and scripts rely on that code.
 func InstanceForbidden(namespace, name string, err error) error {
-	return Errorf(Forbidden, "check the name, or ask an administrator for get on sqlserverinstances",
+	return Errorf(NotFound, "check the name, or ask an administrator for get on sqlserverinstances",
 		"there is no availability group %s in namespace %s, and you are not allowed to read instances: %w",
 		name, namespace, err)
 }

@@ -319,7 +319,7 @@ func TestHabits_AnInstanceThatMayNotBeReadIsNotCalledMissing(t *testing.T) {
 			addServers(t, a)
 			a.Forbid("get", "sqlserverinstances")
 		})
-		if code != exit.Forbidden {
+		if code != exit.NotFound || !strings.Contains(errOut, "you are not allowed to read instances") {
 			t.Errorf("%s: exit %d, %s", typed, code, errOut)
 		}
 	}
