@@ -10,8 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// Holes returns the gaps between the restorable windows of a database, which must be sorted by their start. Windows
-// that a forced failover abandoned are ignored. lastLogEnd is the end of the newest log backup.
+// Holes returns the gaps between the restorable windows of a database, which must be sorted by their start. A time
+// that a forced failover abandoned can be restored, so it is in no hole. lastLogEnd is the end of the
+// newest log backup.
 func Holes(windows []backup.Window, lastLogEnd time.Time) []backup.Window {
 	var holes []backup.Window
 	var previous backup.Window
@@ -35,7 +36,34 @@ func Holes(windows []backup.Window, lastLogEnd time.Time) []backup.Window {
 		}
 	}
 
+	for _, window := range windows {
+		if window.Abandoned && !isSingleMoment(window) {
+			holes = subtractWindow(holes, window)
+		}
+	}
+
 	return holes
+}
+
+// subtractWindow returns the parts of the holes that lie outside a window.
+func subtractWindow(holes []backup.Window, window backup.Window) (rest []backup.Window) {
+	for _, hole := range holes {
+		overlaps := window.From.Before(hole.Until) && window.Until.After(hole.From)
+		if !overlaps {
+			rest = append(rest, hole)
+			continue
+		}
+
+		if hole.From.Before(window.From) {
+			rest = append(rest, backup.Window{From: hole.From, Until: window.From})
+		}
+
+		if hole.Until.After(window.Until) {
+			rest = append(rest, backup.Window{From: window.Until, Until: hole.Until})
+		}
+	}
+
+	return rest
 }
 
 func isSingleMoment(w backup.Window) bool { return w.From.Equal(w.Until) }

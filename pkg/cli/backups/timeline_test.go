@@ -32,7 +32,7 @@ func TestWindows_ShowHolesAndBranches_AndOnlyTimesThatCanBeRestored(t *testing.T
 	want := []string{
 		"restorable  2026-12-17T03:00:01+01:00 to 2026-12-17T06:00:00+01:00",
 		"abandoned   2026-12-17T06:00:00+01:00 to 2026-12-17T06:00:40+01:00 (lost in a forced failover)",
-		"HOLE        2026-12-17T06:00:00+01:00 to 2026-12-17T06:01:00+01:00 (1m0s)",
+		"HOLE        2026-12-17T06:00:40+01:00 to 2026-12-17T06:01:00+01:00 (20s)",
 		"restorable  2026-12-17T06:01:00+01:00 to 2026-12-17T10:00:00+01:00 (59m ago)",
 	}
 	if diff := cmp.Diff(want, backups.WindowLines(windows, time.Time{}, now)); diff != "" {
@@ -47,6 +47,27 @@ func TestWindows_ShowHolesAndBranches_AndOnlyTimesThatCanBeRestored(t *testing.T
 
 	if got := humanize.Zone(now); got != "CET (UTC+01:00)" {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestHoles_LeaveOutWhatAnAbandonedWindowCanRestore(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		abandoned backup.Window
+		want      []backup.Window
+	}{
+		"all of the gap":  {abandoned: window(20, 50)},
+		"more than it":    {abandoned: window(15, 55)},
+		"its middle":      {abandoned: window(30, 40), want: []backup.Window{window(20, 30), window(40, 50)}},
+		"an earlier time": {abandoned: window(12, 15), want: []backup.Window{window(20, 50)}},
+	} {
+		c.abandoned.Abandoned = true
+		windows := []backup.Window{window(10, 20), c.abandoned, window(50, 60)}
+
+		if diff := cmp.Diff(c.want, backups.Holes(windows, time.Time{})); diff != "" {
+			t.Errorf("%s: %s", name, diff)
+		}
 	}
 }
 
