@@ -25,6 +25,15 @@ func (o *options) formatTimeWithAge(text string) string {
 	return fmt.Sprintf("%s (%s ago)", backups.InZone(text, now), humanize.Age(max(now.Sub(at), 0)))
 }
 
+// isEarlierSecond compares two times of the status to the second, as a plan shows them. A time that is missing counts
+// as earlier than any other.
+func isEarlierSecond(first, second string) bool {
+	firstTime, _ := time.Parse(time.RFC3339, first)
+	secondTime, _ := time.Parse(time.RFC3339, second)
+
+	return firstTime.Unix() < secondTime.Unix()
+}
+
 // planForcedCutover returns the plan that the user confirms before the standby opens without its source. It says which
 // data is lost, and that the source could still take writes.
 func (o *options) planForcedCutover() *change.Plan {
@@ -41,10 +50,9 @@ func (o *options) planForcedCutover() *change.Plan {
 	now := o.Factory.Clock().Now()
 	var endingEarlier []string
 	for _, database := range standby.Restore.Databases {
-		// Both times are formatted in the same zone and to the second, and are compared as text.
-		restoredTo := backups.InZone(database.RestoredTo, now)
-		if !slices.Contains(o.abandonedDatabases, database.Name) &&
-			restoredTo < backups.InZone(standby.Restore.RestoredTo, now) {
+		isGivenUp := slices.Contains(o.abandonedDatabases, database.Name)
+		if !isGivenUp && isEarlierSecond(database.RestoredTo, standby.Restore.RestoredTo) {
+			restoredTo := backups.InZone(database.RestoredTo, now)
 			endingEarlier = append(endingEarlier, fmt.Sprintf("%s (%s)", backups.Printable(database.Name), restoredTo))
 		}
 	}
