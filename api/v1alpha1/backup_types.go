@@ -199,6 +199,8 @@ type BackupStatus struct {
 	// +kubebuilder:validation:MaxItems=20
 	// +listType=atomic
 	Problems []BackupProblem `json:"problems,omitempty"`
+	// Whether the server closes for the cutover that is requested.
+	Closure *ClosureStatus `json:"closure,omitempty"`
 }
 
 // One thing that is wrong with the backups.

@@ -27,6 +27,10 @@ const (
 // ReasonClosedForCutover is the reason of Available on a server with [AnnotationClosed].
 const ReasonClosedForCutover = "ClosedForCutover"
 
+// EventCutoverRefused is recorded on a source that the operator has not closed, because it cannot take
+// its last backups.
+const EventCutoverRefused = "CutoverRefused"
+
 // State of a server with restoreFrom.follow.
 type StandbyStatus struct {
 	// Server that writes the archive, as NAMESPACE/NAME.
@@ -37,6 +41,9 @@ type StandbyStatus struct {
 	Request string `json:"request,omitempty"`
 	// What that request waits for. Empty if all databases can be opened.
 	Waiting string `json:"waiting,omitempty"`
+	// Databases of the source that a planned cutover would have to give up. At most 50.
+	// +listType=atomic
+	LeftBehind []string `json:"leftBehind,omitempty"`
 	// Whether the cutover has begun to open the databases. That cannot be undone.
 	Opened bool `json:"opened,omitempty"`
 	// ID of the closing of the source whose last backups the opened databases have. Empty after a cutover with data loss.
@@ -75,7 +82,8 @@ const AnnotationClosed = Group + "/closed"
 type ClosureStage string
 
 const (
-	// ClosureBegun means that the Services may still route clients.
+	// ClosureBegun means that the Services may still route clients. The operator closes them once the primary has shown
+	// that it can take the last backups, and says in status.backup.closure whether it has.
 	ClosureBegun ClosureStage = "Begun"
 	// ClosureFinal means that the Services are closed, so the primary takes the last backups.
 	ClosureFinal ClosureStage = "Final"
@@ -92,6 +100,48 @@ type Closure struct {
 	StandbyUID string       `json:"standbyUID,omitempty"`
 	By         string       `json:"by,omitempty"`
 	Since      *metav1.Time `json:"since,omitempty"`
+	// Scope says which databases must be able to take their last backup. Plugins up to 0.4.0 leave it out.
+	Scope *ClosureScope `json:"scope,omitempty"`
+}
+
+// ClosureScope says which databases of its source a standby waits for.
+type ClosureScope struct {
+	// Followed names databases that the standby is to open. It need not name all.
+	Followed []string `json:"followed,omitempty"`
+	// Without names the databases that are given up. With WithoutOthers, so are all that Followed does not name.
+	Without       []string `json:"without,omitempty"`
+	WithoutOthers bool     `json:"withoutOthers,omitempty"`
+}
+
+// The operator's answer to a request to close the server for a cutover.
+type ClosureStatus struct {
+	// ID in the annotation kubectl-mssql.io/closed.
+	ID string `json:"id"`
+	// Why the server stays open. Empty if its primary has shown that it can take the last backups.
+	Refusal string `json:"refusal,omitempty"`
+}
+
+// AnswerTo returns the operator's answer to a closure, or nil if it has given none. Both can be nil.
+func (s *BackupStatus) AnswerTo(closure *Closure) *ClosureStatus {
+	if s == nil || s.Closure == nil || closure == nil || s.Closure.ID != closure.ID {
+		return nil
+	}
+
+	return s.Closure
+}
+
+// IsClosed reports whether a cutover keeps the clients of a server out, given its annotations and status.backup. A
+// closure that has only begun does so once the operator has accepted it.
+func IsClosed(annotations map[string]string, status *BackupStatus) bool {
+	closure := Closed(annotations)
+	if closure == nil {
+		return false
+	}
+
+	answer := status.AnswerTo(closure)
+	isAccepted := answer != nil && answer.Refusal == ""
+
+	return closure.Stage != ClosureBegun || isAccepted
 }
 
 // Closed returns how far a server has been closed to clients for a cutover, or nil if its annotations do not close it.

@@ -45,6 +45,8 @@ type Summary struct {
 	// Obstacles says what would stand in the way of a backup of all databases now: a [SeverityNote] for a database that
 	// it leaves out, and [SeverityFailing] for what makes it fail. It is absent before release 0.4.
 	Obstacles []Problem `json:"obstacles,omitempty"`
+	// ClosureCheck is nil up to release 0.4.0, whose instance managers close their server without a check.
+	ClosureCheck *ClosureCheck `json:"closureCheck,omitempty"`
 	// Running describes the full or differential backup in progress.
 	Running *Progress `json:"running,omitempty"`
 	// NextTry is when a store that has failed is tried again.

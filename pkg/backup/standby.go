@@ -43,6 +43,8 @@ type StandbyReport struct {
 	// NeedsConsent is true if the cutover would leave databases behind that the request does not abandon. Request is
 	// then empty, because a plugin closes the source as soon as it sees its ID there.
 	NeedsConsent bool `json:"needsConsent,omitempty"`
+	// LeftBehind names the databases of the source that a planned cutover would have to give up.
+	LeftBehind []string `json:"leftBehind,omitempty"`
 	// Opened is true once the cutover cannot be undone. Closure is then that of the request.
 	Opened  bool   `json:"opened,omitempty"`
 	Closure string `json:"closure,omitempty"`

@@ -13,7 +13,11 @@ import (
 // assembleCloser creates the part that keeps clients out of the server during a cutover. The request for that is an
 // annotation, of which the state file has a copy. A server that was closed before a restart therefore starts closed.
 func (m *manager) assembleCloser() {
-	m.closer = cutover.New(m.Server, cutover.Deps{BackUpLast: m.backups.BackUpLast, Save: m.saveServerObjects})
+	m.closer = cutover.New(m.Server, cutover.Deps{
+		CheckLastBackups: m.backups.CheckLastBackups,
+		BackUpLast:       m.backups.BackUpLast,
+		Save:             m.saveServerObjects,
+	})
 
 	storedAnnotations := map[string]string{v1alpha1.AnnotationClosed: m.stateFile.Get().Closed}
 	m.closer.Set(v1alpha1.Closed(storedAnnotations))

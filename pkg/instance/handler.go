@@ -103,6 +103,10 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 // addStorageStatus fills in the fields about backups, seeding from the store, volumes and restores.
 func (m *manager) addStorageStatus(status *ag.ManagerStatus) {
 	status.Archive = m.backups.Summary()
+	if status.Archive != nil {
+		status.Archive.ClosureCheck = m.closer.Check()
+	}
+
 	status.Uploading = m.uploads.Uploading()
 	status.Seeds = m.backups.Seeds()
 	status.Rebuilds = m.seeder.Rebuilds()

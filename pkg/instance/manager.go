@@ -267,6 +267,7 @@ func (m *manager) assembleMonitoring() {
 		Volumes:       m.meter.Volumes,
 		Uploading:     m.uploads.Uploading,
 		Rebuilds:      m.seeder.Rebuilds,
+		LastBackups:   m.backups.LastBackups,
 		Closing:       m.closer.Report,
 	})
 }

@@ -4,6 +4,7 @@ package instance
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -114,6 +115,10 @@ func TestCutover_LeavesADatabaseBehindOnlyWithAConsent(t *testing.T) {
 
 				if !strings.Contains(got.Waiting, "--without hr") {
 					t.Errorf("the command is missing in %q", got.Waiting)
+				}
+
+				if !slices.Equal(got.LeftBehind, []string{"hr"}) {
+					t.Errorf("the standby names %q as left behind", got.LeftBehind)
 				}
 
 				c.consent.Closure = closure.ID

@@ -73,6 +73,8 @@ type Report struct {
 	KeyVersion int64 `json:"keyVersion,omitempty"`
 	// HasKeytab tells a keytab with the version 0 from none.
 	HasKeytab bool `json:"hasKeytab,omitempty"`
+	// LastBackups is set by a primary or an instance that knows its backups. It is absent up to release 0.4.0.
+	LastBackups *backup.LastBackups `json:"lastBackups,omitempty"`
 	// Closing is set while the server is closed for a cutover.
 	Closing *backup.Closing `json:"closing,omitempty"`
 }

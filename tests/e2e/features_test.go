@@ -294,7 +294,7 @@ func (c *combined) cutOverToStandby(t *testing.T) {
 
 	context := strings.TrimSpace(c.e.kubectl(t, "config", "current-context").must(t, 0).stdout)
 	c.e.plugin(t, 5*time.Minute, "cutover", spare, "-n", otherSite, "--source-context", context,
-		"--yes", "--timeout", "3m").must(t, 0)
+		"--yes", "--confirm", spare, "--timeout", "3m").must(t, 0) // the database that the replacement has kept stays
 
 	if got := c.e.query(t, spare, "orders", rows, "-n", otherSite); !slices.Equal(got, want) {
 		t.Errorf("the standby has %d rows, want %d", len(got), len(want))

@@ -108,7 +108,8 @@ func cutover(a *attempt) {
 	a.begin(g)
 	a.create(append([]string{"instance", standby, "--restore-follow"}, a.restoreFlags(g)...)...)
 	a.insert(g, 2)
-	a.change("cutover", standby, "--source-context", a.Context)
+	// A database that an earlier replacement has kept stays behind, which needs the name.
+	a.change("cutover", standby, "--source-context", a.Context, "--confirm", standby)
 	a.insert(standby, 3)
 	a.hasRows(standby, orders, "1 2 3")
 	a.expect("phase of the source", string(a.resource(g).Status.Phase), string(v1alpha1.PhaseClosed))

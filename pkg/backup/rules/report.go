@@ -88,37 +88,41 @@ func findObstacles(situation Situation, databases []*Database) []backup.Problem 
 
 	var obstacles []backup.Problem
 	for _, database := range databases {
-		needsDataBackup := !database.HasLogs() || database.NextLogBackupLSN.IsZero()
-		dataBackupFails := database.DataFailure.Failing() && database.DataFailure.Reason != ReasonCanceled
-
-		var obstacle backup.Problem
-
-		switch {
-		case database.System:
-			continue
-		case database.State != "":
-			obstacle.Reason = ReasonNotOnline
-			obstacle.Message = database.Name + " is " + database.State
-		case database.HasLogs() && database.LogsPaused(situation):
-			obstacle = database.conflictProblem(situation)
-		case database.HasLogs() && database.LogFailure.Failing():
-			obstacle = database.LogFailure.Problem("")
-		case needsDataBackup && dataBackupFails:
-			obstacle = database.DataFailure.Problem("")
-		default:
-			continue
+		if obstacle, found := database.findObstacle(situation); found {
+			obstacles = append(obstacles, obstacle)
 		}
-
-		obstacle.Database = database.Name
-		obstacle.Severity = backup.SeverityFailing
-		if database.State == StateOffline {
-			obstacle.Severity = backup.SeverityNote
-		}
-
-		obstacles = append(obstacles, obstacle)
 	}
 
 	return obstacles
+}
+
+// findObstacle returns what would keep a user database from being backed up now, if anything does.
+func (d *Database) findObstacle(situation Situation) (obstacle backup.Problem, found bool) {
+	dataBackupFails := d.DataFailure.Failing() && d.DataFailure.Reason != ReasonCanceled
+
+	switch {
+	case d.System:
+		return obstacle, false
+	case d.State != "":
+		obstacle.Reason = ReasonNotOnline
+		obstacle.Message = d.Name + " is " + d.State
+	case d.HasLogs() && d.LogsPaused(situation):
+		obstacle = d.conflictProblem(situation)
+	case d.HasLogs() && d.LogFailure.Failing():
+		obstacle = d.LogFailure.Problem("")
+	case d.LastBackupIsFull() && dataBackupFails:
+		obstacle = d.DataFailure.Problem("")
+	default:
+		return obstacle, false
+	}
+
+	obstacle.Database = d.Name
+	obstacle.Severity = backup.SeverityFailing
+	if d.State == StateOffline {
+		obstacle.Severity = backup.SeverityNote
+	}
+
+	return obstacle, true
 }
 
 // addToSummary counts the database in the server's summary. The summary's restorable time must hold for all databases,

@@ -41,13 +41,17 @@ func TestCutover_CarriesTheConsentForWhatThePlanHasNamed(t *testing.T) {
 	t.Parallel()
 
 	for name, c := range map[string]struct {
-		excluded, listed []string
-		flags, want      string
+		excluded, listed, leftBehind []string
+		flags, want                  string
 	}{
 		"nothing stays behind": {},
 		"an excluded database": {excluded: []string{"hr"}, want: `,"without":["hr"]`},
 		"a list of databases":  {listed: []string{"idle", "orders"}, want: `,"withoutUnlisted":true`},
-		"named by the standby": {flags: "--without scratch", want: `,"without":["scratch"]`},
+		"named by the standby": {
+			leftBehind: []string{"scratch"},
+			flags:      "--without scratch",
+			want:       `,"without":["scratch"]`,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -55,7 +59,7 @@ func TestCutover_CarriesTheConsentForWhatThePlanHasNamed(t *testing.T) {
 			s := newCutoverSites(v1alpha1.ClosureHandedOver)
 			s.source.Spec.Backup.ExcludedDatabases = c.excluded
 			s.standby.Spec.RestoreFrom.Databases = c.listed
-			s.standby.Status.Restore.Standby.Waiting = advice.For("prod", "sales").CutOverWithout([]string{"scratch"})
+			s.standby.Status.Restore.Standby.LeftBehind = c.leftBehind
 
 			args := "cutover sales --source-context test --yes --confirm sales -o json " + c.flags
 			got := quiet(t, s.start(t, ""), strings.Fields(args)...)
@@ -92,7 +96,8 @@ func TestCutover_GivesUpOnlyDatabasesThatAreKnown(t *testing.T) {
 			s.source.Spec.Backup.ExcludedDatabases = []string{"excluded"}
 			s.source.Spec.IgnoredDatabases = []string{"ignored"}
 			s.source.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "outside"}}
-			s.standby.Status.Restore.Message = advice.For("prod", "sales").CutOverWithout([]string{"scratch"})
+			s.standby.Status.Restore.Standby.LeftBehind = []string{"scratch"}
+			s.standby.Status.Restore.Message = advice.For("prod", "sales").CutOverWithout([]string{"nosuch"})
 
 			got := quiet(t, s.start(t, ""),
 				"cutover", "sales", "--source-context", "test", "--dry-run", "--without", name)

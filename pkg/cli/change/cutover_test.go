@@ -23,6 +23,9 @@ import (
 type cutoverSites struct {
 	standby, source *v1alpha1.SQLServerAvailabilityGroup
 
+	// refusal is what the source's operator answers to a closure.
+	refusal string
+
 	mu sync.Mutex
 	// steps are the writes of the plugin.
 	steps []string
@@ -72,6 +75,10 @@ func obeySource(g *v1alpha1.SQLServerAvailabilityGroup) (step string) {
 		return "reopened"
 	}
 
+	if answer := g.Status.Backup.AnswerTo(closure); answer != nil && answer.Refusal != "" {
+		return string(closure.Stage)
+	}
+
 	g.Status.Conditions[0].Status, g.Status.Conditions[0].Reason = metav1.ConditionFalse,
 		v1alpha1.ReasonClosedForCutover
 
@@ -110,6 +117,10 @@ func (s *cutoverSites) start(t *testing.T, waiting string) *clitest.API {
 		defer s.mu.Unlock()
 
 		if g.Namespace == "east" {
+			if closure := v1alpha1.Closed(g.Annotations); closure != nil {
+				g.Status.Backup.Closure = &v1alpha1.ClosureStatus{ID: closure.ID, Refusal: s.refusal}
+			}
+
 			s.steps = append(s.steps, obeySource(&g))
 		} else {
 			s.steps = append(s.steps, obeyStandby(&g, waiting))
@@ -312,6 +323,16 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 			flags:   "",
 			says:    "the store is away",
 			code:    exit.Refused,
+		},
+		"restoring, by release 0.4.0": {
+			backups: `"known":true,"databases":1`,
+			says:    "the standby waits for 2",
+			code:    exit.Refused,
+		},
+		"restoring and given up, by release 0.4.0": {
+			backups: `"known":true,"databases":1`,
+			flags:   "--without idle",
+			code:    exit.OK,
 		},
 		"not known": {backups: `"known":false`, flags: "", says: "not checked", code: exit.OK},
 	} {

@@ -63,9 +63,10 @@ func (s *planFixture) start(t *testing.T) *clitest.API {
 	for path, page := range map[string]any{
 		managerapi.PathRestorePlan: s.plan,
 		managerapi.PathReport: managerapi.Report{
-			Replica: "sales-0",
-			Level:   ag.LevelNamedBackups,
-			Backups: &backup.Summary{Known: true},
+			Replica:     "sales-0",
+			Level:       ag.LevelNamedBackups,
+			Backups:     &backup.Summary{Known: true},
+			LastBackups: &backup.LastBackups{Ready: []string{"idle", "orders"}},
 		},
 	} {
 		text, _ := json.Marshal(page)

@@ -114,7 +114,7 @@ func (s Server) whyNoTasks(annotations map[string]string) string {
 		return s.Key.Name + " is being deleted"
 	case paused:
 		return s.Key.Name + " is paused"
-	case v1alpha1.Closed(annotations) != nil:
+	case v1alpha1.IsClosed(annotations, s.Status().Backup):
 		return s.Key.Name + " is closed for a cutover"
 	case s.Restoring():
 		return s.Key.Name + " is being restored"

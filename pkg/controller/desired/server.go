@@ -172,7 +172,7 @@ func mergeMaps(base, overrides map[string]string) map[string]string {
 func (s Server) MemoryLimitMB() int64 { return s.Spec.MemoryLimitMB() }
 
 // Closed reports whether a cutover has closed the server.
-func (s Server) Closed() bool { return v1alpha1.Closed(s.Meta().Annotations) != nil }
+func (s Server) Closed() bool { return v1alpha1.IsClosed(s.Meta().Annotations, s.Status().Backup) }
 
 // RestoreUnfinished reports whether a restore of the whole server is in progress, including its last phase, in which
 // the databases join the group.

@@ -51,6 +51,7 @@ func standbyStatus(report *backup.StandbyReport) *v1alpha1.StandbyStatus {
 		LogIntervalSeconds: report.LogIntervalSeconds,
 		Request:            report.Request,
 		Waiting:            humanize.Shorten(report.Waiting, maxTextBytes),
+		LeftBehind:         report.LeftBehind,
 		Opened:             report.Opened,
 		Closure:            report.Closure,
 	}

@@ -346,7 +346,7 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 
 	// A group that is closed for a cutover has no route on purpose, and the status must say so.
 	if f.MissingRoute != nil {
-		if closed := closedForCutoverVerdict(f.Group, f.MissingRoute.Verdict); closed != nil {
+		if closed := closedForCutoverVerdict(f.Group, f.Group.Status.Backup, f.MissingRoute.Verdict); closed != nil {
 			f.MissingRoute = &CutOff{Verdict: *closed}
 		}
 	}

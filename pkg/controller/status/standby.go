@@ -20,9 +20,9 @@ func isStandbyReason(reason string) bool {
 // closedForCutoverVerdict explains a missing route to a server that was closed on purpose, for a cutover to its
 // standby. The message has the command that reopens the server. It returns nil if the server is not closed, or if the
 // route is only unknown.
-func closedForCutoverVerdict(resource metav1.Object, routeVerdict Verdict) *Verdict {
+func closedForCutoverVerdict(resource metav1.Object, backups *v1alpha1.BackupStatus, routeVerdict Verdict) *Verdict {
 	closure := v1alpha1.Closed(resource.GetAnnotations())
-	if closure == nil || routeVerdict.status != metav1.ConditionFalse {
+	if !v1alpha1.IsClosed(resource.GetAnnotations(), backups) || routeVerdict.status != metav1.ConditionFalse {
 		return nil
 	}
 

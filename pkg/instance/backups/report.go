@@ -21,6 +21,8 @@ type report struct {
 	builtAsPrimary bool
 	tolerance      time.Duration
 	databases      []databaseReport
+	// lastBackups is nil unless the databases and the archive are known.
+	lastBackups *backup.LastBackups
 	// userDatabaseCount counts the user databases, with or without backups.
 	userDatabaseCount int
 }
@@ -93,6 +95,10 @@ func (a *archiver) publishReport() {
 
 	if a.isManaged() {
 		a.addStoreDetails(newReport, situation)
+
+		if knowsServer && knowsArchive {
+			newReport.lastBackups = a.assessLastBackups(situation)
+		}
 
 		if awaitsEncryption.Reason != "" {
 			newReport.Obstacles = []backup.Problem{awaitsEncryption}

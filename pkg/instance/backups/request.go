@@ -33,6 +33,8 @@ type request struct {
 	isTailLog bool
 	// isFinal asks for a full backup of each user database that has no log chain, in place of a log backup.
 	isFinal bool
+	// onlySurveys is true if the request takes no backup, and ends when the report shows a new survey.
+	onlySurveys bool
 	// isNamed is true if the backups get a name.
 	isNamed bool
 	// forGroup files the backup of a database outside the group with those of the group, in the current term.
@@ -57,7 +59,7 @@ type request struct {
 // kindFor returns the kind of backup that the request takes of a database. The last backups of a server must save
 // everything, so there a database without a log chain gets a full backup.
 func (r *request) kindFor(db *database) chain.Kind {
-	if r.isFinal && !db.HasLogs() {
+	if r.isFinal && db.LastBackupIsFull() {
 		return chain.Full
 	}
 
@@ -267,9 +269,13 @@ func (a *archiver) beginRequests() {
 // resolveDatabases decides which databases a request backs up, and puts them into req.waitingDatabases. It closes the
 // request if there are none.
 func (a *archiver) resolveDatabases(req *request) {
-	if req.database == "" {
+	switch {
+	case req.onlySurveys:
+		a.publishReport()
+		a.closeRequest(req, nil)
+	case req.database == "":
 		a.resolveAllDatabases(req)
-	} else {
+	default:
 		a.resolveOneDatabase(req)
 	}
 }

@@ -41,6 +41,7 @@ type Deps struct {
 	Volumes      func() []ag.VolumeUse
 	Uploading    func() bool
 	Rebuilds     func() []ag.Rebuild
+	LastBackups  func() *backup.LastBackups
 	Closing      func() *backup.Closing
 }
 

@@ -103,6 +103,10 @@ func (m *Monitor) addOptionalParts(report *managerapi.Report) {
 		report.Rebuilds = m.deps.Rebuilds()
 	}
 
+	if m.deps.LastBackups != nil {
+		report.LastBackups = m.deps.LastBackups()
+	}
+
 	if m.deps.Closing != nil {
 		report.Closing = m.deps.Closing()
 	}

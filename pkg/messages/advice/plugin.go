@@ -84,12 +84,6 @@ func (s Server) CutOverWithout(databases []string) string {
 	return s.pluginCommand("cutover", args...)
 }
 
-// SuggestsCutoverWithout reports whether a message suggests a cutover that abandons the database, with
-// "--without DATABASE".
-func SuggestsCutoverWithout(message, database string) bool {
-	return strings.Contains(message+" ", " --without "+quoteWord(database)+" ")
-}
-
 // Reopen opens a server that was closed for a cutover.
 func (s Server) Reopen() string { return s.pluginCommand("reopen") }
 

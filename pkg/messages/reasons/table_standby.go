@@ -70,5 +70,17 @@ func standbyEntries() []Entry {
 				"To use this server again: kubectl mssql reopen NAME",
 			},
 		},
+		{
+			Code:  "MSSQL3265",
+			Name:  "CutoverRefused",
+			Title: "The server was not closed for a cutover",
+			Summary: "Its primary has not shown that it can take the last backup of each database that the standby " +
+				"waits for. The server still takes writes, and the standby keeps following.",
+			Look: status,
+			Do: []string{
+				"Correct what the event names, and run the cutover again.",
+				"To give a database up, add --without DATABASE to the cutover.",
+			},
+		},
 	}
 }

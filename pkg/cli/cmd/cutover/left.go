@@ -1,12 +1,11 @@
 package cutover
 
 import (
-	"context"
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -28,18 +27,19 @@ func (l loss) planItems() []string {
 }
 
 // findLeftBehind returns the databases that stay on the closed source, so that the user can consent to their loss.
-// These are the databases of --without, those that the standby does not follow, and those that the source excludes from
-// its backups.
-func (c *plannedCutover) findLeftBehind(ctx context.Context) loss {
+// These are the databases of --without, those that the standby does not follow, and those that get no backups.
+func (c *plannedCutover) findLeftBehind() loss {
 	standby := backups.Of(&c.Call)
 
 	excluded := backups.Of(c.source).Spec.Backup.ExcludedDatabases
-	sourceDatabases, isSourceListComplete := c.groupDatabases(ctx)
+	sourceDatabases, isSourceListComplete := c.groupDatabases()
 	if !isSourceListComplete {
 		sourceDatabases = append(sourceDatabases, excluded...)
 	}
 
-	leftBehind := slices.Clone(c.abandonedDatabases)
+	sourceDatabases = append(sourceDatabases, c.reportedDatabases()...)
+
+	leftBehind := slices.Concat(c.abandonedDatabases, c.databasesWithoutBackups())
 	selected := standby.Spec.RestoreFrom.Databases // empty if the standby follows all databases
 	for _, name := range sourceDatabases {
 		followed := len(selected) == 0 || slices.Contains(selected, name) ||
@@ -60,10 +60,25 @@ func (c *plannedCutover) findLeftBehind(ctx context.Context) loss {
 	return loss{databases: slices.Compact(leftBehind), includesUnlisted: len(selected) > 0 && mayLoseDatabases}
 }
 
+// checkLossUnchanged returns an error if the standby has found a database to leave behind that the plan did not name.
+// The standby would never accept the request.
+func (c *plannedCutover) checkLossUnchanged(standby backups.Server) error {
+	for _, name := range standby.Restore.Standby.LeftBehind {
+		isUnlisted := c.loss.includesUnlisted && !slices.Contains(standby.Spec.RestoreFrom.Databases, name)
+
+		if !isUnlisted && indexIgnoringCase(c.loss.databases, name) < 0 {
+			return exit.Errorf(exit.Conflict, "run the command again",
+				"database %s would stay behind, which the plan did not say", backups.Printable(name))
+		}
+	}
+
+	return nil
+}
+
 // groupDatabases returns the databases of the source's group, from its spec and from its primary's report. A name can
 // occur twice. known is false if the primary has reported no database, so that the list may be incomplete. If the
 // source is an instance, it returns nothing.
-func (c *plannedCutover) groupDatabases(ctx context.Context) (names []string, known bool) {
+func (c *plannedCutover) groupDatabases() (names []string, known bool) {
 	if c.source.Instance != nil {
 		return nil, false
 	}
@@ -72,14 +87,7 @@ func (c *plannedCutover) groupDatabases(ctx context.Context) (names []string, kn
 		names = append(names, database.Name)
 	}
 
-	managers, err := backups.Managers(c.source)
-	if err != nil {
-		return names, false
-	}
-
-	primary := backups.Of(c.source).Pods[:1]
-
-	copies := cluster.AskManagers(ctx, managers, c.source.Namespace, primary)[primary[0]].Report.Copies
+	copies := c.report.Copies
 	for _, reported := range copies {
 		names = append(names, reported.Database)
 	}

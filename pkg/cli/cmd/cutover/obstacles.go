@@ -3,6 +3,7 @@ package cutover
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -16,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // checkLastBackupsPossible returns an error if the source could not take the last backups that the standby needs. It
@@ -31,15 +33,18 @@ func (c *plannedCutover) checkLastBackupsPossible(ctx context.Context) (isCheckI
 			"the source was not closed: there is no heartbeat from its operator, which has to close its Services")
 	}
 
-	managers, err := backups.Managers(c.source)
-	if err != nil {
-		return false, err
+	if c.report.LastBackups != nil {
+		return false, c.checkEachDatabaseReady(*c.report.LastBackups)
 	}
 
-	primary := backups.Of(c.source).Pods[:1]
-	report := cluster.AskManagers(ctx, managers, c.source.Namespace, primary)[primary[0]].Report
+	return true, c.checkKnownObstacles()
+}
 
-	summary := cmp.Or(report.Backups, &backup.Summary{})
+// checkKnownObstacles is the check for a primary that does not say which databases are ready, as an older instance
+// manager does not. It refuses what the primary's report shows, which may not be all.
+func (c *plannedCutover) checkKnownObstacles() error {
+	report := c.report
+	summary := *cmp.Or(report.Backups, &backup.Summary{})
 
 	// An older instance manager reports a database that is not online as a problem only, not as an obstacle.
 	isOlderManager := report.Level < ag.LevelNamedBackups
@@ -51,14 +56,18 @@ func (c *plannedCutover) checkLastBackupsPossible(ctx context.Context) (isCheckI
 
 	for _, problem := range summary.Obstacles {
 		if hint := c.hintForObstacle(problem); hint != "" {
-			return false, exit.Errorf(exit.Refused, hint,
-				"the source was not closed, because it cannot take its last backups: %s",
-				backups.Printable(problem.Message))
+			return refuseToClose(hint, problem.Message)
 		}
 	}
 
-	// The report is also incomplete while the instance manager is starting, and when its list is cut off.
-	return isOlderManager || !summary.Known || len(summary.Obstacles) >= backup.MaxProblems, nil
+	// Such a primary does not name a database that is RESTORING, but leaves it out of its count.
+	if followed := len(c.scope().Followed); summary.Known && summary.Databases < followed {
+		return refuseToClose("bring the others online, or give them up with --without",
+			fmt.Sprintf("it backs up %s, and the standby waits for %d",
+				humanize.Count(summary.Databases, "database"), followed))
+	}
+
+	return nil
 }
 
 // isSourceOperatorDown reports whether the leader Lease of every operator in the source's cluster has expired. A Lease
@@ -82,13 +91,11 @@ func (c *plannedCutover) isSourceOperatorDown(ctx context.Context) bool {
 // hintForObstacle returns what the user can do about a problem that keeps the source from taking its last backups. It
 // returns "" if the problem does not matter, because the standby will not open that database.
 func (c *plannedCutover) hintForObstacle(problem backup.Problem) string {
-	statusCommand := c.source.Command("status", c.source.Name)
 	switch {
 	case problem.Database == "": // The problem concerns the whole server.
-		return "see " + statusCommand
+		return "see " + c.source.Command("status", c.source.Name)
 	case problem.Severity != backup.SeverityNote:
-		return "correct that, or leave the database behind with spec.backup.excludedDatabases of the source; see " +
-			statusCommand
+		return c.hintToExclude()
 	}
 
 	// What remains is a note about one database, which the user can abandon with --without.
@@ -102,14 +109,25 @@ func (c *plannedCutover) hintForObstacle(problem backup.Problem) string {
 		return ""
 	}
 
+	return "bring the database online, or give it up: " + c.commandWithout(problem.Database)
+}
+
+// hintToExclude is the hint for a database whose backup fails. That stops the last backups even if it is given up.
+func (c *plannedCutover) hintToExclude() string {
+	return "correct that, or leave the database behind with spec.backup.excludedDatabases of the source; see " +
+		c.source.Command("status", c.source.Name)
+}
+
+// commandWithout returns this cutover's command line, with one more database given up.
+func (c *plannedCutover) commandWithout(database string) string {
 	args := []string{c.Name, "--source-context", c.sourceContext}
 	if c.sourceNamespace != "" || c.sourceName != "" {
 		args = append(args, "--source-namespace", c.source.Namespace, "--source-name", c.source.Name)
 	}
 
-	for _, name := range append(slices.Clip(c.abandonedDatabases), problem.Database) {
+	for _, name := range append(slices.Clip(c.abandonedDatabases), database) {
 		args = append(args, "--without", name)
 	}
 
-	return "bring the database online, or give it up: " + c.Command("cutover", args...)
+	return c.Command("cutover", args...)
 }

@@ -15,13 +15,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
 // plannedCutover holds the state of a cutover without data loss, which closes the source before it opens the standby.
 type plannedCutover struct {
 	*options
-	source   *change.Call
-	closure  v1alpha1.Closure
+	source  *change.Call
+	closure v1alpha1.Closure
+	// report is that of the source's primary.
+	report   managerapi.Report
 	loss     loss
 	result   *change.Result
 	progress *change.Progress
@@ -39,16 +42,20 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 		return err
 	}
 
-	if err := c.checkAbandonedNames(ctx); err != nil {
+	if err := c.askSourcePrimary(ctx); err != nil {
 		return err
 	}
+
+	if err := c.checkAbandonedNames(); err != nil {
+		return err
+	}
+
+	c.loss = c.findLeftBehind()
 
 	isCheckIncomplete, err := c.checkLastBackupsPossible(ctx)
 	if err != nil {
 		return err
 	}
-
-	c.loss = c.findLeftBehind(ctx)
 
 	plan := o.planLosslessCutover(c.source, c.loss.planItems())
 	if isCheckIncomplete {
@@ -62,7 +69,7 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 		return err
 	}
 
-	if _, err := c.checkLastBackupsPossible(ctx); err != nil { // the confirmation can have taken long
+	if err := c.checkAgain(ctx); err != nil { // the confirmation can have taken long
 		return err
 	}
 
@@ -71,6 +78,11 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 
 	if c.closure.Stage != v1alpha1.ClosureHandedOver {
 		err = c.closeSource(ctx)
+	}
+
+	if refused, ok := errors.AsType[closureRefusedError](err); ok {
+		result.Result = change.ResultFailed
+		return c.withdrawRefusedClosure(ctx, refused)
 	}
 
 	if err == nil {
@@ -89,9 +101,12 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 // (errReopened), the error is returned unchanged.
 func (c *plannedCutover) addRecoveryHint(err error) error {
 	hint := "the source was not closed; run the same command again"
-	if c.closure.Stage != "" { // The closing of the source has begun.
-		hint = "the source stays closed, and nothing takes writes; to continue, " +
-			"run the same command again; to go back: " + c.source.Command("reopen", c.source.Name)
+	waysOn := "to continue, run the same command again; to go back: " + c.source.Command("reopen", c.source.Name)
+
+	if c.closure.Stage == v1alpha1.ClosureBegun {
+		hint = "the source is closed, or can still close; " + waysOn
+	} else if c.closure.Stage != "" {
+		hint = "the source stays closed, and nothing takes writes; " + waysOn
 	}
 
 	if errors.Is(err, errReopened) {
@@ -147,7 +162,7 @@ func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, err
 		return v1alpha1.Closure{}, err
 	}
 
-	closure := v1alpha1.Closed(source.GetAnnotations())
+	closure := unrefusedClosure(source)
 	switch {
 	case source.Status.Archive != standby.Restore.Archive:
 		return v1alpha1.Closure{}, exit.Errorf(exit.Refused,
@@ -191,15 +206,21 @@ func (c *plannedCutover) closeSource(ctx context.Context) error {
 		why, err := whyNotOpening(standby, c.result.RequestID)
 		c.progress.Step("%s", cmp.Or(why, "the standby is ready"))
 
-		return standby.Restore.Standby.Request == c.result.RequestID, err
+		if err != nil || standby.Restore.Standby.Request == c.result.RequestID {
+			return err == nil, err
+		}
+
+		return false, c.checkLossUnchanged(standby)
 	})
 	if err != nil {
 		return err
 	}
 
-	// The first stage makes the source's operator close the Services.
+	// The first stage makes the source's operator check the last backups, and close the Services.
 	if c.closure.Stage == "" {
 		c.closure.Since = c.Now()
+		c.closure.Scope = c.scope()
+
 		if err := c.setClosureStage(ctx, v1alpha1.ClosureBegun); err != nil {
 			return err
 		}
@@ -244,8 +265,8 @@ var errReopened = errors.New("the source was reopened or closed by another comma
 
 // checkClosureUnchanged returns an error if another command has reopened or closed the source meanwhile. It compares
 // the source's annotation with c.closure, which is what this run last read or wrote there.
-func (c *plannedCutover) checkClosureUnchanged(source client.Object) error {
-	current := v1alpha1.Closed(source.GetAnnotations())
+func (c *plannedCutover) checkClosureUnchanged(source backups.Server) error {
+	current := unrefusedClosure(source)
 
 	stillOpen := current == nil && c.closure.Stage == ""
 	sameClosure := current != nil && current.ID == c.closure.ID && current.Stage == c.closure.Stage
@@ -272,7 +293,7 @@ func (c *plannedCutover) setClosureStage(ctx context.Context, stage v1alpha1.Clo
 			return fmt.Errorf("%s was deleted and created again", object.GetName())
 		}
 
-		return c.checkClosureUnchanged(object)
+		return c.checkClosureUnchanged(backups.OfServer(object))
 	})
 
 	// An interrupted first write may have reached the API server, so the source counts as closed.
@@ -288,9 +309,21 @@ func (c *plannedCutover) setClosureStage(ctx context.Context, stage v1alpha1.Clo
 func (c *plannedCutover) awaitServicesClosed(ctx context.Context) error {
 	return backups.Follow(ctx, c.source, c.progress, func(source backups.Server) (bool, error) {
 		c.progress.Step("waiting for the source's operator to close its Services")
-		available := meta.FindStatusCondition(source.Conditions, v1alpha1.ConditionAvailable)
 
-		return available != nil && available.Reason == v1alpha1.ReasonClosedForCutover, c.checkClosureUnchanged(source)
+		answer := source.Status.AnswerTo(&c.closure)
+		if answer != nil && answer.Refusal != "" {
+			return false, closureRefusedError(answer.Refusal)
+		}
+
+		available := meta.FindStatusCondition(source.Conditions, v1alpha1.ConditionAvailable)
+		isClosed := available != nil && available.Reason == v1alpha1.ReasonClosedForCutover
+
+		// The outage has not begun while the source checks its databases.
+		if answer == nil && !isClosed {
+			c.closure.Since = c.Now()
+		}
+
+		return isClosed, c.checkClosureUnchanged(source)
 	})
 }
 

@@ -1,18 +1,16 @@
 package cutover
 
 import (
-	"context"
 	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // checkAbandonedNames catches a mistyped database name in --without. It returns an error for a name that neither the
 // standby nor the source knows.
-func (c *plannedCutover) checkAbandonedNames(ctx context.Context) error {
+func (c *plannedCutover) checkAbandonedNames() error {
 	standby := backups.Of(&c.Call)
 
 	unknown := slices.DeleteFunc(slices.Clone(c.abandonedDatabases), func(name string) bool {
@@ -22,7 +20,7 @@ func (c *plannedCutover) checkAbandonedNames(ctx context.Context) error {
 		return nil
 	}
 
-	sourceNames := c.sourceDatabases(ctx)
+	sourceNames := slices.Concat(c.reportedDatabases(), c.sourceDatabases())
 	for _, name := range unknown {
 		if !slices.Contains(sourceNames, name) {
 			return exit.Errorf(exit.NotFound,
@@ -38,9 +36,8 @@ func (c *plannedCutover) isExcludedAtSource(name string) bool {
 	return indexIgnoringCase(backups.Of(c.source).Spec.Backup.ExcludedDatabases, name) >= 0
 }
 
-// isAbandonedByStandby reports whether the standby's pending cutover request abandons the database, or its status
-// advises that with --without. The status is searched too, because the standby can know databases from the archive that
-// the source does not list.
+// isAbandonedByStandby reports whether the standby's pending cutover request abandons the database, or its status says
+// that a cutover has to. The standby can know databases from the archive that the source does not list.
 func (c *plannedCutover) isAbandonedByStandby(name string) bool {
 	if request := c.PendingRequest(); request != nil &&
 		request.Cutover != nil &&
@@ -48,15 +45,12 @@ func (c *plannedCutover) isAbandonedByStandby(name string) bool {
 		return true
 	}
 
-	restore := backups.Of(&c.Call).Restore
-
-	return advice.SuggestsCutoverWithout(restore.Message, name) ||
-		advice.SuggestsCutoverWithout(restore.Standby.Waiting, name)
+	return slices.Contains(backups.Of(&c.Call).Restore.Standby.LeftBehind, name)
 }
 
-// sourceDatabases returns all database names that can be learned from the source, in order to check the names of
+// sourceDatabases returns the database names in the source's resource and group, in order to check the names of
 // --without. The list can be incomplete: the status of an instance names only its unavailable databases.
-func (c *plannedCutover) sourceDatabases(ctx context.Context) []string {
+func (c *plannedCutover) sourceDatabases() []string {
 	if instance := c.source.Instance; instance != nil {
 		var names []string
 		for _, database := range instance.Status.UnavailableDatabases {
@@ -68,7 +62,7 @@ func (c *plannedCutover) sourceDatabases(ctx context.Context) []string {
 
 	group := c.source.Group
 
-	names, _ := c.groupDatabases(ctx)
+	names, _ := c.groupDatabases()
 	for _, database := range group.Status.OutsideDatabases {
 		names = append(names, database.Name)
 	}

@@ -119,6 +119,7 @@ func (r *Reconciler) Observe(
 	}
 
 	report := observed.healthReport()
+	report.Status = withClosureAnswer(report.Status, r.answerClosure(sc, observed))
 
 	report.Answer = r.advanceRequest(ctx, sc, observed)
 	if report.Answer != nil && report.Answer.Result == v1alpha1.RequestRunning {

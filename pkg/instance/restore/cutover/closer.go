@@ -20,6 +20,8 @@ const sessionCheckInterval = 250 * time.Millisecond
 
 // Deps holds what a Closer needs from the rest of the instance manager.
 type Deps struct {
+	// CheckLastBackups reads the state of the databases, and says which of them BackUpLast would bring to a standby.
+	CheckLastBackups func(context.Context) (backup.LastBackups, error)
 	// BackUpLast returns when the store has a new backup of each database.
 	BackUpLast func(context.Context) ([]chain.Set, error)
 	// Save writes the logins and jobs to the store, with [Closer.Closing].
@@ -33,6 +35,7 @@ type Closer struct {
 	wake local.Wake
 
 	closure atomic.Pointer[v1alpha1.Closure]
+	check   atomic.Pointer[backup.ClosureCheck]
 	closing atomic.Pointer[serverset.Closing]
 	report  atomic.Pointer[backup.Closing]
 }
@@ -75,14 +78,16 @@ func (c *Closer) Loop(ctx context.Context) {
 		}
 
 		if closure := c.closure.Load(); closure != nil {
-			c.Log.Info("Server is closed for a cutover", "standby", closure.Standby, "by", closure.By)
+			c.Log.Info("Server is asked to close for a cutover", "standby", closure.Standby, "by", closure.By)
 			c.keepClosed(ctx, closure.ID)
 		}
 	}
 }
 
-// keepClosed carries out one closure, the request to close the server for a cutover. It repeatedly ends client sessions
-// and takes the last backups. It returns when the closure is removed or replaced, or ctx ends.
+// keepClosed carries out one closure, the request to close the server for a cutover. At first it only checks that the
+// last backups can be taken. Once the Services are closed, it repeatedly ends client sessions and takes them.
+//
+// It returns when the closure is removed or replaced, or ctx ends.
 func (c *Closer) keepClosed(ctx context.Context, closureID string) {
 	active := activeClosure{
 		Closer:  c,
@@ -98,13 +103,19 @@ func (c *Closer) keepClosed(ctx context.Context, closureID string) {
 			break
 		}
 
-		active.advance(ctx, closure.Stage)
+		if closure.Stage == v1alpha1.ClosureBegun {
+			active.checkIfDue(ctx, *closure)
+		} else {
+			active.advance(ctx, closure.Stage)
+		}
+
 		c.report.Store(new(active.state))
 		local.Sleep(ctx, sessionCheckInterval)
 	}
 
 	active.discardLastBackups()
 	c.report.Store(nil)
+	c.check.Store(nil)
 
 	if ctx.Err() == nil {
 		c.Log.Info("Server is open again")

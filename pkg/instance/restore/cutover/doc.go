@@ -2,5 +2,7 @@
 // none is left, and names those backups in the archive, where the standby finds them
 // (docs/adr/0057-a-standby-and-its-cutover.md).
 //
+// Before that, it checks for the operator that those backups can be taken.
+//
 // It changes nothing on the server, so removing the annotation undoes all of it.
 package cutover

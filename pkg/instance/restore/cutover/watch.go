@@ -31,6 +31,8 @@ type activeClosure struct {
 	*Closer
 	session *local.SysadminSession
 	state   backup.Closing
+	// nextCheckAt is the monotonic time at which the last backups are checked again, while the closure waits for that.
+	nextCheckAt time.Duration
 	// earliestBackupAt is the monotonic time from which on the last backups may begin.
 	earliestBackupAt time.Duration
 	// backgroundResult receives the result of the background work, which cancel stops. It is nil if there is none.
@@ -68,8 +70,6 @@ func (a *activeClosure) advance(ctx context.Context, stage v1alpha1.ClosureStage
 		a.discardBackupsAndWait("cannot end the sessions of clients: " + err.Error())
 	case client != "":
 		a.discardBackupsAndWait("ending the sessions of " + client + "; if it connects again and again, stop it")
-	case stage == v1alpha1.ClosureBegun:
-		a.discardBackupsAndWait("waiting for the Services to close")
 	case hasResult:
 		a.handleBackgroundResult(ctx, <-a.backgroundResult)
 	case a.backgroundResult == nil && a.Clock.Now().Mono >= a.earliestBackupAt:

@@ -24,6 +24,18 @@ func userDatabasesOf(set serverset.Set) []string {
 	return names
 }
 
+// maxListedLeftBehind bounds the list in the status.
+const maxListedLeftBehind = 50
+
+// unfollowedDatabases returns the source's databases that the standby does not have, as many as the status lists.
+func (f *follower) unfollowedDatabases(rec *record) []string {
+	names := slices.DeleteFunc(slices.Clone(f.sourceDatabases), func(name string) bool {
+		return rec.indexOf(name) >= 0
+	})
+
+	return names[:min(len(names), maxListedLeftBehind)]
+}
+
 // databasesLeftBehind returns the source's databases that a cutover would lose without the user's consent, because the
 // standby does not have them. The user consents by naming them in the request, or by allowing data loss.
 func (f *follower) databasesLeftBehind(rec *record) []string {

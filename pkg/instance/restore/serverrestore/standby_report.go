@@ -118,6 +118,8 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 		return
 	}
 
+	standby.LeftBehind = follower.unfollowedDatabases(rec)
+
 	// Show what a requested cutover waits for.
 	if left := follower.databasesLeftBehind(rec); len(left) > 0 {
 		standby.NeedsConsent = true

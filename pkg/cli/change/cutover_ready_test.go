@@ -1,0 +1,126 @@
+package change_test
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+)
+
+const cutOverSales = "cutover sales --source-context test "
+
+// startWithLastBackups starts both sites, with a source whose primary reports lastBackups.
+func (s *cutoverSites) startWithLastBackups(t *testing.T, lastBackups *backup.LastBackups) *clitest.API {
+	t.Helper()
+
+	primary := s.source.Status.PrimaryReplica
+
+	page, err := json.Marshal(managerapi.Report{Replica: primary, LastBackups: lastBackups})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	a := s.start(t, "")
+	a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport, string(page))
+
+	return a
+}
+
+func (s *cutoverSites) wantSteps(t *testing.T, steps string) {
+	t.Helper()
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if !slices.Equal(s.steps, strings.Fields(steps)) {
+		t.Errorf("the steps were %q, want %q", s.steps, steps)
+	}
+}
+
+func TestCutover_RefusesUnlessEachDatabaseIsReady_AlsoInADryRun(t *testing.T) {
+	t.Parallel()
+
+	for kind, hint := range map[backup.UnreadyKind]string{
+		backup.UnreadyLeftOut:   "--without idle",
+		backup.UnreadyRestoring: "--without idle",
+		backup.UnreadyForNow:    "try again",
+		backup.UnreadyFails:     "excludedDatabases",
+		"of a later release":    "--without idle",
+		"":                      "has no database idle",
+	} {
+		lastBackups := &backup.LastBackups{Ready: []string{"orders"}}
+		if kind != "" {
+			lastBackups.Unready = []backup.Unready{{Database: "idle", Kind: kind, Message: "idle is not ready"}}
+		}
+
+		for _, flag := range []string{"--dry-run", "--yes"} {
+			s := newCutoverSites("")
+
+			got := quiet(t, s.startWithLastBackups(t, lastBackups), strings.Fields(cutOverSales+flag)...)
+			says(t, got, exit.Refused, hint)
+			s.wantSteps(t, "")
+		}
+	}
+}
+
+func TestCutover_NamesTheDatabaseThatAReplacementHasKept(t *testing.T) {
+	t.Parallel()
+
+	const kept = "orders_before_0506"
+
+	for name, c := range map[string]struct {
+		lastBackups *backup.LastBackups
+		leftBehind  []string
+	}{
+		"the source reports it": {lastBackups: &backup.LastBackups{
+			Ready:   []string{"idle", "orders"},
+			Unready: []backup.Unready{{Database: kept, Kind: backup.UnreadyLeftOut}},
+		}},
+		"the standby reports it": {leftBehind: []string{kept}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			s := newCutoverSites("")
+			s.standby.Status.Restore.Standby.LeftBehind = c.leftBehind
+			a := s.startWithLastBackups(t, c.lastBackups)
+
+			says(t, quiet(t, a, strings.Fields(cutOverSales+"--yes")...), exit.NotConfirmed, "all of "+kept)
+			s.wantSteps(t, "")
+
+			got := quiet(t, a, strings.Fields(cutOverSales+"--yes --confirm sales -o json")...)
+			s.wantSteps(t, "hold Begun Final HandedOver open")
+
+			if !strings.Contains(strings.Join(strings.Fields(got.out), ""), `"without":["`+kept+`"]`) {
+				t.Errorf("the request lacks the consent: %s", got)
+			}
+		})
+	}
+}
+
+func TestCutover_WithdrawsAClosureThatTheOperatorRefuses(t *testing.T) {
+	t.Parallel()
+
+	s := newCutoverSites("")
+	s.refusal = "idle is RESTORING"
+
+	says(t, quiet(t, s.start(t, ""), strings.Fields(cutOverSales+"--yes")...), exit.Refused, s.refusal)
+	s.wantSteps(t, "hold Begun reopened")
+}
+
+func TestCutover_BeginsAnewAfterARefusedClosure(t *testing.T) {
+	t.Parallel()
+
+	s := newCutoverSites(v1alpha1.ClosureBegun)
+	s.source.Status.Backup.Closure = &v1alpha1.ClosureStatus{ID: "closure-1", Refusal: "idle was RESTORING"}
+	obeySource(s.source)
+
+	says(t, quiet(t, s.start(t, ""), strings.Fields(cutOverSales+"--yes")...), exit.OK, "is open")
+	s.wantSteps(t, "hold Begun Final HandedOver open")
+}

@@ -1,0 +1,155 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+)
+
+// askSourcePrimary reads the report of the source's primary into c.report. That stays empty if it does not respond.
+func (c *plannedCutover) askSourcePrimary(ctx context.Context) error {
+	managers, err := backups.Managers(c.source)
+	if err != nil {
+		return err
+	}
+
+	primary := backups.Of(c.source).Pods[:1]
+	c.report = cluster.AskManagers(ctx, managers, c.source.Namespace, primary)[primary[0]].Report
+
+	return nil
+}
+
+// scope returns which databases of the source the standby waits for, once the user has consented to c.loss.
+func (c *plannedCutover) scope() *v1alpha1.ClosureScope {
+	standby := backups.Of(&c.Call)
+
+	followed := slices.Concat(listStandbyDatabases(standby), standby.Spec.RestoreFrom.Databases)
+	followed = slices.DeleteFunc(followed, func(name string) bool { return slices.Contains(c.loss.databases, name) })
+	slices.Sort(followed)
+
+	return &v1alpha1.ClosureScope{
+		Followed:      slices.Compact(followed),
+		Without:       c.loss.databases,
+		WithoutOthers: c.loss.includesUnlisted,
+	}
+}
+
+// checkEachDatabaseReady refuses the cutover unless each database that the standby waits for can take its last backup.
+// The source's instance manager makes the same decision again, before the operator closes anything.
+func (c *plannedCutover) checkEachDatabaseReady(lastBackups backup.LastBackups) error {
+	obstacle := lastBackups.FindObstacle((*backup.CutoverScope)(c.scope()))
+	if obstacle == nil {
+		return nil
+	}
+
+	var hint string
+
+	switch {
+	case obstacle.Database == "":
+		hint = "see " + c.source.Command("status", c.source.Name)
+	case obstacle.Kind == backup.UnreadyFails:
+		hint = c.hintToExclude()
+	case obstacle.Kind == backup.UnreadyForNow:
+		hint = "try again in a few minutes, or give the database up: " + c.commandWithout(obstacle.Database)
+	default:
+		hint = "bring the database online, or give it up: " + c.commandWithout(obstacle.Database)
+	}
+
+	return refuseToClose(hint, obstacle.Message)
+}
+
+func refuseToClose(hint, why string) error {
+	return exit.Errorf(exit.Refused, hint,
+		"the source was not closed, because it cannot take its last backups: %s", backups.Printable(why))
+}
+
+// closureRefusedError is the reason for which the source's operator keeps the source open.
+type closureRefusedError string
+
+func (e closureRefusedError) Error() string { return string(e) }
+
+// unrefusedClosure returns the closure of the source. It is nil if there is none, or if the operator has refused it.
+func unrefusedClosure(source backups.Server) *v1alpha1.Closure {
+	closure := v1alpha1.Closed(source.GetAnnotations())
+
+	answer := source.Status.AnswerTo(closure)
+	if answer != nil && answer.Refusal != "" && closure.Stage == v1alpha1.ClosureBegun {
+		return nil
+	}
+
+	return closure
+}
+
+// withdrawRefusedClosure removes a closure that the source's operator has refused, and returns the refusal.
+func (c *plannedCutover) withdrawRefusedClosure(ctx context.Context, refusal closureRefusedError) error {
+	c.closure.Stage = ""
+
+	err := setClosure(ctx, c.source, "reopen", "", func(object client.Object) error {
+		return c.checkClosureUnchanged(backups.OfServer(object))
+	})
+	if err != nil {
+		c.progress.Warn("the refused request stays on the source, without effect: %v", err)
+	}
+
+	// The primary has just read its databases, so its report is likely to show the cause, for which there is a hint.
+	if err := c.checkAgain(ctx); exit.Of(err) == exit.Refused {
+		return err
+	}
+
+	return refuseToClose("see "+c.source.Command("status", c.source.Name), string(refusal))
+}
+
+// checkAgain repeats the check of the last backups with a new report of the source's primary.
+func (c *plannedCutover) checkAgain(ctx context.Context) error {
+	if err := c.askSourcePrimary(ctx); err != nil {
+		return err
+	}
+
+	_, err := c.checkLastBackupsPossible(ctx)
+
+	return err
+}
+
+// reportedDatabases returns the user databases that the source's primary has reported. It is empty for an older
+// instance manager.
+func (c *plannedCutover) reportedDatabases() []string {
+	if c.report.LastBackups == nil {
+		return nil
+	}
+
+	names := slices.Clone(c.report.LastBackups.Ready)
+	for _, unready := range c.report.LastBackups.Unready {
+		if unready.Database != "" {
+			names = append(names, unready.Database)
+		}
+	}
+
+	return names
+}
+
+// databasesWithoutBackups returns the databases that get no backups and that the standby does not have, such as the one
+// that restore --replace keeps. Each side knows of them, but an older instance manager reports none.
+func (c *plannedCutover) databasesWithoutBackups() []string {
+	standby := backups.Of(&c.Call)
+	names := slices.Clone(standby.Restore.Standby.LeftBehind)
+
+	if c.report.LastBackups == nil {
+		return names
+	}
+
+	for _, unready := range c.report.LastBackups.Unready {
+		getsNoBackups := unready.Kind == backup.UnreadyLeftOut || unready.Kind == backup.UnreadyRestoring
+		if getsNoBackups && lacksDatabase(standby, unready.Database) {
+			names = append(names, unready.Database)
+		}
+	}
+
+	return names
+}
