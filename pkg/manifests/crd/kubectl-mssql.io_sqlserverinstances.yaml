@@ -2982,6 +2982,20 @@ spec:
                     description: Folder below the store's prefix that holds this server's
                       backups.
                     type: string
+                  closure:
+                    description: Whether the server closes for the cutover that is
+                      requested.
+                    properties:
+                      id:
+                        description: ID in the annotation kubectl-mssql.io/closed.
+                        type: string
+                      refusal:
+                        description: Why the server stays open. Empty if its primary
+                          has shown that it can take the last backups.
+                        type: string
+                    required:
+                    - id
+                    type: object
                   earlierArchives:
                     description: Earlier archives of this server, the newest first.
                       Databases can still be restored from them.
@@ -3352,6 +3366,13 @@ spec:
                           the opened databases have. Empty after a cutover with data
                           loss.
                         type: string
+                      leftBehind:
+                        description: Databases of the source that a planned cutover
+                          would have to give up. At most 50.
+                        items:
+                          type: string
+                        type: array
+                        x-kubernetes-list-type: atomic
                       logIntervalSeconds:
                         description: Time between two log backups of the source.
                         format: int32
