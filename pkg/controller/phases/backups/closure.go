@@ -15,7 +15,7 @@ const closureCheckInterval = 500 * time.Millisecond
 
 // answerClosure returns the answer to the request to close the server for a cutover, or nil if there is none yet. The
 // Services close once the status has an answer without a refusal. An answer is final, so that a server that was refused
-// cannot close later, when nobody is waiting to open the standby.
+// cannot close later, when the plugin no longer waits to open the standby.
 func (r *Reconciler) answerClosure(sc *scope.Scope, observed facts) *v1alpha1.ClosureStatus {
 	closure := v1alpha1.Closed(observed.server.Meta().Annotations)
 	answer := observed.server.Status().Backup.AnswerTo(closure)
