@@ -13,6 +13,8 @@ type Decision struct {
 	Blocks   []Block
 	Findings []Finding
 	Events   []Event
+	// ManualResumes are the statements that end the blocks with the reason CopySuspended. Only a person may run them.
+	ManualResumes []ManualResume
 	// Readiness says for each replica whether it can be promoted now. It comes from the same code as an election.
 	Readiness []Readiness
 	// Elected is the replica that an election would choose now, or "".
@@ -22,6 +24,13 @@ type Decision struct {
 	// PrimaryStays says why the primary stays on a node that is being drained. It is empty if the primary moves, or
 	// need not move.
 	PrimaryStays string
+}
+
+// ManualResume is a RESUME that the operator leaves to a person.
+type ManualResume struct {
+	// BlockedReplica is the replica that waits for it. The statement itself may have to run on the primary.
+	BlockedReplica string
+	Resume         ResumeDatabase
 }
 
 // Wait is the next time at which the decision may change without any event.

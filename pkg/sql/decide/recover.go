@@ -22,6 +22,8 @@ func ruleRecover(v *view, d *draft) verdict {
 		d.addBlock(block.Reason, block.Rule, block.Replica, "%s", block.Message)
 	}
 
+	d.result.ManualResumes = plan.ManualResumes
+
 	for _, finding := range plan.Findings {
 		d.reportFinding(finding.Replica, finding.Symptom, "%s", finding.Message)
 	}

@@ -75,6 +75,8 @@ type Plan struct {
 	Blocks   []ag.Block
 	Findings []ag.Finding
 	Events   []ag.Event
+	// ManualResumes are the statements with which a person ends the blocks of suspended copies.
+	ManualResumes []ag.ManualResume
 }
 
 // Wait asks for another pass after Left at the latest. For says what is awaited.

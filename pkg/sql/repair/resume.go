@@ -41,7 +41,7 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 	slowRetryDue := primaryHasAllData && p.timeSince(recovery.LastAttemptAt) >= slowResumeInterval
 
 	resumed := false
-	blockMessage := ""
+	var suspended []suspendedCopy
 	for _, db := range replica.Local.Databases {
 		onlyOnPrimary := isSuspendedOnlyOnPrimary(replica, db)
 		if !db.Suspended && !onlyOnPrimary {
@@ -55,7 +55,7 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 
 		resume := ag.ResumeDatabase{Replica: replica.Name, Database: db.Name, Held: onlyOnPrimary}
 
-		obstacle := p.whyNotResume(replica, db)
+		obstacle, resumeOn := p.whyNotResume(replica, db)
 		if obstacle == "" && recovery.Resumes >= maxQuickResumes {
 			mayBeDamaged := db.SuspendReason != ag.SuspendedByPartner
 			if mayBeDamaged && retryDue && p.mayReseedNow(replica, recovery) {
@@ -69,10 +69,17 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 			}
 
 			obstacle = fmt.Sprintf("%d RESUME have not helped; the server's log tells why", recovery.Resumes)
+			resumeOn = replica.Name
 		}
 
 		if obstacle != "" {
-			blockMessage = describeSuspendedCopy(db, obstacle, onlyOnPrimary)
+			suspended = append(suspended, suspendedCopy{
+				database:      db,
+				obstacle:      obstacle,
+				resumeOn:      resumeOn,
+				onlyOnPrimary: onlyOnPrimary,
+			})
+
 			continue
 		}
 
@@ -91,8 +98,40 @@ func (p *pass) resumeCopies(replica *Replica, recovery *ag.Recovery) {
 		recovery.Resumes = 0
 	}
 
-	if blockMessage != "" {
-		p.addBlock(ag.ReasonCopySuspended, replica.Name, "%s", blockMessage)
+	if len(suspended) > 0 {
+		p.blockOnSuspendedCopies(replica, suspended)
+	}
+}
+
+// suspendedCopy is a copy that the operator does not resume.
+type suspendedCopy struct {
+	database ag.Database
+	obstacle string
+	// resumeOn is the replica on which a person can resume it. It is empty if RESUME does not help.
+	resumeOn      string
+	onlyOnPrimary bool
+}
+
+// blockOnSuspendedCopies adds a block that describes the last of the copies. It suggests RESUME only for the copies
+// with the same obstacle, because the block does not say what resuming the others would lose.
+func (p *pass) blockOnSuspendedCopies(replica *Replica, copies []suspendedCopy) {
+	described := copies[len(copies)-1]
+	p.addBlock(ag.ReasonCopySuspended, replica.Name, "%s",
+		describeSuspendedCopy(described.database, described.obstacle, described.onlyOnPrimary))
+
+	for _, suspended := range copies {
+		if suspended.resumeOn == "" || suspended.obstacle != described.obstacle {
+			continue
+		}
+
+		p.ManualResumes = append(p.ManualResumes, ag.ManualResume{
+			BlockedReplica: replica.Name,
+			Resume: ag.ResumeDatabase{
+				Replica:  suspended.resumeOn,
+				Database: suspended.database.Name,
+				Held:     suspended.onlyOnPrimary && suspended.resumeOn == replica.Name,
+			},
+		})
 	}
 }
 
@@ -141,21 +180,23 @@ func (p *pass) mayReseedNow(replica *Replica, recovery *ag.Recovery) bool {
 		p.otherRejoiningReplica(replica.Name) == ""
 }
 
-// whyNotResume returns why a suspended copy must not be resumed, or "".
-func (p *pass) whyNotResume(replica *Replica, db ag.Database) string {
+// whyNotResume returns why a suspended copy must not be resumed, or "". resumeOn is the replica on which a person
+// can resume it, or "" if something else has to happen first.
+func (p *pass) whyNotResume(replica *Replica, db ag.Database) (why, resumeOn string) {
 	for _, onPrimary := range p.Primary.Local.Databases {
 		if onPrimary.Name != db.Name {
 			continue
 		}
 
 		if onPrimary.NotOnline() {
-			return fmt.Sprintf("it is %s on the primary, and is not resumed before it is ONLINE there", onPrimary.State)
+			return fmt.Sprintf("it is %s on the primary, and is not resumed before it is ONLINE there",
+				onPrimary.State), ""
 		}
 
 		// A copy that was suspended before a forced failover stays suspended on the new primary.
 		if onPrimary.Suspended {
 			return fmt.Sprintf("it is suspended on the primary too (%s), which sends nothing: resume it on %s first",
-				cmp.Or(onPrimary.SuspendReason, "no reason given"), p.Primary.Name)
+				cmp.Or(onPrimary.SuspendReason, "no reason given"), p.Primary.Name), p.Primary.Name
 		}
 	}
 
@@ -163,17 +204,17 @@ func (p *pass) whyNotResume(replica *Replica, db ag.Database) string {
 	case replica.MayHoldLostCommits:
 		// After a forced failover, RESUME may discard the lost commits, whatever reason the copy shows.
 		return "resume it when nothing on it is needed any more, RESUME discards what the primary does not have. " +
-			"If it does not follow then: " + p.Policy.Commands().Reinit(replica.Name)
+			"If it does not follow then: " + p.Policy.Commands().Reinit(replica.Name), replica.Name
 	case db.SuspendReason == ag.SuspendedByUser:
-		return "a person has suspended it: resume it when that is no longer wanted"
+		return "a person has suspended it: resume it when that is no longer wanted", replica.Name
 	case db.SuspendReason != ag.SuspendedByPartner && p.Memory.Certificates.WhyUnfit(replica.Replica) != "":
 		// The replica lacks a certificate that it needs to open an encrypted database.
-		return p.Memory.Certificates.WhyUnfit(replica.Replica)
+		return p.Memory.Certificates.WhyUnfit(replica.Replica), ""
 	case db.SuspendReason == ag.SuspendedBeforeRestart:
 		return fmt.Sprintf("it was suspended before its server restarted, perhaps by a person, "+
 			"and SQL Server no longer shows why. "+
-			"If it need not stay suspended, run ALTER DATABASE … SET HADR RESUME on %s", replica.Name)
+			"If it need not stay suspended, run ALTER DATABASE … SET HADR RESUME on %s", replica.Name), replica.Name
 	}
 
-	return ""
+	return "", ""
 }

@@ -14,6 +14,17 @@ func ResumeDatabase(name string) string {
 	return batch("ALTER DATABASE " + Ident(name) + " SET HADR RESUME")
 }
 
+// ResumeManually returns the statements of [ResumeDatabase] or, if held is true, of [ResumeHeldDatabase] in one line,
+// for a person to run.
+func ResumeManually(name string, held bool) string {
+	alter := "ALTER DATABASE " + Ident(name)
+	if held {
+		return alter + " SET HADR SUSPEND; " + alter + " SET HADR RESUME"
+	}
+
+	return alter + " SET HADR RESUME"
+}
+
 // ResumeHeldDatabase resumes a copy that the primary reports as suspended, although its own replica does not. RESUME
 // alone does nothing for such a copy, so SUSPEND comes first. Both are in one batch, so that an interruption cannot
 // leave the copy as if a user had suspended it.
