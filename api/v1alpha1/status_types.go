@@ -433,6 +433,9 @@ type SQLServerAvailabilityGroupStatus struct {
 	Elected string `json:"elected,omitempty"`
 	// What the operator is waiting for while the group is not healthy.
 	Waiting *WaitStatus `json:"waiting,omitempty"`
+	// What keeps the operator from acting now, at most 32.
+	// +listType=atomic
+	Blocks []CurrentBlock `json:"blocks,omitempty"`
 	// What the operator observes while the group is not healthy.
 	// +kubebuilder:validation:MaxItems=16
 	Findings []FindingStatus `json:"findings,omitempty"`

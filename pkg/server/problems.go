@@ -20,7 +20,17 @@ type Problem struct {
 	Reason, Message string
 	// Topic names its row in the output of the check command. Fallback is the reason code to use if Reason has none.
 	Topic, Fallback string
+
+	// WaitsFor says what ends the problem. It is empty if that is not known.
+	WaitsFor v1alpha1.WaitsFor
+	// Blocks are the entries of status.blocks that the problem reports.
+	Blocks []v1alpha1.CurrentBlock
+	// CausedBy is the reason of the problem from which this one follows, or "".
+	CausedBy string
 }
+
+// TopicHealth is the topic of the problem that the condition Degraded reports.
+const TopicHealth = "health"
 
 // problemTest reports whether a condition is a problem.
 type problemTest func(View, *metav1.Condition) bool
@@ -189,7 +199,7 @@ var problemRows = []struct {
 		fallback:  v1alpha1.ReasonSettingsIgnored,
 	},
 	// last, because it mostly repeats another row
-	{condition: v1alpha1.ConditionDegraded, isProblem: isTrue(), topic: "health", fallback: ""},
+	{condition: v1alpha1.ConditionDegraded, isProblem: isTrue(), topic: TopicHealth, fallback: ""},
 }
 
 // normalRestoreReasons are the reasons of the condition Restored that need no action from a user.
@@ -244,7 +254,7 @@ func lacksDatabases(view View, condition *metav1.Condition) bool {
 	return isFalse()(view, condition) && (view.Group == nil || view.Group.Status.InitializationComplete)
 }
 
-// Problems returns the problems in the status, the worst first.
+// Problems returns the problems in the status. Causes come first, and then the worst.
 func (v View) Problems() []Problem {
 	problems := v.databaseProblems()
 	for _, row := range problemRows {
@@ -274,7 +284,7 @@ func (v View) Problems() []Problem {
 		problems = append(problems, v.foreignKeytabProblem())
 	}
 
-	return append(problems, v.findDifferentBuilds()...)
+	return v.withCauses(append(problems, v.findDifferentBuilds()...))
 }
 
 // foreignKeytabProblem returns the problem of a keytab whose service principal names are all for other servers.
@@ -380,7 +390,7 @@ func (v View) findDifferentBuilds() []Problem {
 func (v View) SetProblemCondition(now time.Time) {
 	var reasons []string
 	for _, p := range v.Problems() {
-		if !slices.Contains(reasons, p.Reason) {
+		if p.CausedBy == "" && !slices.Contains(reasons, p.Reason) {
 			reasons = append(reasons, p.Reason)
 		}
 	}

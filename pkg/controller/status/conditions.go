@@ -449,7 +449,7 @@ func blocksText(blocks []ag.Block) string {
 }
 
 // judgeRecoveryBlocked returns the verdict for RecoveryBlocked, which is True if the operator has stopped trying to
-// repair a replica, or if an old copy of a database keeps a replica from joining.
+// repair a replica or leaves that to a person, or if an old copy of a database keeps a replica from joining.
 func judgeRecoveryBlocked(f GroupFacts) Verdict {
 	var stuck []string
 	for _, recovery := range f.Report.Memory.Recoveries {
@@ -471,6 +471,10 @@ func judgeRecoveryBlocked(f GroupFacts) Verdict {
 
 	if len(stuck) > 0 {
 		return trueVerdict(v1alpha1.ReasonAttemptsUsedUp, strings.Join(stuck, "; "))
+	}
+
+	if verdict, blocked := judgeRepairsLeftToUser(f); blocked {
+		return verdict
 	}
 
 	if verdict, blocked := judgeRetainedCopies(f); blocked {

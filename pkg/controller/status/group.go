@@ -78,7 +78,7 @@ func fillConditionsAndPhase(f GroupFacts, status *v1alpha1.SQLServerAvailability
 }
 
 // fillFromEngineReport writes the status fields that only the engine's report can supply: the databases outside the
-// group, the primary, and the content of the Lease. f.Report must not be nil.
+// group, the primary, the content of the Lease, and the blocks. f.Report must not be nil.
 func fillFromEngineReport(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if outside, _, known := outsideDatabases(f); known {
 		status.OutsideDatabases = outside[:min(len(outside), maxOutsideDatabases)]
@@ -101,6 +101,7 @@ func fillFromEngineReport(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGr
 	}
 
 	fillLeaseRecord(f, status)
+	status.Blocks = currentBlocks(f, status.Blocks)
 }
 
 // fillPrimary writes the primary and its version, or clears the primary if the group is known to have none.

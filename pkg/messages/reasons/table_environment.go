@@ -52,9 +52,12 @@ func healthyEntries() []Entry {
 			Code:    "MSSQL0012",
 			Name:    "NotInitialized",
 			Title:   "Not created yet",
-			Summary: "The availability group does not exist yet.",
+			Summary: "The availability group does not exist yet, or a replica cannot join it.",
 			Look:    follow,
-			Do:      wait,
+			Do: []string{
+				"If status shows \"Waiting for you\", do what it says there. " +
+					"Otherwise the operator continues by itself.",
+			},
 		},
 		{
 			Code:    "MSSQL0013",

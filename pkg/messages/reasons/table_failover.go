@@ -534,8 +534,8 @@ func replicaEntries() []Entry {
 				"it is further behind than readOnlyListener.maxLagSeconds.",
 			Look: []string{"kubectl mssql status NAME -w"},
 			Do: []string{
-				"Usually no action is needed: the replica catches up. If it stays behind, check its network, " +
-					"disk and processors.",
+				"If status shows \"Waiting for you\", do what it says there: the replica does not catch up before.",
+				"Otherwise it catches up by itself. If it stays behind, check its network, disk and processors.",
 			},
 		},
 		{
