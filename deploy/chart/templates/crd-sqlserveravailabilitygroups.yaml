@@ -3682,6 +3682,42 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
+              blocks:
+                description: What keeps the operator from acting now, at most 32.
+                items:
+                  description: Something that keeps the operator from acting now.
+                  properties:
+                    command:
+                      description: Command that ends the block. Empty if the message
+                        has the commands, or if no single command helps.
+                      type: string
+                    message:
+                      description: Details for people.
+                      type: string
+                    reason:
+                      description: Reason, as a code for kubectl mssql explain.
+                      type: string
+                    remedy:
+                      description: When to run the command, and what that costs.
+                      type: string
+                    replica:
+                      description: Replica concerned.
+                      type: string
+                    topic:
+                      description: Part of the operator's work that is blocked, for
+                        example repair.
+                      type: string
+                    waitsFor:
+                      description: |-
+                        What ends it: User (only a person), Repair (the end of a fault, such as a replica that comes back) or Operator
+                        (the operator itself).
+                      type: string
+                  required:
+                  - message
+                  - reason
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               bootstrapAttempts:
                 description: |-
                   Number of attempts at the current step of creating the group or of joining a secondary. After three, the
