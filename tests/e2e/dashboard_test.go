@@ -262,7 +262,7 @@ func (d *dashboard) fencedAndBlocked(t *testing.T) {
 
 	d.tab.WaitText(t, "#takeover", blocked.Refusals[i].Rule)
 	d.tab.WaitText(t, "#takeover", blocked.Advice[0].Text)
-	d.tab.WaitText(t, "#problems code", "kubectl mssql fence off "+watched+" "+others[0]+" -n "+namespace+" --context ")
+	d.tab.WaitText(t, "#waiting code", "kubectl mssql fence off "+watched+" "+others[0]+" -n "+namespace+" --context ")
 	d.show(t, "server")
 	d.tab.WaitText(t, "#unseen", others[0]+": no statistics of SQL Server; its phase is fenced")
 	// The store can be on the dead node too. Then the page must say so.

@@ -13,7 +13,7 @@ import (
 // judgeProblems adds a warning for each problem that the verb status would list for the server, unless another row
 // covers it in more detail.
 func judgeProblems(s *section, problems []status.Problem, program cmdline.Program) {
-	for _, problem := range problems {
+	for _, problem := range status.Causes(problems) {
 		topic := cmp.Or(problem.Topic, "problem")
 		code := cmp.Or(problem.Code, CodeVerdict)
 		hasFailoverRow := slices.ContainsFunc(s.rows, func(row Row) bool { return row.Code == CodeNotSafe })
@@ -35,7 +35,15 @@ func judgeProblems(s *section, problems []status.Problem, program cmdline.Progra
 			problem.Message = "missing after a failover: " + problem.Message
 		}
 
-		s.addWarning(code, topic, problem.Message,
-			cmp.Or(strings.Join(problem.Fix, "; "), program.Name+" explain "+problem.Reason))
+		if problem.WaitsForUser() {
+			problem.Message = status.WaitingForYou + ": " + problem.Message
+		}
+
+		fix := cmp.Or(strings.Join(problem.Fix, "; "), program.Name+" explain "+problem.Reason)
+		if problem.Remedy != "" {
+			fix = problem.Remedy + ": " + fix
+		}
+
+		s.addWarning(code, topic, problem.Message, fix)
 	}
 }

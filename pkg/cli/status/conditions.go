@@ -32,8 +32,13 @@ func problemsInStatus(
 ) (problems []Problem) {
 	name := view.Meta().Name
 	for _, reported := range view.Problems() {
-		if statusUntrusted && slices.Contains(roleConditions, reported.Condition) {
+		isOnlyBlock := reported.Condition == "" && len(reported.Blocks) > 0
+		if statusUntrusted && (isOnlyBlock || slices.Contains(roleConditions, reported.Condition)) {
 			continue
+		}
+
+		if reported.Reason == server.ReasonReplicaFenced {
+			continue // addFenceProblems says more about it
 		}
 
 		// A reason without a code cannot be explained to the user, so the more general fallback is used.
@@ -43,11 +48,14 @@ func problemsInStatus(
 		}
 
 		problem := Problem{
-			Code:    reasons.Code(reason),
-			Reason:  reason,
-			Message: reported.Message,
-			Fix:     []string{self.Name + " explain " + reason},
-			Topic:   reported.Topic,
+			Code:     reasons.Code(reason),
+			Reason:   reason,
+			Message:  reported.Message,
+			Fix:      []string{self.Name + " explain " + reason},
+			Topic:    reported.Topic,
+			WaitsFor: reported.WaitsFor,
+			CausedBy: reported.CausedBy,
+			Blocks:   reported.Blocks,
 		}
 
 		// Some problems have a more useful command than explain.
@@ -72,6 +80,7 @@ func problemsInStatus(
 			problem.Fix = slices.Insert(problem.Fix, 0, self.Command("logs", name, "--errorlog"))
 		}
 
+		problem.addCommandsOfBlocks(self)
 		problems = append(problems, problem)
 	}
 

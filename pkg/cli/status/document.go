@@ -317,6 +317,15 @@ type Problem struct {
 	Fix     []string `json:"fix"`
 	// Topic is the name of the problem's row in the output of check. It may be empty.
 	Topic string `json:"-"`
+	// WaitsFor says what ends the problem: User, Repair or Operator. It is absent if that is not known.
+	WaitsFor v1alpha1.WaitsFor `json:"waitsFor,omitempty"`
+	// Remedy says in words when to run the commands of Fix. It may be absent.
+	Remedy string `json:"remedy,omitempty"`
+	// CausedBy is the reason of the problem from which this one follows. It is absent for a problem of its own.
+	CausedBy string `json:"causedBy,omitempty"`
+
+	// Blocks are the operator's blocks that the problem reports.
+	Blocks []v1alpha1.CurrentBlock `json:"-"`
 }
 
 // Condition is a condition from the resource's status.

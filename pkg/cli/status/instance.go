@@ -54,7 +54,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.addFenceProblems(in)
 
 	if d.Paused != nil {
-		d.addProblem(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", d.Name))
+		d.addProblemForUser(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", d.Name))
 
 		if v1alpha1.Phase(d.Phase) == v1alpha1.PhasePaused {
 			d.Reason = d.Paused.summaryText(in.Now)
@@ -121,8 +121,8 @@ func (d *InstanceDocument) addFenceProblems(in InstanceInput) {
 	for _, fence := range fences {
 		d.Fenced = true
 
-		d.addProblem(
-			"ReplicaFenced",
+		d.addProblemForUser(
+			server.ReasonReplicaFenced,
 			describeFence(d.Name, fence.By, fence.Reason),
 			in.Self.Command("fence off", d.Name, fence.Replica),
 		)

@@ -55,7 +55,7 @@ func (r ListRow) Shown() Level { return r.Level.displayLevel(r.BackupsFailing ||
 // row reports separately.
 func reasonsExceptBackups(problems []Problem) []string {
 	names := []string{}
-	for _, p := range problems {
+	for _, p := range Causes(problems) {
 		if !p.OfBackups() && !slices.Contains(names, p.Reason) {
 			names = append(names, p.Reason)
 		}

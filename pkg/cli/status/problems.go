@@ -37,16 +37,28 @@ func (d *Document) addProblems(in Input) {
 	}
 
 	d.addOutdatedProblem(in)
+	d.addFenceProblems(in)
 
 	d.Problems = append(d.Problems,
 		problemsInStatus(server.Of(group), in.Self, in.Taints, d.isStatusUntrusted(in.CommonInput))...)
 	if d.Paused != nil {
-		d.addProblem(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", group.Name))
+		d.addProblemForUser(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", group.Name))
 	}
 
 	d.addReplicaProblems(in)
 	d.addLogHeldProblems(in)
 	d.Problems = withDeclaredProblems(d.Problems, server.Of(group), in.Databases, in.Logins, in.Self)
+	d.alignFindingsWithBlocks(in)
+}
+
+// addFenceProblems adds a problem for each fenced replica.
+func (d *Document) addFenceProblems(in Input) {
+	for _, replica := range d.Replicas {
+		if replica.Fenced {
+			text := describeFence(replica.Name, replica.FencedBy, replica.FenceReason)
+			d.addProblemForUser(server.ReasonReplicaFenced, text, in.Self.Command("fence off", d.Name, replica.Name))
+		}
+	}
 }
 
 // problemMessage returns the message of the problem that reports a pause.
@@ -69,8 +81,8 @@ func (p *Pause) problemMessage() string {
 	return text + "; " + effect
 }
 
-// addReplicaProblems adds the problems of single replicas: unusable databases on the primary, failed seeding, fences,
-// and pods that do not run.
+// addReplicaProblems adds the problems of single replicas: unusable databases on the primary, failed seeding, and
+// pods that do not run.
 func (d *Document) addReplicaProblems(in Input) {
 	name := in.Group.Name
 	if primary := primaryReport(in.Reports); primary != nil && len(primary.Unusable) > 0 {
@@ -86,8 +98,7 @@ func (d *Document) addReplicaProblems(in Input) {
 	for _, replica := range d.Replicas {
 		switch {
 		case replica.Fenced:
-			text := describeFence(replica.Name, replica.FencedBy, replica.FenceReason)
-			d.addProblem("ReplicaFenced", text, in.Self.Command("fence off", name, replica.Name))
+			continue // the fence explains its state
 		case replica.Message != "":
 			d.addSharedReplicaProblem(in, replica.Message, in.Self.Command("logs", name, replica.Name))
 		case replica.Waiting != "" && !replica.Ready && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked:
@@ -196,7 +207,7 @@ func (d *Document) addLogHeldProblems(in Input) {
 			text += ": " + humanize.Size(*replica.SendQueue) + " not sent"
 		}
 
-		d.addProblem("LogHeld", text)
+		d.addEffect(server.Of(in.Group).CauseFor(replica.Name), "LogHeld", text)
 	}
 }
 

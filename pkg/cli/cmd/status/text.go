@@ -12,7 +12,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -77,6 +76,14 @@ func writeGroupText(w io.Writer, streams *iostreams.IOStreams, doc status.Docume
 	printer.printWatchHint()
 
 	return printer.flushTo(w)
+}
+
+// GroupText returns what status prints for a group, in a pipe and without flags.
+func GroupText(doc status.Document, self cmdline.Program, now time.Time) (string, error) {
+	var text strings.Builder
+	err := writeGroupText(&text, &iostreams.IOStreams{}, doc, textOptions{Now: now, Self: self})
+
+	return text.String(), err
 }
 
 // textPrinter collects the text of one screen in a buffer.
@@ -292,39 +299,6 @@ func (t *textPrinter) printEndpoints() {
 	t.printRow("Applications use", "%s · to read %s", write, read)
 }
 
-// printProblems prints each problem with its commands, except those that another section already shows.
-func (t *textPrinter) printProblems() {
-	var problems []status.Problem
-
-	hasBlockSection := len(t.doc.Refusals) > 0 && t.doc.BlockedReason != ""
-	for _, problem := range t.doc.Problems {
-		// A block that says why a primary that cannot commit is not replaced is shown here too, beside the refusals.
-		repeatsBlock := problem.Reason == t.doc.BlockedReason && !strings.Contains(problem.Message, advice.NotReplaced)
-		if hasBlockSection && repeatsBlock {
-			continue // "Why failover is blocked" has it
-		}
-
-		if !problem.OfBackups() { // the lines about backups have it
-			problems = append(problems, problem)
-		}
-	}
-
-	if len(problems) == 0 {
-		return
-	}
-
-	t.startSection("Problems")
-
-	for _, problem := range problems {
-		indented := strings.ReplaceAll(problem.Message, "\n", "\n             ")
-		t.printLine("  %s  %s", t.applyStyle(iostreams.StyleYellow, problem.Code), indented)
-
-		for _, command := range problem.Fix {
-			t.printLine("               %s", command)
-		}
-	}
-}
-
 // printAdvice prints the numbered ways to unblock a failover.
 func (t *textPrinter) printAdvice() {
 	if len(t.doc.Advice) == 0 {
@@ -372,6 +346,6 @@ func (t *textPrinter) printWatchHint() {
 		v1alpha1.PhaseRestoring,
 	}
 	if slices.Contains(transientPhases, v1alpha1.Phase(t.doc.Phase)) {
-		t.printLine("\nNext  Nothing to do. To follow it: %s", t.options.Self.Command("status", t.doc.Name, "-w"))
+		t.printLine("\nNext  %s To follow it: %s", t.whatToDoNext(), t.options.Self.Command("status", t.doc.Name, "-w"))
 	}
 }

@@ -46,17 +46,29 @@ func newRestorable(state status.Backups, now time.Time) restorable {
 	return card
 }
 
-// problem is a status.Problem. One of the backups has a Remedy in words instead of commands.
-type problem struct {
-	status.Problem
-	Remedy string
+// problemCard is a list of problems under one title.
+type problemCard struct {
+	ID, Title string
+	Problems  []status.Problem
+}
+
+// newProblemCards returns the card of the problems that wait for a person, and that of the others. It leaves out an
+// empty card.
+func newProblemCards(problems []status.Problem) []problemCard {
+	forUser, others := status.SplitByWaitingForUser(problems)
+	cards := []problemCard{
+		{ID: "waiting", Title: status.WaitingForYou, Problems: forUser},
+		{ID: "problems", Title: "Problems", Problems: others},
+	}
+
+	return slices.DeleteFunc(cards, func(card problemCard) bool { return len(card.Problems) == 0 })
 }
 
 // newProblems prepares the status's problems for display. The general entry about backups gets the text and the remedy
 // of the worst backup problem, and a count of the others.
-func newProblems(list []status.Problem, backupStatus status.Backups, now time.Time) (problems []problem) {
-	for _, reported := range list {
-		shown := problem{Problem: reported}
+func newProblems(list []status.Problem, backupStatus status.Backups, now time.Time) (problems []status.Problem) {
+	for _, reported := range status.Causes(list) {
+		shown := reported
 		if reported.OfBackups() && len(backupStatus.Problems) > 0 {
 			worst := backupStatus.Problems[0]
 

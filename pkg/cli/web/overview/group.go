@@ -103,7 +103,7 @@ type groupData struct {
 	Topology       topology
 	Takeover       takeover
 	Restorable     restorable
-	Problems       []problem
+	ProblemCards   []problemCard
 	Seeding        []seeding
 	Recoveries     []status.Recovery
 	// Databases is nil for an instance, whose status lists none.
@@ -151,7 +151,7 @@ func (d *groupData) setCommonFields(
 ) {
 	d.Level = d.Verdict.Level
 	d.Restorable = newRestorable(backupStatus, now)
-	d.Problems = newProblems(problems, backupStatus, now)
+	d.ProblemCards = newProblemCards(newProblems(problems, backupStatus, now))
 	d.Volumes = newVolumes(volumes)
 
 	for _, e := range errs {

@@ -1,0 +1,88 @@
+package status
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
+)
+
+// printProblems prints one problem for each cause, with its commands. Those that only a person can end come first.
+func (t *textPrinter) printProblems() {
+	forUser, others := status.SplitByWaitingForUser(status.Causes(t.doc.Problems))
+
+	t.printProblemSection(status.WaitingForYou, forUser)
+	t.printProblemSection("Problems", t.withoutRepetitions(others))
+}
+
+// withoutRepetitions removes from the problems what another section shows.
+func (t *textPrinter) withoutRepetitions(problems []status.Problem) (remaining []status.Problem) {
+	for _, problem := range problems {
+		isInRefusals := t.showsRefusals() && t.doc.RefusalsShow(problem)
+		// A block that says why a primary that cannot commit is not replaced is shown here too, beside the refusals.
+		isBlockedReason := problem.Reason == t.doc.BlockedReason &&
+			!strings.Contains(problem.Message, advice.NotReplaced)
+
+		switch {
+		case problem.OfBackups():
+			continue // the lines about backups have it
+		case isInRefusals && len(problem.Blocks) > 0:
+			// The refusals lack the commands, so the problem stays, with a short text.
+			if entry, found := reasons.Find(problem.Reason); found {
+				problem.Message = entry.Title + ": see above"
+			}
+		case isInRefusals && isBlockedReason:
+			continue // an older operator lists no blocks
+		}
+
+		remaining = append(remaining, problem)
+	}
+
+	return remaining
+}
+
+// showsRefusals reports whether the screen has the section that says why no replica is promoted.
+func (t *textPrinter) showsRefusals() bool {
+	isBlocked := v1alpha1.Phase(t.doc.Phase) == v1alpha1.PhaseBlocked
+
+	return len(t.doc.Refusals) > 0 && (isBlocked || t.doc.Operation == nil)
+}
+
+// printProblemSection prints problems under a title, or nothing if there are none.
+func (t *textPrinter) printProblemSection(title string, problems []status.Problem) {
+	if len(problems) == 0 {
+		return
+	}
+
+	t.startSection(title)
+
+	for _, problem := range problems {
+		text := problem.Message
+		if problem.Remedy != "" {
+			text += "\n" + problem.Remedy + ":"
+		}
+
+		indented := strings.ReplaceAll(text, "\n", "\n             ")
+		t.printLine("  %s  %s", t.applyStyle(iostreams.StyleYellow, problem.Code), indented)
+
+		for _, command := range problem.Fix {
+			t.printLine("               %s", command)
+		}
+	}
+}
+
+// whatToDoNext returns the sentence that begins the line Next.
+func (t *textPrinter) whatToDoNext() string {
+	switch {
+	case slices.ContainsFunc(t.doc.Problems, status.Problem.WaitsForUser):
+		return `See "` + status.WaitingForYou + `".`
+	case slices.ContainsFunc(t.doc.Problems, status.Problem.MayNeedUser):
+		return `See "Problems".`
+	}
+
+	return "Nothing to do."
+}
