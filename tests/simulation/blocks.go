@@ -204,6 +204,7 @@ func (k *checker) applyRemedy() {
 			}
 
 			k.c.w.say("PERSON", "%s%s: %s", followsPrefix, a.block.Reason, a.block.Message)
+			k.checkScreen(a.block, s)
 
 			if !repeated {
 				steps = append(steps, s)

@@ -20,7 +20,10 @@ import (
 // step is one action of the person. If do is nil, the advice does not name the remedy.
 type step struct {
 	what string
-	do   func()
+	// command is a part of the command that status must show for it. It is empty if the block's message has the
+	// command, or if there is none.
+	command string
+	do      func()
 }
 
 type remedy struct {
@@ -52,7 +55,11 @@ func unpauseGroup(k *checker, a advice) step {
 		return step{}
 	}
 
-	return step{what: "resumes the group", do: func() { k.c.api.annotate(v1alpha1.AnnotationPaused, "false") }}
+	return step{
+		what:    "resumes the group",
+		command: "kubectl mssql resume " + groupName,
+		do:      func() { k.c.api.annotate(v1alpha1.AnnotationPaused, "false") },
+	}
 }
 
 // resumeOrRebuild resumes a suspended copy, on the primary first if the advice says so. Commits that only this copy
@@ -85,8 +92,15 @@ func resumeOrRebuild(k *checker, advised advice) step {
 		batch += "ALTER DATABASE [" + name + "] SET HADR RESUME; "
 	}
 
+	// The person also tries RESUME where it cannot help yet, and where status therefore does not suggest it.
+	command := "-Q 'ALTER DATABASE"
+	if strings.Contains(advised.message, "before it is ONLINE") || strings.Contains(advised.message, "certificate") {
+		command = ""
+	}
+
 	return step{
-		what: "resumes the copies of " + replica.name,
+		what:    "resumes the copies of " + replica.name,
+		command: command,
 		do: func() {
 			replica.resumed = true
 			k.abandonCopy(replica)
@@ -187,9 +201,11 @@ func forceFailover(k *checker, advised advice) step {
 		}
 	}
 
+	command := ""
 	if strings.Contains(advised.runbook,
 		"accept any loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited") {
 		replica = k.c.node(advised.block.Replica)
+		command = "--to " + advised.block.Replica + " --allow-data-loss=unlimited"
 	}
 
 	if replica == nil || strings.Contains(advised.message, ": correct that first") {
@@ -197,7 +213,8 @@ func forceFailover(k *checker, advised advice) step {
 	}
 
 	return step{
-		what: "forces a failover to " + replica.name,
+		what:    "forces a failover to " + replica.name,
+		command: command,
 		do: func() {
 			if !k.c.faults.plan.people.drawn {
 				k.lossAcceptedFor = nil
@@ -241,7 +258,8 @@ func taintNode(k *checker, advised advice) step {
 	}
 
 	return step{
-		what: "taints the node of " + replica.name,
+		what:    "taints the node of " + replica.name,
+		command: corev1.TaintNodeOutOfService,
 		do: func() {
 			k.c.api.tainted.Store(true)
 			k.c.api.changeNode(replica.name, func(o *corev1.Node) {
