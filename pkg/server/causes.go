@@ -131,7 +131,7 @@ func (p *Problem) takeBlocks(blocks []v1alpha1.CurrentBlock) {
 	p.Message = strings.Join(slices.Insert(missing, 0, p.Message), "\n")
 }
 
-// CauseFor returns the reason that keeps a replica of a group from following the primary until somebody acts: a fence,
+// CauseFor returns the reason that keeps a replica of a group from following the primary until a person acts: a fence,
 // or the block of its repair. It returns "" if there is none.
 func (v View) CauseFor(replicaName string) string {
 	for _, replica := range v.Group.Status.ReplicaStatuses {

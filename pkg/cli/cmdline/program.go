@@ -93,20 +93,6 @@ func (p Program) Kubectl(format string, args ...any) string {
 	return "kubectl " + fmt.Sprintf(format, args...) + p.ClusterFlags
 }
 
-// Adapt returns a command that the operator has suggested, with the name and the cluster flags of the current run. It
-// returns "" for "".
-func (p Program) Adapt(command string) string {
-	if command == "" {
-		return ""
-	}
-
-	if arguments, isOfPlugin := strings.CutPrefix(command, "kubectl mssql "); isOfPlugin {
-		command = p.Name + " " + arguments
-	}
-
-	return command + p.ClusterFlags
-}
-
 // QuoteAll quotes the arguments for a shell and puts a space before each.
 func QuoteAll(args []string) string {
 	text := ""

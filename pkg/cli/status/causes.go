@@ -3,7 +3,6 @@ package status
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
@@ -68,7 +67,8 @@ func (d *Diagnosis) addEffect(cause, reason, message string) {
 func (p *Problem) addCommandsOfBlocks(self cmdline.Program) {
 	commands := []string{} // Fix is never null in the JSON
 	for _, block := range p.Blocks {
-		if command := self.Adapt(block.Command); command != "" && !slices.Contains(commands, command) {
+		command := block.Command + self.ClusterFlags
+		if block.Command != "" && !slices.Contains(commands, command) {
 			commands = append(commands, command)
 			p.Remedy = cmp.Or(p.Remedy, block.Remedy)
 		}
@@ -97,7 +97,7 @@ func (d *Document) alignFindingsWithBlocks(in Input) {
 // RefusalsShow reports whether the refusals have the message of each block of the problem.
 func (d *Document) RefusalsShow(problem Problem) bool {
 	for _, block := range problem.Blocks {
-		hasMessage := func(refusal Refusal) bool { return strings.Contains(refusal.Message, block.Message) }
+		hasMessage := func(refusal Refusal) bool { return refusal.Message == block.Message }
 		if !slices.ContainsFunc(d.Refusals, hasMessage) {
 			return false
 		}

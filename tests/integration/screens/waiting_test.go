@@ -90,10 +90,11 @@ func TestWaiting_TheCommandOfABlockAddressesTheSameCluster(t *testing.T) {
 	suspendAfterForcedFailover(pass, "shop-1")
 	pass.Fill(&pass.Group.Status)
 
-	self := cmdline.Program{Name: "mssql", ClusterFlags: " --context eu"}
+	self := cmdline.Program{Name: "kubectl mssql", ClusterFlags: " --context eu"}
 	doc := status.Build(status.Input{Group: pass.Group, CommonInput: status.CommonInput{Self: self}})
 
-	const want = "mssql sql shop -n prod --replica shop-1 -Q 'ALTER DATABASE [orders] SET HADR RESUME' --context eu"
+	const want = "kubectl mssql sql shop -n prod --replica shop-1 -Q " +
+		"'ALTER DATABASE [orders] SET HADR RESUME' --context eu"
 	if got := doc.Problems[0].Fix[0]; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
