@@ -426,7 +426,7 @@ func (l *look) judgePlan(complain func(string, ...any)) {
 		}
 	}
 
-	if p.To == "" && l.dry.code != exit.Refused {
+	if p.To == "" && l.dry.code != exit.Refused && l.dry.code != exit.Conflict {
 		complain("the dry run names nobody and ends with %d", l.dry.code)
 	}
 }

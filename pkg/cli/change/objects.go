@@ -44,7 +44,7 @@ func (c *Call) AddRolloutEffect(ctx context.Context, plan *Plan, primaryNamed bo
 		return
 	}
 
-	if targets := EffectOfRemoving(c.Group, primary).Successors; primaryNamed {
+	if targets := SuccessorsBesides(c.Group, primary); primaryNamed {
 		c.AddOutage(ctx, plan, targets...)
 	} else {
 		c.addRolloutOutage(ctx, plan, targets)

@@ -395,7 +395,7 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 			term: terminal{},
 			args: "restart sales sales-2",
 			code: exit.NotConfirmed,
-			says: "writes wait up to 15s",
+			says: "no synchronized secondary remains; writes pause for up to 15s",
 		},
 		"a fence of a spare secondary": {
 			group: nil,
@@ -682,7 +682,7 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 			more:  nil,
 			args:  "restart sales --yes",
 			code:  exit.Refused,
-			says:  "sales-1: R13: no answer",
+			says:  "sales-1: no answer",
 		},
 		"restart while a database joins": {
 			group: append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
@@ -1307,7 +1307,9 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
-				g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-1"}]`}
+				if strings.HasPrefix(c.args, "fence off") {
+					g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-1"}]`}
+				}
 			}))
 			a.Forbid(c.verb, groups)
 

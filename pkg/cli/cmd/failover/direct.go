@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/wiring"
@@ -111,7 +112,7 @@ func (o *Options) observeDirectly(ctx context.Context) error {
 		return exit.Errorf(exit.Refused, "", "%s is not initialized yet: there is no primary to replace", o.Name)
 	}
 
-	overwriteStatus(o.Group, report)
+	o.adoptObservation(report)
 
 	// The blocks say why the engine does not act, and can suggest targets for a forced failover. While another process
 	// owns an operation, the engine stops early, and its blocks are not usable.
@@ -120,6 +121,14 @@ func (o *Options) observeDirectly(ctx context.Context) error {
 	}
 
 	return nil
+}
+
+// adoptObservation makes the checks and the plan rest on what the engine has observed.
+func (o *Options) adoptObservation(report agops.Report) {
+	overwriteStatus(o.Group, report)
+
+	state := forecast.OfPass(report.Pass())
+	o.observedState = &state
 }
 
 // overwriteStatus replaces the group's status, in memory only, with what the engine has observed. With --direct the
@@ -208,14 +217,11 @@ func (o *Options) printAction(action agops.Done) {
 // that is already stored in the group, or nil. A new request is stored as usual, so an operator that returns meanwhile
 // can finish it. If both act, the one that loses the compare-and-swap on the Lease stops and reads the state again.
 func (o *Options) runDirect(ctx context.Context, result *change.Result, pending *v1alpha1.Request) error {
-	o.progress = o.StartProgress(result)
-	defer o.progress.Stop()
-
-	if err := o.refuseIfOperatorActive(ctx); err != nil {
+	if err := o.checkNoOperatorRuns(ctx, result); err != nil {
 		return err
 	}
 
-	o.progress.Stop()
+	defer o.progress.Stop()
 
 	if pending == nil && change.Operation(o.Group) != nil {
 		// An unfinished operation comes first. The command sends a request only if that operation is blocked and waits
@@ -319,7 +325,7 @@ func (o *Options) finishOperation(ctx context.Context, result *change.Result) (b
 		return isSettled(pass) || o.isAwaitedForcedFailover()
 	})
 	if err == nil && o.isAwaitedForcedFailover() {
-		overwriteStatus(o.Group, report)
+		o.adoptObservation(report)
 		return true, nil
 	}
 
@@ -406,6 +412,14 @@ func (o *Options) releaseUnfinishedOperation(ctx context.Context, result *change
 	}
 
 	return exit.With(exit.Unexpected, hint, fmt.Errorf("change the primary of %s: %w", o.Name, engineErr))
+}
+
+// checkNoOperatorRuns sets o.progress, and shows there how it checks that no operator is running.
+func (o *Options) checkNoOperatorRuns(ctx context.Context, result *change.Result) error {
+	o.progress = o.StartProgress(result)
+	defer o.progress.Stop()
+
+	return o.refuseIfOperatorActive(ctx)
 }
 
 // refuseIfOperatorActive returns an error if an operator is running, because --direct is only for when none is. It

@@ -360,13 +360,13 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 			cancel: false,
 			result: v1alpha1.RequestRefused,
 			code:   exit.Refused,
-			says:   "R12: behind",
+			says:   "sales-1: behind",
 		},
 		"it was given up": {
 			cancel: false,
 			result: v1alpha1.RequestFailed,
 			code:   exit.Unexpected,
-			says:   "R12: behind",
+			says:   "sales-1: behind",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

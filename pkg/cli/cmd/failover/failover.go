@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -44,6 +45,8 @@ type Options struct {
 	progress       *change.Progress
 	// suggestedForceTargets are the replicas that a block suggests as targets of a forced failover.
 	suggestedForceTargets []string
+	// observedState is what --direct has seen of the group, or nil.
+	observedState *forecast.State
 }
 
 // unlimitedLoss is the value of maxLossSeconds that accepts any data loss.
@@ -143,35 +146,25 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		defer o.engine.Close()
 	}
 
-	group := o.Group
+	result.From = o.Group.Status.PrimaryReplica
 
-	result.From = group.Status.PrimaryReplica
-	// Look for other changes in progress. Whether a conflict refuses this call is decided below.
-	conflictErr := o.DeclareChange(ctx, o.intendedChange())
+	// A dry run and a real one are refused alike, and before any question.
+	pending, refusal := o.checkRequest(ctx)
 	if o.Dry() {
-		return o.dryRun(ctx, result)
+		return o.dryRun(ctx, result, refusal)
 	}
 
-	if o.isAlreadyPrimary() && group.Status.TargetPrimary == "" {
+	if refusal != nil {
+		return refusal
+	}
+
+	if o.hasNothingToDo() {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already the primary\n", o.Streams.Mark(iostreams.MarkOK), o.To)
 		result.To = o.To
 		result.Result = change.ResultAlreadySo
 		result.Message = "already the primary"
 
 		return nil
-	}
-
-	pending, err := o.FindSamePendingRequest(o.isSameRequest)
-	if err != nil {
-		return err
-	}
-
-	// Another change in progress refuses a new request, unless that change waits for this forced failover.
-	if conflictErr != nil && pending == nil && !o.isAwaitedForcedFailover() {
-		// With --direct, this call finishes the operation in progress, unless that has another target.
-		if !o.Direct || o.isPromotingOtherReplica() {
-			return conflictErr
-		}
 	}
 
 	if o.Direct {
@@ -361,7 +354,7 @@ func (o *Options) reportOutcome(
 		return nil
 	case v1alpha1.RequestRefused:
 		return exit.Errorf(exit.Refused, o.Command("failover", o.Name, "--dry-run")+" shows every replica",
-			"the operator refused the request: %s", answer.Message)
+			"the operator refused the request: %s", o.CiteRulesIfVerbose(answer.Message))
 	}
 
 	return exit.Errorf(exit.Unexpected, o.Command("status", o.Name), "the failover did not succeed: %s", answer.Message)

@@ -13,12 +13,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// heartbeatCheckTimeout limits how long a dry run spends on checking whether the status is current.
+// heartbeatCheckTimeout limits how long the command spends on checking whether the status is current.
 const heartbeatCheckTimeout = 3 * time.Second
 
 // whyStatusOutdated returns why the status of the replicas may be out of date, or "". The status is in doubt if the
 // operator or the primary has stopped renewing its Lease. A Lease that cannot be read gives no reason.
 func (o *Options) whyStatusOutdated(ctx context.Context) string {
+	if o.Direct {
+		return "" // The group was observed a moment ago.
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, heartbeatCheckTimeout)
 	defer cancel()
 

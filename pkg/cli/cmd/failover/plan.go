@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -39,15 +39,20 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 		Level:            change.Outage,
 		ConfirmationText: group.Name,
 	}
-	for _, candidate := range listCandidates(group, o.To) {
+	for _, candidate := range o.listCandidates() {
 		if candidate.Name == group.Status.PrimaryReplica || (o.To != "" && candidate.Name != o.To) {
 			continue
 		}
 
 		switch {
 		case !candidate.Ready:
-			plan.Add("checks", "%s cannot take over without data loss: %s", candidate.Name, candidate.Refusal)
-		case !o.isForced(): // In a forced failover, only the line about the loss says what the target has.
+			plan.Add("checks", "%s cannot take over without data loss: %s",
+				candidate.Name, o.CiteRulesIfVerbose(candidate.Refusal))
+		case o.isForced():
+			// Only the line about the loss says what the target has.
+		case o.isElectionOpen(candidate.Name):
+			plan.Add("checks", "%s is promoted only if the operator finds it the best candidate", candidate.Name)
+		default:
 			plan.Add("checks", "%s has every commit and can be promoted", candidate.Name)
 		}
 	}
@@ -62,7 +67,42 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 		o.addSwitchoverEffects(ctx, plan)
 	}
 
+	o.addOutcome(plan)
+
 	return plan
+}
+
+// addOutcome adds to the plan whether the new primary can commit, and who can take over from it.
+func (o *Options) addOutcome(plan *change.Plan) {
+	answer := o.forecastAnswer()
+	if answer.Target == "" {
+		return
+	}
+
+	outcome := answer.After.Outcome()
+	change.AddWritesAfterwards(plan, outcome)
+
+	switch {
+	case answer.IsForced:
+		// The plan has said already that no replica can take over.
+	case answer.IsBestCase && len(outcome.Successors) > 0:
+		o.AddSuccessors(plan, "afterwards at most", outcome)
+	default:
+		o.AddSuccessors(plan, "afterwards", outcome)
+	}
+}
+
+// isElectionOpen reports whether the status leaves open if the replica would win the election that a request causes in
+// a group without a primary. The operator's verdicts are about an automatic election, in which replicas with
+// failoverMode Manual cannot win.
+func (o *Options) isElectionOpen(name string) bool {
+	if primary := change.StatusOf(o.Group, o.Group.Status.PrimaryReplica); primary != nil && primary.Reachable {
+		return false
+	}
+
+	_, why := ag.SplitRefusal(change.StatusOf(o.Group, name).FailoverRefusal)
+
+	return why == advice.FailoverModeManual || o.state().Request(ag.Request{Target: name}).Target != name
 }
 
 // addSwitchoverEffects adds the consequences of a switchover to the plan.
@@ -73,7 +113,7 @@ func (o *Options) addSwitchoverEffects(ctx context.Context, plan *change.Plan) {
 
 	// With an unreachable primary this is a failover, which waits for no timeout.
 	if primary := change.StatusOf(group, group.Status.PrimaryReplica); primary != nil && primary.Reachable {
-		o.AddOutage(ctx, plan, o.expectedTarget(listCandidates(group, o.To)))
+		o.AddOutage(ctx, plan, o.expectedTarget(o.listCandidates()))
 	}
 
 	plan.Add("loss", "none: the switchover is refused unless the target has every commit")
@@ -187,7 +227,7 @@ func (o *Options) canSwitchOver(group *v1alpha1.SQLServerAvailabilityGroup) bool
 		return false
 	}
 
-	return slices.ContainsFunc(listCandidates(group, o.To), func(c change.Candidate) bool {
+	return slices.ContainsFunc(o.listCandidates(), func(c change.Candidate) bool {
 		return c.Name == o.To && c.Ready
 	})
 }
@@ -229,33 +269,44 @@ func (o *Options) splitBrainWarning(group *v1alpha1.SQLServerAvailabilityGroup) 
 		lastPrimary, strings.Join(unreachableSecondaries, ", "), o.To)
 }
 
-// listCandidates returns, for each replica, the operator's verdict from the status on whether it can take over. The
-// replica that the user names as the target counts as ready even if its failoverMode is Manual.
-func listCandidates(group *v1alpha1.SQLServerAvailabilityGroup, target string) []change.Candidate {
+// listCandidates says of each replica whether it can take over on request, without data loss. A replica whose
+// failoverMode is Manual counts as ready only if the user names it as the target.
+func (o *Options) listCandidates() []change.Candidate {
+	state := o.state()
+
 	var candidates []change.Candidate
-	for _, replica := range group.Status.ReplicaStatuses {
-		_, refusalText := ag.SplitRefusal(replica.FailoverRefusal)
-		candidate := change.Candidate{
-			Name: replica.Name,
-			Role: replica.Role,
-			Ready: cluster.CouldTakeOver(&replica) ||
-				(replica.Name == target && refusalText == advice.FailoverModeManual),
-		}
-		if !candidate.Ready {
-			candidate.Refusal = replica.FailoverRefusal
-		}
-
-		if replica.Name == group.Status.PrimaryReplica {
-			candidate.Ready = false
-			candidate.Refusal = "already the primary"
-		} else if !candidate.Ready && candidate.Refusal == "" {
-			candidate.Refusal = "no status yet"
-		}
-
-		candidates = append(candidates, candidate)
+	for _, replica := range o.Group.Status.ReplicaStatuses {
+		refusal := o.whyCannotTakeOver(state, &replica)
+		candidates = append(candidates,
+			change.Candidate{Name: replica.Name, Role: replica.Role, Ready: refusal == "", Refusal: refusal})
 	}
 
 	return candidates
+}
+
+// whyCannotTakeOver returns why a request without data loss would not promote the replica, or "".
+//
+// The verdict in the status is about a failure of the primary. A switchover needs no quorum, so it can be possible
+// although that verdict is no.
+func (o *Options) whyCannotTakeOver(state forecast.State, replica *v1alpha1.ReplicaStatus) string {
+	_, why := ag.SplitRefusal(replica.FailoverRefusal)
+	isManual := why == advice.FailoverModeManual
+	isFitByStatus := cluster.CouldTakeOver(replica) || isManual
+
+	answer := state.Request(ag.Request{Target: replica.Name})
+
+	switch {
+	case replica.Name == o.Group.Status.PrimaryReplica:
+		return "already the primary"
+	case isManual && replica.Name != o.To:
+		return replica.FailoverRefusal
+	case answer.Target != "":
+		return ""
+	case isFitByStatus:
+		return answer.Refusal // The status may be older than a fence.
+	}
+
+	return cmp.Or(replica.FailoverRefusal, "no status yet")
 }
 
 // printGroupState prints the primary, the verdict on each replica and the operator's activity for a dry run.
@@ -270,11 +321,7 @@ func (o *Options) printGroupState(result *change.Result) {
 	}
 
 	for _, candidate := range result.Replicas {
-		verdict := "can take over without data loss"
-		if !candidate.Ready {
-			verdict = "refused  " + candidate.Refusal
-		}
-
+		verdict := o.CiteRulesIfVerbose(o.describeVerdict(candidate))
 		fmt.Fprintf(o.Streams.Out, "  %-15s  %-10s  %s\n", candidate.Name, cmp.Or(candidate.Role, "-"), verdict)
 	}
 
@@ -283,19 +330,28 @@ func (o *Options) printGroupState(result *change.Result) {
 	}
 }
 
-// dryRun implements --dry-run. It prints which replicas can take over and why the others cannot, and then the plan. It
-// changes nothing, but returns an error if the real call would be refused.
-func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
-	group := o.Group
-	result.Replicas = listCandidates(group, o.To)
-
-	result.Result = change.ResultDryRun
-	result.To = o.expectedTarget(result.Replicas)
-	result.UnderWay = currentActivity(group)
-
-	if !o.Direct { // With --direct, the group was observed a moment ago.
-		result.Outdated = o.whyStatusOutdated(ctx)
+// describeVerdict says whether a replica can take over. If only a switchover can promote it, the text
+// says why a failover cannot.
+func (o *Options) describeVerdict(candidate change.Candidate) string {
+	if !candidate.Ready {
+		return "refused  " + candidate.Refusal
 	}
+
+	if status := change.StatusOf(o.Group, candidate.Name); !cluster.CouldTakeOver(status) {
+		return "can take over without data loss, but not if the primary fails: " + status.FailoverRefusal
+	}
+
+	return "can take over without data loss"
+}
+
+// dryRun implements --dry-run. It prints which replicas can take over and why the others cannot, and then the plan. It
+// changes nothing. refusal is the error with which a real run would end, or nil, and is returned after the replicas.
+func (o *Options) dryRun(ctx context.Context, result *change.Result, refusal error) error {
+	result.Result = change.ResultDryRun
+	result.Replicas = o.listCandidates()
+	result.To = o.expectedTarget(result.Replicas)
+	result.UnderWay = currentActivity(o.Group)
+	result.Outdated = o.whyStatusOutdated(ctx)
 
 	request := o.newRequest(ctx)
 	plan := o.buildPlan(ctx)
@@ -305,23 +361,30 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
 	result.Plan = plan.Lines
 	if o.Output.IsText() {
 		o.printGroupState(result)
-
-		if o.DryRun == change.DryRunClient {
-			fmt.Fprintf(o.Streams.Out, "would send: %s\n", request.String())
-		}
 	}
 
-	if o.isAlreadyPrimary() {
-		if o.Output.IsText() {
-			fmt.Fprintf(o.Streams.Out, "%s is already the primary\n", o.To)
-		}
+	if refusal != nil {
+		return refusal
+	}
 
+	if o.hasNothingToDo() {
 		result.To = o.To
+		o.printDryRunLine("%s is already the primary", o.To)
 
 		return nil
 	}
 
-	if o.Output.IsText() && (result.To != "" || o.isForced()) {
+	if o.Direct {
+		if err := o.checkNoOperatorRuns(ctx, result); err != nil {
+			return err
+		}
+	}
+
+	if o.DryRun == change.DryRunClient {
+		o.printDryRunLine("would send: %s", request.String())
+	}
+
+	if o.Output.IsText() {
 		o.WritePlan(o.Streams.Out, plan)
 	}
 
@@ -332,22 +395,27 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result) error {
 		}
 	}
 
-	if result.To == "" && !o.isForced() {
-		return exit.Errorf(exit.Refused, "", "no replica can take over without data loss")
-	}
-
-	if o.Output.IsText() {
-		conclusion := "would promote " + result.To
-		if op := change.Operation(group); op != nil && o.To == "" {
-			conclusion = "the request would wait: " + result.To + " is being promoted"
-		}
-
-		if o.isForced() {
-			conclusion = "would force failover to " + o.To + " after you confirm with the name of the group"
-		}
-
-		fmt.Fprintf(o.Streams.Out, "%s; nothing was changed\n", conclusion)
-	}
+	o.printDryRunLine("%s; nothing was changed", o.describeConclusion(result.To))
 
 	return nil
+}
+
+// describeConclusion says what a real run would do. target is the replica that can take over without data loss.
+func (o *Options) describeConclusion(target string) string {
+	if o.isForced() {
+		return "would force failover to " + o.To + " after you confirm with the name of the group"
+	}
+
+	if op := change.Operation(o.Group); op != nil {
+		return "the request would wait: " + op.Target + " is being promoted"
+	}
+
+	return "would promote " + target
+}
+
+// printDryRunLine prints a line of a dry run, unless the output is a document.
+func (o *Options) printDryRunLine(format string, args ...any) {
+	if o.Output.IsText() {
+		fmt.Fprintf(o.Streams.Out, format+"\n", args...)
+	}
 }

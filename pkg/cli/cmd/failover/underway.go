@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -80,9 +81,14 @@ func formatActivity(activity *change.UnderWay, now time.Time) []string {
 // is ready.
 func (o *Options) expectedTarget(candidates []change.Candidate) string {
 	group := o.Group
-	// Without --to, an operation in progress has already chosen.
-	if op := change.Operation(group); op != nil && o.To == "" {
+	// An operation in progress has already chosen.
+	if op := change.Operation(group); op != nil && !o.isPromotingOtherReplica() {
 		return op.Target
+	}
+
+	// The operator's own election has seen more than the forecast, so it comes first.
+	if target := o.state().Request(ag.Request{Target: o.To}).Target; target != "" && group.Status.Elected == "" {
+		return target
 	}
 
 	// Among the ready candidates that --to allows, the operator's elected replica wins, or else the first.

@@ -21,7 +21,7 @@ func (o *Options) requestTarget() string {
 		return ""
 	}
 
-	return o.expectedTarget(listCandidates(group, ""))
+	return o.expectedTarget(o.listCandidates())
 }
 
 // addVersionEffects tells in the plan what follows if the new primary runs another version of SQL Server. Another build

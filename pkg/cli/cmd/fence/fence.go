@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -119,7 +120,7 @@ func (o *Options) fenceReplica(ctx context.Context, result *change.Result) error
 		return err
 	}
 
-	impact := change.EffectOfRemoving(o.Group, o.Target)
+	impact := change.EffectOfStopping(o.Group, o.Target)
 	if err := o.refuseUnsafeFence(ctx, impact); err != nil {
 		return err
 	}
@@ -163,28 +164,27 @@ func (o *Options) applyFence(
 
 // refuseUnsafeFence returns an error if fencing the target would stop writes, or if the target is the primary and
 // cannot be switched over first. impact describes the group without the target.
-func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.RemovalEffect) error {
+func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffect) error {
 	group := o.Group
-	statusHint := o.Command("status", o.Name) + " shows every replica"
-	switch {
-	case !group.Status.InitializationComplete:
-		return exit.Errorf(exit.Refused, statusHint, "%s is not initialized yet", o.Name)
-	case impact.IsPrimary && len(impact.Successors) == 0:
-		return exit.Errorf(exit.Refused,
-			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
-			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
-	case impact.NoQuorum():
-		return exit.Errorf(exit.Refused, statusHint,
-			"cannot fence %s: only %d of %d voting replicas would remain; without quorum, "+
-				"writes stop at the next configuration change", o.Target, impact.VotersLeft, impact.Voters)
-	// Commits would wait, and the operator may not relax the commit rule.
-	case impact.Stalls() && impact.DurabilityIsRequired:
-		return exit.Errorf(exit.Refused, statusHint, "cannot fence %s: %s", o.Target, impact.Describe())
-	case impact.IsPrimary && group.Status.PrimaryReplica != "":
-		return o.requireActiveOperator(ctx)
+	if !group.Status.InitializationComplete {
+		return exit.Errorf(exit.Refused, o.Command("status", o.Name)+" shows every replica",
+			"%s is not initialized yet", o.Name)
 	}
 
-	return nil
+	isPrimary := group.Status.PrimaryReplica == o.Target
+	cannotSwitchOver := impact.Primary == "" || len(change.SuccessorsBesides(group, o.Target)) == 0
+
+	if isPrimary && cannotSwitchOver {
+		return exit.Errorf(exit.Refused,
+			o.Command("failover", o.Name, "--dry-run")+" shows why each replica is refused",
+			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
+	}
+
+	if err := o.RefuseStopOfWrites("fence "+o.Target, impact); err != nil || !isPrimary {
+		return err
+	}
+
+	return o.requireActiveOperator(ctx)
 }
 
 // requireActiveOperator refuses a fence of the primary while no operator is running to switch over first. Without the
@@ -202,7 +202,7 @@ func (o *Options) requireActiveOperator(ctx context.Context) error {
 
 // buildPlan returns the plan that the user confirms before a fence. impact describes the group without the target. The
 // greater the risk, the higher the level of confirmation that the plan asks for.
-func (o *Options) buildPlan(ctx context.Context, impact change.RemovalEffect) *change.Plan {
+func (o *Options) buildPlan(ctx context.Context, impact change.StopEffect) *change.Plan {
 	group := o.Group
 	plan := &change.Plan{
 		Title:            fmt.Sprintf("Fence %s/%s: %s", group.Namespace, group.Name, o.Target),
@@ -211,32 +211,34 @@ func (o *Options) buildPlan(ctx context.Context, impact change.RemovalEffect) *c
 		Undo:             o.Command("fence off", o.Name, o.Target),
 	}
 
-	if impact.IsPrimary {
-		plan.Add("checks", "can take over without data loss: %s", strings.Join(impact.Successors, ", "))
+	if group.Status.PrimaryReplica == o.Target {
+		successors := change.SuccessorsBesides(group, o.Target)
+		plan.Add("checks", "can take over without data loss: %s", strings.Join(successors, ", "))
 		plan.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped",
 			change.DescribeExpectedOutage(group), o.Target)
-		o.AddOutage(ctx, plan, impact.Successors...)
+		o.AddOutage(ctx, plan, successors...)
 		o.AddLeftBehind(plan)
 		plan.Raise(change.Outage)
 	} else {
 		plan.Add("effect", "SQL Server on %s is stopped; its readers are disconnected", o.Target)
 	}
 
-	if text := impact.Describe(); text != "" {
+	if text := impact.DescribeWrites(); text != "" {
 		plan.Add("writes", "%s", text)
 		plan.Raise(change.Outage)
 	}
 
 	// The level Copy makes the user confirm by typing the replica's name.
-	if impact.GroupHasNoPrimary {
+	if group.Status.PrimaryReplica == "" || impact.Primary == "" {
 		plan.Add("risk",
 			"there is no primary: without %s, fewer replicas can prove what was committed, "+
 				"and failover may stay blocked", o.Target)
 		plan.Raise(change.Copy)
 	}
 
-	if impact.LastCandidate {
-		plan.Add("risk", "afterwards no replica can take over from the primary: if it fails, writes stop until you act")
+	o.AddSuccessors(plan, "afterwards", impact.Outcome)
+
+	if o.takesLastCandidate() {
 		plan.Raise(change.Copy)
 	}
 
@@ -246,6 +248,19 @@ func (o *Options) buildPlan(ctx context.Context, impact change.RemovalEffect) *c
 	plan.Add("undo", "%s", plan.Undo)
 
 	return plan
+}
+
+// takesLastCandidate reports whether the fence leaves no secondary that can take over now. That is worse than a lost
+// quorum, which still leaves a second copy of every commit.
+func (o *Options) takesLastCandidate() bool {
+	others := change.SuccessorsBesides(o.Group, o.Target)
+	if o.Group.Status.PrimaryReplica == o.Target {
+		return len(others) <= 1 // One of them becomes the primary.
+	}
+
+	target := change.StatusOf(o.Group, o.Target)
+
+	return len(others) == 0 && target != nil && cluster.CouldTakeOver(target)
 }
 
 // waitUntilFenced prints progress until the target's SQL Server is stopped and the target is no longer the primary.
@@ -318,7 +333,11 @@ func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) err
 		Level: change.Reversible,
 	}
 	plan.Add("was", "%s", change.FenceText(*change.FindFence(fences, o.Target)))
-	plan.Add("effect", "SQL Server starts and catches up; then the replica can take over again")
+	plan.Add("effect", "SQL Server starts and catches up")
+
+	outcome := forecast.Of(o.Group).Unfence(o.Target).Outcome()
+	change.AddWritesAfterwards(plan, outcome)
+	o.AddSuccessors(plan, "afterwards", outcome)
 
 	result.Plan = plan.Lines
 	removeFence := func(group *v1alpha1.SQLServerAvailabilityGroup) error {

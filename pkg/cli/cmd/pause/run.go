@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
@@ -150,7 +151,7 @@ func (o *Options) buildPlan(currentNote v1alpha1.PauseNote) *change.Plan {
 	plan := &change.Plan{Title: "Pause " + serverName, Level: change.Reversible, Undo: o.Command("resume", o.Name)}
 	if o.Group != nil {
 		plan.Add("effect", "SQL Server keeps running; the operator does nothing: no failover, no recovery, no rollout")
-		plan.Add("risk", "if the primary fails, writes stop until you resume the group")
+		addRiskOfPause(plan, forecast.Of(o.Group).Pause().Outcome())
 	} else {
 		plan.Add("effect", "SQL Server keeps running; the operator does nothing")
 	}
@@ -159,6 +160,23 @@ func (o *Options) buildPlan(currentNote v1alpha1.PauseNote) *change.Plan {
 	plan.Add("undo", "%s", plan.Undo)
 
 	return plan
+}
+
+// addRiskOfPause says in the plan what the pause of a group means for its writes.
+func addRiskOfPause(plan *change.Plan, outcome forecast.Outcome) {
+	if outcome.Writes == forecast.NoPrimary {
+		plan.Add("risk", "no primary responds, and no replica is promoted until you resume the group")
+		return
+	}
+
+	if outcome.Writes == forecast.WritesStop {
+		plan.Add("writes",
+			"blocked now, because too few secondaries are synchronized; none is repaired during the pause")
+	}
+
+	if len(outcome.Successors) == 0 {
+		plan.Add("risk", "if the primary fails, writes stop until you resume the group")
+	}
 }
 
 // writeAnnotations pauses the group or instance by setting two annotations: the pause itself, and a note of who paused

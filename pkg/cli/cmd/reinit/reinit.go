@@ -144,7 +144,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	o.wasAlreadyDisconnected = o.isDisconnectedWithoutFence(fence)
-	impact := change.EffectOfRemoving(o.Group, o.Target)
+	impact := change.EffectOfStopping(o.Group, o.Target)
 	if err := o.refuseUnsafeReinit(impact); err != nil {
 		return err
 	}
@@ -178,7 +178,7 @@ func (o *Options) resumeReinit(
 	ctx context.Context,
 	result *change.Result,
 	fence *v1alpha1.FencedReplica,
-	impact change.RemovalEffect,
+	impact change.StopEffect,
 ) (done bool, err error) {
 	fmt.Fprintf(o.Streams.ErrOut, "%s already in progress: %s\n",
 		o.Streams.Mark(iostreams.MarkOK), change.FenceText(*fence))
@@ -241,27 +241,24 @@ func (o *Options) findFence(group *v1alpha1.SQLServerAvailabilityGroup) (*v1alph
 
 // refuseUnsafeReinit returns an error if the target's copy must not be deleted, because no other copy is known to be
 // complete or because writes would stop.
-func (o *Options) refuseUnsafeReinit(impact change.RemovalEffect) error {
+func (o *Options) refuseUnsafeReinit(impact change.StopEffect) error {
 	group := o.Group
 	statusHint := o.Command("status", o.Name) + " shows every replica"
 	switch {
 	case !group.Status.InitializationComplete:
 		return exit.Errorf(exit.Refused, statusHint, "%s is not initialized yet", o.Name)
-	case impact.IsPrimary:
+	case group.Status.PrimaryReplica == o.Target:
 		return exit.Errorf(exit.Refused, "switch over first: "+o.Command("failover", o.Name),
 			"cannot reinitialize %s: it is the primary, and the others are seeded from it", o.Target)
-	case impact.GroupHasNoPrimary:
+	case group.Status.PrimaryReplica == "" || impact.Primary == "":
 		return exit.Errorf(exit.Refused, statusHint,
 			"cannot reinitialize %s: there is no primary, so it is unknown which replica has all the data", o.Target)
 	case o.wasAlreadyDisconnected:
 		// The replica counts for neither the quorum nor the commits now, and only a new volume brings it back.
-	case impact.NoQuorum():
-		return exit.Errorf(exit.Refused, statusHint,
-			"cannot reinitialize %s: only %d of %d voting replicas would remain; without quorum, "+
-				"writes stop at the next configuration change", o.Target, impact.VotersLeft, impact.Voters)
-	// Commits would wait, and the operator may not relax the commit rule.
-	case impact.Stalls() && impact.DurabilityIsRequired:
-		return exit.Errorf(exit.Refused, statusHint, "cannot reinitialize %s: %s", o.Target, impact.Describe())
+	default:
+		if err := o.RefuseStopOfWrites("reinitialize "+o.Target, impact); err != nil {
+			return err
+		}
 	}
 
 	return o.refuseLossOfCertificate()
@@ -310,7 +307,7 @@ const (
 // buildPlan returns the plan that the user confirms before the target's volume is deleted. impact describes the group
 // without the target. A risk of data loss makes the user type the group's name. buildPlan also records those risks in
 // o, so that recheckBeforeDeletion can refuse a loss that the plan did not mention.
-func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Plan {
+func (o *Options) buildPlan(impact change.StopEffect, fenced bool) *change.Plan {
 	group := o.Group
 
 	plan := &change.Plan{
@@ -345,18 +342,20 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 		plan.Add("backups", "%s", o.lostBackups)
 	}
 
-	if text := impact.Describe(); text != "" {
+	if text := impact.DescribeWrites(); text != "" {
 		plan.Add("writes", "%s", text)
 	}
 
 	// Successors are the replicas that can take over. Once the target is fenced, there are often none, only because the
 	// target does not respond. So a synchronized secondary is enough then.
-	if impact.SynchronizedLeft <= 0 || (!fenced && len(impact.Successors) == 0) {
+	if len(impact.Synchronized) == 0 || (!fenced && len(change.SuccessorsBesides(group, o.Target)) == 0) {
 		plan.Add("risk",
 			"until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost",
 			group.Status.PrimaryReplica)
 		plan.Level = change.Loss
 		plan.ConfirmationText = group.Name
+	} else {
+		o.AddSuccessors(plan, "until reseeding finishes,", impact.Outcome)
 	}
 
 	if node := o.oldVolumes.deletedNodeName(); node != "" {
@@ -390,11 +389,11 @@ func (o *Options) buildPlan(impact change.RemovalEffect, fenced bool) *change.Pl
 // user confirmed the plan. It refuses a loss that the plan did not mention. doneSoFar is a phrase for the error that
 // says what was already deleted.
 func (o *Options) recheckBeforeDeletion(doneSoFar string) error {
-	impact := change.EffectOfRemoving(o.Group, o.Target)
+	impact := change.EffectOfStopping(o.Group, o.Target)
 	err := o.refuseUnsafeReinit(impact)
 	switch {
 	case err != nil: // The error gets its hint below.
-	case impact.SynchronizedLeft <= 0 && !o.lossAccepted:
+	case len(impact.Synchronized) == 0 && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: no other secondary is synchronized")
 	case o.whyMayHaveUniqueCommits() != "" && !o.lossAccepted:
 		err = exit.Errorf(exit.Refused, "", "cannot delete the volume: it may hold commits that no other replica has")
@@ -417,7 +416,7 @@ func (o *Options) recheckBeforeDeletion(doneSoFar string) error {
 func (o *Options) confirmAndFence(
 	ctx context.Context,
 	result *change.Result,
-	impact change.RemovalEffect,
+	impact change.StopEffect,
 ) (done bool, err error) {
 	if len(o.oldVolumes) == 0 {
 		return true, exit.Errorf(exit.Refused, o.Command("events", o.Name),

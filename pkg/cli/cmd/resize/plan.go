@@ -130,7 +130,7 @@ func (o *Options) planRollout(
 		o.AddRolloutEffect(ctx, plan, primaryNamedByUser)
 		plan.Add("waits", "primary %s is not replaced before you move the primary or run %s",
 			primary, o.Command("restart", group.Name, primary))
-	case len(change.EffectOfRemoving(group, primary).Successors) == 0:
+	case len(change.SuccessorsBesides(group, primary)) == 0:
 		plan.Add("effect",
 			"secondaries first; primary %s is replaced when a replica can take over without data loss; now none can",
 			primary)
@@ -144,8 +144,7 @@ func (o *Options) planRollout(
 
 	// Name the first secondary whose restart affects writes.
 	for _, name := range change.RestartOrder(group) {
-		impact := change.EffectOfRemoving(group, name)
-		if text := impact.Describe(); text != "" && !impact.IsPrimary {
+		if text := change.EffectOfStopping(group, name).DescribeWrites(); text != "" && name != primary {
 			plan.Add("writes", "while %s is down: %s", name, text)
 			break
 		}

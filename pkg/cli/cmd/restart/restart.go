@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -190,8 +191,10 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 		primaryNamedByUser := o.Target != ""
 		o.AddRolloutEffect(ctx, plan, primaryNamedByUser)
 		plan.Raise(change.Outage)
-	default:
+	case writesContinue(change.EffectOfStopping(group, o.Target)):
 		plan.Add("effect", "its readers are disconnected; writes continue")
+	default:
+		plan.Add("effect", "its readers are disconnected")
 	}
 
 	change.AddFailoverGap(plan, group, o.restartOrder())
@@ -202,21 +205,34 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 		}
 	}
 
-	// Say how the restart of each secondary affects writes, but each effect only once.
-	mentioned := map[string]bool{}
-	for _, name := range o.restartOrder() {
-		impact := change.EffectOfRemoving(group, name)
-		if text := impact.Describe(); text != "" && !impact.IsPrimary && !mentioned[text] {
-			mentioned[text] = true
-			plan.Add("writes", "while %s is down: %s", name, text)
-			plan.Raise(change.Outage)
-		}
-	}
+	o.addEffectOnWrites(plan)
 
 	plan.Add("after",
 		"each replica catches up before the next one restarts; the operator continues without this command")
 
 	return plan, nil
+}
+
+// writesContinue reports whether applications keep writing while a secondary is stopped.
+func writesContinue(effect change.StopEffect) bool {
+	return effect.Writes == forecast.WritesContinue && !effect.LacksQuorum()
+}
+
+// addEffectOnWrites says in the plan how writes wait while a replica is down, but each effect only once.
+func (o *Options) addEffectOnWrites(plan *change.Plan) {
+	mentioned := map[string]bool{}
+	for _, name := range o.restartOrder() {
+		// The plan has said already that writes stop while a primary restarts without a switchover.
+		if name == o.Group.Status.PrimaryReplica && o.Group.RestartsInPlace(name) != "" {
+			continue
+		}
+
+		if text := change.EffectOfStopping(o.Group, name).DescribeWrites(); text != "" && !mentioned[text] {
+			mentioned[text] = true
+			plan.Add("writes", "while %s is down: %s", name, text)
+			plan.Raise(change.Outage)
+		}
+	}
 }
 
 // refuseUnsafeRestart returns an error for a restart that the operator cannot perform, or that would stop writes
@@ -255,11 +271,11 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 	restartsPrimary := primary != "" && (o.Target == "" || o.Target == primary)
 	// RestartsInPlace returns "" unless a setting keeps the operator from switching over.
 	needsSwitchover := restartsPrimary && change.DataReplicas(group) > 1 && group.RestartsInPlace(primary) == ""
-	if needsSwitchover && len(change.EffectOfRemoving(group, primary).Successors) == 0 {
+	if needsSwitchover && len(change.SuccessorsBesides(group, primary)) == 0 {
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
 			"cannot restart primary %s: no replica can take over without data loss: %s",
-			primary, describeRefusals(group))
+			primary, o.CiteRulesIfVerbose(describeRefusals(group)))
 	}
 
 	return nil

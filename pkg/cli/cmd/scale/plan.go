@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -58,13 +59,24 @@ func (o *Options) planAddition() *change.Plan {
 
 	plan.Add("new", "%s: %s, each with a pod and %s; a volume that was kept from a removal is used again",
 		strings.Join(newNames, ", "), mode, describeNewVolumes(group))
-	plan.Add("effect",
-		"every database is seeded from the primary, one replica at a time; clients keep writing, "+
-			"and the primary cannot truncate its transaction log until the new replicas have caught up")
+
+	state := forecast.Of(group)
+	meanwhile := "the primary cannot truncate its transaction log until the new replicas have caught up"
+	if state.Outcome().Writes == forecast.WritesContinue {
+		meanwhile = "clients keep writing, and " + meanwhile
+	}
+
+	plan.Add("effect", "every database is seeded from the primary, one replica at a time; %s", meanwhile)
 
 	if mode == "synchronous" {
 		plan.Add("commits", "once they have caught up, commits may wait for them")
 	}
+
+	desired := group.DeepCopy()
+	desired.Spec.Replicas = o.desiredReplicas(group)
+	outcome := state.Add(desired).Outcome()
+	change.AddWritesAfterwards(plan, outcome)
+	o.AddSuccessors(plan, "afterwards", outcome)
 
 	fenced, _ := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 	for _, fence := range fenced {
@@ -109,7 +121,7 @@ func (o *Options) planRemoval(ctx context.Context) *change.Plan {
 
 	isLeaving := func(name string) bool { return slices.Contains(leaving, name) }
 	if primary := group.Status.PrimaryReplica; isLeaving(primary) {
-		stayingSuccessors := slices.DeleteFunc(change.EffectOfRemoving(group, primary).Successors, isLeaving)
+		stayingSuccessors := slices.DeleteFunc(change.SuccessorsBesides(group, primary), isLeaving)
 		o.AddOutage(ctx, plan, stayingSuccessors...)
 	}
 
@@ -213,55 +225,57 @@ func failsOverAutomatically(r v1alpha1.AGReplicaSpec) bool {
 	return isSynchronous(r) && r.FailoverMode != v1alpha1.FailoverManual
 }
 
-// addRedundancy adds to the plan how a removal weakens failover, the quorum and writes. If no replica is left that can
-// take over without data loss, it raises the plan's level, so that the user must type the group's name.
+// addRedundancy adds to the plan how a removal weakens failover, the quorum and writes. If no other replica is left
+// that could have every commit, it raises the plan's level, so that the user must type the group's name.
 func (o *Options) addRedundancy(plan *change.Plan) {
 	group := o.Group
 	before := group.Replicas()
 	after := o.desiredReplicas(group)
 
-	synchronousAfter := countReplicas(after, isSynchronous)
-	synchronousUnchanged := synchronousAfter == countReplicas(before, isSynchronous)
-	dataReplicasBefore := len(before) - countReplicas(before, isWitness)
-	dataReplicasAfter := len(after) - countReplicas(after, isWitness)
-	first := group.ReplicaName(0)
-
-	switch {
-	case dataReplicasAfter == 1 && dataReplicasBefore > 1:
-		plan.Add("failover", "none: %s is the only copy", first)
-		plan.Raise(change.Copy)
-	case synchronousUnchanged:
-		// The same replicas can take over as before.
-	case synchronousAfter == 1:
-		plan.Add("failover", "only with data loss: %s is the only synchronous replica", first)
-		plan.Raise(change.Copy)
-	case synchronousAfter == 2:
-		plan.Add("failover", "one secondary can still take over; after one more failure no replica can")
-	default:
-		plan.Add("failover", "%d secondaries can still take over", synchronousAfter-1)
+	hasData := func(replica v1alpha1.AGReplicaSpec) bool { return !isWitness(replica) }
+	leavesOnlyOne := func(match func(v1alpha1.AGReplicaSpec) bool) bool {
+		return countReplicas(after, match) == 1 && countReplicas(before, match) > 1
 	}
 
-	votersBefore := countReplicas(before, isSynchronous) + countReplicas(before, isWitness)
-	twoVotersLeft := synchronousAfter == 2 && countReplicas(after, isWitness) == 0
-	if twoVotersLeft && votersBefore > 2 && group.Spec.ClusterType != v1alpha1.ClusterTypeNone {
+	state := forecast.Of(group)
+	scaled := state.Remove(o.leavingReplicas()...)
+
+	switch first := group.ReplicaName(0); {
+	case leavesOnlyOne(hasData):
+		plan.Add("failover", "none: %s is the only copy", first)
+		plan.Raise(change.Copy)
+	case leavesOnlyOne(isSynchronous):
+		plan.Add("failover", "only with data loss: %s is the only synchronous replica", first)
+		plan.Raise(change.Copy)
+	default:
+		o.AddSuccessors(plan, "afterwards", scaled.Outcome())
+	}
+
+	change.AddWritesAfterwards(plan, scaled.Outcome())
+	o.addLostTolerance(plan, state.WhenAllIsWell(), scaled.WhenAllIsWell())
+}
+
+// addLostTolerance warns in the plan of what the smaller group no longer gives, even when all its replicas are well.
+func (o *Options) addLostTolerance(plan *change.Plan, before, after forecast.State) {
+	spec := o.Group.Spec
+	old := before.Outcome()
+	scaled := after.Outcome()
+
+	hasTwoEqualVoters := scaled.Voters == 2 && len(scaled.Synchronized) == 1
+	if hasTwoEqualVoters && old.Voters > 2 && spec.ClusterType != v1alpha1.ClusterTypeNone {
 		plan.Add("quorum", "2 of 2 voters: configuration changes need both")
 	}
 
-	if !synchronousUnchanged {
-		addEffectOnWrites(plan, group, synchronousAfter)
-	}
-}
+	isNeededForWrites := func(name string) bool { return after.Stop(name).Outcome().Writes == forecast.WritesStop }
 
-// addEffectOnWrites warns in the plan if, with only synchronousAfter synchronous replicas left, commits wait for no
-// secondary, or need every secondary.
-func addEffectOnWrites(plan *change.Plan, group *v1alpha1.SQLServerAvailabilityGroup, synchronousAfter int) {
-	durabilityRequired := group.Spec.Durability == v1alpha1.DurabilityRequired
-	requiredSecondaries := group.Spec.RequiredSynchronizedSecondariesToCommit
 	switch {
-	case requiredSecondaries == nil && durabilityRequired && synchronousAfter == 1:
+	case len(scaled.Synchronized) == len(old.Synchronized):
+		// Commits wait for the same replicas as before.
+	case spec.Durability == v1alpha1.DurabilityRequired &&
+		scaled.RequiredSecondaries == 0 &&
+		old.RequiredSecondaries > 0:
 		plan.Add("writes", "commits no longer wait for a secondary, although durability is Required")
-	case requiredSecondaries == nil && durabilityRequired && synchronousAfter == 2,
-		requiredSecondaries != nil && *requiredSecondaries > 0 && int(*requiredSecondaries) == synchronousAfter-1:
+	case slices.ContainsFunc(scaled.Synchronized, isNeededForWrites):
 		plan.Add("writes", "blocked whenever one replica is down")
 	}
 }

@@ -1,0 +1,104 @@
+package failover
+
+import (
+	"context"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// checkRequest returns an error if the request must not be sent, or if the operator would refuse it. pending is the
+// same request if it is stored already, or nil.
+func (o *Options) checkRequest(ctx context.Context) (pending *v1alpha1.Request, err error) {
+	conflictErr := o.DeclareChange(ctx, o.intendedChange())
+	if o.hasNothingToDo() {
+		return nil, nil
+	}
+
+	if pending, err = o.FindSamePendingRequest(o.isSameRequest); err != nil {
+		return nil, err
+	}
+
+	// Another change in progress refuses a new request, unless that change waits for this forced failover.
+	if conflictErr != nil && pending == nil && !o.isAwaitedForcedFailover() {
+		// With --direct, this call finishes the operation in progress, unless that has another target.
+		if !o.Direct || o.isPromotingOtherReplica() {
+			return nil, conflictErr
+		}
+	}
+
+	// A real run follows the stored request, and reports the operator's own answer.
+	if pending != nil && !o.Dry() {
+		return pending, nil
+	}
+
+	return pending, o.refuseImpossibleRequest(ctx)
+}
+
+// hasNothingToDo reports whether the target is the primary, and no role change is about to replace it.
+func (o *Options) hasNothingToDo() bool {
+	return o.isAlreadyPrimary() && o.Group.Status.TargetPrimary == ""
+}
+
+// refuseImpossibleRequest returns a Refused error if the operator's decision refuses the request.
+func (o *Options) refuseImpossibleRequest(ctx context.Context) error {
+	answer := o.forecastAnswer()
+	why := answer.Refusal
+
+	// A request without data loss needs a candidate, also where the operator cannot answer at once.
+	needsCandidate := !o.isForced() && change.Operation(o.Group) == nil
+	if why == "" && needsCandidate && o.expectedTarget(o.listCandidates()) == "" {
+		why = "no replica can take over without data loss"
+	}
+
+	if why == "" {
+		return nil
+	}
+
+	action := "switch over"
+	if o.isForced() {
+		action = "force a failover"
+	}
+
+	return exit.Errorf(exit.Refused, o.hintForRefusal(ctx, answer), "cannot %s: %s", action, o.CiteRulesIfVerbose(why))
+}
+
+// hintForRefusal returns what the user can do about a request that would be refused.
+func (o *Options) hintForRefusal(ctx context.Context, answer forecast.Answer) string {
+	if why := o.whyStatusOutdated(ctx); why != "" {
+		return "the status may be out of date: " + why + "; " + o.HintWithoutOperator
+	}
+
+	// An unreadable list of fences names no replica.
+	fences, _ := v1alpha1.ParseFenced(o.Group.Annotations[v1alpha1.AnnotationFenced])
+
+	switch {
+	case change.FindFence(fences, o.To) != nil:
+		return "unfence it first: " + o.Command("fence off", o.Name, o.To)
+	case answer.Reason == ag.ReasonDataLossNotBounded:
+		return "to accept any loss, write --allow-data-loss=unlimited"
+	}
+
+	return o.Command("status", o.Name) + " shows every replica"
+}
+
+// state returns the group as the operator's decision sees it.
+func (o *Options) state() forecast.State {
+	if o.observedState != nil {
+		return *o.observedState
+	}
+
+	return forecast.Of(o.Group)
+}
+
+// forecastAnswer returns how the operator would answer the request of this call.
+func (o *Options) forecastAnswer() forecast.Answer {
+	return o.state().Request(ag.Request{
+		Target:         o.requestTarget(),
+		AllowDataLoss:  o.isForced(),
+		MaxLossSeconds: max(o.maxLossSeconds, 0),
+	})
+}

@@ -1,0 +1,124 @@
+package forecast
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
+)
+
+// Answer is how the operator would answer a failover request. Target and Refusal are both "" if it would not answer at
+// once, as during another role change, or if the status tells too little.
+type Answer struct {
+	// Target is the replica that would be promoted.
+	Target string
+	// IsForced is true if that could lose data. A request that allows this may still get a switchover.
+	IsForced bool
+	// Refusal says why the request would be refused, and may cite safety rules. Reason is its code.
+	Refusal, Reason string
+	// After is the state once the request is done.
+	After State
+	// IsBestCase is true if no primary reports on the secondaries now, so that After assumes that all of them catch up.
+	IsBestCase bool
+}
+
+// Request runs the operator's decision on a failover request, of which only the target and the limits on data loss
+// matter.
+func (s State) Request(request ag.Request) Answer {
+	target := s.replica(request.Target)
+	if why := s.whyTargetIsRuledOut(target, request.AllowDataLoss); why != "" {
+		return Answer{Refusal: target.Name + ": " + why, Reason: ag.ReasonNoSafeCandidate, After: s}
+	}
+
+	// The status has too little about a role change in progress to continue it.
+	isUnknown := len(s.input.Policy.Replicas) == 0
+	if isUnknown || s.input.Authority.Operation != nil {
+		return Answer{After: s}
+	}
+
+	request.ID = "forecast"
+	request.Kind = string(v1alpha1.RequestFailover)
+
+	input := s.input
+	input.Request = &request
+	decision := decide.Decide(input)
+
+	for _, action := range decision.Actions {
+		swap, isSwap := action.(ag.Swap)
+		if operation := swap.Next.Operation; isSwap && operation != nil && operation.RequestID == request.ID {
+			return Answer{
+				Target:     operation.Target,
+				IsForced:   operation.Kind == ag.OperationForced,
+				After:      s.afterRoleChange(operation),
+				IsBestCase: s.primary() == nil,
+			}
+		}
+	}
+
+	result := decision.Memory.LastResult
+	if result == nil || result.Result != decide.ResultRefused || s.operatorMayKnowBetter(request, result.Reason) {
+		return Answer{After: s}
+	}
+
+	return Answer{Refusal: s.explainRefusal(request, decision), Reason: result.Reason, After: s}
+}
+
+// whyTargetIsRuledOut returns a reason against the target that holds whatever else the group is doing, or "". target is
+// nil if the request names none.
+func (s State) whyTargetIsRuledOut(target *ag.Replica, allowsDataLoss bool) string {
+	switch {
+	case target == nil || target == s.primary():
+		return ""
+	case target.Fenced: // The decision would only say that it does not respond.
+		return "it is fenced"
+	case allowsDataLoss:
+		return s.forceRefusals[target.Name]
+	}
+
+	return ""
+}
+
+// operatorMayKnowBetter reports whether a refusal may only be due to what the status leaves out. The request must then
+// be sent, because a plugin that refuses wrongly would keep a person from ending an outage.
+func (s State) operatorMayKnowBetter(request ag.Request, reason string) bool {
+	if reason == ag.ReasonDataLossNotBounded || reason == ag.ReasonAutomaticFailoverOff {
+		return false
+	}
+
+	if request.AllowDataLoss {
+		return true // The operator's own verdict on forcing the target has no objection.
+	}
+
+	if s.primary() != nil {
+		return false
+	}
+
+	// Without a primary, the election also rests on the transaction logs and on who was primary before.
+	isTarget := func(name string) bool { return request.Target == "" || request.Target == name }
+	mayHaveLongestLog := reason == ag.ReasonNoSafeCandidate && slices.Contains(s.manualReplicas, request.Target)
+
+	return slices.ContainsFunc(s.readyReplicas, isTarget) || mayHaveLongestLog
+}
+
+// explainRefusal returns the message of a refused request. For a replica with an unexplained refusal, the operator's
+// own words replace those of the decision.
+func (s State) explainRefusal(request ag.Request, decision ag.Decision) string {
+	if why := s.unexplainedRefusals[request.Target]; why != "" && !request.AllowDataLoss {
+		return request.Target + ": " + why
+	}
+
+	if request.Target != "" || len(s.unexplainedRefusals) == 0 {
+		return decision.Memory.LastResult.Message
+	}
+
+	var reasons []string
+	for _, readiness := range decision.Readiness {
+		if primary := s.primary(); primary == nil || primary.Name != readiness.Replica {
+			reasons = append(reasons, readiness.Replica+": "+s.refusalOf(readiness))
+		}
+	}
+
+	return "no replica can take over without data loss now: " + strings.Join(reasons, "; ")
+}

@@ -1,0 +1,379 @@
+package plans
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+)
+
+// plugin runs commands against an API server that has one group.
+type plugin struct {
+	t          *testing.T
+	kubeconfig string
+}
+
+func pluginFor(t *testing.T, group *v1alpha1.SQLServerAvailabilityGroup) plugin {
+	t.Helper()
+
+	api := clitest.Start(t)
+	api.Add(t, group)
+
+	for _, name := range group.ReplicaNames() {
+		api.Add(t, &corev1.PersistentVolumeClaim{
+			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: "prod",
+				Name:      "data-" + name,
+				Labels:    map[string]string{v1alpha1.LabelInstance: "g", v1alpha1.LabelReplica: name},
+			},
+		})
+	}
+
+	return plugin{t: t, kubeconfig: api.Kubeconfig(t, t.TempDir(), "prod")}
+}
+
+// run returns the exit code of a command without a terminal, its standard output and its standard error.
+func (p plugin) run(command string) (code exit.Code, out, errOut string) {
+	streams, _, stdout, stderr := iostreams.Test()
+	args := append(strings.Fields(command), "--kubeconfig", p.kubeconfig)
+	code = cli.Execute(p.t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, args)
+
+	return code, stdout.String(), stderr.String()
+}
+
+// plan returns the exit code of a dry run, and the lines of its plan.
+func (p plugin) plan(command string) (exit.Code, string) {
+	p.t.Helper()
+
+	code, out, errOut := p.run(command + " --dry-run -o json")
+
+	var result change.Result
+	if err := json.Unmarshal([]byte(out), &result); err != nil {
+		p.t.Fatalf("%s: %v\n%s", command, err, errOut)
+	}
+
+	var text strings.Builder
+	for _, line := range result.Plan {
+		fmt.Fprintf(&text, "%s: %s\n", line.Label, line.Text)
+	}
+
+	return code, text.String()
+}
+
+// trial is a command, and what it really does.
+type trial struct {
+	command string
+	// after is the world right after the change, before the commit rule has been adapted.
+	after world
+	// isRequest is true for a failover, and refused if the operator would refuse it.
+	isRequest, refused bool
+}
+
+// trialsOf returns one trial of each verb that makes sense in the world.
+func trialsOf(w world, random *rand.Rand) []trial {
+	ordinal := random.IntN(len(w.Servers))
+	name := nameOf(ordinal)
+	trials := []trial{scaleTrial(w, random)}
+
+	paused := w
+	paused.Paused = true
+	trials = append(trials, trial{command: "pause g", after: paused})
+
+	if w.Servers[ordinal].Fault == fenced {
+		trials = append(trials, trial{command: "fence off g " + name, after: w.with(ordinal, well).settled()})
+	} else {
+		stopped := w.handOver(ordinal).with(ordinal, down)
+		for _, verb := range []string{"fence on", "reinit", "restart"} {
+			trials = append(trials, trial{command: verb + " g " + name, after: stopped})
+		}
+	}
+
+	return append(trials, failoverTrials(w, ordinal)...)
+}
+
+// handOver returns the world after the switchover that precedes the stop of a primary.
+func (w world) handOver(ordinal int) world {
+	if operation := w.roleChangeOn(ag.Request{}); ordinal == w.Primary && operation != nil {
+		return w.after(operation)
+	}
+
+	return w
+}
+
+// scaleTrial adds a replica or removes the last one. It never removes the primary.
+func scaleTrial(w world, random *rand.Rand) trial {
+	last := len(w.Servers) - 1
+
+	if w.Primary != last && random.IntN(2) == 0 {
+		w.Servers = w.Servers[:last]
+	} else {
+		added := w.Servers[last]
+		if added.Mode == v1alpha1.ConfigurationOnly {
+			added = w.Servers[last-1]
+		}
+
+		added.Fault = well
+		w.Servers = append(slices.Clone(w.Servers), added)
+	}
+
+	return trial{command: fmt.Sprintf("scale g --replicas %d", len(w.Servers)), after: w.settled()}
+}
+
+// failoverTrials returns a request without a target, one with this target, and a forced one.
+func failoverTrials(w world, ordinal int) []trial {
+	newTrial := func(flags string, request ag.Request) trial {
+		result := trial{command: "failover g" + flags, isRequest: true, refused: true}
+		if operation := w.roleChangeOn(request); operation != nil {
+			result.refused = false
+			result.after = w.after(operation)
+		}
+
+		return result
+	}
+
+	trials := []trial{newTrial("", ag.Request{})}
+	if name := nameOf(ordinal); ordinal != w.Primary {
+		trials = append(trials,
+			newTrial(" --to "+name, ag.Request{Target: name}),
+			newTrial(" --to "+name+" --allow-data-loss", ag.Request{Target: name, AllowDataLoss: true}))
+	}
+
+	return trials
+}
+
+func TestPlan_SaysWhatTheStatusSaysAfterTheChange(t *testing.T) {
+	t.Parallel()
+	checkSeeds(t, 0, 8)
+}
+
+func TestCI_Plan_SaysWhatTheStatusSaysInManyGroups(t *testing.T) {
+	t.Parallel()
+	long.OnlyCI(t, "it runs thousands of commands")
+	checkSeeds(t, 8, 150)
+}
+
+// checkSeeds tries each verb on the random group of each seed, and each failover also after the loss of its primary.
+func checkSeeds(t *testing.T, first, end uint64) {
+	t.Helper()
+
+	for seed := first; seed < end; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+
+			random := rand.New(rand.NewPCG(seed, 0))
+			w := randomWorld(random)
+			checkTrials(t, w, trialsOf(w, random))
+
+			headless := w.with(w.Primary, down)
+			checkTrials(t, headless, failoverTrials(headless, random.IntN(len(w.Servers))))
+		})
+	}
+}
+
+func checkTrials(t *testing.T, w world, trials []trial) {
+	t.Helper()
+
+	p := pluginFor(t, w.reported())
+
+	for _, trial := range trials {
+		code, plan := p.plan(trial.command)
+
+		// The plan says that it cannot know, so the operator may still refuse.
+		if code == exit.OK && trial.refused && strings.Contains(plan, "only if the operator finds") {
+			continue
+		}
+
+		problems := checkRefusal(p, trial, code)
+		if code == exit.OK && !trial.refused {
+			problems = append(problems, checkWrites(w, trial, plan)...)
+			problems = append(problems, checkSuccessors(w, trial, plan)...)
+		}
+
+		for _, problem := range problems {
+			t.Errorf("%s: %s\nin %+v\n%s", trial.command, problem, w, plan)
+		}
+	}
+}
+
+// checkRefusal compares the exit code of a dry run with the operator's answer, and with that of the real command. That
+// would end with NotConfirmed if it asked first.
+func checkRefusal(p plugin, trial trial, dryCode exit.Code) (problems []string) {
+	if trial.isRequest && trial.refused != (dryCode == exit.Refused) {
+		problems = append(problems, fmt.Sprintf("exit %d, and the operator refuses: %t", dryCode, trial.refused))
+	}
+
+	if dryCode == exit.OK {
+		return problems
+	}
+
+	if code, _, errOut := p.run(trial.command); code != dryCode || code != exit.Refused {
+		problems = append(problems,
+			fmt.Sprintf("the dry run exits with %d, the command with %d: %s", dryCode, code, errOut))
+	}
+
+	return problems
+}
+
+func takesWrites(w world) bool {
+	return meta.IsStatusConditionTrue(w.reported().Status.Conditions, v1alpha1.ConditionAvailable)
+}
+
+// writesRow matches a line that says that writes wait for secondaries.
+var writesRow = regexp.MustCompile(`writes: (.*writes (stop|pause)|blocked now)`)
+
+func checkWrites(before world, trial trial, plan string) (problems []string) {
+	if restartsInPlace := !trial.after.hasPrimary(); restartsInPlace {
+		if !strings.Contains(plan, "effect: writes stop until") {
+			return []string{"the plan does not say that writes stop with the primary"}
+		}
+
+		return nil
+	}
+
+	// Without a primary nobody knows which secondaries will catch up, so the plan only has to be right if it warns.
+	if !before.hasPrimary() && !writesRow.MatchString(plan) {
+		return nil
+	}
+
+	if waits := !takesWrites(trial.after); waits != writesRow.MatchString(plan) {
+		problems = append(problems, fmt.Sprintf("writes wait: %t", waits))
+	}
+
+	saysStop := strings.Contains(plan, "Required, writes stop") || strings.Contains(plan, "blocked now")
+	if stops := !takesWrites(trial.after.settled()); stops != saysStop {
+		problems = append(problems, fmt.Sprintf("writes stop for good: %t", stops))
+	}
+
+	return problems
+}
+
+var (
+	successorsRow = regexp.MustCompile(
+		`failover: (?:afterwards|afterwards at most|until reseeding finishes,) (g-.*) can take over`,
+	)
+	noSuccessorRow = regexp.MustCompile(`no replica can take over|failover: (none|only with data loss)|` +
+		`after: the other replicas are suspended|if the primary fails`)
+	replicaName = regexp.MustCompile(`g-\d`)
+)
+
+// successorsIn returns the replicas that can take over without data loss according to the status.
+func successorsIn(w world) (successors []string) {
+	for _, replica := range w.reported().Status.ReplicaStatuses {
+		if cluster.CouldTakeOver(&replica) {
+			successors = append(successors, replica.Name)
+		}
+	}
+
+	return successors
+}
+
+func checkSuccessors(before world, trial trial, plan string) []string {
+	successors := successorsIn(trial.after.settled())
+	named := replicaName.FindAllString(successorsRow.FindString(plan), -1)
+	saysNone := noSuccessorRow.MatchString(plan)
+	agrees := slices.Equal(named, successors) && saysNone == (len(successors) == 0)
+
+	if strings.Contains(plan, "afterwards at most") {
+		isUnnamed := func(name string) bool { return !slices.Contains(named, name) }
+		agrees = !before.hasPrimary() && !slices.ContainsFunc(successors, isUnnamed)
+	}
+
+	// The plan of a restart names no successors, and warns only if the restart takes the last one.
+	if strings.HasPrefix(trial.command, "restart") {
+		hadSuccessor := len(successorsIn(before)) > 0
+		agrees = !hadSuccessor || !trial.after.hasPrimary() || saysNone == (len(successors) == 0)
+	}
+
+	if !agrees {
+		return []string{fmt.Sprintf("the status says that these can take over: %v", successors)}
+	}
+
+	return nil
+}
+
+func TestFenceOn_WarnsThatAGroupOfThreeLosesItsFailover(t *testing.T) {
+	t.Parallel()
+
+	p := pluginFor(t, healthyWorld(3).reported())
+
+	for flags, want := range map[string]string{
+		"":    "why      failover needs both secondaries; g-2 is down",
+		" -v": "why      R13: failover needs both secondaries; g-2 is down",
+	} {
+		_, out, _ := p.run("fence on g g-2 --dry-run" + flags)
+
+		for _, line := range []string{"risk     afterwards no replica can take over", want, "no confirmation needed"} {
+			if !strings.Contains(out, line) {
+				t.Errorf("want %q in\n%s", line, out)
+			}
+		}
+	}
+}
+
+func TestFenceOn_CountsAFenceThatTheStatusDoesNotShowYet(t *testing.T) {
+	t.Parallel()
+
+	group := healthyWorld(3).reported()
+	group.Annotations[v1alpha1.AnnotationFenced] = `[{"replica":"g-1"}]`
+
+	if code, plan := pluginFor(t, group).plan("fence on g g-2"); code != exit.Refused {
+		t.Errorf("exit %d, want %d\n%s", code, exit.Refused, plan)
+	}
+}
+
+func TestFailover_ToAFencedReplicaIsRefusedBeforeAnyQuestion(t *testing.T) {
+	t.Parallel()
+
+	p := pluginFor(t, healthyWorld(3).with(2, fenced).reported())
+
+	for _, flags := range []string{"", "--dry-run", "--allow-data-loss", "--allow-data-loss --dry-run"} {
+		code, _, errOut := p.run("failover g --to g-2 " + flags)
+		if code != exit.Refused {
+			t.Errorf("%q: exit %d, want %d", flags, code, exit.Refused)
+		}
+
+		for _, want := range []string{"g-2: it is fenced", "fence off g g-2"} {
+			if !strings.Contains(errOut, want) {
+				t.Errorf("%q: want %q in\n%s", flags, want, errOut)
+			}
+		}
+	}
+}
+
+func TestFailover_DuringAnotherIsAConflictAlsoInADryRun(t *testing.T) {
+	t.Parallel()
+
+	group := healthyWorld(3).reported()
+	group.Status.TargetPrimary = "g-2"
+	group.Status.Authority.Operation = &v1alpha1.OperationStatus{
+		ID:     "o",
+		Kind:   "switchover",
+		From:   "g-0",
+		Target: "g-2",
+	}
+	p := pluginFor(t, group)
+
+	for _, flags := range []string{"", "--dry-run", "--to g-1", "--to g-1 --dry-run", "--to g-0 --dry-run"} {
+		if code, _, errOut := p.run("failover g " + flags); code != exit.Conflict {
+			t.Errorf("%q: exit %d, want %d\n%s", flags, code, exit.Conflict, errOut)
+		}
+	}
+}
