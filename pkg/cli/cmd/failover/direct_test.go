@@ -366,7 +366,7 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 			cancel: false,
 			result: v1alpha1.RequestFailed,
 			code:   exit.Unexpected,
-			says:   "sales-1: behind",
+			says:   "R12: behind",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
