@@ -360,7 +360,7 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 			cancel: false,
 			result: v1alpha1.RequestRefused,
 			code:   exit.Refused,
-			says:   "R12: behind",
+			says:   "sales-1: behind",
 		},
 		"it was given up": {
 			cancel: false,
