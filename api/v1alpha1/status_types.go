@@ -406,8 +406,8 @@ type OutsideDatabase struct {
 type SQLServerAvailabilityGroupStatus struct {
 	// Generation of the spec to which this status belongs. It is -1 until the operator has seen the resource.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Degraded, SwitchingOver, FailingOver, Blocked,
-	// Failed or Paused.
+	// State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Progressing, Degraded, SwitchingOver,
+	// FailingOver, Blocked, Failed or Paused.
 	Phase Phase `json:"phase,omitempty"`
 	// Why the group is in this phase, in one sentence.
 	Reason string `json:"reason,omitempty"`
@@ -448,6 +448,8 @@ type SQLServerAvailabilityGroupStatus struct {
 	Drain *DrainStatus `json:"drain,omitempty"`
 	// Step of a rollout that is in progress.
 	Rollout *RolloutStatus `json:"rollout,omitempty"`
+	// Planned work that keeps the group from being healthy.
+	PlannedWork *PlannedWorkStatus `json:"plannedWork,omitempty"`
 	// Nodes that run several replicas, so that one failure stops all of them.
 	// +listType=map
 	// +listMapKey=name

@@ -171,7 +171,7 @@ func (m *manager) whyNotRunTask(request ag.Task) string {
 
 	mustHoldLease := m.HasLease() && kind.needsLease != nil && kind.needsLease(request)
 	if mustHoldLease && state.GrantedEpoch != request.Epoch {
-		return fmt.Sprintf("%s does not know yet that it holds the Lease", m.Identity.Pod)
+		return fmt.Sprintf("waiting for %s to learn that it is the primary", m.Identity.Pod)
 	}
 
 	return ""

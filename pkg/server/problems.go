@@ -76,7 +76,12 @@ var problemRows = []struct {
 		topic:     "repair",
 		fallback:  v1alpha1.ReasonAttemptsUsedUp,
 	},
-	{condition: v1alpha1.ConditionFailoverReady, isProblem: lacksFailoverTarget, topic: "failover", fallback: ""},
+	{
+		condition: v1alpha1.ConditionFailoverReady,
+		isProblem: unlessPlanned(lacksFailoverTarget),
+		topic:     "failover",
+		fallback:  "",
+	},
 	{
 		condition: v1alpha1.ConditionMoveReady,
 		isProblem: isFalse(v1alpha1.ReasonPaused),
@@ -134,7 +139,7 @@ var problemRows = []struct {
 	},
 	{
 		condition: v1alpha1.ConditionDatabasesReady,
-		isProblem: lacksDatabases,
+		isProblem: unlessPlanned(lacksDatabases),
 		topic:     "spec.databases",
 		fallback:  v1alpha1.ReasonDatabasesMissing,
 	},
@@ -205,11 +210,19 @@ func hasStatus(status metav1.ConditionStatus, except []string) problemTest {
 	}
 }
 
+// unlessPlanned returns a test that finds no problem while planned work explains all that is amiss.
+func unlessPlanned(test problemTest) problemTest {
+	return func(view View, condition *metav1.Condition) bool {
+		isPlanned := view.Group != nil && view.Group.Status.PlannedWork.GoesAsPlanned()
+		return !isPlanned && test(view, condition)
+	}
+}
+
 // isUnavailable reports whether the condition Available shows a problem that needs attention. A normal start, restore
 // or role change is none. If a failure has caused the role change, the condition Degraded reports that instead.
 func isUnavailable(view View, condition *metav1.Condition) bool {
 	if slices.Contains([]v1alpha1.Phase{
-		v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver, v1alpha1.PhaseBlocked,
+		v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver, v1alpha1.PhaseBlocked, v1alpha1.PhaseProgressing,
 	}, view.Status().Phase) {
 		return condition.Reason == v1alpha1.ReasonClosedForCutover
 	}

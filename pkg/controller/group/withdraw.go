@@ -42,6 +42,7 @@ func WithdrawAvailable(
 	}
 
 	updated := group.DeepCopy()
+	status.ExpectSwitchover(updated, writes, now)
 	status.MarkWritesUncertain(&updated.Status, writes, now, unready...)
 	server.Of(updated).SetProblemCondition(now)
 

@@ -45,7 +45,8 @@ func sourceOf(object client.Object) source {
 	if s.Group != nil {
 		authority := s.Group.Status.Authority
 		hasOperation := authority != nil && authority.Operation != nil
-		isAvailable := shown.Phase == v1alpha1.PhaseHealthy || shown.Phase == v1alpha1.PhaseDegraded
+		isAvailable := shown.Phase == v1alpha1.PhaseHealthy || shown.Phase == v1alpha1.PhaseDegraded ||
+			shown.Phase == v1alpha1.PhaseProgressing
 		s.acceptsWrites = isAvailable && !hasOperation
 	}
 

@@ -249,10 +249,7 @@ func judgeRollingChange(f GroupFacts) Verdict {
 // judgeRolloutProgress returns the verdict for RollingChange of a group that has outdated pods. The message says how
 // many pods are updated, and what the rollout is doing or waiting for.
 func judgeRolloutProgress(f GroupFacts) Verdict {
-	total := len(f.Scope.Server.Replicas)
-	updated := total - len(f.Scope.Outdated)
-	message := fmt.Sprintf("%d of %d pods updated; remaining: %s", updated, total, strings.Join(f.Scope.Outdated, ", "))
-	message += blockedWritesWarning(f.Group)
+	message := updatedPodsText(f)
 
 	switch {
 	case f.Scope.Paused:
@@ -267,6 +264,19 @@ func judgeRolloutProgress(f GroupFacts) Verdict {
 	}
 
 	return trueVerdict(v1alpha1.ReasonRolloutInProgress, message)
+}
+
+// updatedPodsText says how many pods a rollout has updated, and which remain.
+func updatedPodsText(f GroupFacts) string {
+	if len(f.Scope.Outdated) == 0 {
+		return "all pods are updated"
+	}
+
+	total := len(f.Scope.Server.Replicas)
+	updated := total - len(f.Scope.Outdated)
+
+	return fmt.Sprintf("%d of %d pods updated; remaining: %s", updated, total, strings.Join(f.Scope.Outdated, ", ")) +
+		blockedWritesWarning(f.Group)
 }
 
 // judgeBootstrapFailed returns the verdict for BootstrapFailed, which is True if a step of the group's creation, or the

@@ -364,6 +364,8 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		f.MissingRoute.overrideStatus(f, before, status)
 	}
 
+	f.fillPlannedWork(before, status)
+
 	status.UnavailableDatabases = unavailableDatabases(
 		f.Scope, status.PrimaryReplica, f.managerStatusOf(status.PrimaryReplica), status.UnavailableDatabases,
 	)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -334,11 +335,27 @@ func replicaMessage(f GroupFacts, replica *ag.Replica) string {
 
 	disconnected := replica.SeenByPrimary != nil && !replica.SeenByPrimary.Connected
 	if disconnected && replica.SeenByPrimary.LastConnectText != "" && replica.Local.Role != ag.RolePrimary {
+		if awaitsAddress(f, replica) {
+			return "waiting for the new pod's address"
+		}
+
 		return fmt.Sprintf("the last connection failed with error %d: %s",
 			replica.SeenByPrimary.LastConnectError, replica.SeenByPrimary.LastConnectText)
 	}
 
 	return strings.TrimPrefix(lagText(f, replica), replica.Name+" ")
+}
+
+// awaitsAddress reports whether the primary cannot resolve the name of a replica whose pod is new. DNS needs a moment
+// to learn it. replica.SeenByPrimary must not be nil.
+func awaitsAddress(f GroupFacts, replica *ag.Replica) bool {
+	const hostNotFound = 11001
+	const usualTime = 2 * time.Minute
+
+	pod := f.Scope.Pods[replica.Name]
+	isNew := pod != nil && f.Now.Sub(pod.CreationTimestamp.Time) < usualTime
+
+	return isNew && replica.SeenByPrimary.LastConnectError == hostNotFound
 }
 
 // isReplicaCaughtUp reports whether a replica is ready, joined, connected and caught up. If not, the second result says

@@ -41,6 +41,10 @@ func judgeServerObjectsInSync(f GroupFacts) (Verdict, bool) {
 			return falseVerdict(v1alpha1.ReasonManagerLoginFailed,
 				replica.Name+": "+strings.TrimPrefix(report.Problem, advice.OwnLoginFailed)), true
 		case replica.Name == f.Holder() && !report.Complete && report.Problem != "":
+			if isPrimaryNew(f) {
+				return Verdict{}, false // the report is from its last round as a secondary
+			}
+
 			return falseVerdict(v1alpha1.ReasonSourceIncomplete, replica.Name+": "+report.Problem), true
 		default:
 			reports.addReport(replica, f.Holder())
@@ -104,6 +108,11 @@ func (sum *objectReports) loginDifferencesText() string {
 
 // comparisonGracePeriod is the time that replicas need to compare their logins and jobs with those of a new primary.
 const comparisonGracePeriod = 15 * time.Second
+
+// isPrimaryNew reports whether the primary is changing, or has not had the time to read its logins and jobs since.
+func isPrimaryNew(f GroupFacts) bool {
+	return f.Operation() != nil || f.Now.Sub(f.Report.Memory.LastRoleChangeAt) < comparisonGracePeriod
+}
 
 // mustKeepDifference reports whether a good verdict for ServerObjectsInSync is premature, so that the stored difference
 // must stay. That is so just after Available has changed, and while a data replica has not reported. After a failover,

@@ -163,7 +163,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 				}
 			},
 			phase:  v1alpha1.PhaseSwitchingOver,
-			reason: "switchover to shop-1: demoting",
+			reason: "switchover to shop-1: closing the sessions",
 		},
 		"an automatic move": {
 			change: func(f *GroupFacts) {

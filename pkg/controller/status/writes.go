@@ -119,7 +119,9 @@ func MarkWritesUncertain(
 
 	setConditions(&status.Conditions, status.ObservedGeneration, now, verdicts)
 
-	if phase := status.Phase; phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseDegraded {
+	// Planned work may slow commits down for a moment.
+	disturbsPlan := status.Phase == v1alpha1.PhaseProgressing && writes.State != ag.WritesSlow
+	if status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhaseDegraded || disturbsPlan {
 		status.Phase = v1alpha1.PhaseDegraded
 		status.Reason = writes.Why
 	}

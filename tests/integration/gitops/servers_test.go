@@ -270,7 +270,7 @@ func TestTheLifeOfAGroup(t *testing.T) {
 	}{
 		{change: notCreated, want: "InProgress | Progressing"},
 		// the first synchronization is no failure
-		{change: fallBehind, want: "Degraded:ReplicasBehind | InProgress | Progressing"},
+		{change: fallBehind, want: "Ready Progressing:Initializing | InProgress | Progressing"},
 		{change: func(*facts) {}, want: "Current | Healthy"},
 		{change: fallBehind, want: "InProgress | Degraded"},
 		{change: block, want: "Failed | Degraded"},

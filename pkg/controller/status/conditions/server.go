@@ -20,6 +20,8 @@ type serverStatus struct {
 	// fullVolume names the first volume that is full.
 	fullVolume           cause
 	unavailableDatabases []v1alpha1.UnavailableDatabase
+	// plannedReason names the planned work that explains all the trouble of a group's replicas, or is "".
+	plannedReason string
 }
 
 // SummarizeGroup sets Progressing, Degraded, Reconciling and Stalled from the rest of a group's status. It also turns
@@ -35,6 +37,10 @@ func SummarizeGroup(
 		hasEverStarted:       status.InitializationComplete,
 		unavailableDatabases: status.UnavailableDatabases,
 	}
+	if work := status.PlannedWork; work.GoesAsPlanned() && len(work.Steps) > 0 {
+		server.plannedReason = work.Steps[0].Reason
+	}
+
 	for _, replica := range status.ReplicaStatuses {
 		if replica.Name == status.PrimaryReplica {
 			markReadyUnknownIfFull(
@@ -89,6 +95,8 @@ func (s serverStatus) summarize() summary {
 		result.postponedChange = s.unfinishedSpecChange()
 	case v1alpha1.PhaseSwitchingOver:
 		result.change = cause{reason: v1alpha1.ReasonSwitchingOver, message: s.phaseMessage}
+	case v1alpha1.PhaseProgressing:
+		result.change = cause{reason: s.plannedReason, message: s.phaseMessage}
 	case v1alpha1.PhaseFailingOver:
 		result.change = cause{reason: v1alpha1.ReasonFailingOver, message: s.phaseMessage}
 	case v1alpha1.PhasePending, v1alpha1.PhaseStarting, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseRestoring:
@@ -174,8 +182,10 @@ func (s serverStatus) healthFault() cause {
 		)
 	case creationBlocked:
 		return s.causeWithPhaseMessage(v1alpha1.ReasonInitializing, unhealthy)
-	case !s.hasEverStarted, s.phase == v1alpha1.PhaseClosed, s.phase == v1alpha1.PhaseSwitchingOver:
+	case !s.hasEverStarted, s.phase == v1alpha1.PhaseClosed, s.plannedReason != "":
 		return cause{}
+	case s.phase == v1alpha1.PhaseSwitchingOver:
+		return unhealthy // the switchover does not go as planned
 	case s.phase == v1alpha1.PhasePaused:
 		// No replica takes over during a pause, so it is no fault that none can.
 		return unhealthy.unlessReason(v1alpha1.ReasonNoSafeCandidate, v1alpha1.ReasonAutomaticFailoverOff)
@@ -203,10 +213,10 @@ func (s serverStatus) failedDatabases() cause {
 }
 
 // specFault returns why a part of the spec cannot be carried out. Before the first start, a dependency that is still
-// missing is no fault.
+// missing is no fault. Neither is the volume or the node for which a planned step waits.
 func (s serverStatus) specFault() cause {
 	configured := s.causeIfFalse(v1alpha1.ConditionConfigured).unlessReason(v1alpha1.ReasonControllerError)
-	if !s.hasEverStarted {
+	if !s.hasEverStarted || s.plannedReason != "" {
 		configured = configured.unlessReason(dependencyReasons()...)
 	}
 

@@ -70,13 +70,27 @@ func isReportedElsewhere(conditionType string) bool {
 // Transitions returns the events for the conditions that have changed, and for a change of the phase. Pass the stored
 // values and those that have just replaced them, so that each event is recorded once.
 func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.Phase, phaseMessage string) []Event {
+	// The last step of planned work counts too: it may leave a group that is not meant to fail over automatically.
+	isPlanned := goesAsPlanned(after) || (goesAsPlanned(before) && !isDegraded(after))
+
 	var events []Event
 	for _, current := range after {
 		if isReportedElsewhere(current.Type) || current.Status == metav1.ConditionUnknown {
 			continue
 		}
 
-		if event, ok := conditionEvent(meta.FindStatusCondition(before, current.Type), current); ok {
+		stored := meta.FindStatusCondition(before, current.Type)
+		event, isNews := conditionEvent(stored, current)
+		wasExpected := stored != nil && goesAsPlanned(before) && isUsualSymptom(*stored, oldPhase)
+
+		switch {
+		case isPlanned && isUsualSymptom(current, newPhase), isFirstVerdictOnBackups(stored, current):
+			event.Kind = corev1.EventTypeNormal
+		case wasExpected && showsFault(current) && isDegraded(after):
+			isNews = true // the same symptom is now a fault, and has had no warning yet
+		}
+
+		if isNews {
 			events = append(events, event)
 		}
 	}
