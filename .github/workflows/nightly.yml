@@ -15,6 +15,7 @@ jobs:
         - test-long
         - safety-rules
         - e2e-backups
+        - e2e-calm
         - e2e-changes
         - e2e-daytwo
         - e2e-demo
