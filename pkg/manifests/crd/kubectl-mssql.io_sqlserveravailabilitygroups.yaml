@@ -4498,9 +4498,39 @@ spec:
                 type: object
               phase:
                 description: |-
-                  State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Degraded, SwitchingOver, FailingOver, Blocked,
-                  Failed or Paused.
+                  State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Progressing, Degraded, SwitchingOver,
+                  FailingOver, Blocked, Failed or Paused.
                 type: string
+              plannedWork:
+                description: Planned work that keeps the group from being healthy.
+                properties:
+                  asPlanned:
+                    description: Whether the steps explain all that is amiss. After
+                      any other fault, it is false until the group is healthy.
+                    type: boolean
+                  steps:
+                    description: Steps that disturb replicas.
+                    items:
+                      description: PlannedStep says which replica's trouble an operation
+                        has asked for, and until when.
+                      properties:
+                        reason:
+                          description: |-
+                            Operation: Initializing, SwitchingOver, RolloutInProgress, ScalingInProgress, RotatingCertificates or
+                            NodeDraining.
+                          type: string
+                        replica:
+                          description: Replica that the step disturbs. Empty once
+                            it has caught up.
+                          type: string
+                        until:
+                          description: When the usual time of the step ends.
+                          format: date-time
+                          type: string
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               primaryHealth:
                 description: Newest result of the primary's health check.
                 properties:
