@@ -199,6 +199,8 @@ func reportEncryption(
 		progress.Warn("%s", encrypted.Message)
 
 		return true, nil
+	case rotating && encrypted.Reason == v1alpha1.ReasonEncrypting:
+		progress.LongStep("changing to the new certificate", encrypted.Message)
 	case rotating && status.CertificateUse != "":
 		progress.Step("%s", encrypted.Message)
 	case blocked && !mayBeOldBlock:

@@ -39,7 +39,10 @@ func (c *Call) FollowRequest(
 		}
 
 		if answer == nil {
-			progress.Step(waitingForOperator+"accept request %s", request.ID)
+			if progress.tracker == nil {
+				progress.Step(waitingForOperator+"accept request %s", request.ID)
+			}
+
 			return false, nil
 		}
 

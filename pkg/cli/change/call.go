@@ -69,7 +69,7 @@ func (f *Flags) AddTo(cmd *cobra.Command, timeout time.Duration) {
 		"Time to wait for the result, 0 for no limit; the operation continues after it")
 	flags.StringVar(&f.Reason, "reason", "", "Reason to record with the change")
 	flags.BoolVarP(&f.Quiet, "quiet", "q", false, "Suppress progress output")
-	flags.BoolVarP(&f.Verbose, "verbose", "v", false, "Show every row of the plan")
+	flags.BoolVarP(&f.Verbose, "verbose", "v", false, "Show every row of the plan, and the details of each step")
 }
 
 // Validate refuses invalid values before anything is asked or changed.

@@ -1,7 +1,6 @@
 package change
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -29,6 +29,10 @@ type Progress struct {
 	result   *Result
 	reported map[string]bool
 	lastStep string
+
+	// tracker is nil unless the verb has called Track. isSettling is true once the tracked work has succeeded.
+	tracker    *steps.Tracker
+	isSettling bool
 }
 
 // StartProgress starts showing progress, and records the completed steps in result. The caller must call Stop.
@@ -60,6 +64,12 @@ func (p *Progress) Warn(format string, args ...any) {
 	p.reportOnce(p.display.Warn, format, args...)
 }
 
+// Fail reports the step that has failed.
+func (p *Progress) Fail(format string, args ...any) { p.display.Fail(format, args...) }
+
+// LastStep returns the newest step, with the operator's explanation if there is one.
+func (p *Progress) LastStep() string { return p.lastStep }
+
 // reportOnce shows a text and records it as a step of the result, unless the same text was already reported.
 func (p *Progress) reportOnce(show func(string, ...any), format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
@@ -73,8 +83,8 @@ func (p *Progress) reportOnce(show func(string, ...any), format string, args ...
 	show("%s", text)
 }
 
-// Operation shows the progress of the group's switchover or failover, if there is one: its completed steps and its
-// current phase.
+// Operation shows the progress of the group's switchover or failover, if there is one. Its phases and the
+// operator's own steps are details.
 func (p *Progress) Operation(group *v1alpha1.SQLServerAvailabilityGroup) {
 	operation := Operation(group)
 	if operation == nil {
@@ -82,10 +92,11 @@ func (p *Progress) Operation(group *v1alpha1.SQLServerAvailabilityGroup) {
 	}
 
 	for _, step := range operation.Steps {
-		p.Done("%s", step.What)
+		p.DetailDone(step.What)
 	}
 
-	p.Step("%s: %s -> %s", operation.Phase, cmp.Or(operation.From, "none"), cmp.Or(operation.Target, "none"))
+	p.Step("%s", steps.DescribeRoleChange(operation.Kind, operation.From, operation.Target))
+	p.DetailStep(steps.DescribePhase(operation.Phase, operation.From, operation.Target))
 }
 
 // DoneFunc inspects the current group. It returns true when the change is complete, or an error to stop waiting.
@@ -94,12 +105,18 @@ type DoneFunc func(g *v1alpha1.SQLServerAvailabilityGroup) (done bool, err error
 // FollowServer polls the group or instance until isDone returns true or an error, and keeps Group up to date. The
 // timeout and Ctrl-C stop the polling, but never the operation in the cluster.
 func (c *Call) FollowServer(ctx context.Context, progress *Progress, isDone func(server.View) (bool, error)) error {
-	return pollUntilDone(ctx, c, progress, c.Meta().UID, c.readServer, func(object client.Object) (bool, error) {
+	err := pollUntilDone(ctx, c, progress, c.Meta().UID, c.readServer, func(object client.Object) (bool, error) {
 		view := server.Of(object)
 		c.Group = view.Group
 
+		if progress.tracker != nil {
+			return progress.advance(view, isDone)
+		}
+
 		return isDone(view)
 	})
+
+	return progress.keepSuccess(err)
 }
 
 // Follow polls the loaded group until isDone returns true or an error, or until the timeout or Ctrl-C.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -134,26 +135,7 @@ func mayBlockScaleDown(group *v1alpha1.SQLServerAvailabilityGroup, replica strin
 // IsSynchronized reports whether a replica is ready and has caught up as far as its availability mode requires. A nil
 // replica has not.
 func IsSynchronized(replica *v1alpha1.ReplicaStatus) bool {
-	switch {
-	case replica == nil:
-		return false
-	case !replica.Ready || replica.Fenced || replica.Outdated:
-		return false
-	case replica.Role == "PRIMARY":
-		return true
-	case replica.Role != "SECONDARY" || !replica.Connected:
-		return false
-	case replica.AvailabilityMode == v1alpha1.ConfigurationOnly:
-		return true
-	case len(replica.Databases) > 0:
-		// The status lists only databases that are behind. SynchronizationState misses those that the replica lacks.
-		return false
-	case replica.SynchronizationState == "SYNCHRONIZING":
-		return replica.AvailabilityMode == v1alpha1.AsynchronousCommit
-	}
-
-	// The state is empty if the group has no databases.
-	return replica.SynchronizationState == "SYNCHRONIZED" || replica.SynchronizationState == ""
+	return steps.CaughtUp(replica) && !replica.Outdated
 }
 
 // Stalls reports whether commits would wait after the removal, because fewer synchronized secondaries remain than each

@@ -28,39 +28,6 @@ func DataReplicas(group *v1alpha1.SQLServerAvailabilityGroup) int {
 	return count
 }
 
-// ReportRollout shows the progress of a rollout: the switchover, the replicas that have caught up, and the current
-// step. updated lists the replicas that have a new pod. It returns the current primary, and reports a promotion if that
-// differs from previousPrimary.
-func ReportRollout(
-	progress *Progress,
-	group *v1alpha1.SQLServerAvailabilityGroup,
-	updated []string,
-	previousPrimary string,
-) string {
-	progress.Operation(group)
-
-	if primary := group.Status.PrimaryReplica; primary != "" && previousPrimary != "" && primary != previousPrimary {
-		progress.Done("%s promoted", primary)
-	}
-
-	for _, name := range updated {
-		if IsSynchronized(StatusOf(group, name)) {
-			progress.Done("%s caught up with its new pod", name)
-		}
-	}
-
-	if Operation(group) == nil {
-		switch rollout := Condition(group, v1alpha1.ConditionRollingChange); {
-		case rollout.Status == metav1.ConditionTrue:
-			progress.Step("%s", rollout.Message)
-		case group.Status.Reason != "":
-			progress.Step("%s", group.Status.Reason)
-		}
-	}
-
-	return group.Status.PrimaryReplica
-}
-
 // RolledOut reports whether the condition RollingChange says that no rollout is in progress. The condition is also true
 // while a node drain waits, which is not a rollout.
 func RolledOut(rollingChange metav1.Condition) bool {

@@ -225,6 +225,7 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 
 			g.Status.LastRequest.Target = to
 			g.Status.PrimaryReplica = to
+			assignRoles(g)
 			g.Status.History = []v1alpha1.RoleChange{{
 				Kind:        "planned",
 				From:        "sales-0",
@@ -287,6 +288,18 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 	g.Status.ObservedGeneration = g.Generation
 	for i := range g.Status.Conditions {
 		g.Status.Conditions[i].ObservedGeneration = g.Generation
+	}
+}
+
+// assignRoles gives the replicas that have a role the one that status.primaryReplica implies.
+func assignRoles(g *v1alpha1.SQLServerAvailabilityGroup) {
+	for i := range g.Status.ReplicaStatuses {
+		switch r := &g.Status.ReplicaStatuses[i]; {
+		case r.Name == g.Status.PrimaryReplica:
+			r.Role = "PRIMARY"
+		case r.Role != "":
+			r.Role = "SECONDARY"
+		}
 	}
 }
 
@@ -493,7 +506,7 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 		"a planned move by its other name": {
 			group: nil,
 			term:  terminal{},
-			args:  "switchover sales --yes",
+			args:  "switchover sales --yes -v",
 			code:  exit.OK,
 			says:  "sales-0 is offline",
 		},

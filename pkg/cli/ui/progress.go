@@ -24,6 +24,8 @@ type Progress struct {
 	mu       sync.Mutex
 	spinner  *spinner.Spinner
 	lastText string
+	// printedSteps holds the steps that have had their line, where there is no spinner.
+	printedSteps map[string]bool
 	// currentStep is what the spinner shows; it is read by the spinner's own goroutine.
 	currentStep atomic.Pointer[step]
 }
@@ -43,11 +45,11 @@ type step struct {
 
 // NewProgress creates a Progress. A quiet one prints only warnings and failures.
 func NewProgress(s *iostreams.IOStreams, c clock.PassiveClock, quiet bool) *Progress {
-	return &Progress{streams: s, clock: c, quiet: quiet}
+	return &Progress{streams: s, clock: c, quiet: quiet, printedSteps: map[string]bool{}}
 }
 
 // Step shows what the command is doing now: next to a spinner on a terminal, and as a line of its own elsewhere. It
-// does nothing if the text has not changed.
+// never prints the same line twice.
 func (p *Progress) Step(format string, args ...any) {
 	text := iostreams.EscapeText(fmt.Sprintf(format, args...))
 	p.mu.Lock()
@@ -59,7 +61,11 @@ func (p *Progress) Step(format string, args ...any) {
 
 	p.lastText = text
 	if !p.streams.StderrTTY {
-		p.printLine(iostreams.MarkRunning, iostreams.StyleNone, text)
+		if !p.printedSteps[text] {
+			p.printedSteps[text] = true
+			p.printLine(iostreams.MarkRunning, iostreams.StyleNone, text)
+		}
+
 		return
 	}
 
@@ -70,6 +76,13 @@ func (p *Progress) Step(format string, args ...any) {
 	}
 
 	p.startSpinner(text)
+}
+
+// Spin shows a text next to the spinner on a terminal, and nothing elsewhere.
+func (p *Progress) Spin(text string) {
+	if p.streams.StderrTTY {
+		p.Step("%s", text)
+	}
 }
 
 // startSpinner shows a spinner with the text. At each frame, the spinner shows the current step and how long that has

@@ -10,6 +10,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
+func TestStepsThatAlternateHaveOneLineEach(t *testing.T) {
+	t.Parallel()
+	streams, _, _, errOut := iostreams.Test()
+	progress := NewProgress(streams, clocktesting.NewFakeClock(time.Time{}), false)
+
+	for _, text := range []string{"starting", "waiting", "starting", "waiting"} {
+		progress.Step("%s", text)
+	}
+
+	if lines := strings.Count(errOut.String(), "\n"); lines != 2 {
+		t.Errorf("want 2 lines, got\n%s", errOut)
+	}
+}
+
 func TestInALogEveryChangeIsOneLineWithItsTime(t *testing.T) {
 	t.Parallel()
 	s, _, out, errOut := iostreams.Test()

@@ -60,6 +60,22 @@ func answerRequest(u *unstructured.Unstructured, result, message string) {
 	_ = unstructured.SetNestedMap(u.Object, last, "status", "lastRequest") // a map of JSON can be set
 	if result == v1alpha1.RequestDone && req.Target != "" {
 		_ = unstructured.SetNestedField(u.Object, req.Target, "status", "primaryReplica")
+		assignRoles(u, req.Target)
+	}
+}
+
+// assignRoles makes one replica the primary, and the old primary a secondary.
+func assignRoles(u *unstructured.Unstructured, primary string) {
+	field, _, _ := unstructured.NestedFieldNoCopy(u.Object, "status", "replicaStatuses")
+	replicas, _ := field.([]any)
+
+	for _, entry := range replicas {
+		switch replica, _ := entry.(map[string]any); {
+		case replica["name"] == primary:
+			replica["role"] = "PRIMARY"
+		case replica["role"] == "PRIMARY":
+			replica["role"] = "SECONDARY"
+		}
 	}
 }
 

@@ -26,12 +26,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/volumeflags"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -180,7 +181,8 @@ func (o *options) addServerFlags(cmd *cobra.Command) {
 	flagSet.DurationVar(&o.timeout, "timeout", 10*time.Minute,
 		"Time to wait, 0 for no limit, which is the default for a restore; the operator continues after it")
 	flagSet.BoolVarP(&o.quiet, "quiet", "q", false, "Suppress progress output")
-	flagSet.BoolVarP(&o.verbose, "verbose", "v", false, "List each database in the plan of a restore")
+	flagSet.BoolVarP(&o.verbose, "verbose", "v", false,
+		"Show the details of each step, and each database in the plan of a restore")
 }
 
 var namePattern = regexp.MustCompile(`^[a-z]([-a-z0-9]*[a-z0-9])?$`)
@@ -538,8 +540,12 @@ func explainAPIError(err error, program cmdline.Program, name string) error {
 // waitUntilUp reads the status once a second and shows it, until the server is up, cannot start, or the
 // time limit is reached.
 func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object client.Object) error {
-	progress := ui.NewProgress(o.streams, o.factory.Clock(), o.quiet)
+	call := change.Call{Factory: o.factory, Streams: o.streams, Flags: change.Flags{Quiet: o.quiet, Verbose: o.verbose}}
+	progress := call.StartProgress(&change.Result{})
 	defer progress.Stop()
+
+	work := steps.Work{Job: steps.Create, WayOut: "to undo: " + o.deleteCommand(object)}
+	tracker := steps.NewTracker(work, server.Of(object))
 	clock := o.factory.Clock()
 	startedAt := clock.Now()
 
@@ -556,7 +562,6 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 	watchHint := "the operator continues in the background; to watch: " +
 		o.factory.Program().Command("status", object.GetName(), "-w")
 
-	lastStep := "waiting for the operator"
 	var images imagepull.Watch
 	for {
 		// After a failed read, the loop continues with the status that object already has.
@@ -590,7 +595,7 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 
 		switch {
 		case restoreProgress != "" && phase != v1alpha1.PhaseFailed && firstProblem(conditions) == "":
-			lastStep = restoreProgress
+			progress.Step("%s", restoreProgress)
 		case isUp && hasItsData:
 			if restore != nil {
 				o.reportRestored(progress, restore)
@@ -613,9 +618,11 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 		case phase == v1alpha1.PhaseFailed:
 			progress.Fail("%s", reason)
 			return exit.Errorf(exit.Unexpected, "see "+statusCommand, "%s cannot start: %s", object.GetName(), reason)
-		case phase != "":
-			lastStep = describePhase(phase, reason, conditions)
+		default:
+			progress.Show(tracker.Observe(server.Of(object), clock.Now()))
 		}
+
+		lastStep := progress.LastStep()
 
 		// An image that cannot be pulled shows only in the pods, not in the object's status.
 		failure, verdict := images.Observe(imagepull.ServerPods(ctx, kube, object), clock.Now())
@@ -627,9 +634,8 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 				failure,
 			)
 		case imagepull.Retrying:
-			progress.Step("%s", failure.RetryProgressLine())
+			progress.Warn("%s", failure.RetryProgressLine())
 		case imagepull.Fine:
-			progress.Step("%s", lastStep)
 		}
 
 		select {
@@ -650,15 +656,18 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 func (o *options) checkSpecAccepted(object client.Object, phase v1alpha1.Phase, conditions []metav1.Condition) error {
 	configured := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured)
 	if configured != nil && configured.Reason == v1alpha1.ReasonInvalidSpec && phase == v1alpha1.PhasePending {
-		deleteCommand := o.factory.Program().Kubectl(
-			"-n %s delete %s/%s", object.GetNamespace(), resourceKind(o.isInstance), object.GetName(),
-		)
-
-		return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+deleteCommand,
+		return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+o.deleteCommand(object),
 			"%s cannot start: %s", object.GetName(), configured.Message)
 	}
 
 	return nil
+}
+
+// deleteCommand returns the command that deletes the new group or instance.
+func (o *options) deleteCommand(object client.Object) string {
+	return o.factory.Program().Kubectl(
+		"-n %s delete %s/%s", object.GetNamespace(), resourceKind(o.isInstance), object.GetName(),
+	)
 }
 
 // warnIfUnableToMove warns if the operator reports that --move-on-node-loss cannot work for the new instance.
@@ -667,18 +676,4 @@ func (o *options) warnIfUnableToMove(conditions []metav1.Condition) {
 	if moveReady != nil && moveReady.Status == metav1.ConditionFalse {
 		o.printWarning("it cannot move if its node is lost: %s", moveReady.Message)
 	}
-}
-
-// describePhase returns a line of progress with the server's phase. It adds the reason for that phase or, if there is
-// none, a problem that the conditions name.
-func describePhase(phase v1alpha1.Phase, reason string, conditions []metav1.Condition) string {
-	if reason != "" {
-		return string(phase) + ": " + reason
-	}
-
-	if problem := firstProblem(conditions); problem != "" {
-		return string(phase) + ": " + problem
-	}
-
-	return string(phase)
 }

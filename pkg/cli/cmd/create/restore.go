@@ -16,10 +16,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -241,7 +241,7 @@ func (o *options) describeRestoreProgress(restore *v1alpha1.ServerRestoreStatus)
 }
 
 // reportRestored says what a finished restore has brought back.
-func (o *options) reportRestored(progress *ui.Progress, restore *v1alpha1.ServerRestoreStatus) {
+func (o *options) reportRestored(progress *change.Progress, restore *v1alpha1.ServerRestoreStatus) {
 	progress.Done("restored %s from archive %s to %s",
 		humanize.Count(int(restore.RestoredDatabases), "database"), restore.Archive,
 		backups.InZone(restore.RestoredTo, o.factory.Clock().Now()))

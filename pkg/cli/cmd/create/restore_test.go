@@ -25,11 +25,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/cloud"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -364,9 +364,10 @@ func TestRestore_PrintsANoteOnce(t *testing.T) {
 	}
 
 	must(t, o.printPlan(serverplan.Plan{Notes: []string{note}}, serverplan.Objects{}))
-	o.reportRestored(ui.NewProgress(streams, o.factory.Clock(), false), &v1alpha1.ServerRestoreStatus{
-		Notes: []string{note},
-	})
+	o.reportRestored((&change.Call{Factory: o.factory, Streams: streams}).StartProgress(&change.Result{}),
+		&v1alpha1.ServerRestoreStatus{
+			Notes: []string{note},
+		})
 
 	if text := out.String() + errOut.String(); strings.Count(text, note) != 1 {
 		t.Errorf("it prints %s", text)

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/wiring"
@@ -201,7 +202,7 @@ func (o *Options) printAction(action agops.Done) {
 		return
 	}
 
-	o.progress.Done("%s", action.What)
+	o.progress.DetailDone(action.What)
 }
 
 // runDirect performs the failover in the plugin (--direct), and waits for its result. pending is an identical request
@@ -269,6 +270,10 @@ func (o *Options) driveRequest(ctx context.Context, result *change.Result, reque
 	report, err := o.engine.Drive(driveCtx, o.groupKey(), clk, isFinished)
 	if !hasFinalResult(report, request.ID) {
 		return o.releaseUnfinishedOperation(driveCtx, result, err)
+	}
+
+	if !promotedAt.IsZero() && !isSettled(report) {
+		o.progress.Warn("not every replica has rejoined yet")
 	}
 
 	// The history in the status predates this run, so the details come from the engine's report. reportOutcome gets a
@@ -348,16 +353,21 @@ func (o *Options) withTimeout(ctx context.Context) (context.Context, context.Can
 	return context.WithTimeoutCause(ctx, o.Timeout, errDirectTimeout)
 }
 
-// showProgress prints the phase of the operation in progress, and what blocks it.
+// showProgress prints the operation in progress, and what blocks it.
 func (o *Options) showProgress(report agops.Report) {
 	if op := report.Authority.Operation; op != nil {
-		o.progress.Step("%s: %s -> %s", op.Phase, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
+		o.progress.Step("%s", steps.DescribeRoleChange(string(op.Kind), op.From, op.Target))
+		o.progress.DetailStep(steps.DescribePhase(string(op.Phase), op.From, op.Target))
 	} else {
 		o.progress.Step("checking the group")
 	}
 
 	for _, block := range report.Decision.Blocks {
-		o.progress.Step("blocked: %s %s", block.Rule, block.Message)
+		if o.Verbose {
+			o.progress.Step("blocked: %s %s", block.Rule, block.Message)
+		} else {
+			o.progress.Step("blocked: %s", block.Message)
+		}
 	}
 }
 

@@ -265,6 +265,8 @@ func TestDirectMovesThePrimaryUnderTheLeaseAndPrintsWhatItDoes(t *testing.T) {
 				v1alpha1.RequestDone, ""),
 		}
 	}
+
+	c.options.Verbose = true
 	if err := c.options.Run(t.Context()); err != nil {
 		t.Fatalf("%v\n%s", err, c.errOut)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
@@ -178,6 +179,9 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return o.runDirect(ctx, result, pending)
 	}
 
+	job := o.job()
+	before := o.View.Copy()
+
 	if pending == nil {
 		if pending, err = o.confirmAndSend(ctx, result); err != nil {
 			return err
@@ -187,7 +191,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	result.RequestID = pending.ID
 	result.Request = pending
 
-	return o.followRequest(ctx, result, pending.ID)
+	return o.followRequest(ctx, result, steps.Work{Job: job, RequestID: pending.ID}, before)
 }
 
 // isForced reports whether the user has accepted data loss with --allow-data-loss.
@@ -284,21 +288,19 @@ func (o *Options) confirmAndSend(ctx context.Context, result *change.Result) (*v
 	return &request, nil
 }
 
-// followRequest prints the progress of a failover request until the operator has finished it. With --wait=false, it
-// returns as soon as the operator has accepted the request.
-func (o *Options) followRequest(ctx context.Context, result *change.Result, requestID string) error {
+// followRequest prints the progress of a failover request until the operator has finished it, and the old primary
+// of a switchover has rejoined. With --wait=false, it returns as soon as the operator has accepted the request.
+func (o *Options) followRequest(ctx context.Context, result *change.Result, work steps.Work, before server.View) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
-	progress.Done("request %s sent", requestID)
+	progress.Done("request %s sent", work.RequestID)
+	progress.Track(work, before)
 
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		answer := server.Of(group).Answer(requestID)
+		answer := server.Of(group).Answer(work.RequestID)
 		if answer == nil {
-			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
-
-		progress.Operation(group)
 
 		switch {
 		case answer.Result == v1alpha1.RequestDone && group.Status.PrimaryReplica == "":
@@ -316,6 +318,17 @@ func (o *Options) followRequest(ctx context.Context, result *change.Result, requ
 
 		return false, nil
 	})
+}
+
+// job says whether the old primary is expected to rejoin. During a switchover writes are down too, so a call that
+// follows one goes by the phase.
+func (o *Options) job() steps.Job {
+	isSwitchingOver := o.Group.Status.Phase == v1alpha1.PhaseSwitchingOver && !o.isForced()
+	if isSwitchingOver || o.intendedChange().Kind == running.Switchover {
+		return steps.Switchover
+	}
+
+	return steps.Failover
 }
 
 // reportOutcome copies the operator's final answer into the result and prints the steps of the role change. It returns
@@ -339,7 +352,7 @@ func (o *Options) reportOutcome(
 		result.From = roleChange.From
 		result.To = roleChange.To
 		for _, step := range roleChange.Timeline {
-			progress.Done("%s", step.What)
+			progress.DetailDone(step.What)
 		}
 
 		if !roleChange.CompletedAt.IsZero() {

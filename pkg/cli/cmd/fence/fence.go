@@ -357,7 +357,7 @@ func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) err
 
 			return true, nil
 		default:
-			progress.Step("%s", change.DescribeJoiningReplica(replica))
+			progress.Joining(replica)
 		}
 
 		return false, nil

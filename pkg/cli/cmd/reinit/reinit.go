@@ -738,7 +738,7 @@ func (o *Options) reportSeeding(
 		return true
 	}
 
-	progress.Step("%s", change.DescribeJoiningReplica(replica))
+	progress.Joining(replica)
 
 	return false
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
@@ -26,6 +27,7 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 		return err
 	}
 
+	before := o.View.Copy()
 	desired := instance.DeepCopy()
 	o.applyToSpec(&desired.Spec.ServerSpec)
 
@@ -36,7 +38,7 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
 				o.Streams.Mark(iostreams.MarkOK))
 
-			return o.followInstance(ctx, result)
+			return o.followInstance(ctx, result, before)
 		}
 
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
@@ -79,7 +81,7 @@ func (o *Options) resizeInstance(ctx context.Context, result *change.Result) err
 		return err
 	}
 
-	return o.followInstance(ctx, result)
+	return o.followInstance(ctx, result, before)
 }
 
 // isInstanceResized reports whether the operator has seen the present spec, the volumes have their sizes, and the
@@ -104,15 +106,15 @@ func (o *Options) isInstanceResized(instance *v1alpha1.SQLServerInstance) bool {
 }
 
 // followInstance prints progress until the instance is resized, or until the rest of the change waits for
-// the restart window.
-func (o *Options) followInstance(ctx context.Context, result *change.Result) error {
+// the restart window. before is the state that the user was shown.
+func (o *Options) followInstance(ctx context.Context, result *change.Result, before server.View) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 	progress.Done("%s requested", o.describeRequest())
+	progress.Track(o.describeWork(before, before.ReplicaNames()), before)
 
 	return o.FollowInstance(ctx, progress, func(instance *v1alpha1.SQLServerInstance) (bool, error) {
 		if instance.Status.ObservedGeneration != instance.Generation {
-			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
@@ -144,9 +146,7 @@ func (o *Options) followInstance(ctx context.Context, result *change.Result) err
 
 			return true, nil
 		case pending != "":
-			progress.Step("%s", pending)
-		case instance.Status.Reason != "":
-			progress.Step("%s", instance.Status.Reason)
+			progress.DetailStep(pending)
 		}
 
 		return false, nil

@@ -94,6 +94,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	before := o.View.Copy()
 	result.From = o.Group.Status.PrimaryReplica
 	result.Order = change.RestartOrder(o.Group)
 
@@ -107,7 +108,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n",
 				o.Streams.Mark(iostreams.MarkOK))
 
-			return o.followGroup(ctx, result)
+			return o.followGroup(ctx, result, before)
 		}
 
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
@@ -132,7 +133,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	return o.followGroup(ctx, result)
+	return o.followGroup(ctx, result, before)
 }
 
 // confirmAndPatch asks the user to confirm the plan, and patches the spec of the group or instance.
@@ -224,6 +225,14 @@ func (o *Options) applyToSpec(spec *v1alpha1.ServerSpec) {
 	}
 }
 
+// resizedSpec returns a copy of a state's spec with the requested values.
+func (o *Options) resizedSpec(state server.View) *v1alpha1.ServerSpec {
+	spec := state.ServerSpec().DeepCopy()
+	o.applyToSpec(spec)
+
+	return spec
+}
+
 // resourcesDiffer reports whether two specs differ in a request or limit of CPU or memory, which means new pods.
 func resourcesDiffer(a, b *v1alpha1.ServerSpec) bool {
 	return !haveSameCPUAndMemory(a.Resources.Requests, b.Resources.Requests) ||
@@ -273,15 +282,16 @@ func (o *Options) isGroupResized(group *v1alpha1.SQLServerAvailabilityGroup) boo
 	return true
 }
 
-// followGroup prints progress until all replicas have the requested resources.
-func (o *Options) followGroup(ctx context.Context, result *change.Result) error {
+// followGroup prints progress until all replicas have the requested resources. before is the state that the user
+// was shown.
+func (o *Options) followGroup(ctx context.Context, result *change.Result, before server.View) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 	progress.Done("%s requested", o.describeRequest())
+	progress.Track(o.describeWork(before, result.Order), before)
 
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		if group.Status.ObservedGeneration != group.Generation {
-			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
@@ -297,7 +307,7 @@ func (o *Options) followGroup(ctx context.Context, result *change.Result) error 
 		}
 
 		if o.cpu != nil || o.memory != nil {
-			result.To = change.ReportRollout(progress, group, result.Order, result.From)
+			result.To = group.Status.PrimaryReplica
 		}
 
 		if !o.isGroupResized(group) {
@@ -311,27 +321,21 @@ func (o *Options) followGroup(ctx context.Context, result *change.Result) error 
 	})
 }
 
-// reportExpansions prints how far the expansion of the volumes is. It returns an error if their
+// reportExpansions reports the expansion of each volume as a detail. It returns an error if their
 // StorageClass cannot expand them.
 func (o *Options) reportExpansions(progress *change.Progress, group *v1alpha1.SQLServerAvailabilityGroup) error {
 	done, pending := o.describeExpansions(group, nil)
 	for _, text := range done {
-		progress.Done("%s", text)
+		progress.DetailDone(text)
 	}
 
 	if pending == "" {
 		return nil
 	}
 
-	if err := o.refuseUnsupportedExpansion(
-		change.Condition(group, v1alpha1.ConditionStorageResizing), group.Generation,
-	); err != nil {
-		return err
-	}
+	progress.DetailStep(pending)
 
-	progress.Step("%s", pending) // All volumes share one step, because only an unchanged step is not printed again.
-
-	return nil
+	return o.refuseUnsupportedExpansion(change.Condition(group, v1alpha1.ConditionStorageResizing), group.Generation)
 }
 
 // refuseUnsupportedExpansion returns an error if the operator reports, in the condition StorageResizing, that the

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/api/meta"
-
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -64,27 +62,25 @@ func runningRestartID(instance *v1alpha1.SQLServerInstance) string {
 	return request.ID
 }
 
-// followInstanceRestart prints progress until the operator has finished or refused the request with this ID.
+// followInstanceRestart prints progress until the operator has ended the request with this ID.
 func (o *Options) followInstanceRestart(ctx context.Context, result *change.Result, requestID string) error {
 	result.RequestID = requestID
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 	progress.Done("request %s sent", requestID)
+	progress.Track(o.describeWork(result), o.View)
 
 	return o.FollowInstance(ctx, progress, func(instance *v1alpha1.SQLServerInstance) (bool, error) {
 		answer := instance.Status.LastRequest
 		if answer == nil || answer.ID != requestID {
-			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
-		result.Result = answer.Result
-		result.Reason = answer.Reason
-		result.Message = answer.Message
+		if err := o.recordAnswer(result, answer); err != nil {
+			return true, err
+		}
 
 		switch {
-		case answer.Result == v1alpha1.RequestRefused:
-			return true, exit.Errorf(exit.Refused, "", "the operator refused the request: %s", answer.Message)
 		case answer.Result == v1alpha1.RequestDone:
 			progress.Done("%s restarted", instance.ReplicaName())
 			return true, nil
@@ -93,19 +89,6 @@ func (o *Options) followInstanceRestart(ctx context.Context, result *change.Resu
 			return true, nil
 		}
 
-		progress.Step("%s", describeInstanceProgress(instance))
-
 		return false, o.checkImagePulls(ctx, progress, "sqlserverinstance", instance)
 	})
-}
-
-// describeInstanceProgress returns the progress line for the restart of an instance: why the operator still keeps the
-// old pod, or else the state of the server.
-func describeInstanceProgress(instance *v1alpha1.SQLServerInstance) string {
-	rollout := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
-	if rollout != nil && rollout.Reason == v1alpha1.ReasonRolloutWaits {
-		return rollout.Message
-	}
-
-	return instance.Status.Reason
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -293,21 +294,16 @@ func (o *Options) followRestart(ctx context.Context, result *change.Result, requ
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 	progress.Done("request %s sent", requestID)
+	progress.Track(o.describeWork(result), o.View)
 
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		answer := server.Of(group).Answer(requestID)
 		if answer == nil {
-			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
-		result.Result = answer.Result
-		result.Reason = answer.Reason
-		result.Message = answer.Message
-
-		if answer.Result == v1alpha1.RequestRefused || answer.Result == v1alpha1.RequestFailed {
-			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "the operator refused the request: %s",
-				answer.Message)
+		if err := o.recordAnswer(result, answer); err != nil {
+			return true, err
 		}
 
 		if !o.Wait {
@@ -315,7 +311,7 @@ func (o *Options) followRestart(ctx context.Context, result *change.Result, requ
 			return true, nil
 		}
 
-		result.To = change.ReportRollout(progress, group, result.Order, result.From)
+		result.To = group.Status.PrimaryReplica
 		if answer.Result == v1alpha1.RequestDone && o.isRestartComplete(group) {
 			progress.Done("%s restarted", strings.Join(result.Order, ", "))
 			return true, nil
@@ -323,6 +319,36 @@ func (o *Options) followRestart(ctx context.Context, result *change.Result, requ
 
 		return false, o.checkImagePulls(ctx, progress, "sqlserveravailabilitygroup", group)
 	})
+}
+
+// describeWork returns what the verb waits for, once the result has the request's ID and the order of the restarts.
+func (o *Options) describeWork(result *change.Result) steps.Work {
+	work := steps.Work{Job: steps.Restart, RequestID: result.RequestID, Restarts: result.Order}
+	if len(result.Order) > 1 {
+		work.WayOut = "to restart no more replicas: " + o.Command("cancel", result.RequestID)
+	}
+
+	return work
+}
+
+// recordAnswer copies the operator's answer into the result. It returns an error unless the restart is running or done.
+func (o *Options) recordAnswer(result *change.Result, answer *v1alpha1.LastRequestStatus) error {
+	result.Result = answer.Result
+	result.Reason = answer.Reason
+	result.Message = answer.Message
+	statusCommand := o.Command("status", o.Name)
+
+	switch answer.Result {
+	case v1alpha1.RequestRunning, v1alpha1.RequestDone:
+		return nil
+	case v1alpha1.RequestRefused:
+		return exit.Errorf(exit.Refused, statusCommand, "the operator refused the request: %s", answer.Message)
+	case v1alpha1.RequestCancelled:
+		return exit.Errorf(exit.Conflict, statusCommand, "the restart %s has ended early: %s",
+			answer.ID, answer.Message)
+	}
+
+	return exit.Errorf(exit.Refused, statusCommand, "the restart has failed: %s", answer.Message)
 }
 
 // isRestartComplete reports whether the restarted replicas are synchronized again and, after a restart of all, the

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -194,6 +195,7 @@ func (o *certificateOptions) followRotation(
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 	progress.Done("request %s sent", request.ID)
+	progress.Track(steps.Work{Job: steps.RotateCertificates, RequestID: request.ID}, o.View)
 
 	return o.FollowRequest(ctx, progress, request, func(answer v1alpha1.LastRequestStatus) (bool, error) {
 		result.Result = answer.Result
@@ -217,8 +219,6 @@ func (o *certificateOptions) followRotation(
 			progress.Done("accepted; the rotation continues in the background")
 			return true, nil
 		}
-
-		progress.Step("%s", answer.Message)
 
 		return false, nil
 	})

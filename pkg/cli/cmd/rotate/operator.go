@@ -127,7 +127,7 @@ func (o *options) waitForServers(ctx context.Context, progress *change.Progress,
 			return true, nil
 		}
 
-		progress.Step("%s", result.Message)
+		progress.LongStep("waiting for the servers to set the new password", result.Message)
 
 		return false, nil
 	})

@@ -2,13 +2,15 @@ package scale
 
 import (
 	"context"
-	"slices"
+	"strconv"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -42,7 +44,7 @@ func whyNotAllCaughtUp(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	for _, name := range group.ReplicaNames() {
 		replica := change.StatusOf(group, name)
 		switch {
-		case isCaughtUp(replica):
+		case steps.CaughtUp(replica): // Its pod may be outdated, because a rollout can wait for the user.
 			continue
 		case change.Condition(group, v1alpha1.ConditionRecoveryBlocked).Status == metav1.ConditionTrue:
 			return change.Condition(group, v1alpha1.ConditionRecoveryBlocked).Message
@@ -54,19 +56,6 @@ func whyNotAllCaughtUp(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	}
 
 	return ""
-}
-
-// isCaughtUp reports whether a replica is synchronized. It ignores that the pod is outdated, because a
-// rollout can wait for the user.
-func isCaughtUp(replica *v1alpha1.ReplicaStatus) bool {
-	if replica == nil {
-		return false
-	}
-
-	current := *replica
-	current.Outdated = false
-
-	return change.IsSynchronized(&current)
 }
 
 // followScaling prints the progress of the scaling until the leaving replicas are gone, or the new ones have caught up.
@@ -81,6 +70,13 @@ func (o *Options) followScaling(
 	progress.Done("%s requested", humanize.Count(o.Replicas, "replica"))
 	isRemoval := o.Replicas < len(groupBefore.Replicas())
 
+	work := steps.Work{Job: steps.Scale}
+	if countBefore := len(groupBefore.Replicas()); o.Replicas > countBefore {
+		work.WayOut = "to undo: " + o.Command("scale", o.Name, "--replicas", strconv.Itoa(countBefore))
+	}
+
+	progress.Track(work, server.Of(groupBefore))
+
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		if n := len(group.Spec.Replicas); n != o.Replicas {
 			return false, exit.Errorf(exit.Conflict, "if Git manages the group, change spec.replicas there first",
@@ -88,7 +84,6 @@ func (o *Options) followScaling(
 		}
 
 		if group.Status.ObservedGeneration < group.Generation {
-			progress.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 
@@ -99,10 +94,8 @@ func (o *Options) followScaling(
 			return true, nil
 		}
 
-		printChanges(progress, groupBefore, group)
-
 		if why := whyScalingPending(group, isRemoval); why != "" {
-			progress.Step("%s", why)
+			progress.DetailStep(why)
 			return false, nil
 		}
 
@@ -118,19 +111,4 @@ func (o *Options) followScaling(
 
 		return true, nil
 	})
-}
-
-// printChanges prints a new primary and the replicas that were removed since the user saw the group.
-func printChanges(progress *change.Progress, before, current *v1alpha1.SQLServerAvailabilityGroup) {
-	oldPrimary := before.Status.PrimaryReplica
-	newPrimary := current.Status.PrimaryReplica
-	if newPrimary != "" && oldPrimary != "" && newPrimary != oldPrimary {
-		progress.Done("%s promoted", newPrimary)
-	}
-
-	for _, name := range slices.Backward(before.ReplicaNames()) {
-		if !slices.Contains(current.ReplicaNames(), name) {
-			progress.Done("%s removed; its volumes are kept", name)
-		}
-	}
 }

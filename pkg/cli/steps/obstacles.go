@@ -1,0 +1,100 @@
+package steps
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+)
+
+// reportObstacles warns of what keeps the work from going on. The verb keeps waiting, because the cause may go away, as
+// when an autoscaler adds a node.
+func (t *Tracker) reportObstacles(state server.View, now time.Time) {
+	if reason, text := t.findStartObstacle(state); text != "" && !t.mayBeOfOldSpec(state, reason, now) {
+		t.reportOnce("obstacle: "+reason, Warning, text)
+
+		if t.work.WayOut != "" {
+			t.report(Warning, "%s", t.work.WayOut)
+		}
+	}
+
+	blocks := []metav1.Condition{
+		conditionIfTrue(state, v1alpha1.ConditionBootstrapFailed),
+		conditionIfTrue(state, v1alpha1.ConditionRecoveryBlocked),
+	}
+
+	rollout := conditionIfTrue(state, v1alpha1.ConditionRollingChange)
+	if t.work.Job == Scale && rollout.Reason == v1alpha1.ReasonScalingWaits {
+		blocks = append(blocks, rollout)
+	}
+
+	for _, block := range blocks {
+		if block.Message != "" {
+			t.reportOnce("block: "+block.Type+block.Reason, Warning, withoutRuleNumbers(block.Message))
+		}
+	}
+}
+
+// mayBeOfOldSpec reports whether an obstacle was there before the spec changed, and the operator may not have replaced
+// the pod yet. The change may be the very one that removes it.
+func (t *Tracker) mayBeOfOldSpec(state server.View, reason string, now time.Time) bool {
+	earlier := meta.FindStatusCondition(t.before.Status().Conditions, v1alpha1.ConditionConfigured)
+	wasThere := earlier != nil && earlier.Reason == reason
+	hasNewSpec := state.Meta().Generation != t.before.Meta().Generation
+
+	return wasThere && hasNewSpec && now.Sub(t.acceptedAt) < usualPauseTime
+}
+
+// findStartObstacle returns why a pod that the work needs cannot start, or empty strings.
+func (t *Tracker) findStartObstacle(state server.View) (reason, text string) {
+	needsNewPods := t.work.Job == Create || t.work.Job == Scale || len(t.work.Restarts) > 0
+	configured := meta.FindStatusCondition(state.Status().Conditions, v1alpha1.ConditionConfigured)
+
+	if !needsNewPods || configured == nil || configured.Status != metav1.ConditionFalse {
+		return "", ""
+	}
+
+	// A new volume takes a moment, and the operator repeats a pass that has failed.
+	if configured.Reason == v1alpha1.ReasonVolumePending || configured.Reason == v1alpha1.ReasonControllerError {
+		return "", ""
+	}
+
+	if state.Group != nil {
+		for i := range state.Group.Status.ReplicaStatuses {
+			replica := &state.Group.Status.ReplicaStatuses[i]
+			if CannotStart(state.Group, replica) {
+				return configured.Reason, replica.Name + " cannot start: " + replica.Message
+			}
+		}
+	}
+
+	podReasons := []string{
+		v1alpha1.ReasonUnschedulable, v1alpha1.ReasonImagePullFailed, v1alpha1.ReasonContainerConfigError,
+		v1alpha1.ReasonServerDoesNotStart,
+	}
+
+	// A new server needs all that its spec names. A running one may have had another problem before the work.
+	if t.work.Job == Create || slices.Contains(podReasons, configured.Reason) {
+		return configured.Reason, configured.Message
+	}
+
+	return "", ""
+}
+
+// CannotStart reports whether a replica is down, and its message is one of the problems in the condition Configured.
+// Other messages, such as a failed connection, are normal while a server starts.
+func CannotStart(group *v1alpha1.SQLServerAvailabilityGroup, replica *v1alpha1.ReplicaStatus) bool {
+	configured := meta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionConfigured)
+	if configured == nil || configured.Status != metav1.ConditionFalse {
+		return false
+	}
+
+	isDown := !replica.Ready && !replica.Reachable
+
+	return isDown && replica.Message != "" && strings.Contains(configured.Message, replica.Message)
+}
