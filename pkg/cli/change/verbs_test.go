@@ -1708,6 +1708,7 @@ func TestASwitchoverEndsWhenTheNewPrimaryIsKnown(t *testing.T) {
 			a.Change(groups, "prod", "sales", func(u *unstructured.Unstructured) {
 				_ = unstructured.SetNestedField(u.Object, v1alpha1.RequestDone, "status", "lastRequest", "result")
 				_ = unstructured.SetNestedField(u.Object, primary, "status", "primaryReplica")
+				editStored(t, u, assignRoles)
 			})
 		}()
 
