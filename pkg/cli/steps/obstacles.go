@@ -2,7 +2,6 @@ package steps
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -67,34 +66,35 @@ func (t *Tracker) findStartObstacle(state server.View) (reason, text string) {
 	if state.Group != nil {
 		for i := range state.Group.Status.ReplicaStatuses {
 			replica := &state.Group.Status.ReplicaStatuses[i]
-			if CannotStart(state.Group, replica) {
+			if replica.State == statePending && CannotStart(state.Group, replica) {
 				return configured.Reason, replica.Name + " cannot start: " + replica.Message
 			}
 		}
 	}
 
-	podReasons := []string{
-		v1alpha1.ReasonUnschedulable, v1alpha1.ReasonImagePullFailed, v1alpha1.ReasonContainerConfigError,
-		v1alpha1.ReasonServerDoesNotStart,
-	}
-
 	// A new server needs all that its spec names. A running one may have had another problem before the work.
-	if t.work.Job == Create || slices.Contains(podReasons, configured.Reason) {
+	if t.work.Job == Create || keepsPodFromStarting(configured.Reason) {
 		return configured.Reason, configured.Message
 	}
 
 	return "", ""
 }
 
-// CannotStart reports whether a replica is down, and its message is one of the problems in the condition Configured.
-// Other messages, such as a failed connection, are normal while a server starts.
+// CannotStart reports whether a replica is down and has a message while the operator reports a pod that cannot start.
+// At other times its message is one that is normal during a start, such as a failed connection.
 func CannotStart(group *v1alpha1.SQLServerAvailabilityGroup, replica *v1alpha1.ReplicaStatus) bool {
 	configured := meta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionConfigured)
-	if configured == nil || configured.Status != metav1.ConditionFalse {
+	if configured == nil || !keepsPodFromStarting(configured.Reason) {
 		return false
 	}
 
-	isDown := !replica.Ready && !replica.Reachable
+	return !replica.Reachable && replica.Message != ""
+}
 
-	return isDown && replica.Message != "" && strings.Contains(configured.Message, replica.Message)
+// keepsPodFromStarting reports whether a reason of the condition Configured is about a pod that cannot start.
+func keepsPodFromStarting(reason string) bool {
+	return slices.Contains([]string{
+		v1alpha1.ReasonUnschedulable, v1alpha1.ReasonImagePullFailed, v1alpha1.ReasonContainerConfigError,
+		v1alpha1.ReasonServerDoesNotStart,
+	}, reason)
 }
