@@ -17,6 +17,9 @@ const (
 	// ConditionProblemFound is true if the status of a group or an instance has problems, even ones that do not degrade
 	// it. The message lists their reasons for kubectl get. A resource has it only while it is True.
 	ConditionProblemFound = "ProblemFound"
+	// ConditionObjectProblemFound is true if a SQLServerDatabase or a SQLServerLogin of a group or an instance has
+	// problems. The message lists their reasons, which ProblemFound repeats. A resource has it only while it is True.
+	ConditionObjectProblemFound = "ObjectProblemFound"
 
 	// ReasonSwitchingOver means that a switchover is in progress.
 	ReasonSwitchingOver = "SwitchingOver"

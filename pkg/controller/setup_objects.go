@@ -46,13 +46,31 @@ func setupDatabasesAndLogins(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Cloc
 			NewPassword: secrets.NewPassword,
 		},
 	}
+	emptyObjects := map[string]declared.Object{
+		"SQLServerDatabase": &v1alpha1.SQLServerDatabase{},
+		"SQLServerLogin":    &v1alpha1.SQLServerLogin{},
+	}
+
+	problems := &declared.ProblemReporter{Client: mgr.GetClient(), Clock: clk}
+	if err := problems.SetupWithManager(mgr); err != nil {
+		return err
+	}
+
 	for kind, reconciler := range reconcilers {
-		err := setupIfCRDExists(mgr, kind, reconciler.SetupWithManager)
+		setup := func(mgr ctrl.Manager) error {
+			if err := reconciler.SetupWithManager(mgr); err != nil {
+				return err
+			}
+
+			return problems.WatchKind(mgr, emptyObjects[kind])
+		}
+
+		err := setupIfCRDExists(mgr, kind, setup)
 		if meta.IsNoMatchError(err) {
 			mgr.GetLogger().Info("objects of this kind wait for its CRD, which is missing: Helm does not update CRDs",
 				"kind", kind)
 			err = mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
-				return setupWhenCRDExists(ctx, mgr, clk, kind, reconciler.SetupWithManager)
+				return setupWhenCRDExists(ctx, mgr, clk, kind, setup)
 			}))
 		}
 

@@ -380,19 +380,29 @@ func (v View) findDifferentBuilds() []Problem {
 func (v View) SetProblemCondition(now time.Time) {
 	var reasons []string
 	for _, p := range v.Problems() {
-		if !slices.Contains(reasons, p.Reason) {
-			reasons = append(reasons, p.Reason)
+		reasons = append(reasons, p.Reason)
+	}
+
+	var distinct []string
+	for _, reason := range append(reasons, v.ObjectProblems()...) {
+		if !slices.Contains(distinct, reason) {
+			distinct = append(distinct, reason)
 		}
 	}
 
+	v.setReasonList(v1alpha1.ConditionProblemFound, distinct, now)
+}
+
+// setReasonList sets a condition whose message is a list of reasons, or removes it if there are none.
+func (v View) setReasonList(conditionType string, reasons []string, now time.Time) {
 	conditions := v.StatusFields().Conditions
 	if len(reasons) == 0 {
-		meta.RemoveStatusCondition(conditions, v1alpha1.ConditionProblemFound)
+		meta.RemoveStatusCondition(conditions, conditionType)
 		return
 	}
 
 	meta.SetStatusCondition(conditions, metav1.Condition{
-		Type:               v1alpha1.ConditionProblemFound,
+		Type:               conditionType,
 		Status:             metav1.ConditionTrue,
 		Reason:             reasons[0],
 		Message:            strings.Join(reasons, ","),

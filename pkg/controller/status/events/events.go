@@ -60,7 +60,8 @@ func isAboutSpecOrCRD(conditionType string) bool {
 // failover, and Ready and the summaries only repeat other conditions.
 func isReportedElsewhere(conditionType string) bool {
 	switch conditionType {
-	case v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionReady, v1alpha1.ConditionProblemFound:
+	case v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionReady, v1alpha1.ConditionProblemFound,
+		v1alpha1.ConditionObjectProblemFound:
 		return true
 	}
 
