@@ -76,14 +76,19 @@ func (ch *Checker) checkServers(ctx context.Context, apiServer APIServerInfo, na
 		rows = append(rows, ch.checkInstance(ctx, instance, shared)...)
 	}
 
-	// After a failed list it is unknown whether there is a server.
-	if found || len(overall.rows) > 0 {
-		return rows
+	missing := &section{title: overall.title}
+
+	switch {
+	case found:
+	case len(overall.rows) == 0:
+		ch.reportNoServer(missing, namespace, name)
+	case name != "": // after a failed list it is unknown whether the server exists
+		missing.addFailure(CodeCannotCheck, name,
+			"nothing was checked: it is not among the groups and instances that could be listed",
+			"check the name, and ask for the right to list groups and instances in namespace "+namespace)
 	}
 
-	ch.reportNoServer(overall, namespace, name)
-
-	return append(rows, overall.rows...)
+	return append(rows, missing.rows...)
 }
 
 // readSharedFacts lists the declared databases and logins of a namespace, and the operators. A list of databases or
@@ -621,15 +626,20 @@ func (ch *Checker) checkPods(ctx context.Context, s *section, owner client.Objec
 
 // judgePods reports how many replicas are ready and why a pod is not, and whether several replicas share a node.
 func judgePods(s *section, pods []corev1.Pod, replicas []string, program cmdline.Program) {
+	// A pod that is no replica, such as one that a scale-down is removing, cannot stand in for a missing one.
+	isSurplus := func(pod corev1.Pod) bool { return !slices.Contains(replicas, pod.Name) }
+
 	ready := 0
 	for i := range pods {
 		pod := &pods[i]
 		isReady := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 		})
-		if isReady {
+		if isReady && !isSurplus(*pod) {
 			ready++
-		} else if why := installation.WhyPodWaits(pod); why != "" {
+		}
+
+		if why := installation.WhyPodWaits(pod); !isReady && why != "" {
 			s.addWarning(CodeNotReady, "pod "+pod.Name, why,
 				program.Kubectl("-n %s describe pod %s", pod.Namespace, pod.Name))
 		}
@@ -646,7 +656,7 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, program cmdline
 		return
 	}
 
-	judgeSpread(s, pods, len(replicas))
+	judgeSpread(s, slices.DeleteFunc(slices.Clone(pods), isSurplus), len(replicas))
 }
 
 // judgeSpread warns if several replicas run on the same node, whose loss would stop all of them.
