@@ -68,7 +68,7 @@ func SetPullSecretCommand(program cmdline.Program, namespace, resource, secret s
 }
 
 func patchCommand(program cmdline.Program, namespace, resource, spec string) string {
-	return program.Kubectl(`-n %s patch %s --type merge -program '{"spec":{%s}}'`, namespace, resource, spec)
+	return program.Kubectl(`-n %s patch %s --type merge -p '{"spec":{%s}}'`, namespace, resource, spec)
 }
 
 // wrongSecretRemedy returns the advice for a pod that names pull Secrets, and was still denied by the registry.
