@@ -60,6 +60,7 @@ var Areas = []string{
 	"database import",
 	"log volume",
 	"problems",
+	"verdicts",
 	"login passwords",
 	"password marks",
 	"max-server-memory",

@@ -49,14 +49,10 @@ type Input struct {
 	// could not be read.
 	WritesLeadTo      []string
 	WriteRoutingKnown bool
+	// ReadsLeadTo lists the pods that the read-only Service routes to. It is nil if its endpoints could not be read.
+	ReadsLeadTo []string
 	// Budget is read only with -v.
 	Budget *Budget
-}
-
-// isSpecUnprocessed reports whether the operator has not processed the current spec yet. It is false before the
-// operator has processed any spec, which the phase Pending shows.
-func isSpecUnprocessed(observedGeneration, generation int64) bool {
-	return observedGeneration > 0 && observedGeneration < generation
 }
 
 // Build derives the status document of a group from its input. It is pure.
@@ -70,6 +66,7 @@ func Build(in Input) Document {
 	d.Group = group.TSQLName()
 	d.Primary = group.Status.PrimaryReplica
 	d.Budget = in.Budget
+	d.ReadsLeadTo = in.ReadsLeadTo
 	maps.Copy(d.Settings, group.Spec.MSSQLConf)
 
 	d.WriteEndpoint = fmt.Sprintf("%s:%d", group.ListenerName(), portOrDefault(group.Spec.Listener.Port))
@@ -118,7 +115,7 @@ func Build(in Input) Document {
 	d.setLevelAndReason(in)
 	d.common().applyStandby(view, in.CommonInput)
 	d.warnOfFullVolume(in)
-	d.common().warnOfUnavailableDatabase(view)
+	d.common().warnOfUnavailableDatabase(view, in.Databases)
 
 	return d
 }
@@ -362,30 +359,13 @@ func (d *Document) setLevelAndReason(in Input) {
 		d.Reason = d.Paused.summaryText(in.Now) + ", no failover"
 	}
 
-	switch d.Phase {
-	case string(v1alpha1.PhaseHealthy), string(v1alpha1.PhaseRunning):
-		d.Level = LevelOK
-	case string(v1alpha1.PhaseBlocked), string(v1alpha1.PhaseFailed):
-		d.Level = LevelBad
-		d.ExitCode = exitWritesDown
-	default:
-		d.Level = LevelWarn
-		d.ExitCode = exitDegraded
+	// If the state of writes is unknown, assume that they work unless a report says otherwise.
+	areWritesLikely := !d.WritesKnown && (d.primaryLooksWritable || len(in.Reports) == 0)
 
-		// If the state of writes is unknown, assume that they work unless a report says otherwise.
-		writesMayWork := !d.WritesKnown && (d.primaryLooksWritable || len(in.Reports) == 0)
-		if d.Writable || writesMayWork {
-			return
-		}
-
-		d.ExitCode = exitWritesDown
-
-		// Writes are down. That stays a warning in phases such as a switchover, where they are expected to return.
-		statusUntrusted := d.Phase == PhaseUnattended || d.Phase == PhaseUnknown
-		if statusUntrusted || (d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown) {
-			d.Level = LevelBad
-		}
-	}
+	d.common().setLevel(server.Of(in.Group), writeFacts{
+		mayWork:      d.Writable || areWritesLikely,
+		areKnownDown: d.WritesKnown && !d.Writable,
+	})
 }
 
 // degradedReason returns a more specific reason for the phase Degraded: the fenced replicas, or else the replica that

@@ -109,17 +109,11 @@ func (s Snapshot) common() commonParts {
 	return s.Instance.common()
 }
 
-// ExitCode returns the exit code that status --exit-code uses.
-func (s Snapshot) ExitCode() int { return s.common().ExitCode }
-
-// Level returns the severity of the state.
-func (s Snapshot) Level() Level { return s.common().Level }
+// Verdict returns the overall judgment of the server.
+func (s Snapshot) Verdict() Verdict { return s.common().verdict() }
 
 // Phase returns the phase of the document.
 func (s Snapshot) Phase() string { return s.common().Phase }
-
-// IsSpecUnprocessed reports whether the spec has changed since the operator last wrote the status.
-func (s Snapshot) IsSpecUnprocessed() bool { return s.common().specUnprocessed }
 
 // relatedObjects collects the objects that are read in parallel with the resource.
 type relatedObjects struct {
@@ -224,6 +218,8 @@ func (c *Collector) ReadSnapshot(ctx context.Context, name string) (Snapshot, er
 		c.readLease(ctx, name, &related)
 	}
 
+	c.rereadOperatorIfAbsent(ctx, &related)
+
 	reports := c.collectReports(pods, responses, &related)
 	taints := c.readTaints(ctx, related.pods)
 
@@ -301,12 +297,11 @@ func buildGroupDocument(
 		input.Lease.AgeKnown = related.leaseAgeKnown
 	}
 
-	document := Build(input)
 	if readers, known := routedPods(related.endpointSlices, group.ReadOnlyListenerName()); known {
-		document.ReadsLeadTo = readers
+		input.ReadsLeadTo = readers
 	}
 
-	return document
+	return Build(input)
 }
 
 // hasManagerFailed reports whether the request to an instance manager has failed. A missing permission does not count,
@@ -518,6 +513,22 @@ func (c *Collector) readOperator(ctx context.Context, related *relatedObjects) {
 	related.operator.Leader = leaderLease
 	if leaderLease.Known {
 		related.operator.Silent = inSeconds(leaderLease.Age)
+	}
+}
+
+// rereadOperatorIfAbsent reads the operator again if it seemed to be absent. The other reads can take seconds, in which
+// another controller may have taken over. If the second read fails, the first result stays.
+func (c *Collector) rereadOperatorIfAbsent(ctx context.Context, related *relatedObjects) {
+	first := related.operator
+	if first == nil || (first.Ready > 0 && !first.Leader.IsExpired()) {
+		return
+	}
+
+	var again relatedObjects
+	c.readOperator(ctx, &again)
+
+	if second := again.operator; second != nil && (second.Leader.Known || !first.Leader.Known) {
+		related.operator = second
 	}
 }
 

@@ -87,7 +87,8 @@ type Activity struct {
 	Running []Work `json:"running,omitempty"`
 
 	ObservedGeneration int64 `json:"observedGeneration"`
-	specUnprocessed    bool  // the operator has not processed the current spec
+
+	change Change
 }
 
 // commonParts points to the parts that the documents of a group and of an instance both have, so that one function can
@@ -167,7 +168,7 @@ func (p commonParts) copyFromInput(kind string, view server.View, in CommonInput
 	p.PasswordRotation = status.PasswordRotation
 	p.Restore = status.Restore
 	p.ObservedGeneration = status.ObservedGeneration
-	p.specUnprocessed = isSpecUnprocessed(status.ObservedGeneration, resource.Generation)
+	p.change = unfinishedChange(view)
 
 	// These lists must be empty instead of null in the JSON.
 	p.Problems = []Problem{}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
@@ -79,8 +78,7 @@ func problemsInStatus(
 }
 
 // withDeclaredProblems appends the problems of a server's SQLServerDatabase and SQLServerLogin objects to the server's
-// own problems. An object has a problem if it is degraded, if its master key is not ready, or if its password has an
-// invisible character. A reason that the server already reports is not repeated.
+// own problems. A reason that the server already reports is not repeated.
 func withDeclaredProblems(
 	serverProblems []Problem,
 	view server.View,
@@ -90,37 +88,19 @@ func withDeclaredProblems(
 ) []Problem {
 	all := serverProblems
 
-	addProblemsOf := func(namespace string, declared v1alpha1.Declaration) {
-		if namespace != view.Meta().Namespace || declared.Server != view.Meta().Name {
-			return
+	for _, problem := range view.ProblemsOfObjects(databases, logins) {
+		// Each login has its own Secret, so a flawed password never repeats a problem of the server.
+		if problem.Reason != v1alpha1.ReasonInvisibleCharacter && hasReason(serverProblems, problem.Reason) {
+			continue
 		}
 
-		topic := declared.What + " " + declared.Name
-		for _, c := range *declared.Conditions {
-			degraded := c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue
-			keyNotReady := c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse
-			isNewProblem := (degraded || keyNotReady) && !hasReason(serverProblems, c.Reason)
-			// Each login has its own Secret, so a flawed password never repeats a problem of the server.
-			flawedPassword := c.Type == v1alpha1.ConditionReady && c.Reason == v1alpha1.ReasonInvisibleCharacter
-
-			if flawedPassword || isNewProblem {
-				all = append(all, Problem{
-					Code:    reasons.Code(c.Reason),
-					Reason:  c.Reason,
-					Message: topic + ": " + c.Message,
-					Fix:     []string{self.Name + " explain " + c.Reason},
-					Topic:   topic,
-				})
-			}
-		}
-	}
-
-	for i := range databases {
-		addProblemsOf(databases[i].Namespace, databases[i].Declaration())
-	}
-
-	for i := range logins {
-		addProblemsOf(logins[i].Namespace, logins[i].Declaration())
+		all = append(all, Problem{
+			Code:    reasons.Code(problem.Reason),
+			Reason:  problem.Reason,
+			Message: problem.Message,
+			Fix:     []string{self.Name + " explain " + problem.Reason},
+			Topic:   problem.Topic,
+		})
 	}
 
 	return all
@@ -133,9 +113,10 @@ func hasReason(problems []Problem, reason string) bool {
 
 // warnOfUnavailableDatabase turns a good verdict into a warning while a database has failed, is recovering or may be
 // without its master key. It also stores a short phrase about that database for the first line of status.
-func (p commonParts) warnOfUnavailableDatabase(view server.View) {
+func (p commonParts) warnOfUnavailableDatabase(view server.View, databases []v1alpha1.SQLServerDatabase) {
 	unavailable := view.UnavailableDatabases() // the worst comes first
 	keysInSync := meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionEncryptionKeysInSync)
+	withBlockedKey := firstDatabaseWithBlockedKey(view, databases)
 
 	switch {
 	case len(unavailable) > 0 && unavailable[0].Reason != v1alpha1.ReasonDatabaseOffline:
@@ -144,5 +125,20 @@ func (p commonParts) warnOfUnavailableDatabase(view server.View) {
 	case keysInSync != nil && keysInSync.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:
 		p.unavailableDatabase = "a master key may not open"
 		p.warnIfHealthy("a master key may not open on the primary")
+	case withBlockedKey != "":
+		p.unavailableDatabase = "a master key may not open"
+		p.warnIfHealthy("the master key of " + withBlockedKey + " may not open")
 	}
+}
+
+// firstDatabaseWithBlockedKey returns a phrase such as "database shop" if the declared password of a master key is
+// wrong or cannot be read, or "".
+func firstDatabaseWithBlockedKey(view server.View, databases []v1alpha1.SQLServerDatabase) string {
+	for _, problem := range view.ProblemsOfObjects(databases, nil) {
+		if problem.Reason == v1alpha1.ReasonMasterKeyBlocked {
+			return problem.Topic
+		}
+	}
+
+	return ""
 }

@@ -33,7 +33,7 @@ func TestVerdict_NamesAMasterKeyThatMayNotOpenOnThePrimary(t *testing.T) {
 			Message: "the master key of orders",
 		}}
 		d := Build(Input{Group: g})
-		if line := d.Verdict(time.Time{}, false).Text(); d.ExitCode != code ||
+		if line := d.FirstLine(time.Time{}, false).Text(); d.ExitCode != code ||
 			strings.Contains(line, "master key") != (code != 0) {
 			t.Errorf("%s: exit code %d, and %q", reason, d.ExitCode, line)
 		}

@@ -72,6 +72,8 @@ type Document struct {
 	// WritesLeadTo lists the pods that the write Service routes to now. It is null if the endpoints were not read.
 	WritesLeadTo []string `json:"writesLeadTo"`
 	ReadEndpoint string   `json:"readEndpoint"`
+	// ReadsLeadTo lists the pods that the read-only Service routes to now. It is null if the endpoints were not read.
+	ReadsLeadTo []string `json:"readsLeadTo"`
 	Software
 
 	Operation *Operation `json:"operation"`
@@ -105,9 +107,6 @@ type Document struct {
 	HealthCheck   v1alpha1.HealthCheck          `json:"healthCheck,omitempty"`
 	PrimaryHealth *v1alpha1.PrimaryHealthStatus `json:"primaryHealth,omitempty"`
 	Activity
-
-	// ReadsLeadTo lists the pods that the read-only Service routes to. It is not part of the document.
-	ReadsLeadTo []string `json:"-"`
 
 	// OtherVersions lists the replicas that run another build than the primary.
 	OtherVersions []OtherVersion `json:"otherVersions,omitempty"`

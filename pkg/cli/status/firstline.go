@@ -16,13 +16,10 @@ import (
 // AlmostFullPercent is the use of a volume, in percent, from which the verdict names it.
 const AlmostFullPercent = 95
 
-// Verdict is the first line of status, which must make sense on its own: phase, reason, writes and safe targets.
-type Verdict struct {
-	// Word is the phase, for people.
-	Word string
-	// Level chooses the mark and the color.
-	Level Level
-	// Reason may be empty. A terminal truncates it, so that the line does not wrap.
+// FirstLine is the first line of status, which must make sense on its own: phase, reason, writes and safe targets.
+type FirstLine struct {
+	Verdict
+	// Reason may be empty. A terminal prints it below if the first line has no room for it.
 	Reason string
 
 	parts           []string
@@ -30,114 +27,114 @@ type Verdict struct {
 }
 
 // Text returns the first line of status after the phase: the reason and the other parts, separated by dots.
-func (v Verdict) Text() string {
+func (l FirstLine) Text() string {
 	switch {
-	case v.Reason == "":
-		return strings.Join(v.parts, " · ")
-	case v.reasonComesLast:
-		return strings.Join(slices.Concat(v.parts, []string{v.Reason}), " · ")
+	case l.Reason == "":
+		return strings.Join(l.parts, " · ")
+	case l.reasonComesLast:
+		return strings.Join(slices.Concat(l.parts, []string{l.Reason}), " · ")
 	}
 
-	return strings.Join(slices.Concat([]string{v.Reason}, v.parts), " · ")
+	return strings.Join(slices.Concat([]string{l.Reason}, l.parts), " · ")
 }
 
 // addPart appends a phrase to the first line of status.
-func (v *Verdict) addPart(format string, args ...any) {
-	v.parts = append(v.parts, fmt.Sprintf(format, args...))
+func (l *FirstLine) addPart(format string, args ...any) {
+	l.parts = append(l.parts, fmt.Sprintf(format, args...))
 }
 
-// Verdict returns the first line of a group's status. What it says depends on the phase: the ready replicas of a
+// FirstLine returns the first line of a group's status. What it says depends on the phase: the ready replicas of a
 // healthy group, the progress of a role change, or otherwise the reason and whether writes work. wide selects the
 // longer wording for a wide terminal.
-func (d *Document) Verdict(now time.Time, wide bool) Verdict {
-	verdict := Verdict{Word: PhaseDisplayName(d.Phase)}
+func (d *Document) FirstLine(now time.Time, wide bool) FirstLine {
+	line := FirstLine{Verdict: d.common().verdict()}
 	switch v1alpha1.Phase(d.Phase) {
 	case v1alpha1.PhaseHealthy:
 		switch {
-		case d.FullVolume != "":
-			verdict.parts = []string{d.WritesText(wide), "primary " + d.Primary}
+		case !d.Writable && d.ExitCode != exitHealthy: // for example, a volume is full
+			line.parts = []string{d.WritesText(wide), "primary " + d.Primary}
 		case wide:
-			verdict.parts = []string{
+			line.parts = []string{
 				formatFraction(d.ReadyReplicas, len(d.Replicas)) + " replicas ready",
 				"primary " + d.Primary,
 				d.safeTargetsText(wide),
 			}
 		default:
-			verdict.parts = []string{
+			line.parts = []string{
 				formatFraction(d.ReadyReplicas, len(d.Replicas)) + " ready",
 				"primary " + d.Primary,
 				d.safeTargetsText(wide),
 			}
 		}
 	case v1alpha1.PhaseStandby:
-		verdict.addPart("%s", d.Reason)
+		line.addPart("%s", d.Reason)
 	case v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver:
-		d.addRoleChange(&verdict, now, wide)
-		verdict.addPart("%s", d.WritesText(wide))
+		d.addRoleChange(&line, now, wide)
+		line.addPart("%s", d.WritesText(wide))
 	case v1alpha1.PhaseBlocked:
-		verdict.addPart("%s", d.WritesText(wide))
-		verdict.Reason = d.blockedText(wide)
-		verdict.reasonComesLast = true
+		line.addPart("%s", d.WritesText(wide))
+		line.Reason = d.blockedText(wide)
+		line.reasonComesLast = true
 	default:
-		verdict.Reason = verdictReason(d.Reason, d.Doubt, wide)
-		verdict.addPart("%s", d.WritesText(wide))
+		line.Reason = verdictReason(d.Reason, d.Doubt, wide)
+		line.addPart("%s", d.WritesText(wide))
 
 		if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseDegraded {
-			verdict.addPart("%s", d.safeTargetsText(wide))
+			line.addPart("%s", d.safeTargetsText(wide))
 		}
 	}
 
-	verdict.addRisks(d.common())
-	verdict.setLevel(d.Level, d.Problems, wide)
+	line.addRisks(d.common())
+	line.addRemarks(d.common(), wide)
 
-	return verdict
+	return line
 }
 
-// Verdict returns the first line of an instance's status: the phase, whether clients can use the server, and any risks.
+// FirstLine returns the first line of an instance's status: the phase, whether clients can use the
+// server, and any risks.
 // wide selects the longer wording for a wide terminal.
-func (d *InstanceDocument) Verdict(wide bool) Verdict {
-	verdict := Verdict{Word: d.Phase, Reason: verdictReason(d.Reason, d.Doubt, wide), parts: []string{"not available"}}
+func (d *InstanceDocument) FirstLine(wide bool) FirstLine {
+	line := FirstLine{
+		Verdict: d.common().verdict(),
+		Reason:  verdictReason(d.Reason, d.Doubt, wide),
+		parts:   []string{"not available"},
+	}
+
 	switch {
-	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
-		verdict.Reason = ""
-		verdict.parts = []string{"ready", "endpoint " + cmp.Or(d.Endpoint, "-")}
-		if !d.Ready {
-			verdict.parts[0] = "not ready"
-		}
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning && d.ExitCode != exitWritesDown:
+		line.Reason = ""
+		line.parts = []string{"ready", "endpoint " + cmp.Or(d.Endpoint, "-")}
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
-		verdict.Reason = ""
-		verdict.parts = []string{d.Reason}
+		line.Reason = ""
+		line.parts = []string{d.Reason}
 	case d.Writable:
-		verdict.parts[0] = "writes OK"
+		line.parts[0] = "writes OK"
 	}
 
 	if d.FullVolume != "" {
-		verdict.parts[0] = WritesMayFail(d.FullVolume)
+		line.parts[0] = WritesMayFail(d.FullVolume)
 	}
 
-	verdict.addRisks(d.common())
-	verdict.setLevel(d.Level, d.Problems, wide)
+	line.addRisks(d.common())
+	line.addRemarks(d.common(), wide)
 
-	return verdict
+	return line
 }
 
-// setLevel sets the level that colors the first line. A healthy server with problems is shown as a warning. A wide
-// terminal then also gets the number of problems, unless all are about backups, which the line already mentions.
-func (v *Verdict) setLevel(level Level, problems []Problem, wide bool) {
-	v.Level = level.displayLevel(len(problems) > 0)
-	if v.Level != level && wide && len(reasonsExceptBackups(problems)) > 0 {
-		v.addPart("%s", humanize.Count(len(problems), "problem"))
-	}
-}
-
-// displayLevel returns the level for people to see: OK becomes a warning if there are problems. The documents for
-// scripts keep the original level.
-func (l Level) displayLevel(hasProblems bool) Level {
-	if l == LevelOK && hasProblems {
-		return LevelWarn
+// addRemarks adds to the first line of a healthy server that a change is running. A wide terminal also gets the number
+// of problems, unless all are about backups, which the line already mentions.
+func (l *FirstLine) addRemarks(doc commonParts, wide bool) {
+	if doc.Level != LevelOK {
+		return
 	}
 
-	return l
+	if l.RunningChange != "" {
+		l.addPart("changing")
+	}
+
+	if wide && len(reasonsExceptBackups(doc.Problems)) > 0 {
+		l.addPart("%s", humanize.Count(len(doc.Problems), "problem"))
+	}
 }
 
 // verdictReason returns the reason for the first line. On a narrow terminal, a doubt is shown without the last phase.
@@ -159,19 +156,19 @@ func FirstSentence(text string) string {
 
 // addRisks adds to the first line what the phase does not show: an unavailable database, a volume that is almost full,
 // and failing backups. The volume is left out if the line already names a full one.
-func (v *Verdict) addRisks(doc commonParts) {
+func (l *FirstLine) addRisks(doc commonParts) {
 	if doc.unavailableDatabase != "" {
-		v.addPart("%s", doc.unavailableDatabase)
+		l.addPart("%s", doc.unavailableDatabase)
 	}
 
 	if len(doc.Volumes) > 0 && doc.FullVolume == "" {
 		if fullest := slices.MaxFunc(doc.Volumes, CompareByUsedPercent); fullest.UsedPercent >= AlmostFullPercent {
-			v.addPart("%s volume %d%% full", fullest.Name, fullest.UsedPercent)
+			l.addPart("%s volume %d%% full", fullest.Name, fullest.UsedPercent)
 		}
 	}
 
 	if doc.Backups.State == BackupsFailing {
-		v.addPart("backups failing")
+		l.addPart("backups failing")
 	}
 }
 
@@ -190,15 +187,15 @@ func (d *Document) safeTargetsText(wide bool) string {
 	return fmt.Sprintf("%d safe targets", d.SafeTargets)
 }
 
-// addRoleChange adds the old and the new primary of a role change in progress to the verdict, and how long it has run.
-func (d *Document) addRoleChange(verdict *Verdict, now time.Time, wide bool) {
+// addRoleChange adds the old and the new primary of a role change in progress to the line, and how long it has run.
+func (d *Document) addRoleChange(line *FirstLine, now time.Time, wide bool) {
 	op := d.Operation
 	if op == nil {
-		verdict.Reason = FirstSentence(d.Reason)
+		line.Reason = FirstSentence(d.Reason)
 		return
 	}
 
-	verdict.addPart("%s -> %s", cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
+	line.addPart("%s -> %s", cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
 
 	if op.Started == nil {
 		return
@@ -220,7 +217,7 @@ func (d *Document) addRoleChange(verdict *Verdict, now time.Time, wide bool) {
 		elapsed += relation + humanize.Age(op.Deadline.Sub(*op.Started))
 	}
 
-	verdict.addPart("%s", elapsed)
+	line.addPart("%s", elapsed)
 }
 
 // blockedText says in a few words why failover is blocked. A wide terminal gets the title of the reason, and a narrow

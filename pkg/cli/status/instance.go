@@ -71,43 +71,27 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.common().setFeatures(view, in.CommonInput)
 
 	// Derive the verdict. The last three steps override it in special cases.
-	d.setLevel(in)
+	d.markUnattendedIfOperatorDown(in)
+	d.common().setLevel(view, writeFacts{mayWork: d.Writable, areKnownDown: !d.Writable})
 	d.common().applyStandby(view, in.CommonInput)
 	d.warnOfFullVolume(in)
-	d.common().warnOfUnavailableDatabase(view)
+	d.common().warnOfUnavailableDatabase(view, in.Databases)
 
 	return d
 }
 
-// setLevel sets the level and the exit code from the phase. If no operator is running, it sets the phase to
-// Unattended, and the server's own report decides whether writes work.
-func (d *InstanceDocument) setLevel(in InstanceInput) {
-	switch {
-	case in.isOperatorDown():
-		d.Phase = PhaseUnattended
-		d.Reason = "no operator is running"
+// markUnattendedIfOperatorDown sets the phase to Unattended if no operator is running. The server's own report then
+// decides whether writes work.
+func (d *InstanceDocument) markUnattendedIfOperatorDown(in InstanceInput) {
+	if !in.isOperatorDown() {
+		return
+	}
 
-		d.Level = LevelWarn
-		d.ExitCode = exitDegraded
-		if report, ok := in.Reports[d.Name+"-0"]; ok {
-			d.Writable = report.Problem == "" && len(report.Unusable) == 0
-		}
+	d.Phase = PhaseUnattended
+	d.Reason = "no operator is running"
 
-		if !d.Writable {
-			d.Level = LevelBad
-			d.ExitCode = exitWritesDown
-		}
-	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
-		d.Level = LevelOK
-	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseFailed:
-		d.Level = LevelBad
-		d.ExitCode = exitWritesDown
-	default:
-		d.Level = LevelWarn
-		d.ExitCode = exitWritesDown
-		if d.Writable {
-			d.ExitCode = exitDegraded
-		}
+	if report, ok := in.Reports[d.Name+"-0"]; ok {
+		d.Writable = report.Problem == "" && len(report.Unusable) == 0
 	}
 }
 

@@ -45,11 +45,10 @@ type ListRow struct {
 	BackupsFailing bool `json:"backupsFailing"`
 	// Problems has the reasons of the other problems.
 	Problems []string `json:"problems"`
-}
 
-// Shown returns the level that chooses the row's mark and color. A healthy server with a problem or with failing
-// backups is shown as a warning.
-func (r ListRow) Shown() Level { return r.Level.displayLevel(r.BackupsFailing || len(r.Problems) > 0) }
+	// Verdict is what people see. It is not part of the document.
+	Verdict Verdict `json:"-"`
+}
 
 // reasonsExceptBackups returns the distinct reasons of the problems, except those of the backups, which a
 // row reports separately.
@@ -109,6 +108,7 @@ func (c *Collector) List(ctx context.Context, allNamespaces bool) (ListDocument,
 	}
 
 	wg.Wait()
+	c.rereadOperatorIfAbsent(ctx, &related)
 	doc.Errors = append(doc.Errors, related.readErrors...)
 
 	doc.Items = c.buildListRows(groups.Items, instances.Items, &related)
@@ -216,13 +216,14 @@ func (p commonParts) newListRow() ListRow {
 		ExitCode:       p.ExitCode,
 		BackupsFailing: p.Backups.State == BackupsFailing,
 		Problems:       reasonsExceptBackups(p.Problems),
+		Verdict:        p.verdict(),
 	}
 }
 
 // compareWorstFirst orders rows by the level that they show, then by exit code, then by name.
 func compareWorstFirst(a, b ListRow) int {
 	rank := map[Level]int{LevelBad: 0, LevelWarn: 1, LevelOK: 2}
-	if order := rank[a.Shown()] - rank[b.Shown()]; order != 0 {
+	if order := rank[a.Verdict.Level] - rank[b.Verdict.Level]; order != 0 {
 		return order
 	}
 

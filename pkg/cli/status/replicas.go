@@ -323,24 +323,32 @@ func (row *ReplicaRow) replaceUntrustedStatus(in Input, primary *managerapi.Repo
 	}
 }
 
-// worstSyncState returns the worst synchronization state of the copies, or "" if there is no copy.
+// worstSyncState returns the worst synchronization state of the copies, or "" if there is no copy. A state that is
+// missing or that this release does not know is "UNKNOWN": better than a known fault, and worse than a good state.
 func worstSyncState(copies []managerapi.Copy) string {
+	const unknown ag.SyncState = "UNKNOWN"
+
 	worstFirst := []ag.SyncState{
-		ag.SyncUnknown, ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing,
+		ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, unknown, ag.SyncSynchronizing,
 		ag.SyncSynchronized,
 	}
-	worstIndex := -1
+
+	occurs := map[ag.SyncState]bool{}
 	for _, c := range copies {
-		if i := slices.Index(worstFirst, c.Sync); worstIndex < 0 || i < worstIndex {
-			worstIndex = i
+		if slices.Contains(worstFirst, c.Sync) {
+			occurs[c.Sync] = true
+		} else {
+			occurs[unknown] = true
 		}
 	}
 
-	if worstIndex < 0 {
-		return ""
+	for _, state := range worstFirst {
+		if occurs[state] {
+			return string(state)
+		}
 	}
 
-	return string(worstFirst[worstIndex])
+	return ""
 }
 
 // appendStateAge appends to the state how long a replica has been fenced, lost or unreachable.

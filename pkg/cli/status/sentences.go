@@ -35,16 +35,14 @@ func (d *Document) AutomaticText(wide bool) string {
 	return fmt.Sprintf("%s · commits wait for %d in-sync %s", failover, *required, noun)
 }
 
-// Readers lists the secondaries that can serve reads.
-func (d *Document) Readers() (names []string) {
-	for _, r := range d.Replicas {
-		isDataSecondary := r.Role == "secondary" && r.Mode != "config"
-		if isDataSecondary && r.Ready && !d.Unreadable(r.Name) {
-			names = append(names, r.Name)
-		}
+// Writers lists the pods that the write Service routes to, or is nil if that is unknown. Without the endpoints, the
+// operator's word counts: it confirms writes only while the Service routes to the primary.
+func (d *Document) Writers() []string {
+	if d.WritesLeadTo == nil && d.Writable {
+		return []string{d.Primary}
 	}
 
-	return names
+	return d.WritesLeadTo
 }
 
 // Title returns the heading under which the role change is shown, such as "Switchover" or "Forced failover".

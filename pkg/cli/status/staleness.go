@@ -206,17 +206,20 @@ func (d *InstanceDocument) detectOutdatedStatus(in InstanceInput) {
 	pod := d.Name + "-0"
 
 	report, responded := in.Reports[pod]
+	facts, podExists := in.Pods[pod]
+	isPodUnready := podExists && !facts.Ready
 	doubt := in.doubtAboutOperator()
 
 	if doubt == nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning {
-		facts, podExists := in.Pods[pod]
 		switch {
 		case responded && report.Problem != "":
 			doubt = &Doubt{Message: report.Problem}
 		case in.PodsRead && !podExists:
 			doubt = &Doubt{Message: pod + " does not exist"}
-		case !responded && podExists && !facts.Ready:
+		case !responded && isPodUnready:
 			doubt = &Doubt{Message: pod + " is not ready and does not respond"}
+		case isPodUnready:
+			doubt = &Doubt{Message: pod + " is not ready"}
 		}
 	}
 
@@ -227,7 +230,8 @@ func (d *InstanceDocument) detectOutdatedStatus(in InstanceInput) {
 	d.markOutdated(doubt)
 
 	if in.Reports != nil { // List does not ask the managers
-		d.Writable = responded && report.Problem == "" && len(report.Unusable) == 0
+		reportsNoFault := responded && report.Problem == "" && len(report.Unusable) == 0
+		d.Writable = reportsNoFault && !isPodUnready // the Service routes only to a ready pod
 	}
 
 	d.addProblem(ReasonOutdated, doubt.Message+"; the last reported state ("+doubt.LastPhase+") may be out of date",

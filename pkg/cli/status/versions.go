@@ -1,8 +1,6 @@
 package status
 
 import (
-	"slices"
-
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -23,14 +21,6 @@ func (v OtherVersion) String() string {
 	}
 
 	return v.Replica + " runs " + v.Version
-}
-
-// Unreadable reports whether the replica cannot open its databases, because it runs a newer major version
-// of SQL Server than the primary.
-func (d *Document) Unreadable(replica string) bool {
-	return slices.ContainsFunc(d.OtherVersions, func(v OtherVersion) bool {
-		return v.Replica == replica && v.Unreadable
-	})
 }
 
 // setVersionDifferences lists the replicas that run another build than the primary, and the databases

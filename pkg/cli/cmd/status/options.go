@@ -2,9 +2,7 @@ package status
 
 import (
 	"context"
-	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -113,10 +111,8 @@ type screen interface {
 	writeDocument(w io.Writer, compact bool) error
 	// stateFingerprint changes when the state does, and ignores what changes only with time.
 	stateFingerprint() string
-	// overallState returns the level, the exit code and a short description of the state.
-	overallState() (status.Level, exit.Code, string)
-	// isSpecUnprocessed reports whether the operator has not processed the current spec yet.
-	isSpecUnprocessed() bool
+	// verdicts returns the verdict on each server of the screen, the worst first.
+	verdicts() []namedVerdict
 }
 
 // serverScreen is the screen of one group or instance.
@@ -166,29 +162,7 @@ func (s *serverScreen) writeDocument(w io.Writer, compact bool) error {
 // stateFingerprint returns a text that changes only when the server's state does, so that a watch can skip repeats.
 func (s *serverScreen) stateFingerprint() string { return s.snapshot.Fingerprint() }
 
-// isSpecUnprocessed reports whether the operator has yet to process the current spec.
-func (s *serverScreen) isSpecUnprocessed() bool { return s.snapshot.IsSpecUnprocessed() }
-
-// overallState returns the server's level, its exit code for --exit-code, and a phrase such as "demo is
-// degraded" for error messages.
-func (s *serverScreen) overallState() (status.Level, exit.Code, string) {
-	description := fmt.Sprintf("%s is %s", s.options.Name, strings.ToLower(status.PhaseDisplayName(s.snapshot.Phase())))
-
-	groupIsFull := s.snapshot.Group != nil && s.snapshot.Group.FullVolume != ""
-	instanceIsFull := s.snapshot.Instance != nil && s.snapshot.Instance.FullVolume != ""
-	if groupIsFull || instanceIsFull {
-		description = s.options.Name + " has a full volume, so writes may fail"
-	}
-
-	return s.snapshot.Level(), exit.Code(s.snapshot.ExitCode()), description
-}
-
-// exitError returns an error with the exit code of the state if --exit-code is set and the state is not healthy.
-func (o *Options) exitError(shown screen) error {
-	_, code, description := shown.overallState()
-	if !o.ExitCode || code == exit.OK {
-		return nil
-	}
-
-	return exit.Errorf(code, "", "%s", description)
+// verdicts returns the verdict on the screen's only server.
+func (s *serverScreen) verdicts() []namedVerdict {
+	return []namedVerdict{{Verdict: s.snapshot.Verdict(), name: s.options.Name}}
 }

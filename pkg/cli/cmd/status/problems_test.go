@@ -78,7 +78,7 @@ var badReasons = map[string]string{
 
 // notInBadReasons has the other conditions and reasons of the API, by why they are not there.
 var notInBadReasons = map[string]string{
-	"derived from other conditions": "Ready Healthy Progressing Reconciling Stalled ProblemFound",
+	"derived from other conditions": "Ready Healthy Progressing Reconciling Stalled ProblemFound ObjectProblemFound",
 	"a note in the row on backups":  "DatabasesBackedUp FullBackupMissing BackupsUnknown FirstBackupPending",
 	"in order, or in progress": "AllGood AsExpected Initializing NotInitialized NotBlocked Joining Paused " +
 		"ResizeInProgress ResizeComplete RolloutInProgress " +
@@ -405,7 +405,7 @@ func TestVerdict_PromisesNoLimitForTheRecoveryOfANewPrimary(t *testing.T) {
 			Operation:  &status.Operation{Phase: string(phase), Started: &now, Deadline: &now},
 			Assessment: status.Assessment{Phase: string(v1alpha1.PhaseSwitchingOver)},
 		}
-		if got := d.Verdict(now, true).Text(); strings.Contains(got, "at most") != limited {
+		if got := d.FirstLine(now, true).Text(); strings.Contains(got, "at most") != limited {
 			t.Errorf("%s: %s", phase, got)
 		}
 	}

@@ -238,6 +238,8 @@ func screens() map[string]status.Input {
 
 func healthyScreen() status.Input {
 	_, in := group()
+
+	in.ReadsLeadTo = []string{"sales-1", "sales-2"}
 	in.Budget = &status.Budget{Name: "sales", Allowed: 1, Healthy: 3, Wanted: 2}
 	for i := range maxEventsShown + 2 {
 		in.Events = append(in.Events, cluster.Event{

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
@@ -31,8 +32,6 @@ const (
 	minWideColumns = 100
 	// minTableColumns is the terminal width that the table of replicas needs.
 	minTableColumns = 72
-	// minReasonColumns is how much of the reason the first line keeps on any terminal.
-	minReasonColumns = 16
 	// labelFormat pads the label of a row, and labelColumns is the width of the result.
 	labelFormat  = "  %-18s  "
 	labelColumns = 22
@@ -49,11 +48,18 @@ func (o textOptions) isNarrow() bool { return o.Width > 0 && o.Width < minTableC
 func writeGroupText(w io.Writer, streams *iostreams.IOStreams, doc status.Document, options textOptions) error {
 	printer := &textPrinter{doc: doc, options: options, streams: streams}
 	printer.printGroupVerdict()
+
+	hasSummary := doc.Operation == nil && v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseBlocked
+	if !hasSummary && printer.longReason != "" {
+		printer.printLine("")
+		printer.printLongReason()
+	}
+
 	printer.printOperation()
 	printer.printSeeding()
 	printer.printRecoveries()
 
-	if doc.Operation == nil && v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseBlocked {
+	if hasSummary {
 		printer.printSummary()
 	}
 
@@ -85,6 +91,8 @@ type textPrinter struct {
 	options textOptions
 	streams *iostreams.IOStreams
 	buffer  strings.Builder
+	// longReason is the reason that did not fit on the first line, or "".
+	longReason string
 }
 
 // flushTo writes the collected text, wrapped to the width of the terminal.
@@ -128,28 +136,35 @@ func levelStyle(level status.Level) (string, iostreams.Style) {
 
 // printGroupVerdict prints the first line of a group.
 func (t *textPrinter) printGroupVerdict() {
-	t.printVerdict(t.doc.Namespace+"/"+t.doc.Name, t.doc.Verdict(t.options.Now, t.options.isWide()))
+	t.printFirstLine(t.doc.Namespace+"/"+t.doc.Name, t.doc.FirstLine(t.options.Now, t.options.isWide()))
 }
 
-// printVerdict prints the first line. On a terminal the reason is truncated so that the line does not wrap.
-func (t *textPrinter) printVerdict(name string, verdict status.Verdict) {
-	mark, style := levelStyle(verdict.Level)
-	verdict.Reason = iostreams.EscapeLine(verdict.Reason)
+// printFirstLine prints the first line. A reason for which it has no room is left to printLongReason.
+func (t *textPrinter) printFirstLine(name string, line status.FirstLine) {
+	mark, style := levelStyle(line.Level)
+	line.Reason = iostreams.EscapeLine(line.Reason)
 
-	if t.options.Width > 0 {
-		const separatorColumns = 3 // the " · " next to the reason
+	const format = "%s %s  %s   %s"
 
-		withoutReason := verdict
-		withoutReason.Reason = ""
-		usedColumns := len([]rune(mark + " " + name + "  " + verdict.Word + "   " + withoutReason.Text()))
-		freeColumns := t.options.Width - usedColumns - separatorColumns
-		verdict.Reason = humanize.CutEnd(verdict.Reason, max(freeColumns, minReasonColumns))
+	if !t.fitsOnOneLine(fmt.Sprintf(format, mark, name, line.Word(), line.Text())) {
+		t.longReason = line.Reason
+		line.Reason = ""
 	}
 
-	line := fmt.Sprintf(
-		"%s %s  %s   %s", t.applyStyle(style, mark), name, t.applyStyle(style, verdict.Word), verdict.Text(),
-	)
-	t.printLine("%s", strings.TrimRight(line, " "))
+	text := fmt.Sprintf(format, t.applyStyle(style, mark), name, t.applyStyle(style, line.Word()), line.Text())
+	t.printLine("%s", strings.TrimRight(text, " "))
+}
+
+// printLongReason prints the reason as a row, if the first line had no room for it.
+func (t *textPrinter) printLongReason() {
+	if t.longReason != "" {
+		t.printWrappedRow("Reason", t.longReason)
+	}
+}
+
+// fitsOnOneLine reports whether the terminal can show a text without wrapping it.
+func (t *textPrinter) fitsOnOneLine(text string) bool {
+	return t.options.Width == 0 || utf8.RuneCountInString(t.streams.Plain(text)) <= t.options.Width
 }
 
 // printWrappedRow prints a label and its text, aligned with the other rows. A long text wraps, and its further lines
@@ -162,6 +177,11 @@ func (t *textPrinter) printWrappedRow(label, text string) {
 func (t *textPrinter) printSummary() {
 	doc := t.doc
 	t.startSection("Summary")
+
+	// A failover needs the room, and its findings give the cause in full.
+	if v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseFailingOver || len(doc.Findings) == 0 {
+		t.printLongReason()
+	}
 
 	t.printRow("Availability group", "%s", t.groupText())
 
@@ -280,8 +300,8 @@ func (t *textPrinter) printEndpoints() {
 	}
 
 	if t.options.isWide() && doc.Primary != "" {
-		write += " -> " + doc.Primary
-		read += " -> " + cmp.Or(strings.Join(doc.Readers(), ", "), "-")
+		write += describeRoute(doc.Writers())
+		read += describeRoute(doc.ReadsLeadTo)
 	}
 
 	if doc.ReadEndpoint == "" { // there is no read-only Service
@@ -290,6 +310,15 @@ func (t *textPrinter) printEndpoints() {
 	}
 
 	t.printRow("Applications use", "%s · to read %s", write, read)
+}
+
+// describeRoute returns an arrow to the pods that a Service routes to. It returns "" for nil, which means unknown.
+func describeRoute(pods []string) string {
+	if pods == nil {
+		return ""
+	}
+
+	return " -> " + cmp.Or(strings.Join(pods, ", "), "no pod")
 }
 
 // printProblems prints each problem with its commands, except those that another section already shows.

@@ -13,8 +13,9 @@ import (
 // printInstance prints the whole screen of a standalone instance: the first line, the summary, the work in progress,
 // the details of -v and -vv, and last the problems.
 func (t *textPrinter) printInstance(doc status.InstanceDocument) {
-	t.printVerdict(doc.Namespace+"/"+doc.Name, doc.Verdict(t.options.isWide()))
+	t.printFirstLine(doc.Namespace+"/"+doc.Name, doc.FirstLine(t.options.isWide()))
 	t.startSection("Summary")
+	t.printLongReason()
 	t.printRow("Server", "%s", cmp.Or(doc.State, "-"))
 	t.printRow("Applications use", "%s", cmp.Or(doc.Endpoint, "-"))
 

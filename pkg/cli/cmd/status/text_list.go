@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
@@ -58,7 +57,7 @@ func (l *listScreen) writeText(w io.Writer) error {
 		Paint: func(column, cell string, row int) string {
 			switch column {
 			case " ", "PHASE":
-				_, style := levelStyle(l.doc.Items[row].Shown())
+				_, style := levelStyle(l.doc.Items[row].Verdict.Level)
 				return printer.applyStyle(style, cell)
 			}
 
@@ -66,7 +65,7 @@ func (l *listScreen) writeText(w io.Writer) error {
 		},
 	}
 	for _, item := range l.doc.Items {
-		mark, _ := levelStyle(item.Shown())
+		mark, _ := levelStyle(item.Verdict.Level)
 		safe := "-"
 		if item.Type == "AG" {
 			safe = fmt.Sprint(item.SafeTargets)
@@ -76,7 +75,7 @@ func (l *listScreen) writeText(w io.Writer) error {
 			streams.Plain(mark),
 			item.Namespace + "/" + item.Name,
 			item.Type,
-			item.Phase,
+			item.Verdict.Phase,
 			cmp.Or(item.Primary, "-"),
 			item.Ready,
 			safe,
@@ -126,20 +125,11 @@ func (l *listScreen) writeDocument(w io.Writer, compact bool) error {
 // stateFingerprint returns a text that changes whenever the list does, so that a watch can skip repeats.
 func (l *listScreen) stateFingerprint() string { return l.doc.Fingerprint() }
 
-// isSpecUnprocessed is always false, because the rows of a list do not record whether the operator has
-// processed the spec.
-func (l *listScreen) isSpecUnprocessed() bool { return false }
-
-// overallState returns the level and a short description of the worst server, which is sorted first, and the highest
-// exit code of all servers.
-func (l *listScreen) overallState() (status.Level, exit.Code, string) {
-	code := exit.Code(l.doc.ExitCode)
-	if len(l.doc.Items) == 0 {
-		return status.LevelOK, code, "there are no groups or instances"
+// verdicts returns the verdict on each row.
+func (l *listScreen) verdicts() (verdicts []namedVerdict) {
+	for _, item := range l.doc.Items {
+		verdicts = append(verdicts, namedVerdict{Verdict: item.Verdict, name: item.Namespace + "/" + item.Name})
 	}
 
-	worst := l.doc.Items[0]
-	phase := strings.ToLower(status.PhaseDisplayName(worst.Phase))
-
-	return worst.Level, code, fmt.Sprintf("%s/%s is %s", worst.Namespace, worst.Name, phase)
+	return verdicts
 }

@@ -189,10 +189,7 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		t.Errorf("an instance: exit code %d, want 8", d.ExitCode)
 	}
 
-	if _, _, what := (&serverScreen{
-		options:  &Options{},
-		snapshot: status.Snapshot{Instance: &d},
-	}).overallState(); !strings.Contains(what, "full volume") {
+	if what := (status.Snapshot{Instance: &d}).Verdict().State; !strings.Contains(what, "full volume") {
 		t.Errorf("--exit-code says %q", what)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -53,9 +54,8 @@ func (o *Options) watchScreens(ctx context.Context, readScreen func(context.Cont
 				return err
 			}
 
-			level, _, _ := current.overallState()
-			if o.Until == "healthy" && level == status.LevelOK && !current.isSpecUnprocessed() {
-				return o.exitError(current)
+			if verdicts := current.verdicts(); o.Until == "healthy" && !slices.ContainsFunc(verdicts, isUnsettled) {
+				return o.finishWaiting(verdicts)
 			}
 
 		case ctx.Err() != nil: // the select below ends the watch
@@ -93,13 +93,8 @@ func (o *Options) watchEndError(ctx context.Context, lastScreen screen) error {
 		return nil
 	}
 
-	description := "the state could not be read"
-	if lastScreen != nil {
-		_, _, description = lastScreen.overallState()
-		description = "still: " + description
-	}
-
-	return exit.Errorf(exit.Timeout, "", "%s after %s", description, humanize.Duration(o.Timeout))
+	return exit.Errorf(exit.Timeout, "", "timed out after %s: %s",
+		humanize.Duration(o.Timeout), describeLastScreen(lastScreen))
 }
 
 // writeScreen prints the screen as text or as a document, as -o selects.

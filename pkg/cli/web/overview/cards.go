@@ -54,13 +54,19 @@ type problem struct {
 
 // newProblems prepares the status's problems for display. The general entry about backups gets the text and the remedy
 // of the worst backup problem, and a count of the others.
-func newProblems(list []status.Problem, backupStatus status.Backups, now time.Time) (problems []problem) {
+func newProblems(
+	list []status.Problem,
+	backupStatus status.Backups,
+	acceptsWrites bool,
+	now time.Time,
+) (problems []problem) {
 	for _, reported := range list {
 		shown := problem{Problem: reported}
 		if reported.OfBackups() && len(backupStatus.Problems) > 0 {
 			worst := backupStatus.Problems[0]
+			effect := backups.Effect(worst, acceptsWrites, now)
 
-			shown.Message = backups.JoinClauses(backups.ProblemText(worst, now), backups.Effect(worst, false, now))
+			shown.Message = backups.JoinClauses(backups.ProblemText(worst, now), effect)
 			shown.Remedy = worst.Remedy
 			if more := len(backupStatus.Problems) - 1 + backupStatus.MoreProblems; more > 0 {
 				shown.Message += fmt.Sprintf(" (and %d more)", more)

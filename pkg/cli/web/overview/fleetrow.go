@@ -59,12 +59,12 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 			ListRow: item,
 			Key:     item.Namespace + "/" + item.Name,
 			Path:    web.Target{Namespace: item.Namespace, Name: item.Name}.Path(""),
-			Word:    status.PhaseDisplayName(item.Phase),
+			Word:    item.Verdict.Word(),
 			Safe:    "–",
 		},
 	}
-	// Shown turns a healthy server with a problem or with failing backups into a warning.
-	row.Level = item.Shown()
+	// The verdict turns a healthy server with a problem or with failing backups into a warning.
+	row.Level = item.Verdict.Level
 	if item.Level != status.LevelOK {
 		// The sample of a server in trouble counts as older by this much, so that it is refreshed sooner.
 		row.source.headStart = time.Minute

@@ -3,7 +3,6 @@ package overview
 import (
 	"context"
 	_ "embed" // for the templates and the style
-	"fmt"
 	"html/template"
 	"slices"
 	"strings"
@@ -99,7 +98,7 @@ type groupData struct {
 	Target         web.Target
 	Level          status.Level
 	Phase, Primary string
-	Verdict        status.Verdict
+	FirstLine      status.FirstLine
 	Topology       topology
 	Takeover       takeover
 	Restorable     restorable
@@ -116,27 +115,27 @@ type groupData struct {
 
 // newGroupData converts the status of a group or an instance into the data of the Overview page.
 func newGroupData(snapshot status.Snapshot, target web.Target, now time.Time) *groupData {
-	data := &groupData{Target: target, Phase: snapshot.Phase()}
+	data := &groupData{Target: target, Phase: snapshot.Verdict().Phase}
 	if doc := snapshot.Group; doc != nil {
 		data.Primary = doc.Primary
-		data.Verdict = doc.Verdict(now, longWording)
+		data.FirstLine = doc.FirstLine(now, longWording)
 		data.Topology = groupTopology(doc)
 		data.Takeover = groupTakeover(doc, target)
 		data.Recoveries = doc.Recoveries[:min(len(doc.Recoveries), maxDatabases)]
 		data.Seeding = newSeedings(doc)
 		data.Databases = newGrid(doc, target)
 		data.Facts = groupFacts(doc, now)
-		data.setCommonFields(doc.Backups, doc.Problems, doc.Volumes, doc.Errors, now)
+		data.setCommonFields(doc.Backups, doc.Problems, doc.Volumes, doc.Errors, doc.Writable, now)
 
 		return data
 	}
 
 	doc := snapshot.Instance
-	data.Verdict = doc.Verdict(longWording)
+	data.FirstLine = doc.FirstLine(longWording)
 	data.Topology = instanceTopology(doc)
 	data.Takeover = instanceTakeover()
 	data.Facts = instanceFacts(doc, now)
-	data.setCommonFields(doc.Backups, doc.Problems, doc.Volumes, doc.Errors, now)
+	data.setCommonFields(doc.Backups, doc.Problems, doc.Volumes, doc.Errors, doc.Writable, now)
 
 	return data
 }
@@ -147,11 +146,12 @@ func (d *groupData) setCommonFields(
 	problems []status.Problem,
 	volumes []status.Volume,
 	errs []status.ReadError,
+	acceptsWrites bool,
 	now time.Time,
 ) {
-	d.Level = d.Verdict.Level
+	d.Level = d.FirstLine.Level
 	d.Restorable = newRestorable(backupStatus, now)
-	d.Problems = newProblems(problems, backupStatus, now)
+	d.Problems = newProblems(problems, backupStatus, acceptsWrites, now)
 	d.Volumes = newVolumes(volumes)
 
 	for _, e := range errs {
@@ -166,7 +166,7 @@ func (d *groupData) renderView() (web.View, error) {
 	body, err := groupPage.Render(d)
 	sign := map[status.Level]string{status.LevelOK: "✔", status.LevelWarn: "!", status.LevelBad: "✖"}[d.Level]
 
-	return web.View{Body: body, Unseen: d.readFailures, Summary: fmt.Sprintf("%s %s", sign, d.Verdict.Word)}, err
+	return web.View{Body: body, Unseen: d.readFailures, Summary: sign + " " + d.FirstLine.Word()}, err
 }
 
 // longWording selects the texts that the command status prints on a wide terminal.

@@ -65,19 +65,13 @@ func groupTopology(doc *status.Document) (result topology) {
 	return result
 }
 
-// writeService returns the group's Service for writes, with the replicas that it routes to. If the status does not say
-// where it routes, the primary of a writable group is assumed.
+// writeService returns the group's Service for writes, with the replicas that it is known to route to.
 func writeService(doc *status.Document) service {
-	writers := doc.WritesLeadTo
-	if writers == nil && doc.Writable {
-		writers = []string{doc.Primary}
-	}
-
 	write := service{
 		Name:     doc.WriteEndpoint,
 		Purpose:  doc.WritesText(longWording),
 		Tone:     writesTone(doc),
-		routesTo: writers,
+		routesTo: doc.Writers(),
 	}
 	if v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseStandby {
 		write.Purpose = "closed: a standby"
@@ -87,14 +81,9 @@ func writeService(doc *status.Document) service {
 	return write
 }
 
-// readService returns the group's Service for reads, with the replicas that it routes to. If the status does not say
-// where it routes, the readable replicas of a writable group are assumed.
+// readService returns the group's Service for reads, with the replicas that it is known to route to.
 func readService(doc *status.Document) service {
 	read := service{Name: doc.ReadEndpoint, Purpose: "reads", Tone: toneUnknown, routesTo: doc.ReadsLeadTo}
-	if read.routesTo == nil && doc.Primary != "" && doc.Writable {
-		read.routesTo = doc.Readers()
-	}
-
 	if doc.ReadsLeadTo != nil && len(read.routesTo) == 0 {
 		read.Purpose = "reads: routes to no pod"
 	}
@@ -254,7 +243,7 @@ func instanceTopology(doc *status.InstanceDocument) topology {
 	case doc.FullVolume != "":
 		endpoint.Purpose = status.WritesMayFail(doc.FullVolume)
 		endpoint.routesTo = []string{instance.Name}
-	case doc.Writable, v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseRunning && doc.Ready:
+	case doc.Writable, v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseRunning && doc.Level == status.LevelOK:
 		endpoint.Purpose = "writes OK"
 		endpoint.Tone = toneOK
 		endpoint.routesTo = []string{instance.Name}

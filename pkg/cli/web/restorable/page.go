@@ -88,15 +88,18 @@ func (r *reader) readView(ctx context.Context) (web.View, error) {
 	}
 
 	var backupStatus status.Backups
+	var acceptsWrites bool
 
 	var contained ag.Contained
 	var readErrors []status.ReadError
 	if group := snapshot.Group; group != nil {
 		backupStatus = group.Backups
+		acceptsWrites = group.Writable
 		contained = ag.ContainedIf(group.Contained, group.Group)
 		readErrors = group.Errors
 	} else {
 		backupStatus = snapshot.Instance.Backups
+		acceptsWrites = snapshot.Instance.Writable
 	}
 
 	if backupStatus.Mode == v1alpha1.BackupManaged {
@@ -108,7 +111,7 @@ func (r *reader) readView(ctx context.Context) (web.View, error) {
 		return archive.Database{Name: d.Name}.IsSystem() || contained.IsSystemDatabase(d.Name) // restore refuses them
 	})
 
-	return renderView(backupStatus, shown, r.target, r.collector.Source.Clock().Now)
+	return renderView(backupStatus, acceptsWrites, shown, r.target, r.collector.Source.Clock().Now)
 }
 
 // refreshListing updates r.listing, the list of restorable times in the archive. Listing is slow and stores charge for

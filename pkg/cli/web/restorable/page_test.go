@@ -8,11 +8,13 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -125,5 +127,28 @@ func TestRespondingFirst(t *testing.T) {
 	})
 	if !slices.Equal(got, []string{"demo-1", "demo-2", "demo-0"}) {
 		t.Error(got)
+	}
+}
+
+func TestLook_SaysThatWritesContinueOnlyIfTheyDo(t *testing.T) {
+	t.Parallel()
+
+	a, look := open(t)
+	for _, available := range []string{"True", "False"} {
+		a.Change("sqlserverinstances", "prod", "demo", func(u *unstructured.Unstructured) {
+			u.Object["status"] = map[string]any{
+				"conditions": []any{
+					map[string]any{"type": "Available", "status": available},
+					map[string]any{"type": "BackupsHealthy", "status": "False", "reason": "BackupsFailing"},
+				},
+				"backup": map[string]any{"problems": []any{
+					map[string]any{"severity": string(backup.SeverityFailing), "message": "the key is refused"},
+				}},
+			}
+		})
+
+		if page := look(time.Second); strings.Contains(page, "writes continue") != (available == "True") {
+			t.Errorf("Available=%s: %s", available, page)
+		}
 	}
 }

@@ -77,6 +77,7 @@ var verdicts = map[status.BackupState]struct{ level, title string }{
 // answers the page's question how to restore to a chosen moment.
 func renderView(
 	backupStatus status.Backups,
+	acceptsWrites bool,
 	listed listing,
 	target web.Target,
 	clock func() time.Time,
@@ -92,12 +93,12 @@ func renderView(
 		SetUp:       backups.SetUpCommand(target.Self, target.Name),
 		ListCommand: target.Self.Command("backup list", target.Name),
 	}
-	for _, reported := range backupStatus.Problems {
+	for i, reported := range backupStatus.Problems {
 		shown := problem{
 			Level: "unknown",
 			Text:  backups.ProblemText(reported, now),
-			// false leaves out the clause "writes continue".
-			Effect: backups.Effect(reported, false, now),
+			// Only the first problem mentions that writes continue.
+			Effect: backups.Effect(reported, acceptsWrites && i == 0, now),
 			Remedy: reported.Remedy,
 		}
 		if reported.Serious() {
