@@ -7,9 +7,38 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/clock"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
+
+// startObjectControllers runs the controllers of databases and logins until the test ends. They can reach no server.
+func startObjectControllers(t *testing.T, a apiServer, namespace string) {
+	t.Helper()
+
+	mgr, err := NewManager(a.cfg, Options{
+		Namespaces:       []string{namespace},
+		MetricsAddress:   "0",
+		HealthAddress:    "0",
+		severalInProcess: true,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if err := setupDatabasesAndLogins(mgr, loginTasks{}, clock.RealClock{}, func() bool { return false }); err != nil {
+		t.Fatal(err)
+	}
+
+	done := make(chan error, 1)
+	go func() { done <- mgr.Start(t.Context()) }()
+
+	t.Cleanup(func() {
+		if err := <-done; err != nil {
+			t.Error(err)
+		}
+	})
+}
 
 func TestKubectlGet_ShowsTheProblemsOfDatabasesAndLogins(t *testing.T) {
 	t.Parallel()
@@ -17,6 +46,7 @@ func TestKubectlGet_ShowsTheProblemsOfDatabasesAndLogins(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	startController(t, a.cfg, Options{Namespaces: []string{ns}}, &fakeEngine{})
+	startObjectControllers(t, a, ns)
 
 	if err := a.cli.Create(t.Context(), object(t, goodInstance, ns)); err != nil {
 		t.Fatal(err)
