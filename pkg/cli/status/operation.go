@@ -67,7 +67,7 @@ func operationFromStatus(stored *v1alpha1.OperationStatus) *ag.Operation {
 // setPhaseFromOperation sets the phase for a role change that the Lease records but the status does not show yet. The
 // operator writes the status after the Lease, and can exit between the two.
 func (d *Document) setPhaseFromOperation(in Input, op *ag.Operation) {
-	if d.Phase != string(v1alpha1.PhaseHealthy) && d.Phase != string(v1alpha1.PhaseDegraded) {
+	if !isSteadyPhase(d.Phase) {
 		return
 	}
 

@@ -36,7 +36,7 @@ func (d *Document) checkWriteRouting(in Input) {
 		"get endpointslices -n %s -l kubernetes.io/service-name=%s", d.Namespace, in.Group.ListenerName(),
 	))
 
-	if d.Phase == string(v1alpha1.PhaseHealthy) || d.Phase == string(v1alpha1.PhaseDegraded) {
+	if isSteadyPhase(d.Phase) {
 		d.Phase = string(v1alpha1.PhaseDegraded)
 		d.Reason = text
 	}

@@ -1,0 +1,262 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
+)
+
+// AlmostFullPercent is the use of a volume, in percent, from which the verdict names it.
+const AlmostFullPercent = 95
+
+// FirstLine is the first line of status, which must make sense on its own: phase, reason, writes and safe targets.
+type FirstLine struct {
+	Verdict
+	// Reason may be empty. A terminal prints it below if the first line has no room for it.
+	Reason string
+
+	parts           []string
+	reasonComesLast bool
+}
+
+// Text returns the first line of status after the phase: the reason and the other parts, separated by dots.
+func (l FirstLine) Text() string {
+	switch {
+	case l.Reason == "":
+		return strings.Join(l.parts, " · ")
+	case l.reasonComesLast:
+		return strings.Join(slices.Concat(l.parts, []string{l.Reason}), " · ")
+	}
+
+	return strings.Join(slices.Concat([]string{l.Reason}, l.parts), " · ")
+}
+
+// addPart appends a phrase to the first line of status.
+func (l *FirstLine) addPart(format string, args ...any) {
+	l.parts = append(l.parts, fmt.Sprintf(format, args...))
+}
+
+// FirstLine returns the first line of a group's status. What it says depends on the phase: the ready replicas of a
+// healthy group, the progress of a role change, or otherwise the reason and whether writes work. wide selects the
+// longer wording for a wide terminal.
+func (d *Document) FirstLine(now time.Time, wide bool) FirstLine {
+	line := FirstLine{Verdict: d.common().verdict()}
+	switch v1alpha1.Phase(d.Phase) {
+	case v1alpha1.PhaseHealthy:
+		switch {
+		case !d.Writable && d.ExitCode != exitHealthy: // for example, a volume is full
+			line.parts = []string{d.WritesText(wide), "primary " + d.Primary}
+		case wide:
+			line.parts = []string{
+				formatFraction(d.ReadyReplicas, len(d.Replicas)) + " replicas ready",
+				"primary " + d.Primary,
+				d.safeTargetsText(wide),
+			}
+		default:
+			line.parts = []string{
+				formatFraction(d.ReadyReplicas, len(d.Replicas)) + " ready",
+				"primary " + d.Primary,
+				d.safeTargetsText(wide),
+			}
+		}
+	case v1alpha1.PhaseStandby:
+		line.addPart("%s", d.Reason)
+	case v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver:
+		d.addRoleChange(&line, now, wide)
+		line.addPart("%s", d.WritesText(wide))
+	case v1alpha1.PhaseBlocked:
+		line.addPart("%s", d.WritesText(wide))
+		line.Reason = d.blockedText(wide)
+		line.reasonComesLast = true
+	default:
+		line.Reason = verdictReason(d.Reason, d.Doubt, wide)
+		line.addPart("%s", d.WritesText(wide))
+
+		if isImpairedPhase(d.Phase) {
+			line.addPart("%s", d.safeTargetsText(wide))
+		}
+	}
+
+	line.addRisks(d.common())
+	line.addRemarks(d.common(), wide)
+
+	return line
+}
+
+// FirstLine returns the first line of an instance's status: the phase, whether clients can use the
+// server, and any risks.
+// wide selects the longer wording for a wide terminal.
+func (d *InstanceDocument) FirstLine(wide bool) FirstLine {
+	line := FirstLine{
+		Verdict: d.common().verdict(),
+		Reason:  verdictReason(d.Reason, d.Doubt, wide),
+		parts:   []string{"not available"},
+	}
+
+	switch {
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning && d.ExitCode != exitWritesDown:
+		line.Reason = ""
+		line.parts = []string{"ready", "endpoint " + cmp.Or(d.Endpoint, "-")}
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
+		line.Reason = ""
+		line.parts = []string{d.Reason}
+	case d.Writable:
+		line.parts[0] = "writes OK"
+	}
+
+	if d.FullVolume != "" {
+		line.parts[0] = WritesMayFail(d.FullVolume)
+	}
+
+	line.addRisks(d.common())
+	line.addRemarks(d.common(), wide)
+
+	return line
+}
+
+// addRemarks adds to the first line of a healthy server that a change is running. A wide terminal also gets the number
+// of problems, unless all are about backups, which the line already mentions.
+func (l *FirstLine) addRemarks(doc commonParts, wide bool) {
+	if doc.Level != LevelOK {
+		return
+	}
+
+	if l.RunningChange != "" {
+		l.addPart("changing")
+	}
+
+	if wide && len(reasonsExceptBackups(doc.Problems)) > 0 {
+		l.addPart("%s", humanize.Count(len(doc.Problems), "problem"))
+	}
+}
+
+// verdictReason returns the reason for the first line. On a narrow terminal, a doubt is shown without the last phase.
+func verdictReason(reason string, doubt *Doubt, wide bool) string {
+	if doubt != nil && !wide {
+		return doubt.Message
+	}
+
+	return FirstSentence(reason)
+}
+
+// FirstSentence returns the first sentence of a text. It shortens a reason for places that have only one line.
+func FirstSentence(text string) string {
+	line, _, _ := strings.Cut(text, "\n")
+	line, _, _ = strings.Cut(line, ". ")
+
+	return line
+}
+
+// addRisks adds to the first line what the phase does not show: an unavailable database, a volume that is almost full,
+// and failing backups. The volume is left out if the line already names a full one.
+func (l *FirstLine) addRisks(doc commonParts) {
+	if doc.unavailableDatabase != "" {
+		l.addPart("%s", doc.unavailableDatabase)
+	}
+
+	if len(doc.Volumes) > 0 && doc.FullVolume == "" {
+		if fullest := slices.MaxFunc(doc.Volumes, CompareByUsedPercent); fullest.UsedPercent >= AlmostFullPercent {
+			l.addPart("%s volume %d%% full", fullest.Name, fullest.UsedPercent)
+		}
+	}
+
+	if doc.Backups.State == BackupsFailing {
+		l.addPart("backups failing")
+	}
+}
+
+// CompareByUsedPercent orders volumes by their used share.
+func CompareByUsedPercent(a, b Volume) int { return cmp.Compare(a.UsedPercent, b.UsedPercent) }
+
+// safeTargetsText says how many replicas can take over without data loss.
+func (d *Document) safeTargetsText(wide bool) string {
+	switch {
+	case wide:
+		return fmt.Sprintf("%d can take over without data loss", d.SafeTargets)
+	case d.SafeTargets == 1:
+		return "1 safe target"
+	}
+
+	return fmt.Sprintf("%d safe targets", d.SafeTargets)
+}
+
+// addRoleChange adds the old and the new primary of a role change in progress to the line, and how long it has run.
+func (d *Document) addRoleChange(line *FirstLine, now time.Time, wide bool) {
+	op := d.Operation
+	if op == nil {
+		line.Reason = FirstSentence(d.Reason)
+		return
+	}
+
+	line.addPart("%s -> %s", cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
+
+	if op.Started == nil {
+		return
+	}
+
+	elapsed := humanize.Age(now.Sub(*op.Started))
+
+	// The deadline is shown only while it applies. It does not limit the recovery after the promotion. The operator
+	// also waits beyond it while SQL Server is still working on the promotion.
+	hasDeadline := op.Deadline != nil && op.Phase != string(ag.PhasePublishing)
+	awaitedBeyondDeadline := hasDeadline && d.BlockedReason == ag.ReasonPromotionPending && now.After(*op.Deadline)
+
+	if wide && hasDeadline && !awaitedBeyondDeadline {
+		relation := " of at most "
+		if now.After(*op.Deadline) {
+			relation = ", past its limit of "
+		}
+
+		elapsed += relation + humanize.Age(op.Deadline.Sub(*op.Started))
+	}
+
+	line.addPart("%s", elapsed)
+}
+
+// blockedText says in a few words why failover is blocked. A wide terminal gets the title of the reason, and a narrow
+// one gets its shorter name.
+func (d *Document) blockedText(wide bool) string {
+	entry, ok := reasons.Find(d.BlockedReason)
+	switch {
+	case !ok:
+		return FirstSentence(d.Reason)
+	case !wide:
+		return entry.Name
+	}
+
+	return strings.ToLower(entry.Title[:1]) + entry.Title[1:]
+}
+
+// WritesText says whether clients can write: "writes OK", "writes down for 31s".
+func (d *Document) WritesText(wide bool) string {
+	switch {
+	case d.FullVolume != "":
+		return WritesMayFail(d.FullVolume)
+	case d.Writable:
+		return "writes OK"
+	case d.WritesDownSeconds != nil && wide:
+		return "writes down for " + humanize.Age(time.Duration(*d.WritesDownSeconds*float64(time.Second)))
+	case d.WritesDownSeconds != nil:
+		return "writes down " + humanize.Age(time.Duration(*d.WritesDownSeconds*float64(time.Second)))
+	case !d.WritesKnown:
+		return "writes unknown"
+	// From here on, writes are known to be down, but not since when.
+	case isImpairedPhase(d.Phase) || (d.Operation != nil && d.Operation.From != ""):
+		return "writes down"
+	// In the phases Unattended and Unknown the status is not trusted, so only the roles of the replicas
+	// are left to judge by.
+	case d.Phase != PhaseUnattended && d.Phase != PhaseUnknown:
+		return "no writes yet"
+	case !slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool { return r.Role != "?" }):
+		return "no server responds"
+	}
+
+	return "writes down"
+}
