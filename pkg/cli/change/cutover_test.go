@@ -25,6 +25,8 @@ type cutoverSites struct {
 
 	// refusal is what the source's operator answers to a closure.
 	refusal string
+	// isSilent is true if the source's operator gives no answer.
+	isSilent bool
 
 	mu sync.Mutex
 	// steps are the writes of the plugin.
@@ -116,7 +118,9 @@ func (s *cutoverSites) start(t *testing.T, waiting string) *clitest.API {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 
-		if g.Namespace == "east" {
+		if g.Namespace == "east" && s.isSilent {
+			s.steps = append(s.steps, obeySource(g.DeepCopy()))
+		} else if g.Namespace == "east" {
 			if closure := v1alpha1.Closed(g.Annotations); closure != nil {
 				g.Status.Backup.Closure = &v1alpha1.ClosureStatus{ID: closure.ID, Refusal: s.refusal}
 			}
@@ -157,6 +161,13 @@ func TestCutover(t *testing.T) {
 			steps:   "hold Begun Final",
 			code:    exit.Timeout,
 			says:    "reopen sales -n east --context test",
+		},
+		"without an answer the source stays open": {
+			change: func(s *cutoverSites) { s.isSilent = true },
+			args:   planned + " --timeout 1s",
+			steps:  "hold Begun reopened",
+			code:   exit.Timeout,
+			says:   "the source was not closed",
 		},
 		"dry run": {args: planned + " --dry-run", says: "straight to a pod"},
 		"an excluded database needs the name": {

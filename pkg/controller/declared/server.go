@@ -109,12 +109,18 @@ func (s Server) withPod(ctx context.Context, c client.Reader) (Server, error) {
 // whyNoTasks returns why the server cannot receive tasks now, or "".
 func (s Server) whyNoTasks(annotations map[string]string) string {
 	_, paused := v1alpha1.Paused(annotations)
+
+	// An older CRD drops the answer to a closure, so that only this condition shows it.
+	available := meta.FindStatusCondition(s.Status().Conditions, v1alpha1.ConditionAvailable)
+	isShownClosed := available != nil && available.Reason == v1alpha1.ReasonClosedForCutover &&
+		v1alpha1.Closed(annotations) != nil
+
 	switch {
 	case s.IsGone:
 		return s.Key.Name + " is being deleted"
 	case paused:
 		return s.Key.Name + " is paused"
-	case v1alpha1.IsClosed(annotations, s.Status().Backup):
+	case v1alpha1.IsClosed(annotations, s.Status().Backup), isShownClosed:
 		return s.Key.Name + " is closed for a cutover"
 	case s.Restoring():
 		return s.Key.Name + " is being restored"

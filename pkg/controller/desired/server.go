@@ -28,6 +28,8 @@ type Server struct {
 	VolumesBeingRemoved map[string][]v1alpha1.VolumeKind
 	// Directory is the last spec.activeDirectory whose keytab was usable, or nil.
 	Directory *directory.Domain
+	// ClosesUnchecked is true if the CRD is too old to store the answer to a closure, which then takes effect at once.
+	ClosesUnchecked bool
 }
 
 // For returns the Server of an availability group or a standalone instance.
@@ -172,7 +174,13 @@ func mergeMaps(base, overrides map[string]string) map[string]string {
 func (s Server) MemoryLimitMB() int64 { return s.Spec.MemoryLimitMB() }
 
 // Closed reports whether a cutover has closed the server.
-func (s Server) Closed() bool { return v1alpha1.IsClosed(s.Meta().Annotations, s.Status().Backup) }
+func (s Server) Closed() bool {
+	if s.ClosesUnchecked {
+		return v1alpha1.Closed(s.Meta().Annotations) != nil
+	}
+
+	return v1alpha1.IsClosed(s.Meta().Annotations, s.Status().Backup)
+}
 
 // RestoreUnfinished reports whether a restore of the whole server is in progress, including its last phase, in which
 // the databases join the group.

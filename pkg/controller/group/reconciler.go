@@ -149,7 +149,7 @@ func (r *Reconciler) runUpkeep(
 	// Collect the inputs of the phases, which create and update the objects.
 	sc.Restart = scope.GroupRestart(group)
 	sc.ReadersLabeled = r.readerMemory.Settled(group.UID, r.Clock.Now())
-	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerAvailabilityGroup")
+	sc.NoteMissingFields(r.MissingFields(ctx, "SQLServerAvailabilityGroup"))
 	sc.RestartRefused = scope.RestartRefusal(sc.Restart, group)
 
 	err := errors.Join(scope.LoadGroupConfig(group, sc), r.Phases.Run(ctx, sc))

@@ -108,7 +108,7 @@ func (r *Reconciler) reconcileObjects(
 	sc.ManagerSnapshot = r.measureVolumes(ctx, sc, instance)
 	sc.Restart = scope.InstanceRestart(instance)
 	sc.NoteWindow(now) // spec.restartWindow
-	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerInstance")
+	sc.NoteMissingFields(r.MissingFields(ctx, "SQLServerInstance"))
 
 	err := errors.Join(scope.LoadInstanceConfig(instance, sc), r.Phases.Run(ctx, sc))
 	if err == nil {

@@ -101,7 +101,10 @@ func fillFromEngineReport(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGr
 	}
 
 	fillLeaseRecord(f, status)
-	status.Blocks = currentBlocks(f, status.Blocks)
+
+	if f.Scope.Stores("status.blocks") {
+		status.Blocks = currentBlocks(f, status.Blocks)
+	}
 }
 
 // fillPrimary writes the primary and its version, or clears the primary if the group is known to have none.
@@ -347,7 +350,7 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 
 	// A group that is closed for a cutover has no route on purpose, and the status must say so.
 	if f.MissingRoute != nil {
-		if closed := closedForCutoverVerdict(f.Group, f.Group.Status.Backup, f.MissingRoute.Verdict); closed != nil {
+		if closed := closedForCutoverVerdict(f.Scope, f.Group, f.MissingRoute.Verdict); closed != nil {
 			f.MissingRoute = &CutOff{Verdict: *closed}
 		}
 	}

@@ -89,7 +89,7 @@ func (f InstanceFacts) isUp() bool {
 func (f InstanceFacts) judgeAvailable(configured Verdict, endpoint string) Verdict {
 	// MissingRoute is set while the Service is not known to route to the pod. That is intended during a cutover.
 	if f.MissingRoute != nil {
-		if closed := closedForCutoverVerdict(f.Instance, f.Instance.Status.Backup, *f.MissingRoute); closed != nil {
+		if closed := closedForCutoverVerdict(f.Scope, f.Instance, *f.MissingRoute); closed != nil {
 			return *closed
 		}
 

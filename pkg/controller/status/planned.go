@@ -19,7 +19,7 @@ import (
 // the facts. status must have its conditions and its phase.
 func (f GroupFacts) fillPlannedWork(stored, status *groupStatus) {
 	switch {
-	case !f.mayHavePlannedWork(status):
+	case !f.Scope.Stores("status.plannedWork"), !f.mayHavePlannedWork(status):
 		status.PlannedWork = nil
 	case f.Report == nil:
 		f.keepPlannedWorkBriefly(status)
@@ -72,12 +72,16 @@ func (f GroupFacts) judgePlannedWork(stored, status *groupStatus) {
 	}
 }
 
-// hadFault reports whether a fault has disturbed the planned work, or a replica had one before the work began. A
+// hadFault reports whether a fault has disturbed the planned work, or the group had one before the work began. A
 // replica that is recovering from a fault looks like one that follows a plan, so the group stays Degraded until it is
 // healthy.
 func hadFault(stored *groupStatus) bool {
 	if stored.PlannedWork != nil {
 		return !stored.PlannedWork.AsPlanned
+	}
+
+	if stored.Phase == v1alpha1.PhaseDegraded && !showsCreation(stored) {
+		return true
 	}
 
 	reason := FindCondition(stored.Conditions, v1alpha1.ConditionHealthy).Reason
@@ -240,6 +244,11 @@ func (p plan) describeReplica(replica *ag.Replica) string {
 func ExpectSwitchover(group *v1alpha1.SQLServerAvailabilityGroup, writes ag.Writes, now time.Time) {
 	status := &group.Status
 
+	// An older CRD drops status.plannedWork.
+	if meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionDefinitionOutdated) {
+		return
+	}
+
 	hasNoFault := status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhaseProgressing
 	if !hasNoFault || writes.State == ag.WritesBlocked || !isPrimaryAskedToMove(group) {
 		return
@@ -257,14 +266,15 @@ func ExpectSwitchover(group *v1alpha1.SQLServerAvailabilityGroup, writes ag.Writ
 	}
 }
 
-// isPrimaryAskedToMove reports whether a request, a rollout or a drain is about to cause a switchover.
+// isPrimaryAskedToMove reports whether a request, a rollout or a drain is about to cause a switchover. A rollout
+// names no replica while it waits.
 func isPrimaryAskedToMove(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 	status := &group.Status
 
 	request := server.Of(group).PendingRequest()
 	isRequested := request != nil && request.Kind == v1alpha1.RequestFailover
 	isReplaced := status.Rollout != nil && status.Rollout.Replica == status.PrimaryReplica
-	isDrained := status.Drain != nil &&
+	isDrained := status.Drain != nil && status.Drain.BlockedSince == nil &&
 		slices.Contains(status.Drain.Nodes, storedReplica(status, status.PrimaryReplica).Node)
 
 	return isRequested || isReplaced || isDrained

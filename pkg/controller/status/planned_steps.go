@@ -124,7 +124,9 @@ func (f GroupFacts) isInTrouble(name string) bool {
 }
 
 // isBeingCreated reports whether the group has not been healthy yet since its creation.
-func isBeingCreated(_ GroupFacts, stored *groupStatus, _ string) bool {
+func isBeingCreated(_ GroupFacts, stored *groupStatus, _ string) bool { return showsCreation(stored) }
+
+func showsCreation(stored *groupStatus) bool {
 	progressing := FindCondition(stored.Conditions, v1alpha1.ConditionProgressing)
 	creationReasons := []string{
 		v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized, v1alpha1.ReasonRestoringServer,

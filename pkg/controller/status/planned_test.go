@@ -388,12 +388,20 @@ func TestPlannedWork_ExcusesNothingElse(t *testing.T) {
 	aborted := func(f *GroupFacts) { f.Report.Authority.Operation.AbortReason = "too late" }
 	fenced := func(f *GroupFacts) { f.Report.Snapshot.Find("shop-1").Fenced = true }
 
+	newPodDeleted := func(f *GroupFacts) {
+		f.Scope.Pods["shop-1"].UID = "new"
+		f.Scope.Pods["shop-1"].CreationTimestamp = metav1.NewTime(f.Now)
+		isStopping("shop-1")(f)
+	}
+
 	stopped := []deviation{replacing("shop-1"), isDown("shop-1")}
 	stoppedAnd := func(more deviation) []deviation { return append(slices.Clone(stopped), more) }
 
 	for name, passes := range map[string][][]deviation{
 		"the new pod crashes":       {stopped, stoppedAnd(crashed)},
 		"the new pod fits no node":  {stopped, stoppedAnd(hasProblem("shop-1", v1alpha1.ReasonUnschedulable))},
+		"the new pod is deleted":    {stopped, stoppedAnd(newPodDeleted)},
+		"the added pod is deleted":  {{adding, isDown("shop-1")}, {isDown("shop-1"), newPodDeleted}},
 		"the replica is fenced":     {stopped, stoppedAnd(fenced)},
 		"commits are blocked":       {stopped, stoppedAnd(blocked)},
 		"another one falls behind":  {stopped, stoppedAnd(isDisconnected("shop-2"))},
@@ -424,6 +432,95 @@ func TestPlannedWork_ASwitchoverDoesNotHideAnEarlierFault(t *testing.T) {
 
 	if w.status.Phase != v1alpha1.PhaseDegraded {
 		t.Errorf("phase %s", w.status.Phase)
+	}
+}
+
+func TestPlannedWork_ScalingDoesNotHideAnEarlierFault(t *testing.T) {
+	t.Parallel()
+
+	w := groupAfter("scale up", nil)
+	w.pass(noSafeTarget)
+	w.pass(adding, isDown("shop-1"))
+
+	if w.status.Phase != v1alpha1.PhaseDegraded {
+		t.Errorf("phase %s", w.status.Phase)
+	}
+}
+
+func TestPlannedWork_EndsWithADoubtAboutWrites(t *testing.T) {
+	t.Parallel()
+
+	w := groupAfter("scale up", plannedWork()["scale up"])
+	MarkWritesUncertain(&w.status, ag.Writes{State: ag.WritesNoPrimary, Why: "offline"}, w.now)
+
+	if w.status.PlannedWork.GoesAsPlanned() {
+		t.Errorf("goes as planned in phase %s", w.status.Phase)
+	}
+}
+
+func TestExpectSwitchover_LeavesTheStatusAlone(t *testing.T) {
+	t.Parallel()
+
+	drain := v1alpha1.DrainStatus{Nodes: []string{"node-shop-0"}}
+
+	for name, change := range map[string]func(*groupStatus){
+		"a rollout waits": func(s *groupStatus) {
+			s.Rollout = &v1alpha1.RolloutStatus{WaitingSince: &metav1.Time{Time: statustest.Now}}
+		},
+		"a drain is blocked": func(s *groupStatus) {
+			s.Drain = drain.DeepCopy()
+			s.Drain.BlockedSince = &metav1.Time{Time: statustest.Now}
+		},
+		"the CRD is older": func(s *groupStatus) {
+			s.Drain = drain.DeepCopy()
+			s.Conditions = []metav1.Condition{
+				{Type: v1alpha1.ConditionDefinitionOutdated, Status: metav1.ConditionTrue},
+			}
+		},
+	} {
+		group := healthyGroupFacts().Group
+		group.Status = groupAfter(name, nil).status
+		change(&group.Status)
+
+		ExpectSwitchover(group, ag.Writes{State: ag.WritesNoPrimary}, statustest.Now)
+
+		if group.Status.Phase != v1alpha1.PhaseHealthy {
+			t.Errorf("%s: phase %s", name, group.Status.Phase)
+		}
+	}
+}
+
+func TestAnOlderCRDGetsNoFieldThatItDrops(t *testing.T) {
+	t.Parallel()
+
+	w := groupAfter("scale up", nil)
+	w.pass(adding, isDown("shop-1"), func(f *GroupFacts) {
+		f.Scope.MissingFields = []string{"status.blocks", "status.plannedWork"}
+		f.Report.Decision.Blocks = []ag.Block{{Reason: ag.ReasonCommitsWait}}
+	})
+
+	if w.status.Phase != v1alpha1.PhaseDegraded || w.status.PlannedWork != nil || w.status.Blocks != nil {
+		t.Errorf("phase %s, work %+v, blocks %+v", w.status.Phase, w.status.PlannedWork, w.status.Blocks)
+	}
+}
+
+func TestAnOlderCRDClosesASourceWithoutAnAnswer(t *testing.T) {
+	t.Parallel()
+
+	for missing, wantClosed := range map[string]bool{"status.backup.closure": true, "status.blocks": false} {
+		f := healthyGroupFacts()
+		closure := v1alpha1.Closure{ID: "a", Stage: v1alpha1.ClosureBegun}
+		f.Group.Annotations = map[string]string{v1alpha1.AnnotationClosed: closure.String()}
+		f.Scope.NoteMissingFields([]string{missing}, true)
+		withoutEndpoints(&f)
+
+		available := FindCondition(statusOf(f).Conditions, v1alpha1.ConditionAvailable)
+
+		isShownClosed := available.Reason == v1alpha1.ReasonClosedForCutover
+		if f.Scope.Server.Closed() != wantClosed || isShownClosed != wantClosed {
+			t.Errorf("without %s: closed is %t, and Available says %s",
+				missing, f.Scope.Server.Closed(), available.Reason)
+		}
 	}
 }
 
@@ -474,13 +571,19 @@ func TestPlannedWork_AMissingBackupWarnsOnlyWhenItIsNews(t *testing.T) {
 		return []metav1.Condition{{Type: v1alpha1.ConditionDatabasesBackedUp, Status: status}}
 	}
 
-	for stored, want := range map[metav1.ConditionStatus]string{
-		metav1.ConditionUnknown: corev1.EventTypeNormal,
-		metav1.ConditionTrue:    corev1.EventTypeWarning,
+	for _, c := range []struct {
+		stored, progressing metav1.ConditionStatus
+		want                string
+	}{
+		{stored: metav1.ConditionUnknown, progressing: metav1.ConditionTrue, want: corev1.EventTypeNormal},
+		{stored: metav1.ConditionUnknown, progressing: metav1.ConditionFalse, want: corev1.EventTypeWarning},
+		{stored: metav1.ConditionTrue, progressing: metav1.ConditionTrue, want: corev1.EventTypeWarning},
 	} {
-		got := events.Transitions(backedUp(stored), backedUp(metav1.ConditionFalse), "", "", "")
-		if len(got) != 1 || got[0].Kind != want {
-			t.Errorf("after %s: %+v, want one %s event", stored, got, want)
+		progressing := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: c.progressing}
+
+		got := events.Transitions(backedUp(c.stored), append(backedUp(metav1.ConditionFalse), progressing), "", "", "")
+		if len(got) != 1 || got[0].Kind != c.want {
+			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
 }

@@ -7,7 +7,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
 // isStandbyReason reports whether a reason of the condition Restored is that of a standby that has its first backups.
@@ -20,11 +23,15 @@ func isStandbyReason(reason string) bool {
 // closedForCutoverVerdict explains a missing route to a server that was closed on purpose, for a cutover to its
 // standby. The message has the command that reopens the server. It returns nil if the server is not closed, or if the
 // route is only unknown.
-func closedForCutoverVerdict(resource metav1.Object, backups *v1alpha1.BackupStatus, routeVerdict Verdict) *Verdict {
-	closure := v1alpha1.Closed(resource.GetAnnotations())
-	if !v1alpha1.IsClosed(resource.GetAnnotations(), backups) || routeVerdict.status != metav1.ConditionFalse {
+func closedForCutoverVerdict(sc *scope.Scope, resource server.Object, routeVerdict Verdict) *Verdict {
+	latest := desired.For(resource) // the scope's copy can have an older status
+	latest.ClosesUnchecked = sc.Server.ClosesUnchecked
+
+	if !latest.Closed() || routeVerdict.status != metav1.ConditionFalse {
 		return nil
 	}
+
+	closure := v1alpha1.Closed(resource.GetAnnotations())
 
 	standby := cmp.Or(closure.Standby, "a standby")
 	text := "closed for a cutover to " + standby + ", which has not opened. To undo that"

@@ -124,6 +124,10 @@ func MarkWritesUncertain(
 	if status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhaseDegraded || disturbsPlan {
 		status.Phase = v1alpha1.PhaseDegraded
 		status.Reason = writes.Why
+
+		if status.PlannedWork != nil {
+			status.PlannedWork.AsPlanned = false
+		}
 	}
 
 	conditions.SummarizeGroup(status, status.Conditions, now)

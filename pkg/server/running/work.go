@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // Work is one thing that has begun and not ended.
@@ -144,12 +145,24 @@ func workOfServer(view server.View) (all []Work) {
 		all = append(all, Work{Kind: Restore, Message: "the server is being restored"})
 	}
 
-	if closure := v1alpha1.Closed(view.Meta().Annotations); closure != nil &&
-		closure.Stage != v1alpha1.ClosureHandedOver {
+	if isCuttingOver(view) {
 		all = append(all, Work{Kind: Cutover, Message: "the server is closed for a cutover"})
 	}
 
 	return all
+}
+
+// isCuttingOver reports whether the server is closed or can still close, and its standby has not taken over yet.
+func isCuttingOver(view server.View) bool {
+	closure := v1alpha1.Closed(view.Meta().Annotations)
+	if closure == nil {
+		return false
+	}
+
+	answer := view.Status().Backup.AnswerTo(closure)
+	isRefused := closure.Stage == v1alpha1.ClosureBegun && answer != nil && answer.Refusal != ""
+
+	return !isRefused && closure.Stage != v1alpha1.ClosureHandedOver
 }
 
 // workOfRollout returns the rollout or the scaling that the condition RollingChange shows, or nil.
@@ -209,9 +222,7 @@ func workOfReplica(facts Facts, name, state string) (all []Work) {
 			Kind:    Seeding,
 			Replica: name,
 			Message: name + " is being seeded",
-			Idle: meta.IsStatusConditionTrue(
-				facts.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked,
-			),
+			Idle:    isSeedingBlocked(facts.Server.Group, name),
 		})
 	}
 
@@ -242,6 +253,23 @@ func workOfReplica(facts Facts, name, state string) (all []Work) {
 	}
 
 	return all
+}
+
+// isSeedingBlocked reports whether the seeding of a replica cannot be expected to end without a person.
+func isSeedingBlocked(group *v1alpha1.SQLServerAvailabilityGroup, replica string) bool {
+	blocked := conditionOrZero(group.Status.Conditions, v1alpha1.ConditionRecoveryBlocked)
+	if blocked.Status != metav1.ConditionTrue {
+		return false
+	}
+
+	// A suspended copy holds up no other replica.
+	if blocked.Reason != ag.ReasonCopySuspended {
+		return true
+	}
+
+	return slices.ContainsFunc(group.Status.Blocks, func(block v1alpha1.CurrentBlock) bool {
+		return block.Replica == replica && block.WaitsFor == v1alpha1.WaitsForUser
+	})
 }
 
 // workOfDatabase returns the replacement, import, restore or run of init scripts that is in progress for one

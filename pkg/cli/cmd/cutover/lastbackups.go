@@ -2,7 +2,9 @@ package cutover
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -12,6 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
+
+// withdrawTimeout is the deadline for removing a closure after the command's own timeout.
+const withdrawTimeout = 10 * time.Second
 
 // askSourcePrimary reads the report of the source's primary into c.report. That stays empty if it does not respond.
 func (c *plannedCutover) askSourcePrimary(ctx context.Context) error {
@@ -104,6 +109,28 @@ func (c *plannedCutover) withdrawRefusedClosure(ctx context.Context, refusal clo
 	}
 
 	return refuseToClose("see "+c.source.Command("status", c.source.Name), string(refusal))
+}
+
+// withdrawUnansweredClosure removes a closure that has not taken effect in time, so that the source cannot close when
+// nothing waits to open the standby. If that fails, c.closure keeps its stage, and the hint names the ways on.
+func (c *plannedCutover) withdrawUnansweredClosure(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawTimeout)
+	defer cancel()
+
+	err := setClosure(ctx, c.source, "reopen", "", func(object client.Object) error {
+		source := backups.OfServer(object)
+		if v1alpha1.IsClosed(source.GetAnnotations(), &source.Status) {
+			return errors.New("its operator has accepted it")
+		}
+
+		return c.checkClosureUnchanged(source)
+	})
+	if err != nil {
+		c.progress.Warn("the request to close stays on the source: %v", err)
+		return
+	}
+
+	c.closure.Stage = ""
 }
 
 // checkAgain repeats the check of the last backups with a new report of the source's primary.

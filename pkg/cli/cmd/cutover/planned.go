@@ -85,6 +85,10 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 		return c.withdrawRefusedClosure(ctx, refused)
 	}
 
+	if exit.Of(err) == exit.Timeout && c.closure.Stage == v1alpha1.ClosureBegun {
+		c.withdrawUnansweredClosure(ctx)
+	}
+
 	if err == nil {
 		err = c.sendRequest(ctx, openStandby)
 	}

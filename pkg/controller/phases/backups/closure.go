@@ -21,7 +21,7 @@ func (r *Reconciler) answerClosure(sc *scope.Scope, observed facts) *v1alpha1.Cl
 	answer := observed.server.Status().Backup.AnswerTo(closure)
 
 	needsAnswer := closure != nil && closure.Stage == v1alpha1.ClosureBegun && answer == nil
-	if !needsAnswer || sc.Paused {
+	if !needsAnswer || sc.Paused || sc.Server.ClosesUnchecked {
 		return answer
 	}
 
@@ -59,21 +59,14 @@ func withClosureAnswer(status *v1alpha1.BackupStatus, answer *v1alpha1.ClosureSt
 // judgeClosure returns why the server must not be closed for a cutover, or "". isDecided is false until the primary has
 // checked its databases for this closure.
 func (f facts) judgeClosure(closureID string) (refusal string, isDecided bool) {
-	if len(f.Replicas) == 0 { // This pass has not checked the servers.
+	// Silence is no reason to refuse: an older instance manager would go on ending the sessions of clients.
+	primary := f.respondingPrimary()
+	if primary == nil || primary.Manager.Archive == nil {
 		return "", false
 	}
 
-	primary := f.respondingPrimary()
-	if primary == nil {
-		return "it has no primary that responds", true
-	}
-
 	summary := primary.Manager.Archive
-
-	switch {
-	case summary == nil:
-		return primary.Name + " reports no backups", true
-	case summary.ClosureCheck == nil:
+	if summary.ClosureCheck == nil {
 		// An older instance manager checks nothing, and ends the sessions of clients in any case.
 		return "", true
 	}
