@@ -131,6 +131,11 @@ func (c *Call) AddSuccessors(plan *Plan, when string, outcome forecast.Outcome) 
 		return
 	}
 
+	if outcome.IsUnchecked {
+		plan.Add("failover", "not checked: the status does not say which replicas can take over")
+		return
+	}
+
 	if len(outcome.Successors) > 0 {
 		plan.Add("failover", "%s %s", when, describeSuccessors(outcome))
 		return

@@ -38,6 +38,8 @@ type Outcome struct {
 	RequiredSecondaries int
 	// Successors are the replicas that can take over without data loss if the primary fails.
 	Successors []string
+	// IsUnchecked is true if the status has no verdicts, so that no replica is known to be a successor.
+	IsUnchecked bool
 	// OnlyOnRequest is true if they do so only when a person asks.
 	OnlyOnRequest bool
 	// WhyNoSuccessor says why there is none. It may cite safety rules, and is "" if there is no secondary.
@@ -60,6 +62,7 @@ func (s State) Outcome() Outcome {
 		MaxPause:            s.input.Policy.RelaxAfter,
 		RequiredSecondaries: int(primary.Local.RequiredToCommit),
 		OnlyOnRequest:       !s.input.Policy.AutoFailover,
+		IsUnchecked:         s.isUnchecked,
 	}
 
 	// The instance manager adapts the commit rule even while the group is paused.
@@ -74,7 +77,7 @@ func (s State) Outcome() Outcome {
 	}
 
 	for _, readiness := range pass.Decision.Readiness {
-		if canTakeOver(readiness) {
+		if canTakeOver(readiness) && !s.isUnchecked {
 			outcome.Successors = append(outcome.Successors, readiness.Replica)
 		}
 	}

@@ -18,6 +18,10 @@ type Answer struct {
 	IsForced bool
 	// Refusal says why the request would be refused, and may cite safety rules. Reason is its code.
 	Refusal, Reason string
+	// RestsOnSpec is true if the refusal follows from the spec or a fence, and so holds whatever the status says.
+	RestsOnSpec bool
+	// Objection is what the operator last had against forcing the target. It may not hold once there is a request.
+	Objection string
 	// After is the state once the request is done.
 	After State
 	// IsBestCase is true if no primary reports on the secondaries now, so that After assumes that all of them catch up.
@@ -28,8 +32,16 @@ type Answer struct {
 // matter.
 func (s State) Request(request ag.Request) Answer {
 	target := s.replica(request.Target)
-	if why := s.whyTargetIsRuledOut(target, request.AllowDataLoss); why != "" {
-		return Answer{Refusal: target.Name + ": " + why, Reason: ag.ReasonNoSafeCandidate, After: s}
+	if why := s.whyTargetIsRuledOut(target); why != "" {
+		return Answer{Refusal: target.Name + ": " + why, Reason: ag.ReasonNoSafeCandidate, RestsOnSpec: true, After: s}
+	}
+
+	if why := s.forceRefusals[request.Target]; why != "" && request.AllowDataLoss && target != s.primary() {
+		if acceptsAnyLoss(request) {
+			return Answer{Objection: why, After: s}
+		}
+
+		return Answer{Refusal: request.Target + ": " + why, Reason: ag.ReasonNoSafeCandidate, After: s}
 	}
 
 	// The status has too little about a role change in progress to continue it.
@@ -67,22 +79,31 @@ func (s State) Request(request ag.Request) Answer {
 
 // whyTargetIsRuledOut returns a reason against the target that holds whatever else the group is doing, or "". target is
 // nil if the request names none.
-func (s State) whyTargetIsRuledOut(target *ag.Replica, allowsDataLoss bool) string {
+func (s State) whyTargetIsRuledOut(target *ag.Replica) string {
 	switch {
 	case target == nil || target == s.primary():
 		return ""
 	case target.Fenced: // The decision would only say that it does not respond.
 		return "it is fenced"
-	case allowsDataLoss:
-		return s.forceRefusals[target.Name]
+	case target.Mode == ag.ModeConfigurationOnly:
+		return "it is a configuration-only replica, which has no data"
 	}
 
 	return ""
 }
 
+// acceptsAnyLoss reports whether the request is for a forced failover without a limit.
+func acceptsAnyLoss(request ag.Request) bool {
+	return request.AllowDataLoss && request.MaxLossSeconds == 0
+}
+
 // operatorMayKnowBetter reports whether a refusal may only be due to what the status leaves out. The request must then
 // be sent, because a plugin that refuses wrongly would keep a person from ending an outage.
 func (s State) operatorMayKnowBetter(request ag.Request, reason string) bool {
+	if acceptsAnyLoss(request) {
+		return true
+	}
+
 	if reason == ag.ReasonDataLossNotBounded || reason == ag.ReasonAutomaticFailoverOff {
 		return false
 	}

@@ -21,6 +21,8 @@ type State struct {
 	readyReplicas []string
 	// manualReplicas names those that it has found fit, but promotes only by name.
 	manualReplicas []string
+	// isUnchecked is true if the status has no verdict on any replica.
+	isUnchecked bool
 }
 
 // OfPass returns the state that a pass of the engine has observed.

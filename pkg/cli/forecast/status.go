@@ -21,6 +21,17 @@ const (
 // unnamedDatabase stands for all databases of a group whose status names none, because none is behind.
 const unnamedDatabase = "of the group"
 
+// notChecked stands for the refusal of a replica while the status has no verdicts.
+const notChecked = "the operator has not checked it"
+
+// HasVerdicts reports whether the status says who can take over. The operator withdraws all its verdicts when it cannot
+// check the group.
+func HasVerdicts(group *v1alpha1.SQLServerAvailabilityGroup) bool {
+	return slices.ContainsFunc(group.Status.ReplicaStatuses, func(status v1alpha1.ReplicaStatus) bool {
+		return status.FailoverReady || status.FailoverRefusal != ""
+	})
+}
+
 // Of returns the state of a group according to its spec and status.
 //
 // The status has less than the operator sees. What it leaves out is taken to be in order, unless the operator's verdict
@@ -35,6 +46,7 @@ func Of(group *v1alpha1.SQLServerAvailabilityGroup) State {
 		input:               decide.Input{Policy: policy, Authority: authorityOf(group, policy)},
 		unexplainedRefusals: map[string]string{},
 		forceRefusals:       map[string]string{},
+		isUnchecked:         !HasVerdicts(group),
 	}
 
 	for _, spec := range policy.Replicas {
@@ -247,6 +259,10 @@ func (s *State) adoptRefusal(rebuilt ag.Readiness, storedRefusal string) {
 	replica := s.replica(rebuilt.Replica)
 	if !replica.Local.Responded() || blamesReplica(rebuilt.Rule, rebuilt.Message) {
 		return
+	}
+
+	if s.isUnchecked {
+		storedRefusal = notChecked
 	}
 
 	rule, why := ag.SplitRefusal(storedRefusal)

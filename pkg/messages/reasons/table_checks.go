@@ -259,7 +259,7 @@ func checkEntries() []Entry {
 			Summary: "No replica can take over. If the primary is lost now, writes stop until a replica is back or " +
 				"a person acts.",
 			Look: nil,
-			Do:   []string{"See which rule refuses each replica: kubectl mssql failover NAME --dry-run"},
+			Do:   []string{"See which rule refuses each replica: kubectl mssql failover NAME --dry-run -v"},
 		},
 		{
 			Code:  "MSSQL5203",

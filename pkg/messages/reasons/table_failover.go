@@ -8,7 +8,7 @@ func failoverEntries() []Entry {
 		noneToForce = "If no replica can be forced: kubectl mssql explain NoSafeCandidate"
 		taint       = "kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 	)
-	dry := []string{"See which rule refuses each replica: kubectl mssql failover NAME --dry-run"}
+	dry := []string{"See which rule refuses each replica: kubectl mssql failover NAME --dry-run -v"}
 
 	return []Entry{
 		{

@@ -27,6 +27,7 @@ import (
 // plugin runs commands against an API server that has one group.
 type plugin struct {
 	t          *testing.T
+	api        *clitest.API
 	kubeconfig string
 }
 
@@ -47,7 +48,7 @@ func pluginFor(t *testing.T, group *v1alpha1.SQLServerAvailabilityGroup) plugin 
 		})
 	}
 
-	return plugin{t: t, kubeconfig: api.Kubeconfig(t, t.TempDir(), "prod")}
+	return plugin{t: t, api: api, kubeconfig: api.Kubeconfig(t, t.TempDir(), "prod")}
 }
 
 // run returns the exit code of a command without a terminal, its standard output and its standard error.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -130,6 +131,17 @@ func (o *Options) adoptObservation(report agops.Report) {
 
 	state := forecast.OfPass(report.Pass())
 	o.observedState = &state
+	o.isRecordLost = findsRecordLost(report)
+}
+
+// findsRecordLost reports whether the Lease is missing, or the engine has found that it is foreign or outdated.
+func findsRecordLost(report agops.Report) bool {
+	waitsToRecreate := slices.ContainsFunc(report.Decision.Blocks,
+		func(block ag.Block) bool { return block.Reason == ag.ReasonAuthorityLost })
+	wouldRecreate := slices.ContainsFunc(report.Decision.Events,
+		func(event ag.Event) bool { return event.Reason == ag.ReasonAuthorityLost })
+
+	return !report.Authority.Exists || waitsToRecreate || wouldRecreate
 }
 
 // overwriteStatus replaces the group's status, in memory only, with what the engine has observed. With --direct the

@@ -467,3 +467,25 @@ func TestDirectFinishesWhatSomebodyElseBegan(t *testing.T) {
 		})
 	}
 }
+
+func TestDirectRunsTheEngineWhileTheLeaseIsLost(t *testing.T) {
+	t.Parallel()
+
+	c := directOptions(t, nil)
+	c.engine.look = reportWithRoles("", ag.RoleSecondary, ag.RoleSecondary, ag.RoleSecondary)
+	c.engine.look.Authority = ag.Authority{}
+	c.engine.look.Decision.Readiness = []ag.Readiness{{Replica: "sales-1", Message: "no commit rule is recorded"}}
+	c.engine.request = func() string { return "fo-1" }
+	c.engine.passes = func(id string) []agops.Report {
+		promoted := reportWithRoles("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary)
+		return []agops.Report{withRequestResult(promoted, id, v1alpha1.RequestDone, "")}
+	}
+
+	if err := c.options.Run(t.Context()); err != nil || c.engine.driven != 1 {
+		t.Errorf("%v, %d passes\n%s", err, c.engine.driven, c.errOut)
+	}
+
+	if want := "the record of who may write is lost"; !strings.Contains(c.errOut.String(), want) {
+		t.Errorf("want %q in\n%s", want, c.errOut)
+	}
+}

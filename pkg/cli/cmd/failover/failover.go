@@ -48,6 +48,8 @@ type Options struct {
 	suggestedForceTargets []string
 	// observedState is what --direct has seen of the group, or nil.
 	observedState *forecast.State
+	// isRecordLost is true if --direct has found no valid Lease. Only a run of the engine recreates it.
+	isRecordLost bool
 }
 
 // unlimitedLoss is the value of maxLossSeconds that accepts any data loss.
@@ -149,8 +151,8 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 
 	result.From = o.Group.Status.PrimaryReplica
 
-	// A dry run and a real one are refused alike, and before any question.
-	pending, refusal := o.checkRequest(ctx)
+	// A refusal comes before any question.
+	pending, refusal := o.checkRequest(ctx, result)
 	if o.Dry() {
 		return o.dryRun(ctx, result, refusal)
 	}

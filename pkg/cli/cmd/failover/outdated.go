@@ -10,11 +10,25 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // heartbeatCheckTimeout limits how long the command spends on checking whether the status is current.
 const heartbeatCheckTimeout = 3 * time.Second
+
+// whyVerdictsInDoubt returns why the status cannot tell how the operator would answer a request, or "".
+func (o *Options) whyVerdictsInDoubt(ctx context.Context) string {
+	if why := o.whyStatusOutdated(ctx); why != "" {
+		return why
+	}
+
+	if !forecast.HasVerdicts(o.Group) {
+		return "it does not say which replicas can take over"
+	}
+
+	return ""
+}
 
 // whyStatusOutdated returns why the status of the replicas may be out of date, or "". The status is in doubt if the
 // operator or the primary has stopped renewing its Lease. A Lease that cannot be read gives no reason.

@@ -57,6 +57,15 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 		}
 	}
 
+	if objection := o.forecastAnswer().Objection; objection != "" {
+		plan.Add("risk", "%s is forced only if the operator finds it fit; its last check says: %s",
+			o.To, o.CiteRulesIfVerbose(objection))
+	}
+
+	if o.isRecordLost {
+		plan.Add("checks", "the record of who may write is lost: the request is checked once that is recreated")
+	}
+
 	if o.Direct {
 		plan.Add("direct", "this command performs the failover: do not interrupt it")
 	}
@@ -408,6 +417,10 @@ func (o *Options) describeConclusion(target string) string {
 
 	if op := change.Operation(o.Group); op != nil {
 		return "the request would wait: " + op.Target + " is being promoted"
+	}
+
+	if o.isRecordLost {
+		return "would try to recreate the lost record of who may write, and then check the request"
 	}
 
 	return "would promote " + target

@@ -1,18 +1,21 @@
 package failover
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // checkRequest returns an error if the request must not be sent, or if the operator would refuse it. pending is the
 // same request if it is stored already, or nil.
-func (o *Options) checkRequest(ctx context.Context) (pending *v1alpha1.Request, err error) {
+func (o *Options) checkRequest(ctx context.Context, result *change.Result) (pending *v1alpha1.Request, err error) {
 	conflictErr := o.DeclareChange(ctx, o.intendedChange())
 	if o.hasNothingToDo() {
 		return nil, nil
@@ -35,7 +38,7 @@ func (o *Options) checkRequest(ctx context.Context) (pending *v1alpha1.Request, 
 		return pending, nil
 	}
 
-	return pending, o.refuseImpossibleRequest(ctx)
+	return pending, o.refuseImpossibleRequest(ctx, result)
 }
 
 // hasNothingToDo reports whether the target is the primary, and no role change is about to replace it.
@@ -43,8 +46,14 @@ func (o *Options) hasNothingToDo() bool {
 	return o.isAlreadyPrimary() && o.Group.Status.TargetPrimary == ""
 }
 
-// refuseImpossibleRequest returns a Refused error if the operator's decision refuses the request.
-func (o *Options) refuseImpossibleRequest(ctx context.Context) error {
+// refuseImpossibleRequest returns a Refused error if the operator is sure to refuse the request, and records the reason
+// in the result. In doubt a real run sends the request, because it may be the one that ends an outage.
+func (o *Options) refuseImpossibleRequest(ctx context.Context, result *change.Result) error {
+	isAdvised := o.maxLossSeconds == unlimitedLoss && o.isTargetSuggestedByBlock()
+	if isAdvised || o.isRecordLost {
+		return nil
+	}
+
 	answer := o.forecastAnswer()
 	why := answer.Refusal
 
@@ -58,6 +67,18 @@ func (o *Options) refuseImpossibleRequest(ctx context.Context) error {
 		return nil
 	}
 
+	if !o.Dry() && !answer.RestsOnSpec {
+		if doubt := o.whyVerdictsInDoubt(ctx); doubt != "" {
+			fmt.Fprintf(o.Streams.ErrOut,
+				"%s the status may be out of date: %s; the operator checks the request itself\n",
+				o.Streams.Mark(iostreams.MarkWarn), doubt)
+
+			return nil
+		}
+	}
+
+	result.Reason = cmp.Or(answer.Reason, ag.ReasonNoSafeCandidate)
+
 	action := "switch over"
 	if o.isForced() {
 		action = "force a failover"
@@ -68,7 +89,7 @@ func (o *Options) refuseImpossibleRequest(ctx context.Context) error {
 
 // hintForRefusal returns what the user can do about a request that would be refused.
 func (o *Options) hintForRefusal(ctx context.Context, answer forecast.Answer) string {
-	if why := o.whyStatusOutdated(ctx); why != "" {
+	if why := o.whyVerdictsInDoubt(ctx); why != "" && !answer.RestsOnSpec {
 		return "the status may be out of date: " + why + "; " + o.HintWithoutOperator
 	}
 

@@ -172,12 +172,23 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 	}
 
 	isPrimary := group.Status.PrimaryReplica == o.Target
-	cannotSwitchOver := impact.Primary == "" || len(change.SuccessorsBesides(group, o.Target)) == 0
+	primary := change.StatusOf(group, group.Status.PrimaryReplica)
+	isPrimarySilent := primary != nil && !primary.Reachable
 
-	if isPrimary && cannotSwitchOver {
+	// The forecast knows no switchover from a primary that does not respond, so only the operator's
+	// verdicts count then.
+	switchoverFails := impact.Primary == "" && !isPrimarySilent
+	hasNoSuccessor := len(change.SuccessorsBesides(group, o.Target)) == 0
+
+	if isPrimary && (switchoverFails || hasNoSuccessor) {
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows why each replica is refused",
 			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
+	}
+
+	// A primary that does not respond to the operator may still serve applications, and need this secondary.
+	if isPrimarySilent && !isPrimary {
+		impact = change.EffectOfStopping(withRespondingPrimary(group), o.Target)
 	}
 
 	if err := o.RefuseStopOfWrites("fence "+o.Target, impact); err != nil || !isPrimary {
@@ -185,6 +196,17 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 	}
 
 	return o.requireActiveOperator(ctx)
+}
+
+// withRespondingPrimary returns a copy of the group in which the primary responds. The status must list the primary.
+func withRespondingPrimary(group *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.SQLServerAvailabilityGroup {
+	assumed := group.DeepCopy()
+
+	primary := change.StatusOf(assumed, assumed.Status.PrimaryReplica)
+	primary.Reachable = true
+	primary.Role = string(ag.RolePrimary)
+
+	return assumed
 }
 
 // requireActiveOperator refuses a fence of the primary while no operator is running to switch over first. Without the

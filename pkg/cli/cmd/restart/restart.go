@@ -274,7 +274,7 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 	needsSwitchover := restartsPrimary && change.DataReplicas(group) > 1 && group.RestartsInPlace(primary) == ""
 	if needsSwitchover && len(change.SuccessorsBesides(group, primary)) == 0 {
 		return exit.Errorf(exit.Refused,
-			o.Command("failover", o.Name, "--dry-run")+" shows which rule refuses each replica",
+			o.Command("failover", o.Name, "--dry-run", "-v")+" shows which rule refuses each replica",
 			"cannot restart primary %s: no replica can take over without data loss: %s",
 			primary, o.CiteRulesIfVerbose(describeRefusals(group)))
 	}

@@ -62,7 +62,7 @@ func (o *Options) planAddition() *change.Plan {
 
 	state := forecast.Of(group)
 	meanwhile := "the primary cannot truncate its transaction log until the new replicas have caught up"
-	if state.Outcome().Writes == forecast.WritesContinue {
+	if now := state.Outcome(); now.Writes == forecast.WritesContinue && !now.IsUnchecked {
 		meanwhile = "clients keep writing, and " + meanwhile
 	}
 
