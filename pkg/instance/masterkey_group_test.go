@@ -51,7 +51,7 @@ func TestMasterKey_AColumnIsDecryptedAfterAFailover(t *testing.T) {
 		g.declared(0, "orders")
 		g.synchronized(0)
 		want := ag.MasterKeyTask{Database: "orders", Password: keyPassword}
-		g.notKeyed(1, want, "holds the Lease")
+		g.notKeyed(1, want, "learn that it is the primary")
 		g.notKeyed(0, ag.MasterKeyTask{Database: "orders", Password: "simple"}, "too weak")
 		first := g.keyed(0, want)
 		g.run(0,

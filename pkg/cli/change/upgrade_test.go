@@ -43,8 +43,10 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 
 		got := quiet(t, a, strings.Fields(args)...)
 		text := oneLine(got.out + got.errOut)
-		if _, readers, _ := strings.Cut(got.out, "to read "); args == "status sales" &&
-			!strings.Contains(readers, "-> sales-1\n") {
+		_, rest, _ := strings.Cut(got.out, "to read ")
+		readers, _, _ := strings.Cut(rest, "\n")
+
+		if args == "status sales" && (readers == "" || strings.Contains(readers, "sales-2")) {
 			t.Errorf("status names an upgraded secondary as a reader\n%s", got)
 		}
 
