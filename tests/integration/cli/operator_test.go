@@ -64,7 +64,7 @@ func answerRequest(u *unstructured.Unstructured, result, message string) {
 	}
 }
 
-// assignRoles makes one replica the primary, and the old primary a secondary.
+// assignRoles makes one replica the primary, and the old primary a secondary that can take over.
 func assignRoles(u *unstructured.Unstructured, primary string) {
 	field, _, _ := unstructured.NestedFieldNoCopy(u.Object, "status", "replicaStatuses")
 	replicas, _ := field.([]any)
@@ -73,8 +73,10 @@ func assignRoles(u *unstructured.Unstructured, primary string) {
 		switch replica, _ := entry.(map[string]any); {
 		case replica["name"] == primary:
 			replica["role"] = "PRIMARY"
+			replica["failoverReady"] = false
 		case replica["role"] == "PRIMARY":
 			replica["role"] = "SECONDARY"
+			replica["failoverReady"] = true
 		}
 	}
 }

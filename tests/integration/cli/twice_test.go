@@ -32,7 +32,7 @@ const (
 		backup-ca-configmap, backup-full-schedule, backup-differential-schedule, backup-recovery-public-key, restore-endpoint, restore-region,
 		restore-addressing-style, restore-secret, restore-ca-configmap, restore-at, restore-jobs, restore-ignore-archive, recovery-key-secret,
 		source-endpoint, source-region, source-addressing-style, source-secret, source-ca-configmap, source-context, source-namespace, source-name,
-		source-certificate-name, restart-window, variables, sql --database`
+		source-certificate-name, restart-window, selector, variables, sql --database`
 )
 
 func classOf(verb, flag string) string {
