@@ -9,9 +9,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/gitops"
 )
 
@@ -116,22 +118,20 @@ func (e *env) warningsOfCalmGroup(t *testing.T) map[types.UID]string {
 func (e *env) watchForDegraded(t *testing.T) func() []string {
 	t.Helper()
 
-	groups := &unstructured.UnstructuredList{}
-	groups.SetAPIVersion("kubectl-mssql.io/v1alpha1")
-	groups.SetKind("SQLServerAvailabilityGroupList")
-
-	watch, err := e.quick.Watch(t.Context(), groups,
+	watch, err := e.quick.Watch(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{},
 		client.InNamespace(namespace), client.MatchingFields{"metadata.name": calmGroup})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	recorded := make(chan []*unstructured.Unstructured, 1)
+	recorded := make(chan []*v1alpha1.SQLServerAvailabilityGroup, 1)
 	go func() {
-		var versions []*unstructured.Unstructured
+		var versions []*v1alpha1.SQLServerAvailabilityGroup
 		for event := range watch.ResultChan() {
-			if group, ok := event.Object.(*unstructured.Unstructured); ok && group.GetName() == calmGroup {
+			if group, ok := event.Object.(*v1alpha1.SQLServerAvailabilityGroup); ok {
 				versions = append(versions, group)
+			} else {
+				t.Logf("the watch has sent %s: %+v", event.Type, event.Object)
 			}
 		}
 
@@ -146,9 +146,20 @@ func (e *env) watchForDegraded(t *testing.T) func() []string {
 			t.Errorf("the watch saw %d versions of the group", len(versions))
 		}
 
+		// The package reads the health checks by a path from its own directory.
+		t.Chdir("../integration/gitops")
+
 		var messages []string
 		for _, group := range versions {
-			health, message, err := gitops.Argo(group)
+			fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(group)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			object := &unstructured.Unstructured{Object: fields}
+			object.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
+
+			health, message, err := gitops.Argo(object)
 			if err != nil {
 				t.Fatal(err)
 			}
