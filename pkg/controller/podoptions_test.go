@@ -296,12 +296,16 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 	s = x.pass()
 	switch now, previous := secret(); {
 	case now != second:
-		t.Errorf("the password has changed again: at the end: previous kept %v, %+v", previous != "", s.PasswordRotation)
+		t.Errorf("the password has changed again: at the end: previous kept %v, %+v",
+			previous != "", s.PasswordRotation)
 	case previous != "":
-		t.Errorf("the previous password is left: at the end: previous kept %v, %+v", previous != "", s.PasswordRotation)
+		t.Errorf("the previous password is left: at the end: previous kept %v, %+v",
+			previous != "", s.PasswordRotation)
 	case s.PasswordRotation != nil:
-		t.Errorf("the rotation has not ended: at the end: previous kept %v, %+v", previous != "", s.PasswordRotation)
+		t.Errorf("the rotation has not ended: at the end: previous kept %v, %+v",
+			previous != "", s.PasswordRotation)
 	case x.stopped():
-		t.Errorf("the pod was stopped: at the end: previous kept %v, %+v", previous != "", s.PasswordRotation)
+		t.Errorf("the pod was stopped: at the end: previous kept %v, %+v",
+			previous != "", s.PasswordRotation)
 	}
 }

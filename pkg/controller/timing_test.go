@@ -87,9 +87,11 @@ func TestTiming_CanOnlyBeLengthened(t *testing.T) {
 			)
 			switch {
 			case want && err != nil:
-				t.Errorf("refused: from {%s} to {%s}: want accepted %t, got %v", start, change, want, err)
+				t.Errorf("refused: from {%s} to {%s}: want accepted %t, got %v",
+					start, change, want, err)
 			case !want && !contains(err, "spec.automaticFailover.timing"):
-				t.Errorf("not refused for its timing: from {%s} to {%s}: want accepted %t, got %v", start, change, want, err)
+				t.Errorf("not refused for its timing: from {%s} to {%s}: want accepted %t, got %v",
+					start, change, want, err)
 			}
 		}
 		for _, change := range changes {

@@ -22,8 +22,10 @@ func TestRecoveries_ShowProgressAndWhatIsUnknown(t *testing.T) {
 		}
 
 		return new(status.Build(status.Input{
-			Group:       g,
-			CommonInput: status.CommonInput{Reports: map[string]managerapi.Report{"demo-1": {Backlog: &ag.Backlog{Work: work}}}},
+			Group: g,
+			CommonInput: status.CommonInput{
+				Reports: map[string]managerapi.Report{"demo-1": {Backlog: &ag.Backlog{Work: work}}},
+			},
 		}))
 	}
 

@@ -168,6 +168,7 @@ func TestVerdict_NoPartContradictsAnother(t *testing.T) {
 	t.Parallel()
 
 	counts := map[string]int{}
+
 	stateCount := uint64(200)
 	if long.CI() {
 		stateCount = 3000
