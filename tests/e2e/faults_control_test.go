@@ -112,7 +112,7 @@ func controlFaults() []faultCase {
 			name:  "a planned move, when the target is PRIMARY and not published",
 			when:  arrived(),
 			begin: func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) },
-			told:  []string{"degraded|switching over"},
+			told:  []string{"progressing|switching over"},
 		},
 		{
 			name:  "an automatic failover, when the target is PRIMARY and not published",
