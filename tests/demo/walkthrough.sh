@@ -81,8 +81,6 @@ run kubectl mssql failover demo --to demo-1 --dry-run
 run kubectl mssql failover demo --to demo-1 --yes
 run kubectl mssql sql demo -d orders -Q "'SELECT @@SERVERNAME AS server, COUNT(*) AS invoices FROM invoice'"
 run kubectl mssql history demo
-say 'Wait until the old primary is back as a secondary: `kubectl mssql status demo -w --until=healthy`.'
-kubectl mssql status demo -w --until=healthy --timeout 2m >&2
 
 say "## Fence a replica"
 run kubectl mssql fence on demo demo-2 --reason "'disk of its node is slow'" --yes
