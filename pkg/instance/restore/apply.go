@@ -48,7 +48,8 @@ func asBadSetError(err error) *stepError {
 // describeError returns the text of an error. For an error of SQL Server it appends the number of the first message,
 // because the last message only says that the statement has ended.
 func describeError(err error) string {
-	if sqlErr, isSQLError := err.(*ag.Error); isSQLError && len(sqlErr.All) > 0 { //nolint:errorlint // a wrapper has its own text
+	sqlErr, isSQLError := err.(*ag.Error) //nolint:errorlint // a wrapper has its own text
+	if isSQLError && len(sqlErr.All) > 0 {
 		return fmt.Sprintf("%s (Msg %d)", sqlErr.Message, sqlErr.All[0])
 	}
 

@@ -123,7 +123,8 @@ func (d Directory) Space() (Space, error) {
 		return Space{}, fmt.Errorf("read the size of the volume of %s: %w", d, err)
 	}
 
-	return Space{Total: int64(stat.Blocks) * stat.Bsize, Free: int64(stat.Bavail) * stat.Bsize}, nil //nolint:gosec // below 8 EiB
+	//nolint:gosec // below 8 EiB
+	return Space{Total: int64(stat.Blocks) * stat.Bsize, Free: int64(stat.Bavail) * stat.Bsize}, nil
 }
 
 // ignoreNotExist returns err, or nil if err says that a file does not exist.
