@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -118,7 +119,10 @@ func (e *env) warningsOfCalmGroup(t *testing.T) map[types.UID]string {
 func (e *env) watchForDegraded(t *testing.T) func() []string {
 	t.Helper()
 
-	watch, err := e.quick.Watch(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{},
+	// A watch without a version fails when the API server's cache is behind, as it is while no group changes.
+	fromCache := &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}}
+
+	watch, err := e.quick.Watch(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, fromCache,
 		client.InNamespace(namespace), client.MatchingFields{"metadata.name": calmGroup})
 	if err != nil {
 		t.Fatal(err)
