@@ -239,7 +239,7 @@ func (o *Options) findTarget(ctx context.Context, c client.Client, namespace str
 		return target{}, fmt.Errorf("read %s: %w", o.Name, err)
 	}
 
-	pod := instance.Name + "-0"
+	pod := instance.ReplicaName()
 	if o.Replica != "" && o.Replica != pod {
 		return target{}, exit.Errorf(exit.NotFound, "leave out --replica: an instance has one server, "+pod,
 			"%s has no replica %s", o.Name, o.Replica)
