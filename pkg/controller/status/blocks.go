@@ -2,6 +2,7 @@ package status
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -131,7 +132,7 @@ func suggestResume(f GroupFacts, block *v1alpha1.CurrentBlock) {
 	var runOn string
 	var statements []string
 	for _, manual := range f.Report.Decision.ManualResumes {
-		if manual.BlockedReplica == block.Replica && len(statements) < maxResumedDatabases {
+		if manual.BlockedReplica == block.Replica {
 			runOn = manual.Resume.Replica
 			statements = append(statements, tsql.ResumeManually(manual.Resume.Database, manual.Resume.Held))
 		}
@@ -142,6 +143,23 @@ func suggestResume(f GroupFacts, block *v1alpha1.CurrentBlock) {
 		return
 	}
 
-	block.Remedy = "To resume"
-	block.Command = f.commands().Query(runOn, strings.Join(statements, "; "))
+	shown := statements[:min(len(statements), maxResumedDatabases)]
+
+	block.Remedy = describeResume(len(shown), len(statements))
+	block.Command = f.commands().Query(runOn, strings.Join(shown, "; "))
+}
+
+// describeResume introduces the command that resumes some of a replica's suspended databases. The block's message
+// describes only one database, so the reader must learn here that the command affects more.
+func describeResume(resumed, suspended int) string {
+	const cost = "which discards what the primary does not have in each"
+
+	switch {
+	case suspended == 1:
+		return "To resume"
+	case resumed == suspended:
+		return fmt.Sprintf("To resume all %d databases, %s", suspended, cost)
+	}
+
+	return fmt.Sprintf("To resume the first %d of %d databases, %s", resumed, suspended, cost)
 }
