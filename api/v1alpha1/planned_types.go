@@ -26,7 +26,10 @@ type PlannedStep struct {
 	// Replica that the step disturbs. Empty once it has caught up.
 	// +optional
 	Replica string `json:"replica,omitempty"`
-	// When the usual time of the step ends.
+	// UID of the pod that the step has started. Another pod in its place is a fault.
+	// +optional
+	PodUID string `json:"podUID,omitempty"`
+	// When the usual time of the step ends. It moves on while the replica is being seeded.
 	// +optional
 	Until metav1.Time `json:"until,omitempty"`
 }

@@ -16,9 +16,6 @@ import (
 // usualWritePause is how long after the start of a switchover, or of a group, its primary may still refuse writes.
 const usualWritePause = 30 * time.Second
 
-// newPodLead is how long a step's new pod can exist before a pass records the step.
-const newPodLead = 30 * time.Second
-
 // plan tells the trouble that planned steps have asked for from faults.
 type plan struct {
 	GroupFacts
@@ -73,23 +70,14 @@ func (p plan) stepThatExplains(replica *ag.Replica) (v1alpha1.PlannedStep, bool)
 	return v1alpha1.PlannedStep{}, false
 }
 
-// isLosingNewPod reports whether the pod that a step has brought is being deleted, although no planned
-// work asks for it.
+// isLosingNewPod reports whether the pod that a step has started is being deleted, or has been replaced by another.
 func (p plan) isLosingNewPod(step v1alpha1.PlannedStep) bool {
 	pod := p.Scope.Pods[step.Replica]
-	if pod == nil || pod.DeletionTimestamp == nil {
+	if step.PodUID == "" || pod == nil {
 		return false
 	}
 
-	began := step.Until.Add(-operationOf(step).usualTime)
-	isNew := pod.CreationTimestamp.After(began.Add(-newPodLead))
-
-	stored := &p.Group.Status
-	isReplaced := stored.Rollout != nil && stored.Rollout.PodUID == string(pod.UID)
-	isAskedFor := isReplaced || p.Report.Policy.IsBeingRemoved(step.Replica) ||
-		isBeingDrained(p.GroupFacts, stored, step.Replica)
-
-	return isNew && !isAskedFor
+	return pod.DeletionTimestamp != nil || string(pod.UID) != step.PodUID
 }
 
 // isRunning reports whether the replica's server responds, and is not being stopped. A server that is changing its role

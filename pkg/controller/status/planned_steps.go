@@ -22,6 +22,8 @@ type plannedOperation struct {
 	stopsServer bool
 	// pausesWrites is true if a step begins with a pause of writes.
 	pausesWrites bool
+	// seeds is true if the replica gets its databases, which takes as long as their size requires.
+	seeds bool
 	// disturbs reports whether the operation asks for the trouble of a replica now.
 	disturbs func(f GroupFacts, stored *groupStatus, replica string) bool
 }
@@ -29,9 +31,21 @@ type plannedOperation struct {
 // switchoverTime is how long a switchover may take until all replicas follow the new primary.
 const switchoverTime = 2 * time.Minute
 
+// newPodLead is how long a step's new pod can exist before a pass records the step.
+const newPodLead = 30 * time.Second
+
+// catchUpTime is how long a replica may take at most to catch up after a long seeding.
+const catchUpTime = 10 * time.Minute
+
 // plannedOperations lists all planned work. If several operations run, the first one names the work.
 var plannedOperations = []plannedOperation{
-	{reason: v1alpha1.ReasonInitializing, usualTime: 15 * time.Minute, pausesWrites: true, disturbs: isBeingCreated},
+	{
+		reason:       v1alpha1.ReasonInitializing,
+		usualTime:    15 * time.Minute,
+		pausesWrites: true,
+		seeds:        true,
+		disturbs:     isBeingCreated,
+	},
 	{
 		reason:      v1alpha1.ReasonRolloutInProgress,
 		usualTime:   5 * time.Minute,
@@ -39,7 +53,13 @@ var plannedOperations = []plannedOperation{
 		disturbs:    isBeingReplaced,
 	},
 	{reason: v1alpha1.ReasonNodeDraining, usualTime: 10 * time.Minute, stopsServer: true, disturbs: isBeingDrained},
-	{reason: v1alpha1.ReasonScalingInProgress, usualTime: 15 * time.Minute, stopsServer: true, disturbs: isBeingScaled},
+	{
+		reason:      v1alpha1.ReasonScalingInProgress,
+		usualTime:   15 * time.Minute,
+		stopsServer: true,
+		seeds:       true,
+		disturbs:    isBeingScaled,
+	},
 	{reason: v1alpha1.ReasonSwitchingOver, usualTime: switchoverTime, pausesWrites: true, disturbs: isSwitchingOver},
 	{reason: v1alpha1.ReasonRotatingCertificates, usualTime: 2 * time.Minute, disturbs: isTestingCertificate},
 }
@@ -47,8 +67,8 @@ var plannedOperations = []plannedOperation{
 // plannedSteps returns whose trouble the running operations have asked for, and until when. The phase, the conditions
 // and the events of planned work all follow from it. f.Report must not be nil.
 //
-// A step keeps the deadline with which it began. It outlasts the request, because a replica needs time to catch up.
-// It then loses its replica, so that it excuses no later fault, and only covers the wait until failover is ready.
+// A step keeps its deadline, except during a seeding. It outlasts the request, because a replica needs time to catch
+// up. It then loses its replica, so that it excuses no later fault, and only covers the wait until failover is ready.
 func plannedSteps(f GroupFacts, stored *groupStatus) []v1alpha1.PlannedStep {
 	var steps []v1alpha1.PlannedStep
 	for _, operation := range plannedOperations {
@@ -60,14 +80,14 @@ func plannedSteps(f GroupFacts, stored *groupStatus) []v1alpha1.PlannedStep {
 
 // steps returns the steps of one operation: the stored ones, and those that it asks for now.
 func (o plannedOperation) steps(f GroupFacts, stored *groupStatus) []v1alpha1.PlannedStep {
-	deadlines := map[string]metav1.Time{}
+	running := map[string]v1alpha1.PlannedStep{}
 	var lastFinished metav1.Time
 
 	for _, step := range storedSteps(stored) {
 		switch {
 		case step.Reason != o.reason:
 		case f.isInTrouble(step.Replica) || (step.Replica != "" && o.disturbs(f, stored, step.Replica)):
-			deadlines[step.Replica] = step.Until
+			running[step.Replica] = step
 		case step.Until.After(lastFinished.Time):
 			lastFinished = step.Until
 		}
@@ -75,13 +95,15 @@ func (o plannedOperation) steps(f GroupFacts, stored *groupStatus) []v1alpha1.Pl
 
 	var steps []v1alpha1.PlannedStep
 	for _, replica := range f.Report.Snapshot.Replicas {
-		until, hasBegun := deadlines[replica.Name]
+		step, hasBegun := running[replica.Name]
 		if !hasBegun {
-			until = metav1.NewTime(f.Now.Add(o.usualTime).Truncate(time.Second))
+			step = v1alpha1.PlannedStep{Reason: o.reason, Replica: replica.Name, Until: f.deadlineIn(o.usualTime)}
 		}
 
 		if hasBegun || o.disturbs(f, stored, replica.Name) {
-			steps = append(steps, v1alpha1.PlannedStep{Reason: o.reason, Replica: replica.Name, Until: until})
+			step.PodUID = o.startedPod(f, stored, step)
+			step.Until = o.deadlineOf(f, step)
+			steps = append(steps, step)
 		}
 	}
 
@@ -90,6 +112,43 @@ func (o plannedOperation) steps(f GroupFacts, stored *groupStatus) []v1alpha1.Pl
 	}
 
 	return steps
+}
+
+// deadlineOf returns the deadline of a step, which moves on while its replica is being seeded. The setup has its own
+// deadline on the progress of a seeding. The deadline moves in large steps, so that the status is seldom written.
+func (o plannedOperation) deadlineOf(f GroupFacts, step v1alpha1.PlannedStep) metav1.Time {
+	replica := f.Report.Snapshot.Find(step.Replica)
+	isSeeded := replica.IsRestoringFromStore() || (replica.SeenByPrimary != nil && replica.SeenByPrimary.Seeding)
+
+	if o.seeds && isSeeded && step.Until.Sub(f.Now) < catchUpTime/2 {
+		return f.deadlineIn(catchUpTime)
+	}
+
+	return step.Until
+}
+
+func (f GroupFacts) deadlineIn(d time.Duration) metav1.Time {
+	return metav1.NewTime(f.Now.Add(d).Truncate(time.Second))
+}
+
+// startedPod returns the UID of the pod that a step has started, or "" if it has none yet. A pod that planned work
+// stops again does not count.
+func (o plannedOperation) startedPod(f GroupFacts, stored *groupStatus, step v1alpha1.PlannedStep) string {
+	uid := step.PodUID
+
+	began := step.Until.Add(-o.usualTime)
+	if pod := f.Scope.Pods[step.Replica]; uid == "" &&
+		pod != nil &&
+		pod.CreationTimestamp.After(began.Add(-newPodLead)) {
+		uid = string(pod.UID)
+	}
+
+	isReplaced := stored.Rollout != nil && stored.Rollout.PodUID == uid
+	if isReplaced || f.Report.Policy.IsBeingRemoved(step.Replica) || isBeingDrained(f, stored, step.Replica) {
+		return ""
+	}
+
+	return uid
 }
 
 func storedSteps(stored *groupStatus) []v1alpha1.PlannedStep {

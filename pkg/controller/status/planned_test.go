@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
@@ -376,6 +377,55 @@ func TestPlannedWork_AnOverdueStepIsDegradedWithAWarning(t *testing.T) {
 	}
 }
 
+func TestPlannedWork_ALongSeedingIsNotOverdue(t *testing.T) {
+	t.Parallel()
+
+	isSeeded := func(f *GroupFacts) {
+		isDisconnected("shop-1")(f)
+		f.Report.Snapshot.Find("shop-1").SeenByPrimary.Seeding = true
+	}
+
+	for _, work := range []string{"create", "scale up"} {
+		w := groupAfter(work, plannedWork()[work][:3])
+		for minute := range 180 {
+			w.now = w.now.Add(time.Minute)
+			if warnings := w.pass(isSeeded); len(warnings) > 0 || w.status.Phase != v1alpha1.PhaseProgressing {
+				t.Fatalf("%s, minute %d: phase %s, warnings %q", work, minute, w.status.Phase, warnings)
+			}
+		}
+
+		if w.pass(isDisconnected("shop-1")); w.status.Phase != v1alpha1.PhaseProgressing {
+			t.Errorf("%s: phase %s while the replica catches up after its seeding", work, w.status.Phase)
+		}
+
+		w.now = w.now.Add(10 * time.Minute)
+		if warnings := w.pass(isDisconnected("shop-1")); len(warnings) == 0 {
+			t.Errorf("%s: no warning for a replica that never catches up", work)
+		}
+	}
+}
+
+func TestPlannedWork_ARolloutMayReplaceItsNewPodAgain(t *testing.T) {
+	t.Parallel()
+
+	w := groupAfter("restart", nil)
+	for _, pods := range []struct{ deleted, present types.UID }{
+		{deleted: "first", present: "first"},
+		{deleted: "first", present: "second"},
+		{deleted: "second", present: "second"},
+		{deleted: "second", present: "third"},
+	} {
+		warnings := w.pass(replacing("shop-1"), isDown("shop-1"), func(f *GroupFacts) {
+			f.Group.Status.Rollout.PodUID = string(pods.deleted)
+			f.Scope.Pods["shop-1"].UID = pods.present
+			f.Scope.Pods["shop-1"].CreationTimestamp = metav1.NewTime(f.Now)
+		})
+		if len(warnings) > 0 {
+			t.Errorf("%+v: warnings %q", pods, warnings)
+		}
+	}
+}
+
 func TestPlannedWork_ExcusesNothingElse(t *testing.T) {
 	t.Parallel()
 
@@ -394,6 +444,13 @@ func TestPlannedWork_ExcusesNothingElse(t *testing.T) {
 		isStopping("shop-1")(f)
 	}
 
+	hasPod := func(uid types.UID) deviation {
+		return func(f *GroupFacts) {
+			f.Scope.Pods["shop-1"].UID = uid
+			f.Scope.Pods["shop-1"].CreationTimestamp = metav1.NewTime(f.Now)
+		}
+	}
+
 	stopped := []deviation{replacing("shop-1"), isDown("shop-1")}
 	stoppedAnd := func(more deviation) []deviation { return append(slices.Clone(stopped), more) }
 
@@ -401,6 +458,7 @@ func TestPlannedWork_ExcusesNothingElse(t *testing.T) {
 		"the new pod crashes":       {stopped, stoppedAnd(crashed)},
 		"the new pod fits no node":  {stopped, stoppedAnd(hasProblem("shop-1", v1alpha1.ReasonUnschedulable))},
 		"the new pod is deleted":    {stopped, stoppedAnd(newPodDeleted)},
+		"the new pod is replaced":   {stopped, stoppedAnd(hasPod("new")), stoppedAnd(hasPod("newer"))},
 		"the added pod is deleted":  {{adding, isDown("shop-1")}, {isDown("shop-1"), newPodDeleted}},
 		"the replica is fenced":     {stopped, stoppedAnd(fenced)},
 		"commits are blocked":       {stopped, stoppedAnd(blocked)},
@@ -576,7 +634,8 @@ func TestPlannedWork_AMissingBackupWarnsOnlyWhenItIsNews(t *testing.T) {
 		want                string
 	}{
 		{stored: metav1.ConditionUnknown, progressing: metav1.ConditionTrue, want: corev1.EventTypeNormal},
-		{stored: metav1.ConditionUnknown, progressing: metav1.ConditionFalse, want: corev1.EventTypeWarning},
+		{stored: metav1.ConditionUnknown, progressing: metav1.ConditionFalse, want: corev1.EventTypeNormal},
+		{stored: metav1.ConditionTrue, progressing: metav1.ConditionFalse, want: corev1.EventTypeWarning},
 		{stored: metav1.ConditionTrue, progressing: metav1.ConditionTrue, want: corev1.EventTypeWarning},
 	} {
 		progressing := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: c.progressing}

@@ -85,7 +85,7 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 		wasExpected := stored != nil && goesAsPlanned(before) && isUsualSymptom(*stored, oldPhase)
 
 		switch {
-		case isPlanned && (isUsualSymptom(current, newPhase) || isFirstVerdictOnBackups(stored, current)):
+		case isPlanned && isUsualSymptom(current, newPhase), isFirstVerdictOnBackups(stored, current):
 			event.Kind = corev1.EventTypeNormal
 		case wasExpected && showsFault(current) && isDegraded(after):
 			isNews = true // the same symptom is now a fault, and has had no warning yet

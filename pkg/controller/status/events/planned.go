@@ -50,8 +50,8 @@ func isUsualSymptom(condition metav1.Condition, phase v1alpha1.Phase) bool {
 	return slices.Contains(usualSymptoms[condition.Type], condition.Reason)
 }
 
-// isFirstVerdictOnBackups reports whether the backup history has just become known. Planned work causes that whenever
-// it starts a server.
+// isFirstVerdictOnBackups reports whether the backup history has just become known. That happens after each start of
+// a server, often when the planned work is already over, and shows nothing new about the backups.
 func isFirstVerdictOnBackups(stored *metav1.Condition, current metav1.Condition) bool {
 	return current.Type == v1alpha1.ConditionDatabasesBackedUp && stored != nil &&
 		stored.Status == metav1.ConditionUnknown
