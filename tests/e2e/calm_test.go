@@ -18,60 +18,85 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/gitops"
 )
 
-const (
-	calmGroup        = "calm"
-	maxProgressLines = 12
-)
+const maxProgressLines = 12
+
+// changedGroup is a group that goes through the planned operations.
+type changedGroup struct {
+	*env
+	name string
+}
+
+// newChangedGroup names a group, which is deleted at the end of the test.
+func newChangedGroup(t *testing.T, e *env, name string) changedGroup {
+	t.Helper()
+	t.Cleanup(func() {
+		e.reportIfFailed(t)
+		e.dropWithin(name)
+	})
+
+	return changedGroup{env: e, name: name}
+}
 
 // progressLine matches a line of progress, which begins with its time.
 var progressLine = regexp.MustCompile(`(?m)^\d{4}-\d\d-\d\dT\S+ `)
 
-// TestCalm checks that planned work raises no alarm.
-func TestCalm(t *testing.T) {
-	e := suite(t, "calm", needsVolumeDriver)
-	t.Cleanup(func() {
-		e.reportIfFailed(t)
-		e.dropWithin(calmGroup)
-	})
+// plannedOperation is one change of the group. Without arguments for the plugin, it is a drain of the primary's node.
+type plannedOperation struct {
+	name string
+	args []string
+}
 
-	verb := func(args ...string) func(*testing.T) result {
-		return func(t *testing.T) result {
-			t.Helper()
-			return e.plugin(t, 9*time.Minute, append(args, "-n", namespace, "--timeout", "8m")...).must(t, 0)
-		}
-	}
-
-	for _, operation := range []struct {
-		name string
-		run  func(*testing.T) result
-	}{
+func (c changedGroup) plannedOperations() []plannedOperation {
+	return []plannedOperation{
 		{
 			name: "create",
-			run: verb("create", "ag", calmGroup, "--replicas", "3", "--database", "orders", "--accept-eula",
-				"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m"),
+			args: []string{
+				"create", "ag", c.name, "--replicas", "3", "--database", "orders", "--accept-eula",
+				"--image", c.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m",
+			},
 		},
-		{name: "switchover", run: verb("failover", calmGroup, "--to", calmGroup+"-1", "--yes")},
-		{name: "restart", run: verb("restart", calmGroup, "--yes")},
-		{name: "resize", run: verb("resize", calmGroup, "--memory", "2304Mi", "--storage", "2Gi", "--yes")},
-		{name: "scale down", run: verb("scale", calmGroup, "--replicas", "2", "--yes", "--confirm", calmGroup)},
-		{name: "scale up", run: verb("scale", calmGroup, "--replicas", "3", "--yes")},
-		{name: "rotation", run: verb("rotate", "certificates", calmGroup)},
-		{name: "drain", run: e.drainPrimaryOfCalmGroup},
-	} {
-		t.Run(operation.name, func(t *testing.T) { e.checkCalm(t, operation.run) })
+		{name: "switchover", args: []string{"failover", c.name, "--to", c.name + "-1", "--yes"}},
+		{name: "restart", args: []string{"restart", c.name, "--yes"}},
+		{name: "resize", args: []string{"resize", c.name, "--memory", "2304Mi", "--storage", "2Gi", "--yes"}},
+		{name: "scale down", args: []string{"scale", c.name, "--replicas", "2", "--yes", "--confirm", c.name}},
+		{name: "scale up", args: []string{"scale", c.name, "--replicas", "3", "--yes"}},
+		{name: "rotation", args: []string{"rotate", "certificates", c.name}},
+		{name: "drain"},
+	}
+}
+
+// begin starts an operation. The function that it returns waits for its end.
+func (c changedGroup) begin(t *testing.T, operation plannedOperation) func() result {
+	t.Helper()
+
+	if operation.args == nil {
+		return c.beginDrainOfPrimary(t)
+	}
+
+	verb := c.start(t, append(operation.args, "-n", namespace)...)
+
+	return func() result { return verb.wait(t) }
+}
+
+// TestCalm checks that planned work raises no alarm.
+func TestCalm(t *testing.T) {
+	c := newChangedGroup(t, suite(t, "calm", needsVolumeDriver), "calm")
+
+	for _, operation := range c.plannedOperations() {
+		t.Run(operation.name, func(t *testing.T) { c.checkCalm(t, operation) })
 	}
 }
 
 // checkCalm runs an operation, and reports each sign of an incident.
-func (e *env) checkCalm(t *testing.T, operation func(*testing.T) result) {
+func (c changedGroup) checkCalm(t *testing.T, operation plannedOperation) {
 	t.Helper()
 
-	earlierWarnings := e.warningsOfCalmGroup(t)
-	degradedMoments := e.watchForDegraded(t)
+	earlierWarnings := c.warnings(t)
+	degradedMoments := c.watchForDegraded(t)
 
-	output := operation(t)
-	exitCode := e.plugin(t, time.Minute, "status", calmGroup, "-n", namespace, "--exit-code").code
-	e.waitGroup(t, calmGroup, "healthy", 3*time.Minute, healthy)
+	output := c.begin(t, operation)().must(t, 0)
+	exitCode := c.plugin(t, time.Minute, "status", c.name, "-n", namespace, "--exit-code").code
+	c.waitGroup(t, c.name, "healthy", 3*time.Minute, healthy)
 
 	lines := len(progressLine.FindAllString(output.stdout+output.stderr, -1))
 	t.Logf("%d lines of progress; status --exit-code gives %d", lines, exitCode)
@@ -88,42 +113,42 @@ func (e *env) checkCalm(t *testing.T, operation func(*testing.T) result) {
 		t.Errorf("Degraded for Argo CD: %s", message)
 	}
 
-	for uid, warning := range e.warningsOfCalmGroup(t) {
+	for uid, warning := range c.warnings(t) {
 		if earlierWarnings[uid] != warning {
 			t.Errorf("Warning event: %s", warning)
 		}
 	}
 }
 
-// warningsOfCalmGroup returns the Warning events of the group by UID. The text changes when an event is repeated.
-func (e *env) warningsOfCalmGroup(t *testing.T) map[types.UID]string {
+// warnings returns the Warning events of the group by UID. The text changes when an event is repeated.
+func (c changedGroup) warnings(t *testing.T) map[types.UID]string {
 	t.Helper()
 
 	var list corev1.EventList
-	if err := e.client.List(t.Context(), &list, client.InNamespace(namespace)); err != nil {
+	if err := c.client.List(t.Context(), &list, client.InNamespace(namespace)); err != nil {
 		t.Fatal(err)
 	}
 
-	warnings := map[types.UID]string{}
+	found := map[types.UID]string{}
 	for _, event := range list.Items {
-		if event.Type == corev1.EventTypeWarning && event.InvolvedObject.Name == calmGroup {
-			warnings[event.UID] = fmt.Sprintf("%s: %s (version %s)", event.Reason, event.Message, event.ResourceVersion)
+		if event.Type == corev1.EventTypeWarning && event.InvolvedObject.Name == c.name {
+			found[event.UID] = fmt.Sprintf("%s: %s (version %s)", event.Reason, event.Message, event.ResourceVersion)
 		}
 	}
 
-	return warnings
+	return found
 }
 
 // watchForDegraded records each version of the group. The function that it returns ends the watch, and returns the
 // messages of the versions that Argo CD calls Degraded.
-func (e *env) watchForDegraded(t *testing.T) func() []string {
+func (c changedGroup) watchForDegraded(t *testing.T) func() []string {
 	t.Helper()
 
 	// A watch without a version fails when the API server's cache is behind, as it is while no group changes.
 	fromCache := &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}}
 
-	watch, err := e.quick.Watch(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, fromCache,
-		client.InNamespace(namespace), client.MatchingFields{"metadata.name": calmGroup})
+	watch, err := c.quick.Watch(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, fromCache,
+		client.InNamespace(namespace), client.MatchingFields{"metadata.name": c.name})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -177,25 +202,22 @@ func (e *env) watchForDegraded(t *testing.T) func() []string {
 	}
 }
 
-// drainPrimaryOfCalmGroup drains the primary's node, opens it again, and follows the group until it is healthy.
-func (e *env) drainPrimaryOfCalmGroup(t *testing.T) result {
+// beginDrainOfPrimary starts to drain the primary's node. The function that it returns waits for the drain, opens the
+// node again, and follows the group until it is healthy.
+func (c changedGroup) beginDrainOfPrimary(t *testing.T) func() result {
 	t.Helper()
 
-	var node string
+	node := c.podNode(t, c.group(t, c.name).Status.PrimaryReplica)
+	drain := c.startProgram(t, kubectlPath(t), "drain", node, "--ignore-daemonsets", "--delete-emptydir-data",
+		"--pod-selector", "app.kubernetes.io/instance="+c.name, "--timeout", "3m")
 
-	status := e.group(t, calmGroup).Status
-	for _, replica := range status.ReplicaStatuses {
-		if replica.Name == status.PrimaryReplica {
-			node = replica.Node
-		}
+	return func() result {
+		drained := drain.wait(t)
+		c.kubectl(t, "uncordon", node).must(t, 0)
+		drained.must(t, 0)
+
+		c.plugin(t, 5*time.Minute, "status", c.name, "-n", namespace, "-w", "--until=healthy").must(t, 0)
+
+		return result{} // no verb of ours prints the progress of a drain
 	}
-
-	drained := e.run(t, 4*time.Minute, kubectlPath(t), "drain", node, "--ignore-daemonsets", "--delete-emptydir-data",
-		"--pod-selector", "app.kubernetes.io/instance="+calmGroup, "--timeout", "3m")
-	e.kubectl(t, "uncordon", node).must(t, 0)
-	drained.must(t, 0)
-
-	e.plugin(t, 5*time.Minute, "status", calmGroup, "-n", namespace, "-w", "--until=healthy").must(t, 0)
-
-	return result{} // no verb of ours prints the progress of a drain
 }

@@ -217,9 +217,16 @@ func (s *scene) waitMoved(t *testing.T) {
 func (s *scene) signal(t *testing.T, replica, name string) {
 	t.Helper()
 
-	number := map[string]syscall.Signal{"KILL": syscall.SIGKILL, "STOP": syscall.SIGSTOP}[name]
+	s.e.signalServer(t, replica, map[string]syscall.Signal{"KILL": syscall.SIGKILL, "STOP": syscall.SIGSTOP}[name])
+	s.timeline.note("SIG%s to sqlservr of %s", name, replica)
+}
+
+// signalServer sends a signal to the sqlservr processes of a replica.
+func (e *env) signalServer(t *testing.T, replica string, number syscall.Signal) {
+	t.Helper()
+
 	hit := 0
-	for _, pid := range processesOf(t, s.e.containerID(t, replica)) {
+	for _, pid := range processesOf(t, e.containerID(t, replica)) {
 		comm, err := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid))
 		if err == nil && strings.TrimSpace(string(comm)) == "sqlservr" && syscall.Kill(pid, number) == nil {
 			hit++
@@ -229,8 +236,6 @@ func (s *scene) signal(t *testing.T, replica, name string) {
 	if hit == 0 {
 		t.Fatalf("no sqlservr in %s took the signal", replica)
 	}
-
-	s.timeline.note("SIG%s to sqlservr of %s", name, replica)
 }
 
 // breakNode does something to a node and remembers how to undo it.

@@ -94,7 +94,7 @@ func (l *link) await(t *testing.T, r *running) {
 // resume lets the connection continue, or cuts it.
 func (l *link) resume(cut bool) { l.cut <- cut }
 
-// running is the plugin in the background.
+// running is a program in the background.
 type running struct {
 	*exec.Cmd
 	stdout, stderr bytes.Buffer
@@ -103,12 +103,13 @@ type running struct {
 
 func (e *env) start(t *testing.T, args ...string) *running {
 	t.Helper()
-	r := &running{
-		Cmd: exec.CommandContext(
-			t.Context(), filepath.Join(e.bin, "kubectl-mssql"), append(args, "--timeout", "10m")...,
-		),
-		ended: make(chan struct{}),
-	}
+	return e.startProgram(t, filepath.Join(e.bin, "kubectl-mssql"), append(args, "--timeout", "10m")...)
+}
+
+func (e *env) startProgram(t *testing.T, path string, args ...string) *running {
+	t.Helper()
+
+	r := &running{Cmd: exec.CommandContext(t.Context(), path, args...), ended: make(chan struct{})}
 	r.Env = e.environ()
 
 	r.Stdout = &r.stdout
