@@ -30,12 +30,13 @@ cd "$work"
 
 text=$work/walkthrough.md
 say() { printf '\n%s\n' "$*" >>"$text"; }
-# run records a command, its output (both streams, as a terminal of 100 columns would
-# show them without colour) and its exit code when that is not 0.
+# run records a command, what it leaves on a terminal of 80 columns without color, and
+# its exit code when that is not 0. A spinner ends with a carriage return, and is dropped.
 run() {
   printf '\n```console\n$ %s\n' "$*" >>"$text"
   local code=0
-  COLUMNS=100 NO_COLOR=1 bash -c "$*" >"$work/output" 2>&1 </dev/null || code=$?
+  NO_COLOR=1 SHELL=bash script --quiet --return --command "stty cols 80 -onlcr; $* </dev/null" /dev/null </dev/null |
+    sed -E 's/.*\r//; s/\x1b\[[0-9;?]*[A-Za-z]//g' >"$work/output" || code=$?
   cat "$work/output" >>"$text"
   [ "$code" = 0 ] || printf '(exit code %s)\n' "$code" >>"$text"
   printf '```\n' >>"$text"
@@ -46,11 +47,13 @@ run() {
   fi
 }
 
+next_line=$'\\\n '
+
 cat >"$text" <<'EOF'
 # Walkthrough
 
 The main steps of the [quick start](getting-started.md), and some later tasks, with their output. `make walkthrough` runs every command on a local cluster of three nodes and
-records what it prints. The servers are simulated: times and sizes are theirs.
+records what it leaves on a terminal of 80 columns. The servers are simulated: times and sizes are theirs.
 
 **Contents:** [Install](#install) · [Create](#create) · [Use](#use) · [Import a database](#import-a-database) · [Switch over](#switch-over) ·
 [Fence a replica](#fence-a-replica) · [Grow the volumes](#grow-the-volumes) · [Report a problem](#report-a-problem) · [Remove the operator](#remove-the-operator)
@@ -62,16 +65,17 @@ say 'The nodes of this cluster already have the image of the operator. On yours,
 run kubectl mssql install
 
 say "## Create"
-run kubectl mssql create ag demo --replicas 3 --database orders --accept-eula --storage 1Gi --image "$image" --image-pull-policy IfNotPresent
+run kubectl mssql create ag demo --replicas 3 --database orders --accept-eula "$next_line" --storage 1Gi --image "$image" --image-pull-policy IfNotPresent
 run kubectl mssql status demo
 
 say "## Use"
-run kubectl mssql sql demo -d orders -Q "'CREATE TABLE invoice (id int PRIMARY KEY, amount decimal(10,2)); INSERT invoice VALUES (1, 12.50), (2, 7.25)'"
-run kubectl mssql sql demo -d orders -Q "'SELECT id, amount FROM invoice ORDER BY id'"
+run kubectl mssql sql demo -d orders "$next_line" -Q "'CREATE TABLE invoice (id int PRIMARY KEY, amount decimal(10,2));
+      INSERT invoice VALUES (1, 12.50), (2, 7.25)'"
+run kubectl mssql sql demo -d orders "$next_line" -Q "'SELECT id, amount FROM invoice ORDER BY id'"
 
 say "## Import a database"
 say "Simulated servers read only their own backups, so the first two commands make one."
-run kubectl mssql sql demo -Q "\"BACKUP DATABASE orders TO DISK = '/var/opt/mssql/data/Sales.bak' WITH COPY_ONLY\""
+run kubectl mssql sql demo "$next_line" -Q "\"BACKUP DATABASE orders TO DISK = '/var/opt/mssql/data/Sales.bak' WITH COPY_ONLY\""
 run kubectl cp demo-0:/var/opt/mssql/data/Sales.bak Sales.bak
 run kubectl mssql database import demo ./Sales.bak --new-name sales
 kubectl mssql status demo -w --until=healthy --timeout 2m >&2
@@ -79,7 +83,7 @@ kubectl mssql status demo -w --until=healthy --timeout 2m >&2
 say "## Switch over"
 run kubectl mssql failover demo --to demo-1 --dry-run
 run kubectl mssql failover demo --to demo-1 --yes
-run kubectl mssql sql demo -d orders -Q "'SELECT @@SERVERNAME AS server, COUNT(*) AS invoices FROM invoice'"
+run kubectl mssql sql demo -d orders "$next_line" -Q "'SELECT @@SERVERNAME AS server, COUNT(*) AS invoices FROM invoice'"
 run kubectl mssql history demo
 
 say "## Fence a replica"

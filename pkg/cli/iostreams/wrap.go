@@ -2,8 +2,12 @@ package iostreams
 
 import "strings"
 
-// continuationIndent is how much further than its first line the continuation of a line is indented.
-const continuationIndent = 4
+const (
+	// continuationIndent is how much further than its first line the continuation of a line is indented.
+	continuationIndent = 4
+	// minLastColumnWidth is the width that the last column of a row needs to be wrapped within itself.
+	minLastColumnWidth = 40
+)
 
 // Wrap breaks lines that are wider than width at spaces, and indents their continuations. Color codes have no width.
 // A width of 0 leaves the text unchanged.
@@ -27,7 +31,8 @@ func Wrap(text string, width int, clusterFlags string) string {
 // wrapLine breaks one line at spaces into lines of at most width columns, and indents the continuations. It does not
 // break a kubectl command that has clusterFlags, because half a command, if pasted, would act on another cluster.
 func wrapLine(line string, width int, clusterFlags string) []string {
-	indent := len(line) - len(strings.TrimLeft(line, " ")) + continuationIndent
+	indent := indentOfContinuation(line, width)
+
 	var wrapped []string
 	for visibleWidth(line) > width {
 		cut := lastSpace(line, width)
@@ -44,6 +49,30 @@ func wrapLine(line string, width int, clusterFlags string) []string {
 	}
 
 	return append(wrapped, line)
+}
+
+// indentOfContinuation returns the column at which a long line continues. A row, whose columns are two or more spaces
+// apart, continues under its last column if that is wide enough.
+func indentOfContinuation(line string, width int) int {
+	const gap = "  "
+
+	indent := len(line) - len(strings.TrimLeft(line, " "))
+
+	lastGap := strings.LastIndex(line, gap)
+	if lastGap <= indent {
+		return indent + continuationIndent
+	}
+
+	neededWidth := minLastColumnWidth
+	for word := range strings.FieldsSeq(line[lastGap:]) {
+		neededWidth = max(neededWidth, visibleWidth(word))
+	}
+
+	if lastColumn := visibleWidth(line[:lastGap+len(gap)]); lastColumn+neededWidth <= width {
+		return lastColumn
+	}
+
+	return indent + continuationIndent
 }
 
 // findCommand returns the byte offset of the kubectl command that has these flags, or -1.

@@ -34,3 +34,17 @@ func TestWrap_LeavesACommandWhole(t *testing.T) {
 		}
 	}
 }
+
+func TestWrap_ContinuesARowUnderItsLastColumn(t *testing.T) {
+	t.Parallel()
+
+	const row = "  Nodes  demo-1 and demo-3 share node node2: no other node is free"
+	for width, want := range map[int]string{
+		50: "  Nodes  demo-1 and demo-3 share node node2: no\n         other node is free",
+		40: "  Nodes  demo-1 and demo-3 share node\n      node2: no other node is free",
+	} {
+		if got := Wrap(row, width, ""); got != want {
+			t.Errorf("at %d columns: got %q, want %q", width, got, want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package ui
 import (
 	"fmt"
 	"os"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -170,12 +171,14 @@ func (p *Progress) endStep(mark iostreams.Mark, style iostreams.Style, format st
 
 // printLine writes one line, with a timestamp if standard error is not a terminal.
 func (p *Progress) printLine(mark iostreams.Mark, style iostreams.Style, text string) {
-	stamp := ""
-	if !p.streams.StderrTTY {
-		stamp = humanize.RFC3339(p.clock.Now()) + " "
+	line := iostreams.Paint(p.streams.ColorErr(), style, p.streams.Mark(mark)) + " " + text
+
+	switch {
+	case !p.streams.StderrTTY:
+		line = humanize.RFC3339(p.clock.Now()) + " " + line
+	case !strings.Contains(text, "kubectl "): // a command stays on one line, so that it can be pasted
+		line = iostreams.Wrap(line, p.streams.Width, "")
 	}
 
-	fmt.Fprintf(
-		p.streams.ErrOut, "%s%s %s\n", stamp, iostreams.Paint(p.streams.ColorErr(), style, p.streams.Mark(mark)), text,
-	)
+	fmt.Fprintln(p.streams.ErrOut, line)
 }

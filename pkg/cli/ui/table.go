@@ -21,7 +21,7 @@ import (
 type Table struct {
 	Header []string
 	Rows   [][]string
-	// RightAligned names the columns that are right-aligned, and Whole those that are never truncated.
+	// RightAligned names the columns that are right-aligned, and NeverTruncated those that are never truncated.
 	RightAligned, NeverTruncated []string
 	Width                        int // 0 cuts nothing
 	// Paint adds color to a cell after it was cut; row counts from 0.
@@ -118,7 +118,7 @@ func rowWidth(columnWidths []int) int {
 }
 
 // widestShrinkableColumn returns the index of the widest column that may be truncated further, or -1. A column is never
-// made narrower than its header, and those listed in t.Whole are never truncated.
+// made narrower than its header, and those listed in t.NeverTruncated are never truncated.
 func (t Table) widestShrinkableColumn(widths []int) int {
 	const minColumnWidth = 6
 
@@ -164,6 +164,28 @@ func (t Table) String() string {
 	var out strings.Builder
 	for _, line := range strings.Split(strings.TrimRight(rendered.String(), "\n"), "\n") {
 		out.WriteString("  " + trimTrailingSpaces(line) + "\n")
+	}
+
+	return out.String()
+}
+
+// WithLastColumnBelow renders the table. If it is wider than width, each row has its last cell on a line of its own,
+// so that a sentence there need not be truncated. A width of 0 is no limit.
+func (t Table) WithLastColumnBelow(width int) string {
+	escaped := t.withEscapedCells()
+	if width == 0 || rowWidth(escaped.columnWidths()) <= width {
+		return t.String()
+	}
+
+	last := len(t.Header) - 1
+	withoutLast := t.Keep(func(header string) bool { return header != t.Header[last] })
+	lines := strings.SplitAfter(withoutLast.String(), "\n")
+
+	var out strings.Builder
+	out.WriteString(lines[0])
+
+	for i, row := range escaped.Rows {
+		out.WriteString(lines[i+1] + "    " + row[last] + "\n")
 	}
 
 	return out.String()

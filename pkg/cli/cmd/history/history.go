@@ -145,7 +145,7 @@ func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
 	}
 
 	if len(document.Outages) > 0 {
-		b.WriteString("\n" + formatOutages(document.Outages, width))
+		b.WriteString("\n" + formatOutages(document.Outages))
 	}
 
 	_, err := io.WriteString(w, iostreams.Wrap(streams.Plain(b.String()), width, ""))
@@ -157,10 +157,8 @@ func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
 // it last, next to the prompt. A loss of data is painted red, and an aborted change yellow.
 func formatChanges(changes []rolechanges.Change, width int, paint func(iostreams.Style, string) string) string {
 	table := ui.Table{
-		Header:         []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},
-		RightAligned:   []string{"TOOK"},
-		NeverTruncated: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT"},
-		Width:          width,
+		Header:       []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},
+		RightAligned: []string{"TOOK"},
 		Paint: func(column, cell string, _ int) string {
 			switch {
 			case column == "LOSS" && cell != "none":
@@ -188,17 +186,12 @@ func formatChanges(changes []rolechanges.Change, width int, paint func(iostreams
 		})
 	}
 
-	return table.String()
+	return table.WithLastColumnBelow(width)
 }
 
 // formatOutages returns the table of the outages, newest last.
-func formatOutages(outages []rolechanges.Outage, width int) string {
-	table := ui.Table{
-		Header:         []string{"WRITES DOWN SINCE", "FOR", "WHY"},
-		RightAligned:   []string{"FOR"},
-		NeverTruncated: []string{"WRITES DOWN SINCE", "FOR"},
-		Width:          width,
-	}
+func formatOutages(outages []rolechanges.Outage) string {
+	table := ui.Table{Header: []string{"WRITES DOWN SINCE", "FOR", "WHY"}, RightAligned: []string{"FOR"}}
 	for _, outage := range slices.Backward(outages) {
 		length := "ongoing"
 		if outage.Ended != nil {
