@@ -19,6 +19,12 @@ data:
       conditions[c.type] = c
     end
 
+    -- A fault during planned work, or a step that takes too long, would otherwise be Progressing without end.
+    local degraded = conditions["Degraded"] or {}
+    if status.plannedWork ~= nil and not status.plannedWork.asPlanned and degraded.status == "True" then
+      return { status = "Degraded", message = degraded.reason .. ": " .. degraded.message }
+    end
+
     -- The first condition that is True decides. A rollout restarts replicas, so Progressing comes before Degraded.
     for _, rule in ipairs({ { "Stalled", "Degraded" }, { "Progressing", "Progressing" }, { "Degraded", "Degraded" } }) do
       local c = conditions[rule[1]]

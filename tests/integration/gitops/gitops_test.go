@@ -187,3 +187,37 @@ func TestThePatchWorksWithKustomize(t *testing.T) {
 		t.Errorf("%d scripts in %v", scripts, data)
 	}
 }
+
+func TestArgoCDReportsAFaultDuringPlannedWork(t *testing.T) {
+	t.Parallel()
+
+	isTrue := func(conditionType string) map[string]any {
+		return map[string]any{"type": conditionType, "status": "True", "reason": "Any", "message": "any"}
+	}
+
+	for name, c := range map[string]struct {
+		work map[string]any
+		want string
+	}{
+		"a fault": {work: map[string]any{"steps": []any{}}, want: "Degraded"},
+		"an operator that does not tell work from faults": {want: "Progressing"},
+		"a full volume beside work that goes as planned": {
+			work: map[string]any{"asPlanned": true},
+			want: "Progressing",
+		},
+	} {
+		status := map[string]any{
+			"conditions": []any{isTrue(v1alpha1.ConditionProgressing), isTrue(v1alpha1.ConditionDegraded)},
+		}
+		if c.work != nil {
+			status["plannedWork"] = c.work
+		}
+
+		group := &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{}, "status": status}}
+		group.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
+
+		if health, _, err := gitops.Argo(group); err != nil || health != c.want {
+			t.Errorf("%s: %s (%v), want %s", name, health, err, c.want)
+		}
+	}
+}
