@@ -98,14 +98,34 @@ func (v *view) cancelAndWriteRecord(
 	nextRecord ag.Authority,
 	reasonCode, message string,
 ) verdict {
-	nextRecord.Operation = nil
-
 	result := v.failedResult(op, message)
 	if result != nil {
 		result.Reason = reasonCode
 	}
 
-	d.addAction(ag.Swap{Next: nextRecord, Why: string(op.Kind) + " cancelled: " + message, Result: result})
+	return writeCancellation(d, op, ag.Swap{Next: nextRecord, Result: result}, message)
+}
+
+// cancelAfterPromotion ends an operation whose new primary was lost before clients could use it. A switchover is added
+// to the history as aborted, because it has taken a working primary offline.
+func (v *view) cancelAfterPromotion(d *draft, op *ag.Operation, message string) verdict {
+	swap := ag.Swap{Next: v.authority.Clone(), Result: v.failedResult(op, message)}
+
+	if changeKind(op.Kind) == ag.ChangePlanned && !isSelfPromotion(op) {
+		swap.Change = v.historyEntry(op, op.Target, ag.ChangeAborted, v.authority.Epoch)
+		// The last step of an entry says which replica is primary now, and here none is.
+		swap.Change.Timeline[len(swap.Change.Timeline)-1].What = message
+	}
+
+	return writeCancellation(d, op, swap, message)
+}
+
+// writeCancellation removes the operation from the Lease with this write, and tells people why.
+func writeCancellation(d *draft, op *ag.Operation, swap ag.Swap, message string) verdict {
+	swap.Next.Operation = nil
+	swap.Why = string(op.Kind) + " cancelled: " + message
+
+	d.addAction(swap)
 	d.addEvent(ag.EventWarning, ag.EventAborted, "The %s to %s was canceled: %s", op.Kind, op.Target, message)
 	d.checkAgainSoon("the next check")
 
@@ -119,7 +139,7 @@ func (v *view) finishOperation(d *draft, op *ag.Operation, primary *ag.Replica) 
 	next := v.withConfirmedPrimary(primary)
 	next.Operation = nil
 
-	// The history says "aborted" only if the old primary is back in its role.
+	// An operation that ends with a primary counts as aborted only if that is the old one.
 	outcome := ag.ChangeDone
 	if op.AbortReason != "" && primary.Name == op.From {
 		outcome = ag.ChangeAborted

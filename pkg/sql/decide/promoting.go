@@ -331,7 +331,7 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) verdict {
 
 	// The target has lost the role, has died, or has not responded for too long.
 	if respondsAsNonPrimary(target) || v.proofOfDeath(holder) != "" || v.isOperationOrPhaseOverdue(op) {
-		return v.cancelOperation(d, op, cmp.Or(holder.Replica, "the target")+" is no longer PRIMARY")
+		return v.cancelAfterPromotion(d, op, cmp.Or(holder.Replica, "the target")+" is no longer PRIMARY")
 	}
 
 	d.checkAgainSoon("%s to answer", holder.Replica)
