@@ -19,6 +19,7 @@ import (
 func dutiesSince040() []string {
 	return []string{
 		ag.FeatureEndWaitingFailover,
+		ag.FeatureAwaitLateGrant,
 		ag.FeatureWriteMAC,
 		ag.FeatureCheckMAC,
 		ag.FeatureWaitForFill,

@@ -46,6 +46,10 @@ const (
 	// FeatureEndWaitingFailover kills a server whose FAILOVER still waits when its authority ends (R7).
 	FeatureEndWaitingFailover = "end waiting failover"
 
+	// FeatureAwaitLateGrant lets a former primary that is promoted again stay PRIMARY until it reads its grant, for as
+	// long as the write lease of the promotion lasts (R7).
+	FeatureAwaitLateGrant = "await late grant"
+
 	// FeatureWriteMAC adds a MAC to the manifest of each backup.
 	FeatureWriteMAC = "write MAC"
 

@@ -2,7 +2,7 @@
 // [State] in state.go. The other files each answer one question:
 //
 //   - renew.go: may this run renew the Lease, and SQL Server's write lease?
-//   - kill.go, waitingfailover.go: must the server be taken offline, or killed?
+//   - kill.go, waitingfailover.go, lategrant.go: must the server be taken offline, or killed?
 //   - failsafe.go, seal.go: may a primary that cannot reach the API server keep writing?
 //   - commitrule.go: how many secondaries must have each commit?
 //   - stop.go: what happens after SIGTERM?

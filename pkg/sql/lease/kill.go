@@ -135,14 +135,15 @@ func (s State) whyKillWithoutAuthority(server Server, now time.Duration) string 
 // (ProvenUntil) forward. known is false if there has been no proof, and nothing is known about the write lease.
 func (s State) writeDeadline() (deadline time.Duration, known bool) {
 	hasBeenProven := s.ProvenUntil > 0
+	deadline = max(s.ProvenUntil, s.AwaitsGrantUntil)
 
 	// The operator renews the write lease itself when it promotes the server. So before the first proof, and during an
 	// operation, the server may write until that write lease ends.
 	if s.WriteLease.Known && (!hasBeenProven || s.hasOperation()) {
-		return max(s.ProvenUntil, s.WriteLease.MayLastUntil), true
+		return max(deadline, s.WriteLease.MayLastUntil), true
 	}
 
-	return s.ProvenUntil, hasBeenProven
+	return deadline, hasBeenProven
 }
 
 // RecordRunningFailover records whether the server is running a FAILOVER statement that belongs to this container's own

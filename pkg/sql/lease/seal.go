@@ -54,6 +54,11 @@ func (s State) TakeSeal(seal Seal, now time.Duration) (State, SealAnswer) {
 	return s, SealAnswer{OK: true, SealedEpoch: seal.Epoch}
 }
 
+// isGrantAnnounced reports whether a seal has announced a grant that this instance manager has not seen yet.
+func (s State) isGrantAnnounced() bool {
+	return s.Persisted.Seal != nil && s.Persisted.Seal.Epoch > s.Persisted.Epoch
+}
+
 // dropLostSeal removes the seal if the grant that it has announced can no longer happen. This replica can then give
 // failsafe confirmations to the current holder again. record is the Lease as read by a request that was sent at sentAt.
 func (s State) dropLostSeal(record ag.Authority, sentAt time.Duration) State {

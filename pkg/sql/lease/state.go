@@ -67,6 +67,9 @@ type State struct {
 	// ProvenUntil is the end of the last write that the proofs of this grant allow: ProofValidity,
 	// StatementTimeout and WriteLease after the newest proof was sent. It is 0 before the first proof.
 	ProvenUntil time.Duration
+	// AwaitsGrantUntil is the end of the write lease with which the server became PRIMARY before this run had read its
+	// grant. It is 0 if that has never happened.
+	AwaitsGrantUntil time.Duration
 	// IsRunningOwnFailover is true if the FAILOVER that is pending on the server was seen while this
 	// run's authority was proven.
 	IsRunningOwnFailover bool

@@ -28,7 +28,7 @@ func (s State) MustCheckFailover(server Server, now time.Duration) bool {
 
 	// A seal for a future epoch means that some replica is about to be promoted. Until this instance manager has read
 	// which one, it must assume that it is its own.
-	if seal := s.Persisted.Seal; seal != nil && seal.Epoch > s.Persisted.Epoch {
+	if s.isGrantAnnounced() {
 		promotingSince = max(promotingSince, s.SealedAt)
 	}
 

@@ -89,6 +89,8 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 	}
 
 	g.LogOnce("own server", nil)
+	// This comes before the view shows the role, because HealthLoop applies the kill rules to the view at any time.
+	g.recordPromotionBeforeGrant(facts.LastRole, reading)
 	g.View.RecordReading(reading)
 
 	reading, err = g.takeOfflineIfAuthorityEnds(ctx, session, reading)
@@ -109,6 +111,20 @@ func (g *Guard) runWriteLeaseRound(ctx context.Context, session *local.Session) 
 	failoverErr := g.killIfFailoverOutlastsLease(ctx, session, reading)
 
 	return errors.Join(renewErr, failoverErr)
+}
+
+// recordPromotionBeforeGrant gives a server that has just become PRIMARY the time to wait for its grant, if this run
+// has not read that yet. roleBefore is the role that the server reported before this reading.
+func (g *Guard) recordPromotionBeforeGrant(roleBefore ag.Role, reading local.State) {
+	if reading.Role != ag.RolePrimary || !reading.LeaseKnown {
+		return
+	}
+
+	g.updateState(func(state lease.State) lease.State {
+		remaining, _ := state.WriteLeaseLeft(reading.LeaseTicks)
+
+		return state.RecordPromotionBeforeGrant(roleBefore, remaining, reading.ReceivedAt)
+	})
 }
 
 // minOfflineTimeout is the timeout for taking the group offline when the deadline has already passed, as
