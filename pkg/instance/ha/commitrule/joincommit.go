@@ -74,15 +74,18 @@ func (r *Reconciler) WithoutSecondaries(ctx context.Context) (done func(), err e
 
 	// The requests expire after AsideRequestLifetime, and a join can take longer.
 	ctx, stopRenewing := context.WithCancel(ctx)
-	go func() {
+
+	var renewing sync.WaitGroup
+	renewing.Go(func() {
 		for local.Sleep(ctx, asideRenewInterval) {
 			_, err := r.requestAsideFor(secondaries)
 			r.LogOnce("commits beside a database that joins", err)
 		}
-	}()
+	})
 
 	return func() {
 		stopRenewing()
+		renewing.Wait() // A renewal that is under way would bring back the requests that endJoin removes.
 		endJoin()
 	}, nil
 }
