@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // The target's FAILOVER waits for two minutes of redo, and maxSwitchoverDelaySeconds aborts the switchover after one.
@@ -96,5 +98,32 @@ func TestAWaitingFailoverEndsWithItsAuthority(t *testing.T) {
 
 	if !strings.Contains(r.text(), "its FAILOVER has waited") {
 		t.Errorf("the target's server was not killed\n%s", r.text())
+	}
+}
+
+// The switchover is aborted while its FAILOVER still waits, and the old primary is cut off before it is promoted again.
+// The failover wait will fence that one, but only a person can end the statement, and is told so at once.
+func TestAFenceThatNoWaitEndsIsReportedDuringTheWaitForAnother(t *testing.T) {
+	t.Parallel()
+
+	p := oneLarge(
+		fault{what: "move", who: "node:1"},
+		fault{at: 72 * time.Second, what: "isolate", who: "node:0", length: time.Minute},
+		fault{at: 85 * time.Second, what: "tell-blocks"},
+	)
+	p.topology = topologies()[fiveSync] // Enough replicas remain for an election without those two.
+	p.of040 = []int{0, 1, 2, 3, 4}
+	p.size.patient = false
+	p.size.measured = false
+	p.readings.FailoverWaitsForRedo = true
+	p.readings.CancelSparesFailover = true
+
+	r := simulate(t, p, passwords(t), true)
+	if r.failed() {
+		t.Fatal(r.text())
+	}
+
+	if !strings.Contains(r.text(), repairsPrefix+ag.ReasonPromotionPending) {
+		t.Errorf("no block tells of the statement\n%s", r.text())
 	}
 }
