@@ -98,6 +98,10 @@ func (in *Instance) backupState(s *session, d *database, b BackupSpec) error {
 		return nil
 	case d.state.Emergency:
 		return msg(3033, 16, 1, "BACKUP DATABASE cannot be used on a database opened in emergency mode.")
+	case d.state.Standby:
+		return msg(3036, 16, 4,
+			"The database \"%s\" is in warm-standby state (set by executing RESTORE WITH STANDBY) and cannot be "+
+				"backed up until the entire restore sequence is completed.", d.state.Name)
 	}
 
 	return in.usable(s, d, false)

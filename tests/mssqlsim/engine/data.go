@@ -44,7 +44,7 @@ func (in *Instance) usable(s *session, d *database, write bool) error {
 		}
 	} else if in.leftOnline(d) {
 		return notInRole(name)
-	} else if d.state.Restoring {
+	} else if d.state.Restoring && !d.state.Standby {
 		return msg(927, 14, 2, "Database '%s' cannot be opened. It is in the middle of a restore.", name)
 	}
 
@@ -52,7 +52,7 @@ func (in *Instance) usable(s *session, d *database, write bool) error {
 		return msg(922, 14, 1, "Database '%s' is being recovered. Waiting until recovery is finished.", name)
 	}
 
-	if write && (d.state.ReadOnly || d.state.Emergency) {
+	if write && (d.state.ReadOnly || d.state.Emergency || d.state.Standby) {
 		return readOnly(d, 1)
 	}
 

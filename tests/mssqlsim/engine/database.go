@@ -134,7 +134,7 @@ func (in *Instance) status(d *database) uint8 {
 	}
 
 	switch {
-	case in.leftOnline(d):
+	case in.leftOnline(d), d.state.Standby:
 		return dbOnline
 	case d.state.Restoring:
 		return dbRestoring

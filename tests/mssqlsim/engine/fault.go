@@ -76,6 +76,7 @@ func (in *Instance) SetDiskFull(full bool) { in.faults.diskFull = full }
 //	damagelog @database, @on          damaged log, likewise: 3049
 //	suspect @database, @on            SUSPECT
 //	pending @database, @on            RECOVERY_PENDING
+//	recovering @database, @on         RECOVERING, as during a long recovery
 //	diagnostics @component, @state    component state of sp_server_diagnostics (0–3)
 //	diagnosticshang @on               sp_server_diagnostics never answers
 //	agentstarting @on                 SQL Server Agent does not get ready: changes of jobs are refused with 14258
@@ -188,16 +189,19 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 				st.DamagedLog = on
 			}
 		})
-	case "suspect", "pending":
+	case "suspect", "pending", "recovering":
 		d, err := db()
 		if err != nil {
 			return err
 		}
 
-		if strings.EqualFold(kind, "suspect") {
+		switch strings.ToLower(kind) {
+		case "suspect":
 			d.suspect = on
-		} else {
+		case "pending":
 			d.pending = on
+		default:
+			d.recovering = on
 		}
 
 		if on {

@@ -17,6 +17,8 @@ type RestoreSpec struct {
 	StopAt   *time.Time  // in local time
 
 	NoRecovery, Replace, Checksum, ContinueAfterError, RestrictedUser, KeepCDC bool
+	// Standby leaves the database readable. NoRecovery is true with it.
+	Standby bool
 }
 
 // Command is the statement as messages name it.
@@ -376,6 +378,10 @@ func (in *Instance) FinishRestore(now time.Time, t *Transfer) error {
 		}
 
 		in.noteRestore(t, !r.NoRecovery && !early)
+	}
+
+	if t.db.state.Standby != r.Standby {
+		in.setState(t.db, func(st *DatabaseState) { st.Standby = r.Standby })
 	}
 
 	said := in.processed(t, set)

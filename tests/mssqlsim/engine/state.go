@@ -89,6 +89,7 @@ type DatabaseState struct {
 	Offline       bool
 	Emergency     bool
 	Restoring     bool // a copy that was not recovered
+	Standby       bool `json:",omitempty"` // such a copy that can be read
 	BackupMarks
 	Restored     bool      `json:",omitempty"` // RESTORE has made it RESTORING
 	Interrupted  bool      `json:",omitempty"` // the restore of its full backup has not ended

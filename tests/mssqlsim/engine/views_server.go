@@ -45,6 +45,7 @@ func (in *Instance) databaseRow(d *database) DatabaseRow {
 		UserAccess:         d.state.UserAccess,
 		UserAccessDesc:     access[d.state.UserAccess],
 		IsReadOnly:         d.state.ReadOnly,
+		IsInStandby:        d.state.Standby,
 		IsAutoClose:        d.state.AutoClose,
 		CompatibilityLevel: d.state.Compatibility,
 		Collation:          d.state.Collation,

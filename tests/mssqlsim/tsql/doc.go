@@ -16,7 +16,7 @@
 // database for changes of its users and of the members of its roles.
 //
 // Outside: MERGE, cursors, other triggers, user-defined functions and schemas, FOR XML and FOR JSON,
-// RESTORE WITH STANDBY or to a mark, cascading foreign keys, distributed groups, money and text types. #Temporary
+// RESTORE to a mark, cascading foreign keys, distributed groups, money and text types. #Temporary
 // tables and table variables are not rolled back.
 //
 // A statement runs inside one Host.Do: it sees one state of the instance. A name that cannot be

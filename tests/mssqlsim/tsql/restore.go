@@ -10,10 +10,6 @@ import (
 
 func (ex *exec) restore(s *parse.RestoreStmt) error {
 	command := "RESTORE " + s.Kind
-	if s.Standby {
-		return errUnsupported(command + " WITH STANDBY")
-	}
-
 	if err := ex.outsideTransaction(command); err != nil {
 		return err
 	}

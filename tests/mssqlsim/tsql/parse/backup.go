@@ -206,7 +206,8 @@ func (p *parser) restoreStatement() Stmt {
 		case "STANDBY":
 			p.expect("=")
 			p.str()
-			s.Standby = true
+			s.Spec.Standby = true
+			s.Spec.NoRecovery = true
 		case "STOPAT":
 			p.expect("=")
 			s.StopAt = p.value()

@@ -115,7 +115,6 @@ type (
 		DB           Expr
 		Devices      []Expr
 		URLs         bool
-		Standby      bool
 		StopAt, File Expr
 		Moves        [][2]Expr
 		Stats        int
