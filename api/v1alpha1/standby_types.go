@@ -27,6 +27,10 @@ const (
 // ReasonClosedForCutover is the reason of Available on a server with [AnnotationClosed].
 const ReasonClosedForCutover = "ClosedForCutover"
 
+// ConditionCutoverUnfinished is true on a closed server whose standby has not taken over, so that neither takes writes.
+// A resource has it only while that is so.
+const ConditionCutoverUnfinished = "CutoverUnfinished"
+
 // EventCutoverRefused is recorded on a source that the operator has not closed, because it cannot take
 // its last backups.
 const EventCutoverRefused = "CutoverRefused"
@@ -117,8 +121,10 @@ type ClosureScope struct {
 type ClosureStatus struct {
 	// ID in the annotation kubectl-mssql.io/closed.
 	ID string `json:"id"`
-	// Why the server stays open. Empty if its primary has shown that it can take the last backups.
+	// Why the server stays open. Empty if it closes.
 	Refusal string `json:"refusal,omitempty"`
+	// True if it closes although its instance manager is too old to show that it can take the last backups.
+	Unchecked bool `json:"unchecked,omitempty"`
 }
 
 // AnswerTo returns the operator's answer to a closure, or nil if it has given none. Both can be nil.

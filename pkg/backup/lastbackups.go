@@ -3,7 +3,12 @@ package backup
 import (
 	"slices"
 	"strings"
+	"time"
 )
+
+// MaxWaitForReadiness is how long a cutover waits for an obstacle that may pass, before it is refused. The source takes
+// writes meanwhile.
+const MaxWaitForReadiness = time.Minute
 
 // LastBackups says what would become of each user database if a server took the last backups of a cutover now.
 type LastBackups struct {
@@ -18,6 +23,8 @@ type Unready struct {
 	Database string      `json:"database,omitempty"`
 	Kind     UnreadyKind `json:"kind"`
 	Message  string      `json:"message"`
+	// MayPass is true if the reason often ends by itself within seconds, as after a change of the primary.
+	MayPass bool `json:"mayPass,omitempty"`
 }
 
 // UnreadyKind says what becomes of the last backup of a database that is not ready.
@@ -30,6 +37,10 @@ const (
 	UnreadyRestoring UnreadyKind = "Restoring"
 	// UnreadyForNow means that its last backup is not known to be of use yet. That passes by itself.
 	UnreadyForNow UnreadyKind = "ForNow"
+	// UnreadyHole means that its last backup could not be restored without a new full or differential backup.
+	UnreadyHole UnreadyKind = "Hole"
+	// UnreadyMissing means that the standby follows a database that the server does not have.
+	UnreadyMissing UnreadyKind = "Missing"
 	// UnreadyFails means that its backup fails, so that the last backups never end, even if it is given up.
 	UnreadyFails UnreadyKind = "Fails"
 )
@@ -47,8 +58,8 @@ type CutoverScope struct {
 type ClosureCheck struct {
 	// Closure is the ID of the request. It is empty until the first answer.
 	Closure string `json:"closure,omitempty"`
-	// Refusal is why the server must stay open, or empty if it can take its last backups.
-	Refusal string `json:"refusal,omitempty"`
+	// Obstacle is why the server must stay open, or nil if it can take its last backups.
+	Obstacle *Unready `json:"obstacle,omitempty"`
 }
 
 // FindObstacle returns why the source of a cutover must stay open, or nil if each database in the scope is ready.
@@ -67,7 +78,7 @@ func (l LastBackups) FindObstacle(scope *CutoverScope) *Unready {
 
 	for _, name := range scope.Followed {
 		if !slices.Contains(l.Ready, name) {
-			return &Unready{Database: name, Kind: UnreadyForNow, Message: "its primary has no database " + name}
+			return &Unready{Database: name, Kind: UnreadyMissing, Message: "its primary has no database " + name}
 		}
 	}
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -30,13 +31,15 @@ func TestASourceClosesOnlyOnceItsPrimaryCanTakeTheLastBackups(t *testing.T) {
 	a.run(t, ns, "shop-0", a.node(t, "boot-1", true))
 	a.podStatus(t, a.pod(t, ns, "shop-0"), func(s *corev1.PodStatus) { s.PodIP = "127.0.0.1" })
 
+	restoring := &backup.Unready{Message: "retired is RESTORING"}
+
 	for _, step := range []struct {
 		name, closureID string
 		check           *backup.ClosureCheck
 		wantClosed      bool
 	}{
 		{name: "no answer yet", closureID: "a", check: &backup.ClosureCheck{}},
-		{name: "refused", closureID: "a", check: &backup.ClosureCheck{Closure: "a", Refusal: "retired is RESTORING"}},
+		{name: "refused", closureID: "a", check: &backup.ClosureCheck{Closure: "a", Obstacle: restoring}},
 		{name: "a refusal is final", closureID: "a", check: &backup.ClosureCheck{Closure: "a"}},
 		{name: "the answer to another closure", closureID: "b", check: &backup.ClosureCheck{Closure: "a"}},
 		{name: "accepted", closureID: "b", check: &backup.ClosureCheck{Closure: "b"}, wantClosed: true},
@@ -67,6 +70,17 @@ func TestASourceClosesOnlyOnceItsPrimaryCanTakeTheLastBackups(t *testing.T) {
 
 		if isClosed := service.Spec.Selector[v1alpha1.AnnotationClosed] != ""; isClosed != step.wantClosed {
 			t.Errorf("%s: closed is %t", step.name, isClosed)
+		}
+
+		status := a.instance(t, ns, "shop").Status
+
+		answer := status.Backup.AnswerTo(&closure)
+		if isUnchecked := answer != nil && answer.Unchecked; isUnchecked != (step.check == nil) {
+			t.Errorf("%s: the answer is %+v", step.name, answer)
+		}
+
+		if meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionCutoverUnfinished) != step.wantClosed {
+			t.Errorf("%s: the conditions are %+v", step.name, status.Conditions)
 		}
 	}
 }

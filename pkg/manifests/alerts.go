@@ -45,8 +45,8 @@ func inPhase(phases string) string {
 const actionNeeded = `kubectl_mssql_controller_group_condition` +
 	`{condition=~"Configured|DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"} == 0` +
 	` or kubectl_mssql_controller_group_condition` +
-	`{condition=~"BootstrapFailed|DefinitionOutdated|RecoveryBlocked|StoragePressure"} == 1` +
-	` or kubectl_mssql_controller_instance_condition{condition="StoragePressure"} == 1` +
+	`{condition=~"BootstrapFailed|CutoverUnfinished|DefinitionOutdated|RecoveryBlocked|StoragePressure"} == 1` +
+	` or kubectl_mssql_controller_instance_condition{condition=~"CutoverUnfinished|StoragePressure"} == 1` +
 	` or kubectl_mssql_controller_instance_condition{condition="LogsBackedUp"} == 0` +
 	` or kubectl_mssql_controller_group_condition` + backupsNeedAction +
 	` == 0 or kubectl_mssql_controller_instance_condition` + backupsNeedAction + ` == 0`

@@ -76,7 +76,7 @@ var Areas = []string{
 	"restart requests",
 	"import of newer files",
 	"running work",
-	"cutover requests", "scale-down",
+	"cutover requests", "closures", "scale-down",
 	"restore tests", "help",
 	"active directory", "autoscalers", "avoided nodes", "encryption", "journals", "mounts", "named backups",
 	"storage classes", "test accounts", "windows logins",

@@ -242,13 +242,12 @@ func (d *Database) NextDataBackup(situation Situation) (Choice, bool) {
 		return d.FullBackup(situation, First), true
 	}
 
-	restoredSinceLastFull := history.Full.Start.Before(d.RestoredAt) && d.RestoredAt.Before(situation.Now)
 	lacksLogChain := d.HasLogs() && d.NextLogBackupLSN.IsZero()
 	differentialIsDue := isDue(history.lastDataBackup().Start, situation.Slots.Differential, situation.Now)
 
 	// The causes after the case d.System apply only to user databases.
 	switch {
-	case restoredSinceLastFull:
+	case d.wasRestoredSinceLastFull(situation):
 		return d.FullBackup(situation, First), true
 	case d.NeedsEncryptedFull(situation), d.Certificates.NeedsFullBackup:
 		return d.FullBackup(situation, Encryption), true
@@ -298,11 +297,7 @@ func (d *Database) needsBackupAfterHole(situation Situation) bool {
 
 	lastData := d.History.lastDataBackup()
 	lastLog := d.History.Log
-
-	// Each recovery fork of a forced failover counts as a hole, because SQL Server may refuse a log
-	// backup that crosses it.
-	logIsOfForcedTerm := d.InGroup && situation.LastForcedTerm != nil && lastLog.Epoch == situation.LastForcedTerm.Epoch
-	logIsOnNewFork := logIsOfForcedTerm && lastLog.Start.After(lastData.Start) && lastLog.Fork != lastData.Fork
+	logIsOnNewFork := d.isLogOnNewFork(situation)
 
 	// A term gets a second fork if its primary is promoted again. The data backup for that fork is exempt from the
 	// limit of one an hour.
@@ -319,6 +314,22 @@ func (d *Database) needsBackupAfterHole(situation Situation) bool {
 	holeStayedOpen := !d.HoleSince.IsZero() && situation.Now.Sub(d.HoleSince) >= d.holeGracePeriod()
 
 	return logIsOnNewFork || followsForcedFailover || backupVanishedFromStore || holeStayedOpen
+}
+
+// isLogOnNewFork reports whether a forced failover has put the newest log backup on another recovery fork than the
+// newest data backup. That counts as a hole, because SQL Server may refuse a log backup that crosses a fork.
+func (d *Database) isLogOnNewFork(situation Situation) bool {
+	lastData := d.History.lastDataBackup()
+	lastLog := d.History.Log
+
+	logIsOfForcedTerm := d.InGroup && situation.LastForcedTerm != nil && lastLog.Epoch == situation.LastForcedTerm.Epoch
+
+	return logIsOfForcedTerm && lastLog.Start.After(lastData.Start) && lastLog.Fork != lastData.Fork
+}
+
+// wasRestoredSinceLastFull reports whether a restore has begun a history of which the store has no full backup.
+func (d *Database) wasRestoredSinceLastFull(situation Situation) bool {
+	return d.History.Full.Start.Before(d.RestoredAt) && d.RestoredAt.Before(situation.Now)
 }
 
 // expectsFirstLogSoon reports whether this instance manager is about to take its first log backup of the database. That
@@ -361,7 +372,18 @@ func (d *Database) needsFullAfterForcedFailover(situation Situation) bool {
 // transaction log ended before the backup began. It later shows whether the log has changed since.
 func (d *Database) RecordBackup(choice Choice, set chain.Set, logEndBefore chain.LSN) {
 	if choice.Kind == chain.Log {
-		d.LastLog = TakenLog{At: set.Start, Last: set.LastLSN, EndBefore: logEndBefore}
+		unbrokenFrom := set.FirstLSN
+		if set.FirstLSN == d.LastLog.Last {
+			unbrokenFrom = d.LastLog.UnbrokenFrom
+		}
+
+		d.LastLog = TakenLog{
+			At:           set.Start,
+			First:        set.FirstLSN,
+			Last:         set.LastLSN,
+			EndBefore:    logEndBefore,
+			UnbrokenFrom: unbrokenFrom,
+		}
 		d.LogFailure = Failure{}
 
 		return

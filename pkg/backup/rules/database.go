@@ -111,6 +111,8 @@ type TakenLog struct {
 	At time.Time
 	// Last is its last LSN, and EndBefore the end of the log before it began.
 	Last, EndBefore chain.LSN
+	// First is its first LSN. UnbrokenFrom is the LSN from which on this instance manager has taken every log backup.
+	First, UnbrokenFrom chain.LSN
 }
 
 // Observe records what the server has reported about the database at a time. It also updates what follows from that:

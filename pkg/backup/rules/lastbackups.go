@@ -1,10 +1,13 @@
 package rules
 
 import (
-	"slices"
-
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+)
+
+// These values of [Facts.State] end when the recovery of the database does.
+const (
+	StateRecovering = "RECOVERING"
+	StateNotOpen    = "not open"
 )
 
 // LastBackupIsFull reports whether the last backup before a cutover must be a full one, because the database has no log
@@ -17,40 +20,70 @@ func (d *Database) LastBackupIsFull() bool {
 // WhyNoLastBackup returns why a standby would not get the last backup of a user database that gets scheduled backups.
 // It returns nil only if that backup can be taken, and can be restored with what the store has.
 func (d *Database) WhyNoLastBackup(situation Situation) *backup.Unready {
-	unready := &backup.Unready{Database: d.Name, Kind: backup.UnreadyForNow}
+	unready := &backup.Unready{Database: d.Name, Kind: backup.UnreadyForNow, MayPass: true}
 	obstacle, hasObstacle := d.findObstacle(situation)
 
 	switch {
 	case hasObstacle && d.State == StateOffline:
-		unready.Kind = backup.UnreadyLeftOut
-		unready.Message = obstacle.Message
+		return &backup.Unready{Database: d.Name, Kind: backup.UnreadyLeftOut, Message: obstacle.Message}
 	case hasObstacle:
 		unready.Kind = backup.UnreadyFails
 		unready.Message = obstacle.Message
+		unready.MayPass = d.mayStillBeOpening(situation)
 	case d.LastBackupIsFull():
 		return nil
 	case d.History == nil:
 		unready.Message = "the backups of " + d.Name + " have not been read yet"
-	case d.nextLogContinuesStore():
+	case !d.hasLeftStoredHistory(situation) && d.nextLogContinuesStore():
 		return nil
+	case d.DataUnderway:
+		unready.Message = "a full or differential backup of " + d.Name + " has not reached the store yet"
 	default:
+		// This passes if a log backup is still on its way, such as the last one of the previous primary.
+		unready.Kind = backup.UnreadyHole
 		unready.Message = "the log backups of " + d.Name + " have a hole, which a full or differential backup closes"
 	}
 
 	return unready
 }
 
-// nextLogContinuesStore reports whether the next log backup begins no later than the restorable backups end.
-func (d *Database) nextLogContinuesStore() bool {
-	history := d.History
-	dataEnd := history.lastDataBackup().Last
+// mayStillBeOpening reports whether the database is being recovered, or has just come to this primary. For a moment, it
+// can then show any state, and its backups can fail.
+func (d *Database) mayStillBeOpening(situation Situation) bool {
+	return d.State == StateRecovering || d.State == StateNotOpen || (d.InGroup && d.isStartingUp(situation))
+}
 
-	if history.Hole != nil && dataEnd.Less(history.Log.Last) {
-		return false
+// hasLeftStoredHistory reports whether a forced failover or a restore has begun a recovery fork of which the store has
+// no data backup. The LSNs of two forks overlap, so comparing them proves nothing.
+func (d *Database) hasLeftStoredHistory(situation Situation) bool {
+	return d.hadForcedFailoverAfter(situation, d.History.lastDataBackup()) ||
+		d.isLogOnNewFork(situation) ||
+		d.wasRestoredSinceLastFull(situation)
+}
+
+// nextLogContinuesStore reports whether the next log backup can be restored after the backups of the store, and those
+// that this instance manager is still uploading.
+func (d *Database) nextLogContinuesStore() bool {
+	lastData := d.History.lastDataBackup()
+	lastLog := d.History.Log
+	begin := d.NextLogBackupLSN
+
+	// A data backup ends anywhere in the log, so a log backup continues it from any earlier LSN.
+	storeEnd := lastData.Last
+	continuesStore := !storeEnd.Less(begin)
+
+	if storeEndsWithLog := storeEnd.Less(lastLog.Last) && !lastData.Start.After(lastLog.Start); storeEndsWithLog {
+		if d.History.Hole != nil || lastLog.Damaged {
+			return false
+		}
+
+		// A log backup begins exactly where the previous one ended. An earlier LSN can be that of another fork.
+		storeEnd = lastLog.Last
+		continuesStore = begin == storeEnd
 	}
 
-	// The newest log backup of this server may still be on its way to the store.
-	ends := []chain.LSN{dataEnd, history.Log.Last, d.LastLog.Last}
+	// The facts can be from before this instance manager's newest log backup, or from after it.
+	continuesOwnLogs := begin == d.LastLog.First || begin == d.LastLog.Last
 
-	return slices.ContainsFunc(ends, func(end chain.LSN) bool { return !end.Less(d.NextLogBackupLSN) })
+	return continuesStore || (continuesOwnLogs && !storeEnd.Less(d.LastLog.UnbrokenFrom))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -50,6 +51,7 @@ func TestCutover_RefusesUnlessEachDatabaseIsReady_AlsoInADryRun(t *testing.T) {
 		backup.UnreadyLeftOut:   "--without idle",
 		backup.UnreadyRestoring: "--without idle",
 		backup.UnreadyForNow:    "try again",
+		backup.UnreadyHole:      "backup create sales --database idle",
 		backup.UnreadyFails:     "excludedDatabases",
 		"of a later release":    "--without idle",
 		"":                      "has no database idle",
@@ -122,5 +124,50 @@ func TestCutover_BeginsAnewAfterARefusedClosure(t *testing.T) {
 	obeySource(s.source)
 
 	says(t, quiet(t, s.start(t, ""), strings.Fields(cutOverSales+"--yes")...), exit.OK, "is open")
+	s.wantSteps(t, "hold Begun Final HandedOver open")
+}
+
+func whileRecovering() *backup.LastBackups {
+	recovering := backup.Unready{Database: "idle", Kind: backup.UnreadyFails, Message: "RECOVERING", MayPass: true}
+
+	return &backup.LastBackups{Ready: []string{"orders"}, Unready: []backup.Unready{recovering}}
+}
+
+func TestCutover_WaitsForAnObstacleThatPasses(t *testing.T) {
+	t.Parallel()
+
+	s := newCutoverSites("")
+	a := s.startWithLastBackups(t, whileRecovering())
+	primary := s.source.Status.PrimaryReplica
+
+	// The plugin looks for the source's operator after it has read the first report.
+	go func() {
+		a.Await(time.Minute, func(r clitest.Request) bool { return r.Resource == "deployments" && r.Verb == "list" })
+		a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport,
+			`{"replica":"`+primary+`","lastBackups":{"ready":["idle","orders"]}}`)
+	}()
+
+	says(t, quiet(t, a, strings.Fields(cutOverSales+"--yes")...), exit.OK, "waiting for the source, which")
+	s.wantSteps(t, "hold Begun Final HandedOver open")
+}
+
+func TestCutover_RefusesAnObstacleThatDoesNotPassInTime(t *testing.T) {
+	t.Parallel()
+
+	s := newCutoverSites("")
+	got := quiet(t, s.startWithLastBackups(t, whileRecovering()), strings.Fields(cutOverSales+"--yes --timeout 1s")...)
+
+	says(t, got, exit.Refused, "waiting for the source")
+	says(t, got, exit.Refused, "try again")
+	s.wantSteps(t, "")
+}
+
+func TestCutover_SaysThatAnOlderSourceClosesUnchecked(t *testing.T) {
+	t.Parallel()
+
+	s := newCutoverSites("")
+	s.isUnchecked = true
+
+	says(t, quiet(t, s.start(t, ""), strings.Fields(cutOverSales+"--yes")...), exit.OK, "closes unchecked")
 	s.wantSteps(t, "hold Begun Final HandedOver open")
 }

@@ -25,6 +25,8 @@ type cutoverSites struct {
 
 	// refusal is what the source's operator answers to a closure.
 	refusal string
+	// isUnchecked is true if the source has an older instance manager.
+	isUnchecked bool
 	// isSilent is true if the source's operator gives no answer.
 	isSilent bool
 
@@ -122,7 +124,11 @@ func (s *cutoverSites) start(t *testing.T, waiting string) *clitest.API {
 			s.steps = append(s.steps, obeySource(g.DeepCopy()))
 		} else if g.Namespace == "east" {
 			if closure := v1alpha1.Closed(g.Annotations); closure != nil {
-				g.Status.Backup.Closure = &v1alpha1.ClosureStatus{ID: closure.ID, Refusal: s.refusal}
+				g.Status.Backup.Closure = &v1alpha1.ClosureStatus{
+					ID:        closure.ID,
+					Refusal:   s.refusal,
+					Unchecked: s.isUnchecked,
+				}
 			}
 
 			s.steps = append(s.steps, obeySource(&g))

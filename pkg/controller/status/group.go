@@ -368,6 +368,7 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		f.MissingRoute.overrideStatus(f, before, status)
 	}
 
+	setCutoverUnfinished(f.Scope, f.Group, &status.Conditions, f.Now)
 	f.fillPlannedWork(before, status)
 
 	status.UnavailableDatabases = unavailableDatabases(

@@ -55,6 +55,7 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 	verdicts := withBackupConditions(f.judgeConditions(configured, available, status.Conditions), f.Backups)
 	restore := serverRestore{from: f.Instance.Spec.RestoreFrom, status: status.Restore}
 	setConditions(&status.Conditions, f.Instance.Generation, f.Now, restore.overrideVerdicts(verdicts))
+	setCutoverUnfinished(f.Scope, f.Instance, &status.Conditions, f.Now)
 
 	status.Backup = f.Backups.Status.DeepCopy()
 	if !f.Instance.IsRestoreTest() {

@@ -3,7 +3,9 @@ package status
 import (
 	"cmp"
 	"slices"
+	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -24,10 +26,7 @@ func isStandbyReason(reason string) bool {
 // standby. The message has the command that reopens the server. It returns nil if the server is not closed, or if the
 // route is only unknown.
 func closedForCutoverVerdict(sc *scope.Scope, resource server.Object, routeVerdict Verdict) *Verdict {
-	latest := desired.For(resource) // the scope's copy can have an older status
-	latest.ClosesUnchecked = sc.Server.ClosesUnchecked
-
-	if !latest.Closed() || routeVerdict.status != metav1.ConditionFalse {
+	if !isClosedForCutover(sc, resource) || routeVerdict.status != metav1.ConditionFalse {
 		return nil
 	}
 
@@ -41,4 +40,31 @@ func closedForCutoverVerdict(sc *scope.Scope, resource server.Object, routeVerdi
 
 	return new(falseVerdict(v1alpha1.ReasonClosedForCutover,
 		text+": "+advice.For(resource.GetNamespace(), resource.GetName()).Reopen()))
+}
+
+func isClosedForCutover(sc *scope.Scope, resource server.Object) bool {
+	latest := desired.For(resource) // the scope's copy can have an older status
+	latest.ClosesUnchecked = sc.Server.ClosesUnchecked
+
+	return latest.Closed()
+}
+
+// setCutoverUnfinished sets the condition CutoverUnfinished while a server is closed and its standby has not taken
+// over, and otherwise removes it. Only the plugin moves a cutover on, so an alert must tell if that has stopped.
+func setCutoverUnfinished(sc *scope.Scope, resource server.Object, list *[]metav1.Condition, now time.Time) {
+	closure := v1alpha1.Closed(resource.GetAnnotations())
+	if !isClosedForCutover(sc, resource) || closure.Stage == v1alpha1.ClosureHandedOver {
+		meta.RemoveStatusCondition(list, v1alpha1.ConditionCutoverUnfinished)
+		return
+	}
+
+	meta.SetStatusCondition(list, metav1.Condition{
+		Type:   v1alpha1.ConditionCutoverUnfinished,
+		Status: metav1.ConditionTrue,
+		Reason: v1alpha1.ReasonClosedForCutover,
+		Message: "neither this server nor its standby takes writes. If the cutover command has stopped, run it " +
+			"again, or go back: " + advice.For(resource.GetNamespace(), resource.GetName()).Reopen(),
+		ObservedGeneration: resource.GetGeneration(),
+		LastTransitionTime: metav1.NewTime(now),
+	})
 }

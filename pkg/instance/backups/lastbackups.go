@@ -93,6 +93,7 @@ func (a *archiver) whyNoLastBackup(db *database, situation rules.Situation) *bac
 	case isLeftOutOnPurpose:
 	case db.skipReason == skippedAsBusy:
 		unready.Kind = backup.UnreadyForNow
+		unready.MayPass = true
 	case db.State == stateRestoring, db.State == stateStandby:
 		unready.Kind = backup.UnreadyRestoring
 	}

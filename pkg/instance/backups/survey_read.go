@@ -199,7 +199,7 @@ func readDatabase(row mssql.Row) surveyedDatabase {
 	case state != ag.DatabaseOnline:
 		db.State = cmp.Or(string(state), "not ONLINE")
 	case db.Family == "":
-		db.State = "not open"
+		db.State = rules.StateNotOpen
 	}
 
 	return db

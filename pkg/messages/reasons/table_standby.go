@@ -78,8 +78,11 @@ func standbyEntries() []Entry {
 				"waits for. The server still takes writes, and the standby keeps following.",
 			Look: status,
 			Do: []string{
-				"Correct what the event names, and run the cutover again.",
-				"To give a database up, add --without DATABASE to the cutover.",
+				"Do what the event says, and run the cutover again.",
+				"If a database is being recovered or backed up, wait for that.",
+				"After a hole in the log backups, take a full backup: kubectl mssql backup create NAME",
+				"To give up a database that is OFFLINE, RESTORING or dropped, add --without DATABASE to the cutover.",
+				"To give up one whose backup fails, add it to spec.backup.excludedDatabases.",
 			},
 		},
 	}

@@ -54,20 +54,33 @@ func (c *plannedCutover) checkEachDatabaseReady(lastBackups backup.LastBackups) 
 		return nil
 	}
 
-	var hint string
-
-	switch {
-	case obstacle.Database == "":
-		hint = "see " + c.source.Command("status", c.source.Name)
-	case obstacle.Kind == backup.UnreadyFails:
-		hint = c.hintToExclude()
-	case obstacle.Kind == backup.UnreadyForNow:
-		hint = "try again in a few minutes, or give the database up: " + c.commandWithout(obstacle.Database)
-	default:
-		hint = "bring the database online, or give it up: " + c.commandWithout(obstacle.Database)
+	refusal := refuseToClose(c.hintForUnready(*obstacle), obstacle.Message)
+	if obstacle.MayPass {
+		return passingObstacleError{refusal: refusal, why: obstacle.Message}
 	}
 
-	return refuseToClose(hint, obstacle.Message)
+	return refusal
+}
+
+// hintForUnready returns what the user can do so that the next cutover is not refused for the same reason.
+func (c *plannedCutover) hintForUnready(obstacle backup.Unready) string {
+	statusHint := "see " + c.source.Command("status", c.source.Name)
+
+	switch {
+	case obstacle.Kind == backup.UnreadyHole:
+		return "try again after this backup: " +
+			c.source.Command("backup", "create", c.source.Name, "--database", obstacle.Database)
+	case obstacle.MayPass, obstacle.Kind == backup.UnreadyForNow:
+		return "try again in a few minutes; " + statusHint
+	case obstacle.Database == "":
+		return statusHint
+	case obstacle.Kind == backup.UnreadyFails:
+		return c.hintToExclude()
+	case obstacle.Kind == backup.UnreadyMissing:
+		return "if it was dropped or renamed, give it up: " + c.commandWithout(obstacle.Database)
+	}
+
+	return "bring the database online, or give it up: " + c.commandWithout(obstacle.Database)
 }
 
 func refuseToClose(hint, why string) error {
@@ -104,7 +117,7 @@ func (c *plannedCutover) withdrawRefusedClosure(ctx context.Context, refusal clo
 	}
 
 	// The primary has just read its databases, so its report is likely to show the cause, for which there is a hint.
-	if err := c.checkAgain(ctx); exit.Of(err) == exit.Refused {
+	if _, err := c.checkAgain(ctx); exit.Of(err) == exit.Refused {
 		return err
 	}
 
@@ -131,17 +144,6 @@ func (c *plannedCutover) withdrawUnansweredClosure(ctx context.Context) {
 	}
 
 	c.closure.Stage = ""
-}
-
-// checkAgain repeats the check of the last backups with a new report of the source's primary.
-func (c *plannedCutover) checkAgain(ctx context.Context) error {
-	if err := c.askSourcePrimary(ctx); err != nil {
-		return err
-	}
-
-	_, err := c.checkLastBackupsPossible(ctx)
-
-	return err
 }
 
 // reportedDatabases returns the user databases that the source's primary has reported. It is empty for an older

@@ -52,7 +52,7 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 
 	c.loss = c.findLeftBehind()
 
-	isCheckIncomplete, err := c.checkLastBackupsPossible(ctx)
+	isCheckIncomplete, err := c.awaitReadiness(ctx)
 	if err != nil {
 		return err
 	}
@@ -69,7 +69,12 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 		return err
 	}
 
-	if err := c.checkAgain(ctx); err != nil { // the confirmation can have taken long
+	// The confirmation can have taken long.
+	if err := c.askSourcePrimary(ctx); err != nil {
+		return err
+	}
+
+	if _, err := c.awaitReadiness(ctx); err != nil {
 		return err
 	}
 
@@ -317,6 +322,11 @@ func (c *plannedCutover) awaitServicesClosed(ctx context.Context) error {
 		answer := source.Status.AnswerTo(&c.closure)
 		if answer != nil && answer.Refusal != "" {
 			return false, closureRefusedError(answer.Refusal)
+		}
+
+		if answer != nil && answer.Unchecked {
+			c.progress.Warn("the source closes unchecked: its instance manager is too old to show that it can " +
+				"take the last backups")
 		}
 
 		available := meta.FindStatusCondition(source.Conditions, v1alpha1.ConditionAvailable)

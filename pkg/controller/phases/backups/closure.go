@@ -7,7 +7,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // closureCheckInterval is how often the primary is asked for its answer to a closure.
@@ -28,20 +30,40 @@ func (r *Reconciler) answerClosure(sc *scope.Scope, observed facts) *v1alpha1.Cl
 	// The next pass asks the primary again, or closes the Services.
 	sc.Requeue(closureCheckInterval)
 
-	refusal, isDecided := observed.judgeClosure(closure.ID)
-	if !isDecided {
-		return nil
-	}
+	answer, obstacle := observed.judgeClosure(closure.ID)
+	if obstacle != nil {
+		commands := advice.For(observed.server.Meta().Namespace, observed.server.Name)
 
-	if refusal != "" {
 		r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventCutoverRefused, "Cutover",
-			"%s stays open, because it cannot take its last backups: %s. "+
-				"Correct that, or give the database up with --without, and cut over again with a plugin "+
-				"newer than 0.4.0",
-			observed.server.Name, refusal)
+			"%s stays open, because it cannot take its last backups: %s. %s",
+			observed.server.Name, obstacle.Message, adviseOnRefusal(*obstacle, closure, commands))
 	}
 
-	return &v1alpha1.ClosureStatus{ID: closure.ID, Refusal: refusal}
+	return answer
+}
+
+// adviseOnRefusal says what makes the next cutover succeed, after a closure was refused because of an obstacle.
+func adviseOnRefusal(obstacle backup.Unready, closure *v1alpha1.Closure, commands advice.Server) string {
+	const exclude = "leave the database behind with spec.backup.excludedDatabases"
+
+	isFromOlderPlugin := closure.Scope == nil
+
+	switch {
+	case obstacle.Kind == backup.UnreadyHole:
+		return "Cut over again after this backup: " + commands.BackUpDatabase(obstacle.Database)
+	case obstacle.MayPass:
+		return "Cut over again in a few minutes"
+	case obstacle.Database == "":
+		return "Correct that, and cut over again"
+	case obstacle.Kind == backup.UnreadyFails:
+		// The last backups include a database that is given up, so --without does not help.
+		return "Correct that, or " + exclude + ", and cut over again"
+	case isFromOlderPlugin:
+		return "Correct that, or " + exclude + ", and cut over again. " +
+			"With a plugin newer than 0.4.0, --without is enough"
+	}
+
+	return "Correct that, or give the database up with --without, and cut over again"
 }
 
 // withClosureAnswer returns a copy of status.backup with the answer to a closure. Both can be nil.
@@ -56,20 +78,24 @@ func withClosureAnswer(status *v1alpha1.BackupStatus, answer *v1alpha1.ClosureSt
 	return &updated
 }
 
-// judgeClosure returns why the server must not be closed for a cutover, or "". isDecided is false until the primary has
-// checked its databases for this closure.
-func (f facts) judgeClosure(closureID string) (refusal string, isDecided bool) {
+// judgeClosure returns the answer to a closure, and the obstacle if that is a refusal. The answer is nil until the
+// primary has checked its databases for this closure.
+func (f facts) judgeClosure(closureID string) (*v1alpha1.ClosureStatus, *backup.Unready) {
 	// Silence is no reason to refuse: an older instance manager would go on ending the sessions of clients.
 	primary := f.respondingPrimary()
 	if primary == nil || primary.Manager.Archive == nil {
-		return "", false
+		return nil, nil
 	}
 
-	summary := primary.Manager.Archive
-	if summary.ClosureCheck == nil {
+	switch check := primary.Manager.Archive.ClosureCheck; {
+	case check == nil:
 		// An older instance manager checks nothing, and ends the sessions of clients in any case.
-		return "", true
+		return &v1alpha1.ClosureStatus{ID: closureID, Unchecked: true}, nil
+	case check.Closure != closureID:
+		return nil, nil
+	case check.Obstacle != nil:
+		return &v1alpha1.ClosureStatus{ID: closureID, Refusal: check.Obstacle.Message}, check.Obstacle
 	}
 
-	return summary.ClosureCheck.Refusal, summary.ClosureCheck.Closure == closureID
+	return &v1alpha1.ClosureStatus{ID: closureID}, nil
 }

@@ -1,8 +1,13 @@
 package backups
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -13,8 +18,52 @@ func TestAClosureIsUndecidedWithoutTheWordOfThePrimary(t *testing.T) {
 		primary := ag.Replica{Name: "shop-0", Manager: ag.ManagerStatus{Reach: reach}}
 		observed := facts{View: View{Primary: primary.Name, Replicas: []ag.Replica{primary}}}
 
-		if refusal, isDecided := observed.judgeClosure("a"); isDecided {
-			t.Errorf("%v: decided, with the refusal %q", reach, refusal)
+		if answer, _ := observed.judgeClosure("a"); answer != nil {
+			t.Errorf("%v: the answer is %+v", reach, answer)
+		}
+	}
+}
+
+func TestTheAdviceOnARefusalFitsItsCause(t *testing.T) {
+	t.Parallel()
+
+	const without, exclude, backUp, wait = "--without", "excludedDatabases", "backup create", "in a few minutes"
+
+	for name, c := range map[string]struct {
+		obstacle      backup.Unready
+		isOlderPlugin bool
+		want          []string
+	}{
+		"offline":   {obstacle: backup.Unready{Database: "d", Kind: backup.UnreadyLeftOut}, want: []string{without}},
+		"dropped":   {obstacle: backup.Unready{Database: "d", Kind: backup.UnreadyMissing}, want: []string{without}},
+		"restoring": {obstacle: backup.Unready{Database: "d", Kind: backup.UnreadyRestoring}, want: []string{without}},
+		"restoring, with an older plugin": {
+			obstacle:      backup.Unready{Database: "d", Kind: backup.UnreadyRestoring},
+			isOlderPlugin: true,
+			want:          []string{exclude, without},
+		},
+		"suspect": {obstacle: backup.Unready{Database: "d", Kind: backup.UnreadyFails}, want: []string{exclude}},
+		"recovering": {
+			obstacle: backup.Unready{Database: "d", Kind: backup.UnreadyFails, MayPass: true},
+			want:     []string{wait},
+		},
+		"a hole": {
+			obstacle: backup.Unready{Database: "d", Kind: backup.UnreadyHole, MayPass: true},
+			want:     []string{backUp},
+		},
+		"the store fails": {obstacle: backup.Unready{Kind: backup.UnreadyFails}},
+	} {
+		closure := &v1alpha1.Closure{Scope: &v1alpha1.ClosureScope{}}
+		if c.isOlderPlugin {
+			closure.Scope = nil
+		}
+
+		got := adviseOnRefusal(c.obstacle, closure, advice.For("prod", "shop"))
+
+		for _, remedy := range []string{without, exclude, backUp, wait} {
+			if want := slices.Contains(c.want, remedy); strings.Contains(got, remedy) != want {
+				t.Errorf("%s: %q must be advised: %t, in %q", name, remedy, want, got)
+			}
 		}
 	}
 }

@@ -17,6 +17,8 @@ const (
 	checkTimeout = 30 * time.Second
 	// checkInterval is the pause before the check is repeated, so that an operator that comes late gets no old answer.
 	checkInterval = 10 * time.Second
+	// recheckInterval replaces checkInterval while an obstacle may pass.
+	recheckInterval = 2 * time.Second
 	// maxRefusalBytes keeps a refusal short enough for an event.
 	maxRefusalBytes = 600
 )
@@ -31,7 +33,7 @@ func (c *Closer) Check() *backup.ClosureCheck {
 }
 
 // checkIfDue finds out whether the server could take its last backups, and publishes the answer for the operator. It
-// disturbs no client.
+// disturbs no client. A refusal is final, so there is no answer for a while if the obstacle may pass.
 func (a *activeClosure) checkIfDue(ctx context.Context, closure v1alpha1.Closure) {
 	// Clients can still commit, so the quiet period begins only with the next stage.
 	a.discardBackupsAndWait("waiting for the Services to close")
@@ -41,26 +43,43 @@ func (a *activeClosure) checkIfDue(ctx context.Context, closure v1alpha1.Closure
 		return
 	}
 
-	refusal := humanize.Shorten(a.findRefusal(ctx, closure), maxRefusalBytes)
+	obstacle := a.findObstacle(ctx, closure)
 
-	a.check.Store(&backup.ClosureCheck{Closure: closure.ID, Refusal: refusal})
-	a.nextCheckAt = a.Clock.Now().Mono + checkInterval
-	a.earliestBackupAt = a.Clock.Now().Mono + quietPeriod
+	now := a.Clock.Now().Mono
+	a.earliestBackupAt = now + quietPeriod
+
+	if a.refuseFrom == 0 {
+		a.refuseFrom = now + backup.MaxWaitForReadiness
+	}
+
+	if obstacle != nil && obstacle.MayPass && now < a.refuseFrom {
+		a.check.Store(nil)
+		a.nextCheckAt = now + recheckInterval
+
+		return
+	}
+
+	if obstacle != nil {
+		obstacle.Message = humanize.Shorten(obstacle.Message, maxRefusalBytes)
+	}
+
+	a.check.Store(&backup.ClosureCheck{Closure: closure.ID, Obstacle: obstacle})
+	a.nextCheckAt = now + checkInterval
 }
 
-// findRefusal returns why the server must stay open, or "" if each database that the standby waits for is ready.
-func (a *activeClosure) findRefusal(ctx context.Context, closure v1alpha1.Closure) string {
+// findObstacle returns why the server must stay open, or nil if each database that the standby waits for is ready.
+func (a *activeClosure) findObstacle(ctx context.Context, closure v1alpha1.Closure) *backup.Unready {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 
 	lastBackups, err := a.deps.CheckLastBackups(ctx)
 	if err != nil {
-		return "its databases cannot be checked: " + err.Error()
+		return &backup.Unready{
+			Kind:    backup.UnreadyForNow,
+			Message: "its databases cannot be checked: " + err.Error(),
+			MayPass: true,
+		}
 	}
 
-	if obstacle := lastBackups.FindObstacle((*backup.CutoverScope)(closure.Scope)); obstacle != nil {
-		return obstacle.Message
-	}
-
-	return ""
+	return lastBackups.FindObstacle((*backup.CutoverScope)(closure.Scope))
 }

@@ -33,6 +33,9 @@ type activeClosure struct {
 	state   backup.Closing
 	// nextCheckAt is the monotonic time at which the last backups are checked again, while the closure waits for that.
 	nextCheckAt time.Duration
+	// refuseFrom is the monotonic time from which on even an obstacle that may pass is a refusal. It is zero until the
+	// first check.
+	refuseFrom time.Duration
 	// earliestBackupAt is the monotonic time from which on the last backups may begin.
 	earliestBackupAt time.Duration
 	// backgroundResult receives the result of the background work, which cancel stops. It is nil if there is none.
