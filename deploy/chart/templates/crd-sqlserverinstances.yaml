@@ -2996,9 +2996,12 @@ spec:
                         description: ID in the annotation kubectl-mssql.io/closed.
                         type: string
                       refusal:
-                        description: Why the server stays open. Empty if its primary
-                          has shown that it can take the last backups.
+                        description: Why the server stays open. Empty if it closes.
                         type: string
+                      unchecked:
+                        description: True if it closes although its instance manager
+                          is too old to show that it can take the last backups.
+                        type: boolean
                     required:
                     - id
                     type: object

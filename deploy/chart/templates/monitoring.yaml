@@ -205,8 +205,8 @@ spec:
         summary: '{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.group }}{{ "{{" }} $labels.name }} needs
           action: {{ "{{" }} $labels.condition }}, {{ "{{" }} $labels.reason }}'
       expr: max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_condition{condition=~"Configured|DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"}
-        == 0 or kubectl_mssql_controller_group_condition{condition=~"BootstrapFailed|DefinitionOutdated|RecoveryBlocked|StoragePressure"}
-        == 1 or kubectl_mssql_controller_instance_condition{condition="StoragePressure"}
+        == 0 or kubectl_mssql_controller_group_condition{condition=~"BootstrapFailed|CutoverUnfinished|DefinitionOutdated|RecoveryBlocked|StoragePressure"}
+        == 1 or kubectl_mssql_controller_instance_condition{condition=~"CutoverUnfinished|StoragePressure"}
         == 1 or kubectl_mssql_controller_instance_condition{condition="LogsBackedUp"}
         == 0 or kubectl_mssql_controller_group_condition{condition="BackupsHealthy",reason=~"BackupsMissing|BackupConflict|ManagerTooOld"}
         == 0 or kubectl_mssql_controller_instance_condition{condition="BackupsHealthy",reason=~"BackupsMissing|BackupConflict|ManagerTooOld"}
