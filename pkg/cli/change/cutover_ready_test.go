@@ -141,8 +141,15 @@ func TestCutover_WaitsForAnObstacleThatPasses(t *testing.T) {
 	primary := s.source.Status.PrimaryReplica
 
 	// The plugin looks for the source's operator after it has read the first report.
+	hasReadReport := func(requests []clitest.Request) bool {
+		report := slices.IndexFunc(requests, func(r clitest.Request) bool { return r.Resource == "pods/proxy" })
+
+		return report >= 0 &&
+			slices.ContainsFunc(requests[report:], func(r clitest.Request) bool { return r.Resource == "deployments" })
+	}
+
 	go func() {
-		a.Await(time.Minute, func(r clitest.Request) bool { return r.Resource == "deployments" && r.Verb == "list" })
+		a.AwaitAll(time.Minute, hasReadReport)
 		a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport,
 			`{"replica":"`+primary+`","lastBackups":{"ready":["idle","orders"]}}`)
 	}()
