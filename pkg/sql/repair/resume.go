@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 const (
@@ -17,6 +18,8 @@ const (
 	// slowResumeInterval is how often RESUME is repeated after the quick attempts. It is repeated because no view shows
 	// that a cause such as a full disk has gone.
 	slowResumeInterval = 10 * time.Minute
+	// maxNamedCopies is how many other suspended copies a block names.
+	maxNamedCopies = 3
 )
 
 // isSuspendedOnlyOnPrimary reports whether the primary shows a copy as suspended by its partner, while the replica
@@ -112,26 +115,50 @@ type suspendedCopy struct {
 	onlyOnPrimary bool
 }
 
-// blockOnSuspendedCopies adds a block that describes the last of the copies. It suggests RESUME only for the copies
-// with the same obstacle, because the block does not say what resuming the others would lose.
+// blockOnSuspendedCopies adds a block that describes one of the copies, and names those with another obstacle. It
+// suggests RESUME only for the copies with the described obstacle, because the block does not say what resuming the
+// others would lose.
 func (p *pass) blockOnSuspendedCopies(replica *Replica, copies []suspendedCopy) {
-	described := copies[len(copies)-1]
-	p.addBlock(ag.ReasonCopySuspended, replica.Name, "%s",
-		describeSuspendedCopy(described.database, described.obstacle, described.onlyOnPrimary))
+	described := chooseCopyToDescribe(copies)
 
+	var others []string
 	for _, suspended := range copies {
-		if suspended.resumeOn == "" || suspended.obstacle != described.obstacle {
-			continue
+		switch {
+		case suspended.obstacle != described.obstacle:
+			others = append(others, suspended.database.Name)
+		case suspended.resumeOn != "":
+			p.ManualResumes = append(p.ManualResumes, suspended.manualResume(replica.Name))
 		}
+	}
 
-		p.ManualResumes = append(p.ManualResumes, ag.ManualResume{
-			BlockedReplica: replica.Name,
-			Resume: ag.ResumeDatabase{
-				Replica:  suspended.resumeOn,
-				Database: suspended.database.Name,
-				Held:     suspended.onlyOnPrimary && suspended.resumeOn == replica.Name,
-			},
-		})
+	message := describeSuspendedCopy(described.database, described.obstacle, described.onlyOnPrimary)
+	if len(others) > 0 {
+		message += "; also suspended, for another cause: " + humanize.Some(others, maxNamedCopies)
+	}
+
+	p.addBlock(ag.ReasonCopySuspended, replica.Name, "%s", message)
+}
+
+// chooseCopyToDescribe returns the last copy that waits for a person to resume it, or else the last of all.
+func chooseCopyToDescribe(copies []suspendedCopy) suspendedCopy {
+	for _, suspended := range slices.Backward(copies) {
+		if suspended.resumeOn != "" {
+			return suspended
+		}
+	}
+
+	return copies[len(copies)-1]
+}
+
+// manualResume returns the RESUME with which a person ends the suspension of this copy on a replica.
+func (c suspendedCopy) manualResume(replica string) ag.ManualResume {
+	return ag.ManualResume{
+		BlockedReplica: replica,
+		Resume: ag.ResumeDatabase{
+			Replica:  c.resumeOn,
+			Database: c.database.Name,
+			Held:     c.onlyOnPrimary && c.resumeOn == replica,
+		},
 	}
 }
 

@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -41,6 +42,47 @@ func TestASuspendedCopyNamesWhereAPersonResumesIt(t *testing.T) {
 
 		if diff := cmp.Diff(tt.want, Next(g).ManualResumes); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
+func TestACopyThatNeedsAPersonIsReportedBesideOneThatDoesNot(t *testing.T) {
+	t.Parallel()
+
+	for _, names := range [][]string{{"app", "crm"}, {"crm", "app"}} {
+		g := group(func(r *Replica) {
+			template := r.Local.Databases[0]
+			template.Suspended = true
+			template.SuspendReason = ag.SuspendedByUser
+
+			r.Local.Databases = nil
+			for _, name := range names {
+				template.Name = name
+				r.Local.Databases = append(r.Local.Databases, template)
+			}
+		})
+		g.Primary.Local.Databases = []ag.Database{
+			{Name: "app", State: ag.DatabaseOnline},
+			{Name: "crm", State: ag.DatabaseRecovering},
+		}
+		g.Memory = ill(ag.SymptomSuspended, 0, 0)
+
+		plan := Next(g)
+		if len(plan.Actions) > 0 || len(plan.Blocks) != 1 {
+			t.Fatalf("%v: actions %v and blocks %v, want only one block", names, plan.Actions, plan.Blocks)
+		}
+
+		want := []ag.ManualResume{{
+			BlockedReplica: "mssql-1",
+			Resume:         ag.ResumeDatabase{Replica: "mssql-1", Database: "app"},
+		}}
+		if diff := cmp.Diff(want, plan.ManualResumes); diff != "" {
+			t.Errorf("%v (-want +got):\n%s", names, diff)
+		}
+
+		message := plan.Blocks[0].Message
+		if !strings.HasPrefix(message, "database app ") || !strings.HasSuffix(message, " crm") {
+			t.Errorf("%v: the block must describe app and name crm: %s", names, message)
 		}
 	}
 }
