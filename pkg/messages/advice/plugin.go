@@ -29,6 +29,15 @@ func (s Server) pluginCommand(verb string, args ...string) string {
 	return plugin + strings.Join(append([]string{verb, cmp.Or(s.name, "NAME")}, args...), " ")
 }
 
+// commandWithName is pluginCommand for a verb whose second argument is the quoted name of a database or a login.
+func (s Server) commandWithName(verb, name string, flags ...string) string {
+	if looksLikeFlag(name) {
+		return s.pluginCommand(verb, flags...) + " -- " + name
+	}
+
+	return s.pluginCommand(verb, append([]string{name}, flags...)...)
+}
+
 // Explain prints the runbook of a reason.
 func Explain(reason string) string { return plugin + "explain " + reason }
 
@@ -128,22 +137,27 @@ func (s Server) Resize(sizeFlag, size string) string {
 
 // RotatePassword returns the command that gives a login a new password.
 func (s Server) RotatePassword(login string) string {
-	return s.pluginCommand("rotate password", quoteUnlessPlain(login, "_-.@"))
+	return s.commandWithName("rotate password", quoteUnlessPlain(login, "_-.@"))
 }
 
 // ImportLogin copies a login from the source of an import.
 func (s Server) ImportLogin(login string) string {
-	return s.pluginCommand("login import") + " --from HOST --login sa " + quoteWord(login)
+	name := quoteWord(login)
+	if looksLikeFlag(name) {
+		name = "-- " + name
+	}
+
+	return s.pluginCommand("login import") + " --from HOST --login sa " + name
 }
 
 // AddDatabase adds a database to the group.
 func (s Server) AddDatabase(database string) string {
-	return s.pluginCommand("database add", quoteWord(database))
+	return s.commandWithName("database add", quoteWord(database))
 }
 
 // InitAgain runs the init scripts of a database again.
 func (s Server) InitAgain(database string) string {
-	return s.pluginCommand("database init", quoteWord(database), "--again")
+	return s.commandWithName("database init", quoteWord(database), "--again")
 }
 
 // ImportDatabase returns the command that imports a database from a backup file, for which it has the placeholder FILE.
@@ -151,7 +165,7 @@ func (s Server) ImportDatabase() string { return s.pluginCommand("database impor
 
 // CutOverDatabase returns the command that ends the log shipping of an imported database, and opens it.
 func (s Server) CutOverDatabase(database string) string {
-	return s.pluginCommand("database cutover", quoteWord(database))
+	return s.commandWithName("database cutover", quoteWord(database))
 }
 
 // BackUp takes a full backup of all databases.

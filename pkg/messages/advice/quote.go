@@ -47,3 +47,6 @@ func quoteWithEscapes(text string) string {
 
 	return "$'" + quoted.String() + "'"
 }
+
+// looksLikeFlag reports whether a quoted argument begins with a hyphen, so that it must stand after "--".
+func looksLikeFlag(quoted string) bool { return strings.HasPrefix(strings.TrimLeft(quoted, "$'"), "-") }

@@ -107,6 +107,9 @@ type State struct {
 // and the commands of sqlcmd have an effect.
 func (s State) InCode() bool { return s.kind == kindCode }
 
+// InQuotes reports whether the lexer is in a string or in a quoted name.
+func (s State) InQuotes() bool { return !s.InCode() && !s.inComment() }
+
 func (s State) inComment() bool { return s.kind == kindBlockComment || s.kind == kindLineComment }
 
 // After runs the lexer over a text, starting in state s, and returns the state at the end. For example, the state after

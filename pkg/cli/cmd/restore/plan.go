@@ -3,6 +3,7 @@ package restore
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -50,10 +51,21 @@ func (r *restore) commandFor(database string, at time.Time) string {
 	return backups.RestoreCommand(r.Factory.Program(), r.Name, database, at, args...)
 }
 
+// suggestedQuery matches a command of the verb sql, up to its flag -Q.
+var suggestedQuery = regexp.MustCompile(`mssql sql( [\w.-]+)+? -Q `)
+
 // addClusterFlags inserts this call's flags that select the cluster into each `sql … -Q` command that a
 // message suggests.
 func (r *restore) addClusterFlags(message string) string {
-	return strings.ReplaceAll(message, " -Q ", r.Factory.Program().ClusterFlags+" -Q ")
+	return insertBeforeQuery(message, r.Factory.Program().ClusterFlags)
+}
+
+// insertBeforeQuery inserts flags before the flag -Q of each suggested command. The name of a database stays as it is,
+// even if it contains "-Q".
+func insertBeforeQuery(message, flags string) string {
+	return suggestedQuery.ReplaceAllStringFunc(message, func(command string) string {
+		return strings.TrimSuffix(command, " -Q ") + flags + " -Q "
+	})
 }
 
 // describeRestore turns the instance manager's restore plan into the plan that the user confirms. objectExists is true

@@ -63,7 +63,7 @@ func (o *Options) openSources(s *script) error {
 			name += fmt.Sprintf(" number %d", i+1)
 		}
 
-		text, err := textfile.Decode(name, []byte(query), "")
+		text, err := textfile.Decode(name, []byte(keepQuotedCarriageReturn(query)), "")
 		if err != nil {
 			return exit.With(exit.Usage, "save it as a file, and use -i with --encoding", err)
 		}
@@ -72,6 +72,19 @@ func (o *Options) openSources(s *script) error {
 	}
 
 	return o.openInputFiles(s)
+}
+
+// keepQuotedCarriageReturn appends a line feed to a query whose first carriage return is part of a name or a string. In
+// a text without any line feed, carriage returns count as line ends, and the name would become another one.
+func keepQuotedCarriageReturn(query string) string {
+	before, _, found := strings.Cut(query, "\r")
+	isQuoted := found && sqlcmd.State{}.After(before).InQuotes()
+
+	if isQuoted && !strings.Contains(query, "\n") {
+		return query + "\n"
+	}
+
+	return query
 }
 
 // openInputFiles adds the input files to the sources of the script. The path "-" means standard input, which can be
