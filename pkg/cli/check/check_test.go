@@ -450,7 +450,7 @@ func TestGroup_VerdictAndTakeOver(t *testing.T) {
 			},
 		},
 		"degraded": {
-			g: group(v1alpha1.PhaseDegraded),
+			g: groupWithWrites(v1alpha1.PhaseDegraded, metav1.ConditionTrue),
 			want: []string{
 				"warn MSSQL5201 verdict: Degraded",
 				"ok  failover: sales-1 can take over without data loss",
@@ -459,7 +459,7 @@ func TestGroup_VerdictAndTakeOver(t *testing.T) {
 		},
 	} {
 		s := &section{}
-		judgeGroup(s, tc.g, program, nil, nil)
+		judgeGroup(s, tc.g, program, sharedFacts{})
 
 		if diff := cmp.Diff(tc.want, say(s)); diff != "" {
 			t.Errorf("%s: %s", name, diff)

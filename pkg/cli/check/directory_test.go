@@ -34,7 +34,7 @@ func TestDirectory_ListsTheNamesAndAsksEachServer(t *testing.T) {
 	ch.LookUpAccount = nil
 	ch.checkActiveDirectory(t.Context(), s, g)
 	ofProblems := &section{}
-	judgeGroup(ofProblems, g, program, nil, nil)
+	judgeGroup(ofProblems, g, program, sharedFacts{})
 
 	s.rows = append(s.rows, slices.DeleteFunc(ofProblems.rows, func(r Row) bool {
 		return r.Code != CodeServicePrincipal

@@ -23,7 +23,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -147,7 +146,7 @@ func (ch *Checker) checkInstance(ctx context.Context, instance *v1alpha1.SQLServ
 	s := &section{title: "Instance " + instance.Namespace + "/" + instance.Name}
 	replicas := []string{instance.ReplicaName()}
 	ch.checkNamespaceWatched(s, instance.Namespace, shared.operators, shared.operatorsErr)
-	judgeInstance(s, instance, ch.Self, shared.databases, shared.logins)
+	judgeInstance(s, instance, ch.Self, shared)
 	ch.checkServerResources(
 		ctx, s, shared.apiServer, instance, &instance.Spec.ServerSpec, replicas, shared.databases,
 	)
@@ -172,7 +171,7 @@ func (ch *Checker) checkGroup(
 
 	s := &section{title: "Availability group " + group.Namespace + "/" + group.Name}
 	ch.checkNamespaceWatched(s, group.Namespace, shared.operators, shared.operatorsErr)
-	judgeGroup(s, group, ch.Self, shared.databases, shared.logins)
+	judgeGroup(s, group, ch.Self, shared)
 	ch.checkLease(ctx, s, shared.apiServer, group)
 	ch.checkServerResources(
 		ctx, s, shared.apiServer, group, &group.Spec.ServerSpec, group.ReplicaNames(), shared.databases,
@@ -237,39 +236,16 @@ func (ch *Checker) checkNamespaceWatched(
 
 // judgeGroup adds the rows that follow from a group's status: the verdict, the failover targets, the problems and the
 // address for applications.
-func judgeGroup(
-	s *section,
-	group *v1alpha1.SQLServerAvailabilityGroup,
-	program cmdline.Program,
-	databases []v1alpha1.SQLServerDatabase,
-	logins []v1alpha1.SQLServerLogin,
-) {
+func judgeGroup(s *section, group *v1alpha1.SQLServerAvailabilityGroup, program cmdline.Program, shared sharedFacts) {
 	program = program.In(group.Namespace)
-	problems := status.Build(status.Input{
-		Group:       group,
-		CommonInput: status.CommonInput{Databases: databases, Logins: logins, Self: program},
-	}).Problems
-
 	statusCommand := program.Command("status", group.Name)
-	verdict := string(group.Status.Phase)
-	if group.Status.Reason != "" {
-		verdict += ": " + group.Status.Reason
-	}
 
-	if judgeStandby(s, group.Status.Phase, group.Status.Conditions, group.Status.Restore, statusCommand) {
-		judgeProblems(s, problems, program)
+	doc := status.Build(status.Input{Group: group, CommonInput: shared.statusInput(program)})
+	judgeVerdict(s, status.Snapshot{Group: &doc}.Verdict(), doc.Reason, group.Status.Conditions, statusCommand)
+
+	if hasNoClients(group.Status.Phase) {
+		judgeProblems(s, doc.Problems, program)
 		return
-	}
-
-	switch group.Status.Phase {
-	case v1alpha1.PhaseHealthy:
-		addRunningVerdict(s, verdict, group.Status.Conditions, statusCommand)
-	case v1alpha1.PhaseBlocked, v1alpha1.PhaseFailed, v1alpha1.PhaseFailingOver:
-		s.addFailure(CodeVerdict, "verdict", verdict, statusCommand)
-	case "":
-		s.addWarning(CodeVerdict, "verdict", "the operator has not processed it yet", statusCommand)
-	default:
-		s.addWarning(CodeVerdict, "verdict", verdict, statusCommand)
 	}
 
 	if group.Status.ObservedGeneration > 0 && group.Status.ObservedGeneration < group.Generation {
@@ -277,7 +253,7 @@ func judgeGroup(
 	}
 
 	judgeFailoverTargets(s, group, program)
-	judgeProblems(s, problems, program)
+	judgeProblems(s, doc.Problems, program)
 	s.addOK("address",
 		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", group.ListenerName(), group.Namespace, group.Name))
 	judgeFieldManagers(s, group.ManagedFields)
@@ -312,59 +288,20 @@ func judgeFailoverTargets(s *section, group *v1alpha1.SQLServerAvailabilityGroup
 	}
 }
 
-// addRunningVerdict adds the verdict row of a server that is healthy or running. A full volume turns the row into a
-// warning, because the phase does not cover free space.
-func addRunningVerdict(s *section, verdict string, conditions []metav1.Condition, statusCommand string) {
-	ready := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady)
-	if ready != nil &&
-		ready.Reason == v1alpha1.ReasonVolumeFull {
-		s.addWarning(reasons.Code(ready.Reason), "verdict", ready.Message, statusCommand)
-		return
-	}
-
-	s.addOK("verdict", verdict)
-}
-
 // judgeInstance adds the rows that follow from an instance's status: the verdict, the problems, the address for
 // applications, what happens if its node is lost, and a scheduled restart.
-func judgeInstance(
-	s *section,
-	instance *v1alpha1.SQLServerInstance,
-	program cmdline.Program,
-	databases []v1alpha1.SQLServerDatabase,
-	logins []v1alpha1.SQLServerLogin,
-) {
+func judgeInstance(s *section, instance *v1alpha1.SQLServerInstance, program cmdline.Program, shared sharedFacts) {
 	program = program.In(instance.Namespace)
-
-	problems := status.BuildInstance(status.InstanceInput{
-		Instance: instance,
-		CommonInput: status.CommonInput{
-			Databases: databases,
-			Logins:    logins,
-			Self:      program,
-		},
-	}).Problems
-	verdict := string(instance.Status.Phase)
-	if instance.Status.Reason != "" {
-		verdict += ": " + instance.Status.Reason
-	}
-
 	statusCommand := program.Command("status", instance.Name)
-	if judgeStandby(s, instance.Status.Phase, instance.Status.Conditions, instance.Status.Restore, statusCommand) {
-		judgeProblems(s, problems, program)
+
+	doc := status.BuildInstance(status.InstanceInput{Instance: instance, CommonInput: shared.statusInput(program)})
+	judgeVerdict(s, status.Snapshot{Instance: &doc}.Verdict(), doc.Reason, instance.Status.Conditions, statusCommand)
+	judgeProblems(s, doc.Problems, program)
+
+	if hasNoClients(instance.Status.Phase) {
 		return
 	}
 
-	switch instance.Status.Phase {
-	case v1alpha1.PhaseRunning:
-		addRunningVerdict(s, verdict, instance.Status.Conditions, statusCommand)
-	case v1alpha1.PhaseFailed:
-		s.addFailure(CodeVerdict, "verdict", verdict, statusCommand)
-	default:
-		s.addWarning(CodeVerdict, "verdict", verdict, statusCommand)
-	}
-
-	judgeProblems(s, problems, program)
 	s.addOK("address",
 		fmt.Sprintf("applications connect to %s.%s.svc, not to %s",
 			instance.ServiceName(), instance.Namespace, instance.Name))

@@ -17,11 +17,19 @@ func TestStandby_ThatLacksADatabaseIsAWarning(t *testing.T) {
 		Reason: v1alpha1.ReasonStandby,
 	}}
 	for restored, want := range map[int32]Status{3: Warn, 4: OK} {
-		s := &section{}
-		if judgeStandby(s, v1alpha1.PhaseStandby, conditions, &v1alpha1.ServerRestoreStatus{
+		standby := &v1alpha1.SQLServerInstance{}
+		standby.Status.Phase = v1alpha1.PhaseStandby
+		standby.Status.Conditions = conditions
+		standby.Status.Restore = &v1alpha1.ServerRestoreStatus{
+			Reason:            v1alpha1.ReasonStandby,
 			RestoredDatabases: restored,
 			TotalDatabases:    4,
-		}, ""); s.rows[0].Status != want {
+		}
+
+		s := &section{}
+		judgeInstance(s, standby, program, sharedFacts{})
+
+		if s.rows[0].Status != want {
 			t.Errorf("with %d of 4 databases: %q", restored, say(s))
 		}
 	}

@@ -24,8 +24,8 @@ func TestOrphanedUsers_AreAWarning(t *testing.T) {
 	i.Status.Conditions = c
 	ofGroup := &section{}
 	ofInstance := &section{}
-	judgeGroup(ofGroup, g, cmdline.Program{Name: "m"}, nil, nil)
-	judgeInstance(ofInstance, i, cmdline.Program{Name: "m"}, nil, nil)
+	judgeGroup(ofGroup, g, cmdline.Program{Name: "m"}, sharedFacts{})
+	judgeInstance(ofInstance, i, cmdline.Program{Name: "m"}, sharedFacts{})
 
 	for _, s := range []*section{ofGroup, ofInstance} {
 		if !slices.ContainsFunc(s.rows, func(r Row) bool {

@@ -64,19 +64,28 @@ func TestVolumes_ThatFillOrCannotGrowAreWarnings(t *testing.T) {
 			warns:  false,
 		},
 	} {
-		g := group(v1alpha1.PhaseHealthy)
+		g := groupWithWrites(v1alpha1.PhaseHealthy, metav1.ConditionTrue)
 		i := &v1alpha1.SQLServerInstance{}
-		g.Status.Conditions = []metav1.Condition{{Type: c.kind, Status: c.status, Reason: c.reason, Message: "why"}}
+		g.Status.Conditions = append(g.Status.Conditions,
+			metav1.Condition{Type: c.kind, Status: c.status, Reason: c.reason, Message: "why"})
+
+		want := "why"
+		if c.reason == v1alpha1.ReasonVolumeFull {
+			want = "Degraded: why"
+			i.Status.Volume = &v1alpha1.VolumeStatus{UsedPercent: new(int32(100))}
+			g.Status.ReplicaStatuses[0].Volume = i.Status.Volume
+		}
+
 		i.Status.Phase = v1alpha1.PhaseRunning
 		i.Status.Conditions = g.Status.Conditions
 		ofGroup := &section{}
 		ofInstance := &section{}
-		judgeGroup(ofGroup, g, program, nil, nil)
-		judgeInstance(ofInstance, i, program, nil, nil)
+		judgeGroup(ofGroup, g, program, sharedFacts{})
+		judgeInstance(ofInstance, i, program, sharedFacts{})
 
 		for _, s := range []*section{ofGroup, ofInstance} {
 			if c.warns != slices.ContainsFunc(s.rows, func(r Row) bool {
-				return r.Status == Warn && r.Name == c.name && r.Message == "why" && r.Code != ""
+				return r.Status == Warn && r.Name == c.name && r.Message == want && r.Code != ""
 			}) {
 				t.Errorf("%s %s: %q", c.kind, c.reason, say(s))
 			}
