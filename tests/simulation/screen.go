@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	serverview "github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -72,6 +73,7 @@ func (k *checker) statusScreen() (string, error) {
 	filled := group.Status.DeepCopy()
 	status.GroupFacts{Group: group, Scope: found, Report: &report, Now: now}.Fill(filled)
 	group.Status = *filled
+	serverview.Of(group).SetProblemCondition(now)
 
 	self := cmdline.Program{Name: "kubectl mssql", Namespace: namespace}
 	doc := plugin.Build(plugin.Input{Group: group, CommonInput: plugin.CommonInput{Now: now, Self: self}})

@@ -57,6 +57,8 @@ type Input struct {
 
 // Build derives the status document of a group from its input. It is pure.
 func Build(in Input) Document {
+	in.Group = withoutLeftovers(in.Group)
+
 	group := in.Group
 	view := server.Of(group)
 

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	operator "github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -89,6 +90,7 @@ func TestWaiting_TheCommandOfABlockAddressesTheSameCluster(t *testing.T) {
 	pass := passOfHealthyGroup()
 	suspendAfterForcedFailover(pass, "shop-1")
 	pass.Fill(&pass.Group.Status)
+	server.Of(pass.Group).SetProblemCondition(statustest.Now)
 
 	self := cmdline.Program{Name: "kubectl mssql", ClusterFlags: " --context eu"}
 	doc := status.Build(status.Input{Group: pass.Group, CommonInput: status.CommonInput{Self: self}})

@@ -1,0 +1,52 @@
+package status
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+)
+
+// withoutLeftovers returns a shallow copy of a group without the status that a newer operator has left behind.
+//
+// Operators up to 0.4.0 patch only the fields that they know, so after a rollback status.blocks and status.plannedWork
+// keep their last values. Both therefore count only while the phase and the conditions, which every operator writes,
+// agree with them.
+func withoutLeftovers(group *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.SQLServerAvailabilityGroup {
+	current := *group
+
+	phase := group.Status.Phase
+	if phase != v1alpha1.PhaseProgressing && phase != v1alpha1.PhaseSwitchingOver {
+		current.Status.PlannedWork = nil
+	}
+
+	if !areBlocksConfirmed(group) {
+		current.Status.Blocks = nil
+	}
+
+	// A block that the operator ends by itself is no problem, so no condition confirms it. It belongs to a role change.
+	isWritable := meta.IsStatusConditionTrue(group.Status.Conditions, v1alpha1.ConditionAvailable)
+	if isWritable && isSteadyPhase(string(phase)) {
+		current.Status.Blocks = slices.DeleteFunc(slices.Clone(current.Status.Blocks),
+			func(block v1alpha1.CurrentBlock) bool { return block.WaitsFor == v1alpha1.WaitsForOperator })
+	}
+
+	return &current
+}
+
+// areBlocksConfirmed reports whether the condition ProblemFound lists each reason that status.blocks gives it. The
+// operator that writes the blocks always sees to that.
+func areBlocksConfirmed(group *v1alpha1.SQLServerAvailabilityGroup) bool {
+	var listed []string
+	if found := meta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionProblemFound); found != nil {
+		listed = strings.Split(found.Message, ",")
+	}
+
+	return !slices.ContainsFunc(server.Of(group).Problems(), func(problem server.Problem) bool {
+		mustBeListed := len(problem.Blocks) > 0 && problem.CausedBy == ""
+		return mustBeListed && !slices.Contains(listed, problem.Reason)
+	})
+}
