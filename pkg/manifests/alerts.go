@@ -200,10 +200,11 @@ func allAlerts(o Options) []alert {
 			command:    statusCommand,
 		},
 		{
-			// A group that is Healthy without a safe target is not meant to fail over automatically.
+			// A group that is Healthy without a safe target is not meant to fail over automatically. Progressing ends
+			// with any fault, and when a step is overdue. SwitchingOver does not, so it is no exception.
 			name: "MSSQLNoSafeTarget",
 			expr: groupMetric("safe_targets") + " == 0 and " + groupMetric("ready_replicas") + " > 1 unless " +
-				inPhase("Healthy|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"),
+				inPhase("Healthy|Progressing|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"),
 			pendingFor: "10m",
 			severity:   "warning",
 			summary:    "no replica of " + group + " can take over without data loss",

@@ -86,9 +86,10 @@ func groupSummaryPanels() []panel {
 		valuePanel("Not available", "Groups that take no writes, without standbys.", noUnit,
 			countGroups(groupMetric("group_condition", "", `, condition="Available", reason!~"Standby.*|SourceSilent"`)+
 				" == 0")).Thresholds(bad("red")),
-		valuePanel("Not healthy", "Groups in another phase than Healthy or Standby.",
+		valuePanel("Not healthy", "Groups that are not healthy, without standbys and planned work.",
 			noUnit,
-			countGroups(groupMetric("group_phase", "", `, phase!~"Healthy|Standby"`))).Thresholds(bad("orange")),
+			countGroups(groupMetric("group_phase", "", `, phase!~"Healthy|Standby|Progressing|SwitchingOver"`))).
+			Thresholds(bad("orange")),
 		valuePanel("Without a safe target", "Groups in which no replica can take over without data loss.",
 			noUnit, countGroups(groupMetric("group_safe_targets", "", "")+" == 0")).Thresholds(bad("orange")),
 		valuePanel("Longest lag", "How far the slowest connected replica is behind its primary.",
@@ -121,22 +122,28 @@ func groupTablePanel() panel {
 		column{title: "lag", unit: units.Seconds, expr: maxPerGroup(replicaMetric("mssql_database_lag_seconds", ""))},
 		column{title: "fullest volume", unit: units.PercentUnit, expr: maxPerGroup(replicaVolumeUsage())},
 	).Span(24).SortBy(sortBy("safe targets", ascending)).
-		OverrideByName("phase", coloredTextCells(valueLabel{value: "Healthy", text: "Healthy", color: "green"},
-			valueLabel{value: "Degraded", text: "Degraded", color: "orange"}, valueLabel{
-				value: "Paused",
-				text:  "Paused",
-				color: "orange",
-			},
-			valueLabel{value: "FailingOver", text: "FailingOver", color: "red"},
-			valueLabel{value: "Blocked", text: "Blocked", color: "red"}, valueLabel{
-				value: "Failed",
-				text:  "Failed",
-				color: "red",
-			})).
+		OverrideByName("phase", coloredTextCells(phaseLabels()...)).
 		OverrideByName("primary", []dashboard.DynamicConfigValue{{
 			Id:    "links",
 			Value: []link{{Title: "Open the server", URL: toServer}},
 		}})
+}
+
+// phaseLabels returns the color of each phase of a group. Blue stands for work that goes as planned.
+func phaseLabels() []valueLabel {
+	var labels []valueLabel
+	add := func(color string, phases ...string) {
+		for _, phase := range phases {
+			labels = append(labels, valueLabel{value: phase, text: phase, color: color})
+		}
+	}
+
+	add("green", "Healthy", "Standby")
+	add("blue", "Progressing", "SwitchingOver", "Starting", "Bootstrapping", "Restoring")
+	add("orange", "Degraded", "Paused", "Pending", "Closed")
+	add("red", "FailingOver", "Blocked", "Failed")
+
+	return labels
 }
 
 // failoverRow returns the panels about changes of the primary.
