@@ -176,7 +176,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\", phase!~\"Healthy|Standby\"})) or 0 * count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
+              "expr": "count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\", phase!~\"Healthy|Standby|Progressing|SwitchingOver\"})) or 0 * count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
               "instant": true,
               "legendFormat": "Not healthy",
               "range": false,
@@ -184,7 +184,7 @@ data:
             }
           ],
           "title": "Not healthy",
-          "description": "Groups in another phase than Healthy or Standby.",
+          "description": "Groups that are not healthy, without standbys and planned work.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -685,22 +685,32 @@ data:
                           "Blocked": {
                             "text": "Blocked",
                             "color": "red",
-                            "index": 4
+                            "index": 12
+                          },
+                          "Bootstrapping": {
+                            "text": "Bootstrapping",
+                            "color": "blue",
+                            "index": 5
+                          },
+                          "Closed": {
+                            "text": "Closed",
+                            "color": "orange",
+                            "index": 10
                           },
                           "Degraded": {
                             "text": "Degraded",
                             "color": "orange",
-                            "index": 1
+                            "index": 7
                           },
                           "Failed": {
                             "text": "Failed",
                             "color": "red",
-                            "index": 5
+                            "index": 13
                           },
                           "FailingOver": {
                             "text": "FailingOver",
                             "color": "red",
-                            "index": 3
+                            "index": 11
                           },
                           "Healthy": {
                             "text": "Healthy",
@@ -710,7 +720,37 @@ data:
                           "Paused": {
                             "text": "Paused",
                             "color": "orange",
+                            "index": 8
+                          },
+                          "Pending": {
+                            "text": "Pending",
+                            "color": "orange",
+                            "index": 9
+                          },
+                          "Progressing": {
+                            "text": "Progressing",
+                            "color": "blue",
                             "index": 2
+                          },
+                          "Restoring": {
+                            "text": "Restoring",
+                            "color": "blue",
+                            "index": 6
+                          },
+                          "Standby": {
+                            "text": "Standby",
+                            "color": "green",
+                            "index": 1
+                          },
+                          "Starting": {
+                            "text": "Starting",
+                            "color": "blue",
+                            "index": 4
+                          },
+                          "SwitchingOver": {
+                            "text": "SwitchingOver",
+                            "color": "blue",
+                            "index": 3
                           }
                         }
                       }

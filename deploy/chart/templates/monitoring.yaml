@@ -182,7 +182,7 @@ spec:
           over without data loss
       expr: max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_safe_targets)
         == 0 and max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_ready_replicas)
-        > 1 unless max without (container, endpoint, instance, job, phase, pod) (kubectl_mssql_controller_group_phase{phase=~"Healthy|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"})
+        > 1 unless max without (container, endpoint, instance, job, phase, pod) (kubectl_mssql_controller_group_phase{phase=~"Healthy|Progressing|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"})
         == 1
       for: 10m
       labels:
