@@ -64,7 +64,7 @@ func controlFaults() []faultCase {
 		{
 			name:     "the primary crashes while the API server is down",
 			topology: three,
-			told:     []string{"the API server does not respond", "{primary}"},
+			told:     []string{"the API server does not respond", "failing over|degraded"},
 			fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 				pid := s.serverProcess(t, s.primary)
 				s.stopAPI(t)

@@ -118,21 +118,25 @@ func (s *scene) watch(t *testing.T) *onlooker {
 	return o
 }
 
-// listen takes down what is waited for whenever it changes: a wait of a second may fall between two looks.
+// listen takes down the phase and what is waited for whenever they change: either may fall between two looks.
 func (o *onlooker) listen(ctx context.Context) {
 	last := ""
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
-		if err := o.s.e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: o.s.group}, g); err != nil ||
-			g.Status.Waiting == nil {
+		if err := o.s.e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: o.s.group}, g); err != nil {
 			return
 		}
 
-		if what := g.Status.Waiting.For; what != last {
-			last = what
+		text := status.PhaseDisplayName(string(g.Status.Phase))
+		if g.Status.Waiting != nil {
+			text += ", waiting for " + g.Status.Waiting.For
+		}
+
+		if text != last {
+			last = text
 			o.mu.Lock()
 			defer o.mu.Unlock()
-			o.said.WriteString(strings.ToLower("waiting for " + what + "\n"))
+			o.said.WriteString(strings.ToLower(text + "\n"))
 		}
 	}, 200*time.Millisecond)
 }
@@ -261,8 +265,9 @@ func (o *onlooker) record(l look, wrong []string) {
 	o.looks++
 	for _, a := range []answer{l.status, l.screen, l.dry, l.dryScreen} {
 		o.slowest = max(o.slowest, a.took)
-		o.said.WriteString(strings.ToLower(a.out + a.err))
 	}
+
+	o.said.WriteString(strings.ToLower(l.statements()))
 
 	o.moving = l.document.Operation != nil
 	at := l.began.Sub(o.s.timeline.begin).Seconds()
@@ -278,6 +283,29 @@ func (o *onlooker) record(l look, wrong []string) {
 		o.last = withoutDigits(text)
 		o.s.timeline.noteAt(l.began, "said: %s", text)
 	}
+}
+
+// statements returns all that the answers state. Of the conditions it has only the true ones by name, because even the
+// document of a healthy group lists Degraded, Progressing and PrimaryCutOffFromAPI.
+func (l look) statements() string {
+	document := l.document
+	document.Conditions = slices.Clone(document.Conditions)
+
+	for i, condition := range document.Conditions {
+		if condition.Status != "True" {
+			document.Conditions[i] = status.Condition{Message: condition.Message}
+		}
+	}
+
+	stated, _ := json.Marshal(document) // it was read from JSON
+
+	texts := []string{string(stated), l.status.err}
+	for _, a := range []answer{l.screen, l.dry, l.dryScreen} {
+		texts = append(texts, a.out, a.err)
+	}
+
+	// A screen can wrap in the middle of a phrase.
+	return strings.Join(strings.Fields(strings.Join(texts, " ")), " ") + "\n"
 }
 
 var digits = regexp.MustCompile(`[0-9]{2}:[0-9]{2}:[0-9]{2}|([0-9]+[smh])+\b|\(Timeout|\(Refused`)
