@@ -68,11 +68,18 @@ type Readiness struct {
 	// Rule and Message say which rule forbids the promotion, and why. They are empty if CanBePromoted is true.
 	Rule    Rule   `json:"rule,omitempty"`
 	Message string `json:"message,omitempty"`
+	// OnlyOnRequest is true if the only obstacle is that automatic failover is off.
+	OnlyOnRequest bool `json:"-"`
+	// OnlyByName is true if the replica's only fault is its failoverMode Manual. The quorum is not checked then.
+	OnlyByName bool `json:"-"`
 	// ForceRule and ForceMessage say why even a forced failover to the replica is impossible. They are empty if it is
 	// possible.
 	ForceRule    Rule   `json:"forceRule,omitempty"`
 	ForceMessage string `json:"forceMessage,omitempty"`
 }
+
+// CanTakeOver reports whether the replica can be promoted without data loss, if only on request.
+func (r Readiness) CanTakeOver() bool { return r.CanBePromoted || r.OnlyOnRequest }
 
 // Outcome is the result of carrying out one action.
 type Outcome struct {

@@ -18,6 +18,8 @@ type refusal struct {
 	forceTargets []string
 	// bySQLServer is set if SQL Server itself has refused FAILOVER.
 	bySQLServer bool
+	// onlyOnRequest is set if the cause is that automatic failover is off, and onlyByName if it is failoverMode Manual.
+	onlyOnRequest, onlyByName bool
 }
 
 // applies reports whether this is a real refusal, and not the zero value that allows the action.
@@ -173,7 +175,7 @@ func (v *view) whyCannotWin(replica *ag.Replica, requestedByPerson bool) refusal
 	case spec == nil:
 		return newRefusal("R12", "it is not in the spec")
 	case !spec.AutoFailover && !requestedByPerson && !v.wasLastPrimary(replica):
-		return newRefusal("R12", "%s", advice.FailoverModeManual)
+		return refusal{rule: "R12", why: advice.FailoverModeManual, onlyByName: true}
 	case spec.Fenced || replica.Fenced:
 		return newRefusal("R12", "it is fenced")
 	case replica.Pod.Terminating:

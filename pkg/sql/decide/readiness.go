@@ -72,6 +72,8 @@ func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Re
 	}
 
 	readiness.CanBePromoted = refused.isNone()
+	readiness.OnlyOnRequest = refused.onlyOnRequest
+	readiness.OnlyByName = refused.onlyByName
 	readiness.Rule = refused.rule
 	readiness.Message = refused.why
 
@@ -152,7 +154,7 @@ func (v *view) whyGroupWouldNotPromote(replica, primary *ag.Replica, elected ele
 	}
 
 	if !v.policy.IsClusterTypeExternal || !v.policy.AutoFailover {
-		return newRefusal(noSafetyRule, "%s", advice.AutomaticFailoverOff)
+		return refusal{rule: noSafetyRule, why: advice.AutomaticFailoverOff, onlyOnRequest: true}
 	}
 
 	return refusal{}
@@ -170,15 +172,13 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 	var changed []ag.Readiness
 	for _, readiness := range p.Decision.Readiness {
 		replica := p.Snapshot.Find(readiness.Replica)
-
-		// With automatic failover off, this message marks a replica that is otherwise ready.
-		wasReady := readiness.CanBePromoted || readiness.Message == advice.AutomaticFailoverOff
-		if replica == nil || !wasReady {
+		if replica == nil || !readiness.CanTakeOver() {
 			continue
 		}
 
 		if refused := whyNotSynchronizedWith(primary, replica); refused.applies() {
 			readiness.CanBePromoted = false
+			readiness.OnlyOnRequest = false
 			readiness.Rule = refused.rule
 			readiness.Message = refused.why
 			changed = append(changed, readiness)
