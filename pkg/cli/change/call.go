@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/gitops"
@@ -364,22 +365,11 @@ func (c *Call) describeChange(seen, current server.View) string {
 // Sequence is the primary's configuration sequence number as the status shows it, 0 when
 // it is not known.
 func Sequence(group *v1alpha1.SQLServerAvailabilityGroup) int64 {
-	if primary := StatusOf(group, group.Status.PrimaryReplica); primary != nil && primary.Role == "PRIMARY" {
+	if primary := cluster.StatusOf(group, group.Status.PrimaryReplica); primary != nil && primary.Role == "PRIMARY" {
 		return primary.SequenceNumber
 	}
 
 	return 0
-}
-
-// StatusOf finds a replica's status, or nil.
-func StatusOf(group *v1alpha1.SQLServerAvailabilityGroup, replica string) *v1alpha1.ReplicaStatus {
-	for i := range group.Status.ReplicaStatuses {
-		if group.Status.ReplicaStatuses[i].Name == replica {
-			return &group.Status.ReplicaStatuses[i]
-		}
-	}
-
-	return nil
 }
 
 // Operation returns the role change in progress, or nil.

@@ -2,7 +2,6 @@ package change
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -64,7 +64,7 @@ func findLeavingSecondaries(group *v1alpha1.SQLServerAvailabilityGroup, replica 
 // mayBlockScaleDown reports whether a scale-down may be waiting for this replica: the replica is unavailable, is being
 // removed itself, is a secondary that is behind, or is the primary while the removal is blocked.
 func mayBlockScaleDown(group *v1alpha1.SQLServerAvailabilityGroup, replica string) bool {
-	status := StatusOf(group, replica)
+	status := cluster.StatusOf(group, replica)
 	if status == nil || !status.Ready || status.Fenced {
 		return true
 	}
@@ -175,16 +175,13 @@ func AddWritesAfterwards(plan *Plan, outcome forecast.Outcome) {
 	}
 }
 
-// ruleCitation matches the number of a safety rule before the reason of a refusal, as in "R13: no answer".
-var ruleCitation = regexp.MustCompile(`\bR\d+: `)
-
 // CiteRulesIfVerbose returns a text of the operator without the numbers of its safety rules, unless -v is given.
 func (c *Call) CiteRulesIfVerbose(text string) string {
 	if c.Verbose {
 		return text
 	}
 
-	return ruleCitation.ReplaceAllString(text, "")
+	return ag.WithoutRuleNumbers(text)
 }
 
 // AddFailoverGap warns in the plan if no replica could take over while one of these restarts as a

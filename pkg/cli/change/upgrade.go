@@ -2,13 +2,14 @@ package change
 
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // Upgraded reports whether a replica runs a newer major version than the last primary.
 func Upgraded(group *v1alpha1.SQLServerAvailabilityGroup, replica string) bool {
-	status := StatusOf(group, replica)
+	status := cluster.StatusOf(group, replica)
 	return status != nil && ag.NewerMajor(status.Version, group.Status.Version)
 }
 

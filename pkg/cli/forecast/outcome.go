@@ -135,13 +135,13 @@ func (s State) whyNoSuccessor(verdicts []ag.Readiness) string {
 			down = append(down, replica.Name)
 			reasons = append(reasons, replica.Name+" is down")
 		default:
-			lacksQuorum = lacksQuorum || readiness.Rule == ruleQuorum
+			lacksQuorum = lacksQuorum || readiness.Rule == ag.RuleEnoughReplicasRespond
 			reasons = append(reasons, replica.Name+": "+s.refusalOf(readiness))
 		}
 	}
 
 	if needed := s.describeQuorum(); lacksQuorum && len(down) > 0 && needed != "" {
-		return ag.RefusalText(ruleQuorum, fmt.Sprintf("failover needs %s; %s %s down",
+		return ag.RefusalText(ag.RuleEnoughReplicasRespond, fmt.Sprintf("failover needs %s; %s %s down",
 			needed, humanize.Names(down), humanize.Plural(len(down), "is", "are")))
 	}
 

@@ -12,12 +12,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 )
 
-// These are the safety rules that refuse a replica because of the group, and not because of the replica itself.
-const (
-	ruleQuorum     ag.Rule = "R13"
-	ruleWriteLease ag.Rule = "R9"
-)
-
 // unnamedDatabase stands for all databases of a group whose status names none, because none is behind.
 const unnamedDatabase = "of the group"
 
@@ -121,7 +115,7 @@ func newReplica(spec ag.ReplicaPolicy) ag.Replica {
 // replicaOf rebuilds what the operator has observed of one replica.
 func replicaOf(group *v1alpha1.SQLServerAvailabilityGroup, spec ag.ReplicaPolicy) ag.Replica {
 	replica := newReplica(spec)
-	status := statusOf(group, spec.Name)
+	status := statusOrEmpty(group, spec.Name)
 	role := cmp.Or(ag.Role(status.Role), ag.RoleNone)
 
 	// A fenced secondary may still respond, but is about to stop.
@@ -152,15 +146,9 @@ func replicaOf(group *v1alpha1.SQLServerAvailabilityGroup, spec ag.ReplicaPolicy
 	return replica
 }
 
-// statusOf returns the status of a replica, which is empty if the operator has not reported one.
-func statusOf(group *v1alpha1.SQLServerAvailabilityGroup, name string) v1alpha1.ReplicaStatus {
-	for _, status := range group.Status.ReplicaStatuses {
-		if status.Name == name {
-			return status
-		}
-	}
-
-	return v1alpha1.ReplicaStatus{}
+// statusOrEmpty returns the status of a replica, which is empty if the operator has not reported one.
+func statusOrEmpty(group *v1alpha1.SQLServerAvailabilityGroup, name string) *v1alpha1.ReplicaStatus {
+	return cmp.Or(cluster.StatusOf(group, name), &v1alpha1.ReplicaStatus{})
 }
 
 // databaseNames returns the databases that matter for a decision: those that are behind on some replica, or else one
@@ -188,7 +176,7 @@ func databaseNames(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 func copiesOf(
 	group *v1alpha1.SQLServerAvailabilityGroup,
 	spec ag.ReplicaPolicy,
-	status v1alpha1.ReplicaStatus,
+	status *v1alpha1.ReplicaStatus,
 ) []ag.Database {
 	reportsNoCopy := status.SynchronizationState == "" && len(status.Databases) == 0
 	if spec.Mode == ag.ModeConfigurationOnly || reportsNoCopy {
@@ -237,7 +225,7 @@ func (s *State) adoptVerdicts(group *v1alpha1.SQLServerAvailabilityGroup) {
 		s.forceRefusals[status.Name] = status.ForceRefusal
 
 		switch rule, why := ag.SplitRefusal(status.FailoverRefusal); {
-		case rule == ruleWriteLease:
+		case rule == ag.RuleFullFailoverWait:
 			s.input.Authority.NoWriteLease = true
 		case why == advice.FailoverModeManual:
 			s.manualReplicas = append(s.manualReplicas, status.Name)
@@ -247,7 +235,7 @@ func (s *State) adoptVerdicts(group *v1alpha1.SQLServerAvailabilityGroup) {
 	// Ruling out one replica can make another the winner, which the operator may refuse too.
 	for range s.input.Snapshot.Replicas {
 		for _, readiness := range s.runPass().Decision.Readiness {
-			s.adoptRefusal(readiness, statusOf(group, readiness.Replica).FailoverRefusal)
+			s.adoptRefusal(readiness, statusOrEmpty(group, readiness.Replica).FailoverRefusal)
 		}
 	}
 
@@ -267,7 +255,9 @@ func (s *State) adoptRefusal(rebuilt ag.Readiness, storedRefusal string) {
 
 	rule, why := ag.SplitRefusal(storedRefusal)
 	// Without a primary the operator's election is a real one, so a missing quorum rules the replica out too.
-	losesElection := s.primary() == nil && rule == ruleQuorum && rebuilt.Rule != ruleQuorum
+	losesElection := s.primary() == nil &&
+		rule == ag.RuleEnoughReplicasRespond &&
+		rebuilt.Rule != ag.RuleEnoughReplicasRespond
 
 	if blamesReplica(rule, why) || losesElection {
 		s.unexplainedRefusals[replica.Name] = storedRefusal
@@ -278,7 +268,7 @@ func (s *State) adoptRefusal(rebuilt ag.Readiness, storedRefusal string) {
 // blamesReplica reports whether the refusal of a replica that responds is about its own state, and not about the quorum
 // or a setting.
 func blamesReplica(rule ag.Rule, why string) bool {
-	isAboutGroup := rule == ruleQuorum || rule == ruleWriteLease
+	isAboutGroup := rule == ag.RuleEnoughReplicasRespond || rule == ag.RuleFullFailoverWait
 	isAboutSetting := why == advice.AutomaticFailoverOff || why == advice.FailoverModeManual
 
 	return why != "" && !isAboutGroup && !isAboutSetting
@@ -288,8 +278,8 @@ func blamesReplica(rule ag.Rule, why string) bool {
 // has. These are the witness and the replicas with an unexplained refusal.
 func (s *State) adoptMissingQuorum(group *v1alpha1.SQLServerAvailabilityGroup) {
 	onlyOperatorLacksQuorum := func(rebuilt ag.Readiness) bool {
-		rule, _ := ag.SplitRefusal(statusOf(group, rebuilt.Replica).FailoverRefusal)
-		return rule == ruleQuorum && canTakeOver(rebuilt)
+		rule, _ := ag.SplitRefusal(statusOrEmpty(group, rebuilt.Replica).FailoverRefusal)
+		return rule == ag.RuleEnoughReplicasRespond && canTakeOver(rebuilt)
 	}
 	if !slices.ContainsFunc(s.runPass().Decision.Readiness, onlyOperatorLacksQuorum) {
 		return

@@ -25,9 +25,13 @@ type Flags struct {
 
 // AddTo adds -A and -l to a command.
 func (f *Flags) AddTo(cmd *cobra.Command) {
-	cmd.Flags().BoolVarP(&f.AllNamespaces, "all-namespaces", "A", false,
-		"Include the groups and instances of all namespaces")
+	AddAllNamespaces(cmd, &f.AllNamespaces)
 	f.Labels.AddTo(cmd)
+}
+
+// AddAllNamespaces adds only -A, for a command that cannot select by labels.
+func AddAllNamespaces(cmd *cobra.Command, value *bool) {
+	cmd.Flags().BoolVarP(value, "all-namespaces", "A", false, "Include the groups and instances of all namespaces")
 }
 
 // Validate refuses -A together with the name of a server.

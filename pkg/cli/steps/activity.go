@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -105,13 +106,13 @@ func (t *Tracker) groupActivity(group *v1alpha1.SQLServerAvailabilityGroup) (cur
 // catchUpActivity returns the wait for the replicas that have not caught up, if there are any.
 func catchUpActivity(group *v1alpha1.SQLServerAvailabilityGroup) (current activity, found bool) {
 	for _, name := range group.ReplicaNames() {
-		if replica := replicaNamed(group, name); replica == nil || !replica.Reachable {
+		if replica := cluster.StatusOf(group, name); replica == nil || !replica.Reachable {
 			return step("waiting for SQL Server to start", whyNotCaughtUp(group, name)), true
 		}
 	}
 
 	for _, name := range group.ReplicaNames() {
-		if !CaughtUp(replicaNamed(group, name)) {
+		if !CaughtUp(cluster.StatusOf(group, name)) {
 			return step("waiting for the secondaries to catch up", whyNotCaughtUp(group, name)), true
 		}
 	}
@@ -170,7 +171,7 @@ func DescribePhase(phase, from, target string) string {
 
 // whyNotCaughtUp returns the state of a replica, with the operator's message about it.
 func whyNotCaughtUp(group *v1alpha1.SQLServerAvailabilityGroup, name string) string {
-	replica := replicaNamed(group, name)
+	replica := cluster.StatusOf(group, name)
 	if replica == nil || replica.State == "" {
 		return name + " is being created"
 	}

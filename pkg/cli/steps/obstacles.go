@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // reportObstacles warns of what keeps the work from going on. The verb keeps waiting, because the cause may go away, as
@@ -34,7 +35,7 @@ func (t *Tracker) reportObstacles(state server.View, now time.Time) {
 
 	for _, block := range blocks {
 		if block.Message != "" {
-			t.reportOnce("block: "+block.Type+block.Reason, Warning, withoutRuleNumbers(block.Message))
+			t.reportOnce("block: "+block.Type+block.Reason, Warning, ag.WithoutRuleNumbers(block.Message))
 		}
 	}
 }

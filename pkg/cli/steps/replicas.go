@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
@@ -40,7 +41,7 @@ func (t *Tracker) reportReplicas(group *v1alpha1.SQLServerAvailabilityGroup) {
 	}
 
 	for _, name := range t.work.Restarts {
-		if replica := replicaNamed(group, name); replica != nil {
+		if replica := cluster.StatusOf(group, name); replica != nil {
 			t.reportRestart(group, replica)
 		}
 	}
@@ -83,7 +84,7 @@ func (t *Tracker) reportRestart(group *v1alpha1.SQLServerAvailabilityGroup, repl
 // happens when a resize is undone.
 func (t *Tracker) isSparedByNewSpec(group *v1alpha1.SQLServerAvailabilityGroup, replica *v1alpha1.ReplicaStatus) bool {
 	isFirstStateOfNewSpec := t.acceptedAt.IsZero() && group.Generation != t.before.Meta().Generation
-	earlier := replicaNamed(t.before.Group, replica.Name)
+	earlier := cluster.StatusOf(t.before.Group, replica.Name)
 	wasDue := earlier != nil && earlier.Outdated && earlier.Ready
 
 	return isFirstStateOfNewSpec && wasDue && !replica.Outdated && replica.Ready
@@ -121,7 +122,7 @@ func (t *Tracker) reportScaling(group *v1alpha1.SQLServerAvailabilityGroup) {
 	}
 
 	for _, name := range names {
-		if !slices.Contains(namesBefore, name) && CaughtUp(replicaNamed(group, name)) {
+		if !slices.Contains(namesBefore, name) && CaughtUp(cluster.StatusOf(group, name)) {
 			t.report(Done, "%s added", name)
 		}
 	}
@@ -173,17 +174,6 @@ func CaughtUp(replica *v1alpha1.ReplicaStatus) bool {
 
 	// The state is empty if the group has no databases.
 	return replica.SynchronizationState == "SYNCHRONIZED" || replica.SynchronizationState == ""
-}
-
-// replicaNamed returns the status of a replica, or nil.
-func replicaNamed(group *v1alpha1.SQLServerAvailabilityGroup, name string) *v1alpha1.ReplicaStatus {
-	for i := range group.Status.ReplicaStatuses {
-		if group.Status.ReplicaStatuses[i].Name == name {
-			return &group.Status.ReplicaStatuses[i]
-		}
-	}
-
-	return nil
 }
 
 // leavingReplicas returns the replicas that the group still has, and the spec no longer lists.

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
@@ -54,7 +55,7 @@ func (t *Tracker) settlingActivity(state server.View) (current activity, isSettl
 	primary, _ := state.PrimaryAndEpoch()
 
 	if t.work.Job == Switchover && oldPrimary != "" && primary != oldPrimary {
-		replica := replicaNamed(state.Group, oldPrimary)
+		replica := cluster.StatusOf(state.Group, oldPrimary)
 		if !CaughtUp(replica) || replica.Role != "SECONDARY" {
 			return step("waiting for "+oldPrimary+" to rejoin", whyNotCaughtUp(state.Group, oldPrimary)), false
 		}

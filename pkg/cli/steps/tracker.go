@@ -7,11 +7,11 @@ package steps
 
 import (
 	"fmt"
-	"regexp"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // Job is the kind of work that a verb waits for.
@@ -175,7 +175,7 @@ func (t *Tracker) finishUpdate(current activity, now time.Time) Update {
 
 	update := Update{Current: current.text, Explained: current.text}
 	if current.why != "" {
-		update.Explained += ": " + withoutRuleNumbers(current.why)
+		update.Explained += ": " + ag.WithoutRuleNumbers(current.why)
 	}
 
 	if !current.isPause {
@@ -214,8 +214,3 @@ func (t *Tracker) reportOnce(subject string, kind Kind, text string) {
 		t.reported[subject] = true
 	}
 }
-
-var ruleNumber = regexp.MustCompile(` ?\[R\d+[a-z]?\]`)
-
-// withoutRuleNumbers removes references such as [R13] from a message of the operator.
-func withoutRuleNumbers(message string) string { return ruleNumber.ReplaceAllString(message, "") }

@@ -18,7 +18,7 @@ import (
 )
 
 // maxDatabases is the number of databases that the status lists for one replica.
-const maxDatabases = 20
+const maxDatabases = ag.MaxListedDatabases
 
 // replicaStatuses returns the status of every replica. It contains no ages or queue sizes, so that it does not change
 // while the group is idle.

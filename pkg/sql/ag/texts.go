@@ -1,6 +1,9 @@
 package ag
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // The texts in this file look like prose, but are values. Other processes, perhaps of another release, compare them or
 // find them stored, so they never change. A new meaning gets a new value, and a reader that does not know a value makes
@@ -33,6 +36,10 @@ const (
 	IfPromotedNever   = "never"
 )
 
+// MaxListedDatabases is how many of the databases that have not caught up the status lists for one replica. A list of
+// this length may be incomplete.
+const MaxListedDatabases = 20
+
 // FailoverArmed is the first word of automaticFailover in status -o json while an automatic failover is possible.
 const FailoverArmed = "armed"
 
@@ -58,6 +65,13 @@ func SplitRefusal(text string) (rule Rule, why string) {
 
 	return Rule(before), after
 }
+
+// ruleCitation matches the number of a safety rule before a reason, as in "R13: no answer", or after it, as in
+// "no answer [R13]".
+var ruleCitation = regexp.MustCompile(`\bR\d+: | ?\[R\d+[a-z]?\]`)
+
+// WithoutRuleNumbers returns a message of the operator without the numbers of the safety rules that it cites.
+func WithoutRuleNumbers(message string) string { return ruleCitation.ReplaceAllString(message, "") }
 
 // isRule reports whether s is the letter R followed by a number.
 func isRule(s string) bool {

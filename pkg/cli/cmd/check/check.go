@@ -28,8 +28,7 @@ const waitInterval = 2 * time.Second
 type Options struct {
 	Name              string
 	Pre               bool
-	AllNamespaces     bool
-	Labels            selection.Labels
+	Selection         selection.Flags
 	OperatorNamespace string
 	Output            string
 	Production        bool
@@ -92,8 +91,7 @@ Exit status: 0 for success, notes or warnings, 1 if a check failed, 10 for warni
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&o.Pre, "pre", false, "Check whether the operator can be installed here")
-	flags.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Check the groups and instances of all namespaces")
-	o.Labels.AddTo(cmd)
+	o.Selection.AddTo(cmd)
 	flags.StringVar(&o.OperatorNamespace, "operator-namespace", o.OperatorNamespace,
 		"With --pre: namespace to install the operator in")
 	flags.StringVarP(&o.Output, "output", "o", o.Output, "Output format: text, short (problems only) or json")
@@ -116,16 +114,14 @@ func (o *Options) Validate() error {
 	switch {
 	case o.Pre && o.Name != "":
 		return exit.Errorf(exit.Usage, "leave out the name", "--pre checks the cluster, not %s", o.Name)
-	case o.Pre && o.Labels.String() != "":
+	case o.Pre && o.Selection.Labels.String() != "":
 		return exit.Errorf(exit.Usage, "leave out --selector", "--pre checks the cluster, not groups or instances")
 	case o.Pre && o.Production:
 		return exit.Errorf(exit.Usage, "use --production once a group or an instance exists",
 			"--pre and --production cannot be combined")
-	case o.AllNamespaces && o.Name != "":
-		return exit.Errorf(exit.Usage, "use -n", "a name and --all-namespaces cannot be combined")
 	}
 
-	return nil
+	return o.Selection.Validate(o.Name)
 }
 
 // Run runs the checks and prints the report. If the checks do not pass, it returns an error with the exit code.
@@ -184,10 +180,10 @@ func (o *Options) newChecker() (*check.Checker, error) {
 	installOptions.Namespace = o.OperatorNamespace
 
 	return &check.Checker{
-		Client:        o.Labels.Filter(kubeClient),
+		Client:        o.Selection.Labels.Filter(kubeClient),
 		Server:        check.NewAPIServerReader(config, o.Factory.Clock()),
 		Namespace:     namespace,
-		LabelsClause:  o.Labels.Clause(),
+		LabelsClause:  o.Selection.Labels.Clause(),
 		Self:          o.Factory.Program(),
 		Render:        installOptions,
 		LookUpAccount: managers.LookUpAccount,
@@ -201,7 +197,7 @@ func (o *Options) runChecks(ctx context.Context, checker *check.Checker) []check
 	}
 
 	namespace := checker.Namespace
-	if o.AllNamespaces {
+	if o.Selection.AllNamespaces {
 		namespace = ""
 	}
 

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/selection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
 )
@@ -70,8 +71,7 @@ The address goes to standard output. Its token lets anyone on this machine see t
 			return o.serveDashboard(cmd.Context())
 		},
 	}
-	cmd.Flags().BoolVarP(&o.allNamespaces, "all-namespaces", "A", false,
-		"Show the groups and instances of all namespaces")
+	selection.AddAllNamespaces(cmd, &o.allNamespaces)
 	cmd.Flags().IntVar(&o.port, "port", defaultPort, "Listen on this port of 127.0.0.1; 0 for a free one")
 	cmd.Flags().BoolVar(&o.opensBrowser, "open", true, "Open the address in the default browser")
 

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
@@ -198,7 +199,7 @@ func (o *Options) intendedChange() running.Change {
 	status := &o.Group.Status
 	intended := running.Change{Kind: running.Switchover, Replicas: []string{status.PrimaryReplica}, WritesRequest: true}
 
-	primary := change.StatusOf(o.Group, status.PrimaryReplica)
+	primary := cluster.StatusOf(o.Group, status.PrimaryReplica)
 	primaryDown := primary == nil || !primary.Reachable
 	if primaryDown || o.isForced() || meta.IsStatusConditionFalse(status.Conditions, v1alpha1.ConditionAvailable) {
 		intended.Kind = running.Failover

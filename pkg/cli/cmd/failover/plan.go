@@ -105,11 +105,11 @@ func (o *Options) addOutcome(plan *change.Plan) {
 // a group without a primary. The operator's verdicts are about an automatic election, in which replicas with
 // failoverMode Manual cannot win.
 func (o *Options) isElectionOpen(name string) bool {
-	if primary := change.StatusOf(o.Group, o.Group.Status.PrimaryReplica); primary != nil && primary.Reachable {
+	if primary := cluster.StatusOf(o.Group, o.Group.Status.PrimaryReplica); primary != nil && primary.Reachable {
 		return false
 	}
 
-	_, why := ag.SplitRefusal(change.StatusOf(o.Group, name).FailoverRefusal)
+	_, why := ag.SplitRefusal(cluster.StatusOf(o.Group, name).FailoverRefusal)
 
 	return why == advice.FailoverModeManual || o.state().Request(ag.Request{Target: name}).Target != name
 }
@@ -121,7 +121,7 @@ func (o *Options) addSwitchoverEffects(ctx context.Context, plan *change.Plan) {
 	plan.Add("effect", "writes stop %s; sessions on %s are closed", change.DescribeExpectedOutage(group), from)
 
 	// With an unreachable primary this is a failover, which waits for no timeout.
-	if primary := change.StatusOf(group, group.Status.PrimaryReplica); primary != nil && primary.Reachable {
+	if primary := cluster.StatusOf(group, group.Status.PrimaryReplica); primary != nil && primary.Reachable {
 		o.AddOutage(ctx, plan, o.expectedTarget(o.listCandidates()))
 	}
 
@@ -214,7 +214,7 @@ func (o *Options) lossText(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	}
 
 	var databases []string
-	if target := change.StatusOf(group, o.To); target != nil {
+	if target := cluster.StatusOf(group, o.To); target != nil {
 		for _, database := range target.Databases {
 			databases = append(databases,
 				fmt.Sprintf("%s is %s", database.Name, cmp.Or(database.SynchronizationState, "in an unknown state")))
@@ -231,7 +231,7 @@ func (o *Options) lossText(group *v1alpha1.SQLServerAvailabilityGroup) string {
 // canSwitchOver reports whether the primary responds and the replica of --to can take over without data loss. The
 // operator then makes an ordinary switchover, even if the request allows a forced failover.
 func (o *Options) canSwitchOver(group *v1alpha1.SQLServerAvailabilityGroup) bool {
-	primary := change.StatusOf(group, group.Status.PrimaryReplica)
+	primary := cluster.StatusOf(group, group.Status.PrimaryReplica)
 	if primary == nil || !primary.Reachable {
 		return false
 	}
@@ -346,7 +346,7 @@ func (o *Options) describeVerdict(candidate change.Candidate) string {
 		return "refused  " + candidate.Refusal
 	}
 
-	if status := change.StatusOf(o.Group, candidate.Name); !cluster.CouldTakeOver(status) {
+	if status := cluster.StatusOf(o.Group, candidate.Name); !cluster.CouldTakeOver(status) {
 		return "can take over without data loss, but not if the primary fails: " + status.FailoverRefusal
 	}
 

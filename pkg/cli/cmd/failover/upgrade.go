@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
 // requestTarget returns the replica to name in the failover request, or "" to let the operator choose. Without --to, it
@@ -46,7 +47,7 @@ func (o *Options) addVersionEffects(plan *change.Plan) {
 		return
 	}
 
-	plan.AddUpgrade(group.Status.Version, change.StatusOf(group, target).Version, group.Status.Backup)
+	plan.AddUpgrade(group.Status.Version, cluster.StatusOf(group, target).Version, group.Status.Backup)
 
 	if group.ManualMajorVersion() {
 		// The upgrade is the user's decision, so it needs a typed confirmation. Without that setting the operator is

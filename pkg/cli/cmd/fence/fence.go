@@ -107,7 +107,7 @@ func (o *Options) fenceReplica(ctx context.Context, result *change.Result) error
 		result.Result = change.ResultAlreadySo
 		result.Message = change.FenceText(*fence)
 
-		replica := change.StatusOf(o.Group, o.Target)
+		replica := cluster.StatusOf(o.Group, o.Target)
 		stopped := replica != nil && replica.State == ag.StateFenced
 		if stopped || o.Dry() {
 			return nil
@@ -172,7 +172,7 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 	}
 
 	isPrimary := group.Status.PrimaryReplica == o.Target
-	primary := change.StatusOf(group, group.Status.PrimaryReplica)
+	primary := cluster.StatusOf(group, group.Status.PrimaryReplica)
 	isPrimarySilent := primary != nil && !primary.Reachable
 
 	// The forecast knows no switchover from a primary that does not respond, so only the operator's
@@ -202,7 +202,7 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 func withRespondingPrimary(group *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.SQLServerAvailabilityGroup {
 	assumed := group.DeepCopy()
 
-	primary := change.StatusOf(assumed, assumed.Status.PrimaryReplica)
+	primary := cluster.StatusOf(assumed, assumed.Status.PrimaryReplica)
 	primary.Reachable = true
 	primary.Role = string(ag.RolePrimary)
 
@@ -280,7 +280,7 @@ func (o *Options) takesLastCandidate() bool {
 		return len(others) <= 1 // One of them becomes the primary.
 	}
 
-	target := change.StatusOf(o.Group, o.Target)
+	target := cluster.StatusOf(o.Group, o.Target)
 
 	return len(others) == 0 && target != nil && cluster.CouldTakeOver(target)
 }
@@ -304,7 +304,7 @@ func (o *Options) waitUntilFenced(ctx context.Context, result *change.Result) er
 
 		progress.Operation(group)
 
-		replica := change.StatusOf(group, o.Target)
+		replica := cluster.StatusOf(group, o.Target)
 		if oldPrimary == o.Target && group.Status.PrimaryReplica != "" && group.Status.PrimaryReplica != oldPrimary {
 			result.To = group.Status.PrimaryReplica
 			progress.Done("%s promoted", result.To)
@@ -383,7 +383,7 @@ func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) err
 	progress.Done("%s unfenced", o.Target)
 
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		replica := change.StatusOf(group, o.Target)
+		replica := cluster.StatusOf(group, o.Target)
 		switch {
 		case replica == nil || replica.Fenced:
 			progress.Step("waiting for the operator to notice")

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -143,7 +144,7 @@ func (o *listOptions) run(ctx context.Context) error {
 func replicaState(object client.Object, replica string) string {
 	switch object := object.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		if s := change.StatusOf(object, replica); s != nil {
+		if s := cluster.StatusOf(object, replica); s != nil {
 			return s.State
 		}
 	case *v1alpha1.SQLServerInstance:

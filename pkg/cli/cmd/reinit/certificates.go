@@ -1,7 +1,7 @@
 package reinit
 
 import (
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 )
@@ -10,7 +10,7 @@ import (
 // other reachable replica has it. It returns "" if there is none.
 func (o *Options) describeCertificateAtRisk() string {
 	isReachable := func(name string) bool {
-		replica := change.StatusOf(o.Group, name)
+		replica := cluster.StatusOf(o.Group, name)
 
 		return replica != nil && replica.Reachable
 	}
@@ -24,7 +24,7 @@ func (o *Options) describeCertificateAtRisk() string {
 // loss instead.
 func (o *Options) refuseLossOfCertificate() error {
 	why := o.describeCertificateAtRisk()
-	target := change.StatusOf(o.Group, o.Target)
+	target := cluster.StatusOf(o.Group, o.Target)
 	if why != "" && target != nil && target.Reachable {
 		return exit.Errorf(exit.Refused,
 			"wait until another replica has it, or save it with BACKUP CERTIFICATE and drop it there: "+

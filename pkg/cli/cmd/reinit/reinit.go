@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -268,7 +269,7 @@ func (o *Options) refuseUnsafeReinit(impact change.StopEffect) error {
 // The group then already runs without it, so the rebuild costs no vote and stalls no commit. fence is nil if reinit has
 // not fenced the target yet.
 func (o *Options) isDisconnectedWithoutFence(fence *v1alpha1.FencedReplica) bool {
-	if replica := change.StatusOf(o.Group, o.Target); replica == nil || replica.Connected {
+	if replica := cluster.StatusOf(o.Group, o.Target); replica == nil || replica.Connected {
 		return false
 	}
 
@@ -481,7 +482,7 @@ func (o *Options) followReinit(ctx context.Context, result *change.Result) error
 			return false, err
 		}
 
-		replica := change.StatusOf(group, o.Target)
+		replica := cluster.StatusOf(group, o.Target)
 		if fence == nil {
 			o.fenceHeld = false
 			return o.reportSeeding(progress, result, replica), nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -83,7 +84,7 @@ func (v volumes) deletedNodeName() string {
 // still connected to the primary. Kubernetes can no longer stop that server, and a new one with the same name would be
 // taken for the same replica.
 func (o *Options) refuseIfRunningOnDeletedNode(claims volumes) error {
-	if replica := change.StatusOf(o.Group, o.Target); claims.deletedNodeName() != "" &&
+	if replica := cluster.StatusOf(o.Group, o.Target); claims.deletedNodeName() != "" &&
 		replica != nil &&
 		replica.Connected {
 		return exit.Errorf(exit.Refused, "power the machine off, then run the same command again",

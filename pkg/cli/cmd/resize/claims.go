@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
 // claim is what is known of one PVC.
@@ -116,7 +116,7 @@ func volumesInStatus(
 			continue
 		}
 
-		if status := change.StatusOf(group, name); status != nil {
+		if status := cluster.StatusOf(group, name); status != nil {
 			add(name, status.Volume, status.Volumes)
 		} else {
 			add(name, nil, nil)

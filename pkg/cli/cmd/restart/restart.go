@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
@@ -371,7 +372,7 @@ func (o *Options) recordAnswer(result *change.Result, answer *v1alpha1.LastReque
 // rollout has finished.
 func (o *Options) isRestartComplete(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 	for _, name := range o.restartOrder() {
-		if !change.IsSynchronized(change.StatusOf(group, name)) {
+		if !change.IsSynchronized(cluster.StatusOf(group, name)) {
 			return false
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -42,7 +43,7 @@ func whyScalingPending(group *v1alpha1.SQLServerAvailabilityGroup, isRemoval boo
 // caught up.
 func whyNotAllCaughtUp(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	for _, name := range group.ReplicaNames() {
-		replica := change.StatusOf(group, name)
+		replica := cluster.StatusOf(group, name)
 		switch {
 		case steps.CaughtUp(replica): // Its pod may be outdated, because a rollout can wait for the user.
 			continue

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -185,7 +186,7 @@ func (o *Options) addReplicasWithLostCommits(plan *change.Plan) {
 // describeLeavingReplica returns the name and state of a replica that is removed, and which of its
 // volumes are retained.
 func describeLeavingReplica(group *v1alpha1.SQLServerAvailabilityGroup, name string) string {
-	replica := change.StatusOf(group, name)
+	replica := cluster.StatusOf(group, name)
 	if replica == nil {
 		return name
 	}

@@ -5,13 +5,14 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
 // mayRemoveOnlyCopy reports whether the removal might take away the only copy of a database. The operator normally
 // delays a removal to prevent that. It cannot for ignored databases, or for a leaving replica that is unreachable.
 func (o *Options) mayRemoveOnlyCopy() bool {
 	isUnreachable := func(replica string) bool {
-		status := change.StatusOf(o.Group, replica)
+		status := cluster.StatusOf(o.Group, replica)
 
 		return status == nil || !status.Reachable
 	}

@@ -18,16 +18,15 @@ import (
 
 // Options holds the arguments and flags of one run of status or list.
 type Options struct {
-	Name          string
-	AllNamespaces bool
-	Labels        selection.Labels
-	Watch         bool
-	Interval      time.Duration
-	Until         string
-	Timeout       time.Duration
-	Output        *ui.Output
-	Verbose       int
-	ExitCode      bool
+	Name      string
+	Selection selection.Flags
+	Watch     bool
+	Interval  time.Duration
+	Until     string
+	Timeout   time.Duration
+	Output    *ui.Output
+	Verbose   int
+	ExitCode  bool
 
 	Factory factory.Factory
 	Streams *iostreams.IOStreams
@@ -45,8 +44,7 @@ func (o *Options) addFlags(cmd *cobra.Command) {
 func (o *Options) addListFlags(cmd *cobra.Command) {
 	o.Output.AddTo(cmd)
 	flags := cmd.Flags()
-	flags.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
-	o.Labels.AddTo(cmd)
+	o.Selection.AddTo(cmd)
 	flags.BoolVarP(&o.Watch, "watch", "w", false, "Keep watching, and show every change")
 	flags.DurationVar(&o.Interval, "interval", 2*time.Second, "With -w: time between two checks")
 	flags.StringVar(&o.Until, "until", "", "With -w: stop when the state is \"healthy\"")
@@ -89,9 +87,11 @@ func (o *Options) validateFlags() error {
 		return err
 	}
 
+	if err := o.Selection.Validate(o.Name); err != nil {
+		return err
+	}
+
 	switch {
-	case o.Name != "" && o.AllNamespaces:
-		return exit.Errorf(exit.Usage, "use only one of them", "a name and --all-namespaces cannot be combined")
 	case o.Until != "" && (o.Until != "healthy" || !o.Watch):
 		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until needs -w and the value healthy, got %q",
 			o.Until)

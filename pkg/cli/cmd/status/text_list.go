@@ -15,15 +15,19 @@ import (
 // runList shows all groups and instances, worst first. It reads only the resources, and whether an
 // operator is running.
 func (o *Options) runList(ctx context.Context, collector *status.Collector) error {
-	collector.Client = o.Labels.Filter(collector.Client)
+	collector.Client = o.Selection.Labels.Filter(collector.Client)
 
 	return o.showScreens(ctx, func(ctx context.Context) (screen, error) {
-		doc, err := collector.List(ctx, o.AllNamespaces)
+		doc, err := collector.List(ctx, o.Selection.AllNamespaces)
 		if err != nil {
 			return nil, err
 		}
 
-		return &listScreen{options: o, doc: doc, namespaceText: collector.DescribeNamespaces(o.AllNamespaces)}, nil
+		return &listScreen{
+			options:       o,
+			doc:           doc,
+			namespaceText: collector.DescribeNamespaces(o.Selection.AllNamespaces),
+		}, nil
 	})
 }
 
@@ -43,7 +47,7 @@ func (l *listScreen) writeText(w io.Writer) error {
 
 	if len(l.doc.Items) == 0 {
 		fmt.Fprintf(streams.ErrOut, "No availability group or instance%s in %s.\n",
-			l.options.Labels.Clause(), l.namespaceText)
+			l.options.Selection.Labels.Clause(), l.namespaceText)
 
 		return nil
 	}
