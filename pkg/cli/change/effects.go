@@ -43,6 +43,14 @@ func SuccessorsBesides(group *v1alpha1.SQLServerAvailabilityGroup, replica strin
 	return successors
 }
 
+// SwitchoverTargets returns the replicas to which the primary can switch over, except those that are being removed. A
+// switchover needs no quorum, so these can be more than would survive a failure of the primary.
+func SwitchoverTargets(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+	leaving := findLeavingSecondaries(group, group.Status.PrimaryReplica)
+
+	return forecast.Of(group).Remove(leaving...).SwitchoverTargets()
+}
+
 // findLeavingSecondaries returns the secondaries that a scale-down in progress can remove at any moment, so that a
 // change to the given replica must not rely on them. It returns none if the scale-down may itself be waiting for that
 // replica.
@@ -98,6 +106,8 @@ func (e StopEffect) DescribeWrites() string {
 	}
 
 	switch {
+	case e.Writes == forecast.WritesStop && e.IsClusterTypeNone:
+		return shortage + "; with clusterType NONE, writes stop until enough are back"
 	case e.Writes == forecast.WritesStop:
 		return shortage + "; with durability Required, writes stop until enough are back"
 	case e.LacksQuorum():

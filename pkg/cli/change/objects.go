@@ -44,7 +44,7 @@ func (c *Call) AddRolloutEffect(ctx context.Context, plan *Plan, primaryNamed bo
 		return
 	}
 
-	if targets := SuccessorsBesides(c.Group, primary); primaryNamed {
+	if targets := SwitchoverTargets(c.Group); primaryNamed {
 		c.AddOutage(ctx, plan, targets...)
 	} else {
 		c.addRolloutOutage(ctx, plan, targets)

@@ -71,8 +71,7 @@ func (s State) Add(desired *v1alpha1.SQLServerAvailabilityGroup) State {
 	return next.withSettledCommitRule()
 }
 
-// Remove returns the state after the named replicas have left the group. A primary among them first switches over to a
-// replica that stays.
+// Remove returns the state after the named replicas have left the group. The primary must not be among them.
 func (s State) Remove(names ...string) State {
 	if len(names) == 0 {
 		return s
@@ -81,16 +80,18 @@ func (s State) Remove(names ...string) State {
 	leaves := func(name string) bool { return slices.Contains(names, name) }
 	next := s.clone()
 
-	if primary := s.primary(); primary != nil && leaves(primary.Name) {
-		next = s.switchOverToAnyBut(names).clone()
-	}
-
 	next.input.Policy.Replicas = slices.DeleteFunc(next.input.Policy.Replicas,
 		func(spec ag.ReplicaPolicy) bool { return leaves(spec.Name) })
 	next.input.Snapshot.Replicas = slices.DeleteFunc(next.input.Snapshot.Replicas,
 		func(replica ag.Replica) bool { return leaves(replica.Name) })
 	next.input.Authority.CommitRule.Members = slices.DeleteFunc(next.input.Authority.CommitRule.Members,
 		func(member ag.Member) bool { return leaves(member.Replica) })
+
+	// With clusterType NONE the operator itself lowers the number of required secondaries to those that stay.
+	if primary := next.primary(); primary != nil && !next.input.Policy.IsClusterTypeExternal {
+		secondaries := max(len(next.input.Authority.CommitRule.Members)-1, 0)
+		primary.Local.RequiredToCommit = min(primary.Local.RequiredToCommit, int32(secondaries))
+	}
 
 	return next.withSettledCommitRule()
 }
@@ -129,24 +130,6 @@ func (s State) WhenAllIsWell() State {
 	}
 
 	return well.withSettledCommitRule()
-}
-
-// switchOverToAnyBut returns the state after a switchover to a replica that is not excluded: the operator's choice, or
-// else the first that can take over on request. Nothing changes if none can.
-func (s State) switchOverToAnyBut(excluded []string) State {
-	targets := []string{""} // An empty target leaves the choice to the operator.
-	for _, spec := range s.input.Policy.Replicas {
-		targets = append(targets, spec.Name)
-	}
-
-	for _, target := range targets {
-		answer := s.Request(ag.Request{Target: target})
-		if answer.Target != "" && !slices.Contains(excluded, answer.Target) {
-			return answer.After
-		}
-	}
-
-	return s
 }
 
 // afterRoleChange returns the state once the operation has ended and the other replicas have reacted to it.

@@ -2,7 +2,8 @@
 //
 // It has no rules of its own. [Of] rebuilds the input of the operator's decision from the group's status, the methods
 // in changes.go apply a change to that input, and the operator's own code judges the result: package lease chooses the
-// commit rule, and package decide says who can take over, whether writes continue, and how a request is answered.
+// commit rule, package scaling says what a removal waits for, and package decide says who can take over, whether writes
+// continue, and how a request is answered.
 //
 // The package reads no clock and has no side effects. Begin with [State.Outcome].
 package forecast

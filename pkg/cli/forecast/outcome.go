@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -45,8 +44,12 @@ type Outcome struct {
 	// WhyNoSuccessor says why there is none. It may cite safety rules, and is "" if there is no secondary.
 	WhyNoSuccessor string
 	// Voters is the number of replicas that vote on changes of the configuration, and VotersLeft is the number of them
-	// that can.
+	// that can. Both are 0 with clusterType NONE, where such a change needs no vote.
 	Voters, VotersLeft int
+	// IsClusterTypeNone is true if nothing adapts the number of required secondaries, whatever the durability.
+	IsClusterTypeNone bool
+	// HandoverTarget is the replica that takes over when a rollout replaces the primary's pod, or "".
+	HandoverTarget string
 }
 
 // Outcome runs the operator's decision on the state, and returns who can take over and whether writes continue.
@@ -63,11 +66,13 @@ func (s State) Outcome() Outcome {
 		RequiredSecondaries: int(primary.Local.RequiredToCommit),
 		OnlyOnRequest:       !s.input.Policy.AutoFailover,
 		IsUnchecked:         s.isUnchecked,
+		IsClusterTypeNone:   !s.input.Policy.IsClusterTypeExternal,
 	}
 
 	// The instance manager adapts the commit rule even while the group is paused.
 	settled := s.withSettledCommitRule()
 	pass := settled.runPass()
+	outcome.HandoverTarget = pass.Decision.Successor
 
 	switch {
 	case pass.Writes().Down():
@@ -77,7 +82,7 @@ func (s State) Outcome() Outcome {
 	}
 
 	for _, readiness := range pass.Decision.Readiness {
-		if canTakeOver(readiness) && !s.isUnchecked {
+		if readiness.CanTakeOver() && !s.isUnchecked {
 			outcome.Successors = append(outcome.Successors, readiness.Replica)
 		}
 	}
@@ -91,11 +96,6 @@ func (s State) Outcome() Outcome {
 	return outcome
 }
 
-// canTakeOver reports whether the replica can take over without data loss, if only on request.
-func canTakeOver(readiness ag.Readiness) bool {
-	return readiness.CanBePromoted || readiness.Message == advice.AutomaticFailoverOff
-}
-
 // describeReplicas adds the synchronized secondaries and the voters to the outcome.
 func (s State) describeReplicas(outcome *Outcome) {
 	for i := range s.input.Snapshot.Replicas {
@@ -104,7 +104,7 @@ func (s State) describeReplicas(outcome *Outcome) {
 			outcome.Synchronized = append(outcome.Synchronized, replica.Name)
 		}
 
-		if replica.Mode == ag.ModeAsynchronous {
+		if replica.Mode == ag.ModeAsynchronous || outcome.IsClusterTypeNone {
 			continue
 		}
 

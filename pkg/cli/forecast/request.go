@@ -26,6 +26,10 @@ type Answer struct {
 	After State
 	// IsBestCase is true if no primary reports on the secondaries now, so that After assumes that all of them catch up.
 	IsBestCase bool
+	// IsElectionOpen is true if the election of a group without a primary rests on what the status does not show, such
+	// as the transaction logs. Rival is the replica that wins instead of the requested one if those are equal, or "".
+	IsElectionOpen bool
+	Rival          string
 }
 
 // Request runs the operator's decision on a failover request, of which only the target and the limits on data loss
@@ -47,7 +51,7 @@ func (s State) Request(request ag.Request) Answer {
 	// The status has too little about a role change in progress to continue it.
 	isUnknown := len(s.input.Policy.Replicas) == 0
 	if isUnknown || s.input.Authority.Operation != nil {
-		return Answer{After: s}
+		return Answer{After: s, IsElectionOpen: s.primary() == nil}
 	}
 
 	request.ID = "forecast"
@@ -57,24 +61,61 @@ func (s State) Request(request ag.Request) Answer {
 	input.Request = &request
 	decision := decide.Decide(input)
 
-	for _, action := range decision.Actions {
-		swap, isSwap := action.(ag.Swap)
-		if operation := swap.Next.Operation; isSwap && operation != nil && operation.RequestID == request.ID {
-			return Answer{
-				Target:     operation.Target,
-				IsForced:   operation.Kind == ag.OperationForced,
-				After:      s.afterRoleChange(operation),
-				IsBestCase: s.primary() == nil,
-			}
+	holdsElection := s.primary() == nil && !request.AllowDataLoss
+
+	if operation := startedOperation(decision, request.ID); operation != nil {
+		return Answer{
+			Target:     operation.Target,
+			IsForced:   operation.Kind == ag.OperationForced,
+			After:      s.afterRoleChange(operation),
+			IsBestCase: s.primary() == nil,
+			// The operator's verdicts are about an automatic election, which compares no log with that of
+			// these replicas.
+			IsElectionOpen: holdsElection && len(s.manualReplicas) > 0,
 		}
 	}
 
 	result := decision.Memory.LastResult
 	if result == nil || result.Result != decide.ResultRefused || s.operatorMayKnowBetter(request, result.Reason) {
-		return Answer{After: s}
+		answer := Answer{After: s, IsElectionOpen: holdsElection}
+		if holdsElection && request.Target != "" {
+			answer.Rival = s.Request(ag.Request{}).Target
+		}
+
+		return answer
 	}
 
 	return Answer{Refusal: s.explainRefusal(request, decision), Reason: result.Reason, After: s}
+}
+
+// startedOperation returns the role change that a decision begins for the request with this ID, or nil. The ID ""
+// stands for one that the operator begins by itself.
+func startedOperation(decision ag.Decision, requestID string) *ag.Operation {
+	for _, action := range decision.Actions {
+		swap, isSwap := action.(ag.Swap)
+		if operation := swap.Next.Operation; isSwap && operation != nil && operation.RequestID == requestID {
+			return operation
+		}
+	}
+
+	return nil
+}
+
+// SwitchoverTargets returns the replicas among which the operator chooses for a switchover. It returns none without a
+// primary.
+func (s State) SwitchoverTargets() []string {
+	if s.primary() == nil {
+		return nil
+	}
+
+	var targets []string
+	for _, spec := range s.input.Policy.Replicas {
+		if spec.AutoFailover && s.Request(ag.Request{Target: spec.Name}).Target != "" {
+			targets = append(targets, spec.Name)
+		}
+	}
+
+	return targets
 }
 
 // whyTargetIsRuledOut returns a reason against the target that holds whatever else the group is doing, or "". target is
@@ -118,7 +159,8 @@ func (s State) operatorMayKnowBetter(request ag.Request, reason string) bool {
 
 	// Without a primary, the election also rests on the transaction logs and on who was primary before.
 	isTarget := func(name string) bool { return request.Target == "" || request.Target == name }
-	mayHaveLongestLog := reason == ag.ReasonNoSafeCandidate && slices.Contains(s.manualReplicas, request.Target)
+	electionHasWinner := reason == ag.ReasonNoSafeCandidate || len(s.readyReplicas) > 0
+	mayHaveLongestLog := electionHasWinner && slices.Contains(s.manualReplicas, request.Target)
 
 	return slices.ContainsFunc(s.readyReplicas, isTarget) || mayHaveLongestLog
 }

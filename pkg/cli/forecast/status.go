@@ -6,13 +6,12 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 )
 
-// unnamedDatabase stands for all databases of a group whose status names none, because none is behind.
+// unnamedDatabase stands for all databases of a group that the status does not name.
 const unnamedDatabase = "of the group"
 
 // notChecked stands for the refusal of a replica while the status has no verdicts.
@@ -151,25 +150,28 @@ func statusOrEmpty(group *v1alpha1.SQLServerAvailabilityGroup, name string) *v1a
 	return cmp.Or(cluster.StatusOf(group, name), &v1alpha1.ReplicaStatus{})
 }
 
-// databaseNames returns the databases that matter for a decision: those that are behind on some replica, or else one
-// that stands for all. It returns none for a group without databases.
+// databaseNames returns the databases that matter for a decision: those that are behind on some replica, and one that
+// stands for the others. It returns none for a group without databases.
 func databaseNames(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 	var names []string
-	hasDatabases := false
 
 	for _, status := range group.Status.ReplicaStatuses {
-		hasDatabases = hasDatabases || status.SynchronizationState != ""
+		isBehindInNone := status.SynchronizationState != "" && len(status.Databases) == 0
+		if isBehindInNone || mayOmitDatabases(&status) {
+			names = append(names, unnamedDatabase)
+		}
 
 		for _, database := range status.Databases {
 			names = append(names, database.Name)
 		}
 	}
 
-	if len(names) == 0 && hasDatabases {
-		return []string{unnamedDatabase}
-	}
-
 	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
+
+// mayOmitDatabases reports whether more databases may be behind on the replica than its status has room for.
+func mayOmitDatabases(status *v1alpha1.ReplicaStatus) bool {
+	return len(status.Databases) >= ag.MaxListedDatabases
 }
 
 // copiesOf returns the databases of a secondary, as the primary reports them.
@@ -187,10 +189,16 @@ func copiesOf(
 	for i := range copies {
 		isListed := func(listed v1alpha1.ReplicaDatabaseStatus) bool { return listed.Name == copies[i].Name }
 
-		if j := slices.IndexFunc(status.Databases, isListed); j >= 0 {
+		switch j := slices.IndexFunc(status.Databases, isListed); {
+		case j >= 0:
 			copies[i].Sync = ag.SyncState(status.Databases[j].SynchronizationState)
 			copies[i].Joined = copies[i].Sync != ag.SyncUnknown
-		} else if len(status.Databases) == 0 {
+			copies[i].Suspended = status.Databases[j].Suspended
+		case mayOmitDatabases(status):
+			// Nothing is known of this copy, so no forecast counts on it.
+			copies[i].Sync = ag.SyncUnknown
+			copies[i].Joined = false
+		case len(status.Databases) == 0:
 			copies[i].Sync = ag.SyncState(status.SynchronizationState)
 		}
 	}
@@ -224,18 +232,19 @@ func (s *State) adoptVerdicts(group *v1alpha1.SQLServerAvailabilityGroup) {
 
 		s.forceRefusals[status.Name] = status.ForceRefusal
 
-		switch rule, why := ag.SplitRefusal(status.FailoverRefusal); {
-		case rule == ag.RuleFullFailoverWait:
-			s.input.Authority.NoWriteLease = true
-		case why == advice.FailoverModeManual:
+		if cluster.TakesOverOnlyByName(&status) {
 			s.manualReplicas = append(s.manualReplicas, status.Name)
+		}
+
+		if refusingRule(&status) == ag.RuleFullFailoverWait {
+			s.input.Authority.NoWriteLease = true
 		}
 	}
 
 	// Ruling out one replica can make another the winner, which the operator may refuse too.
 	for range s.input.Snapshot.Replicas {
 		for _, readiness := range s.runPass().Decision.Readiness {
-			s.adoptRefusal(readiness, statusOrEmpty(group, readiness.Replica).FailoverRefusal)
+			s.adoptRefusal(readiness, statusOrEmpty(group, readiness.Replica))
 		}
 	}
 
@@ -243,43 +252,53 @@ func (s *State) adoptVerdicts(group *v1alpha1.SQLServerAvailabilityGroup) {
 }
 
 // adoptRefusal rules out a replica that the operator refuses, if the decision on the rebuilt state finds it fit.
-func (s *State) adoptRefusal(rebuilt ag.Readiness, storedRefusal string) {
+func (s *State) adoptRefusal(rebuilt ag.Readiness, stored *v1alpha1.ReplicaStatus) {
 	replica := s.replica(rebuilt.Replica)
-	if !replica.Local.Responded() || blamesReplica(rebuilt.Rule, rebuilt.Message) {
+	if !replica.Local.Responded() || decisionBlamesReplica(rebuilt) {
 		return
 	}
 
-	if s.isUnchecked {
-		storedRefusal = notChecked
-	}
-
-	rule, why := ag.SplitRefusal(storedRefusal)
 	// Without a primary the operator's election is a real one, so a missing quorum rules the replica out too.
 	losesElection := s.primary() == nil &&
-		rule == ag.RuleEnoughReplicasRespond &&
+		refusingRule(stored) == ag.RuleEnoughReplicasRespond &&
 		rebuilt.Rule != ag.RuleEnoughReplicasRespond
 
-	if blamesReplica(rule, why) || losesElection {
-		s.unexplainedRefusals[replica.Name] = storedRefusal
+	if s.isUnchecked || statusBlamesReplica(stored) || losesElection {
+		s.unexplainedRefusals[replica.Name] = cmp.Or(stored.FailoverRefusal, notChecked)
 		replica.Pod.Terminating = true // Such a replica counts toward the quorum, but cannot win.
 	}
 }
 
-// blamesReplica reports whether the refusal of a replica that responds is about its own state, and not about the quorum
-// or a setting.
-func blamesReplica(rule ag.Rule, why string) bool {
-	isAboutGroup := rule == ag.RuleEnoughReplicasRespond || rule == ag.RuleFullFailoverWait
-	isAboutSetting := why == advice.AutomaticFailoverOff || why == advice.FailoverModeManual
+// decisionBlamesReplica reports whether a replica that responds is refused for its own state, and not for the quorum or
+// a setting.
+func decisionBlamesReplica(readiness ag.Readiness) bool {
+	return !readiness.CanTakeOver() && !readiness.OnlyByName && !isAboutGroup(readiness.Rule)
+}
 
-	return why != "" && !isAboutGroup && !isAboutSetting
+// statusBlamesReplica is decisionBlamesReplica for the verdict in the status.
+func statusBlamesReplica(status *v1alpha1.ReplicaStatus) bool {
+	isFit := cluster.CouldTakeOver(status) || cluster.TakesOverOnlyByName(status)
+
+	return status.FailoverRefusal != "" && !isFit && !isAboutGroup(refusingRule(status))
+}
+
+// isAboutGroup reports whether a safety rule refuses a replica because the group lacks a quorum or a write lease.
+func isAboutGroup(rule ag.Rule) bool {
+	return rule == ag.RuleEnoughReplicasRespond || rule == ag.RuleFullFailoverWait
+}
+
+// refusingRule returns the safety rule by which the operator refuses the replica, or "".
+func refusingRule(status *v1alpha1.ReplicaStatus) ag.Rule {
+	rule, _ := ag.SplitRefusal(status.FailoverRefusal)
+	return rule
 }
 
 // adoptMissingQuorum takes the vote from the replicas in doubt, if the operator lacks a quorum that the rebuilt state
 // has. These are the witness and the replicas with an unexplained refusal.
 func (s *State) adoptMissingQuorum(group *v1alpha1.SQLServerAvailabilityGroup) {
 	onlyOperatorLacksQuorum := func(rebuilt ag.Readiness) bool {
-		rule, _ := ag.SplitRefusal(statusOrEmpty(group, rebuilt.Replica).FailoverRefusal)
-		return rule == ag.RuleEnoughReplicasRespond && canTakeOver(rebuilt)
+		rule := refusingRule(statusOrEmpty(group, rebuilt.Replica))
+		return rule == ag.RuleEnoughReplicasRespond && rebuilt.CanTakeOver()
 	}
 	if !slices.ContainsFunc(s.runPass().Decision.Readiness, onlyOperatorLacksQuorum) {
 		return

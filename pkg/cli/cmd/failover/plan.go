@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -50,10 +49,8 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 				candidate.Name, o.CiteRulesIfVerbose(candidate.Refusal))
 		case o.isForced():
 			// Only the line about the loss says what the target has.
-		case o.isElectionOpen(candidate.Name):
-			plan.Add("checks", "%s is promoted only if the operator finds it the best candidate", candidate.Name)
 		default:
-			plan.Add("checks", "%s has every commit and can be promoted", candidate.Name)
+			plan.Add("checks", "%s", o.describeChance(candidate.Name))
 		}
 	}
 
@@ -101,17 +98,19 @@ func (o *Options) addOutcome(plan *change.Plan) {
 	}
 }
 
-// isElectionOpen reports whether the status leaves open if the replica would win the election that a request causes in
-// a group without a primary. The operator's verdicts are about an automatic election, in which replicas with
-// failoverMode Manual cannot win.
-func (o *Options) isElectionOpen(name string) bool {
-	if primary := cluster.StatusOf(o.Group, o.Group.Status.PrimaryReplica); primary != nil && primary.Reachable {
-		return false
+// describeChance says whether the operator would promote a replica against which the status has nothing.
+func (o *Options) describeChance(name string) string {
+	answer := o.state().Request(ag.Request{Target: name})
+	if !answer.IsElectionOpen {
+		return name + " has every commit and can be promoted"
 	}
 
-	_, why := ag.SplitRefusal(cluster.StatusOf(o.Group, name).FailoverRefusal)
+	text := name + " is promoted only if the operator finds it the best candidate"
+	if answer.Rival != "" && name == o.To {
+		text += "; with equal transaction logs " + answer.Rival + " wins, and the request is refused"
+	}
 
-	return why == advice.FailoverModeManual || o.state().Request(ag.Request{Target: name}).Target != name
+	return text
 }
 
 // addSwitchoverEffects adds the consequences of a switchover to the plan.
@@ -219,6 +218,10 @@ func (o *Options) lossText(group *v1alpha1.SQLServerAvailabilityGroup) string {
 			databases = append(databases,
 				fmt.Sprintf("%s is %s", database.Name, cmp.Or(database.SynchronizationState, "in an unknown state")))
 		}
+
+		if len(databases) >= ag.MaxListedDatabases {
+			databases = append(databases, "and more may be behind")
+		}
 	}
 
 	if len(databases) > 0 {
@@ -298,8 +301,7 @@ func (o *Options) listCandidates() []change.Candidate {
 // The verdict in the status is about a failure of the primary. A switchover needs no quorum, so it can be possible
 // although that verdict is no.
 func (o *Options) whyCannotTakeOver(state forecast.State, replica *v1alpha1.ReplicaStatus) string {
-	_, why := ag.SplitRefusal(replica.FailoverRefusal)
-	isManual := why == advice.FailoverModeManual
+	isManual := cluster.TakesOverOnlyByName(replica)
 	isFitByStatus := cluster.CouldTakeOver(replica) || isManual
 
 	answer := state.Request(ag.Request{Target: replica.Name})
@@ -421,6 +423,10 @@ func (o *Options) describeConclusion(target string) string {
 
 	if o.isRecordLost {
 		return "would try to recreate the lost record of who may write, and then check the request"
+	}
+
+	if rival := o.forecastAnswer().Rival; rival != "" {
+		return fmt.Sprintf("the request would be refused, unless %s has more transaction log than %s", target, rival)
 	}
 
 	return "would promote " + target

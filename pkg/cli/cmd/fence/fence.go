@@ -172,22 +172,15 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 	}
 
 	isPrimary := group.Status.PrimaryReplica == o.Target
-	primary := cluster.StatusOf(group, group.Status.PrimaryReplica)
-	isPrimarySilent := primary != nil && !primary.Reachable
 
-	// The forecast knows no switchover from a primary that does not respond, so only the operator's
-	// verdicts count then.
-	switchoverFails := impact.Primary == "" && !isPrimarySilent
-	hasNoSuccessor := len(change.SuccessorsBesides(group, o.Target)) == 0
-
-	if isPrimary && (switchoverFails || hasNoSuccessor) {
+	if isPrimary && len(o.listSuccessors()) == 0 {
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows why each replica is refused",
 			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
 	}
 
 	// A primary that does not respond to the operator may still serve applications, and need this secondary.
-	if isPrimarySilent && !isPrimary {
+	if o.isPrimarySilent() && !isPrimary {
 		impact = change.EffectOfStopping(withRespondingPrimary(group), o.Target)
 	}
 
@@ -196,6 +189,22 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 	}
 
 	return o.requireActiveOperator(ctx)
+}
+
+// isPrimarySilent reports whether the status names a primary that does not respond to the operator.
+func (o *Options) isPrimarySilent() bool {
+	primary := cluster.StatusOf(o.Group, o.Group.Status.PrimaryReplica)
+	return primary != nil && !primary.Reachable
+}
+
+// listSuccessors returns the replicas that can take over if the target is the primary and is fenced.
+func (o *Options) listSuccessors() []string {
+	// There is no switchover from a primary that does not respond, so the operator's verdicts on a failover count then.
+	if o.isPrimarySilent() {
+		return change.SuccessorsBesides(o.Group, o.Target)
+	}
+
+	return change.SwitchoverTargets(o.Group)
 }
 
 // withRespondingPrimary returns a copy of the group in which the primary responds. The status must list the primary.
@@ -234,7 +243,7 @@ func (o *Options) buildPlan(ctx context.Context, impact change.StopEffect) *chan
 	}
 
 	if group.Status.PrimaryReplica == o.Target {
-		successors := change.SuccessorsBesides(group, o.Target)
+		successors := o.listSuccessors()
 		plan.Add("checks", "can take over without data loss: %s", strings.Join(successors, ", "))
 		plan.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped",
 			change.DescribeExpectedOutage(group), o.Target)
@@ -275,11 +284,11 @@ func (o *Options) buildPlan(ctx context.Context, impact change.StopEffect) *chan
 // takesLastCandidate reports whether the fence leaves no secondary that can take over now. That is worse than a lost
 // quorum, which still leaves a second copy of every commit.
 func (o *Options) takesLastCandidate() bool {
-	others := change.SuccessorsBesides(o.Group, o.Target)
 	if o.Group.Status.PrimaryReplica == o.Target {
-		return len(others) <= 1 // One of them becomes the primary.
+		return len(o.listSuccessors()) <= 1 // One of them becomes the primary.
 	}
 
+	others := change.SuccessorsBesides(o.Group, o.Target)
 	target := cluster.StatusOf(o.Group, o.Target)
 
 	return len(others) == 0 && target != nil && cluster.CouldTakeOver(target)

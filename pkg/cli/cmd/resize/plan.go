@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
@@ -130,7 +131,7 @@ func (o *Options) planRollout(
 		o.AddRolloutEffect(ctx, plan, primaryNamedByUser)
 		plan.Add("waits", "primary %s is not replaced before you move the primary or run %s",
 			primary, o.Command("restart", group.Name, primary))
-	case len(change.SuccessorsBesides(group, primary)) == 0:
+	case forecast.Of(group).Outcome().HandoverTarget == "":
 		plan.Add("effect",
 			"secondaries first; primary %s is replaced when a replica can take over without data loss; now none can",
 			primary)

@@ -118,12 +118,15 @@ func (o *Options) planRemoval(ctx context.Context) *change.Plan {
 		plan.Add("leaves", "%s", describeLeavingReplica(group, name))
 	}
 
-	plan.Add("downtime", "%s", o.describeDowntime())
+	course := forecast.Of(group).ScaleDown(leaving...)
+	plan.Add("downtime", "%s", o.describeDowntime(course))
 
-	isLeaving := func(name string) bool { return slices.Contains(leaving, name) }
-	if primary := group.Status.PrimaryReplica; isLeaving(primary) {
-		stayingSuccessors := slices.DeleteFunc(change.SuccessorsBesides(group, primary), isLeaving)
-		o.AddOutage(ctx, plan, stayingSuccessors...)
+	if course.Target != "" {
+		o.AddOutage(ctx, plan, course.Target)
+	}
+
+	if course.Obstacle != "" {
+		plan.Add("waits", "%s", course.Obstacle)
 	}
 
 	o.losesFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(plan, "removal")
@@ -131,7 +134,7 @@ func (o *Options) planRemoval(ctx context.Context) *change.Plan {
 		plan.Add("loss", "none")
 	}
 
-	o.addRedundancy(plan)
+	o.addRedundancy(plan, course.After)
 	o.addReplicasWithLostCommits(plan)
 
 	o.addOutsideDatabases(plan, leaving)
@@ -205,7 +208,7 @@ func describeLeavingReplica(group *v1alpha1.SQLServerAvailabilityGroup, name str
 
 // describeDowntime says what downtime a removal causes. There is none unless the primary leaves, which takes a
 // switchover.
-func (o *Options) describeDowntime() string {
+func (o *Options) describeDowntime(course forecast.ScaleDown) string {
 	group := o.Group
 	primary := o.Group.Status.PrimaryReplica
 	switch {
@@ -213,22 +216,17 @@ func (o *Options) describeDowntime() string {
 		return "none; the removal starts when the group has a primary"
 	case !slices.Contains(o.leavingReplicas(), primary):
 		return "none"
-	case group.Spec.ClusterType == v1alpha1.ClusterTypeNone ||
-		countReplicas(o.desiredReplicas(group), failsOverAutomatically) == 0:
-		return "one switchover, which you must request: " + o.Command("failover", o.Name, "--to", group.ReplicaName(0))
+	case course.NeedsRequest:
+		return "one switchover, which you must request: " + o.Command("failover", o.Name, "--to", course.Target)
 	}
 
 	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed",
 		change.DescribeExpectedOutage(group), primary)
 }
 
-func failsOverAutomatically(r v1alpha1.AGReplicaSpec) bool {
-	return isSynchronous(r) && r.FailoverMode != v1alpha1.FailoverManual
-}
-
 // addRedundancy adds to the plan how a removal weakens failover, the quorum and writes. If no other replica is left
 // that could have every commit, it raises the plan's level, so that the user must type the group's name.
-func (o *Options) addRedundancy(plan *change.Plan) {
+func (o *Options) addRedundancy(plan *change.Plan, scaled forecast.State) {
 	group := o.Group
 	before := group.Replicas()
 	after := o.desiredReplicas(group)
@@ -237,9 +235,6 @@ func (o *Options) addRedundancy(plan *change.Plan) {
 	leavesOnlyOne := func(match func(v1alpha1.AGReplicaSpec) bool) bool {
 		return countReplicas(after, match) == 1 && countReplicas(before, match) > 1
 	}
-
-	state := forecast.Of(group)
-	scaled := state.Remove(o.leavingReplicas()...)
 
 	switch first := group.ReplicaName(0); {
 	case leavesOnlyOne(hasData):
@@ -253,7 +248,7 @@ func (o *Options) addRedundancy(plan *change.Plan) {
 	}
 
 	change.AddWritesAfterwards(plan, scaled.Outcome())
-	o.addLostTolerance(plan, state.WhenAllIsWell(), scaled.WhenAllIsWell())
+	o.addLostTolerance(plan, forecast.Of(group).WhenAllIsWell(), scaled.WhenAllIsWell())
 }
 
 // addLostTolerance warns in the plan of what the smaller group no longer gives, even when all its replicas are well.
@@ -263,7 +258,7 @@ func (o *Options) addLostTolerance(plan *change.Plan, before, after forecast.Sta
 	scaled := after.Outcome()
 
 	hasTwoEqualVoters := scaled.Voters == 2 && len(scaled.Synchronized) == 1
-	if hasTwoEqualVoters && old.Voters > 2 && spec.ClusterType != v1alpha1.ClusterTypeNone {
+	if hasTwoEqualVoters && old.Voters > 2 {
 		plan.Add("quorum", "2 of 2 voters: configuration changes need both")
 	}
 
