@@ -2,6 +2,7 @@ package plans
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -136,4 +137,67 @@ func TestFailover_RefusedInAdvanceHasTheOperatorsReason(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &result); err != nil || result.Reason != ag.ReasonNoSafeCandidate {
 		t.Errorf("want the reason %s (error: %v) in\n%s", ag.ReasonNoSafeCandidate, err, out)
 	}
+}
+
+func TestFailover_ToAManualReplicaWithoutAPrimarySaysWhoWinsATie(t *testing.T) {
+	t.Parallel()
+
+	w := healthyWorld(3).with(0, down)
+	w.Servers[2].Manual = true
+
+	if operation := w.roleChangeOn(ag.Request{Target: "g-2"}); operation != nil {
+		t.Fatalf("the operator promotes %s in a tie", operation.Target)
+	}
+
+	// The status does not show the transaction logs, and g-2 wins if it has more.
+	p := pluginFor(t, w.reported())
+	p.wantExit("failover g --to g-2", exit.NotConfirmed)
+
+	_, out, _ := p.run("failover g --to g-2 --dry-run")
+	if want := "would be refused, unless g-2 has more transaction log than g-1"; !strings.Contains(out, want) {
+		t.Errorf("want %q in\n%s", want, out)
+	}
+
+	if _, plan := p.plan("failover g --to g-1"); !strings.Contains(plan, "g-1 is promoted only if") {
+		t.Errorf("the plan is sure of g-1, although g-2 may have more:\n%s", plan)
+	}
+}
+
+func TestFailover_ToAManualReplicaIsSentIfTheOperatorReliesOnTheLastPrimary(t *testing.T) {
+	t.Parallel()
+
+	w := healthyWorld(3).with(0, down)
+	w.Servers[1].Manual = true
+
+	// g-2 was the primary and responds again, which takes the place of a quorum. The status does not name it.
+	group := w.reported()
+	group.Status.Authority.Holder = ""
+	group.Status.CommitRule.K = 0
+
+	pluginFor(t, group).wantExit("failover g --to g-1", exit.NotConfirmed)
+}
+
+func TestFenceOn_DoesNotCountOnDatabasesThatAFullListLeavesOut(t *testing.T) {
+	t.Parallel()
+
+	w := healthyWorld(4).with(1, behind).with(2, behind)
+	w.Required = true
+
+	group := w.settled().reported()
+	group.Spec.RequiredSynchronizedSecondariesToCommit = &group.Status.CommitRule.K
+	group.Status.CommitRule.K = 1
+
+	// g-2 is behind in orders. So may be g-1, whose list has no room for it.
+	full := &group.Status.ReplicaStatuses[1]
+	full.Databases = nil
+
+	for i := range ag.MaxListedDatabases {
+		full.Databases = append(full.Databases,
+			v1alpha1.ReplicaDatabaseStatus{Name: fmt.Sprint("db", i), SynchronizationState: "SYNCHRONIZING"})
+	}
+
+	pluginFor(t, group).wantExit("fence on g g-3 --dry-run", exit.Refused)
+
+	full.Databases = full.Databases[1:]
+	pluginFor(t, group).wantExit("fence on g g-3 --dry-run", exit.OK)
 }

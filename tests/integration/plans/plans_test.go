@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -21,6 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
@@ -86,13 +88,17 @@ type trial struct {
 	after world
 	// isRequest is true for a failover, and refused if the operator would refuse it.
 	isRequest, refused bool
+	// hidesFault is true if the target is behind, which the status of a group without a primary may not show.
+	hidesFault bool
+	// removal is nil unless the command removes replicas.
+	removal *removal
 }
 
 // trialsOf returns one trial of each verb that makes sense in the world.
 func trialsOf(w world, random *rand.Rand) []trial {
 	ordinal := random.IntN(len(w.Servers))
 	name := nameOf(ordinal)
-	trials := []trial{scaleTrial(w, random)}
+	trials := append(scaleDownTrials(w), scaleUpTrial(w))
 
 	paused := w
 	paused.Paused = true
@@ -101,39 +107,51 @@ func trialsOf(w world, random *rand.Rand) []trial {
 	if w.Servers[ordinal].Fault == fenced {
 		trials = append(trials, trial{command: "fence off g " + name, after: w.with(ordinal, well).settled()})
 	} else {
-		stopped := w.handOver(ordinal).with(ordinal, down)
-		for _, verb := range []string{"fence on", "reinit", "restart"} {
-			trials = append(trials, trial{command: verb + " g " + name, after: stopped})
-		}
+		trials = append(trials,
+			trial{command: "reinit g " + name, after: w.with(ordinal, down)},
+			restartTrial(w, ordinal),
+			fenceTrial(w, ordinal))
+	}
+
+	if ordinal != w.Primary {
+		trials = append(trials, restartTrial(w, w.Primary), fenceTrial(w, w.Primary))
 	}
 
 	return append(trials, failoverTrials(w, ordinal)...)
 }
 
-// handOver returns the world after the switchover that precedes the stop of a primary.
-func (w world) handOver(ordinal int) world {
-	if operation := w.roleChangeOn(ag.Request{}); ordinal == w.Primary && operation != nil {
-		return w.after(operation)
-	}
+func fenceTrial(w world, ordinal int) trial {
+	in := w.input()
+	in.Snapshot.Replicas[ordinal].Fenced = true
 
-	return w
+	return stopTrial("fence on", w, ordinal, in)
 }
 
-// scaleTrial adds a replica or removes the last one. It never removes the primary.
-func scaleTrial(w world, random *rand.Rand) trial {
-	last := len(w.Servers) - 1
+func restartTrial(w world, ordinal int) trial {
+	in := w.input()
+	in.Snapshot.Replicas[ordinal].Pod.Terminating = true
 
-	if w.Primary != last && random.IntN(2) == 0 {
-		w.Servers = w.Servers[:last]
-	} else {
-		added := w.Servers[last]
-		if added.Mode == v1alpha1.ConfigurationOnly {
-			added = w.Servers[last-1]
-		}
+	return stopTrial("restart", w, ordinal, in)
+}
 
-		added.Fault = well
-		w.Servers = append(slices.Clone(w.Servers), added)
+// stopTrial stops a server, after the switchover that the operator begins on this input, if any.
+func stopTrial(verb string, w world, ordinal int, in decide.Input) trial {
+	if operation := roleChangeIn(in, ""); operation != nil {
+		w = w.after(operation)
 	}
+
+	return trial{command: verb + " g " + nameOf(ordinal), after: w.with(ordinal, down)}
+}
+
+// scaleUpTrial adds a replica like the last one that has data.
+func scaleUpTrial(w world) trial {
+	added := w.Servers[len(w.Servers)-1]
+	if w.hasWitness() {
+		added = w.Servers[len(w.Servers)-2]
+	}
+
+	added.Fault = well
+	w.Servers = append(slices.Clone(w.Servers), added)
 
 	return trial{command: fmt.Sprintf("scale g --replicas %d", len(w.Servers)), after: w.settled()}
 }
@@ -142,6 +160,8 @@ func scaleTrial(w world, random *rand.Rand) trial {
 func failoverTrials(w world, ordinal int) []trial {
 	newTrial := func(flags string, request ag.Request) trial {
 		result := trial{command: "failover g" + flags, isRequest: true, refused: true}
+		result.hidesFault = !w.hasPrimary() && request.Target != "" && w.Servers[ordinal].Fault == behind
+
 		if operation := w.roleChangeOn(request); operation != nil {
 			result.refused = false
 			result.after = w.after(operation)
@@ -162,18 +182,21 @@ func failoverTrials(w world, ordinal int) []trial {
 
 func TestPlan_SaysWhatTheStatusSaysAfterTheChange(t *testing.T) {
 	t.Parallel()
-	checkSeeds(t, 0, 8)
+	checkSeeds(t, 0, 5)
 }
 
 func TestCI_Plan_SaysWhatTheStatusSaysInManyGroups(t *testing.T) {
 	t.Parallel()
 	long.OnlyCI(t, "it runs thousands of commands")
-	checkSeeds(t, 8, 150)
+	checkSeeds(t, 5, 150)
 }
 
 // checkSeeds tries each verb on the random group of each seed, and each failover also after the loss of its primary.
 func checkSeeds(t *testing.T, first, end uint64) {
 	t.Helper()
+
+	seen := &coverage{counts: map[string]int{}}
+	t.Cleanup(func() { t.Log(seen.counts) })
 
 	for seed := first; seed < end; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -181,29 +204,51 @@ func checkSeeds(t *testing.T, first, end uint64) {
 
 			random := rand.New(rand.NewPCG(seed, 0))
 			w := randomWorld(random)
-			checkTrials(t, w, trialsOf(w, random))
+			checkTrials(t, seen, w, trialsOf(w, random))
 
 			headless := w.with(w.Primary, down)
-			checkTrials(t, headless, failoverTrials(headless, random.IntN(len(w.Servers))))
+			checkTrials(t, seen, headless, failoverTrials(headless, random.IntN(len(w.Servers))))
 		})
 	}
 }
 
-func checkTrials(t *testing.T, w world, trials []trial) {
+// coverage counts what a run has tried, for the log of the test.
+type coverage struct {
+	mutex  sync.Mutex
+	counts map[string]int
+}
+
+func (c *coverage) countIf(applies bool, what string) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+
+	if applies {
+		c.counts[what]++
+	}
+}
+
+func checkTrials(t *testing.T, seen *coverage, w world, trials []trial) {
 	t.Helper()
 
 	p := pluginFor(t, w.reported())
+	seen.countIf(true, "states")
+	seen.countIf(w.TypeNone, "states with NONE")
 
 	for _, trial := range trials {
 		code, plan := p.plan(trial.command)
+		isCarriedOut := code == exit.OK && !trial.refused
 
-		// The plan says that it cannot know, so the operator may still refuse.
-		if code == exit.OK && trial.refused && strings.Contains(plan, "only if the operator finds") {
-			continue
+		seen.countIf(true, "commands")
+		seen.countIf(code != exit.OK, "refusals compared")
+		seen.countIf(isCarriedOut, "plans compared")
+		seen.countIf(isCarriedOut && trial.removal != nil && trial.removal.takesPrimary, "removals of the primary")
+
+		problems := checkRefusal(p, trial, code, plan)
+		if isCarriedOut {
+			problems = append(problems, checkRemoval(trial.removal, plan)...)
 		}
 
-		problems := checkRefusal(p, trial, code)
-		if code == exit.OK && !trial.refused {
+		if isCarriedOut && trial.after.Primary != noPrimary {
 			problems = append(problems, checkWrites(w, trial, plan)...)
 			problems = append(problems, checkSuccessors(w, trial, plan)...)
 		}
@@ -216,9 +261,23 @@ func checkTrials(t *testing.T, w world, trials []trial) {
 
 // checkRefusal compares the exit code of a dry run with the operator's answer, and with that of the real command. That
 // would end with NotConfirmed if it asked first.
-func checkRefusal(p plugin, trial trial, dryCode exit.Code) (problems []string) {
-	if trial.isRequest && trial.refused != (dryCode == exit.Refused) {
+func checkRefusal(p plugin, trial trial, dryCode exit.Code, plan string) (problems []string) {
+	// All replicas of a world without a primary have the same transaction log.
+	foreseesRefusal := dryCode == exit.Refused || strings.Contains(plan, "wins, and the request is refused")
+	// A forced failover without a limit is always left to the operator.
+	objects := strings.Contains(plan, "is forced only if the operator finds it fit")
+
+	admitsDoubt := trial.hidesFault && trial.refused && strings.Contains(plan, "is promoted only if the operator finds")
+
+	if trial.isRequest && trial.refused != (foreseesRefusal || objects || admitsDoubt) {
 		problems = append(problems, fmt.Sprintf("exit %d, and the operator refuses: %t", dryCode, trial.refused))
+	}
+
+	// A fence is refused only if it would stop writes, at once or at the next change of the configuration.
+	if strings.HasPrefix(trial.command, "fence on") && trial.after.hasPrimary() && dryCode != exit.OK {
+		if takesWrites(trial.after.settled()) && trial.after.hasMajority() {
+			problems = append(problems, "it is refused, although writes would continue")
+		}
 	}
 
 	if dryCode == exit.OK {
@@ -240,6 +299,9 @@ func takesWrites(w world) bool {
 // writesRow matches a line that says that writes wait for secondaries.
 var writesRow = regexp.MustCompile(`writes: (.*writes (stop|pause)|blocked now)`)
 
+// lastingStopRow matches a line that says that nothing ends that wait but the return of a secondary.
+var lastingStopRow = regexp.MustCompile(`(Required|NONE), writes stop|blocked now`)
+
 func checkWrites(before world, trial trial, plan string) (problems []string) {
 	if restartsInPlace := !trial.after.hasPrimary(); restartsInPlace {
 		if !strings.Contains(plan, "effect: writes stop until") {
@@ -258,7 +320,7 @@ func checkWrites(before world, trial trial, plan string) (problems []string) {
 		problems = append(problems, fmt.Sprintf("writes wait: %t", waits))
 	}
 
-	saysStop := strings.Contains(plan, "Required, writes stop") || strings.Contains(plan, "blocked now")
+	saysStop := lastingStopRow.MatchString(plan)
 	if stops := !takesWrites(trial.after.settled()); stops != saysStop {
 		problems = append(problems, fmt.Sprintf("writes stop for good: %t", stops))
 	}

@@ -56,6 +56,8 @@ type world struct {
 	Required    bool
 	NoAutomatic bool
 	Paused      bool
+	// TypeNone is true for clusterType NONE. Commits then wait for one secondary if Required is set, and else for none.
+	TypeNone bool
 	// K is the number of secondaries that commits wait for.
 	K int32
 }
@@ -95,10 +97,19 @@ func randomWorld(random *rand.Rand) world {
 		}
 	}
 
+	w.TypeNone = oneIn(4) && !w.hasWitness()
+
 	return w.settled()
 }
 
-func (w world) hasPrimary() bool { return w.Servers[w.Primary].runs() }
+func (w world) hasWitness() bool {
+	return w.Servers[len(w.Servers)-1].Mode == v1alpha1.ConfigurationOnly
+}
+
+// noPrimary is the value of Primary if no replica could take over.
+const noPrimary = -1
+
+func (w world) hasPrimary() bool { return w.Primary != noPrimary && w.Servers[w.Primary].runs() }
 
 // with returns the world in which one server has this fault.
 func (w world) with(ordinal int, f fault) world {
@@ -123,9 +134,15 @@ func (w world) settled() world {
 		}
 	}
 
-	w.K = synchronous / 2
-	if !w.Required {
-		w.K = min(w.K, synchronized)
+	switch {
+	case w.TypeNone && w.Required:
+		w.K = 1
+	case w.TypeNone:
+		w.K = 0
+	case w.Required:
+		w.K = synchronous / 2
+	default:
+		w.K = min(synchronous/2, synchronized)
 	}
 
 	return w
@@ -144,7 +161,13 @@ func (w world) resource() *v1alpha1.SQLServerAvailabilityGroup {
 	automatic := !w.NoAutomatic
 	group.Spec.AutomaticFailover.Enabled = &automatic
 
-	if w.Required {
+	if w.TypeNone {
+		group.Spec.ClusterType = v1alpha1.ClusterTypeNone
+	}
+
+	if w.Required && w.TypeNone {
+		group.Spec.RequiredSynchronizedSecondariesToCommit = &w.K
+	} else if w.Required {
 		group.Spec.Durability = v1alpha1.DurabilityRequired
 	}
 
@@ -189,8 +212,13 @@ func (w world) input() decide.Input {
 			Epoch:       3,
 			Holder:      ag.Run{Replica: holder, PodUID: "pod-" + holder, Nonce: "n"},
 			LastPrimary: holder,
-			CommitRule:  ag.CommitRule{RequiredSecondaries: w.K},
+			Notes:       &ag.Notes{},
 		},
+	}
+	in.Authority.Notes.UpdatedInEpoch.Epoch = in.Authority.Epoch
+
+	if !w.TypeNone {
+		in.Authority.CommitRule.RequiredSecondaries = w.K
 	}
 
 	for i, s := range w.Servers {
@@ -240,9 +268,14 @@ func (w world) observe(ordinal int) ag.Replica {
 		// No primary reports on the others.
 	case ordinal == w.Primary:
 		replica.Local.Role = ag.RolePrimary
-		replica.Local.LeaseEnabled = true
+		replica.Local.LeaseEnabled = !w.TypeNone
 		replica.Local.LeaseRemaining = time.Minute
 		replica.Pod.RoleLabel = ag.RolePrimary
+
+		for i, member := range w.Servers {
+			replica.Local.ConfiguredReplicas = append(replica.Local.ConfiguredReplicas,
+				ag.ConfiguredReplica{Server: nameOf(i), Mode: kubestore.Mode(member.Mode)})
+		}
 	default:
 		replica.SeenByPrimary = &ag.Remote{Connected: s.runs(), Databases: s.databases()}
 	}
@@ -305,8 +338,15 @@ func (w world) roleChangeOn(request ag.Request) *ag.Operation {
 	in := w.input()
 	in.Request = &request
 
+	return roleChangeIn(in, request.ID)
+}
+
+// roleChangeIn returns the role change that the operator begins for the request with this ID, or nil. For the ID "" it
+// is the one that the operator begins by itself.
+func roleChangeIn(in decide.Input, requestID string) *ag.Operation {
 	for _, action := range decide.Decide(in).Actions {
-		if swap, ok := action.(ag.Swap); ok && swap.Next.Operation != nil && swap.Next.Operation.RequestID == "r" {
+		swap, ok := action.(ag.Swap)
+		if ok && swap.Next.Operation != nil && swap.Next.Operation.RequestID == requestID {
 			return swap.Next.Operation
 		}
 	}
