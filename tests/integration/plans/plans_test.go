@@ -244,6 +244,10 @@ func checkTrials(t *testing.T, seen *coverage, w world, trials []trial) {
 		seen.countIf(isCarriedOut && trial.removal != nil && trial.removal.takesPrimary, "removals of the primary")
 
 		problems := checkRefusal(p, trial, code, plan)
+		if code != exit.OK && strings.HasPrefix(trial.command, "fence on") && isHarmlessFence(w, trial.after) {
+			problems = append(problems, "it is refused, although writes would continue")
+		}
+
 		if isCarriedOut {
 			problems = append(problems, checkRemoval(trial.removal, plan)...)
 		}
@@ -273,13 +277,6 @@ func checkRefusal(p plugin, trial trial, dryCode exit.Code, plan string) (proble
 		problems = append(problems, fmt.Sprintf("exit %d, and the operator refuses: %t", dryCode, trial.refused))
 	}
 
-	// A fence is refused only if it would stop writes, at once or at the next change of the configuration.
-	if strings.HasPrefix(trial.command, "fence on") && trial.after.hasPrimary() && dryCode != exit.OK {
-		if takesWrites(trial.after.settled()) && trial.after.hasMajority() {
-			problems = append(problems, "it is refused, although writes would continue")
-		}
-	}
-
 	if dryCode == exit.OK {
 		return problems
 	}
@@ -290,6 +287,17 @@ func checkRefusal(p plugin, trial trial, dryCode exit.Code, plan string) (proble
 	}
 
 	return problems
+}
+
+// isHarmlessFence reports whether writes continue after a fence, also at the next change of the configuration. With
+// clusterType EXTERNAL, the fence of a primary also needs a replica that could take over if the switchover failed.
+func isHarmlessFence(before, after world) bool {
+	lacksFallback := before.Primary != after.Primary && !before.TypeNone && len(successorsIn(before)) == 0
+	if lacksFallback || !after.hasPrimary() {
+		return false
+	}
+
+	return takesWrites(after.settled()) && after.hasMajority()
 }
 
 func takesWrites(w world) bool {

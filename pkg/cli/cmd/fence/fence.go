@@ -198,10 +198,15 @@ func (o *Options) isPrimarySilent() bool {
 }
 
 // listSuccessors returns the replicas that can take over if the target is the primary and is fenced.
+//
+// The operator's verdicts on a failover count, because one follows if the switchover fails or the primary does not
+// respond. With clusterType NONE there is no such failover.
 func (o *Options) listSuccessors() []string {
-	// There is no switchover from a primary that does not respond, so the operator's verdicts on a failover count then.
-	if o.isPrimarySilent() {
-		return change.SuccessorsBesides(o.Group, o.Target)
+	afterFailure := change.SuccessorsBesides(o.Group, o.Target)
+	lacksFallback := len(afterFailure) == 0 && o.Group.Spec.ClusterType != v1alpha1.ClusterTypeNone
+
+	if o.isPrimarySilent() || lacksFallback {
+		return afterFailure
 	}
 
 	return change.SwitchoverTargets(o.Group)

@@ -121,8 +121,13 @@ func (o *Options) planRemoval(ctx context.Context) *change.Plan {
 	course := forecast.Of(group).ScaleDown(leaving...)
 	plan.Add("downtime", "%s", o.describeDowntime(course))
 
-	if course.Target != "" {
+	switch {
+	case course.NeedsRequest:
 		o.AddOutage(ctx, plan, course.Target)
+	case course.Target != "":
+		// The operator's choice also rests on the redo queues, which the status does not have.
+		isLeaving := func(name string) bool { return slices.Contains(leaving, name) }
+		o.AddOutage(ctx, plan, slices.DeleteFunc(change.SwitchoverTargets(group), isLeaving)...)
 	}
 
 	if course.Obstacle != "" {
