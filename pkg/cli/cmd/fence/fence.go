@@ -107,7 +107,7 @@ func (o *Options) fenceReplica(ctx context.Context, result *change.Result) error
 		result.Result = change.ResultAlreadySo
 		result.Message = change.FenceText(*fence)
 
-		replica := change.StatusOf(o.Group, o.Target)
+		replica := cluster.StatusOf(o.Group, o.Target)
 		stopped := replica != nil && replica.State == ag.StateFenced
 		if stopped || o.Dry() {
 			return nil
@@ -172,22 +172,15 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 	}
 
 	isPrimary := group.Status.PrimaryReplica == o.Target
-	primary := change.StatusOf(group, group.Status.PrimaryReplica)
-	isPrimarySilent := primary != nil && !primary.Reachable
 
-	// The forecast knows no switchover from a primary that does not respond, so only the operator's
-	// verdicts count then.
-	switchoverFails := impact.Primary == "" && !isPrimarySilent
-	hasNoSuccessor := len(change.SuccessorsBesides(group, o.Target)) == 0
-
-	if isPrimary && (switchoverFails || hasNoSuccessor) {
+	if isPrimary && len(o.listSuccessors()) == 0 {
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows why each replica is refused",
 			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
 	}
 
 	// A primary that does not respond to the operator may still serve applications, and need this secondary.
-	if isPrimarySilent && !isPrimary {
+	if o.isPrimarySilent() && !isPrimary {
 		impact = change.EffectOfStopping(withRespondingPrimary(group), o.Target)
 	}
 
@@ -198,11 +191,32 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 	return o.requireActiveOperator(ctx)
 }
 
+// isPrimarySilent reports whether the status names a primary that does not respond to the operator.
+func (o *Options) isPrimarySilent() bool {
+	primary := cluster.StatusOf(o.Group, o.Group.Status.PrimaryReplica)
+	return primary != nil && !primary.Reachable
+}
+
+// listSuccessors returns the replicas that can take over if the target is the primary and is fenced.
+//
+// The operator's verdicts on a failover count, because one follows if the switchover fails or the primary does not
+// respond. With clusterType NONE there is no such failover.
+func (o *Options) listSuccessors() []string {
+	afterFailure := change.SuccessorsBesides(o.Group, o.Target)
+	lacksFallback := len(afterFailure) == 0 && o.Group.Spec.ClusterType != v1alpha1.ClusterTypeNone
+
+	if o.isPrimarySilent() || lacksFallback {
+		return afterFailure
+	}
+
+	return change.SwitchoverTargets(o.Group)
+}
+
 // withRespondingPrimary returns a copy of the group in which the primary responds. The status must list the primary.
 func withRespondingPrimary(group *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.SQLServerAvailabilityGroup {
 	assumed := group.DeepCopy()
 
-	primary := change.StatusOf(assumed, assumed.Status.PrimaryReplica)
+	primary := cluster.StatusOf(assumed, assumed.Status.PrimaryReplica)
 	primary.Reachable = true
 	primary.Role = string(ag.RolePrimary)
 
@@ -234,7 +248,7 @@ func (o *Options) buildPlan(ctx context.Context, impact change.StopEffect) *chan
 	}
 
 	if group.Status.PrimaryReplica == o.Target {
-		successors := change.SuccessorsBesides(group, o.Target)
+		successors := o.listSuccessors()
 		plan.Add("checks", "can take over without data loss: %s", strings.Join(successors, ", "))
 		plan.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped",
 			change.DescribeExpectedOutage(group), o.Target)
@@ -275,12 +289,12 @@ func (o *Options) buildPlan(ctx context.Context, impact change.StopEffect) *chan
 // takesLastCandidate reports whether the fence leaves no secondary that can take over now. That is worse than a lost
 // quorum, which still leaves a second copy of every commit.
 func (o *Options) takesLastCandidate() bool {
-	others := change.SuccessorsBesides(o.Group, o.Target)
 	if o.Group.Status.PrimaryReplica == o.Target {
-		return len(others) <= 1 // One of them becomes the primary.
+		return len(o.listSuccessors()) <= 1 // One of them becomes the primary.
 	}
 
-	target := change.StatusOf(o.Group, o.Target)
+	others := change.SuccessorsBesides(o.Group, o.Target)
+	target := cluster.StatusOf(o.Group, o.Target)
 
 	return len(others) == 0 && target != nil && cluster.CouldTakeOver(target)
 }
@@ -304,7 +318,7 @@ func (o *Options) waitUntilFenced(ctx context.Context, result *change.Result) er
 
 		progress.Operation(group)
 
-		replica := change.StatusOf(group, o.Target)
+		replica := cluster.StatusOf(group, o.Target)
 		if oldPrimary == o.Target && group.Status.PrimaryReplica != "" && group.Status.PrimaryReplica != oldPrimary {
 			result.To = group.Status.PrimaryReplica
 			progress.Done("%s promoted", result.To)
@@ -383,7 +397,7 @@ func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) err
 	progress.Done("%s unfenced", o.Target)
 
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		replica := change.StatusOf(group, o.Target)
+		replica := cluster.StatusOf(group, o.Target)
 		switch {
 		case replica == nil || replica.Fenced:
 			progress.Step("waiting for the operator to notice")
