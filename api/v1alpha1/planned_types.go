@@ -1,12 +1,16 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // PhaseProgressing is the phase of a group that is not healthy only because of work that goes as planned.
 const PhaseProgressing Phase = "Progressing"
 
-// PlannedWorkStatus describes the creation, switchover, rollout, scaling, rotation or drain that keeps a group from
-// being healthy.
+// PlannedWorkStatus describes the creation, switchover, rollout, scaling, rotation, drain or new database that keeps
+// a group from being healthy.
 type PlannedWorkStatus struct {
 	// Whether the steps explain all that is amiss. After any other fault, it is false until the group is healthy.
 	// +optional
@@ -19,8 +23,8 @@ type PlannedWorkStatus struct {
 
 // PlannedStep says which replica's trouble an operation has asked for, and until when.
 type PlannedStep struct {
-	// Operation: Initializing, SwitchingOver, RolloutInProgress, ScalingInProgress, RotatingCertificates or
-	// NodeDraining.
+	// Operation: Initializing, SwitchingOver, RolloutInProgress, ScalingInProgress, RotatingCertificates,
+	// NodeDraining or Joining.
 	// +optional
 	Reason string `json:"reason,omitempty"`
 	// Replica that the step disturbs. Empty once it has caught up.
@@ -36,3 +40,31 @@ type PlannedStep struct {
 
 // GoesAsPlanned reports whether there is planned work, and nothing else is amiss. The receiver may be nil.
 func (s *PlannedWorkStatus) GoesAsPlanned() bool { return s != nil && s.AsPlanned }
+
+// GroupDatabasesStatus tells the databases that are new in a group from the others, whose trouble is a fault.
+type GroupDatabasesStatus struct {
+	// Databases that have accepted writes since they were added to the group.
+	// +listType=atomic
+	// +optional
+	Opened []string `json:"opened,omitempty"`
+	// New databases that have not caught up on every connected replica yet.
+	// +listType=atomic
+	// +optional
+	Joining []string `json:"joining,omitempty"`
+}
+
+// IsNew reports whether a database has not finished joining the group. The receiver may be nil: none is new then.
+func (s *GroupDatabasesStatus) IsNew(name string) bool {
+	return s != nil && (!slices.Contains(s.Opened, name) || slices.Contains(s.Joining, name))
+}
+
+// Unopened returns the new databases that wait for their first synchronized secondaries. The receiver may be nil.
+func (s *GroupDatabasesStatus) Unopened() []string {
+	if s == nil {
+		return nil
+	}
+
+	isOpened := func(name string) bool { return slices.Contains(s.Opened, name) }
+
+	return slices.DeleteFunc(slices.Clone(s.Joining), isOpened)
+}

@@ -453,6 +453,8 @@ type SQLServerAvailabilityGroupStatus struct {
 	Rollout *RolloutStatus `json:"rollout,omitempty"`
 	// Planned work that keeps the group from being healthy.
 	PlannedWork *PlannedWorkStatus `json:"plannedWork,omitempty"`
+	// Which databases of the group are new.
+	GroupDatabases *GroupDatabasesStatus `json:"groupDatabases,omitempty"`
 	// Nodes that run several replicas, so that one failure stops all of them.
 	// +listType=map
 	// +listMapKey=name

@@ -20,6 +20,10 @@ func TestCalmHidesNoFault(t *testing.T) {
 	c := newChangedGroup(t, suite(t, "calm", needsVolumeDriver, needsProcesses), "hit")
 
 	for _, operation := range c.plannedOperations() {
+		if operation.isBrief {
+			continue
+		}
+
 		t.Run(operation.name, func(t *testing.T) {
 			finish := c.begin(t, operation)
 			defer func() {

@@ -44,6 +44,8 @@ var progressLine = regexp.MustCompile(`(?m)^\d{4}-\d\d-\d\dT\S+ `)
 type plannedOperation struct {
 	name string
 	args []string
+	// isBrief is true if the change can be over before the status shows it.
+	isBrief bool
 }
 
 func (c changedGroup) plannedOperations() []plannedOperation {
@@ -55,6 +57,7 @@ func (c changedGroup) plannedOperations() []plannedOperation {
 				"--image", c.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m",
 			},
 		},
+		{name: "database add", args: []string{"database", "add", c.name, "invoices"}, isBrief: true},
 		{name: "switchover", args: []string{"failover", c.name, "--to", c.name + "-1", "--yes"}},
 		{name: "restart", args: []string{"restart", c.name, "--yes"}},
 		{name: "resize", args: []string{"resize", c.name, "--memory", "2304Mi", "--storage", "2Gi", "--yes"}},

@@ -45,6 +45,8 @@ type Document struct {
 
 	// primaryLooksWritable is true if a server reports the role PRIMARY and nothing that blocks commits.
 	primaryLooksWritable bool
+	// waitingDatabases are the new databases that accept no writes yet, although the others do.
+	waitingDatabases []string
 	// WritesKnown is false if it is unknown whether clients can write, for example because the status is not trusted
 	// and the primary does not respond.
 	WritesKnown bool `json:"writesKnown"`

@@ -239,6 +239,8 @@ func (d *Document) WritesText(wide bool) string {
 	switch {
 	case d.FullVolume != "":
 		return WritesMayFail(d.FullVolume)
+	case d.Writable && len(d.waitingDatabases) > 0:
+		return "writes to " + humanize.Some(d.waitingDatabases, 1) + " wait"
 	case d.Writable:
 		return "writes OK"
 	case d.WritesDownSeconds != nil && wide:

@@ -20,6 +20,8 @@ func (d *Document) setWritesFromCondition(in Input) {
 	}
 
 	d.Writable = available.Status == metav1.ConditionTrue
+	d.waitingDatabases = status.GroupDatabases.Unopened()
+
 	if available.Status == metav1.ConditionUnknown {
 		d.setWritesFromReports(in)
 	}

@@ -320,7 +320,11 @@ func judgeAvailable(f GroupFacts) Verdict {
 		return notCreatedVerdict(f)
 	}
 
+	waiting := f.waitingDatabases()
+
 	switch writes := f.Writes(); {
+	case writes.State == ag.WritesOK && len(waiting) > 0:
+		return judgeAvailableWhileJoining(f, waiting)
 	case writes.State == ag.WritesOK:
 		return trueVerdict(v1alpha1.ReasonAsExpected,
 			writes.Why+"; clients connect through Service "+f.Group.ListenerName())
@@ -354,6 +358,10 @@ func judgeHealthy(f GroupFacts) Verdict {
 
 	if databases, known := judgeDatabasesReadyIfKnown(f); known && databases.status != metav1.ConditionTrue {
 		return falseVerdict(databases.reason, databases.message)
+	}
+
+	if waiting := f.waitingDatabases(); len(waiting) > 0 {
+		return falseVerdict(v1alpha1.ReasonDatabasesMissing, waitingCommitsText(waiting))
 	}
 
 	if failover := judgeFailoverReady(f); wantsFailoverReady(f.Group) && failover.status != metav1.ConditionTrue {

@@ -27,6 +27,7 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	status.ReplicaStatuses = replicaStatuses(f)
 	status.ReadyReplicas = fmt.Sprintf("%d/%d", f.Scope.ReadyPods(), len(f.Group.Replicas()))
 	fillImage(f.Scope, &status.Image)
+	status.GroupDatabases = f.groupDatabases()
 	fillOutages(f, status)
 
 	if f.Report != nil {
@@ -347,6 +348,7 @@ func firstLine(s string) string {
 // values carry over.
 func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	before := status.DeepCopy()
+	f = f.withoutExpectedCommitWait()
 
 	// A group that is closed for a cutover has no route on purpose, and the status must say so.
 	if f.MissingRoute != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // fillPlannedWork writes status.plannedWork. If planned steps explain all that is amiss, the phase is Progressing in
@@ -179,6 +180,8 @@ func (p plan) describeStep() string {
 		return "routing clients to " + p.Holder()
 	case writes.Down():
 		return "waiting for " + p.Holder() + " to accept writes"
+	case p.steps[0].Reason == v1alpha1.ReasonJoining && len(p.joiningDatabases()) > 0:
+		return p.describeJoin()
 	}
 
 	var texts []string
@@ -233,6 +236,8 @@ func (p plan) describeReplica(replica *ag.Replica) string {
 		return "waiting for " + name + " to follow the new primary"
 	case step.Reason == v1alpha1.ReasonRotatingCertificates:
 		return name + " is reconnecting to test a new certificate"
+	case step.Reason == v1alpha1.ReasonJoining:
+		return "copying " + humanize.Some(p.joiningDatabases(), maxNamed) + " to " + name
 	}
 
 	return "waiting for " + name + " to catch up"

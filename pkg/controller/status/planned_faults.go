@@ -35,7 +35,9 @@ func (p plan) explainsEverything(conditions []metav1.Condition) bool {
 		return false
 	}
 
-	return len(p.faultyReplicas()) == 0 && p.explainsWrites() && p.explainsProblems() && !p.hasFailedWork(conditions)
+	explainsReplicas := len(p.faultyReplicas()) == 0 && p.explainsMissingCopies()
+
+	return explainsReplicas && p.explainsWrites() && p.explainsProblems() && !p.hasFailedWork(conditions)
 }
 
 // faultyReplicas returns the replicas with trouble that no step has asked for.
@@ -59,6 +61,10 @@ func (p plan) stepThatExplains(replica *ag.Replica) (v1alpha1.PlannedStep, bool)
 
 	for _, step := range p.steps {
 		if step.Replica != replica.Name || p.isLosingNewPod(step) {
+			continue
+		}
+
+		if excuses := operationOf(step).excuses; excuses != nil && !excuses(p.GroupFacts, replica) {
 			continue
 		}
 

@@ -26,6 +26,9 @@ type plannedOperation struct {
 	seeds bool
 	// disturbs reports whether the operation asks for the trouble of a replica now.
 	disturbs func(f GroupFacts, stored *groupStatus, replica string) bool
+	// excuses reports whether the operation explains all the trouble of a replica that it disturbs. If it is nil, any
+	// trouble of a running replica is explained.
+	excuses func(f GroupFacts, replica *ag.Replica) bool
 }
 
 // switchoverTime is how long a switchover may take until all replicas follow the new primary.
@@ -62,6 +65,13 @@ var plannedOperations = []plannedOperation{
 	},
 	{reason: v1alpha1.ReasonSwitchingOver, usualTime: switchoverTime, pausesWrites: true, disturbs: isSwitchingOver},
 	{reason: v1alpha1.ReasonRotatingCertificates, usualTime: 2 * time.Minute, disturbs: isTestingCertificate},
+	{
+		reason:    v1alpha1.ReasonJoining,
+		usualTime: 15 * time.Minute,
+		seeds:     true,
+		disturbs:  isGettingNewDatabase,
+		excuses:   lacksOnlyNewDatabases,
+	},
 }
 
 // plannedSteps returns whose trouble the running operations have asked for, and until when. The phase, the conditions

@@ -244,6 +244,7 @@ func plannedWork() map[string][]plannedPass {
 			passSaying(following, switched, isDisconnected("shop-0")),
 			passSaying(settling, switched, noSafeTarget),
 		},
+		"join":                          joinPasses(),
 		"switchover between two passes": {passSaying(following, switched, isDisconnected("shop-0"))},
 		"restart or resize of a secondary": {
 			passSaying(replaced, replacing("shop-1"), isStopping("shop-1")),

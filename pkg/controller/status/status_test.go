@@ -67,6 +67,14 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 			change: func(f *GroupFacts) {
 				f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "invoices"}}
 			},
+			phase:  v1alpha1.PhaseProgressing,
+			reason: "adding invoices to the group",
+		},
+		"a declared database is gone": {
+			change: func(f *GroupFacts) {
+				f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "invoices"}}
+				f.Group.Status.GroupDatabases = &v1alpha1.GroupDatabasesStatus{Opened: []string{"invoices", "orders"}}
+			},
 			phase:  v1alpha1.PhaseDegraded,
 			reason: "invoices on shop-0",
 		},

@@ -18,13 +18,14 @@ import (
 // maxOutages is the maximum length of status.outages.
 const maxOutages = 10
 
-// Writes returns whether an application can commit through the write Service now, and why.
+// Writes returns whether an application can commit through the write Service now, and why. It leaves out
+// the new databases that wait for their first secondaries: see waitingDatabases.
 func (f GroupFacts) Writes() ag.Writes {
 	if f.Report == nil {
 		return ag.Writes{State: ag.WritesUnknown, Why: notCheckedText(f.Err)}
 	}
 
-	writes := f.Report.Writes()
+	writes := f.writesToOpenedDatabases()
 	// A missing route counts only if it is certain and has lasted for RouteGrace.
 	if cutOff := f.MissingRoute; cutOff != nil && cutOff.status == metav1.ConditionFalse && !cutOff.WithinGrace {
 		return ag.Writes{State: ag.WritesNotRouted, Since: f.Now.Add(-RouteGrace), Why: cutOff.message}
@@ -63,10 +64,12 @@ func fillOutages(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus
 	ongoing := status.OngoingOutage()
 	storedAvailable := FindCondition(status.Conditions, v1alpha1.ConditionAvailable)
 
-	// A lost route makes Available False at once, but writes count as down only after RouteGrace.
+	// A lost route makes Available False at once, but writes count as down only after RouteGrace. The wait of a
+	// first database for its secondaries counts only once it has failed.
 	wasUp := (storedAvailable.Reason != "" && storedAvailable.Status != metav1.ConditionFalse) ||
-		storedAvailable.Reason == v1alpha1.ReasonServiceLeadsElsewhere
-	begins := writes.Down() && wasUp && f.Initialized()
+		storedAvailable.Reason == v1alpha1.ReasonServiceLeadsElsewhere ||
+		storedAvailable.Reason == v1alpha1.ReasonJoining
+	begins := writes.Down() && wasUp && f.Initialized() && !isBeforeFirstWrite(status)
 
 	switch {
 	case ongoing != nil && writes.State == ag.WritesOK && f.MissingRoute == nil:
@@ -74,6 +77,11 @@ func fillOutages(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus
 	case ongoing == nil && begins:
 		openOutage(status, writes, storedAvailable)
 	}
+}
+
+// isBeforeFirstWrite reports whether the group is being created, and no database has accepted writes yet.
+func isBeforeFirstWrite(status *v1alpha1.SQLServerAvailabilityGroupStatus) bool {
+	return showsCreation(status) && status.GroupDatabases != nil && len(status.GroupDatabases.Opened) == 0
 }
 
 // openOutage adds an outage for the failing writes to the front of status.outages. If the list is full, the oldest

@@ -131,3 +131,16 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 		})
 	}
 }
+
+func TestWrites_AreNotOKWhileANewDatabaseWaits(t *testing.T) {
+	t.Parallel()
+
+	g, in := group()
+	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
+	g.Status.GroupDatabases = &v1alpha1.GroupDatabasesStatus{Opened: []string{"orders"}, Joining: []string{"new"}}
+
+	doc := status.Build(in)
+	if got := doc.WritesText(true); got != "writes to new wait" {
+		t.Errorf("got %q", got)
+	}
+}

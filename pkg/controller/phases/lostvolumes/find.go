@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -120,8 +121,9 @@ func (r *Reconciler) decideEmptyStart(
 	// A replica that was just added has lost nothing. The status has neither a volume nor a message for it.
 	isNewReplica := status.Volume == nil && status.Message == ""
 	if !sc.Paused && !sc.BlocksPodCreation && !isNewReplica {
-		r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Create",
-			"%s has lost its volume, and gets an empty one that is seeded from the primary", affected.name)
+		eventType, cause := describeEmptyStart(status)
+		r.RecordEvent(sc.Resource, eventType, v1alpha1.EventVolumeReplaced, "Create",
+			"%s %s, and gets an empty one that is seeded from the primary", affected.name, cause)
 	}
 
 	return true
@@ -316,4 +318,13 @@ func reportInstanceLoss(sc *scope.Scope, lost *scope.LostVolume) {
 	}
 
 	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: lost.Message()})
+}
+
+// describeEmptyStart returns the type of the event for a replica that gets an empty volume, and why it gets one.
+func describeEmptyStart(status v1alpha1.ReplicaStatus) (eventType, cause string) {
+	if status.Fence != nil && strings.HasPrefix(status.Fence.Reason, advice.ReinitOfVolume) {
+		return corev1.EventTypeNormal, "has given up its volume for a reinit"
+	}
+
+	return corev1.EventTypeWarning, "has lost its volume"
 }

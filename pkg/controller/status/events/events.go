@@ -24,7 +24,7 @@ func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, request *v
 		interruptedJobEvents(before, after),
 		drainEvents(before.Drain, after.Drain),
 		repeatedEvictionEvents(before.History, after.History),
-		Transitions(before.Conditions, after.Conditions, before.Phase, after.Phase, after.Reason),
+		withCalmJoins(Transitions(before.Conditions, after.Conditions, before.Phase, after.Phase, after.Reason), after),
 	)
 }
 
@@ -86,6 +86,8 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 
 		switch {
 		case isPlanned && isUsualSymptom(current, newPhase), isFirstVerdictOnBackups(stored, current):
+			event.Kind = corev1.EventTypeNormal
+		case isRequestedState(current, after, newPhase), isDegraded(before) && isStepOfRecovery(stored, current):
 			event.Kind = corev1.EventTypeNormal
 		case wasExpected && showsFault(current) && isDegraded(after):
 			isNews = true // the same symptom is now a fault, and has had no warning yet

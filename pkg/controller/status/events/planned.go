@@ -3,6 +3,7 @@ package events
 import (
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -13,7 +14,7 @@ import (
 var usualSymptoms = map[string][]string{
 	v1alpha1.ConditionAvailable: {
 		v1alpha1.ReasonNoPrimary, v1alpha1.ReasonServiceLeadsElsewhere, v1alpha1.ReasonCommitsBlocked,
-		v1alpha1.ReasonVolumePending,
+		v1alpha1.ReasonVolumePending, v1alpha1.ReasonJoining,
 	},
 	v1alpha1.ConditionHealthy: {
 		v1alpha1.ReasonNoPrimary, v1alpha1.ReasonServiceLeadsElsewhere, v1alpha1.ReasonCommitsBlocked,
@@ -23,7 +24,6 @@ var usualSymptoms = map[string][]string{
 	v1alpha1.ConditionFailoverReady:   {v1alpha1.ReasonNoSafeCandidate, v1alpha1.ReasonAutomaticFailoverOff},
 	v1alpha1.ConditionDatabasesReady:  {v1alpha1.ReasonDatabasesMissing},
 	v1alpha1.ConditionDatabasesJoined: {v1alpha1.ReasonJoining},
-	v1alpha1.ConditionEncrypted:       {v1alpha1.ReasonEncrypting},
 	v1alpha1.ConditionConfigured:      {v1alpha1.ReasonVolumePending},
 }
 
@@ -55,4 +55,60 @@ func isUsualSymptom(condition metav1.Condition, phase v1alpha1.Phase) bool {
 func isFirstVerdictOnBackups(stored *metav1.Condition, current metav1.Condition) bool {
 	return current.Type == v1alpha1.ConditionDatabasesBackedUp && stored != nil &&
 		stored.Status == metav1.ConditionUnknown
+}
+
+// requestedStates holds the reasons that only say what a person has asked for.
+var requestedStates = []string{
+	v1alpha1.ReasonStandby, v1alpha1.ReasonCuttingOver, v1alpha1.ReasonClosedForCutover, v1alpha1.ReasonEncrypting,
+	v1alpha1.ReasonPaused, v1alpha1.ReasonAutomaticFailoverOff,
+}
+
+// isRequestedState reports whether a condition is False only because of what a person has asked for. all holds the
+// resource's conditions.
+func isRequestedState(condition metav1.Condition, all []metav1.Condition, phase v1alpha1.Phase) bool {
+	switch condition.Reason {
+	case v1alpha1.ReasonNoSafeCandidate: // no replica takes over during a pause
+		return phase == v1alpha1.PhasePaused && !isDegraded(all)
+	case v1alpha1.ReasonFullBackupMissing:
+		backups := meta.FindStatusCondition(all, v1alpha1.ConditionBackupsHealthy)
+		return backups != nil && backups.Reason == v1alpha1.ReasonFirstBackupPending
+	}
+
+	return slices.Contains(requestedStates, condition.Reason)
+}
+
+// recoveryStages holds the reasons of the condition Healthy through which a replica returns, as after a fence.
+var recoveryStages = []string{
+	v1alpha1.ReasonReplicasMissing, v1alpha1.ReasonReplicasBehind, v1alpha1.ReasonDatabasesMissing,
+	v1alpha1.ReasonNoSafeCandidate,
+}
+
+// isStepOfRecovery reports whether the condition Healthy has moved on to a lesser fault. stored may be nil.
+func isStepOfRecovery(stored *metav1.Condition, current metav1.Condition) bool {
+	if stored == nil || current.Type != v1alpha1.ConditionHealthy {
+		return false
+	}
+
+	storedStage := slices.Index(recoveryStages, stored.Reason)
+
+	return storedStage >= 0 && slices.Index(recoveryStages, current.Reason) > storedStage
+}
+
+// withCalmJoins makes the event about joining databases Normal if all of them are new, and nothing else is amiss. A
+// database that is being restored or initialized outside the group leaves it healthy, and so is no planned work yet.
+func withCalmJoins(events []Event, after v1alpha1.SQLServerAvailabilityGroupStatus) []Event {
+	hasLostCopy := slices.ContainsFunc(after.OutsideDatabases, func(db v1alpha1.OutsideDatabase) bool {
+		return !after.GroupDatabases.IsNew(db.Name)
+	})
+	if hasLostCopy || isDegraded(after.Conditions) {
+		return events
+	}
+
+	for i := range events {
+		if events[i].Reason == v1alpha1.ReasonJoining {
+			events[i].Kind = corev1.EventTypeNormal
+		}
+	}
+
+	return events
 }

@@ -117,7 +117,7 @@ func (p *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error)
 	}
 
 	// "Writes OK" needs a recent reading of the primary, so the next pass must come before this one is too old.
-	if report.Writes().State == ag.WritesOK {
+	if acceptsWrites(&report) {
 		report.Next = min(report.Next, p.maxPauseBeforeNextPass(began, probed))
 	}
 
@@ -133,6 +133,19 @@ func (p *WriteProbe) maxPauseBeforeNextPass(passBegan time.Time, probed probeRes
 	}
 
 	return max(maxReadingAge-p.clock.Since(readAt), shortPause)
+}
+
+// acceptsWrites reports whether writes work, at least to the databases that have their secondaries. The status calls
+// a group available while only a new database waits.
+func acceptsWrites(report *agops.Report) bool {
+	if report.Writes().State == ag.WritesOK {
+		return true
+	}
+
+	pass := report.Pass()
+	served := pass.ServedDatabases()
+
+	return len(served) > 0 && report.LaterWriteProblem == nil && pass.WritesTo(served).State == ag.WritesOK
 }
 
 // areCommitsAboutToBlock reports whether writes count as OK although a synchronous secondary is unreachable, which the
@@ -165,7 +178,7 @@ func (p *WriteProbe) recordPass(report *agops.Report, passErr error, usualDurati
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if passErr != nil || report.Writes().State != ag.WritesOK {
+	if passErr != nil || !acceptsWrites(report) {
 		delete(p.writableGroups, report.Key)
 		return
 	}
@@ -227,7 +240,8 @@ func (p *WriteProbe) probePrimary(ctx context.Context, key ag.Key, group writabl
 			return probeResult{isPrimaryLate: p.clock.Since(askedAt) >= pause, confirmedAt: confirmedAt}
 		}
 
-		writes := pass.Writes()
+		// A database that joins the group has no secondary at first. The pass reports that.
+		writes := pass.WritesTo(group.lastPass.ServedDatabases())
 		if writes.State == ag.WritesOK {
 			confirmedAt = askedAt
 			continue

@@ -35,3 +35,23 @@ func TestAReportWithADoubtHasTheReadinessOfTheSameReading(t *testing.T) {
 		t.Errorf("rule of a-2 %q, want R12", got[1].Rule)
 	}
 }
+
+func TestThePrimaryIsProbedWhileOnlyANewDatabaseWaits(t *testing.T) {
+	t.Parallel()
+
+	for older, want := range map[ag.SyncState]bool{ag.SyncSynchronized: true, ag.SyncSynchronizing: false} {
+		copies := []ag.Database{{Name: "old", Sync: older}, {Name: "new", Sync: ag.SyncInitializing}}
+		primary := ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary, RequiredToCommit: 1, Databases: copies}
+
+		var r agops.Report
+		r.Snapshot.Replicas = []ag.Replica{
+			{Name: "a-0", Mode: ag.ModeSynchronous, Local: primary},
+			{Name: "a-1", Mode: ag.ModeSynchronous, SeenByPrimary: &ag.Remote{Connected: true, Databases: copies}},
+		}
+		r.Snapshot.Replicas[0].Pod.RoleLabel = ag.RolePrimary
+
+		if got := acceptsWrites(&r); got != want {
+			t.Errorf("the older copy is %s: got %t", older, got)
+		}
+	}
+}
