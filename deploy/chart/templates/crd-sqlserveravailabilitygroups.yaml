@@ -3921,6 +3921,24 @@ spec:
                   type: object
                 maxItems: 16
                 type: array
+              groupDatabases:
+                description: Which databases of the group are new.
+                properties:
+                  joining:
+                    description: New databases that have not caught up on every connected
+                      replica yet.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  opened:
+                    description: Databases that have accepted writes since they were
+                      added to the group.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               history:
                 description: Last ten changes of the primary, newest first.
                 items:
@@ -4570,17 +4588,22 @@ spec:
                       description: PlannedStep says which replica's trouble an operation
                         has asked for, and until when.
                       properties:
+                        podUID:
+                          description: UID of the pod that the step has started. Another
+                            pod in its place is a fault.
+                          type: string
                         reason:
                           description: |-
-                            Operation: Initializing, SwitchingOver, RolloutInProgress, ScalingInProgress, RotatingCertificates or
-                            NodeDraining.
+                            Operation: Initializing, SwitchingOver, RolloutInProgress, ScalingInProgress, RotatingCertificates,
+                            NodeDraining or Joining.
                           type: string
                         replica:
                           description: Replica that the step disturbs. Empty once
                             it has caught up.
                           type: string
                         until:
-                          description: When the usual time of the step ends.
+                          description: When the usual time of the step ends. It moves
+                            on while the replica is being seeded.
                           format: date-time
                           type: string
                       type: object
