@@ -148,16 +148,21 @@ func (f GroupFacts) hasJoinFailed(database string) bool {
 }
 
 // isGettingNewDatabase reports whether the replica is a secondary that awaits a new database, or the primary that adds
-// one.
-func isGettingNewDatabase(f GroupFacts, _ *groupStatus, name string) bool {
+// one. Once the database accepts writes, no further step begins: a copy that falls behind again is a fault.
+func isGettingNewDatabase(f GroupFacts, stored *groupStatus, name string) bool {
 	replica := f.Report.Snapshot.Find(name)
 	if replica == nil {
 		return false
 	}
 
+	hasStep := slices.ContainsFunc(storedSteps(stored), func(step v1alpha1.PlannedStep) bool {
+		return step.Reason == v1alpha1.ReasonJoining && step.Replica == name
+	})
+
 	return slices.ContainsFunc(f.joiningDatabases(), func(database string) bool {
 		if slices.Contains(databaseNames(f.respondingPrimary().Local.Databases), database) {
-			return awaitsDatabase(replica, database)
+			wasOpened := stored.GroupDatabases != nil && slices.Contains(stored.GroupDatabases.Opened, database)
+			return awaitsDatabase(replica, database) && (hasStep || !wasOpened)
 		}
 
 		return name == f.Holder()
@@ -213,10 +218,10 @@ func (p plan) explainsMissingCopies() bool {
 }
 
 // waitingDatabases returns the new databases whose commits wait for their first secondaries, as is expected. It returns
-// nil if that wait is part of an outage, or has become one.
+// nil if that wait is part of an outage, or has become one. A paused group has no deadline for it.
 func (f GroupFacts) waitingDatabases() []string {
 	primary := f.respondingPrimary()
-	if primary == nil || f.Group.Status.OngoingOutage() != nil {
+	if primary == nil || f.Scope.Paused || f.Group.Status.OngoingOutage() != nil {
 		return nil
 	}
 

@@ -113,21 +113,17 @@ func TestJoin_ALongSeedingIsNotBlockedButAStalledOneIsAnOutage(t *testing.T) {
 		invoicesAre(ag.SyncInitializing, ag.SyncInitializing)(f)
 		f.Report.Decision.Blocks = []ag.Block{{Reason: ag.ReasonCommitsWait, Replica: "shop-0", Message: "blocked"}}
 	}
-	isSeeded := func(f *GroupFacts) {
-		f.Report.Snapshot.Find("shop-1").SeenByPrimary.Seeding = true
-		f.Report.Snapshot.Find("shop-2").SeenByPrimary.Seeding = true
-	}
 
 	w := groupAfter("join", nil)
 	for minute := range 60 {
 		w.now = w.now.Add(time.Minute)
-		if warnings := w.pass(waits, isSeeded); len(warnings) > 0 || w.status.Phase != v1alpha1.PhaseProgressing {
+		if warnings := w.pass(waits, seedingsIdleFor(0)); len(warnings) > 0 || w.status.Phase != v1alpha1.PhaseProgressing {
 			t.Fatalf("minute %d: phase %s, warnings %q", minute, w.status.Phase, warnings)
 		}
 	}
 
 	w.now = w.now.Add(catchUpTime)
-	if warnings := w.pass(waits); len(warnings) == 0 || w.status.OngoingOutage() == nil {
+	if warnings := w.pass(waits, seedingsIdleFor(catchUpTime)); len(warnings) == 0 || w.status.OngoingOutage() == nil {
 		t.Errorf("warnings %q, outages %+v", warnings, w.status.Outages)
 	}
 }
@@ -167,6 +163,29 @@ func TestJoin_ExcusesNothingElse(t *testing.T) {
 		if isOutage := w.status.OngoingOutage() != nil; isOutage != c.isOutage {
 			t.Errorf("%s: outages %+v", name, w.status.Outages)
 		}
+	}
+}
+
+func TestJoin_ACopyThatFallsBehindAgainIsAFault(t *testing.T) {
+	t.Parallel()
+
+	w := groupAfter("join", joinPasses()[:5])
+	needsNoSecondary := func(f *GroupFacts) { f.Report.Snapshot.Find("shop-0").Local.RequiredToCommit = 0 }
+
+	warnings := w.pass(invoicesAre(ag.SyncNotSynchronizing, ag.SyncSynchronizing), needsNoSecondary)
+	if len(warnings) == 0 || !w.is(v1alpha1.ConditionDegraded) {
+		t.Errorf("phase %s, warnings %q", w.status.Phase, warnings)
+	}
+}
+
+func TestJoin_CommitsThatWaitDuringAPauseAreAnOutage(t *testing.T) {
+	t.Parallel()
+
+	w := groupAfter("join", joinPasses()[:4])
+	w.pass(append(joinPasses()[3].finds, func(f *GroupFacts) { f.Scope.Paused = true })...)
+
+	if w.status.OngoingOutage() == nil {
+		t.Errorf("outages %+v", w.status.Outages)
 	}
 }
 

@@ -124,17 +124,25 @@ func (o plannedOperation) steps(f GroupFacts, stored *groupStatus) []v1alpha1.Pl
 	return steps
 }
 
-// deadlineOf returns the deadline of a step, which moves on while its replica is being seeded. The setup has its own
-// deadline on the progress of a seeding. The deadline moves in large steps, so that the status is seldom written.
+// deadlineOf returns the deadline of a step, which moves on while the seeding of its replica makes progress. It moves
+// in large steps, so that the status is seldom written.
 func (o plannedOperation) deadlineOf(f GroupFacts, step v1alpha1.PlannedStep) metav1.Time {
-	replica := f.Report.Snapshot.Find(step.Replica)
-	isSeeded := replica.IsRestoringFromStore() || (replica.SeenByPrimary != nil && replica.SeenByPrimary.Seeding)
-
-	if o.seeds && isSeeded && step.Until.Sub(f.Now) < catchUpTime/2 {
+	if o.seeds && step.Until.Sub(f.Now) < catchUpTime/2 && f.isSeedingAdvancing(step.Replica) {
 		return f.deadlineIn(catchUpTime)
 	}
 
 	return step.Until
+}
+
+// isSeedingAdvancing reports whether the replica has received data in the last minute. A restore from the backup store
+// counts while it runs, because it fails by itself when it stalls.
+func (f GroupFacts) isSeedingAdvancing(replica string) bool {
+	hasAdvanced := func(seeding ag.SeedingSighting) bool {
+		return seeding.Replica == replica && f.Report.SnapshotSpan.Began-seeding.Seen < time.Minute
+	}
+
+	return slices.ContainsFunc(f.Report.Decision.Watch.Seedings, hasAdvanced) ||
+		f.Report.Snapshot.Find(replica).IsRestoringFromStore()
 }
 
 func (f GroupFacts) deadlineIn(d time.Duration) metav1.Time {

@@ -378,12 +378,21 @@ func TestPlannedWork_AnOverdueStepIsDegradedWithAWarning(t *testing.T) {
 	}
 }
 
+// seedingsIdleFor lets both secondaries be seeded, with their last progress so long ago.
+func seedingsIdleFor(idle time.Duration) deviation {
+	return func(f *GroupFacts) {
+		f.Report.SnapshotSpan.Began = idle
+		f.Report.Decision.Watch.Seedings = []ag.SeedingSighting{{Replica: "shop-1"}, {Replica: "shop-2"}}
+		f.Report.Snapshot.Find("shop-1").SeenByPrimary.Seeding = true
+	}
+}
+
 func TestPlannedWork_ALongSeedingIsNotOverdue(t *testing.T) {
 	t.Parallel()
 
 	isSeeded := func(f *GroupFacts) {
 		isDisconnected("shop-1")(f)
-		f.Report.Snapshot.Find("shop-1").SeenByPrimary.Seeding = true
+		seedingsIdleFor(0)(f)
 	}
 
 	for _, work := range []string{"create", "scale up"} {

@@ -108,6 +108,8 @@ type Report struct {
 	// NoProof says why there is no record, when Authority.Exists is false.
 	NoProof  string
 	Snapshot ag.Snapshot
+	// SnapshotSpan is when the snapshot was taken, on the clock of Decision.Watch.
+	SnapshotSpan ag.Clock
 	// Decision is the result of decide.Decide. It is empty until the group is created.
 	Decision ag.Decision
 	// Setup says what is still missing of the group, its replicas and its databases.
@@ -221,15 +223,16 @@ func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 		return report, err
 	}
 
-	report.Decision = e.makeDecision(ctx, &report, loaded, snapshotSpan)
+	report.SnapshotSpan = snapshotSpan
+	report.Decision = e.makeDecision(ctx, &report, loaded)
 	err = e.applyDecision(ctx, &report, began)
 
 	return report, err
 }
 
 // makeDecision decides what this pass does, by calling decide.Decide. It also stores the watch (what this process has
-// seen of the group over time) for the next pass. snapshotSpan is when the snapshot was taken.
-func (e *Engine) makeDecision(ctx context.Context, report *Report, loaded Loaded, snapshotSpan ag.Clock) ag.Decision {
+// seen of the group over time) for the next pass.
+func (e *Engine) makeDecision(ctx context.Context, report *Report, loaded Loaded) ag.Decision {
 	uid := loaded.Policy.UID
 
 	// The FAILOVER of an earlier pass may have returned since.
@@ -241,7 +244,7 @@ func (e *Engine) makeDecision(ctx context.Context, report *Report, loaded Loaded
 
 	input := decide.Input{
 		Now:          report.Now,
-		Clock:        snapshotSpan,
+		Clock:        report.SnapshotSpan,
 		Observer:     e.identity,
 		Authority:    loaded.Authority,
 		Snapshot:     report.Snapshot,

@@ -38,7 +38,7 @@ var otherSearches = []string{
 	// Layout: where a line breaks, and that a subject or a cause is not printed twice.
 	"cli/iostreams.findCommand", "cli/cmd/status.printFindings", "cli/status.addProblems",
 	"cli/status.addSharedReplicaProblem",
-	"cli/status.Text", "server.takeBlocks",
+	"cli/status.Text", "cli/ui.printLine", "server.takeBlocks",
 	"cli/web/overview.takeoverNotes", "controller/phases/backups.allProblems", "controller/status.asClause",
 	// The names of an annotation and a kind, in any wording.
 	"cli/change.isUnknownKind",

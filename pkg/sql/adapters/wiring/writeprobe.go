@@ -138,14 +138,18 @@ func (p *WriteProbe) maxPauseBeforeNextPass(passBegan time.Time, probed probeRes
 // acceptsWrites reports whether writes work, at least to the databases that have their secondaries. The status calls
 // a group available while only a new database waits.
 func acceptsWrites(report *agops.Report) bool {
-	if report.Writes().State == ag.WritesOK {
+	return report.LaterWriteProblem == nil && sawWorkingCommits(report.Pass())
+}
+
+// sawWorkingCommits reports whether the pass itself has seen a database that accepts writes.
+func sawWorkingCommits(pass decide.Pass) bool {
+	if pass.Writes().State == ag.WritesOK {
 		return true
 	}
 
-	pass := report.Pass()
 	served := pass.ServedDatabases()
 
-	return len(served) > 0 && report.LaterWriteProblem == nil && pass.WritesTo(served).State == ag.WritesOK
+	return len(served) > 0 && pass.WritesTo(served).State == ag.WritesOK
 }
 
 // areCommitsAboutToBlock reports whether writes count as OK although a synchronous secondary is unreachable, which the
@@ -156,7 +160,7 @@ func areCommitsAboutToBlock(report *agops.Report) bool {
 		return replica.Mode == ag.ModeSynchronous && replica.Local.Reach == ag.ReachTimeout && primarySeesConnection
 	}
 
-	return slices.ContainsFunc(report.Snapshot.Replicas, isUnnoticedLoss) && report.Writes().State == ag.WritesOK
+	return slices.ContainsFunc(report.Snapshot.Replicas, isUnnoticedLoss) && acceptsWrites(report)
 }
 
 // recordPass remembers a pass that ended with "writes OK", so that the primary is probed during the next one. After any
@@ -204,7 +208,7 @@ type probeResult struct {
 // then marked in that list.
 func (r probeResult) addToReport(report *agops.Report) {
 	report.LaterWriteProblem = r.doubtfulWrites
-	if len(r.noLongerPromotable) == 0 || report.Pass().Writes().State != ag.WritesOK {
+	if len(r.noLongerPromotable) == 0 || !sawWorkingCommits(report.Pass()) {
 		return
 	}
 
