@@ -21,10 +21,14 @@ func kubectlCommand(namespace string, args ...string) string {
 // Delete deletes the object.
 func (o Object) Delete() string { return o.kubectlCommand("delete") }
 
-// RemoveField returns the command that removes a field from the object's spec.
-func (o Object) RemoveField(field string) string {
-	return o.kubectlCommand("patch") + ` --type merge -p '{"spec":{"` + field + `":null}}'`
+// SetFields returns the command that sets fields of the object's spec. They are members of a JSON object, such as
+// "paused":true, without single quotes.
+func (o Object) SetFields(members ...string) string {
+	return o.kubectlCommand("patch") + ` --type merge -p '{"spec":{` + strings.Join(members, ",") + `}}'`
 }
+
+// RemoveField returns the command that removes a field from the object's spec.
+func (o Object) RemoveField(field string) string { return o.SetFields(`"` + field + `":null`) }
 
 // Label adds a label.
 func (o Object) Label(key, value string) string { return o.kubectlCommand("label", key+"="+value) }

@@ -30,6 +30,8 @@ func (t *textPrinter) withoutRepetitions(problems []status.Problem) (remaining [
 		switch {
 		case problem.OfBackups():
 			continue // the lines about backups have it
+		case t.isOnlySourceOfCommand(problem):
+			// It keeps its whole message, because the refusals show a command only within a sentence.
 		case isInRefusals && len(problem.Blocks) > 0:
 			// The refusals lack the commands, so the problem stays, with a short text.
 			if entry, found := reasons.Find(problem.Reason); found {
@@ -61,7 +63,7 @@ func (t *textPrinter) printProblemSection(title string, problems []status.Proble
 	t.startSection(title)
 
 	for _, problem := range problems {
-		text := problem.Message
+		text := t.setCommandsApart(problem)
 		if problem.Remedy != "" {
 			text += "\n" + problem.Remedy + ":"
 		}
