@@ -290,7 +290,7 @@ func (d *Document) setAdvice(in Input) {
 
 	anyReplicaMissing := d.adviseBringingBackReplicas()
 
-	if d.BlockedReason == ag.ReasonCommitPending || d.BlockedReason == ag.ReasonCommitsWait {
+	if d.BlockedReason == ag.ReasonCommitPending || d.commitsWaitForSecondaries() {
 		isDisconnected := func(r ReplicaRow) bool { return r.State == "disconnected" }
 		if !anyReplicaMissing && slices.ContainsFunc(d.Replicas, isDisconnected) {
 			port := cmp.Or(in.Group.Spec.EndpointPort, defaultEndpointPort)
@@ -312,7 +312,11 @@ func (d *Document) setAdvice(in Input) {
 		}
 	}
 
-	d.adviseForcedFailover(in)
+	d.adviseFailoverByName(in)
+
+	if d.suggestedForceTarget() != nil || !d.hasLosslessCandidate() {
+		d.adviseForcedFailover(in)
+	}
 }
 
 // addAdvice appends one piece of advice. Its lists are empty instead of null in the JSON.

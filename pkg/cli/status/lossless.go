@@ -1,0 +1,37 @@
+package status
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// The advice for a blocked group never sends people to a forced failover past a way that loses nothing.
+
+// commitsWaitForSecondaries reports whether a primary runs, and lacks only synchronized secondaries. Another block,
+// such as a suspended copy, may be the cause.
+func (d *Document) commitsWaitForSecondaries() bool {
+	return d.BlockedReason == ag.ReasonCommitsWait || hasReason(d.Problems, ag.ReasonCommitsWait)
+}
+
+// hasLosslessCandidate reports whether a secondary takes over with every commit as soon as the block has ended.
+func (d *Document) hasLosslessCandidate() bool {
+	return slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool {
+		isEligible := r.Refusal == "" && r.IfPromoted == ag.IfPromotedNoLoss
+		return isEligible && r.Role != "PRIMARY" && r.Role != "(primary)"
+	})
+}
+
+// adviseFailoverByName suggests a secondary that has every commit, and that only its failoverMode holds back.
+func (d *Document) adviseFailoverByName(in Input) {
+	for _, replica := range d.Replicas {
+		if _, why := splitRule(replica.Refusal); strings.HasPrefix(why, advice.FailoverModeManual) {
+			d.addAdvice("Fail over to "+replica.Name+". That is refused if it would lose data.",
+				nil, in.Self.Command("failover", in.Group.Name, "--to", replica.Name))
+
+			return
+		}
+	}
+}
