@@ -89,6 +89,9 @@ type Policy struct {
 // Commands builds the commands that a message about the group suggests.
 func (p Policy) Commands() advice.Server { return advice.For(p.Namespace, p.Name) }
 
+// Resource builds kubectl's own commands for the group's custom resource.
+func (p Policy) Resource() advice.Object { return advice.On(p.Namespace, "sqlag", p.Name) }
+
 // ReplicaPolicy is what the spec says about one replica.
 type ReplicaPolicy struct {
 	Name    string `json:"name"`

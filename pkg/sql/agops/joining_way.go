@@ -94,14 +94,14 @@ func (j *Joining) joinRestoringCopy(ctx context.Context, name string) error {
 	case hasMessage(err, msgCopyLacksLog) || hasMessage(err, msgLogTruncated):
 		return j.dropCopyThatLacksLog(ctx, name)
 	default:
-		return nameConflictError(name, err)
+		return j.nameConflictError(name, err)
 	}
 }
 
 // dropIfOwnAndEmpty drops a database if the operator created it and it is empty. Otherwise it asks for a person.
 func (j *Joining) dropIfOwnAndEmpty(ctx context.Context, name string) error {
 	if err := j.execBatch(ctx, databaseTimeout, tsql.DropOwnCopy(j.Task.Group, name)); err != nil {
-		return nameConflictError(name, err)
+		return j.nameConflictError(name, err)
 	}
 
 	remaining, err := j.readDatabase(ctx)
@@ -112,7 +112,7 @@ func (j *Joining) dropIfOwnAndEmpty(ctx context.Context, name string) error {
 	// The batch has kept the database. Whether it can be opened decides which advice a person gets.
 	openErr := j.execBatch(ctx, statementTimeout, tsql.Open(remaining.name))
 
-	return nameConflictError(remaining.name, openErr)
+	return j.nameConflictError(remaining.name, openErr)
 }
 
 // nameConflictError returns the error for a database on a secondary that has the name of a database of the group, and
@@ -120,7 +120,7 @@ func (j *Joining) dropIfOwnAndEmpty(ctx context.Context, name string) error {
 //
 // cause is the error of the last statement about the database, or nil. If it is temporary, such as a lost connection,
 // it is returned instead.
-func nameConflictError(name string, cause error) error {
+func (j *Joining) nameConflictError(name string, cause error) error {
 	if failure := mssql.AsError(cause); failure != nil &&
 		(failure.Kind != ag.ErrMsg || failure.Has(msgMasterMustJoinFirst)) {
 		return failure
@@ -131,7 +131,7 @@ func nameConflictError(name string, cause error) error {
 		// whether the primary's database is still the one that it was copied from.
 		return ag.NewPersonError(ag.ReasonCopyInTheWay,
 			"the copy that was left when database %s was taken out of a group keeps the new one from coming. "+
-				"When the primary has the data that you want, run there: DROP DATABASE %s", name, tsql.Ident(name))
+				"When the primary has the data that you want, drop that copy: %s", name, j.dropCommand(name))
 	}
 
 	why := "it is not known to be empty and made by the operator"
@@ -139,10 +139,16 @@ func nameConflictError(name string, cause error) error {
 		why = cause.Error()
 	}
 
+	rename := "ALTER DATABASE " + tsql.Ident(name) + " MODIFY NAME = " + tsql.Ident(name+"_old")
+
 	return ag.NewPersonError(ag.ReasonCopyInTheWay, "a database %s outside the group keeps its copy from coming (%s). "+
-		"When nothing in it is needed, run there: DROP DATABASE %s; else give it another name: "+
-		"ALTER DATABASE %s MODIFY NAME = %s",
-		name, why, tsql.Ident(name), tsql.Ident(name), tsql.Ident(name+"_old"))
+		"When nothing in it is needed, drop it: %s; else give it another name: %s",
+		name, why, j.dropCommand(name), j.serverCommands().Query(j.Replica, rename))
+}
+
+// dropCommand returns the command with which a person drops a database on this replica.
+func (j *Joining) dropCommand(name string) string {
+	return j.serverCommands().Query(j.Replica, "DROP DATABASE "+tsql.Ident(name))
 }
 
 // dropCopyThatLacksLog drops a seeded copy that cannot join, because a log backup has truncated log that the copy still
@@ -171,8 +177,8 @@ func (j *Joining) dropCopyThatLacksLog(ctx context.Context, name string) error {
 
 	return ag.NewPersonError(ag.ReasonCopyInTheWay,
 		"the copy of database %s here "+advice.LacksLog+"%s. If you need nothing in it, "+
-			"pause your log backups until the database is on every replica, and run there: DROP DATABASE %s",
-		name, j.describeLastLogBackup(ctx), tsql.Ident(name))
+			"pause your log backups until the database is on every replica, and drop it: %s",
+		name, j.describeLastLogBackup(ctx), j.dropCommand(name))
 }
 
 // describeLastLogBackup returns the part of a sentence that says who took the newest log backup, where and when. It

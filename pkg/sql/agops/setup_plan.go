@@ -100,12 +100,11 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 			"it is adopted when all answer, but %s. "+
 			"If it cannot come back, make sure that it is stopped and promote %s, %s: "+
 			"what only the missing one has acknowledged is lost. "+
-			"If that one was forced to primary, the commits that were given up then return. "+
-			"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all "+
-			"that %s lacks and "+
-			"replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
-		policy.GroupName, joinNames(members), obstacle, candidate.Name, whyCandidate, candidate.Name,
-		tsql.FailoverManually(policy.GroupName))
+			"If that one was forced to primary, the commits that were given up then return. To promote %[4]s: %[6]s. "+
+			"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all that %[4]s lacks: %[7]s",
+		policy.GroupName, joinNames(members), obstacle, candidate.Name, whyCandidate,
+		policy.Commands().Query(candidate.Name, tsql.FailoverManually(policy.GroupName)),
+		policy.Commands().Query(candidate.Name, tsql.ForceFailoverManually(policy.GroupName)))
 }
 
 // compareAsPrimary compares two replicas as candidates for primary, and is positive if a is the better one. A witness

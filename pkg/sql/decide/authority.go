@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -115,7 +116,8 @@ func (v *view) lostRecordAdvice(missingReplica string) string {
 		}
 	}
 
-	return text + "; if its volume is lost, start it with an empty one"
+	return text + "; if its volume is lost, start it with an empty one, which loses the commits that only it has: " +
+		advice.DeletePVCAndPod(v.policy.Namespace, "data-"+missingReplica, missingReplica)
 }
 
 // whyRecordIsLost returns why the Lease record cannot be trusted, or "". The Lease must exist, belong to this custom

@@ -417,12 +417,35 @@ func (v *view) chooseHistoryAdvice(firstName, secondName string) string {
 		}
 	}
 
+	substitute := ""
 	if !isReachable(secondReplica) {
 		secondName += " when it is back"
+		substitute = v.otherHistoryAdvice(firstName)
 	}
 
 	return "choose which replica to keep; commits that only the other one has are lost: " +
-		advice.WithAlternativeTarget(v.commands().ForceFailover(firstName), secondName)
+		advice.WithAlternativeTarget(v.commands().ForceFailover(firstName), secondName) + substitute
+}
+
+// otherHistoryAdvice names a running replica that a forced failover has separated from this one, or returns "". It may
+// have all commits of a primary that never returns. The text is appended to a message.
+func (v *view) otherHistoryAdvice(name string) string {
+	database, sides := v.snapshot.FindForkedDatabase()
+	if database == "" {
+		return ""
+	}
+
+	for _, side := range sides {
+		newest := side[0]
+		if !slices.Contains(side, name) && v.canBeForced(v.snapshot.Find(newest)) {
+			return fmt.Sprintf(
+				"; if that cannot come back, %s has another history than %s, and can be kept instead: %s",
+				newest, name, v.commands().ForceFailover(newest),
+			)
+		}
+	}
+
+	return ""
 }
 
 // refuseUntilChosen returns a refusal to promote any replica until a person chooses between the two named ones. Its

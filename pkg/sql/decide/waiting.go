@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -131,7 +132,7 @@ func (v *view) whyCommitsWait(primary *ag.Replica) string {
 		return ""
 	}
 
-	remedy := v.remedyForMissingSecondaries(synchronized)
+	remedy := v.remedyForMissingSecondaries(primary, synchronized)
 
 	return fmt.Sprintf(commitsBlockedPrefix+"%d synchronized secondaries required, %d available; %s; %s%s",
 		required, synchronized, strings.Join(missing, "; "), remedy, disconnectedText(v.policy, v.snapshot, primary))
@@ -139,16 +140,47 @@ func (v *view) whyCommitsWait(primary *ag.Replica) string {
 
 // remedyForMissingSecondaries tells people how the number of required secondaries can be lowered, so that commits
 // continue with the secondaries that are still synchronized.
-func (v *view) remedyForMissingSecondaries(synchronized int) string {
+func (v *view) remedyForMissingSecondaries(primary *ag.Replica, synchronized int) string {
 	switch {
 	case !v.policy.IsClusterTypeExternal:
 		// The message gives a value, because removing the field leaves the number as it is.
 		return fmt.Sprintf("with clusterType NONE, only spec.requiredSynchronizedSecondariesToCommit changes that "+
-			"number: set it to %d", synchronized)
+			"number: set it to %d: %s", synchronized,
+			v.policy.Resource().SetFields(fmt.Sprintf(`"requiredSynchronizedSecondariesToCommit":%d`, synchronized)))
 	case !v.durabilityIsFixed():
 		return "the instance manager has not lowered that number yet, for which a majority of the replicas " +
 			"must be connected"
 	}
 
-	return "the durability can be lowered in the spec"
+	return v.lowerDurabilityAdvice(primary)
+}
+
+// lowerDurabilityAdvice tells people how to lower a durability that the spec fixes.
+func (v *view) lowerDurabilityAdvice(primary *ag.Replica) string {
+	var running []string
+
+	runningSecondaries := 0
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if !isReachable(replica) {
+			continue
+		}
+
+		running = append(running, replica.Name)
+		if replica.Name != primary.Name && replica.Mode == ag.ModeSynchronous {
+			runningSecondaries++
+		}
+	}
+
+	// If enough secondaries run, their repair is the better way, and no command should distract from it.
+	if runningSecondaries >= int(primary.Local.RequiredToCommit) {
+		return "the durability can be lowered in the spec"
+	}
+
+	// No rollout begins while a replica is missing, so a person has to restart the others.
+	return fmt.Sprintf("if writes matter more until then, the durability can be lowered in the spec: %s; "+
+		"the replicas read that when they restart: %s",
+		v.policy.Resource().SetFields(`"durability":"Preferred"`, `"requiredSynchronizedSecondariesToCommit":null`),
+		advice.On(v.policy.Namespace, "pod", strings.Join(running, " ")).Delete())
 }

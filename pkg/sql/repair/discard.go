@@ -23,7 +23,8 @@ func (p *pass) whyNotReseed(replica *Replica) string {
 	case replica.Mode == ag.ModeConfigurationOnly:
 		return "it has no copies to reseed: replace it, or fence it"
 	case !p.Policy.AllowReseed:
-		return "set spec.automaticReseed to have its copies dropped and reseeded, or reseed them manually, or fence it"
+		return "set spec.automaticReseed to have its copies dropped and reseeded: " +
+			p.Policy.Resource().SetFields(`"automaticReseed":true`) + "; or reseed them manually, or fence it"
 	}
 
 	return p.whyNotRejoin(replica)

@@ -128,6 +128,11 @@ func FailoverManually(group string) string {
 	return setExternalClusterKey + "; " + alterGroup(group, "FAILOVER")
 }
 
+// ForceFailoverManually is like [FailoverManually], but the promotion may lose data.
+func ForceFailoverManually(group string) string {
+	return setExternalClusterKey + "; " + alterGroup(group, "FORCE_FAILOVER_ALLOW_DATA_LOSS")
+}
+
 // setExternalClusterKey marks the session as that of the cluster manager, which FAILOVER requires.
 const setExternalClusterKey = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'"
 
