@@ -189,12 +189,7 @@ func (b *backups) strike(f fault, n *node) bool {
 			c.faults.requestForcedFailover(c.nodes[i])
 		}
 	case "give-up-copies":
-		for _, block := range c.check.currentBlocks() {
-			if s := resumeOrRebuild(&c.check, c.check.adviceOn(block)); s.do != nil {
-				c.w.fact("PERSON", "%s", s.what)
-				s.do()
-			}
-		}
+		c.check.giveUpCopies()
 	case "foreign-log":
 		c.clients.spawn(func(ctx context.Context) { b.foreignLog(ctx, n, c.topology.databases()[f.nth]) })
 	case "delete-log":

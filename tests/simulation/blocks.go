@@ -10,14 +10,13 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
-// I3 for a group that does not heal by itself. When the faults have ended, a person reads the blocks and does what
-// they say (remedies.go). No block excuses a group that cannot be written after that.
+// I3 for a group that does not heal by itself. When the faults have ended, a person reads status (screen.go),
+// chooses among its commands (remedies.go) and runs them (effects.go). No block excuses a group that stays unhealthy.
 
 // adviceInterval is how long after the faults the person first looks, and how often from then on: one step may
 // lead to the next block.
@@ -130,28 +129,6 @@ func mentionsReplica(b ag.Block, n *node) bool {
 	return b.Replica == n.name || strings.Contains(b.Message, n.name)
 }
 
-// advice is all that a person reads about a block.
-type advice struct {
-	block ag.Block
-	// message is that of the block, and the answer to the person's last request if that was refused.
-	message string
-	// runbook is what `explain` says to do.
-	runbook string
-}
-
-func (k *checker) adviceOn(b ag.Block) advice {
-	a := advice{block: b, message: b.Message}
-	if r := k.c.api.group.Status.LastRequest; r != nil && r.ID == k.requestID() && r.Result == v1alpha1.RequestRefused {
-		a.message += "\n" + r.Message
-	}
-
-	if e, ok := reasons.Find(b.Reason); ok {
-		a.runbook = strings.Join(e.Do, "\n")
-	}
-
-	return a
-}
-
 func (k *checker) requestID() string { return fmt.Sprintf("obey-%d", k.remediesApplied) }
 
 // followAdviceLoop plays the person who looks at the group periodically and applies a remedy; mu is held.
@@ -173,72 +150,67 @@ func (k *checker) awaitsPerson() bool {
 	return recent()
 }
 
-// applyRemedy applies the first remedy that any block names. The advice has stated what the remedy loses, and the end
-// of the run shows whether it helps; mu is held.
+// applyRemedy lets the person take one step, if the group needs it. The end of the run shows whether it has helped;
+// mu is held.
 func (k *checker) applyRemedy() {
-	if k.remediesApplied >= maxRemedies {
+	needsHelp := !k.isHealthy() || (k.c.faults.plan.strict && k.needsManualHealing())
+	if !needsHelp || k.remediesApplied >= maxRemedies {
 		return
 	}
 
-	// A writable group needs no help, except that strict healing also wants the secondaries back.
-	if k.acceptsWrites() && (!k.c.faults.plan.strict || !k.needsManualHealing()) {
+	blocks := slices.DeleteFunc(k.currentBlocks(), func(b ag.Block) bool { return !k.needsPerson(b) })
+
+	step := k.chooseStep(blocks)
+	if len(step) == 0 {
 		return
 	}
 
-	var read []advice
-	for _, b := range k.currentBlocks() {
-		if k.needsPerson(b) {
-			read = append(read, k.adviceOn(b))
-		}
-	}
+	k.remediesApplied++
+	k.lastRemedyAt = k.c.w.now()
+	k.runStep(step)
+}
 
-	for _, r := range remedies() {
-		var steps []step
-		for _, a := range read {
-			s := r.parse(k, a)
-			repeated := slices.ContainsFunc(steps, func(o step) bool { return o.what == s.what })
+// giveUpCopies lets the person resume or rebuild the copies that a forced failover has suspended; mu is held.
+func (k *checker) giveUpCopies() {
+	blocks := slices.DeleteFunc(k.currentBlocks(), func(b ag.Block) bool { return b.Reason != ag.ReasonCopySuspended })
 
-			isOneTooMany := len(steps) > 0 && !repeated && !r.appliesToEachBlock
-			if s.do == nil || isOneTooMany {
-				continue
-			}
-
-			k.c.w.say("PERSON", "%s%s: %s", followsPrefix, a.block.Reason, a.block.Message)
-			k.checkScreen(a.block, s)
-
-			if !repeated {
-				steps = append(steps, s)
-			}
-		}
-
-		if len(steps) == 0 {
-			continue
-		}
-
-		k.remediesApplied++
-		k.lastRemedyAt = k.c.w.now()
-		for _, s := range steps {
-			k.c.w.fact("PERSON", "%s", s.what)
-			s.do()
-		}
-
-		return
-	}
+	k.runStep(k.chooseStep(blocks))
 }
 
 // followsPrefix begins the line of the trace that tells whose advice the person follows.
 const followsPrefix = "follows "
 
-// describeDeadEnd describes a group that is not writable. It returns "" if the group is writable, or if
-// only a new group could help.
-func (k *checker) describeDeadEnd() string {
-	c := k.c
-	if k.acceptsWrites() || k.hasNoCopyLeft() || k.isLastCopyOpened() {
+// seedsBeforeWholeGroup is the last seed of the class mixed in which a group is healthy as soon as it accepts writes.
+const seedsBeforeWholeGroup = 12_080_000
+
+// isHealthy reports whether the group has healed as far as the schedule demands.
+func (k *checker) isHealthy() bool { return k.whyUnhealthy() == "" }
+
+// whyUnhealthy returns what the group still lacks, or "".
+func (k *checker) whyUnhealthy() string {
+	if !k.acceptsWrites() {
+		return "not writable"
+	}
+
+	if !k.c.faults.plan.wholeGroup {
 		return ""
 	}
 
-	text := fmt.Sprintf("not writable %s after all faults ended and %d steps of a person;",
-		(c.w.now() - c.faults.plan.heal).Round(time.Second), k.remediesApplied)
+	lacks, _ := k.healing.whyNotSynchronized()
+
+	return lacks
+}
+
+// describeDeadEnd describes a group that is not healthy. It returns "" if the group is healthy, or if
+// only a new group could help.
+func (k *checker) describeDeadEnd() string {
+	c := k.c
+	if k.isHealthy() || k.hasNoCopyLeft() || k.isLastCopyOpened() {
+		return ""
+	}
+
+	text := fmt.Sprintf("%s %s after all faults ended and %d steps of a person;",
+		k.whyUnhealthy(), (c.w.now() - c.faults.plan.heal).Round(time.Second), k.remediesApplied)
 	for _, n := range c.nodes {
 		role := "down"
 		if n.server != nil && !n.server.dead {
@@ -250,6 +222,11 @@ func (k *checker) describeDeadEnd() string {
 
 	for _, b := range k.allBlocks() {
 		text += fmt.Sprintf("; %s %s %s: %s", b.Rule, b.Reason, b.Replica, b.Message)
+	}
+
+	if leader := c.faults.leader(); leader != nil && leader.known {
+		screen, _ := k.statusScreen() // the dead end is reported in any case
+		text += "; status has no command that helps:\n" + screen
 	}
 
 	return text
@@ -275,15 +252,16 @@ func (k *checker) hasDestroyedReplica() bool {
 // hasNoCandidateLeft reports whether faults have destroyed a replica, and each remaining one has no data, or has a
 // database outside the group.
 func (k *checker) hasNoCandidateLeft() bool {
-	isCandidate := func(n *node) bool {
-		isOutsideGroup := func(name string) bool { return !n.disk.InGroup(name) }
+	return k.hasDestroyedReplica() && !slices.ContainsFunc(k.c.nodes, k.isCandidate)
+}
 
-		return !n.gone &&
-			len(hardenedValues(n.disk)) > 0 &&
-			!slices.ContainsFunc(k.c.topology.databases(), isOutsideGroup)
-	}
+// isCandidate reports whether a replica has a machine, data, and all databases in the group.
+func (k *checker) isCandidate(n *node) bool {
+	isOutsideGroup := func(name string) bool { return !n.disk.InGroup(name) }
 
-	return k.hasDestroyedReplica() && !slices.ContainsFunc(k.c.nodes, isCandidate)
+	return !n.gone &&
+		len(hardenedValues(n.disk)) > 0 &&
+		!slices.ContainsFunc(k.c.topology.databases(), isOutsideGroup)
 }
 
 // isLastCopyOpened reports whether the person has opened the last copy, which a new group can import.

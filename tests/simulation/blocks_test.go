@@ -106,6 +106,11 @@ func blockCases() map[string]blockCase {
 			reason: ag.ReasonOldPrimaryNotFenced,
 			plan:   changed(blocked(threeSync, 10*s, gone(0, "node:0")), none),
 		},
+		"the primary of NONE, and a secondary that is behind": {
+			reason: ag.ReasonAutomaticFailoverOff,
+			plan: changed(blocked(threeSync, 50*s,
+				fault{what: "cast-off", who: "node:2", length: 45 * s}, gone(40*s, "node:0")), none),
+		},
 		"no write lease": {
 			reason: ag.ReasonWriteLeaseUnusable,
 			plan:   blocked(threeSync, 10*s, gone(0, "node:0"), fault{at: s, what: "no-write-lease"}),
@@ -180,8 +185,8 @@ func blockCases() map[string]blockCase {
 					at:   s,
 					what: "statement",
 					who:  "node:1",
-					other: statementPrefix +
-						" @key = N'external_cluster', @value = N'yes'; DROP AVAILABILITY GROUP [ag1]",
+					other: "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; " +
+						"DROP AVAILABILITY GROUP [ag1]",
 				}),
 		},
 		"three of five": {

@@ -38,6 +38,8 @@ type checker struct {
 	lastRemedyAt    time.Duration  // of the newest of them
 	opened          *node          // the replica on which a person has opened the last copy
 	destroyedValues map[int64]bool // acknowledged values of which a fault has destroyed the only copy
+	commands        commandTally   // that the person has run
+	harmlessForce   string         // ID of the person's newest forced failover for which no loss was announced
 	closely         closely
 	salvage         salvage
 	histories       histories
@@ -290,12 +292,12 @@ func (k *checker) onFaultsEnded() {
 	k.c.w.after(30*time.Second, k.checkWritable)
 }
 
-// checkWritable polls until the run can end. A writable group must not have paused for longer than the plan allows
-// (I5). A group that is not writable at the time limit must not be in a dead end (I3); mu is held.
+// checkWritable polls until the run can end. A healthy group must not have paused for longer than the plan allows
+// (I5). A group that is not healthy at the time limit must not be in a dead end (I3); mu is held.
 func (k *checker) checkWritable() {
 	w := k.c.w
 	schedule := k.c.faults.plan
-	if w.now() >= schedule.end && k.acceptsWrites() {
+	if w.now() >= schedule.end && k.isHealthy() {
 		if schedule.gap > 0 && k.gap > schedule.gap {
 			k.violation("I5: no acknowledgement for %s from %s on, where a single fault may cost %s",
 				k.gap.Round(10*time.Millisecond), k.gapAt.Round(10*time.Millisecond), schedule.gap)

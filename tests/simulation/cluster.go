@@ -63,6 +63,7 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 	}
 	c.check.c = c
 	c.check.tables = map[string]bool{}
+	c.check.commands = commandTally{}
 	c.check.limit = knownLimit{atRisk: map[int64]bool{}, manuallyPromoted: map[*node]bool{}}
 	c.check.healing = healing{k: &c.check, writes: map[string]stretch{}}
 	c.check.work = workExam{k: &c.check, wasted: map[string]time.Duration{}}

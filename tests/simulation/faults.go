@@ -542,7 +542,7 @@ func (i *injector) untroubled(n *node) bool {
 const patienceByHand = 10 * time.Second
 
 // sql lets a person run a batch as sa, on the server itself.
-func (i *injector) sql(n *node, batch string) {
+func (i *injector) sql(n *node, batches ...string) {
 	i.c.clients.spawn(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, patienceByHand)
 		defer cancel()
@@ -552,12 +552,15 @@ func (i *injector) sql(n *node, batch string) {
 			return
 		}
 
-		err = c.Exec(ctx, batch)
-		if e := mssql.AsError(err); e.Has(ag.MsgNotSynchronized) || e.Has(47122) {
-			n.refused.Store(true)
+		for _, batch := range batches {
+			err = c.Exec(ctx, batch)
+			if e := mssql.AsError(err); e.Has(ag.MsgNotSynchronized) || e.Has(47122) {
+				n.refused.Store(true)
+			}
+
+			i.c.w.say("person", "%s: %s: %v", n.name, batch, err)
 		}
 
-		i.c.w.say("person", "%s: %s: %v", n.name, batch, err)
 		_ = c.Close()
 	})
 }

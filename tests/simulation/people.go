@@ -257,7 +257,7 @@ func (k *checker) recordOperation(op *ag.Operation) {
 			cutOff.forced = true
 		}
 
-		if op.From != op.Target {
+		if op.From != op.Target && op.RequestID != k.harmlessForce {
 			k.chooseReplica(k.c.node(op.Target))
 		}
 

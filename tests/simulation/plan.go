@@ -50,6 +50,10 @@ type plan struct {
 	tolerant bool
 	// strict: the group must heal completely, and the run ends when it has: healing.go.
 	strict bool
+	// wholeGroup is true if a group is healthy only when every living replica follows the primary.
+	wholeGroup bool
+	// spoilScreen changes the text of status before the person reads it. Only the tests of the checker set it.
+	spoilScreen func(string) string
 	// heal is when the faults end, end when the run ends, limit when it must be writable (I3).
 	heal, end, limit time.Duration
 }
@@ -112,6 +116,8 @@ func (p plan) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
 // newPlan draws a plan of the class mixed.
 func newPlan(seed uint64) plan {
 	p := drawPlan(seed)
+	p.wholeGroup = seed > seedsBeforeWholeGroup
+
 	if seed > seedsBeforeReleased {
 		p = drawReleased(rand.New(rand.NewPCG(seed, 0x010)), p) //nolint:gosec // a schedule, no secret
 	}

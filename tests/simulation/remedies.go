@@ -3,414 +3,283 @@
 package simulation
 
 import (
-	"regexp"
+	"cmp"
+	"fmt"
+	"slices"
 	"strings"
-	"time"
-
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// What a person does about a block. Each remedy is parsed from the text that users see, and is applied only if
-// that text names it. Everything here runs with mu held.
+// The person's judgment: which of the offered commands to run. The person knows which machines are really gone and
+// prefers what loses nothing, but never makes up a command. Everything here runs with mu held.
 
-// step is one action of the person. If do is nil, the advice does not name the remedy.
-type step struct {
-	what string
-	// command is a part of the command that status must show for it. It is empty if the block's message has the
-	// command, or if there is none.
-	command string
-	do      func()
-}
-
+// remedy is a kind of command.
 type remedy struct {
-	parse func(*checker, advice) step
-	// appliesToEachBlock is true if the remedy is applied for all blocks that name it, not only for the first.
-	appliesToEachBlock bool
+	// fits reports whether the offer is of this kind, and is right for the block in the present state.
+	fits func(*checker, ag.Block, offer) bool
+	// runsAll is true if the person runs every offer that fits. Otherwise the offers are alternatives.
+	runsAll bool
 }
 
 // remedies returns the remedies in the order in which the person tries them.
 func remedies() []remedy {
 	return []remedy{
-		{parse: unpauseGroup},
-		{parse: resumeOrRebuild, appliesToEachBlock: true},
-		{parse: typeStatement},
-		{parse: forceFailover},
-		{parse: failOver},
-		{parse: taintNode},
-		{parse: startEmpty},
-		{parse: rebuildReplica, appliesToEachBlock: true},
-		{parse: dropCopy, appliesToEachBlock: true},
-		{parse: allowReseed},
-		{parse: lowerDurability},
-		{parse: openCopy},
+		{fits: shouldEndPause},
+		{fits: shouldRebuild, runsAll: true},
+		{fits: shouldResumeCopy, runsAll: true},
+		{fits: shouldPromoteWithStatement},
+		{fits: shouldFailOver},
+		{fits: shouldTaintNode},
+		{fits: shouldForceFailover},
+		{fits: shouldStartEmpty},
+		{fits: shouldDropCopy, runsAll: true},
+		{fits: shouldAllowReseed},
+		{fits: shouldLowerDurability, runsAll: true},
+		{fits: shouldOpenLastCopy},
 	}
 }
 
-func unpauseGroup(k *checker, a advice) step {
-	if a.block.Reason != ag.ReasonPaused || !strings.Contains(a.runbook, "kubectl mssql resume NAME") {
-		return step{}
+// chooseStep returns the commands that the person runs next because of these blocks, or none.
+func (k *checker) chooseStep(blocks []ag.Block) []offer {
+	if len(blocks) == 0 {
+		return nil
 	}
 
-	return step{
-		what:    "resumes the group",
-		command: "kubectl mssql resume " + groupName,
-		do:      func() { k.c.api.annotate(v1alpha1.AnnotationPaused, "false") },
-	}
-}
-
-// resumeOrRebuild resumes a suspended copy, on the primary first if the advice says so. Commits that only this copy
-// holds were abandoned with the failover request. A copy that is still suspended afterwards is rebuilt.
-func resumeOrRebuild(k *checker, advised advice) step {
-	primary := k.c.primary()
-
-	replica := k.c.node(advised.block.Replica)
-	isAdvised := advised.block.Reason == ag.ReasonCopySuspended && strings.Contains(advised.runbook, "SET HADR RESUME")
-	if primary == nil || replica == nil || !isAdvised {
-		return step{}
+	screen, err := k.statusScreen()
+	if err != nil {
+		k.violation("status cannot be printed: %v", err)
+		return nil
 	}
 
-	if s := k.reinitStep(advised); replica.resumed && s.do != nil {
-		return s
-	}
+	step, err := k.chooseOnScreen(blocks, screen)
 
-	runOn := replica
-	batch := ""
-
-	if strings.Contains(advised.message, "resume it on "+primary.name+" first") {
-		runOn = primary
-	}
-
-	for _, name := range k.c.topology.databases() {
-		if strings.Contains(advised.message, "RESUME does nothing there before SUSPEND") {
-			batch += "ALTER DATABASE [" + name + "] SET HADR SUSPEND; "
-		}
-
-		batch += "ALTER DATABASE [" + name + "] SET HADR RESUME; "
-	}
-
-	// The person also tries RESUME where it cannot help yet, and where status therefore does not suggest it.
-	command := "-Q 'ALTER DATABASE"
-	if strings.Contains(advised.message, "before it is ONLINE") || strings.Contains(advised.message, "certificate") {
-		command = ""
-	}
-
-	return step{
-		what:    "resumes the copies of " + replica.name,
-		command: command,
-		do: func() {
-			replica.resumed = true
-			k.abandonCopy(replica)
-			k.c.faults.sql(runOn, batch)
-		},
-	}
-}
-
-func rebuildReplica(k *checker, a advice) step {
-	if a.block.Reason == ag.ReasonCopySuspended {
-		return step{}
-	}
-
-	return k.reinitStep(a)
-}
-
-var reinitCommand = regexp.MustCompile(`kubectl mssql reinit \S+ ([\w-]+)`)
-
-// reinitStep returns the step that rebuilds the replica named by a reinit command in the advice.
-func (k *checker) reinitStep(advised advice) step {
-	replica := k.findNamedReplica(reinitCommand, advised.message)
-	if replica == nil {
-		return step{}
-	}
-
-	return step{
-		what: "rebuilds " + replica.name,
-		do: func() {
-			replica.blank()
-			replica.lost = false // it gets its copies again
-		},
-	}
-}
-
-// findNamedReplica returns the replica that a command in this text names, or nil.
-func (k *checker) findNamedReplica(command *regexp.Regexp, text string) *node {
-	if m := command.FindStringSubmatch(text); m != nil {
-		return k.c.node(m[1])
+	switch {
+	case err != nil:
+		k.violation("status leads to a command that cannot be run: %v\n%s", err, screen)
+	case len(step) > 0 && strings.Contains(screen, "Nothing to do"):
+		k.violation("the person has to run %s, but status says that there is nothing to do:\n%s", step[0].line, screen)
+	default:
+		return step
 	}
 
 	return nil
 }
 
-// statementPrefix begins the statements that a block tells a person to run.
-const statementPrefix = "EXEC sp_set_session_context"
-
-var ifRefused = regexp.MustCompile(
-	`If SQL Server refuses that \(Msg 41142 or 47122\), you can accept the loss .* replace (\w+) with (\w+)`,
-)
-
-// typeStatement runs the T-SQL that a block's message contains, and accepts the losses that the message announces.
-func typeStatement(k *checker, advised advice) step {
-	text := advised.block.Message
-
-	replica := k.c.node(advised.block.Replica)
-	i := strings.Index(text, statementPrefix)
-	if i < 0 || replica == nil {
-		return step{}
+// chooseOnScreen chooses among the commands of a screen. If none fits, it tries the runbooks that the screen names.
+func (k *checker) chooseOnScreen(blocks []ag.Block, screen string) ([]offer, error) {
+	offers, err := readScreen(screen)
+	if err != nil {
+		return nil, err
 	}
 
-	return step{
-		what: "runs the statement on " + replica.name,
-		do: func() {
-			k.c.faults.handed = true
-			if strings.Contains(text, "what only the missing one has acknowledged is lost") {
-				k.acceptLossOfGoneReplicas()
-			}
+	step := k.chooseAmong(blocks, offers)
+	for _, o := range offers {
+		if len(step) > 0 || o.verb != "explain" || !slices.ContainsFunc(blocks, o.isAbout) {
+			continue
+		}
 
-			if strings.Contains(text, "the commits that were given up then return") {
-				k.histories.chooseHistoryOf(replica)
-			}
+		ofRunbook, err := readRunbook(o)
+		if err != nil {
+			return nil, err
+		}
 
-			if strings.Contains(text, "which that has left behind") {
-				k.chooseReplica(replica) // one side of a forced failover is chosen
-			}
-
-			batch := text[i:]
-			if match := ifRefused.FindStringSubmatch(text); match != nil && replica.refused.Load() {
-				k.chooseReplica(replica)
-				batch = strings.Replace(batch, match[1], match[2], 1)
-			}
-
-			k.c.faults.sql(replica, batch)
-		},
+		step = k.chooseAmong(blocks, ofRunbook)
 	}
+
+	return step, nil
 }
 
-var forceCommand = regexp.MustCompile(
-	`kubectl mssql failover ` + groupName + ` -n ` + namespace + ` --to (\S+) --allow-data-loss=unlimited`,
-)
+// chooseAmong returns the offers of the first remedy that fits. Of alternatives it takes the one that loses least.
+func (k *checker) chooseAmong(blocks []ag.Block, offers []offer) []offer {
+	offers = slices.Clone(offers)
+	slices.SortStableFunc(offers, func(a, b offer) int { return cmp.Compare(k.expectedLoss(a), k.expectedLoss(b)) })
 
-// forceFailover requests a failover with data loss to the replica that the advice names.
-func forceFailover(k *checker, advised advice) step {
-	var replica *node
-	for _, match := range forceCommand.FindAllStringSubmatch(advised.message, -1) {
-		if replica == nil || replica.gone { // a later command is for a replica that does not come back
-			replica = k.c.node(match[1])
+	for _, r := range remedies() {
+		var step []offer
+
+		for _, o := range offers {
+			isRepeated := slices.ContainsFunc(step, func(chosen offer) bool { return chosen.meaning() == o.meaning() })
+			if len(step) > 0 && !r.runsAll && !isRepeated {
+				continue
+			}
+
+			if k.followsBlock(blocks, r, o) && !isRepeated {
+				step = append(step, o)
+			}
+		}
+
+		if len(step) > 0 {
+			return step
 		}
 	}
 
-	command := ""
-	if strings.Contains(advised.runbook,
-		"accept any loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited") {
-		replica = k.c.node(advised.block.Replica)
-		command = "--to " + advised.block.Replica + " --allow-data-loss=unlimited"
-	}
-
-	if replica == nil || strings.Contains(advised.message, ": correct that first") {
-		return step{}
-	}
-
-	return step{
-		what:    "forces a failover to " + replica.name,
-		command: command,
-		do: func() {
-			if !k.c.faults.plan.people.drawn {
-				k.lossAcceptedFor = nil
-			}
-
-			k.chooseReplica(replica)
-			k.requestFailover(v1alpha1.Request{Target: replica.name, AllowDataLoss: true})
-		},
-	}
+	return nil
 }
 
-// failOver requests a failover if the primary cannot come back. A primary that is back must be promoted
-// again without a person.
-func failOver(k *checker, advised advice) step {
-	replica := k.c.node(advised.block.Replica)
-	isIntact := replica != nil && !replica.gone && !replica.lost
+// followsBlock reports whether the offer is a fitting remedy for one of the blocks, and names those in the trace.
+func (k *checker) followsBlock(blocks []ag.Block, r remedy, o offer) bool {
+	follows := false
 
-	mustHealAlone := isIntact && !k.manuallyForced && !k.recordLost
-	isAdvised := strings.HasSuffix(advised.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace)
-	if mustHealAlone || !isAdvised {
-		return step{}
+	for _, block := range blocks {
+		if o.isAbout(block) && r.fits(k, block, o) {
+			k.c.w.say("PERSON", "%s%s: %s", followsPrefix, block.Reason, block.Message)
+			follows = true
+		}
 	}
 
-	return step{what: "requests a failover", do: func() { k.requestFailover(v1alpha1.Request{}) }}
+	return follows
 }
 
-func (k *checker) requestFailover(q v1alpha1.Request) {
-	q.ID = k.requestID()
-	q.Kind = v1alpha1.RequestFailover
-	q.By = "somebody"
-	k.c.api.annotate(v1alpha1.AnnotationRequest, q.String())
+// expectedLoss returns how many acknowledged commits a forced failover would lose, and 0 for other commands.
+func (k *checker) expectedLoss(o offer) int {
+	if target := k.livingReplicaOf(o); target != nil && o.isForcedFailover() {
+		return k.countLackingCommits(target)
+	}
+
+	return 0
 }
 
-func taintNode(k *checker, advised advice) step {
-	replica := k.c.node(advised.block.Replica)
+func (c command) isForcedFailover() bool { return c.flag("allow-data-loss") != "" }
 
-	isGoneAndUntainted := replica != nil && replica.gone && len(k.c.api.nodes[replica.name].Spec.Taints) == 0
-	isAdvised := strings.Contains(advised.runbook, "kubectl taint node NODE "+corev1.TaintNodeOutOfService)
-	if !isGoneAndUntainted || !isAdvised {
-		return step{}
+// livingReplicaOf returns the replica that a command acts on, or nil if there is none or its machine is gone.
+func (k *checker) livingReplicaOf(o offer) *node {
+	if replica := k.c.node(o.replicaName()); replica != nil && !replica.gone {
+		return replica
 	}
 
-	return step{
-		what:    "taints the node of " + replica.name,
-		command: corev1.TaintNodeOutOfService,
-		do: func() {
-			k.c.api.tainted.Store(true)
-			k.c.api.changeNode(replica.name, func(o *corev1.Node) {
-				o.Spec.Taints = []corev1.Taint{{
-					Key:    corev1.TaintNodeOutOfService,
-					Value:  "nodeshutdown",
-					Effect: corev1.TaintEffectNoExecute,
-				}}
-			})
-		},
-	}
+	return nil
 }
 
-// startEmpty replaces a machine that is gone by one with an empty volume.
-func startEmpty(k *checker, advised advice) step {
-	replica := k.c.node(advised.block.Replica)
-	if replica == nil || !replica.gone || !strings.Contains(advised.message, "start it with an empty one") {
-		return step{}
-	}
-
-	return step{
-		what: "starts " + replica.name + " with an empty volume",
-		do: func() {
-			k.acceptLossOfGoneReplicas()
-			replica.gone = false
-			replica.powerOn()
-			k.c.w.after(6*time.Second+time.Millisecond, replica.blank) // its container has begun, its server has not
-		},
-	}
+// namesGoneReplica reports whether a command acts on a replica whose machine never returns.
+func (k *checker) namesGoneReplica(o offer) bool {
+	replica := k.c.node(o.replicaName())
+	return replica != nil && replica.gone
 }
 
-var dropStatement = regexp.MustCompile(`run there: (DROP DATABASE \[\w+\])`)
-
-func dropCopy(k *checker, advised advice) step {
-	match := dropStatement.FindStringSubmatch(advised.message)
-	replica := k.c.node(advised.block.Replica)
-	if match == nil || replica == nil {
-		return step{}
-	}
-
-	return step{
-		what: "runs " + match[1] + " on " + replica.name,
-		do: func() {
-			k.abandonCopy(replica)
-
-			batch := match[1]
-			if strings.Contains(advised.message, "pause your log backups") {
-				batch = "EXEC mssqlsim.fault @kind = N'logtaken', @on = N'0'; " + batch
-			}
-
-			k.c.faults.sql(replica, batch)
-		},
-	}
+// wasRefused reports whether the operator has refused the request of the person's last step.
+func (k *checker) wasRefused() bool {
+	answer := k.c.api.group.Status.LastRequest
+	return answer != nil && answer.ID == k.requestID() && answer.Result == v1alpha1.RequestRefused
 }
 
-var (
-	copyOutside      = regexp.MustCompile(`no replica can be forced now, but (\S+) has a copy of (\w+)`)
-	explainCommand   = regexp.MustCompile(`kubectl mssql explain (\w+)`)
-	recoverStatement = regexp.MustCompile(`--replica REPLICA -Q "(RESTORE [^"]+)"`)
-)
-
-// openCopy saves the data of a group that has no replica left to promote.
-func openCopy(k *checker, advised advice) step {
-	found := copyOutside.FindStringSubmatch(advised.message)
-	explain := explainCommand.FindStringSubmatch(advised.message)
-	if found == nil || explain == nil || k.opened != nil || !k.hasNoCandidateLeft() {
-		return step{}
-	}
-
-	e, _ := reasons.Find(explain[1])
-
-	match := recoverStatement.FindStringSubmatch(strings.Join(e.Do, "\n"))
-	if match == nil {
-		return step{}
-	}
-
-	return step{
-		what: "opens the copy on " + found[1],
-		do: func() {
-			k.opened = k.c.node(found[1])
-			k.c.faults.sql(k.opened, strings.Replace(match[1], "[DB]", "["+found[2]+"]", 1))
-		},
-	}
+func shouldEndPause(_ *checker, block ag.Block, o offer) bool {
+	return o.verb == "resume" && block.Reason == ag.ReasonPaused
 }
 
-// allowReseed sets automaticReseed for a copy that is beyond repair. All other copies must recover without it.
-func allowReseed(k *checker, advised advice) step {
-	replica := k.c.node(advised.block.Replica)
-	isBeyondRepair := replica != nil && (replica.lost || k.isRequiredButBehindLog(replica))
-	if !isBeyondRepair ||
-		k.c.api.group.Spec.AutomaticReseed ||
-		!strings.Contains(advised.message, "set spec.automaticReseed") {
-		return step{}
+// shouldRebuild holds if the plugin would not refuse the reinit, and the primary has every acknowledged commit. A
+// suspended copy is resumed first.
+func shouldRebuild(k *checker, block ag.Block, o offer) bool {
+	replica := k.livingReplicaOf(o)
+	if o.verb != "reinit" || replica == nil || replica.name != block.Replica {
+		return false
 	}
 
-	return step{
-		what: "sets automaticReseed",
-		do: func() {
-			k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) { s.AutomaticReseed = true })
-		},
-	}
+	primary := k.c.primary()
+	hasCompleteSource := primary != nil && primary != replica && k.countLackingCommits(primary) == 0
+
+	return hasCompleteSource && (replica.resumed || block.Reason != ag.ReasonCopySuspended)
 }
 
-// lowerDurability lowers the durability of a group that has too few secondaries left. Those that are left
-// must recover without it.
-func lowerDurability(k *checker, advised advice) step {
+func shouldResumeCopy(k *checker, block ag.Block, o offer) bool {
+	isResume := block.Reason == ag.ReasonCopySuspended && o.runsStatement("SET HADR RESUME")
+	return isResume && k.livingReplicaOf(o) != nil && k.c.primary() != nil
+}
+
+// shouldPromoteWithStatement holds for the forced form only when the server has refused the other.
+func shouldPromoteWithStatement(k *checker, _ ag.Block, o offer) bool {
+	replica := k.livingReplicaOf(o)
+	if replica == nil || !o.runsStatement("FAILOVER") {
+		return false
+	}
+
+	return o.runsStatement("FORCE_FAILOVER") == replica.refused.Load()
+}
+
+// shouldFailOver holds for a failover without loss, if the primary cannot come back. A primary that is back must be
+// promoted again without a person.
+func shouldFailOver(k *checker, block ag.Block, o offer) bool {
+	if o.verb != "failover" || o.isForcedFailover() || o.flag("dry-run") != "" || k.wasRefused() {
+		return false
+	}
+
+	lastPrimary := k.c.node(cmp.Or(block.Replica, k.healing.record.Holder.Replica))
+	isIntact := lastPrimary != nil && !lastPrimary.gone && !lastPrimary.lost
+
+	return !isIntact || k.manuallyForced || k.recordLost
+}
+
+func shouldTaintNode(k *checker, _ ag.Block, o offer) bool {
+	return o.verb == "kubectl taint" && k.namesGoneReplica(o) && len(k.c.api.nodes[o.replicaName()].Spec.Taints) == 0
+}
+
+// shouldForceFailover holds if the operator itself names the target, or has just refused a failover without loss.
+func shouldForceFailover(k *checker, block ag.Block, o offer) bool {
+	if !o.isForcedFailover() || k.livingReplicaOf(o) == nil || strings.Contains(block.Message, ": correct that first") {
+		return false
+	}
+
+	return k.wasRefused() || slices.Contains(advice.ForceTargets(block.Message+"\n"+o.line), o.replicaName())
+}
+
+func shouldStartEmpty(k *checker, _ ag.Block, o offer) bool {
+	return o.verb == "kubectl delete" && k.namesGoneReplica(o)
+}
+
+func shouldDropCopy(k *checker, block ag.Block, o offer) bool {
+	return block.Reason == ag.ReasonCopyInTheWay && o.runsStatement("DROP DATABASE") && k.livingReplicaOf(o) != nil
+}
+
+// shouldAllowReseed holds for a copy that is beyond repair. All other copies must recover without automaticReseed.
+func shouldAllowReseed(k *checker, block ag.Block, o offer) bool {
+	replica := k.c.node(block.Replica)
+	if replica == nil || !strings.Contains(o.flag("patch"), "automaticReseed") {
+		return false
+	}
+
+	return replica.lost || k.isRequiredButBehindLog(replica)
+}
+
+// shouldLowerDurability holds if too few secondaries are left. Those that are left must recover without it.
+func shouldLowerDurability(k *checker, block ag.Block, o offer) bool {
+	required, left := k.countRequiredAndLeftSecondaries()
+	if block.Reason != ag.ReasonCommitsWait || left >= required {
+		return false
+	}
+
+	patch := o.flag("patch")
+	restartsReplicas := o.verb == "kubectl delete" && o.flags.Arg(0) == "pod"
+
+	return restartsReplicas ||
+		strings.Contains(patch, `"durability"`) ||
+		strings.Contains(patch, fmt.Sprintf(`"requiredSynchronizedSecondariesToCommit":%d`, left))
+}
+
+// countRequiredAndLeftSecondaries returns for how many secondaries the spec makes commits wait, and how many
+// synchronous secondaries have a machine.
+func (k *checker) countRequiredAndLeftSecondaries() (required, left int) {
 	spec := k.c.api.group.Spec
 	all := k.c.topology.synchronousReplicas()
 
-	required := 0
-	left := all - 1
-	if replica := spec.RequiredSynchronizedSecondariesToCommit; replica != nil {
-		required = int(*replica)
+	if explicit := spec.RequiredSynchronizedSecondariesToCommit; explicit != nil {
+		required = int(*explicit)
 	} else if spec.Durability == v1alpha1.DurabilityRequired {
 		required = max(1, all/2)
 	}
 
+	left = all - 1
 	for _, replica := range k.c.nodes {
 		if replica.gone && k.c.topology.modes[replica.index] == synchronous {
 			left--
 		}
 	}
 
-	if left >= required || !strings.Contains(advised.runbook, "set spec.durability: Preferred") {
-		return step{}
-	}
+	return required, left
+}
 
-	if k.c.topology.none && strings.Contains(advised.runbook, "With clusterType NONE only the second works") {
-		return step{
-			what: "lowers the number of required secondaries",
-			do: func() {
-				k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
-					s.RequiredSynchronizedSecondariesToCommit = new(int32(left))
-				}) //nolint:gosec // a few replicas
-			},
-		}
-	}
-
-	return step{
-		what: "lowers the durability",
-		do: func() {
-			k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
-				s.Durability = v1alpha1.DurabilityPreferred
-				s.RequiredSynchronizedSecondariesToCommit = nil
-			})
-
-			for _, replica := range k.c.nodes {
-				if replica.alive() && strings.Contains(advised.runbook, "kubectl delete pod REPLICA") {
-					replica.deletePod()
-				}
-			}
-		},
-	}
+// shouldOpenLastCopy holds for a group that has no replica left to promote.
+func shouldOpenLastCopy(k *checker, _ ag.Block, o offer) bool {
+	return o.runsStatement("WITH RECOVERY") && k.livingReplicaOf(o) != nil && k.opened == nil && k.hasNoCandidateLeft()
 }

@@ -28,6 +28,7 @@ type result struct {
 	commits    int
 	promotions int
 	forced     forcedTally
+	commands   commandTally
 	gap        time.Duration
 	lease      *coordinationv1.Lease                     // at the end
 	status     v1alpha1.SQLServerAvailabilityGroupStatus // at the end
@@ -135,6 +136,7 @@ func runPlan(w *world, p plan, o config.Options) result {
 	r.violations = c.check.violations
 	r.limits = c.check.limit.met
 	r.forced = c.check.histories.tally
+	r.commands = c.check.commands
 	r.commits = c.check.commits
 	r.promotions = c.check.promotions
 	r.gap = c.check.gap

@@ -3,6 +3,8 @@
 package simulation
 
 import (
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,45 +18,127 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The person of the simulation reads blocks and runbooks. A real one sees only what status prints, so each step is
-// checked against that text. The check works on copies, draws nothing and takes no time, so it changes no schedule.
+// What the person reads: the text of status, and the runbooks that it points to. Reading works on copies, draws
+// nothing and takes no time, so it changes no schedule.
 
-// checkScreen reports a violation unless status shows the block that the person is about to act on, with a command;
-// mu is held.
-func (k *checker) checkScreen(block ag.Block, next step) {
-	screen, err := k.statusScreen()
-	if err != nil {
-		k.violation("status cannot be printed: %v", err)
-		return
-	}
+// offer is a command in its place on the screen or in a runbook.
+type offer struct {
+	command
 
-	if flaw := findScreenFlaw(screen, block, next.command); flaw != "" {
-		k.violation("the person %s because of %s, but status %s:\n%s", next.what, block.Reason, flaw, screen)
-	}
+	// intro is the text of its paragraph before the command, which says when to run it and what it loses.
+	intro string
+	// background is the text that the paragraph refers to, such as why a failover is blocked.
+	background string
+	// isFromRunbook is true if the person had to run explain to find it.
+	isFromRunbook bool
 }
 
-// findScreenFlaw says what a screen lacks to lead a person from a block to a command, or returns "". command is a
-// part of the command that the person needs, if the block's message does not have it.
-func findScreenFlaw(screen string, block ag.Block, command string) string {
-	cause := block.Message
+// The titles of the sections of status that refer to each other.
+const (
+	refusalsTitle   = "Why failover is blocked"
+	candidatesTitle = "Failover candidates"
+	adviceTitle     = "What you can do"
+)
+
+// readScreen returns the commands that have a line of their own. One within a sentence cannot be pasted, and does not
+// count. It returns an error if the plugin would reject a command, or if it is for another group.
+func readScreen(screen string) ([]offer, error) {
+	var offers []offer
+	var title, paragraph, refusals string
+
+	for line := range strings.Lines(screen) {
+		switch {
+		case !strings.HasPrefix(line, " "):
+			title = line
+		case !strings.HasPrefix(line, "   "):
+			paragraph = ""
+		}
+
+		if strings.HasPrefix(title, refusalsTitle) || strings.HasPrefix(title, candidatesTitle) {
+			refusals += line
+		}
+
+		text := strings.TrimSpace(line)
+		if !strings.HasPrefix(text, "kubectl ") {
+			paragraph += text + "\n"
+			continue
+		}
+
+		parsed, err := parseCommand(text)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", text, err)
+		}
+
+		found := offer{command: parsed, intro: paragraph}
+		if strings.HasPrefix(title, adviceTitle) || strings.Contains(paragraph, ": see above") {
+			found.background = refusals
+		}
+
+		offers = append(offers, found)
+	}
+
+	return offers, nil
+}
+
+// isAbout reports whether the offer is shown together with the cause of this block.
+func (o offer) isAbout(block ag.Block) bool {
+	return strings.Contains(o.intro+o.background, causeOf(block))
+}
+
+// causeOf returns the text with which status reports a block, up to its first command.
+func causeOf(block ag.Block) string {
 	if block.Reason == ag.ReasonPaused {
-		cause = "reconciliation is paused" // the plugin has its own sentence, with who has paused the group
+		return "reconciliation is paused" // the plugin has its own sentence, with who has paused the group
 	}
 
-	isCommand := func(line string) bool { return strings.HasPrefix(strings.TrimSpace(line), "kubectl ") }
+	cause, _, _ := strings.Cut(block.Message, ": kubectl ")
 
-	switch {
-	case !strings.Contains(screen, cause):
-		return "does not show the cause"
-	case !slices.ContainsFunc(strings.Split(screen, "\n"), isCommand):
-		return "shows no command"
-	case !strings.Contains(screen, command):
-		return "does not show the command " + command
-	case strings.Contains(screen, "Nothing to do"):
-		return "says that there is nothing to do"
+	return cause
+}
+
+// says reports whether the text before the command has one of the phrases.
+func (o offer) says(phrases ...string) bool {
+	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(o.intro, phrase) })
+}
+
+var (
+	copyOutsideGroup = regexp.MustCompile(`no replica can be forced now, but (\S+) has a copy of (\w+)`)
+	runbookCommand   = regexp.MustCompile(`(?:^ *|: )(kubectl .*)`)
+	placeholder      = regexp.MustCompile(`\b(NAME|NEW|NODE|REPLICA|PRIMARY|SIZE|DB)\b`)
+)
+
+// readRunbook runs an offer of explain, and returns the commands of the runbook. It fills in the placeholders whose
+// values the screen has given, and leaves out the commands that have others.
+func readRunbook(explain offer) ([]offer, error) {
+	runbook, err := explain.printRunbook()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", explain.line, err)
 	}
 
-	return ""
+	background := explain.intro + explain.background
+
+	values := []string{" NAME", " " + groupName + " -n " + namespace}
+	if found := copyOutsideGroup.FindStringSubmatch(background); found != nil {
+		values = append(values, "--replica REPLICA", "--replica "+found[1], "[DB]", "["+found[2]+"]")
+	}
+
+	var offers []offer
+	for line := range strings.Lines(strings.NewReplacer(values...).Replace(runbook)) {
+		match := runbookCommand.FindStringSubmatch(line)
+		if match == nil || placeholder.MatchString(match[1]) {
+			continue
+		}
+
+		parsed, err := parseCommand(match[1])
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", match[1], err)
+		}
+
+		intro, _, _ := strings.Cut(line, match[1])
+		offers = append(offers, offer{command: parsed, intro: intro, background: background, isFromRunbook: true})
+	}
+
+	return offers, nil
 }
 
 // statusScreen returns what the plugin prints for the status that the operator derives from the newest pass of the
@@ -76,5 +160,10 @@ func (k *checker) statusScreen() (string, error) {
 	self := cmdline.Program{Name: "kubectl mssql", Namespace: namespace}
 	doc := plugin.Build(plugin.Input{Group: group, CommonInput: plugin.CommonInput{Now: now, Self: self}})
 
-	return statuscmd.GroupText(doc, self, now)
+	screen, err := statuscmd.GroupText(doc, self, now)
+	if spoil := k.c.faults.plan.spoilScreen; spoil != nil {
+		screen = spoil(screen)
+	}
+
+	return screen, err
 }

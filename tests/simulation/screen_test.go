@@ -3,24 +3,122 @@
 package simulation
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/google/go-cmp/cmp"
 )
 
-func TestAScreenMustLeadFromTheBlockToACommand(t *testing.T) {
+// Each schedule heals with the real screen, and fails with one that is spoiled.
+func TestASpoiledScreenFailsTheRun(t *testing.T) {
 	t.Parallel()
 
-	block := ag.Block{Reason: ag.ReasonCopySuspended, Message: "app is suspended"}
-	for screen, want := range map[string]string{
-		"app is suspended\n  kubectl mssql sql RESUME":                      "",
-		"it catches up\n  kubectl mssql sql RESUME":                         "does not show the cause",
-		"app is suspended: RESUME it":                                       "shows no command",
-		"app is suspended\n  kubectl mssql explain":                         "does not show the command RESUME",
-		"app is suspended\n  kubectl mssql sql RESUME\nNext  Nothing to do": "says that there is nothing to do",
+	replace := func(pattern, replacement string) func(string) string {
+		return func(screen string) string { return regexp.MustCompile(pattern).ReplaceAllString(screen, replacement) }
+	}
+
+	const suspended = "a suspended copy"
+
+	cases := map[string]struct {
+		schedule string
+		spoil    func(string) string
+		want     string
+	}{
+		"no command": {
+			schedule: suspended,
+			spoil:    replace(`(?m)^ *kubectl mssql sql .*$`, ""),
+			want:     "status has no command that helps",
+		},
+		"a command within a sentence": {
+			schedule: suspended,
+			spoil:    replace(`:\s+kubectl mssql sql`, ": kubectl mssql sql"),
+			want:     "status has no command that helps",
+		},
+		"the wrong replica": {
+			schedule: "Lease and primary of two",
+			spoil:    replace(`--to ag1-1`, "--to ag1-0"),
+			want:     "status has no command that helps",
+		},
+		"no cause": {
+			schedule: suspended,
+			spoil:    replace(`database app is suspended`, "it catches up"),
+			want:     "status has no command that helps",
+		},
+		"an unknown flag": {
+			schedule: suspended,
+			spoil:    replace(`--replica`, "--on"),
+			want:     "unknown flag: --on",
+		},
+		"another namespace": {
+			schedule: suspended,
+			spoil:    replace(`-n ns`, "-n default"),
+			want:     "it is for another",
+		},
+		"nothing to do": {
+			schedule: suspended,
+			spoil:    replace(`$`, "Next  Nothing to do."),
+			want:     "status says that there is nothing to do",
+		},
+		"a loss that is not announced": {
+			schedule: "a primary that wrote alone",
+			spoil:    replace(`and accept data loss|\(what it lacks is lost\)`, ""),
+			want:     "I2: ag1-1 became PRIMARY without",
+		},
+		"a loss that another replica avoids": {
+			schedule: "the primary of NONE, and a secondary that is behind",
+			spoil:    replace(`--to ag1-1 --allow-data-loss`, "--to ag1-2 --allow-data-loss"),
+			want:     "and ag1-1 has all",
+		},
+	}
+
+	o := passwords(t)
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			p := blockCases()[c.schedule].plan
+			p.limit = p.heal + adviceInterval // the person looks once
+			p.spoilScreen = c.spoil
+
+			r := simulate(t, p, o, false)
+			if !strings.Contains(strings.Join(r.violations, "\n"), c.want) {
+				t.Errorf("want a violation with %q\n%s", c.want, r.text())
+			}
+		})
+	}
+}
+
+func TestThePersonRunsWhatTheScreenPrints(t *testing.T) {
+	t.Parallel()
+
+	r := simulate(t, blockCases()["a suspended copy"].plan, passwords(t), false)
+	if r.failed() {
+		t.Fatal(r.text())
+	}
+
+	if got, want := r.commands.String(), "commands from the screen: 1 sql"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestWordsAreSplitAsByAShell(t *testing.T) {
+	t.Parallel()
+
+	for line, want := range map[string][]string{
+		`a  'b c' "d 'e'" f\ g`: {"a", "b c", "d 'e'", "f g"},
+		`-Q 'N'\''x'\''; [y]'`:  {"-Q", "N'x'; [y]"},
+		`a '' b`:                {"a", "", "b"},
+		`a 'b`:                  nil,
+		`a b\`:                  nil,
+		`a; b`:                  nil,
+		`a (what it loses)`:     nil,
+		`a "$HOME"`:             nil,
+		`DROP DATABASE [app]`:   nil,
 	} {
-		if got := findScreenFlaw(screen, block, "RESUME"); got != want {
-			t.Errorf("%q: got %q, want %q", screen, got, want)
+		got, err := splitWords(line)
+		if diff := cmp.Diff(want, got); diff != "" || (err != nil) != (want == nil) {
+			t.Errorf("%s: error %v, words (-want +got):\n%s", line, err, diff)
 		}
 	}
 }

@@ -250,6 +250,7 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 	var exams examResults
 	var rests restTally
 	var forced forcedTally
+	commands := commandTally{}
 	digests := map[uint64]string{}
 	t.Run(b.class.name, func(t *testing.T) {
 		for i := range runtime.GOMAXPROCS(0) {
@@ -264,6 +265,7 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 					exams.add(r.exam)
 					rests.add(r.rests)
 					forced.add(r.forced)
+					commands.add(r.commands)
 
 					digests[r.seed] = r.summary()
 					if b.tracing {
@@ -298,6 +300,10 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 
 	if forced.schedules > 0 {
 		fmt.Println(&forced)
+	}
+
+	if len(commands) > 0 {
+		fmt.Println(commands)
 	}
 
 	if rests.passes > 0 {

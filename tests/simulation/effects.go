@@ -1,0 +1,310 @@
+//go:build linux
+
+package simulation
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+// What the person's commands do to the cluster, and which losses the checker then accepts: only those that the text
+// before the command has announced. Everything here runs with mu held.
+
+// effects has, for each verb, what a command does. The function returns an error if the command is wrong.
+func effects() map[string]func(*checker, offer) error {
+	return map[string]func(*checker, offer) error{
+		"resume":         (*checker).endPause,
+		"sql":            (*checker).runStatements,
+		"failover":       (*checker).requestFailover,
+		"reinit":         (*checker).rebuildReplica,
+		"kubectl taint":  (*checker).taintNode,
+		"kubectl patch":  (*checker).patchSpec,
+		"kubectl delete": (*checker).deleteObjects,
+	}
+}
+
+// runStep runs the commands of one step of the person.
+func (k *checker) runStep(step []offer) {
+	for _, o := range step {
+		k.c.w.fact("PERSON", "runs %s", o.line)
+		k.commands.count(o)
+
+		if err := effects()[o.verb](k, o); err != nil {
+			k.violation("status suggests %s, but %v. It says:\n%s", o.line, err, o.intro)
+		}
+	}
+}
+
+func (k *checker) endPause(offer) error {
+	k.c.api.annotate(v1alpha1.AnnotationPaused, "false")
+	return nil
+}
+
+// announcesDiscard reports whether the text warns that the command discards what only the replica's copy has.
+func (o offer) announcesDiscard() bool {
+	return o.says("need nothing", "nothing on it is needed", "nothing in it is needed", "discards what the primary",
+		"When the primary has the data that you want")
+}
+
+func (k *checker) runStatements(o offer) error {
+	replica := k.c.node(o.replicaName())
+	batches := o.batches()
+
+	switch {
+	case o.runsStatement("FAILOVER"):
+		k.c.faults.handed = true
+		k.acceptAnnouncedPromotion(o, replica)
+	case o.runsStatement("SET HADR RESUME"):
+		replica.resumed = true
+	case o.runsStatement("WITH RECOVERY"):
+		k.opened = replica
+	}
+
+	if o.announcesDiscard() {
+		k.abandonCopy(replica)
+	}
+
+	if o.says("pause your log backups") {
+		// The backups are those of other software, which this switch of the simulated server stands for.
+		batches = append([]string{"EXEC mssqlsim.fault @kind = N'logtaken', @on = N'0'"}, batches...)
+	}
+
+	k.c.faults.sql(replica, batches...)
+
+	return nil
+}
+
+// acceptAnnouncedPromotion accepts what the text says that a promotion in T-SQL loses or brings back.
+func (k *checker) acceptAnnouncedPromotion(o offer, replica *node) {
+	if o.says("what only the missing one has acknowledged is lost") {
+		k.acceptLossOfGoneReplicas()
+	}
+
+	if o.says("the commits that were given up then return") {
+		k.histories.chooseHistoryOf(replica)
+	}
+
+	// The first phrase lets the person choose one side of a forced failover.
+	if o.says("which that has left behind", "accept the loss of all that "+replica.name+" lacks") {
+		k.chooseReplica(replica)
+	}
+}
+
+func (k *checker) requestFailover(o offer) error {
+	request := v1alpha1.Request{
+		ID:     k.requestID(),
+		Kind:   v1alpha1.RequestFailover,
+		By:     "somebody",
+		Target: o.replicaName(),
+	}
+
+	switch limit := o.flag("allow-data-loss"); limit {
+	case "":
+	case "unlimited":
+		request.AllowDataLoss = true
+		if err := k.acceptAnnouncedForce(o, k.c.node(request.Target)); err != nil {
+			return err
+		}
+	default:
+		return fmt.Errorf("the simulation knows no limit such as %s", limit)
+	}
+
+	k.c.api.annotate(v1alpha1.AnnotationRequest, request.String())
+
+	return nil
+}
+
+// acceptAnnouncedForce accepts what a forced failover loses, if the text announces a loss. It returns an error if
+// another replica could be promoted without any.
+func (k *checker) acceptAnnouncedForce(o offer, target *node) error {
+	if lacking := k.countLackingCommits(target); lacking > 0 {
+		if complete := k.findCompleteReplica(); complete != nil {
+			return fmt.Errorf("that loses %d acknowledged commits, and %s has all", lacking, complete.name)
+		}
+	}
+
+	if !k.c.faults.plan.people.drawn {
+		k.lossAcceptedFor = nil
+	}
+
+	k.histories.chooseHistoryOf(target)
+
+	if o.says("lacks is lost", " are lost", "accept data loss", "lose all that it lacks", "lose the commits") {
+		k.acceptLoss(target)
+	} else {
+		k.harmlessForce = k.requestID()
+	}
+
+	return nil
+}
+
+// countLackingCommits returns how many acknowledged commits the replica's volume does not hold.
+func (k *checker) countLackingCommits(replica *node) int {
+	held := hardenedValues(replica.disk)
+
+	lacking := 0
+	for value := range k.acked {
+		if !held[value] {
+			lacking++
+		}
+	}
+
+	return lacking
+}
+
+// findCompleteReplica returns a running replica that has all databases in the group, with every acknowledged commit.
+// It returns nil if there is none.
+func (k *checker) findCompleteReplica() *node {
+	for _, replica := range k.c.nodes {
+		if replica.alive() && k.isCandidate(replica) && k.countLackingCommits(replica) == 0 {
+			return replica
+		}
+	}
+
+	return nil
+}
+
+func (k *checker) rebuildReplica(o offer) error {
+	replica := k.c.node(o.replicaName())
+	if !o.announcesDiscard() && k.hasOnlyCopy(replica, k.salvage.lost) {
+		return errors.New("that destroys the last copy of commits that a forced failover has lost, without a warning")
+	}
+
+	replica.blank()
+	replica.lost = false // it gets its copies again
+
+	return nil
+}
+
+// hasOnlyCopy reports whether the replica's volume holds one of these values, and no other volume does.
+func (k *checker) hasOnlyCopy(replica *node, values map[int64]bool) bool {
+	own := hardenedValues(replica.disk)
+
+	for _, other := range k.c.nodes {
+		if other != replica {
+			for value := range hardenedValues(other.disk) {
+				delete(own, value)
+			}
+		}
+	}
+
+	for value := range own {
+		if values[value] {
+			return true
+		}
+	}
+
+	return false
+}
+
+func (k *checker) taintNode(o offer) error {
+	key, rest, _ := strings.Cut(o.flags.Arg(2), "=")
+
+	value, effect, hasEffect := strings.Cut(rest, ":")
+	if o.flags.Arg(0) != "node" || !hasEffect {
+		return errors.New("kubectl expects node NAME KEY=VALUE:EFFECT")
+	}
+
+	k.c.api.tainted.Store(true)
+	k.c.api.changeNode(o.replicaName(), func(node *corev1.Node) {
+		node.Spec.Taints = []corev1.Taint{{Key: key, Value: value, Effect: corev1.TaintEffect(effect)}}
+	})
+
+	return nil
+}
+
+func (k *checker) patchSpec(o offer) (err error) {
+	if strings.Join(o.args, " ") != "sqlag "+groupName || o.flag("type") != "merge" {
+		return errors.New("that is no merge patch of the group")
+	}
+
+	// Decoding into the present spec merges as the API server does, for the scalar fields that status suggests.
+	decoder := json.NewDecoder(strings.NewReader(o.flag("patch")))
+	decoder.DisallowUnknownFields()
+
+	k.c.changeSpec(func(spec *v1alpha1.SQLServerAvailabilityGroupSpec) {
+		err = decoder.Decode(&struct {
+			Spec *v1alpha1.SQLServerAvailabilityGroupSpec `json:"spec"`
+		}{Spec: spec})
+	})
+
+	return err
+}
+
+// deleteObjects deletes pods, or the volume and the pod of one replica.
+func (k *checker) deleteObjects(o offer) error {
+	if replica := k.c.node(o.replicaName()); replica != nil {
+		return k.startEmpty(o, replica)
+	}
+
+	if o.flags.Arg(0) != "pod" {
+		return errors.New("the simulation cannot delete that")
+	}
+
+	for _, name := range o.args[1:] {
+		replica := k.c.node(name)
+		if replica == nil {
+			return fmt.Errorf("there is no pod %s", name)
+		}
+
+		replica.deletePod()
+	}
+
+	return nil
+}
+
+// startEmpty replaces a machine that is gone by one with an empty volume.
+func (k *checker) startEmpty(o offer, replica *node) error {
+	if o.flags.Arg(1) != "pod/"+replica.name {
+		return errors.New("the PVC stays as long as its pod does")
+	}
+
+	if !o.says("loses the commits that only it has") {
+		return errors.New("that loses a volume without a warning")
+	}
+
+	k.acceptLossOfGoneReplicas()
+
+	replica.gone = false
+	replica.powerOn()
+	k.c.w.after(6*time.Second+time.Millisecond, replica.blank) // its container has begun, its server has not
+
+	return nil
+}
+
+// commandTally counts the person's commands by verb.
+type commandTally map[string]int
+
+func (t commandTally) count(o offer) {
+	if o.isFromRunbook {
+		t["explain"]++
+	}
+
+	if o.isForcedFailover() {
+		t["failover --allow-data-loss"]++
+	} else {
+		t[o.verb]++
+	}
+}
+
+func (t commandTally) add(other commandTally) {
+	for verb, count := range other {
+		t[verb] += count
+	}
+}
+
+func (t commandTally) String() string {
+	var counts []string
+	for _, verb := range sortedKeys(t) {
+		counts = append(counts, fmt.Sprintf("%d %s", t[verb], verb))
+	}
+
+	return "commands from the screen: " + strings.Join(counts, ", ")
+}
