@@ -8,6 +8,9 @@ import (
 // Passage is a part of a message: some text, and the command that it introduces. Command may be empty.
 type Passage struct{ Text, Command string }
 
+// CommandStart begins each command in a message.
+const CommandStart = "kubectl "
+
 // shellWord matches one argument of a command. Punctuation at its end belongs to the sentence around the command.
 const shellWord = `(?:'[^']*'|"[^"]*"|\\'|[.,]\w|[^\s'"\\().,;])+`
 

@@ -29,8 +29,8 @@ func (t *textPrinter) setCommandsApart(problem status.Problem) string {
 
 // suggestsCommand reports whether the problem is about blocks, and its message has a command.
 func (t *textPrinter) suggestsCommand(problem status.Problem) bool {
-	// Messages name databases, and whoever may create one must not be able to put a command on the screen.
-	looksLikeCommand := func(db status.Database) bool { return strings.Contains(db.Name, "kubectl ") }
+	// Messages name databases, and a login that may create one must not be able to put a command on the screen.
+	looksLikeCommand := func(db status.Database) bool { return strings.Contains(db.Name, advice.CommandStart) }
 	if len(problem.Blocks) == 0 || slices.ContainsFunc(t.doc.Databases, looksLikeCommand) {
 		return false
 	}
