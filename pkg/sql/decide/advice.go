@@ -100,7 +100,8 @@ func (v *view) forcedRecoveryAdvice() string {
 // failover to the replica that lacks the fewest commits. The text is appended to a message.
 func (v *view) lastResortAdvice() string {
 	if best := v.mostCompleteReplica(); best != nil {
-		return "; if that is not possible, force a failover" + v.forceAdvice(best.Name)
+		return "; if that is not possible, force a failover" + v.forceAdvice(best.Name) +
+			v.otherHistoryAdvice("; ", best.Name)
 	}
 
 	return v.ungroupedCopyAdvice("; if that is not possible, ")

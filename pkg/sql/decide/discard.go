@@ -33,11 +33,15 @@ func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 	// operator accounts for that, a person may have promoted the replica.
 	isUnexplainedAhead := repair.IsAheadOfPrimary(replica, primary) && !v.sequenceFitsAbandonedPromotion(replica)
 	if isUnexplainedAhead && !v.hasNoCommitThatPrimaryLacks(replica, primary) {
+		keepPrimary := ": " + v.commands().Reinit(replica.Name)
+		if v.commitsWaitAfterLaterPromotion(primary) {
+			keepPrimary = ", promote the primary again, because its commits wait" + v.forceAdvice(primary.Name)
+		}
+
 		return fmt.Sprintf("no promotion of the record explains its configuration (sequence number %d, "+
 			"the primary's %d): it may have been promoted manually, and hold what the primary does not. "+
-			"If you need nothing on it: %s. To keep it instead%s",
-			replica.Local.Sequence, primary.Local.Sequence,
-			v.commands().Reinit(replica.Name), v.forceAdvice(replica.Name))
+			"If you need nothing on it%s. To keep it instead%s",
+			replica.Local.Sequence, primary.Local.Sequence, keepPrimary, v.forceAdvice(replica.Name))
 	}
 
 	return ""

@@ -420,7 +420,7 @@ func (v *view) chooseHistoryAdvice(firstName, secondName string) string {
 	substitute := ""
 	if !isReachable(secondReplica) {
 		secondName += " when it is back"
-		substitute = v.otherHistoryAdvice(firstName)
+		substitute = v.otherHistoryAdvice("; if that cannot come back, ", firstName)
 	}
 
 	return "choose which replica to keep; commits that only the other one has are lost: " +
@@ -428,8 +428,8 @@ func (v *view) chooseHistoryAdvice(firstName, secondName string) string {
 }
 
 // otherHistoryAdvice names a running replica that a forced failover has separated from this one, or returns "". It may
-// have all commits of a primary that never returns. The text is appended to a message.
-func (v *view) otherHistoryAdvice(name string) string {
+// have all commits of a primary that never returns. The text begins with prefix.
+func (v *view) otherHistoryAdvice(prefix, name string) string {
 	database, sides := v.snapshot.FindForkedDatabase()
 	if database == "" {
 		return ""
@@ -439,8 +439,8 @@ func (v *view) otherHistoryAdvice(name string) string {
 		newest := side[0]
 		if !slices.Contains(side, name) && v.canBeForced(v.snapshot.Find(newest)) {
 			return fmt.Sprintf(
-				"; if that cannot come back, %s has another history than %s, and can be kept instead: %s",
-				newest, name, v.commands().ForceFailover(newest),
+				"%s%s has another history than %s, and can be kept instead: %s",
+				prefix, newest, name, v.commands().ForceFailover(newest),
 			)
 		}
 	}

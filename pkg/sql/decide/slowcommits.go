@@ -39,12 +39,30 @@ func ruleSlowCommits(v *view, d *draft) {
 	case commitIsStalled(primary, v.watchSoFar.LogEndsAtSlowCommit):
 		d.nextWatch.SlowCommitPassesLeft = thisAndNextPass
 		d.nextWatch.LogEndsAtSlowCommit = logEndsText(primary)
-	case logIsOverdue && locksAreHeld:
+	case locksAreHeld && (logIsOverdue || isSuperseded(primary, v.snapshot)):
 		d.nextWatch.SlowCommitPassesLeft = thisAndNextPass
 	default:
 		d.nextWatch.SlowCommitPassesLeft = max(v.watchSoFar.SlowCommitPassesLeft-1, 0)
 	}
 }
+
+// commitsWaitAfterLaterPromotion reports whether the primary's commits wait while another replica shows a later
+// promotion. Only a new promotion of the primary ends that wait. A rebuild of the other replica does not.
+func (v *view) commitsWaitAfterLaterPromotion(primary *ag.Replica) bool {
+	return v.watchSoFar.SlowCommitPassesLeft > 0 && isSuperseded(primary, v.snapshot) &&
+		len(v.connectedSynchronousSecondaries(primary)) == 0
+}
+
+// isSuperseded reports whether another replica's sequence number shows a later promotion than the primary's. A primary
+// that has learned of such a promotion acknowledges no commit.
+func isSuperseded(primary *ag.Replica, snapshot ag.Snapshot) bool {
+	return slices.ContainsFunc(snapshot.Replicas, func(replica ag.Replica) bool {
+		return promotionCount(replica.Local.Sequence) > promotionCount(primary.Local.Sequence)
+	})
+}
+
+// promotionCount returns the upper 32 bits of a configuration sequence number, which each promotion raises by one.
+func promotionCount(sequence int64) int64 { return sequence >> 32 }
 
 // unacknowledgedCopies lists the databases on synchronized secondaries that have not acknowledged all of the primary's
 // log. Commits may be waiting for them.

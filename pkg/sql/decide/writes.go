@@ -3,7 +3,6 @@ package decide
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -265,21 +264,10 @@ func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
 
 	// A commit that its client has canceled shows only in the locks that it keeps. Lock waits alone are normal, so they
 	// count only if another replica has been promoted since.
-	canceledCommitMayWait := primary.Local.LockWait >= slowCommitThreshold && p.isSuperseded(primary)
+	canceledCommitMayWait := primary.Local.LockWait >= slowCommitThreshold && isSuperseded(primary, p.Snapshot)
 
 	return commitWaits || configurationWaits || canceledCommitMayWait
 }
-
-// isSuperseded reports whether another replica's sequence number shows a later promotion than the primary's. A primary
-// that has learned of such a promotion acknowledges no commit.
-func (p Pass) isSuperseded(primary *ag.Replica) bool {
-	return slices.ContainsFunc(p.Snapshot.Replicas, func(replica ag.Replica) bool {
-		return promotionCount(replica.Local.Sequence) > promotionCount(primary.Local.Sequence)
-	})
-}
-
-// promotionCount returns the upper 32 bits of a configuration sequence number, which each promotion raises by one.
-func promotionCount(sequence int64) int64 { return sequence >> 32 }
 
 // countSynchronized counts the secondaries on which the database is synchronized.
 func (p Pass) countSynchronized(database string) int {
