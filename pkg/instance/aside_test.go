@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/commitrule"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -187,6 +188,43 @@ func TestStop_CopiesOfAStaleReplicaAreTheControllers(t *testing.T) {
 			}
 		})
 	})
+}
+
+// RESUME on a primary can resume the secondaries' copies too.
+func TestStop_AForcedPrimaryDoesNotResumeBesideAReplicaWithLostCommits(t *testing.T) {
+	t.Parallel()
+
+	for name, tt := range map[string]struct {
+		lostCommitHolder string
+		staysSuspended   bool
+	}{
+		"that replica is connected": {lostCommitHolder: "ag1-1", staysSuspended: true},
+		"that replica is away":      {lostCommitHolder: "ag1-2", staysSuspended: false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			withManager(t, func(t *testing.T, b *managerFixture) {
+				b.sql.with(func(s *fixtureServer) {
+					s.sync = map[string]bool{"ag1-1": true}
+					s.suspended = true
+				})
+				b.api.change(func(a *ag.Authority) {
+					a.Notes = &ag.Notes{LostCommitHolders: []string{tt.lostCommitHolder}}
+				})
+
+				if err := b.m.Objects.Update(func(o *volume.Objects) { o.Suspended = []string{"db"} }); err != nil {
+					t.Fatal(err)
+				}
+
+				b.run(time.Minute)
+				b.sql.with(func(s *fixtureServer) {
+					if s.suspended != tt.staysSuspended {
+						t.Errorf("suspended is %t after %q", s.suspended, s.done)
+					}
+				})
+			})
+		})
+	}
 }
 
 func TestStop_WithoutAnAnswerOfThePrimaryNothingIsSuspended(t *testing.T) {

@@ -147,6 +147,34 @@ func suggestResume(f GroupFacts, block *v1alpha1.CurrentBlock) {
 
 	block.Remedy = describeResume(len(shown), len(statements))
 	block.Command = f.commands().Query(runOn, strings.Join(shown, "; "))
+
+	runsOnPrimary := runOn != block.Replica
+	if atRisk := f.replicasWithLostCommits(); runsOnPrimary && len(atRisk) > 0 {
+		block.Remedy = describeResumeOnPrimary(len(shown), atRisk)
+	}
+}
+
+// replicasWithLostCommits returns the secondaries that may have commits which a forced failover has lost.
+func (f GroupFacts) replicasWithLostCommits() (names []string) {
+	for _, replica := range f.Report.Snapshot.Replicas {
+		if replica.Name != f.Holder() && f.Report.Authority.Notes.MayHoldLostCommits(replica.Name) {
+			names = append(names, replica.Name)
+		}
+	}
+
+	return names
+}
+
+// describeResumeOnPrimary introduces the command that resumes databases on the primary after a forced failover. SQL
+// Server then also resumes the copies that are suspended because the primary's is, on every secondary.
+func describeResumeOnPrimary(databases int, replicasAtRisk []string) string {
+	action := "To resume"
+	if databases > 1 {
+		action = fmt.Sprintf("To resume %d databases", databases)
+	}
+
+	return action + " on the primary, which can resume the secondaries too and discard the commits that the forced " +
+		"failover has left on " + strings.Join(replicasAtRisk, ", ") + " (save what you need there first)"
 }
 
 // describeResume introduces the command that resumes some of a replica's suspended databases. The block's message

@@ -222,8 +222,13 @@ func (p *pass) whyNotResume(replica *Replica, db ag.Database) (why, resumeOn str
 
 		// A copy that was suspended before a forced failover stays suspended on the new primary.
 		if onPrimary.Suspended {
-			return fmt.Sprintf("it is suspended on the primary too (%s), which sends nothing: resume it on %s first",
-				cmp.Or(onPrimary.SuspendReason, "no reason given"), p.Primary.Name), p.Primary.Name
+			why = fmt.Sprintf("it is suspended on the primary too (%s), which sends nothing: resume it on %s first",
+				cmp.Or(onPrimary.SuspendReason, "no reason given"), p.Primary.Name)
+			if replica.MayHoldLostCommits {
+				why += ". That can resume this copy too, which discards what the primary does not have"
+			}
+
+			return why, p.Primary.Name
 		}
 	}
 

@@ -432,7 +432,8 @@ func (r *Reconciler) shouldResumeDatabases(facts local.Facts) bool {
 }
 
 // resumeLocalDatabases resumes the databases that this replica suspended when it stepped aside. It does nothing if the
-// Lease is missing, or says that this replica may have diverged from the primary. The operator then decides.
+// Lease is missing, or says that this replica may have diverged from the primary. The operator then decides. It also
+// does nothing while that could discard commits on a secondary.
 func (r *Reconciler) resumeLocalDatabases(ctx context.Context, session *local.Session) error {
 	leaseObject, err := r.authority.ReadLease(ctx)
 	if err != nil {
@@ -452,6 +453,10 @@ func (r *Reconciler) resumeLocalDatabases(ctx context.Context, session *local.Se
 
 	ctx, cancel := context.WithTimeout(ctx, r.asideTimeoutWithoutStop())
 	defer cancel()
+
+	if mayDiscard, err := mayResumeDiscardCommits(ctx, session, record.Notes); mayDiscard || err != nil {
+		return err
+	}
 
 	conn, err := session.Open(ctx)
 	if err != nil {
@@ -474,6 +479,30 @@ func (r *Reconciler) resumeLocalDatabases(ctx context.Context, session *local.Se
 	}
 
 	return errors.Join(errs...)
+}
+
+// mayResumeDiscardCommits reports whether this server is a primary that is connected to a replica with commits that a
+// forced failover has lost. RESUME on a primary can resume that replica's copies too, which only a person may do.
+func mayResumeDiscardCommits(ctx context.Context, session *local.Session, notes *ag.Notes) (bool, error) {
+	if notes == nil || len(notes.LostCommitHolders) == 0 {
+		return false, nil
+	}
+
+	reading, err := session.Read(ctx)
+	if err == nil {
+		err = session.ReadDatabases(ctx, &reading)
+	}
+
+	if err != nil {
+		return false, fmt.Errorf("read the local server: %w", err)
+	}
+
+	isConnectedWithLostCommits := func(replica ag.ConfiguredReplica) bool {
+		isConnected := !slices.Contains(reading.Disconnected, replica.Server)
+		return isConnected && slices.Contains(notes.LostCommitHolders, strings.ToLower(replica.Server))
+	}
+
+	return reading.Role == ag.RolePrimary && slices.ContainsFunc(reading.Configured, isConnectedWithLostCommits), nil
 }
 
 // resumeSuspendedCopies sends RESUME to the databases that this replica suspended when it stepped aside. copies has a
