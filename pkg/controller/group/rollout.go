@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/images"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
@@ -117,12 +119,37 @@ func rolloutFacts(facts status.GroupFacts, outdated []string) workload.RolloutFa
 	}
 
 	for _, name := range sc.Server.Replicas {
-		if pod := sc.Pods[name]; pod != nil && !workload.Ready(pod) {
+		if pod := sc.Pods[name]; pod != nil && !workload.Ready(pod) && !isBetterLeftRunning(sc, pod) {
 			rollout.Broken = append(rollout.Broken, name)
 		}
 	}
 
 	return rollout
+}
+
+// isBetterLeftRunning reports whether a pod that is not ready must keep its place in the rollout, because an updated
+// pod fits no node and its successor would probably fit none either. That applies to a pod without a fault of its own,
+// such as a fenced or a starting one, unless it must stop for a request or for a volume.
+func isBetterLeftRunning(sc *scope.Scope, pod *corev1.Pod) bool {
+	mustStop := slices.Contains(slices.Concat(sc.PendingRestarts, sc.Remount, sc.Releasing), pod.Name)
+	if mustStop || workload.Diagnose(pod) != nil {
+		return false
+	}
+
+	return slices.ContainsFunc(sc.Server.Replicas, func(name string) bool {
+		return !slices.Contains(sc.Outdated, name) && fitsNoNode(sc.Pods[name])
+	})
+}
+
+// fitsNoNode reports whether the scheduler has found no node for a pod. pod may be nil.
+func fitsNoNode(pod *corev1.Pod) bool {
+	if pod == nil {
+		return false
+	}
+
+	trouble := workload.Diagnose(pod)
+
+	return trouble != nil && trouble.Reason == v1alpha1.ReasonUnschedulable
 }
 
 // upgradeFacts returns what package images needs to adapt the rollout to a change of the image.

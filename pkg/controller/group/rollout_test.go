@@ -4,8 +4,11 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -51,6 +54,45 @@ func TestARolloutWaitsUntilAnOlderPrimaryCountsTheLastSecondaryAgain(t *testing.
 		f.Scope.Pods["shop-2"].CreationTimestamp.Time = f.Now.Add(-c.age)
 		if why := whyRolloutMustWait(f); (why != "") != c.waits {
 			t.Errorf("%+v: %q", c, why)
+		}
+	}
+}
+
+func TestARolloutSparesAFencedPodWhileAnUpdatedOneFitsNoNode(t *testing.T) {
+	t.Parallel()
+
+	findNoNode := func(pod *corev1.Pod) {
+		pod.Spec.NodeName = ""
+		pod.Status.Conditions = []corev1.PodCondition{{
+			Type:   corev1.PodScheduled,
+			Status: corev1.ConditionFalse,
+			Reason: corev1.PodReasonUnschedulable,
+		}}
+	}
+
+	for name, tt := range map[string]struct {
+		change func(*scope.Scope)
+		want   string
+	}{
+		"the updated pod runs":         {change: func(*scope.Scope) {}, want: "shop-1"},
+		"the updated pod fits no node": {change: func(sc *scope.Scope) { findNoNode(sc.Pods["shop-2"]) }, want: ""},
+		"neither pod fits a node": {
+			change: func(sc *scope.Scope) { findNoNode(sc.Pods["shop-2"]); findNoNode(sc.Pods["shop-1"]) },
+			want:   "shop-1",
+		},
+		"a volume must grow": {
+			change: func(sc *scope.Scope) { findNoNode(sc.Pods["shop-2"]); sc.Remount = []string{"shop-1"} },
+			want:   "shop-1",
+		},
+	} {
+		f := threeInStep()
+		f.Scope.Outdated = []string{"shop-0", "shop-1"}
+		f.Report.Snapshot.Find("shop-1").Fenced = true
+		f.Scope.Pods["shop-1"].Status.Conditions = nil
+		tt.change(f.Scope)
+
+		if got, _ := workload.NextRollout(rolloutFacts(f, f.Scope.Outdated)); got != tt.want {
+			t.Errorf("%s: the rollout replaces %q, want %q", name, got, tt.want)
 		}
 	}
 }

@@ -19,11 +19,12 @@ import (
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "fence",
-		Short: "Stop a replica and keep it stopped; its pod and data are kept",
+		Short: "Stop a replica and keep it stopped; its data is kept",
 		Long: `Fence a replica: stop its SQL Server and keep it out of failover and client traffic until you unfence it.
 
-SQL Server stays stopped when the pod or the operator restarts; the pod, the volume and the data are kept. Who
-fenced the replica, when and why is recorded in an annotation of the group.`,
+SQL Server stays stopped when the pod or the operator restarts; the volumes and the data are kept. The pod stays
+until a change of the spec replaces it. Who fenced the replica, when and why is recorded in an annotation of the
+group.`,
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
 				hint := arguments.DidYouMean(cmd, args[0]) + fmt.Sprintf("see %s --help", cmd.CommandPath())

@@ -279,7 +279,7 @@ func (o *Options) buildPlan(ctx context.Context, impact change.StopEffect) *chan
 	}
 
 	plan.Add("after",
-		"the pod and its data are kept; until %s is back, the primary cannot truncate its transaction log: "+
+		"its volumes and data are kept; until %s is back, the primary cannot truncate its transaction log: "+
 			"watch its disk space", o.Target)
 	plan.Add("undo", "%s", plan.Undo)
 

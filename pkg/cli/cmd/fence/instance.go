@@ -56,7 +56,7 @@ func (o *Options) fenceInstance(ctx context.Context, result *change.Result) erro
 		Undo:  o.Command("fence off", o.Name, o.Target),
 	}
 	plan.Add("effect", "the only server of %s is stopped: no client can connect until you unfence it", o.Name)
-	plan.Add("after", "the pod and its data are kept; SQL Server stays stopped when the pod or the operator restarts")
+	plan.Add("after", "its volumes and data are kept; SQL Server stays stopped when the pod or the operator restarts")
 	plan.Add("undo", "%s", plan.Undo)
 
 	if applied, err := o.applyFence(ctx, result, plan, "fence"); !applied {

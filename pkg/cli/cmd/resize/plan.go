@@ -153,7 +153,7 @@ func (o *Options) planRollout(
 
 	for _, replica := range group.Status.ReplicaStatuses {
 		if replica.Fenced {
-			plan.Add("waits", "%s is fenced: the others are replaced after you unfence it", replica.Name)
+			plan.Add("waits", "%s is fenced: it gets its new pod now, the others after you unfence it", replica.Name)
 		}
 	}
 
