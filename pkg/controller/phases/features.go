@@ -2,11 +2,13 @@ package phases
 
 import (
 	"context"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/encryption"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/conditions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/requests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -33,7 +35,18 @@ func FillFeatureStatus(facts requests.Facts, view server.View) {
 	facts.Fill(view)
 	encryption.Fill(facts.Scope.Encryption, view, facts.Now)
 	facts.Scope.Directory.Fill(view, facts.Now)
+	summarizeWithRotations(view, facts.Now)
 	view.SetProblemCondition(facts.Now)
+}
+
+// summarizeWithRotations derives Progressing and its relatives again, because a rotation may have begun or ended.
+func summarizeWithRotations(view server.View, now time.Time) {
+	if instance := view.Instance; instance != nil {
+		conditions.SummarizeInstance(&instance.Status, instance.ReplicaName(), instance.Status.Conditions, now)
+		return
+	}
+
+	conditions.SummarizeGroup(&view.Group.Status, view.Group.Status.Conditions, now)
 }
 
 // Forget drops what the phases remember about a deleted resource.

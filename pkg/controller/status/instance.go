@@ -218,11 +218,17 @@ func judgeInstanceRollingChange(f InstanceFacts) Verdict {
 		return trueVerdict(stored.Reason, stored.Message)
 	case len(f.Scope.Outdated) > 0:
 		return trueVerdict(v1alpha1.ReasonRolloutInProgress, name+" is being replaced")
-	case f.Scope.ReadyPods() == 0 && stored.Status == metav1.ConditionTrue:
+	case f.Scope.ReadyPods() == 0 && stored.Status == metav1.ConditionTrue && !f.isFenced():
 		return trueVerdict(v1alpha1.ReasonRolloutInProgress, "the new pod of "+name+" is not ready yet")
 	}
 
 	return falseVerdict(v1alpha1.ReasonRolloutComplete, "the pod is up to date with the spec")
+}
+
+// isFenced reports whether a person keeps the server stopped, so that its pod does not become ready.
+func (f InstanceFacts) isFenced() bool {
+	fenced, _ := v1alpha1.ParseFenced(f.Instance.Annotations[v1alpha1.AnnotationFenced])
+	return fenceOf(fenced, f.Instance.ReplicaName()) != nil
 }
 
 // judgeMoveReady returns the verdict for MoveReady, which says whether an instance can move if its node is lost.

@@ -77,6 +77,46 @@ func block(f *facts) {
 	}}
 }
 
+func fence(f *facts) {
+	f.Group.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"shop-1"}]`}
+	f.Report.Snapshot.Replicas[1].Fenced = true
+}
+
+// giveUpSeeding leaves a new database without a copy on shop-2.
+func giveUpSeeding(f *facts) {
+	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "invoices"}}
+	f.Report.Setup.Blocks = []ag.Block{{Reason: ag.ReasonAttemptsUsedUp, Replica: "shop-2", Message: "it has failed"}}
+}
+
+func storeRolloutStatus(f *facts, reason, message string) {
+	meta.SetStatusCondition(&f.Group.Status.Conditions, metav1.Condition{
+		Type:    v1alpha1.ConditionRollingChange,
+		Status:  metav1.ConditionTrue,
+		Reason:  reason,
+		Message: message,
+	})
+}
+
+func runningRotation() *v1alpha1.LastRequestStatus {
+	return &v1alpha1.LastRequestStatus{
+		Kind:   string(v1alpha1.RequestRotateCertificates),
+		Result: v1alpha1.RequestRunning,
+	}
+}
+
+// rotateCertificatesSince stores a rotation that has no request any more, and the age of the last request.
+func rotateCertificatesSince(age time.Duration) func(*facts) {
+	return func(f *facts) {
+		f.Group.Status.Certificates = &v1alpha1.CertificatesStatus{RequestedAt: &metav1.Time{Time: f.Now.Add(-age)}}
+		meta.SetStatusCondition(&f.Group.Status.Conditions, metav1.Condition{
+			Type:    v1alpha1.ConditionCertificatesCurrent,
+			Status:  metav1.ConditionTrue,
+			Reason:  v1alpha1.ReasonRotatingCertificates,
+			Message: "1 of 3 endpoints done",
+		})
+	}
+}
+
 // fullVolume gives a replica a data volume, and returns a manager's report that it is full.
 func fullVolume(sc *scope.Scope, replica string) []ag.VolumeUse {
 	size := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
@@ -144,8 +184,7 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 		},
 		"a database was declared": {
 			change: func(f *facts) { f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "invoices"}} },
-			want: "Degraded warning | Ready Progressing:DatabasesMissing Degraded:DatabasesMissing | " +
-				"InProgress | Progressing",
+			want:   "Progressing warning | Ready Progressing:Joining | InProgress | Progressing",
 		},
 		"a rollout begins": {
 			change: func(f *facts) { f.Scope.Outdated = []string{"shop-0"} },
@@ -155,6 +194,58 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 			change: func(f *facts) { losePod(f); f.Scope.Outdated = []string{"shop-0"} },
 			want: "Degraded warning | Ready Progressing:RolloutInProgress Degraded:ReplicasMissing | " +
 				"InProgress | Progressing",
+		},
+		"a rollout waits for a fence": {
+			change: func(f *facts) {
+				fence(f)
+				f.Scope.Outdated = []string{"shop-0"}
+				f.Scope.WhyRolloutWaits = "shop-1 is fenced"
+			},
+			want: "| Ready Degraded:ReplicasBehind | InProgress | Degraded",
+		},
+		"the end of a rollout waits for a fence": {
+			change: func(f *facts) { fence(f); storeRolloutStatus(f, v1alpha1.ReasonRolloutInProgress, "") },
+			want:   "| Ready Degraded:ReplicasBehind | InProgress | Degraded",
+		},
+		"a replica is added beside a fence": {
+			change: func(f *facts) {
+				fence(f)
+				fallBehind(f)
+				storeRolloutStatus(f, v1alpha1.ReasonScalingInProgress, "adding shop-2")
+			},
+			want: "| InProgress | Progressing",
+		},
+		"a new replica is not seeded": {
+			change: func(f *facts) {
+				fallBehind(f)
+				giveUpSeeding(f)
+				storeRolloutStatus(f, v1alpha1.ReasonScalingInProgress, "adding shop-2")
+			},
+			want: "| Ready Degraded:ReplicasBehind | InProgress | Degraded",
+		},
+		"a new database is not seeded": {
+			change: giveUpSeeding,
+			want:   "| Ready Degraded:DatabasesMissing | InProgress | Degraded",
+		},
+		"certificates are rotated on request": {
+			change: func(f *facts) { f.Group.Status.LastRequest = runningRotation() },
+			want:   "Healthy ok | Ready Progressing:RotatingCertificates | InProgress | Progressing",
+		},
+		"another request has replaced that of the rotation": {
+			change: rotateCertificatesSince(time.Minute),
+			want:   "Healthy ok | Ready Progressing:RotatingCertificates | InProgress | Progressing",
+		},
+		"certificates are renewed automatically": {
+			change: rotateCertificatesSince(300 * 24 * time.Hour),
+			want:   "Healthy ok | Ready | Current | Healthy",
+		},
+		"the password is rotated": {
+			change: func(f *facts) { f.Group.Status.PasswordRotation = &v1alpha1.PasswordRotationStatus{} },
+			want:   "Healthy ok | Ready Progressing:RotatingPassword | InProgress | Progressing",
+		},
+		"a rotation waits for a lost replica": {
+			change: func(f *facts) { losePod(f); f.Group.Status.LastRequest = runningRotation() },
+			want:   "Degraded warning | Ready Degraded:ReplicasMissing | InProgress | Degraded",
 		},
 		"a removal is not confirmed": {
 			change: func(f *facts) {
@@ -337,6 +428,26 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 				f.Scope.Outdated = []string{"solo-0"}
 			},
 			want: "Starting | Progressing:RolloutInProgress | InProgress | Progressing",
+		},
+		"its new pod is fenced": {
+			change: func(f *facts) {
+				f.Scope.Pods["solo-0"].Status.Conditions = nil
+				f.Instance.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"solo-0"}]`}
+				meta.SetStatusCondition(&f.Instance.Status.Conditions, metav1.Condition{
+					Type:   v1alpha1.ConditionRollingChange,
+					Status: metav1.ConditionTrue,
+					Reason: v1alpha1.ReasonRolloutInProgress,
+				})
+			},
+			want: "Starting | Degraded:Starting | InProgress | Degraded",
+		},
+		"its certificates are rotated": {
+			change: func(f *facts) { f.Instance.Status.LastRequest = runningRotation() },
+			want:   "Running | Ready Progressing:RotatingCertificates | InProgress | Progressing",
+		},
+		"its password is rotated": {
+			change: func(f *facts) { f.Instance.Status.PasswordRotation = &v1alpha1.PasswordRotationStatus{} },
+			want:   "Running | Ready Progressing:RotatingPassword | InProgress | Progressing",
 		},
 		"a restart waits for its window": {
 			change: func(f *facts) {

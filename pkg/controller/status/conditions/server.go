@@ -22,6 +22,9 @@ type serverStatus struct {
 	unavailableDatabases []v1alpha1.UnavailableDatabase
 	// plannedReason names the planned work that explains all the trouble of a group's replicas, or is "".
 	plannedReason string
+	// rotation is the requested rotation of certificates or of the password that is in progress.
+	rotation cause
+	holds    holds
 }
 
 // SummarizeGroup sets Progressing, Degraded, Reconciling and Stalled from the rest of a group's status. It also turns
@@ -36,6 +39,13 @@ func SummarizeGroup(
 		phaseMessage:         status.Reason,
 		hasEverStarted:       status.InitializationComplete,
 		unavailableDatabases: status.UnavailableDatabases,
+		holds:                holdsOf(status),
+		rotation: rotations{
+			conditions:   status.Conditions,
+			lastRequest:  status.LastRequest,
+			certificates: status.Certificates,
+			password:     status.PasswordRotation,
+		}.requested(now),
 	}
 	if work := status.PlannedWork; work.GoesAsPlanned() && len(work.Steps) > 0 {
 		server.plannedReason = work.Steps[0].Reason
@@ -74,6 +84,12 @@ func SummarizeInstance(
 		hasEverStarted:       status.Version != "",
 		fullVolume:           firstFullVolume(podName, status.Volume, status.Volumes),
 		unavailableDatabases: status.UnavailableDatabases,
+		rotation: rotations{
+			conditions:   status.Conditions,
+			lastRequest:  status.LastRequest,
+			certificates: status.Certificates,
+			password:     status.PasswordRotation,
+		}.requested(now),
 	}
 	server.summarize().writeConditions(&status.Conditions, status.ObservedGeneration, now)
 }
@@ -106,10 +122,21 @@ func (s serverStatus) summarize() summary {
 			result.change = cmp.Or(s.unfinishedSpecChange(), starting)
 		}
 	case v1alpha1.PhaseDegraded:
-		result.change = cmp.Or(s.unfinishedSpecChange(), s.unfinishedSeeding())
+		change := cmp.Or(s.unfinishedSpecChange(), s.unfinishedSeeding())
+		if s.holds.keepFromEnding(change) {
+			result.whyIdle = cause{reason: change.reason, message: "the change is waiting for you: " + change.message}
+		} else {
+			result.change = change
+		}
 	default:
 		result.change = s.unfinishedSpecChange()
 		result.whyIdle = s.causeIfTrue(v1alpha1.ConditionRollingChange).onlyIfReason(v1alpha1.ReasonRestartScheduled)
+	}
+
+	// A rotation waits for every server, so it would hide a fault for as long as that lasts.
+	isOutOfService := s.phase == v1alpha1.PhasePaused || s.phase == v1alpha1.PhaseClosed
+	if !isOutOfService && !result.fault.isSet() {
+		result.change = cmp.Or(result.change, s.rotation)
 	}
 
 	return result
