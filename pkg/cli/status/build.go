@@ -3,6 +3,7 @@ package status
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -397,6 +398,10 @@ func (d *Document) degradedReason(now time.Time) string {
 
 	seeding := d.Seeding[0]
 	reason := "seeding " + seeding.Replica
+	if slices.ContainsFunc(seeding.Databases, func(db SeedingStatus) bool { return db.State == "failed" }) {
+		return reason + " has failed"
+	}
+
 	if seeding.LeftSeconds != nil {
 		reason += " (~" + humanize.Age(time.Duration(*seeding.LeftSeconds*float64(time.Second))) + ")"
 	}

@@ -613,7 +613,7 @@ func missingCopiesVerdict(f GroupFacts, missingCopies []string) Verdict {
 			reason = reasonForPerson
 		}
 
-		message += "; " + step.Step + ": " + text
+		message += "; " + agops.DescribeStep(step.Step) + ": " + text
 	}
 
 	return falseVerdict(reason, scope.ProblemText([]scope.Problem{{Message: message}}))

@@ -232,6 +232,8 @@ func (p plan) describeReplica(replica *ag.Replica) string {
 		return name + " was stopped for the drain of its node"
 	case isDown:
 		return "waiting for " + name + " to start"
+	case step.Reason == v1alpha1.ReasonSwitchingOver && name == p.Holder():
+		return "waiting for the new primary " + name + " to become ready"
 	case step.Reason == v1alpha1.ReasonSwitchingOver:
 		return "waiting for " + name + " to follow the new primary"
 	case step.Reason == v1alpha1.ReasonRotatingCertificates:

@@ -105,6 +105,10 @@ func isDown(name string) deviation {
 	}
 }
 
+func isNotReady(name string) deviation {
+	return func(f *GroupFacts) { f.Scope.Pods[name].Status.Conditions = nil }
+}
+
 func hasNoPod(name string) deviation {
 	return func(f *GroupFacts) {
 		isDown(name)(f)
@@ -246,6 +250,10 @@ func plannedWork() map[string][]plannedPass {
 		},
 		"join":                          joinPasses(),
 		"switchover between two passes": {passSaying(following, switched, isDisconnected("shop-0"))},
+		"switchover to a pod that is not ready for a moment": {
+			passSaying("switchover to shop-1: promoting shop-1", switching(ag.PhasePromoting)),
+			passSaying("waiting for the new primary shop-1 to become ready", switched, isNotReady("shop-1")),
+		},
 		"restart or resize of a secondary": {
 			passSaying(replaced, replacing("shop-1"), isStopping("shop-1")),
 			passSaying(replaced, replacing("shop-1"), hasNoPod("shop-1")),

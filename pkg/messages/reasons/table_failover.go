@@ -446,10 +446,13 @@ func replicaEntries() []Entry {
 			Name:  "AttemptsUsedUp",
 			Title: "Recovery attempts exhausted",
 			Summary: "The operator could not bring the replica back. It has stopped trying, " +
-				"or it waits until the replica can connect to the primary again.",
+				"or it waits until the replica can connect to the primary again. " +
+				"A seeding or a join that has failed three times is tried again every 10 minutes.",
 			Look: []string{"kubectl mssql logs NAME REPLICA"},
 			Do: []string{
 				"Follow the message first: it names the rule that ended the recovery.",
+				"If a seeding has failed, the replica's error log has the cause. " +
+					"Free disk space there, or remove a database of the same name.",
 				"Check that port 5022 is open between all pods.",
 				"Then restart the replica: kubectl mssql restart NAME REPLICA",
 				"If the replica's databases cannot continue from their current state and you need nothing in them, " +
@@ -507,7 +510,8 @@ func replicaEntries() []Entry {
 				"If only the primary shows the database as suspended, as after a forced failover, " +
 					"run SET HADR SUSPEND on the replica before SET HADR RESUME.",
 				"If the database is suspended on the primary too, resume it there first: " +
-					"until then the primary sends nothing.",
+					"until then the primary sends nothing. " +
+					"That can resume the secondaries too, so after a forced failover save their data before.",
 			},
 		},
 		{

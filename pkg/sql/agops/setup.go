@@ -212,14 +212,19 @@ func chooseStep(report *SetupReport, memory ag.Memory, steps []SetupStep, now ti
 	}
 
 	var chosen *SetupStep
+
 	var oldestAttempt time.Time
+	var seedings failedSeedings
 	for _, step := range steps {
 		allowed, obstacle := mayTry(memory.Setup, step, now, memory.Initialized)
 		if !allowed {
 			// An obstacle with a Reason needs a person. One without is only a wait.
-			if obstacle.Reason != "" {
+			switch {
+			case step.kind == stepRestartSeeding && obstacle.Reason == reasonAttemptsUsedUp:
+				seedings = append(seedings, step)
+			case obstacle.Reason != "":
 				report.Blocks = append(report.Blocks, obstacle)
-			} else {
+			default:
 				report.Waiting = append(report.Waiting, obstacle.Message)
 			}
 
@@ -232,6 +237,8 @@ func chooseStep(report *SetupReport, memory ag.Memory, steps []SetupStep, now ti
 			oldestAttempt = lastAttempt
 		}
 	}
+
+	report.Blocks = append(report.Blocks, seedings.blocks(memory.Setup, now)...)
 
 	return chosen
 }

@@ -84,14 +84,18 @@ func mayTry(attempts []ag.SetupStep, step SetupStep, now time.Time, initialized 
 		}
 	}
 
-	elapsed := max(now.Sub(last.LastAttemptAt), 0)
-
-	remaining := delayBeforeNextAttempt(last) - elapsed
+	remaining := remainingBackoff(last, now)
 	if remaining <= 0 {
 		return true, ag.Block{}
 	}
 
 	return false, explainBackoff(step, last, remaining)
+}
+
+// remainingBackoff returns how long the attempt after the last one must still wait. It is not positive once it is due.
+func remainingBackoff(last ag.SetupStep, now time.Time) time.Duration {
+	elapsed := max(now.Sub(last.LastAttemptAt), 0)
+	return delayBeforeNextAttempt(last) - elapsed
 }
 
 // delayBeforeNextAttempt returns the pause between an attempt and the next one.
@@ -114,25 +118,31 @@ func explainBackoff(step SetupStep, last ag.SetupStep, remaining time.Duration) 
 		return ag.Block{Reason: reason, Replica: step.replica, Message: message}
 	}
 
+	work := DescribeStep(step.String())
 	outcome := describeLastAttempt(step, last)
 
 	switch {
 	case last.IsTaskRunning():
-		return ag.Block{Message: step.String() + ": " + last.LastError}
+		return ag.Block{Message: work + ": " + last.LastError}
 	case last.Attempts >= maxAttempts:
-		return ag.Block{
-			Reason:  reasonAttemptsUsedUp,
-			Replica: step.replica,
-			Message: fmt.Sprintf("%s failed %d times, last with: %s; tried again in %s",
-				step, last.Attempts, outcome, humanize.Age(remaining.Round(time.Minute))),
-		}
+		return explainUsedUpAttempts(work, step, last, remaining)
 	case last.Attempts == 0:
-		return ag.Block{Message: fmt.Sprintf("%s: %s; tried again in %s", step, outcome, humanize.Duration(remaining))}
+		return ag.Block{Message: fmt.Sprintf("%s: %s; tried again in %s", work, outcome, humanize.Duration(remaining))}
 	default:
 		return ag.Block{
 			Message: fmt.Sprintf("%s: attempt %d failed (%s), the next one in %s",
-				step, last.Attempts, outcome, humanize.Duration(remaining)),
+				work, last.Attempts, outcome, humanize.Duration(remaining)),
 		}
+	}
+}
+
+// explainUsedUpAttempts returns the block for a step that is now tried only seldom. work says what has failed.
+func explainUsedUpAttempts(work string, step SetupStep, last ag.SetupStep, remaining time.Duration) ag.Block {
+	return ag.Block{
+		Reason:  reasonAttemptsUsedUp,
+		Replica: step.replica,
+		Message: fmt.Sprintf("%s failed %d times, last with: %s; tried again in %s",
+			work, last.Attempts, describeLastAttempt(step, last), humanize.Age(remaining.Round(time.Minute))),
 	}
 }
 

@@ -194,7 +194,8 @@ func (v *view) reportBlockedCommits(d *draft, primary *ag.Replica, cause string)
 	d.addBlock(ag.ReasonCommitPending, noSafetyRule, primary.Name,
 		"%s: commits are blocked until %s%s. If they cannot come back, promote the current primary again, "+
 			"which loses no data although it needs the flag: %s",
-		cause, until, disconnectedText(v.policy, v.snapshot, primary), v.commands().ForceFailover(primary.Name))
+		cause, until,
+		disconnectedText(v.policy, v.snapshot, v.authority.Notes, primary), v.commands().ForceFailover(primary.Name))
 }
 
 // timesMoreText returns "once more" or "N more times", for a message.

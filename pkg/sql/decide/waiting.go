@@ -134,7 +134,8 @@ func (v *view) whyCommitsWait(primary *ag.Replica) string {
 	remedy := v.remedyForMissingSecondaries(synchronized)
 
 	return fmt.Sprintf(commitsBlockedPrefix+"%d synchronized secondaries required, %d available; %s; %s%s",
-		required, synchronized, strings.Join(missing, "; "), remedy, disconnectedText(v.policy, v.snapshot, primary))
+		required, synchronized, strings.Join(missing, "; "), remedy,
+		disconnectedText(v.policy, v.snapshot, v.authority.Notes, primary))
 }
 
 // remedyForMissingSecondaries tells people how the number of required secondaries can be lowered, so that commits

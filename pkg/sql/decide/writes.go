@@ -115,7 +115,7 @@ func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
 	if p.commitsAreSlow(primary) {
 		return ag.Writes{
 			State: ag.WritesSlow,
-			Why:   "commits on primary " + name + " are waiting for secondaries. " + checkNetworkAdvice(p.Policy),
+			Why:   "commits on primary " + name + " are waiting for secondaries. " + p.adviseOnWaitingCommits(primary),
 			Since: p.Now.Add(-waited),
 		}
 	}
@@ -213,12 +213,12 @@ func (p Pass) whyCommitsAreBlocked(primary *ag.Replica) string {
 		return why
 	case why != "":
 		return why + affectedDatabasesText(unavailableDatabases, len(local.Databases)) +
-			disconnectedText(p.Policy, p.Snapshot, primary)
+			disconnectedText(p.Policy, p.Snapshot, p.Authority.Notes, primary)
 	case local.CommitPendingFor >= blockedWritesThreshold && p.lacksVoter(primary):
 		return "a configuration change is waiting for a quorum of replicas" +
-			disconnectedText(p.Policy, p.Snapshot, primary)
+			disconnectedText(p.Policy, p.Snapshot, p.Authority.Notes, primary)
 	case local.CommitWait >= blockedWritesThreshold:
-		return "secondaries do not acknowledge them. " + checkNetworkAdvice(p.Policy)
+		return "secondaries do not acknowledge them. " + p.adviseOnWaitingCommits(primary)
 	}
 
 	return ""
@@ -331,7 +331,7 @@ func (p Pass) lacksVoter(primary *ag.Replica) bool {
 
 // disconnectedText returns sentences to append to a message about blocked commits. They name the voters that run but
 // have no connection to the primary, and say what to check. The result is "" if there are none.
-func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replica) string {
+func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, notes *ag.Notes, primary *ag.Replica) string {
 	var names []string
 
 	wrongVolumesText := ""
@@ -354,7 +354,10 @@ func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replic
 			continue
 		}
 
-		names = append(names, replica.Name)
+		// Nor is it to blame for a replica that a forced failover has left behind.
+		if !isLeftBehindByForce(notes, replica) {
+			names = append(names, replica.Name)
+		}
 	}
 
 	if len(names) == 0 {
@@ -363,6 +366,31 @@ func disconnectedText(policy ag.Policy, snapshot ag.Snapshot, primary *ag.Replic
 
 	return wrongVolumesText + fmt.Sprintf(". SQL Server runs on %s, but has no connection to the primary. %s",
 		strings.Join(names, " and "), checkNetworkAdvice(policy))
+}
+
+// adviseOnWaitingCommits says what to look at when commits wait for the secondaries.
+func (p Pass) adviseOnWaitingCommits(primary *ag.Replica) string {
+	var leftBehind []string
+	for i := range p.Snapshot.Replicas {
+		switch replica := &p.Snapshot.Replicas[i]; {
+		case replica.Name == primary.Name, replica.Mode != ag.ModeSynchronous:
+		case isLeftBehindByForce(p.Authority.Notes, replica):
+			leftBehind = append(leftBehind, replica.Name)
+		default:
+			return checkNetworkAdvice(p.Policy)
+		}
+	}
+
+	if len(leftBehind) == 0 {
+		return checkNetworkAdvice(p.Policy)
+	}
+
+	return "The forced failover has suspended the databases on " + strings.Join(leftBehind, " and ")
+}
+
+// isLeftBehindByForce reports whether a replica has not followed the primary since a forced failover. notes may be nil.
+func isLeftBehindByForce(notes *ag.Notes, replica *ag.Replica) bool {
+	return notes != nil && slices.Contains(notes.LostCommitHolders, replica.Name)
 }
 
 func checkNetworkAdvice(policy ag.Policy) string {

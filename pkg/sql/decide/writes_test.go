@@ -74,8 +74,28 @@ func TestAMisplacedVolumeIsNotBlamedOnTheNetwork(t *testing.T) {
 			SeenByPrimary: &ag.Remote{},
 		},
 	}}
-	if got, want := disconnectedText(ag.Policy{}, s, &s.Replicas[0]),
+	if got, want := disconnectedText(ag.Policy{}, s, nil, &s.Replicas[0]),
 		". b has a volume of c: correct that first"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAForcedFailoverIsNotBlamedOnTheNetwork(t *testing.T) {
+	t.Parallel()
+
+	p := Pass{Snapshot: ag.Snapshot{Replicas: []ag.Replica{
+		{Name: "a", Mode: ag.ModeSynchronous},
+		{Name: "b", Mode: ag.ModeSynchronous},
+		{Name: "c", Mode: ag.ModeSynchronous},
+	}}}
+
+	for want, leftBehind := range map[string][]string{
+		"The forced failover has suspended the databases on b and c": {"b", "c"},
+		checkNetworkAdvice(p.Policy):                                 {"b"},
+	} {
+		p.Authority.Notes = &ag.Notes{LostCommitHolders: leftBehind}
+		if got := p.adviseOnWaitingCommits(&p.Snapshot.Replicas[0]); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

@@ -1,0 +1,17 @@
+package status
+
+import (
+	"testing"
+	"time"
+)
+
+func TestAFailedSeedingIsNotCalledSeeding(t *testing.T) {
+	t.Parallel()
+
+	for state, want := range map[string]string{"copying": "seeding shop-2", "failed": "seeding shop-2 has failed"} {
+		d := Document{Seeding: []Seeding{{Replica: "shop-2", Total: 1, Databases: []SeedingStatus{{State: state}}}}}
+		if got := d.degradedReason(time.Time{}); got != want {
+			t.Errorf("%s: got %q, want %q", state, got, want)
+		}
+	}
+}

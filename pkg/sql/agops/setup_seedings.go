@@ -1,0 +1,59 @@
+package agops
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
+)
+
+// maxNamedSeedings is the number of databases that a message about failed seedings names.
+const maxNamedSeedings = 3
+
+// DescribeStep returns the words for people that stand for the name of a step in the memory. The name itself must not
+// change, because older releases count attempts by it.
+func DescribeStep(name string) string {
+	databaseAndReplica, isSeeding := strings.CutPrefix(name, string(stepRestartSeeding)+" ")
+
+	// The name of a database can contain spaces, and that of a replica cannot.
+	lastSpace := strings.LastIndex(databaseAndReplica, " ")
+	if !isSeeding || lastSpace < 0 {
+		return name
+	}
+
+	return describeSeeding([]string{databaseAndReplica[:lastSpace]}, databaseAndReplica[lastSpace+1:])
+}
+
+func describeSeeding(databases []string, replica string) string {
+	return "seeding " + humanize.Some(databases, maxNamedSeedings) + " to " + replica
+}
+
+// failedSeedings collects the seedings without attempts left, so that each replica gets one block for all of them.
+type failedSeedings []SetupStep
+
+// blocks returns a block for each replica. It names the databases, and describes the last attempt of the first.
+func (f failedSeedings) blocks(attempts []ag.SetupStep, now time.Time) (blocks []ag.Block) {
+	for _, step := range f {
+		if slices.ContainsFunc(blocks, func(block ag.Block) bool { return block.Replica == step.replica }) {
+			continue
+		}
+
+		last := attempts[indexOfAttempt(attempts, step)]
+		work := describeSeeding(f.databasesOf(step.replica), step.replica)
+		blocks = append(blocks, explainUsedUpAttempts(work, step, last, remainingBackoff(last, now)))
+	}
+
+	return blocks
+}
+
+func (f failedSeedings) databasesOf(replica string) (databases []string) {
+	for _, step := range f {
+		if step.replica == replica {
+			databases = append(databases, step.database)
+		}
+	}
+
+	return databases
+}

@@ -1,0 +1,57 @@
+package agops
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+func TestSeedingsThatKeepFailingAreOneBlockForEachReplica(t *testing.T) {
+	t.Parallel()
+
+	now := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
+	steps := []SetupStep{
+		{kind: stepRestartSeeding, replica: "ag-1", database: "app"},
+		{kind: stepRestartSeeding, replica: "ag-2", database: "app"},
+		{kind: stepRestartSeeding, replica: "ag-1", database: "crm"},
+	}
+
+	memory := ag.Memory{Initialized: true}
+	for _, step := range steps {
+		memory.Setup = append(memory.Setup, ag.SetupStep{
+			Step:          step.String(),
+			Attempts:      maxAttempts,
+			LastAttemptAt: now,
+		})
+	}
+
+	var report SetupReport
+	chooseStep(&report, memory, steps, now)
+
+	const outcome = " failed 3 times, last with: SQL Server has begun again, and the copy did not arrive; " +
+		"tried again in 10m"
+
+	want := []ag.Block{
+		{Reason: reasonAttemptsUsedUp, Replica: "ag-1", Message: "seeding app, crm to ag-1" + outcome},
+		{Reason: reasonAttemptsUsedUp, Replica: "ag-2", Message: "seeding app to ag-2" + outcome},
+	}
+	if diff := cmp.Diff(want, report.Blocks); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestDescribeStep(t *testing.T) {
+	t.Parallel()
+
+	for name, want := range map[string]string{
+		"seed again to my app ag-1": "seeding my app to ag-1",
+		"add database app":          "add database app",
+	} {
+		if got := DescribeStep(name); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
