@@ -132,7 +132,7 @@ func (p *Problem) takeBlocks(blocks []v1alpha1.CurrentBlock) {
 }
 
 // CauseFor returns the reason that keeps a replica of a group from following the primary until a person acts: a fence,
-// or the block of its repair. It returns "" if there is none.
+// the block of its repair, a setup that keeps failing, or a pod that fits no node. It returns "" if there is none.
 func (v View) CauseFor(replicaName string) string {
 	for _, replica := range v.Group.Status.ReplicaStatuses {
 		if replica.Name == replicaName && replica.Fenced {
@@ -141,18 +141,35 @@ func (v View) CauseFor(replicaName string) string {
 	}
 
 	for _, block := range v.Group.Status.Blocks {
-		if block.Replica == replicaName && block.Topic == v1alpha1.TopicRepair {
+		keepsFailing := block.Topic == v1alpha1.TopicSetup && block.Reason == v1alpha1.ReasonAttemptsUsedUp
+		if block.Replica == replicaName && (block.Topic == v1alpha1.TopicRepair || keepsFailing) {
 			return block.Reason
 		}
+	}
+
+	if v.fitsNoNode(replicaName) {
+		return v1alpha1.ReasonUnschedulable
 	}
 
 	return ""
 }
 
-// markEffects sets CausedBy of the problems that only say that replicas are missing or behind.
+// fitsNoNode reports whether the replica has no node while the operator reports a pod that cannot be scheduled.
+func (v View) fitsNoNode(replicaName string) bool {
+	configured := meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionConfigured)
+	if configured == nil || configured.Reason != v1alpha1.ReasonUnschedulable {
+		return false
+	}
+
+	return slices.ContainsFunc(v.Group.Status.ReplicaStatuses, func(replica v1alpha1.ReplicaStatus) bool {
+		return replica.Name == replicaName && replica.Node == "" && !replica.Ready
+	})
+}
+
+// markEffects sets CausedBy of the problems that only say that replicas are missing or behind, or what waits for them.
 func (v View) markEffects(problems []Problem) {
 	cause := v.causeOfUnwellReplicas()
-	if cause == "" {
+	if indexOfReason(problems, cause) < 0 {
 		return
 	}
 
@@ -160,10 +177,17 @@ func (v View) markEffects(problems []Problem) {
 	for i, problem := range problems {
 		lacksReplicas := problem.Condition == v1alpha1.ConditionDegraded &&
 			slices.Contains(aboutReplicas, problem.Reason)
-		if lacksReplicas || problem.Condition == v1alpha1.ConditionFailoverReady {
+		if lacksReplicas || problem.Condition == v1alpha1.ConditionFailoverReady || problem.waitsForReplicas() {
 			problems[i].CausedBy = cause
 		}
 	}
+}
+
+// waitsForReplicas reports whether the problem is about work that cannot end while a replica is missing or behind.
+func (p Problem) waitsForReplicas() bool {
+	heldUp := []string{v1alpha1.ReasonRolloutWaits, v1alpha1.ReasonScalingWaits, v1alpha1.ReasonDatabasesMissing}
+
+	return p.WaitsFor == "" && slices.Contains(heldUp, p.Reason)
 }
 
 // causeOfUnwellReplicas returns the cause for the first replica that has one. It returns "" if another replica is

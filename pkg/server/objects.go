@@ -11,26 +11,46 @@ import (
 )
 
 // ProblemsOfObject returns the problems of a SQLServerDatabase or a SQLServerLogin: it is degraded, its master key is
-// not ready, or its password has an invisible character.
+// not ready, its Secret is missing, or its password has an invisible character.
 func ProblemsOfObject(object v1alpha1.Declaration) (problems []Problem) {
 	topic := object.What + " " + object.Name
 
 	for _, c := range *object.Conditions {
 		isDegraded := c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue
-		isKeyNotReady := c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse
-		hasFlawedPassword := c.Type == v1alpha1.ConditionReady && c.Reason == v1alpha1.ReasonInvisibleCharacter
 
-		if isDegraded || isKeyNotReady || hasFlawedPassword {
+		isKeyNotReady := c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse
+		hasUnusableSecret := c.Type == v1alpha1.ConditionReady && IsAboutSecret(c.Reason)
+		if isDegraded || isKeyNotReady || hasUnusableSecret {
 			problems = append(problems, Problem{
 				Condition: c.Type,
 				Reason:    c.Reason,
 				Message:   topic + ": " + c.Message,
 				Topic:     topic,
+				WaitsFor:  whatEndsProblemOf(object, c.Reason),
 			})
 		}
 	}
 
 	return problems
+}
+
+// IsAboutSecret reports whether a reason says that a Secret, or the password in it, is missing or flawed.
+func IsAboutSecret(reason string) bool {
+	return reason == v1alpha1.ReasonSecretMissing ||
+		reason == v1alpha1.ReasonSecretKeyMissing ||
+		reason == v1alpha1.ReasonInvisibleCharacter
+}
+
+// whatEndsProblemOf returns WaitsForUser if only a person can end the object's problem with that reason, or else "".
+func whatEndsProblemOf(object v1alpha1.Declaration, reason string) v1alpha1.WaitsFor {
+	stalled := meta.FindStatusCondition(*object.Conditions, v1alpha1.ConditionStalled)
+
+	isStalled := stalled != nil && stalled.Reason == reason
+	if isStalled || reason == v1alpha1.ReasonMasterKeyBlocked {
+		return v1alpha1.WaitsForUser
+	}
+
+	return ""
 }
 
 // ProblemsOfObjects returns the problems of those databases and logins that belong to this server.

@@ -48,7 +48,7 @@ var problemRows = []struct {
 		topic:     "image",
 		fallback:  v1alpha1.ReasonImagePullFailed,
 	},
-	{condition: v1alpha1.ConditionConfigured, isProblem: isFalse(), topic: "servers", fallback: "NotConfigured"},
+	{condition: v1alpha1.ConditionConfigured, isProblem: isNotConfigured, topic: "servers", fallback: "NotConfigured"},
 	{
 		condition: v1alpha1.ConditionBootstrapFailed,
 		isProblem: isTrue(),
@@ -226,6 +226,16 @@ func unlessPlanned(test problemTest) problemTest {
 		isPlanned := view.Group != nil && view.Group.Status.PlannedWork.GoesAsPlanned()
 		return !isPlanned && test(view, condition)
 	}
+}
+
+// isNotConfigured reports whether the condition Configured shows a problem. The volume or the node for which a planned
+// step waits is none.
+func isNotConfigured(view View, condition *metav1.Condition) bool {
+	if condition.Reason == v1alpha1.ReasonVolumePending || condition.Reason == v1alpha1.ReasonUnschedulable {
+		return unlessPlanned(isFalse())(view, condition)
+	}
+
+	return isFalse()(view, condition)
 }
 
 // isUnavailable reports whether the condition Available shows a problem that needs attention. A normal start, restore

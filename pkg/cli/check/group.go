@@ -199,7 +199,7 @@ func (ch *Checker) listIfDefined(ctx context.Context, list client.ObjectList, na
 }
 
 // reportNoServer adds the row that says that no group or instance was found. That is a failure only if the user has
-// named one.
+// named one, or has given a selector.
 func (ch *Checker) reportNoServer(s *section, namespace, name string) {
 	if name != "" {
 		s.addFailure(CodeVerdict, name,
@@ -214,7 +214,13 @@ func (ch *Checker) reportNoServer(s *section, namespace, name string) {
 		where = "any namespace"
 	}
 
-	s.addOK(rowNoServer, "there is no group or instance"+ch.LabelsClause+" in "+where)
+	text := "there is no group or instance" + ch.LabelsClause + " in " + where
+	if ch.LabelsClause != "" {
+		s.addFailure(CodeVerdict, rowNoServer, text, ch.Self.Command("status")+" lists all groups and instances")
+		return
+	}
+
+	s.addOK(rowNoServer, text)
 }
 
 // checkNamespaceWatched adds a failure if none of the operators watches the namespace. findErr is the error from
@@ -252,8 +258,11 @@ func judgeGroup(s *section, group *v1alpha1.SQLServerAvailabilityGroup, program 
 		s.addWarning(CodeVerdict, "spec", "the operator has not processed the latest change yet", statusCommand)
 	}
 
+	// What waits for a person comes before the rows that may follow from it.
+	forUser, others := status.SplitByWaitingForUser(status.Causes(doc.Problems))
+	judgeProblems(s, forUser, program)
 	judgeFailoverTargets(s, group, program)
-	judgeProblems(s, doc.Problems, program)
+	judgeProblems(s, others, program)
 	s.addOK("address",
 		fmt.Sprintf("applications connect to %s.%s.svc, not to %s", group.ListenerName(), group.Namespace, group.Name))
 	judgeFieldManagers(s, group.ManagedFields)

@@ -13,7 +13,7 @@ import (
 // judgeProblems adds a warning for each problem that the verb status would list for the server, unless another row
 // covers it in more detail.
 func judgeProblems(s *section, problems []status.Problem, program cmdline.Program) {
-	for _, problem := range status.Causes(problems) {
+	for _, problem := range slices.Concat(status.SplitByWaitingForUser(status.Causes(problems))) {
 		topic := cmp.Or(problem.Topic, "problem")
 		code := cmp.Or(problem.Code, CodeVerdict)
 		hasFailoverRow := slices.ContainsFunc(s.rows, func(row Row) bool { return row.Code == CodeNotSafe })

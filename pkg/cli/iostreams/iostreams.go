@@ -31,6 +31,8 @@ type IOStreams struct {
 	IsProcessStreams bool
 	// Width of the terminal in columns; 0 when the output is not a terminal.
 	Width int
+	// Height of the terminal in rows; 0 when the output is not a terminal.
+	Height int
 	// Color mode, and whether the environment forbids it in auto mode (NO_COLOR, TERM=dumb).
 	Color   ColorMode
 	NoColor bool
@@ -54,8 +56,9 @@ func System() *IOStreams {
 	streams.NoColor = os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb"
 	streams.ASCII = !isUTF8Locale(os.Getenv)
 	if streams.StdoutTTY {
-		if w, _, err := term.GetSize(int(os.Stdout.Fd())); err == nil {
+		if w, h, err := term.GetSize(int(os.Stdout.Fd())); err == nil {
 			streams.Width = w
+			streams.Height = h
 		}
 	}
 

@@ -88,6 +88,7 @@ func Build(in Input) Document {
 	d.detectOutdatedStatus(in)
 
 	// Describe the replicas, the databases and the prospects of a failover.
+	d.goesAsPlanned = group.Status.PlannedWork.GoesAsPlanned() && !d.isStatusUntrusted(in.CommonInput)
 	d.setReplicas(in)
 
 	for i := range d.Replicas {
@@ -111,13 +112,14 @@ func Build(in Input) Document {
 	d.setBackups(in)
 	d.common().setFeatures(view, in.CommonInput)
 
-	// Derive the verdict. The last three steps override it in special cases.
+	// Derive the verdict. The last four steps override it in special cases.
 	d.checkWriteRouting(in)
 	d.setAdvice(in)
 	d.setLevelAndReason(in)
 	d.common().applyStandby(view, in.CommonInput)
 	d.warnOfFullVolume(in)
 	d.common().warnOfUnavailableDatabase(view, in.Databases)
+	d.common().warnOfRefusedSpec(view)
 
 	return d
 }
@@ -354,7 +356,7 @@ func (d *Document) setAutomaticFailover(in Input) {
 func (d *Document) setLevelAndReason(in Input) {
 	// If writes are in trouble, the reason already says so, and that matters more.
 	if d.Phase == string(v1alpha1.PhaseDegraded) && d.Writable {
-		d.Reason = d.degradedReason(in.Now)
+		d.Reason = d.degradedReason(in)
 	}
 
 	if d.Phase == string(v1alpha1.PhasePaused) && d.Paused != nil {
@@ -370,9 +372,9 @@ func (d *Document) setLevelAndReason(in Input) {
 	})
 }
 
-// degradedReason returns a more specific reason for the phase Degraded: the fenced replicas, or else the replica that
-// is being seeded. If there is neither, it returns the operator's reason.
-func (d *Document) degradedReason(now time.Time) string {
+// degradedReason returns a more specific reason for the phase Degraded: the fenced replicas, a replica that waits for
+// a person, or the replica that is being seeded. If there is none, it returns the operator's reason.
+func (d *Document) degradedReason(in Input) string {
 	var fenced []string
 	for _, replica := range d.Replicas {
 		if !replica.Fenced {
@@ -381,7 +383,7 @@ func (d *Document) degradedReason(now time.Time) string {
 
 		text := replica.Name + " fenced"
 		if replica.FencedSince != nil {
-			text += " for " + humanize.Age(now.Sub(*replica.FencedSince))
+			text += " for " + humanize.Age(in.Now.Sub(*replica.FencedSince))
 		}
 
 		fenced = append(fenced, text)
@@ -389,6 +391,10 @@ func (d *Document) degradedReason(now time.Time) string {
 
 	if len(fenced) > 0 {
 		return strings.Join(fenced, ", ")
+	}
+
+	if stuck := describeStuckReplica(in.Group); stuck != "" {
+		return stuck
 	}
 
 	if len(d.Seeding) == 0 || d.Seeding[0].Total <= d.Seeding[0].Done {
@@ -402,4 +408,21 @@ func (d *Document) degradedReason(now time.Time) string {
 	}
 
 	return reason
+}
+
+// describeStuckReplica names a replica that fits no node or whose setup keeps failing, or returns "".
+func describeStuckReplica(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	for _, name := range group.ReplicaNames() {
+		if server.Of(group).CauseFor(name) == v1alpha1.ReasonUnschedulable {
+			return name + " fits no node"
+		}
+	}
+
+	for _, block := range group.Status.Blocks {
+		if block.Topic == v1alpha1.TopicSetup && block.Reason == v1alpha1.ReasonAttemptsUsedUp && block.Replica != "" {
+			return "the setup of " + block.Replica + " keeps failing"
+		}
+	}
+
+	return ""
 }

@@ -3,14 +3,19 @@ package status
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // WaitingForYou is the title under which every screen shows the problems that only a person can end.
 const WaitingForYou = "Waiting for you"
+
+// reasonReplicaInTrouble is the reason of a problem that passes on what a replica or its pod reports.
+const reasonReplicaInTrouble = "ReplicaInTrouble"
 
 // WaitsForUser reports whether only a person can end the problem.
 func (p Problem) WaitsForUser() bool { return p.WaitsFor == v1alpha1.WaitsForUser }
@@ -25,17 +30,34 @@ func Causes(problems []Problem) []Problem {
 
 	causes := slices.DeleteFunc(slices.Clone(problems), isEffect)
 	for _, effect := range problems {
-		// The condition Degraded only repeats that the replicas of the cause are missing or behind.
-		if !isEffect(effect) || effect.Topic == server.TopicHealth {
+		i := slices.IndexFunc(causes, func(p Problem) bool { return p.Reason == effect.CausedBy })
+		if !isEffect(effect) || i < 0 {
 			continue
 		}
 
-		if i := slices.IndexFunc(causes, func(p Problem) bool { return p.Reason == effect.CausedBy }); i >= 0 {
-			causes[i].Message += "\n" + effect.Message
+		if line := lineUnderCause(effect, causes[i]); line != "" {
+			causes[i].Message += "\n" + line
 		}
 	}
 
 	return causes
+}
+
+// lineUnderCause returns what an effect adds to the message of its cause, or "" if it only repeats that.
+func lineUnderCause(effect, cause Problem) string {
+	switch {
+	case effect.Reason == v1alpha1.ReasonDatabasesMissing && cause.Reason == ag.ReasonAttemptsUsedUp:
+		return "" // the blocks name these databases
+	case effect.Topic == server.TopicHealth: // it says that the replicas of the cause are missing or behind
+		return ""
+	case effect.Reason == reasonReplicaInTrouble && cause.Reason == ag.ReasonCopySuspended:
+		return ""
+	case effect.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:
+		fact, _, _ := strings.Cut(effect.Message, "; ") // the advice that follows is for a key without a Secret
+		return fact
+	}
+
+	return effect.Message
 }
 
 // SplitByWaitingForUser separates the problems that only a person can end from the others.

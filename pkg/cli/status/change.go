@@ -18,6 +18,8 @@ type Change struct {
 	HeldChange string
 	// IsHeldByPause is true if HeldChange waits for the end of a pause.
 	IsHeldByPause bool
+	// IsRefusedForGood is true if the operator will not apply the spec, however long one waits.
+	IsRefusedForGood bool
 }
 
 // unfinishedChange reads from the status of a server which change is not applied yet.
@@ -27,6 +29,10 @@ func unfinishedChange(view server.View) Change {
 	// The rest of the status still describes the spec before the change.
 	if isSpecUnprocessed(status.ObservedGeneration, view.Meta().Generation) {
 		return Change{RunningChange: "the operator has not processed the new spec yet"}
+	}
+
+	if isSpecRefusedForGood(view) {
+		return Change{IsRefusedForGood: true}
 	}
 
 	if progressing := describeIfTrue(status.Conditions, v1alpha1.ConditionProgressing); progressing != "" {

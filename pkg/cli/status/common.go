@@ -28,6 +28,8 @@ type Assessment struct {
 
 	// unavailableDatabase names the worst database that clients cannot open, for the verdict.
 	unavailableDatabase string
+	// hasRefusedSpec is true if the verdict is a warning only because the spec is not applied.
+	hasRefusedSpec bool
 }
 
 // Software describes the programs that are involved: SQL Server, the plugin and the operator.

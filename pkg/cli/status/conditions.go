@@ -79,6 +79,7 @@ func problemsInStatus(
 			problem.Fix = slices.Insert(problem.Fix, 0, self.Command("logs", name, "--errorlog"))
 		}
 
+		problem.addRemedy(reported.Condition, view, self)
 		problem.addCommandsOfBlocks(self)
 		problems = append(problems, problem)
 	}
@@ -98,18 +99,26 @@ func withDeclaredProblems(
 	all := serverProblems
 
 	for _, problem := range view.ProblemsOfObjects(databases, logins) {
-		// Each login has its own Secret, so a flawed password never repeats a problem of the server.
-		if problem.Reason != v1alpha1.ReasonInvisibleCharacter && hasReason(serverProblems, problem.Reason) {
+		// Each login has its own Secret, so a problem with it never repeats a problem of the server.
+		if !server.IsAboutSecret(problem.Reason) && hasReason(serverProblems, problem.Reason) {
 			continue
 		}
 
 		all = append(all, Problem{
-			Code:    reasons.Code(problem.Reason),
-			Reason:  problem.Reason,
-			Message: problem.Message,
-			Fix:     []string{self.Name + " explain " + problem.Reason},
-			Topic:   problem.Topic,
+			Code:     reasons.Code(problem.Reason),
+			Reason:   problem.Reason,
+			Message:  problem.Message,
+			Fix:      []string{self.Name + " explain " + problem.Reason},
+			Topic:    problem.Topic,
+			WaitsFor: problem.WaitsFor,
 		})
+	}
+
+	// The server cannot get the password of a master key while the declared one is wrong.
+	for i := range all {
+		if all[i].Reason == v1alpha1.ReasonMasterKeyMayNotOpen && hasReason(all, v1alpha1.ReasonMasterKeyBlocked) {
+			all[i].CausedBy = v1alpha1.ReasonMasterKeyBlocked
+		}
 	}
 
 	return all

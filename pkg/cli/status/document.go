@@ -45,6 +45,8 @@ type Document struct {
 
 	// primaryLooksWritable is true if a server reports the role PRIMARY and nothing that blocks commits.
 	primaryLooksWritable bool
+	// goesAsPlanned is true while planned work explains all the trouble of the replicas.
+	goesAsPlanned bool
 	// waitingDatabases are the new databases that accept no writes yet, although the others do.
 	waitingDatabases []string
 	// WritesKnown is false if it is unknown whether clients can write, for example because the status is not trusted
@@ -179,6 +181,8 @@ type ReplicaRow struct {
 
 	// receivesNoLog is true if there is no primary to send log to the replica, so that its queues and lag do not apply.
 	receivesNoLog bool
+	// isStopped is true if the operator has found the replica neither ready nor reachable.
+	isStopped bool
 }
 
 // Operator is the installation that reconciles the resource.

@@ -50,9 +50,8 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		d.State = report.Server
 	}
 
-	// Collect the problems, and find out whether the status can be trusted.
-	d.addFenceProblems(in)
-
+	// Collect the problems, and find out whether the status can be trusted. A pause comes first, because no other
+	// change works before it has ended.
 	if d.Paused != nil {
 		d.addProblemForUser(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", d.Name))
 
@@ -61,6 +60,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		}
 	}
 
+	d.addFenceProblems(in)
 	d.detectOutdatedStatus(in)
 	d.addProblems(in)
 	d.Problems = withDeclaredProblems(d.Problems, view, in.Databases, in.Logins, in.Self)
@@ -70,12 +70,13 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.setBackups(in)
 	d.common().setFeatures(view, in.CommonInput)
 
-	// Derive the verdict. The last three steps override it in special cases.
+	// Derive the verdict. The last four steps override it in special cases.
 	d.markUnattendedIfOperatorDown(in)
 	d.common().setLevel(view, writeFacts{mayWork: d.Writable, areKnownDown: !d.Writable})
 	d.common().applyStandby(view, in.CommonInput)
 	d.warnOfFullVolume(in)
 	d.common().warnOfUnavailableDatabase(view, in.Databases)
+	d.common().warnOfRefusedSpec(view)
 
 	return d
 }
@@ -130,10 +131,10 @@ func (d *InstanceDocument) addProblems(in InstanceInput) {
 	mentionsCause := func(p Problem) bool { return strings.Contains(p.Message, cause) }
 	if cause != "" && !d.Ready && !slices.ContainsFunc(d.Problems, mentionsCause) {
 		text, fix := in.Taints.addTaintDetails(in.Self, d.Waiting, []string{in.Self.Command("events", d.Name)})
-		d.addProblem("ReplicaInTrouble", text, fix...)
+		d.addProblem(reasonReplicaInTrouble, text, fix...)
 	}
 
 	if r, ok := in.Reports[d.Name+"-0"]; ok && r.Problem != "" {
-		d.addProblem("ReplicaInTrouble", r.Problem, in.Self.Command("logs", d.Name))
+		d.addProblem(reasonReplicaInTrouble, r.Problem, in.Self.Command("logs", d.Name))
 	}
 }

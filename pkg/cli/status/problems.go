@@ -37,13 +37,15 @@ func (d *Document) addProblems(in Input) {
 	}
 
 	d.addOutdatedProblem(in)
-	d.addFenceProblems(in)
 
-	d.Problems = append(d.Problems,
-		problemsInStatus(server.Of(group), in.Self, in.Taints, d.isStatusUntrusted(in.CommonInput))...)
+	// A pause comes first, because no other change works before it has ended.
 	if d.Paused != nil {
 		d.addProblemForUser(v1alpha1.ReasonPaused, d.Paused.problemMessage(), in.Self.Command("resume", group.Name))
 	}
+
+	d.addFenceProblems(in)
+	d.Problems = append(d.Problems,
+		problemsInStatus(server.Of(group), in.Self, in.Taints, d.isStatusUntrusted(in.CommonInput))...)
 
 	d.addReplicaProblems(in)
 	d.addLogHeldProblems(in)
@@ -93,7 +95,11 @@ func (d *Document) addReplicaProblems(in Input) {
 		)
 	}
 
-	d.addSeedingProblems()
+	d.addSeedingProblems(in)
+
+	if d.goesAsPlanned {
+		return // the messages of the replicas describe the present step
+	}
 
 	for _, replica := range d.Replicas {
 		switch {
@@ -108,7 +114,7 @@ func (d *Document) addReplicaProblems(in Input) {
 }
 
 // addSeedingProblems adds a problem for each database whose seeding has failed, even if SQL Server is trying again.
-func (d *Document) addSeedingProblems() {
+func (d *Document) addSeedingProblems(in Input) {
 	for _, seeding := range d.Seeding {
 		for _, database := range seeding.Databases {
 			if database.Failure == "" {
@@ -123,7 +129,7 @@ func (d *Document) addSeedingProblems() {
 					database.Database, seeding.Replica, max(1, database.Attempts-1), database.Failure)
 			}
 
-			d.addProblem("SeedingFailed", text)
+			d.addEffect(server.Of(in.Group).CauseFor(seeding.Replica), "SeedingFailed", text)
 		}
 	}
 }
@@ -161,14 +167,29 @@ func (d *Document) addSharedReplicaProblem(in Input, text, fixCommand string) {
 		}
 	}
 
-	d.addProblem("ReplicaInTrouble", message, fixes...)
+	d.addProblem(reasonReplicaInTrouble, message, fixes...)
+	d.Problems[len(d.Problems)-1].CausedBy = commonCause(server.Of(in.Group), affected)
+}
+
+// commonCause returns the reason that explains the trouble of all these replicas, or "".
+func commonCause(view server.View, replicas []string) string {
+	var causes []string
+	for _, replica := range replicas {
+		causes = append(causes, view.CauseFor(replica))
+	}
+
+	if distinct := slices.Compact(causes); len(distinct) == 1 {
+		return distinct[0]
+	}
+
+	return ""
 }
 
 // addLogHeldProblems adds a problem for each replica that keeps the primary from truncating its transaction logs. SQL
 // Server only says that some replica holds the log, so every secondary that is not receiving log normally is named.
 func (d *Document) addLogHeldProblems(in Input) {
 	primary := primaryReport(in.Reports)
-	if primary == nil {
+	if primary == nil || d.goesAsPlanned {
 		return
 	}
 

@@ -64,6 +64,14 @@ func (d *Document) setReplicas(in Input) {
 	d.setHighestSequence(in)
 }
 
+// ExplainsCopiesOn reports whether the state of a replica already says why its databases are behind: it is fenced or
+// stopped, or takes part in planned work. The primary reports the copies of a stopped replica as suspended by a user.
+func (d *Document) ExplainsCopiesOn(replica string) bool {
+	return d.goesAsPlanned || slices.ContainsFunc(d.Replicas, func(row ReplicaRow) bool {
+		return row.Name == replica && (row.Fenced || row.isStopped)
+	})
+}
+
 // setHighestSequence finds the highest configuration sequence number, and counts the replicas that have it. A server's
 // own report is newer than the group's status, so it takes precedence.
 func (d *Document) setHighestSequence(in Input) {
@@ -129,6 +137,7 @@ func (row *ReplicaRow) fillFromStatus(in Input, d *Document, status v1alpha1.Rep
 	row.Role = formatRole(status.Role, status.Name, lastPrimary)
 	row.State = status.State
 	row.Ready = status.Ready
+	row.isStopped = !status.Ready && !status.Reachable
 	row.Node = status.Node
 	row.Outdated = status.Outdated
 	row.Refusal = status.FailoverRefusal
@@ -288,6 +297,7 @@ func (row *ReplicaRow) replaceUntrustedStatus(in Input, primary *managerapi.Repo
 	row.IfPromoted = "?"
 	row.Refusal = ""
 	row.ForceRefusal = ""
+	row.isStopped = false
 
 	row.Message = ""
 	ownReport, responded := in.Reports[row.Name]

@@ -1,6 +1,8 @@
 package status
 
 import (
+	"slices"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -28,5 +30,29 @@ func workRunningOn(
 		facts.Uploading[pod] = reports[pod].Uploading
 	}
 
-	return running.Now(facts)
+	all := running.Now(facts)
+	if isRolloutOnlyRefusedImage(facts.Server) {
+		return withoutKind(all, running.Rollout)
+	}
+
+	return all
+}
+
+// DistinctWork returns the running work without the entries that describe another entry or the verdict again. A restart
+// is a rollout, and the verdict on planned work names the pod that is being replaced.
+func (d *Document) DistinctWork() []Work {
+	distinct := d.Running
+	if slices.ContainsFunc(distinct, func(work Work) bool { return work.Kind == running.Restart }) {
+		distinct = withoutKind(distinct, running.Rollout)
+	}
+
+	if d.goesAsPlanned {
+		distinct = withoutKind(distinct, running.PodReplacement)
+	}
+
+	return distinct
+}
+
+func withoutKind(all []Work, kind running.Kind) []Work {
+	return slices.DeleteFunc(slices.Clone(all), func(work Work) bool { return work.Kind == kind })
 }

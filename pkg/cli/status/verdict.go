@@ -29,10 +29,10 @@ type Verdict struct {
 // Word returns the phase in words, such as "Failing over".
 func (v Verdict) Word() string { return PhaseDisplayName(v.Phase) }
 
-// IsSettled reports whether waiting for the server is pointless: it is healthy and no change is running, or a pause
-// holds its change back.
+// IsSettled reports whether waiting for the server is pointless: it is healthy and no change is running, a pause
+// holds its change back, or its spec is refused for good.
 func (v Verdict) IsSettled() bool {
-	return v.RunningChange == "" && (v.ExitCode == exit.OK || v.IsHeldByPause)
+	return v.RunningChange == "" && (v.ExitCode == exit.OK || v.IsHeldByPause || v.IsRefusedForGood)
 }
 
 // writeFacts is what a verdict must know about writes.

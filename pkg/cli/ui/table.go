@@ -170,7 +170,7 @@ func (t Table) String() string {
 }
 
 // WithLastColumnBelow renders the table. If it is wider than width, each row has its last cell on a line of its own,
-// so that a sentence there need not be truncated. A width of 0 is no limit.
+// so that a sentence there need not be truncated. A cell that is "-" gets no line. A width of 0 is no limit.
 func (t Table) WithLastColumnBelow(width int) string {
 	escaped := t.withEscapedCells()
 	if width == 0 || rowWidth(escaped.columnWidths()) <= width {
@@ -185,7 +185,11 @@ func (t Table) WithLastColumnBelow(width int) string {
 	out.WriteString(lines[0])
 
 	for i, row := range escaped.Rows {
-		out.WriteString(lines[i+1] + "    " + row[last] + "\n")
+		out.WriteString(lines[i+1])
+
+		if row[last] != "-" {
+			out.WriteString("    " + row[last] + "\n")
+		}
 	}
 
 	return out.String()

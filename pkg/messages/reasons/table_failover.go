@@ -445,11 +445,13 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3001",
 			Name:  "AttemptsUsedUp",
 			Title: "Recovery attempts exhausted",
-			Summary: "The operator could not bring the replica back. It has stopped trying, " +
-				"or it waits until the replica can connect to the primary again.",
+			Summary: "The operator could not bring the replica back, or could not seed it. It has stopped trying, " +
+				"unless the message names the next attempt or says that it waits for the replica to connect.",
 			Look: []string{"kubectl mssql logs NAME REPLICA"},
 			Do: []string{
 				"Follow the message first: it names the rule that ended the recovery.",
+				"If seeding fails, look for the cause, such as a full volume, in the replica's error log: " +
+					"kubectl mssql logs NAME REPLICA --errorlog",
 				"Check that port 5022 is open between all pods.",
 				"Then restart the replica: kubectl mssql restart NAME REPLICA",
 				"If the replica's databases cannot continue from their current state and you need nothing in them, " +

@@ -124,7 +124,7 @@ func explainBackoff(step SetupStep, last ag.SetupStep, remaining time.Duration) 
 			Reason:  reasonAttemptsUsedUp,
 			Replica: step.replica,
 			Message: fmt.Sprintf("%s failed %d times, last with: %s; tried again in %s",
-				step, last.Attempts, outcome, humanize.Age(remaining.Round(time.Minute))),
+				describeStep(step), last.Attempts, outcome, humanize.Age(remaining.Round(time.Minute))),
 		}
 	case last.Attempts == 0:
 		return ag.Block{Message: fmt.Sprintf("%s: %s; tried again in %s", step, outcome, humanize.Duration(remaining))}
@@ -148,6 +148,15 @@ func lastTried(attempts []ag.SetupStep, step SetupStep) time.Time {
 	}
 
 	return time.Time{}
+}
+
+// describeStep names a step as the subject of a sentence.
+func describeStep(step SetupStep) string {
+	if step.kind == stepRestartSeeding {
+		return "seeding " + step.database
+	}
+
+	return step.String()
 }
 
 // describeLastAttempt says, for a message, how the last attempt at a step ended. A seeding or an endpoint restart that

@@ -59,7 +59,7 @@ func rows() []check.Row {
 			Group:   "Storage",
 			Name:    "classes",
 			Status:  check.Fail,
-			Message: "the cluster has\nno StorageClass",
+			Message: "the cluster has no StorageClass\nno volume can be created",
 			Hint:    "install a CSI driver",
 			Code:    check.CodeNoStorageClass,
 		},

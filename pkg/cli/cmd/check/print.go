@@ -4,15 +4,23 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
 const (
 	formatText  = "text"
 	formatShort = "short"
 	formatJSON  = "json"
+)
+
+const (
+	// rowLabel formats the mark, the name and the padding that stand before a message.
+	rowLabel  = "  %s %s%s  "
+	hintLabel = "      hint: "
 )
 
 // writeReport prints the results of the checks as JSON, as one line for each problem, or as text. The text is made from
@@ -38,7 +46,7 @@ func writeReport(
 	case formatShort:
 		text = formatProblemLines(report)
 	default:
-		text = formatRows(streams, rows) + formatSummary(streams, report, len(rows), programName)
+		text = formatRows(streams, rows, programName) + formatSummary(streams, report, len(rows), programName)
 	}
 
 	if _, err := fmt.Fprint(streams.Out, text); err != nil {
@@ -53,7 +61,8 @@ func formatProblemLines(report check.Report) string {
 	var out strings.Builder
 	for _, row := range report.Rows {
 		if row.Status != check.OK {
-			fmt.Fprintf(&out, "%s %s %s: %s: %s\n", row.Status, row.Code, row.Group, row.Name, oneLine(row.Message))
+			fmt.Fprintf(&out, "%s %s %s: %s: %s\n", row.Status, row.Code, row.Group, row.Name,
+				oneLine(strings.ReplaceAll(status.WithoutRuleNumbers(row.Message), "\n", "; ")))
 		}
 	}
 
@@ -61,8 +70,10 @@ func formatProblemLines(report check.Report) string {
 }
 
 // formatRows returns the rows under the headings of their groups, each with its mark, code and hint.
-func formatRows(streams *iostreams.IOStreams, rows []check.Row) string {
+func formatRows(streams *iostreams.IOStreams, rows []check.Row, programName string) string {
 	var out strings.Builder
+
+	page := newLayout(streams, programName)
 
 	nameWidth := 0
 	for _, row := range rows {
@@ -97,19 +108,13 @@ func formatRows(streams *iostreams.IOStreams, rows []check.Row) string {
 		}
 
 		pad := strings.Repeat(" ", nameWidth-len([]rune(row.Name)))
-		fmt.Fprintf(
-			&out, "  %s %s%s  %s", iostreams.Paint(color, style, mark), row.Name, pad,
-			streams.Plain(oneLine(row.Message)),
-		)
+		messageColumn := utf8.RuneCountInString(fmt.Sprintf(rowLabel, mark, row.Name, pad))
 
-		if row.Code != "" {
-			fmt.Fprintf(&out, "  (%s)", row.Code)
-		}
-
-		out.WriteString("\n")
+		fmt.Fprintf(&out, rowLabel, iostreams.Paint(color, style, mark), row.Name, pad)
+		out.WriteString(page.format(status.WithoutRuleNumbers(row.Message), row.Code, messageColumn))
 
 		if row.Hint != "" {
-			fmt.Fprintf(&out, "      %s\n", streams.Plain("hint: "+oneLine(row.Hint)))
+			out.WriteString(hintLabel + page.format(row.Hint, "", len(hintLabel)))
 		}
 	}
 
@@ -129,7 +134,9 @@ func noteMark(s *iostreams.IOStreams) string {
 // checks passed" only if there is none of the three.
 func formatSummary(streams *iostreams.IOStreams, report check.Report, checkCount int, programName string) string {
 	line := func(style iostreams.Style, mark, text string) string {
-		return "\n" + iostreams.Paint(streams.ColorOut(), style, mark) + " " + text + "\n"
+		wrapped := newLayout(streams, programName).format(text, "", utf8.RuneCountInString(mark+" "))
+
+		return "\n" + iostreams.Paint(streams.ColorOut(), style, mark) + " " + wrapped
 	}
 	notes := ""
 	details := "; details: " + programName + " explain CODE"

@@ -133,11 +133,12 @@ func (s *serverScreen) textOptions() textOptions {
 	}
 
 	return textOptions{
-		Width:   width,
-		Color:   s.options.Streams.ColorOut(),
-		Verbose: s.options.Verbose,
-		Now:     s.now,
-		Self:    s.options.Factory.Program(),
+		Width:      width,
+		Color:      s.options.Streams.ColorOut(),
+		Verbose:    s.options.Verbose,
+		Now:        s.now,
+		Self:       s.options.Factory.Program(),
+		IsWatching: s.options.Watch,
 	}
 }
 

@@ -16,7 +16,7 @@ type namedVerdict struct {
 }
 
 // sentence returns the last line about the server, such as "demo is degraded: demo-2 is not ready".
-func (v namedVerdict) sentence() string { return v.name + " " + v.State }
+func (v namedVerdict) sentence() string { return v.name + " " + status.WithoutRuleNumbers(v.State) }
 
 // exitError returns the error with which status ends if --exit-code is set and a server is not healthy.
 func (o *Options) exitError(shown screen) error {
@@ -47,7 +47,7 @@ func errorOfWorst(verdicts []namedVerdict) error {
 func isUnsettled(verdict namedVerdict) bool { return !verdict.IsSettled() }
 
 // finishWaiting ends --until=healthy, once every server is settled. It names each change that it has not waited for. A
-// paused server is not healthy, so the command then fails even without --exit-code.
+// server that is paused or whose spec is refused is not healthy, so the command then fails even without --exit-code.
 func (o *Options) finishWaiting(verdicts []namedVerdict) error {
 	for _, verdict := range verdicts {
 		if verdict.HeldChange != "" {

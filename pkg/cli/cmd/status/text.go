@@ -24,6 +24,8 @@ type textOptions struct {
 	Verbose int
 	Now     time.Time
 	Self    cmdline.Program
+	// IsWatching is true with -w.
+	IsWatching bool
 }
 
 const (
@@ -41,6 +43,15 @@ func (o textOptions) isWide() bool { return o.Width == 0 || o.Width >= minWideCo
 
 // isNarrow reports whether the replicas are printed as one record each, because their table does not fit.
 func (o textOptions) isNarrow() bool { return o.Width > 0 && o.Width < minTableColumns }
+
+// message returns a message of the operator as it is printed. The numbers of the safety rules are for -v.
+func (o textOptions) message(text string) string {
+	if o.Verbose > 0 {
+		return text
+	}
+
+	return status.WithoutRuleNumbers(text)
+}
 
 // writeGroupText prints the status of a group. Problems and advice come near the end, where they are
 // closest to the prompt.
@@ -67,7 +78,7 @@ func writeGroupText(w io.Writer, streams *iostreams.IOStreams, doc status.Docume
 	}
 
 	printer.printRestore(doc.Restore)
-	printer.printRunningWork(doc.Running)
+	printer.printRunningWork(doc.DistinctWork())
 	printer.printImports(doc.Imports)
 	printer.printPasswordRotation(doc.PasswordRotation)
 	printer.printKeytab(doc.KeyVersions, doc.KeyVersionZero)
@@ -149,7 +160,7 @@ func (t *textPrinter) printGroupVerdict() {
 // printFirstLine prints the first line. A reason for which it has no room is left to printLongReason.
 func (t *textPrinter) printFirstLine(name string, line status.FirstLine) {
 	mark, style := levelStyle(line.Level)
-	line.Reason = iostreams.EscapeLine(line.Reason)
+	line.Reason = iostreams.EscapeLine(t.options.message(line.Reason))
 
 	const format = "%s %s  %s   %s"
 
@@ -339,8 +350,12 @@ func (t *textPrinter) printAdvice() {
 	for i, step := range t.doc.Advice {
 		t.printLine("  %d  %s", i+1, step.Text)
 
-		for _, line := range slices.Concat(step.Details, step.Commands) {
-			t.printLine("       %s", line)
+		for _, detail := range step.Details {
+			t.printLine("       %s", t.options.message(detail))
+		}
+
+		for _, command := range step.Commands {
+			t.printLine("       %s", command)
 		}
 	}
 }
@@ -374,7 +389,7 @@ func (t *textPrinter) printWatchHint() {
 		v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting,
 		v1alpha1.PhaseRestoring, v1alpha1.PhaseProgressing,
 	}
-	if slices.Contains(transientPhases, v1alpha1.Phase(t.doc.Phase)) {
+	if !t.options.IsWatching && slices.Contains(transientPhases, v1alpha1.Phase(t.doc.Phase)) {
 		t.printLine("\nNext  %s To follow it: %s", t.whatToDoNext(), t.options.Self.Command("status", t.doc.Name, "-w"))
 	}
 }

@@ -8,6 +8,9 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
@@ -26,6 +29,7 @@ func (o *Options) runList(ctx context.Context, collector *status.Collector) erro
 		return &listScreen{
 			options:       o,
 			doc:           doc,
+			self:          collector.Self,
 			namespaceText: collector.DescribeNamespaces(o.Selection.AllNamespaces),
 		}, nil
 	})
@@ -36,6 +40,7 @@ type listScreen struct {
 	options       *Options
 	doc           status.ListDocument
 	namespaceText string
+	self          cmdline.Program
 }
 
 // writeText prints the table. Read errors, and the message for an empty list, go to standard error.
@@ -57,11 +62,15 @@ func (l *listScreen) writeText(w io.Writer) error {
 		width = 0 // no limit
 	}
 
-	printer := &textPrinter{streams: streams, options: textOptions{Color: streams.ColorOut(), Width: width}}
+	printer := &textPrinter{
+		streams: streams,
+		options: textOptions{
+			Color:   streams.ColorOut(),
+			Verbose: l.options.Verbose,
+		},
+	}
 	table := ui.Table{
-		Header:         []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
-		NeverTruncated: []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"},
-		Width:          width,
+		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
 		Paint: func(column, cell string, row int) string {
 			switch column {
 			case " ", "PHASE":
@@ -87,16 +96,17 @@ func (l *listScreen) writeText(w io.Writer) error {
 			cmp.Or(item.Primary, "-"),
 			item.Ready,
 			safe,
-			cmp.Or(listReason(item), "-"),
+			cmp.Or(printer.options.message(listReason(item)), "-"),
 		})
 	}
 
-	_, err := io.WriteString(w, streams.Plain(table.String()))
+	text := streams.Plain(table.WithLastColumnBelow(width))
+	_, err := io.WriteString(w, iostreams.Wrap(text, width, l.self.TrailingFlags()))
 
 	return err
 }
 
-// listReason returns the column REASON of a row. What matters most comes first, because a terminal truncates the end.
+// listReason returns the column REASON of a row. What matters most comes first.
 func listReason(item status.ListRow) string {
 	reason := status.FirstSentence(item.Reason)
 	problems := strings.Join(item.Problems, ", ")
@@ -133,8 +143,16 @@ func (l *listScreen) writeDocument(w io.Writer, compact bool) error {
 // stateFingerprint returns a text that changes whenever the list does, so that a watch can skip repeats.
 func (l *listScreen) stateFingerprint() string { return l.doc.Fingerprint() }
 
-// verdicts returns the verdict on each row.
+// verdicts returns the verdict on each row. A selector that matches nothing gets a bad verdict of its own, because it
+// may have a typing error. A namespace may well be empty.
 func (l *listScreen) verdicts() (verdicts []namedVerdict) {
+	if labels := l.options.Selection.Labels.Clause(); labels != "" && len(l.doc.Items) == 0 {
+		return []namedVerdict{{
+			name:    "no availability group or instance" + labels,
+			Verdict: status.Verdict{ExitCode: exit.NotFound, State: "is in " + l.namespaceText},
+		}}
+	}
+
 	for _, item := range l.doc.Items {
 		verdicts = append(verdicts, namedVerdict{Verdict: item.Verdict, name: item.Namespace + "/" + item.Name})
 	}

@@ -31,7 +31,7 @@ func (t *textPrinter) printOperation() {
 			"  %s %6s  %s",
 			t.applyStyle(iostreams.StyleGreen, "✔"),
 			"+"+humanize.Seconds(int64(step.After)),
-			step.What,
+			t.options.message(step.What),
 		)
 	}
 
@@ -49,9 +49,9 @@ func (t *textPrinter) operationDetails(op *status.Operation) []string {
 	var heading []string
 	if op.Cause != "" {
 		if t.options.isWide() {
-			heading = append(heading, "cause: "+op.Cause)
+			heading = append(heading, "cause: "+t.options.message(op.Cause))
 		} else {
-			heading = append(heading, op.Cause)
+			heading = append(heading, t.options.message(op.Cause))
 		}
 	} else {
 		heading = append(heading, cmp.Or(op.From, "none")+" -> "+cmp.Or(op.Target, "-"))
@@ -197,7 +197,7 @@ func (t *textPrinter) printRefusals() {
 	}
 
 	for _, r := range doc.Refusals {
-		t.printLine("  %-*s  %s", nameWidth, cmp.Or(r.Replica, "group"), r.Text())
+		t.printLine("  %-*s  %s", nameWidth, cmp.Or(r.Replica, "group"), t.options.message(r.Text()))
 	}
 
 	if required := doc.CommitsWaitFor; required != nil && v1alpha1.Phase(doc.Phase) == v1alpha1.PhaseBlocked {
@@ -408,7 +408,7 @@ func (t *textPrinter) printDatabasesBehind() {
 	lineCount := 0
 	omitted := 0
 	for _, db := range doc.Databases {
-		if db.InStep || alreadyShown[db.Replica] {
+		if db.InStep || alreadyShown[db.Replica] || doc.ExplainsCopiesOn(db.Replica) {
 			continue
 		}
 

@@ -13,7 +13,12 @@ import (
 
 // printProblems prints one problem for each cause, with its commands. Those that only a person can end come first.
 func (t *textPrinter) printProblems() {
-	forUser, others := status.SplitByWaitingForUser(status.Causes(t.doc.Problems))
+	causes := status.Causes(t.doc.Problems)
+	for i := range causes {
+		causes[i].Message = t.options.message(causes[i].Message)
+	}
+
+	forUser, others := status.SplitByWaitingForUser(causes)
 
 	t.printProblemSection(status.WaitingForYou, forUser)
 	t.printProblemSection("Problems", t.withoutRepetitions(others))

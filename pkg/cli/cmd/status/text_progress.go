@@ -48,10 +48,10 @@ func (t *textPrinter) printFindings() {
 			}
 		}
 
-		printEntry(subject, finding.Text())
+		printEntry(subject, t.options.message(finding.Text()))
 	}
 
 	if doc.Waiting != nil {
-		printEntry("waiting", doc.Waiting.Text())
+		printEntry("waiting", t.options.message(doc.Waiting.Text()))
 	}
 }

@@ -318,6 +318,13 @@ func TestReleased_VerdictsThatWereWrong(t *testing.T) {
 			r.Broken("status exits with 0 beside an instance whose pod is not ready", "it does not")
 		}
 
+		state = healthyGroupState()
+		state.refuseImage(v1alpha1.ReasonImagePullFailed)
+
+		if observeStatus(t, state).exitErr != nil {
+			r.Broken("status exits with 0 beside a spec that is refused", "it does not")
+		}
+
 		if report := checkWithoutRights(t, "nosuch"); report.Failed > 0 {
 			r.Broken("check NAME exits with 0 if it cannot read the server", "it fails")
 		}

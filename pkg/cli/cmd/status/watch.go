@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -157,8 +159,35 @@ func (w *watcher) printNext(current screen) error {
 		fmt.Fprintf(iostreams.Verbatim(out), "\x1b[%dA\r\x1b[J", w.lastHeight)
 	}
 
-	w.lastHeight = iostreams.Rows(rendered.String(), w.options.Streams.Width)
-	_, err := out.Write(rendered.Bytes())
+	text := w.fitToTerminal(rendered.String())
+	w.lastHeight = iostreams.Rows(text, w.options.Streams.Width)
+	_, err := io.WriteString(out, text)
 
 	return err
+}
+
+// fitToTerminal leaves out the lines that would push the first line off the terminal. A list loses its end, where the
+// healthy servers are. The screen of one server keeps its end, which has the problems.
+func (w *watcher) fitToTerminal(text string) string {
+	streams := w.options.Streams
+
+	room := streams.Height - 1 // the cursor takes the last row
+	if streams.Height == 0 || iostreams.Rows(text, streams.Width) <= room {
+		return text
+	}
+
+	lines := slices.Collect(strings.Lines(text))
+	shortened := text
+
+	for hidden := 1; hidden < len(lines) && iostreams.Rows(shortened, streams.Width) > room; hidden++ {
+		firstHidden := 1
+		if w.options.Name == "" {
+			firstHidden = len(lines) - hidden
+		}
+
+		note := fmt.Sprintf("(%s hidden; without -w all are shown)\n", humanize.Count(hidden, "line"))
+		shortened = strings.Join(lines[:firstHidden], "") + note + strings.Join(lines[firstHidden+hidden:], "")
+	}
+
+	return shortened
 }

@@ -1,0 +1,38 @@
+package check
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+)
+
+func TestFormatRows_WrapsProseAndKeepsLineBreaksAndCommands(t *testing.T) {
+	t.Parallel()
+
+	const resume = "kubectl mssql sql demo -Q 'ALTER DATABASE [R3] SET HADR RESUME; SELECT 1'"
+
+	row := check.Row{
+		Group:   "demo",
+		Name:    "problem",
+		Status:  check.Warn,
+		Code:    "MSSQL3009",
+		Message: "demo-2 is fenced\nif the primary fails now, writes stop: no quorum [R13]",
+		Hint:    "To resume: " + resume + "; kubectl mssql explain CopySuspended",
+	}
+	want := `demo
+  ! problem  demo-2 is fenced
+             if the primary fails now, writes
+             stop: no quorum  (MSSQL3009)
+      hint: To resume:
+            ` + resume + `
+            kubectl mssql explain CopySuspended
+`
+
+	got := formatRows(&iostreams.IOStreams{Width: 50}, []check.Row{row}, "kubectl mssql")
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}
