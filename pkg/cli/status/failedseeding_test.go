@@ -2,7 +2,6 @@ package status
 
 import (
 	"testing"
-	"time"
 )
 
 func TestAFailedSeedingIsNotCalledSeeding(t *testing.T) {
@@ -10,7 +9,7 @@ func TestAFailedSeedingIsNotCalledSeeding(t *testing.T) {
 
 	for state, want := range map[string]string{"copying": "seeding shop-2", "failed": "seeding shop-2 has failed"} {
 		d := Document{Seeding: []Seeding{{Replica: "shop-2", Total: 1, Databases: []SeedingStatus{{State: state}}}}}
-		if got := d.degradedReason(time.Time{}); got != want {
+		if got := d.degradedReason(Input{}); got != want {
 			t.Errorf("%s: got %q, want %q", state, got, want)
 		}
 	}

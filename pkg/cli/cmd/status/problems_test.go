@@ -78,11 +78,13 @@ var badReasons = map[string]string{
 
 // notInBadReasons has the other conditions and reasons of the API, by why they are not there.
 var notInBadReasons = map[string]string{
-	"derived from other conditions": "Ready Healthy Progressing Reconciling Stalled ProblemFound ObjectProblemFound",
-	"a note in the row on backups":  "DatabasesBackedUp FullBackupMissing BackupsUnknown FirstBackupPending",
+	"derived from other conditions": "Ready Healthy Progressing Reconciling Stalled ProblemFound ObjectProblemFound " +
+		"CutoverUnfinished",
+	"a note in the row on backups": "DatabasesBackedUp FullBackupMissing BackupsUnknown FirstBackupPending",
 	"in order, or in progress": "AllGood AsExpected Initializing NotInitialized NotBlocked Joining Paused " +
 		"ResizeInProgress ResizeComplete RolloutInProgress " +
-		"RolloutComplete RotatingCertificates CheckingImage NodeDraining ScalingInProgress RestoringServer " +
+		"RolloutComplete RotatingPassword RotatingCertificates CheckingImage NodeDraining ScalingInProgress " +
+		"RestoringServer " +
 		"RestoreSkipped ServerRestored Standby CuttingOver " +
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting",
 	"of a request": "ReplicaFenced BackupsNotManaged BackupFailed RotationRefused",
