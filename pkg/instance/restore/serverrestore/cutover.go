@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -53,6 +54,11 @@ func (c *cutover) update(request *backup.Cutover, now time.Time) {
 	if age := now.Sub(c.since); !request.AllowDataLoss && age < fastPollDuration {
 		c.round = fmt.Sprint(request.ID, "-", int64(age/cutoverPollInterval))
 	}
+}
+
+// hasRound reports whether the label is that of a round of the current request.
+func (c *cutover) hasRound(label string) bool {
+	return label == c.request.ID || strings.HasPrefix(label, c.request.ID+"-")
 }
 
 // openIfReady commits a standby to its cutover, if one is requested and nothing is missing. It only saves that decision
@@ -163,13 +169,7 @@ func (f *follower) whyDatabaseNotReady(db serverplan.Database) string {
 		return ""
 	}
 
-	lastBackups := f.lastBackups.Ends
-	if !slices.ContainsFunc(lastBackups, func(end serverset.End) bool { return end.Database == db.Name }) {
-		return "the source's primary has taken no last backup of " + db.Name +
-			"; to give it up, run the cutover again with --without"
-	}
-
-	if !slices.ContainsFunc(lastBackups, func(end serverset.End) bool { return end.IsReachedBy(status.Last) }) {
+	if !slices.ContainsFunc(f.lastBackups.Ends, func(end serverset.End) bool { return end.IsReachedBy(status.Last) }) {
 		return db.Name + " does not have its last backup yet" + withPrefix(": ", whyBehind(status))
 	}
 
@@ -184,7 +184,7 @@ func (f *follower) whySourceNotReady(rec *record) string {
 	switch {
 	case f.readFailure != "":
 		return "cannot read the backups: " + f.readFailure
-	case request.Closure == "" || f.lastBackups == nil || f.lastBackups.ID != request.Closure:
+	case !f.hasSeenLastBackups():
 		return "the source has not taken its last backups"
 	}
 
@@ -199,6 +199,35 @@ func (f *follower) whySourceNotReady(rec *record) string {
 	}
 
 	return ""
+}
+
+// hasSeenLastBackups reports whether the source has published its last backups for the requested cutover.
+func (f *follower) hasSeenLastBackups() bool {
+	closure := f.cutover.request.Closure
+
+	return closure != "" && f.lastBackups != nil && f.lastBackups.ID == closure
+}
+
+// acceptsRequest reports whether the standby names the cutover request in its report. Every plugin closes the source
+// once it sees the ID of a held request there, so the standby must first have read the store for that request.
+func (f *follower) acceptsRequest(rec *record) bool {
+	request := f.cutover.request
+	if request == nil {
+		return false
+	}
+
+	if !request.Hold {
+		return true
+	}
+
+	lacksGoodPoll := func(db serverplan.Database) bool {
+		status := f.statuses[db.Name]
+		isPolled := status.Usable && !slices.Contains(request.Without, db.Name)
+
+		return isPolled && (status.Problem != "" || !f.cutover.hasRound(status.Round))
+	}
+
+	return f.readFailure == "" && !slices.ContainsFunc(rec.Plan.Databases, lacksGoodPoll)
 }
 
 // withPrefix returns prefix and text, or "" if text is empty.

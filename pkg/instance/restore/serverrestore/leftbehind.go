@@ -33,8 +33,10 @@ func (f *follower) unfollowedDatabases(rec *record) []string {
 		return rec.indexOf(name) >= 0
 	})
 
-	return names[:min(len(names), maxListedLeftBehind)]
+	return limitLeftBehind(names)
 }
+
+func limitLeftBehind(names []string) []string { return names[:min(len(names), maxListedLeftBehind)] }
 
 // databasesLeftBehind returns the source's databases that a cutover would lose without the user's consent, because the
 // standby does not have them. The user consents by naming them in the request, or by allowing data loss.
@@ -71,4 +73,35 @@ func (r *Recoverer) describeNeededConsent(leftBehind []string) string {
 		"They are excluded from backups, not online, or not in spec.restoreFrom.databases. "+
 		"To give them up, run this with a plugin newer than 0.4.0: %s",
 		serverplan.ListNames(leftBehind), advice.For(r.Config.Namespace, r.Config.Name).CutOverWithout(without))
+}
+
+// databasesWithoutLastBackup returns the databases that a cutover would wait for in vain: the closed source has
+// finished its last backups without them, and the request does not give them up.
+func (f *follower) databasesWithoutLastBackup(rec *record) (names []string) {
+	request := f.cutover.request
+	if request == nil || request.AllowDataLoss || !f.hasSeenLastBackups() {
+		return nil
+	}
+
+	for i, db := range rec.Plan.Databases {
+		isAwaited := !rec.Results[i].Gone && !slices.Contains(request.Without, db.Name)
+		hasLastBackup := slices.ContainsFunc(f.lastBackups.Ends, func(end serverset.End) bool {
+			return end.Database == db.Name
+		})
+
+		if isAwaited && !hasLastBackup {
+			names = append(names, db.Name)
+		}
+	}
+
+	return names
+}
+
+// describeMissingLastBackups returns the message that the databases got no last backup, with the command that gives
+// them up.
+func (r *Recoverer) describeMissingLastBackups(missing []string) string {
+	without := slices.Concat(r.follower.cutover.request.Without, missing)
+
+	return fmt.Sprintf("the source is closed, and has taken no last backup of %s. To give that data up: %s",
+		serverplan.ListNames(missing), advice.For(r.Config.Namespace, r.Config.Name).CutOverWithout(without))
 }

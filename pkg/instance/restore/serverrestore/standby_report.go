@@ -124,8 +124,12 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 	if left := follower.databasesLeftBehind(rec); len(left) > 0 {
 		standby.NeedsConsent = true
 		standby.Waiting = r.describeNeededConsent(left)
-	} else if request := follower.cutover.request; request != nil {
-		standby.Request = request.ID
+	} else if missing := follower.databasesWithoutLastBackup(rec); len(missing) > 0 {
+		standby.NeedsConsent = true
+		standby.Waiting = r.describeMissingLastBackups(missing)
+		standby.LeftBehind = limitLeftBehind(slices.Concat(missing, standby.LeftBehind))
+	} else if follower.acceptsRequest(rec) {
+		standby.Request = follower.cutover.request.ID
 		standby.Waiting = follower.cutover.waitReason
 	}
 
