@@ -58,6 +58,8 @@ type StandbyStatus struct {
 type CutoverRequest struct {
 	// UID is that of the standby, so that a copy of its manifest opens no other one.
 	UID string `json:"uid"`
+	// SourceContext is the kubeconfig context in which the user has reached the source. It only completes hints.
+	SourceContext string `json:"sourceContext,omitempty"`
 	// Closure is the ID of the source's [Closure]. No database opens until each has its last backup of that closing.
 	Closure string `json:"closure,omitempty"`
 	// Hold only catches up, and opens nothing.
@@ -104,6 +106,10 @@ type Closure struct {
 	StandbyUID string       `json:"standbyUID,omitempty"`
 	By         string       `json:"by,omitempty"`
 	Since      *metav1.Time `json:"since,omitempty"`
+	// SourceContext and StandbyContext are the kubeconfig contexts in which the user has reached the two servers. Only
+	// the plugin reads them.
+	SourceContext  string `json:"sourceContext,omitempty"`
+	StandbyContext string `json:"standbyContext,omitempty"`
 	// Scope says which databases must be able to take their last backup. Plugins up to 0.4.0 leave it out.
 	Scope *ClosureScope `json:"scope,omitempty"`
 }

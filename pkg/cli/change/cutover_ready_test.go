@@ -113,7 +113,7 @@ func TestCutover_WithdrawsAClosureThatTheOperatorRefuses(t *testing.T) {
 	s.refusal = "idle is RESTORING"
 
 	says(t, quiet(t, s.start(t, ""), strings.Fields(cutOverSales+"--yes")...), exit.Refused, s.refusal)
-	s.wantSteps(t, "hold Begun reopened")
+	s.wantSteps(t, "hold Begun reopened withdrawn")
 }
 
 func TestCutover_BeginsAnewAfterARefusedClosure(t *testing.T) {

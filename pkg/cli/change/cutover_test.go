@@ -29,6 +29,8 @@ type cutoverSites struct {
 	isUnchecked bool
 	// isSilent is true if the source's operator gives no answer.
 	isSilent bool
+	// amendAnswer changes the standby's answer to a request. It may be nil.
+	amendAnswer func(*v1alpha1.ServerRestoreStatus)
 
 	mu sync.Mutex
 	// steps are the writes of the plugin.
@@ -91,6 +93,10 @@ func obeySource(g *v1alpha1.SQLServerAvailabilityGroup) (step string) {
 
 func obeyStandby(g *v1alpha1.SQLServerAvailabilityGroup, waiting string) (step string) {
 	q, _ := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
+	if q == nil {
+		return "withdrawn"
+	}
+
 	r := g.Status.Restore
 	r.Standby.Request = q.ID
 	r.Standby.Waiting = waiting
@@ -134,6 +140,10 @@ func (s *cutoverSites) start(t *testing.T, waiting string) *clitest.API {
 			s.steps = append(s.steps, obeySource(&g))
 		} else {
 			s.steps = append(s.steps, obeyStandby(&g, waiting))
+
+			if s.amendAnswer != nil {
+				s.amendAnswer(g.Status.Restore)
+			}
 		}
 
 		u.Object, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(&g)
@@ -171,7 +181,7 @@ func TestCutover(t *testing.T) {
 		"without an answer the source stays open": {
 			change: func(s *cutoverSites) { s.isSilent = true },
 			args:   planned + " --timeout 1s",
-			steps:  "hold Begun reopened",
+			steps:  "hold Begun reopened withdrawn",
 			code:   exit.Timeout,
 			says:   "the source was not closed",
 		},

@@ -24,6 +24,8 @@ type Program struct {
 	// ClusterFlags holds the other connection flags that were set, quoted for a shell: " --context prod". It
 	// never contains secrets.
 	ClusterFlags string
+	// KubeconfigFlag is the part of ClusterFlags that also holds for other contexts: " --kubeconfig FILE", or "".
+	KubeconfigFlag string
 }
 
 // Command returns a command line of the plugin for a hint, with the namespace and the cluster flags of the current run.
@@ -62,6 +64,13 @@ func (p Program) TrailingFlags() string {
 func (p Program) In(namespace string) Program {
 	p.Namespace = namespace
 	return p
+}
+
+// InContext returns a copy whose commands address a namespace in another context of the kubeconfig. An empty context
+// becomes the placeholder CONTEXT.
+func (p Program) InContext(context, namespace string) Program {
+	p.ClusterFlags = QuoteAll([]string{"--context", cmp.Or(context, "CONTEXT")}) + p.KubeconfigFlag
+	return p.In(namespace)
 }
 
 // CommandWithoutNamespace returns the command line for a verb, and does not pass on the -n of the current run. It is

@@ -18,6 +18,10 @@ func (k *Kube) Program() cmdline.Program {
 		program.Namespace = *flags.Namespace
 	}
 
+	if flags.KubeConfig != nil && *flags.KubeConfig != "" {
+		program.KubeconfigFlag = cmdline.QuoteAll([]string{"--kubeconfig", *flags.KubeConfig})
+	}
+
 	if program.Namespace == "" {
 		program.ContextNamespace, _, _ = k.Namespace() // without a kubeconfig there is none
 	}

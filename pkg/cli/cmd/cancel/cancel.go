@@ -94,6 +94,9 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return o.cancelDatabaseWork(ctx, result, found.database)
 	}
 
+	o.ID = found.request.ID // The user may have named a cutover by its closure.
+	result.RequestID = o.ID
+
 	result.Target = found.request.Target
 	statusCommand := o.Command("status", o.Name)
 	switch {
@@ -206,10 +209,15 @@ func (o *Options) findRequest(ctx context.Context) (foundRequest, error) {
 }
 
 // requestWithID returns the request in the object's annotations if its ID is o.ID, the one to cancel. Otherwise it
-// returns nil.
+// returns nil. A planned cutover also goes by the ID of its closure, which is the only one that its source knows.
 func (o *Options) requestWithID(object client.Object) *v1alpha1.Request {
 	request := server.Request(object)
-	if request == nil || request.ID != o.ID {
+	if request == nil {
+		return nil
+	}
+
+	hasClosure := request.Cutover != nil && request.Cutover.Closure != "" && request.Cutover.Closure == o.ID
+	if request.ID != o.ID && !hasClosure {
 		return nil
 	}
 
@@ -227,6 +235,8 @@ func (o *Options) buildPlan(found foundRequest) *change.Plan {
 	}
 
 	switch {
+	case found.request.Cutover != nil && found.request.Cutover.Hold:
+		plan.Add("effect", "the standby keeps following; a source that is closed stays closed until you reopen it")
 	case found.answer == nil:
 		plan.Add("effect", "the operator has not started it: nothing has changed")
 	case found.request.Kind == v1alpha1.RequestRotateCertificates:

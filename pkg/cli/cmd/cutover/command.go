@@ -155,12 +155,13 @@ func (o *options) checkStandby(standby backups.Server) error {
 // lacksDatabase reports whether it is certain that the standby does not have the database. The status may list only
 // some of the databases, and then nothing is certain.
 func lacksDatabase(standby backups.Server, database string) bool {
-	restored := standby.Restore.Databases
-	isListed := slices.ContainsFunc(restored, func(entry v1alpha1.RestoredDatabase) bool {
-		return entry.Name == database
-	})
+	isListComplete := len(standby.Restore.Databases) == int(standby.Restore.TotalDatabases)
 
-	return len(restored) == int(standby.Restore.TotalDatabases) && !isListed
+	return isListComplete && !hasListedDatabase(standby, database)
+}
+
+func hasListedDatabase(standby backups.Server, database string) bool {
+	return slices.Contains(listStandbyDatabases(standby), database)
 }
 
 // runForced opens the standby without its source, with the backups that the store has.
@@ -205,10 +206,11 @@ func (o *options) newRequest(closureID string, hold bool) v1alpha1.Request {
 		Kind:          v1alpha1.RequestCutover,
 		AllowDataLoss: o.allowDataLoss,
 		Cutover: &v1alpha1.CutoverRequest{
-			UID:     string(backups.Of(&o.Call).GetUID()),
-			Closure: closureID,
-			Hold:    hold,
-			Without: o.abandonedDatabases,
+			UID:           string(backups.Of(&o.Call).GetUID()),
+			SourceContext: o.sourceContext,
+			Closure:       closureID,
+			Hold:          hold,
+			Without:       o.abandonedDatabases,
 		},
 	}
 }

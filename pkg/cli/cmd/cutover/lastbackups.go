@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// withdrawTimeout is the deadline for removing a closure after the command's own timeout.
+// withdrawTimeout is the deadline for removing a closure or a request after the command's own timeout.
 const withdrawTimeout = 10 * time.Second
 
 // askSourcePrimary reads the report of the source's primary into c.report. That stays empty if it does not respond.
@@ -85,7 +85,7 @@ func (c *plannedCutover) hintForUnready(obstacle backup.Unready) string {
 
 func refuseToClose(hint, why string) error {
 	return exit.Errorf(exit.Refused, hint,
-		"the source was not closed, because it cannot take its last backups: %s", backups.Printable(why))
+		"the source stays open, because it cannot take its last backups: %s", backups.Printable(why))
 }
 
 // closureRefusedError is the reason for which the source's operator keeps the source open.
@@ -109,9 +109,14 @@ func unrefusedClosure(source backups.Server) *v1alpha1.Closure {
 func (c *plannedCutover) withdrawRefusedClosure(ctx context.Context, refusal closureRefusedError) error {
 	c.closure.Stage = ""
 
-	err := setClosure(ctx, c.source, "reopen", "", func(object client.Object) error {
-		return c.checkClosureUnchanged(backups.OfServer(object))
-	})
+	// The state that a patch starts from must have the refusal, or the closure would count as that of another command.
+	err := c.source.LoadAny(ctx)
+	if err == nil {
+		err = setClosure(ctx, c.source, "reopen", "", func(object client.Object) error {
+			return c.checkClosureUnchanged(backups.OfServer(object))
+		})
+	}
+
 	if err != nil {
 		c.progress.Warn("the refused request stays on the source, without effect: %v", err)
 	}
@@ -167,7 +172,11 @@ func (c *plannedCutover) reportedDatabases() []string {
 // that restore --replace keeps. Each side knows of them, but an older instance manager reports none.
 func (c *plannedCutover) databasesWithoutBackups() []string {
 	standby := backups.Of(&c.Call)
-	names := slices.Clone(standby.Restore.Standby.LeftBehind)
+
+	// Only --without gives up a database that the standby has.
+	names := slices.DeleteFunc(slices.Clone(standby.Restore.Standby.LeftBehind), func(name string) bool {
+		return hasListedDatabase(standby, name)
+	})
 
 	if c.report.LastBackups == nil {
 		return names

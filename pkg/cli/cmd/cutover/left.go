@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -60,19 +60,26 @@ func (c *plannedCutover) findLeftBehind() loss {
 	return loss{databases: slices.Compact(leftBehind), includesUnlisted: len(selected) > 0 && mayLoseDatabases}
 }
 
-// checkLossUnchanged returns an error if the standby has found a database to leave behind that the plan did not name.
+// checkLossUnchanged returns an error if the standby has found databases to leave behind that the plan did not name.
 // The standby would never accept the request.
 func (c *plannedCutover) checkLossUnchanged(standby backups.Server) error {
-	for _, name := range standby.Restore.Standby.LeftBehind {
-		isUnlisted := c.loss.includesUnlisted && !slices.Contains(standby.Spec.RestoreFrom.Databases, name)
-
-		if !isUnlisted && indexIgnoringCase(c.loss.databases, name) < 0 {
-			return exit.Errorf(exit.Conflict, "run the command again",
-				"database %s would stay behind, which the plan did not say", backups.Printable(name))
-		}
+	if hasAccepted := standby.Restore.Standby.Request == c.result.RequestID; hasAccepted {
+		return nil
 	}
 
-	return nil
+	unnamed := slices.DeleteFunc(slices.Clone(standby.Restore.Standby.LeftBehind), func(name string) bool {
+		isUnlisted := c.loss.includesUnlisted && !slices.Contains(standby.Spec.RestoreFrom.Databases, name)
+
+		return isUnlisted || indexIgnoringCase(c.loss.databases, name) >= 0
+	})
+	if len(unnamed) == 0 {
+		return nil
+	}
+
+	return deadEndError{
+		why:   "the standby gets no last backup of " + serverplan.ListNames(unnamed) + ", which the plan did not say",
+		wayOn: "to continue without that data: " + c.commandWithout(unnamed...),
+	}
 }
 
 // groupDatabases returns the databases of the source's group, from its spec and from its primary's report. A name can

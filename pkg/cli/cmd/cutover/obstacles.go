@@ -30,7 +30,7 @@ func (c *plannedCutover) checkLastBackupsPossible(ctx context.Context) (isCheckI
 
 	if c.isSourceOperatorDown(ctx) {
 		return false, exit.Errorf(exit.Refused, "see "+c.source.Command("check"),
-			"the source was not closed: there is no heartbeat from its operator, which has to close its Services")
+			"the source stays open: there is no heartbeat from its operator, which has to close its Services")
 	}
 
 	if c.report.LastBackups != nil {
@@ -118,14 +118,14 @@ func (c *plannedCutover) hintToExclude() string {
 		c.source.Command("status", c.source.Name)
 }
 
-// commandWithout returns this cutover's command line, with one more database given up.
-func (c *plannedCutover) commandWithout(database string) string {
+// commandWithout returns this cutover's command line, with any further databases given up.
+func (c *plannedCutover) commandWithout(databases ...string) string {
 	args := []string{c.Name, "--source-context", c.sourceContext}
 	if c.sourceNamespace != "" || c.sourceName != "" {
 		args = append(args, "--source-namespace", c.source.Namespace, "--source-name", c.source.Name)
 	}
 
-	for _, name := range append(slices.Clip(c.abandonedDatabases), database) {
+	for _, name := range slices.Concat(c.abandonedDatabases, databases) {
 		args = append(args, "--without", name)
 	}
 

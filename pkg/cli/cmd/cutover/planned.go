@@ -28,6 +28,8 @@ type plannedCutover struct {
 	loss     loss
 	result   *change.Result
 	progress *change.Progress
+
+	hasWarnedOfLongOutage bool
 }
 
 // runPlanned performs a cutover without data loss. After the checks and the user's confirmation, it closes the source
@@ -51,6 +53,16 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 	}
 
 	c.loss = c.findLeftBehind()
+
+	if c.closure.Stage == "" {
+		err = c.checkStandbyCanFollow(backups.Of(&c.Call))
+	} else {
+		err = c.checkConsentRepeated()
+	}
+
+	if err != nil {
+		return c.explainStop(err)
+	}
 
 	isCheckIncomplete, err := c.awaitReadiness(ctx)
 	if err != nil {
@@ -81,12 +93,26 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 	c.progress = o.StartProgress(result)
 	defer c.progress.Stop()
 
+	if err := c.handOver(ctx); err != nil {
+		result.Result = change.ResultFailed
+
+		if c.closure.Stage == "" || errors.Is(err, errReopened) {
+			c.withdrawOwnRequest(ctx)
+		}
+
+		return c.explainStop(err)
+	}
+
+	return o.waitUntilOpen(ctx, result, c.progress, c.closure.Since.Time)
+}
+
+// handOver closes the source, and tells the standby to open. It withdraws a closure that does not take effect.
+func (c *plannedCutover) handOver(ctx context.Context) (err error) {
 	if c.closure.Stage != v1alpha1.ClosureHandedOver {
 		err = c.closeSource(ctx)
 	}
 
 	if refused, ok := errors.AsType[closureRefusedError](err); ok {
-		result.Result = change.ResultFailed
 		return c.withdrawRefusedClosure(ctx, refused)
 	}
 
@@ -94,37 +120,11 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 		c.withdrawUnansweredClosure(ctx)
 	}
 
-	if err == nil {
-		err = c.sendRequest(ctx, openStandby)
-	}
-
 	if err != nil {
-		return c.addRecoveryHint(err)
-	}
-
-	return o.waitUntilOpen(ctx, result, c.progress, c.closure.Since.Time)
-}
-
-// addRecoveryHint handles an error that has stopped a planned cutover before the standby was told to open. It marks the
-// result as failed, and adds a hint on how to continue or go back. If another command has reopened the source
-// (errReopened), the error is returned unchanged.
-func (c *plannedCutover) addRecoveryHint(err error) error {
-	hint := "the source was not closed; run the same command again"
-	waysOn := "to continue, run the same command again; to go back: " + c.source.Command("reopen", c.source.Name)
-
-	if c.closure.Stage == v1alpha1.ClosureBegun {
-		hint = "the source is closed, or can still close; " + waysOn
-	} else if c.closure.Stage != "" {
-		hint = "the source stays closed, and nothing takes writes; " + waysOn
-	}
-
-	if errors.Is(err, errReopened) {
 		return err
 	}
 
-	c.result.Result = change.ResultFailed
-
-	return exit.Errorf(exit.Of(err), hint, "%s", err.Error())
+	return c.sendRequest(ctx, openStandby)
 }
 
 // loadSource reads the source from the context that --source-context names. Its namespace and name come from the flags,
@@ -186,7 +186,7 @@ func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, err
 		return *closure, nil
 	case standby.Restore.Reason != v1alpha1.ReasonStandby && len(c.abandonedDatabases) == 0:
 		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, "see "+c.Command("status", c.Name),
-			"the source is not closed for a standby that is not current: %s", standby.Restore.Message)
+			"the source stays open, because the standby is not current: %s", standby.Restore.Message)
 	case !meta.IsStatusConditionTrue(source.Conditions, v1alpha1.ConditionAvailable):
 		return v1alpha1.Closure{}, exit.Errorf(exit.Refused,
 			statusHint+"; if it does not come back: "+c.Command("cutover", c.Name, "--allow-data-loss"),
@@ -198,7 +198,22 @@ func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, err
 		Standby:    c.Namespace + "/" + c.Name,
 		StandbyUID: string(standby.GetUID()),
 		By:         c.source.WhoAmI(ctx),
+
+		SourceContext:  c.sourceContext,
+		StandbyContext: c.standbyContext(),
 	}, nil
+}
+
+// standbyContext returns the kubeconfig context in which this run reaches the standby, or "" if that is not known.
+func (o *options) standbyContext() string {
+	kube, ok := o.Factory.(*factory.Kube)
+	if !ok {
+		return ""
+	}
+
+	name, _ := kube.Pinned()
+
+	return name
 }
 
 // closeSource closes the source to clients, waits until the standby has the source's last backups, and marks the source
@@ -211,22 +226,12 @@ func (c *plannedCutover) closeSource(ctx context.Context) error {
 		return err
 	}
 
-	err := backups.Follow(ctx, &c.Call, c.progress, func(standby backups.Server) (bool, error) {
-		why, err := whyNotOpening(standby, c.result.RequestID)
-		c.progress.Step("%s", cmp.Or(why, "the standby is ready"))
-
-		if err != nil || standby.Restore.Standby.Request == c.result.RequestID {
-			return err == nil, err
+	if c.closure.Stage == "" {
+		if err := c.awaitStandbyFollows(ctx); err != nil {
+			return err
 		}
 
-		return false, c.checkLossUnchanged(standby)
-	})
-	if err != nil {
-		return err
-	}
-
-	// The first stage makes the source's operator check the last backups, and close the Services.
-	if c.closure.Stage == "" {
+		// The first stage makes the source's operator check the last backups, and close the Services.
 		c.closure.Since = c.Now()
 		c.closure.Scope = c.scope()
 
@@ -338,39 +343,5 @@ func (c *plannedCutover) awaitServicesClosed(ctx context.Context) error {
 		}
 
 		return isClosed, c.checkClosureUnchanged(source)
-	})
-}
-
-// awaitLastBackups waits until the standby reports that it has the source's last backups. As long as the source's
-// primary reports that it is still taking them, the wait continues and shows that primary's step.
-func (c *plannedCutover) awaitLastBackups(ctx context.Context) error {
-	managers, err := backups.Managers(c.source)
-	if err != nil {
-		return err
-	}
-
-	return backups.Follow(ctx, &c.Call, c.progress, func(standby backups.Server) (bool, error) {
-		waitingFor, err := whyNotOpening(standby, c.result.RequestID)
-		if err != nil {
-			return false, err
-		}
-
-		if c.source.LoadAny(ctx) == nil {
-			source := backups.Of(c.source)
-			if err := c.checkClosureUnchanged(source); err != nil {
-				return false, err
-			}
-
-			report, err := managers.Report(ctx, c.source.Namespace, source.Pods[0])
-			if err == nil && report.Closing != nil && report.Closing.Finished.IsZero() {
-				waitingFor = source.Pods[0] + ": " + backups.Printable(report.Closing.Step)
-			}
-		}
-
-		if waitingFor != "" {
-			c.progress.Step("%s", waitingFor)
-		}
-
-		return waitingFor == "", nil
 	})
 }

@@ -46,7 +46,7 @@ func (c *plannedCutover) awaitReadiness(ctx context.Context) (isCheckIncomplete 
 
 		select {
 		case <-ctx.Done():
-			return false, exit.Errorf(exit.Interrupted, "run the same command again", "the source was not closed")
+			return false, exit.Errorf(exit.Interrupted, "run the same command again", "the source stays open")
 		case <-clock.After(readinessPollInterval):
 		}
 

@@ -84,7 +84,14 @@ func (o *reopenOptions) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	return o.waitUntilAvailable(ctx, result)
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+
+	if closure.Stage != v1alpha1.ClosureHandedOver {
+		o.withdrawFromStandby(ctx, closure, progress)
+	}
+
+	return o.waitUntilAvailable(ctx, result, progress)
 }
 
 // buildPlan returns the plan for reopening the source. If the standby may have taken over, the user must
@@ -96,6 +103,12 @@ func (o *reopenOptions) buildPlan(closure *v1alpha1.Closure) *change.Plan {
 
 	if closure.Stage != v1alpha1.ClosureHandedOver {
 		plan.Add("standby", "%s has not opened, and keeps following", standby)
+
+		if closure.StandbyContext != "" {
+			plan.Add("request", "the standby's request is withdrawn, in context %s",
+				backups.Printable(closure.StandbyContext))
+		}
+
 		return plan
 	}
 
@@ -110,10 +123,11 @@ func (o *reopenOptions) buildPlan(closure *v1alpha1.Closure) *change.Plan {
 }
 
 // waitUntilAvailable waits until the reopened server accepts clients. With --wait=false, it reports success at once.
-func (o *reopenOptions) waitUntilAvailable(ctx context.Context, result *change.Result) error {
-	progress := o.StartProgress(result)
-	defer progress.Stop()
-
+func (o *reopenOptions) waitUntilAvailable(
+	ctx context.Context,
+	result *change.Result,
+	progress *change.Progress,
+) error {
 	return backups.Follow(ctx, &o.Call, progress, func(source backups.Server) (bool, error) {
 		if o.Wait && !meta.IsStatusConditionTrue(source.Conditions, v1alpha1.ConditionAvailable) {
 			progress.Step("waiting for the operator to open the Services")

@@ -60,6 +60,10 @@ func TestTheAdviceOnARefusalFitsItsCause(t *testing.T) {
 
 		got := adviseOnRefusal(c.obstacle, closure, advice.For("prod", "shop"))
 
+		if strings.Contains(got, "0.4.0") != c.isOlderPlugin {
+			t.Errorf("%s: only the user of an older plugin is to read of it: %q", name, got)
+		}
+
 		for _, remedy := range []string{without, exclude, backUp, wait} {
 			if want := slices.Contains(c.want, remedy); strings.Contains(got, remedy) != want {
 				t.Errorf("%s: %q must be advised: %t, in %q", name, remedy, want, got)
