@@ -61,6 +61,9 @@ func (p commonParts) applyStandby(view server.View, in CommonInput) {
 		}
 	}
 
+	p.addHeldCutover(view, in.Self)
+	p.addWaysOutOfClosure(view, in.Self)
+
 	for _, text := range describeLateSessions(view.ReplicaNames(), in.Reports) {
 		p.addProblem(v1alpha1.ReasonClosedForCutover, text)
 	}

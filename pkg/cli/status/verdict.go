@@ -131,5 +131,12 @@ func (p commonParts) describeState(verdict Verdict) string {
 		return phrase
 	}
 
+	// The reason of a standby or a closed source begins with the name of the phase.
+	if verdict.Phase == string(v1alpha1.PhaseStandby) || verdict.Phase == string(v1alpha1.PhaseClosed) {
+		if rest, repeatsPhase := strings.CutPrefix(reason, strings.ToLower(verdict.Phase)); repeatsPhase {
+			return phrase + rest
+		}
+	}
+
 	return phrase + ": " + reason
 }

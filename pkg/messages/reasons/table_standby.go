@@ -85,5 +85,19 @@ func standbyEntries() []Entry {
 				"To give up one whose backup fails, add it to spec.backup.excludedDatabases.",
 			},
 		},
+		{
+			Code:  "MSSQL3266",
+			Name:  "CutoverUnfinished",
+			Title: "A cutover to this standby has not finished",
+			Summary: "The standby holds the request of a planned cutover, and only the cutover command " +
+				"moves that on. " +
+				"If the source is closed, neither server takes writes.",
+			Look: []string{"kubectl mssql status NAME", "In the source's cluster: kubectl mssql status NAME"},
+			Do: []string{
+				"If the command has stopped, run it again with the same flags.",
+				"To give up, run this in the source's cluster: kubectl mssql reopen NAME",
+				"If the standby still has the request, remove it: kubectl mssql cancel ID",
+			},
+		},
 	}
 }

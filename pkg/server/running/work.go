@@ -88,6 +88,10 @@ func workOfRequest(view server.View) []Work {
 	case v1alpha1.RequestCutover:
 		work.Kind = Cutover
 		work.Idle = false
+		work.Message = fmt.Sprintf("a cutover requested by %s has not finished (%s)",
+			cmp.Or(request.By, "an unknown user"), request.ID)
+
+		return []Work{work}
 	case v1alpha1.RequestRotatePassword:
 		work.Kind = Rotation
 	case v1alpha1.RequestRotateCertificates: // it continues without its request, and may be waiting for the next one

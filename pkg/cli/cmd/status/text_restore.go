@@ -57,8 +57,7 @@ func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
 
 	if standby := restore.Standby; standby != nil && standby.Request != "" {
 		t.printWrappedRow("Cutover", standby.Request+": "+
-			backups.Printable(cmp.Or(standby.Waiting,
-				"the standby has the last backups; to open it, run the cutover again")))
+			backups.Printable(cmp.Or(standby.Waiting, "the standby has the last backups")))
 	}
 
 	t.printUnfinishedDatabases(restore)
