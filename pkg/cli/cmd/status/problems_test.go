@@ -85,7 +85,8 @@ var notInBadReasons = map[string]string{
 		"RolloutComplete RotatingCertificates CheckingImage NodeDraining ScalingInProgress RestoringServer " +
 		"RestoreSkipped ServerRestored Standby CuttingOver " +
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting",
-	"of a request": "ReplicaFenced BackupsNotManaged BackupFailed RotationRefused",
+	"of a request":                    "ReplicaFenced BackupsNotManaged BackupFailed RotationRefused",
+	"repeats Available, for an alert": "CutoverUnfinished",
 	"of a database or a login": "Conflict ServerUnavailable LoginInProgress WaitingForDatabase PasswordDiffers " +
 		"Renamed RoleRefused StatementFailed InitBlocked " +
 		"InitFailed WaitingForUpload Importing ImportBlocked ImportFailed Following ImportGap ImportNeedsCertificate " +
