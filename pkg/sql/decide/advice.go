@@ -179,8 +179,17 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 }
 
 // looksMoreComplete reports whether the replica probably has more commits than the other replica. The first difference
-// decides: counting in an election, a higher sequence number, fewer suspended copies, and more transaction log.
+// decides: more transaction log of the same primary, counting in an election, a higher sequence number, fewer
+// suspended copies, and more transaction log.
 func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
+	// An asynchronous replica counts in no election, but can have received more than a synchronous one.
+	isAsynchronous := replica.Mode == ag.ModeAsynchronous || other.Mode == ag.ModeAsynchronous
+	oneIsAhead := replica.IsBehind(other) != other.IsBehind(replica)
+
+	if isAsynchronous && oneIsAhead && promotionCount(replica.Local.Sequence) == promotionCount(other.Local.Sequence) {
+		return other.IsBehind(replica)
+	}
+
 	counts := v.countsInElection(replica)
 	if counts != v.countsInElection(other) {
 		return counts // Exactly one of the two counts, and that one is preferred.
