@@ -100,6 +100,8 @@ type Call struct {
 	// HintWithoutOperator is an extra hint for when the operator does not respond. Only a verb that can work without
 	// the operator sets it.
 	HintWithoutOperator string
+	// LacksOperator is true if no operator was running when the verb began. See [Call.LookForOperator].
+	LacksOperator bool
 
 	// Namespace, Client and View are set by Load and LoadAny. View is the state that the user is shown.
 	Namespace string
@@ -117,8 +119,23 @@ type Call struct {
 	intent     intent
 }
 
-// Load reads the group.
+// Load reads the group, for a verb that does not apply to instances.
 func (c *Call) Load(ctx context.Context) error {
+	err := c.loadGroup(ctx)
+	if exit.Of(err) != exit.NotFound {
+		return err
+	}
+
+	key := client.ObjectKey{Namespace: c.Namespace, Name: c.Name}
+	if isInstance := c.Client.Get(ctx, key, &v1alpha1.SQLServerInstance{}) == nil; !isInstance {
+		return err
+	}
+
+	return exit.Errorf(exit.NotFound, c.Command("status")+" lists all groups and instances",
+		"%s is an instance, and %s applies only to availability groups", c.Name, c.Verb)
+}
+
+func (c *Call) loadGroup(ctx context.Context) error {
 	if err := c.createClient(); err != nil {
 		return err
 	}
@@ -136,7 +153,7 @@ func (c *Call) Load(ctx context.Context) error {
 // LoadAny reads the group with the call's name into c.Group or, if there is no such group, the instance into
 // c.Instance.
 func (c *Call) LoadAny(ctx context.Context) error {
-	err := c.Load(ctx)
+	err := c.loadGroup(ctx)
 	if exit.Of(err) != exit.NotFound {
 		return err
 	}

@@ -18,6 +18,8 @@ type StopEffect struct {
 	forecast.Outcome
 	// Leaving are the secondaries that the forecast does not count on, because they are being removed.
 	Leaving []string
+	// Restarting is the other replica that it does not count on, because a rollout stops it, or "".
+	Restarting string
 }
 
 // EffectOfStopping returns what the operator would report while the replica is stopped, after a switchover if it is the
@@ -26,6 +28,19 @@ func EffectOfStopping(group *v1alpha1.SQLServerAvailabilityGroup, replica string
 	leaving := findLeavingSecondaries(group, replica)
 
 	return StopEffect{Outcome: forecast.Of(group).Remove(leaving...).Stop(replica).Outcome(), Leaving: leaving}
+}
+
+// EffectOfFencing is EffectOfStopping for a stop that does not wait for its turn in a rollout.
+func EffectOfFencing(group *v1alpha1.SQLServerAvailabilityGroup, replica string) StopEffect {
+	restarting := replicaStoppedByRollout(group)
+	if restarting == "" || restarting == replica {
+		return EffectOfStopping(group, replica)
+	}
+
+	leaving := findLeavingSecondaries(group, replica)
+	outcome := forecast.Of(group).Remove(leaving...).Stop(restarting).Stop(replica).Outcome()
+
+	return StopEffect{Outcome: outcome, Leaving: leaving, Restarting: restarting}
 }
 
 // SuccessorsBesides returns the other replicas that can take over now, according to the operator. It leaves out those
@@ -121,6 +136,9 @@ func (e StopEffect) DescribeWrites() string {
 // the user has asked for, such as "fence demo-2".
 func (c *Call) RefuseStopOfWrites(action string, effect StopEffect) error {
 	statusHint := c.Command("status", c.Name) + " shows every replica"
+	if effect.Restarting != "" {
+		statusHint = "the rollout restarts " + effect.Restarting + "; follow it: " + c.Command("status", c.Name, "-w")
+	}
 
 	switch {
 	case effect.LacksQuorum():

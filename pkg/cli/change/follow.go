@@ -33,6 +33,8 @@ type Progress struct {
 	// tracker is nil unless the verb has called Track. isSettling is true once the tracked work has succeeded.
 	tracker    *steps.Tracker
 	isSettling bool
+	// waitsForUser is true while the tracked work cannot go on until a person acts.
+	waitsForUser bool
 }
 
 // StartProgress starts showing progress, and records the completed steps in result. The caller must call Stop.
@@ -143,6 +145,10 @@ func pollUntilDone[T client.Object](
 	read func(context.Context) (T, error),
 	isDone func(T) (bool, error),
 ) error {
+	if call.LacksOperator {
+		progress.Warn("%s", call.describeLackOfOperator())
+	}
+
 	ctx, cancel := call.WithTimeout(ctx)
 	defer cancel()
 	ticker := call.Factory.Clock().NewTicker(pollInterval)
@@ -191,14 +197,22 @@ var errTimeout = errors.New("timeout")
 // told apart.
 func (c *Call) DetachedError(ctx context.Context, progress *Progress) error {
 	progress.result.Result = ResultRunning
-	hint := c.detachedHint(progress)
 
 	last := progress.lastStep
 	if last == "" {
 		last = "the operator has not responded yet"
 	}
 
-	if errors.Is(context.Cause(ctx), errTimeout) {
+	// Ctrl-C can come before the operator has had the time to respond, so only a timeout speaks against it.
+	timedOut := errors.Is(context.Cause(ctx), errTimeout)
+	isUnanswered := strings.HasPrefix(progress.lastStep, waitingForOperator)
+
+	hint := c.detachedHint(progress)
+	if isUnanswered && (timedOut || c.LacksOperator) {
+		hint = c.unansweredHint(progress)
+	}
+
+	if timedOut {
 		return exit.Errorf(exit.Timeout, hint, "no result after %s; last step: %s", humanize.Duration(c.Timeout), last)
 	}
 
@@ -212,16 +226,26 @@ const waitingForOperator = "waiting for the operator to "
 // watch or cancel it.
 func (c *Call) detachedHint(progress *Progress) string {
 	hint := "the operator continues in the background"
-	if strings.HasPrefix(progress.lastStep, waitingForOperator) {
-		hint = "the operator has not responded; see whether it runs: " + c.Command("check", c.Name)
-		if c.HintWithoutOperator != "" {
-			hint += "; " + c.HintWithoutOperator
-		}
-
-		hint += "; once it runs, the operator continues in the background"
+	if progress.waitsForUser {
+		hint = "the operator is waiting for you, as shown above"
 	}
 
-	hint += "; to resume watching, run the same command again or: " + c.Command("status", c.Name, "-w")
+	return hint + c.resumeOrCancelHint(progress)
+}
+
+// unansweredHint returns the hint for a change that no operator has picked up.
+func (c *Call) unansweredHint(progress *Progress) string {
+	hint := "the operator has not responded; see whether it runs: " + c.Command("check", c.Name)
+	if c.HintWithoutOperator != "" {
+		hint += "; " + c.HintWithoutOperator
+	}
+
+	return hint + c.resumeOrCancelHint(progress)
+}
+
+// resumeOrCancelHint returns the end of a hint: how to watch again, and how to cancel the request if there is one.
+func (c *Call) resumeOrCancelHint(progress *Progress) string {
+	hint := "; to resume watching, run the same command again or: " + c.Command("status", c.Name, "-w")
 	if id := progress.result.RequestID; id != "" {
 		hint += "; to cancel the request: " + c.Command("cancel", id)
 	}

@@ -81,6 +81,30 @@ func (c *Call) Create(ctx context.Context, object Object) error {
 	return c.explainObjectError(err, object, "create")
 }
 
+// RefuseInvalidObject has the API server validate a database or login for --dry-run=client, which sends no write that
+// could be refused. original is the stored object, and is not used if desired has never been stored. Only a verdict
+// on the object counts, so a plan needs no right to write.
+func (c *Call) RefuseInvalidObject(ctx context.Context, desired Object, original client.Object) error {
+	// The API server's response overwrites the object that was sent.
+	probe, isObject := desired.DeepCopyObject().(client.Object)
+	if c.DryRun != DryRunClient || !isObject {
+		return nil
+	}
+
+	var err error
+	if desired.GetResourceVersion() == "" {
+		err = c.Client.Create(ctx, probe, client.DryRunAll)
+	} else {
+		err = c.Client.Patch(ctx, probe, client.MergeFrom(original), client.DryRunAll)
+	}
+
+	if !apierrors.IsInvalid(err) {
+		return nil
+	}
+
+	return c.explainObjectError(err, desired, "create")
+}
+
 // PatchObject sends the differences between a database or login and its original, as it was read. It returns a Conflict
 // error if the object has changed in the cluster since then.
 func (c *Call) PatchObject(ctx context.Context, object Object, original client.Object) error {

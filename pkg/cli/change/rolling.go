@@ -5,6 +5,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
 // Condition returns a condition of the group. Its status is Unknown if the operator has not set it.
@@ -32,6 +36,39 @@ func DataReplicas(group *v1alpha1.SQLServerAvailabilityGroup) int {
 // while a node drain waits, which is not a rollout.
 func RolledOut(rollingChange metav1.Condition) bool {
 	return rollingChange.Status == metav1.ConditionFalse || rollingChange.Reason == v1alpha1.ReasonDrainWaits
+}
+
+// AddRolloutWaits names in the plan the secondaries that a rollout waits for. It stops no replica that is well while
+// another has not caught up.
+func AddRolloutWaits(plan *Plan, group *v1alpha1.SQLServerAvailabilityGroup) {
+	for i := range group.Status.ReplicaStatuses {
+		switch replica := &group.Status.ReplicaStatuses[i]; {
+		case replica.Fenced:
+			plan.Add("waits", "%s is fenced: the others are replaced after you unfence it", replica.Name)
+		case replica.Name != group.Status.PrimaryReplica && !steps.CaughtUp(replica):
+			plan.Add("waits", "%s has not caught up: the others are replaced after it has", replica.Name)
+		}
+	}
+}
+
+// replicaStoppedByRollout returns the replica that a rollout has stopped or is about to stop, or "". The status shows a
+// stopped replica as well until the operator has checked it again.
+func replicaStoppedByRollout(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	if name := running.ReplicaBeingReplaced(server.Of(group)); name != "" {
+		return name
+	}
+
+	if Condition(group, v1alpha1.ConditionRollingChange).Reason != v1alpha1.ReasonRolloutInProgress {
+		return ""
+	}
+
+	for _, name := range RestartOrder(group) {
+		if replica := cluster.StatusOf(group, name); replica != nil && replica.Outdated {
+			return name
+		}
+	}
+
+	return ""
 }
 
 // DescribeJoiningReplica says how far a replica with a new pod is. Its state is "lost" until its server responds.

@@ -127,13 +127,18 @@ func (c *Call) FindSamePendingRequest(isSame func(*v1alpha1.Request) bool) (*v1a
 }
 
 // AddRunningWork adds a line to the plan for each piece of work in progress on the server, such as a backup, and says
-// whether the change interrupts it or waits for it. A verb with several plans gets these lines only once.
+// whether the change interrupts it or waits for it. It also says if no operator runs. A verb with several plans gets
+// these lines only once.
 func (c *Call) AddRunningWork(plan *Plan) {
 	if c.intent.planWithRunningWork != nil || (c.Group == nil && c.Instance == nil) {
 		return
 	}
 
 	linesBefore := len(plan.Lines)
+	if c.LacksOperator {
+		plan.Add("waits", "%s", c.describeLackOfOperator())
+	}
+
 	for _, work := range c.runningWork() {
 		// Control characters are removed because the message has names of databases, which other people choose.
 		text := strings.Join(strings.FieldsFunc(work.Message, unicode.IsControl), " ")

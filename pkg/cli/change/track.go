@@ -10,6 +10,7 @@ import (
 // Track makes the next wait show the steps of the work, and go on after its success until the server has settled.
 // before is the state that the user was shown.
 func (p *Progress) Track(work steps.Work, before server.View) {
+	work.Program = p.call.Factory.Program()
 	p.tracker = steps.NewTracker(work, before)
 }
 
@@ -72,6 +73,8 @@ func (p *Progress) Show(update steps.Update) {
 		return
 	}
 
+	p.waitsForUser = update.WaitsForUser
+
 	p.lastStep = update.Explained
 	if p.call.Verbose {
 		p.display.Spin(update.Explained)
@@ -109,6 +112,13 @@ func (p *Progress) DetailDone(text string) {
 
 // Joining shows how far a replica of the followed group is whose server has been started.
 func (p *Progress) Joining(replica *v1alpha1.ReplicaStatus) {
+	for _, block := range p.call.Group.Status.Blocks {
+		// Until the server responds, a block may still be about the time before its start.
+		if block.WaitsFor == v1alpha1.WaitsForUser && block.Replica == replica.Name && replica.Reachable {
+			p.Warn("%s", steps.DescribeBlock(block, p.call.Name, p.call.Factory.Program()))
+		}
+	}
+
 	switch {
 	case steps.CannotStart(p.call.Group, replica):
 		p.Step("%s", DescribeJoiningReplica(replica))

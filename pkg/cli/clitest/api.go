@@ -260,7 +260,7 @@ func (a *API) Change(resource, namespace, name string, edit func(*unstructured.U
 	return false
 }
 
-// Refuse makes calls fail with an HTTP status: 403, 409, 500. "*" matches any verb or resource.
+// Refuse makes calls fail with an HTTP status: 403, 409, 422, 500. "*" matches any verb or resource.
 func (a *API) Refuse(verb, resource string, code int32) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -181,6 +181,8 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 			writeError(w, apierrors.NewUnauthorized("Unauthorized"))
 		case http.StatusConflict:
 			writeError(w, apierrors.NewConflict(resource, c.Name, fmt.Errorf("refused by the test")))
+		case http.StatusUnprocessableEntity:
+			writeError(w, apierrors.NewInvalid(schema.GroupKind{Group: c.Group, Kind: c.Resource}, c.Name, nil))
 		default:
 			writeError(w, apierrors.NewInternalError(fmt.Errorf("refused by the test")))
 		}

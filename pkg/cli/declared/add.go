@@ -85,12 +85,20 @@ func (a Add[T]) planAndApply(ctx context.Context, call *change.Call, result *cha
 		return err
 	}
 
+	call.LookForOperator(ctx)
+
 	var none T
 	update := objectUpdate[T]{
 		existing: existing,
 		desired:  desired,
 		exists:   existing != none,
 		differs:  !equality.Semantic.DeepEqual(existing, desired),
+	}
+
+	if update.differs {
+		if err := call.RefuseInvalidObject(ctx, desired, existing); err != nil {
+			return err
+		}
 	}
 
 	plan, err := a.buildPlan(call, result, update)

@@ -201,9 +201,19 @@ func copiesOf(
 		case len(status.Databases) == 0:
 			copies[i].Sync = ag.SyncState(status.SynchronizationState)
 		}
+
+		copies[i].LagUnknown = getsNoLog(copies[i])
 	}
 
 	return copies
+}
+
+// getsNoLog reports whether a copy is known to receive no log, so that the operator cannot measure its lag. The status
+// has no lag of the other copies. They count as not behind, which leaves a limit on data loss to the operator.
+func getsNoLog(database ag.Database) bool {
+	mayGetLog := []ag.SyncState{ag.SyncSynchronized, ag.SyncSynchronizing, ag.SyncUnknown}
+
+	return database.Suspended || !slices.Contains(mayGetLog, database.Sync)
 }
 
 // synchronizedCopies returns a copy without any fault for each of the named databases.

@@ -56,11 +56,14 @@ func (t *Tracker) currentActivity(state server.View) activity {
 	rollout := conditionIfTrue(state, v1alpha1.ConditionRollingChange)
 	restartsInstance := state.Instance != nil && rollout.Reason == v1alpha1.ReasonRolloutInProgress
 	expansion := conditionIfTrue(state, v1alpha1.ConditionStorageResizing)
+	certificates := conditionIfTrue(state, v1alpha1.ConditionCertificatesCurrent)
 	answer := state.Answer(t.work.RequestID)
 
 	switch {
 	case t.work.Job == RotateCertificates && answer != nil && answer.Result == v1alpha1.RequestRunning:
 		return step("replacing the certificates", answer.Message)
+	case t.work.Job == RotateCertificates && certificates.Reason == v1alpha1.ReasonRotatingCertificates:
+		return step("replacing the certificates", certificates.Message)
 	case restartsInstance && len(t.work.Restarts) > 0:
 		return step("restarting "+state.Instance.ReplicaName(), status.Reason)
 	case t.work.Job == Resize && expansion.Reason == v1alpha1.ReasonResizeInProgress:
@@ -81,7 +84,9 @@ func (t *Tracker) groupActivity(group *v1alpha1.SQLServerAvailabilityGroup) (cur
 	}
 
 	for _, name := range t.work.Restarts {
-		if t.replicas[name].isRestarting() {
+		// A fenced replica may get a new pod, but its server does not start.
+		replica := cluster.StatusOf(group, name)
+		if isFenced := replica != nil && replica.Fenced; t.replicas[name].isRestarting() && !isFenced {
 			return step("restarting "+name, whyNotCaughtUp(group, name)), true
 		}
 	}
@@ -100,18 +105,32 @@ func (t *Tracker) groupActivity(group *v1alpha1.SQLServerAvailabilityGroup) (cur
 		return activity{}, false
 	}
 
-	return catchUpActivity(group)
+	return catchUpActivity(group, AwaitedByScaling(t.before.Group, group))
 }
 
-// catchUpActivity returns the wait for the replicas that have not caught up, if there are any.
-func catchUpActivity(group *v1alpha1.SQLServerAvailabilityGroup) (current activity, found bool) {
-	for _, name := range group.ReplicaNames() {
+// AwaitedByScaling returns the replicas that must catch up before an addition is complete: those that are new since the
+// state before. A call that follows an earlier one cannot tell which these are, and waits for all that are not fenced.
+func AwaitedByScaling(before, group *v1alpha1.SQLServerAvailabilityGroup) []string {
+	names := group.ReplicaNames()
+	if countBefore := len(before.ReplicaNames()); len(names) > countBefore {
+		return names[countBefore:]
+	}
+
+	return slices.DeleteFunc(names, func(name string) bool {
+		replica := cluster.StatusOf(group, name)
+		return replica != nil && replica.Fenced
+	})
+}
+
+// catchUpActivity returns the wait for those of the named replicas that have not caught up, if there are any.
+func catchUpActivity(group *v1alpha1.SQLServerAvailabilityGroup, names []string) (current activity, found bool) {
+	for _, name := range names {
 		if replica := cluster.StatusOf(group, name); replica == nil || !replica.Reachable {
 			return step("waiting for SQL Server to start", whyNotCaughtUp(group, name)), true
 		}
 	}
 
-	for _, name := range group.ReplicaNames() {
+	for _, name := range names {
 		if !CaughtUp(cluster.StatusOf(group, name)) {
 			return step("waiting for the secondaries to catch up", whyNotCaughtUp(group, name)), true
 		}
@@ -138,7 +157,7 @@ func creationActivity(state server.View) activity {
 		return step("waiting for "+group.Status.PrimaryReplica+" to accept clients", status.Reason)
 	}
 
-	if current, found := catchUpActivity(group); found {
+	if current, found := catchUpActivity(group, group.ReplicaNames()); found {
 		return current
 	}
 
@@ -157,6 +176,8 @@ func DescribeRoleChange(kind, from, target string) string {
 		return "creating the availability group"
 	case target == "":
 		return verb
+	case from == target:
+		return "making " + target + " the primary again"
 	case from == "":
 		return verb + " to " + target
 	}

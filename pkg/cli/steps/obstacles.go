@@ -34,7 +34,7 @@ func (t *Tracker) reportObstacles(state server.View, now time.Time) {
 	}
 
 	for _, block := range blocks {
-		if block.Message != "" {
+		if block.Message != "" && !t.isReportedAsBlock(state, block.Reason) {
 			t.reportOnce("block: "+block.Type+block.Reason, Warning, ag.WithoutRuleNumbers(block.Message))
 		}
 	}

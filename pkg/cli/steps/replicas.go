@@ -50,6 +50,10 @@ func (t *Tracker) reportReplicas(group *v1alpha1.SQLServerAvailabilityGroup) {
 		t.reportScaling(group)
 	}
 
+	if t.work.Job == RotateCertificates {
+		t.reportNewCertificates(group)
+	}
+
 	for i := range group.Status.ReplicaStatuses {
 		t.reportSilence(group, &group.Status.ReplicaStatuses[i])
 	}
@@ -124,6 +128,23 @@ func (t *Tracker) reportScaling(group *v1alpha1.SQLServerAvailabilityGroup) {
 	for _, name := range names {
 		if !slices.Contains(namesBefore, name) && CaughtUp(cluster.StatusOf(group, name)) {
 			t.report(Done, "%s added", name)
+		}
+	}
+}
+
+// reportNewCertificates reports the replicas whose endpoint certificate has another expiry than before the work.
+func (t *Tracker) reportNewCertificates(group *v1alpha1.SQLServerAvailabilityGroup) {
+	before := t.before.Status().Certificates
+	if before == nil || group.Status.Certificates == nil {
+		return
+	}
+
+	for _, current := range group.Status.Certificates.Expiries {
+		isReplaced := func(old v1alpha1.CertificateExpiry) bool {
+			return old.Kind == current.Kind && old.Name == current.Name && !old.Expires.Equal(&current.Expires)
+		}
+		if current.Kind == v1alpha1.CertificateEndpoint && slices.ContainsFunc(before.Expiries, isReplaced) {
+			t.report(Done, "%s has its new certificate", current.Name)
 		}
 	}
 }

@@ -7,9 +7,11 @@ package steps
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -41,6 +43,8 @@ type Work struct {
 	Restarts []string
 	// WayOut is a line with the command that undoes the work. It is shown when a pod cannot start.
 	WayOut string
+	// Program spells the commands that a line suggests.
+	Program cmdline.Program
 }
 
 // Kind says how a line is shown.
@@ -70,6 +74,8 @@ type Update struct {
 	Lines []Line
 	// Current is the step in progress, for a spinner. Explained adds the operator's explanation, if there is one.
 	Current, Explained string
+	// WaitsForUser is true if the work has met something that only a person can end.
+	WaitsForUser bool
 }
 
 // Tracker remembers what the earlier states have shown.
@@ -123,9 +129,13 @@ func (t *Tracker) Observe(state server.View, now time.Time) Update {
 		t.acceptedAt = now
 	}
 
+	waitsForUser := state.Group != nil && t.reportWaitsForUser(state.Group)
 	t.reportObstacles(state, now)
 
-	return t.finishUpdate(t.currentActivity(state), now)
+	update := t.finishUpdate(t.currentActivity(state), now)
+	update.WaitsForUser = waitsForUser
+
+	return update
 }
 
 // isAcceptedIn reports whether the operator had seen the work when it wrote the status.
@@ -175,7 +185,8 @@ func (t *Tracker) finishUpdate(current activity, now time.Time) Update {
 
 	update := Update{Current: current.text, Explained: current.text}
 	if current.why != "" {
-		update.Explained += ": " + ag.WithoutRuleNumbers(current.why)
+		// The operator's explanation may begin by naming the step.
+		update.Explained += ": " + strings.TrimPrefix(ag.WithoutRuleNumbers(current.why), current.text+": ")
 	}
 
 	if !current.isPause {

@@ -78,6 +78,8 @@ func workOfRequest(view server.View) []Work {
 
 	// A request that the operator has not begun counts as idle, so that nothing waits for it.
 	work := Work{Kind: OtherRequest, ID: request.ID, Request: true, Idle: view.Answer(request.ID) == nil}
+
+	noun := string(request.Kind)
 	target := "of " + cmp.Or(request.Target, "all replicas")
 	switch request.Kind {
 	case v1alpha1.RequestFailover:
@@ -90,9 +92,13 @@ func workOfRequest(view server.View) []Work {
 		work.Idle = false
 	case v1alpha1.RequestRotatePassword:
 		work.Kind = Rotation
+		noun = "rotation"
+		target = "of the operator's password"
 	case v1alpha1.RequestRotateCertificates: // it continues without its request, and may be waiting for the next one
 		work.Kind = Rotation
 		work.Request = false
+		noun = "rotation"
+		target = "of the certificates"
 	case v1alpha1.RequestBackup, v1alpha1.RequestNamedBackup, v1alpha1.RequestReleaseBackup:
 		work.Kind = Backup
 		target = "of " + cmp.Or(request.Target, "all databases")
@@ -102,7 +108,7 @@ func workOfRequest(view server.View) []Work {
 	}
 
 	work.Message = fmt.Sprintf("a %s %s requested by %s is still in progress (%s)",
-		request.Kind, target, cmp.Or(request.By, "an unknown user"), request.ID)
+		noun, target, cmp.Or(request.By, "an unknown user"), request.ID)
 
 	return []Work{work}
 }
@@ -168,7 +174,7 @@ func isCuttingOver(view server.View) bool {
 // workOfRollout returns the rollout or the scaling that the condition RollingChange shows, or nil.
 func workOfRollout(conditions []metav1.Condition) []Work {
 	switch rollingChange := conditionOrZero(conditions, v1alpha1.ConditionRollingChange); {
-	case !v1alpha1.RollingOut(rollingChange):
+	case !v1alpha1.RollingOut(rollingChange), IsRolloutHeldByImage(conditions):
 		return nil
 	case rollingChange.Reason == v1alpha1.ReasonRestartScheduled:
 		return []Work{{Kind: Rollout, Message: rollingChange.Message, Idle: true}}
@@ -177,6 +183,14 @@ func workOfRollout(conditions []metav1.Condition) []Work {
 	}
 
 	return []Work{{Kind: Rollout, Message: "a rollout is in progress"}}
+}
+
+// IsRolloutHeldByImage reports whether the condition RollingChange is True although no rollout runs, because spec.image
+// is not accepted. Pods are still restarted on request.
+func IsRolloutHeldByImage(conditions []metav1.Condition) bool {
+	waits := conditionOrZero(conditions, v1alpha1.ConditionRollingChange).Reason == v1alpha1.ReasonRolloutWaits
+
+	return waits && meta.IsStatusConditionFalse(conditions, v1alpha1.ConditionImageReady)
 }
 
 // workOfReplicas returns the work that runs on single replicas, such as an upgrade, seeding or a backup.

@@ -131,6 +131,8 @@ func (o *createOptions) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	o.LookForOperator(ctx)
+
 	// If the same request is already in progress, the command follows it and sends no other.
 	request, err := o.FindSamePendingRequest(func(pending *v1alpha1.Request) bool {
 		isSameBackup := pending.Backup.Name == o.namedBackup.Name &&

@@ -56,6 +56,8 @@ func (o *testOptions) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	o.LookForOperator(ctx)
+
 	server := backups.Of(&o.Call)
 	isDryRun := o.Dry()
 	switch requestedID := server.GetAnnotations()[v1alpha1.AnnotationRestoreTest]; {

@@ -552,6 +552,7 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 	defer progress.Stop()
 
 	work := steps.Work{Job: steps.Create, WayOut: "to undo: " + o.deleteCommand(object)}
+	work.Program = o.factory.Program()
 	tracker := steps.NewTracker(work, server.Of(object))
 	clock := o.factory.Clock()
 	startedAt := clock.Now()

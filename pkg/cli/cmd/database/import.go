@@ -202,6 +202,8 @@ func (im *importer) loadAndCheck(ctx context.Context) (err error) {
 
 	im.objects, err = listDatabaseObjects(ctx, &im.Call)
 
+	im.LookForOperator(ctx)
+
 	pausedErr := im.CheckNotPaused()
 	certificateErr := im.checkCertificates(ctx)
 

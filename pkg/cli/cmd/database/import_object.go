@@ -104,6 +104,12 @@ func (im *importer) applyObject(
 		plan.Detail("object", "%s declares it", desired.Name)
 	}
 
+	if existing == nil {
+		if err := im.RefuseInvalidObject(ctx, desired, nil); err != nil {
+			return nil, err
+		}
+	}
+
 	im.progress.Stop()
 	im.result.Plan = plan.Lines
 

@@ -24,6 +24,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -148,6 +149,8 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		}
 
 		defer o.engine.Close()
+	} else {
+		o.lookForActiveOperator(ctx)
 	}
 
 	result.From = o.Group.Status.PrimaryReplica
@@ -249,9 +252,14 @@ func parseMaxLoss(text string) (int, error) {
 		duration, err = time.ParseDuration(text + "s")
 	}
 
-	if err != nil || duration < time.Second {
+	if err != nil {
 		return 0, exit.Errorf(exit.Usage, "write it as --allow-data-loss=60, or --allow-data-loss=unlimited",
 			"%q is not a number of seconds", text)
+	}
+
+	if duration < time.Second {
+		return 0, exit.Errorf(exit.Usage, "to lose nothing, leave out --allow-data-loss",
+			"the limit of --allow-data-loss must be at least 1 second, got %q", text)
 	}
 
 	return int(duration / time.Second), nil
@@ -369,8 +377,13 @@ func (o *Options) reportOutcome(
 
 		return nil
 	case v1alpha1.RequestRefused:
-		return exit.Errorf(exit.Refused, o.Command("failover", o.Name, "--dry-run")+" shows every replica",
-			"the operator refused the request: %s", o.CiteRulesIfVerbose(answer.Message))
+		hint := o.Command("failover", o.Name, "--dry-run") + " shows every replica"
+		if answer.Reason == ag.ReasonDataLossNotBounded {
+			hint = hintForUnboundedLoss
+		}
+
+		return exit.Errorf(exit.Refused, hint, "the operator refused the request: %s",
+			o.CiteRulesIfVerbose(answer.Message))
 	}
 
 	return exit.Errorf(exit.Unexpected, o.Command("status", o.Name), "the failover did not succeed: %s", answer.Message)

@@ -17,6 +17,20 @@ import (
 // heartbeatCheckTimeout limits how long the command spends on checking whether the status is current.
 const heartbeatCheckTimeout = 3 * time.Second
 
+// lookForActiveOperator sets LacksOperator if no operator runs, or if it has stopped renewing its leader Lease.
+func (o *Options) lookForActiveOperator(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, heartbeatCheckTimeout)
+	defer cancel()
+
+	leaderLease, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory)
+	if err == nil && leaderLease.IsExpired() {
+		o.LacksOperator = true
+		return
+	}
+
+	o.LookForOperator(ctx)
+}
+
 // whyVerdictsInDoubt returns why the status cannot tell how the operator would answer a request, or "".
 func (o *Options) whyVerdictsInDoubt(ctx context.Context) string {
 	if why := o.whyStatusOutdated(ctx); why != "" {

@@ -406,13 +406,23 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result, refusal err
 		}
 	}
 
-	o.printDryRunLine("%s; nothing was changed", o.describeConclusion(result.To))
+	conclusion := o.describeConclusion(result.To)
+	if o.LacksOperator {
+		conclusion = "would wait until an operator runs; then: " + conclusion
+	}
+
+	o.printDryRunLine("%s; nothing was changed", conclusion)
 
 	return nil
 }
 
 // describeConclusion says what a real run would do. target is the replica that can take over without data loss.
 func (o *Options) describeConclusion(target string) string {
+	if o.maxLossSeconds > 0 {
+		return fmt.Sprintf("would force failover to %s after you confirm with the name of the group, "+
+			"but only if the operator finds it at most %ds behind", o.To, o.maxLossSeconds)
+	}
+
 	if o.isForced() {
 		return "would force failover to " + o.To + " after you confirm with the name of the group"
 	}

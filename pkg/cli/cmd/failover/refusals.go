@@ -13,6 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+const hintForUnboundedLoss = "to accept any loss, write --allow-data-loss=unlimited"
+
 // checkRequest returns an error if the request must not be sent, or if the operator would refuse it. pending is the
 // same request if it is stored already, or nil.
 func (o *Options) checkRequest(ctx context.Context, result *change.Result) (pending *v1alpha1.Request, err error) {
@@ -100,7 +102,7 @@ func (o *Options) hintForRefusal(ctx context.Context, answer forecast.Answer) st
 	case change.FindFence(fences, o.To) != nil:
 		return "unfence it first: " + o.Command("fence off", o.Name, o.To)
 	case answer.Reason == ag.ReasonDataLossNotBounded:
-		return "to accept any loss, write --allow-data-loss=unlimited"
+		return hintForUnboundedLoss
 	}
 
 	return o.Command("status", o.Name) + " shows every replica"

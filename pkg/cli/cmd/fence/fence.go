@@ -64,6 +64,8 @@ func (o *Options) loadAndDispatch(ctx context.Context, result *change.Result, on
 		return err
 	}
 
+	o.LookForOperator(ctx)
+
 	if o.Instance != nil {
 		return onInstance(ctx, result)
 	}
@@ -120,7 +122,7 @@ func (o *Options) fenceReplica(ctx context.Context, result *change.Result) error
 		return err
 	}
 
-	impact := change.EffectOfStopping(o.Group, o.Target)
+	impact := change.EffectOfFencing(o.Group, o.Target)
 	if err := o.refuseUnsafeFence(ctx, impact); err != nil {
 		return err
 	}
@@ -173,7 +175,8 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 
 	isPrimary := group.Status.PrimaryReplica == o.Target
 
-	if isPrimary && len(o.listSuccessors()) == 0 {
+	isRestarting := func(name string) bool { return name == impact.Restarting }
+	if isPrimary && len(slices.DeleteFunc(o.listSuccessors(), isRestarting)) == 0 {
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows why each replica is refused",
 			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
@@ -181,7 +184,7 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 
 	// A primary that does not respond to the operator may still serve applications, and need this secondary.
 	if o.isPrimarySilent() && !isPrimary {
-		impact = change.EffectOfStopping(withRespondingPrimary(group), o.Target)
+		impact = change.EffectOfFencing(withRespondingPrimary(group), o.Target)
 	}
 
 	if err := o.RefuseStopOfWrites("fence "+o.Target, impact); err != nil || !isPrimary {

@@ -123,6 +123,8 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	o.LookForOperator(ctx)
+
 	fence, err := o.findFence(o.Group)
 	if err != nil {
 		return err
@@ -145,7 +147,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	o.wasAlreadyDisconnected = o.isDisconnectedWithoutFence(fence)
-	impact := change.EffectOfStopping(o.Group, o.Target)
+	impact := change.EffectOfFencing(o.Group, o.Target)
 	if err := o.refuseUnsafeReinit(impact); err != nil {
 		return err
 	}

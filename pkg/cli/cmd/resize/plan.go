@@ -151,11 +151,7 @@ func (o *Options) planRollout(
 		}
 	}
 
-	for _, replica := range group.Status.ReplicaStatuses {
-		if replica.Fenced {
-			plan.Add("waits", "%s is fenced: the others are replaced after you unfence it", replica.Name)
-		}
-	}
+	change.AddRolloutWaits(plan, group)
 
 	return nil
 }

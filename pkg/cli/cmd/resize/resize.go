@@ -86,6 +86,8 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	o.LookForOperator(ctx)
+
 	if o.Instance != nil {
 		return o.resizeInstance(ctx, result)
 	}

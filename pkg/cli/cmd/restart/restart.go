@@ -87,6 +87,8 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	o.LookForOperator(ctx)
+
 	if o.Instance != nil {
 		return o.restartInstance(ctx, result)
 	}
@@ -192,6 +194,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 	case restartsPrimary:
 		primaryNamedByUser := o.Target != ""
 		o.AddRolloutEffect(ctx, plan, primaryNamedByUser)
+		change.AddRolloutWaits(plan, group)
 		plan.Raise(change.Outage)
 	case writesContinue(change.EffectOfStopping(group, o.Target)):
 		plan.Add("effect", "its readers are disconnected; writes continue")
@@ -377,5 +380,9 @@ func (o *Options) isRestartComplete(group *v1alpha1.SQLServerAvailabilityGroup) 
 		}
 	}
 
-	return o.Target != "" || change.RolledOut(change.Condition(group, v1alpha1.ConditionRollingChange))
+	if o.Target != "" || running.IsRolloutHeldByImage(group.Status.Conditions) {
+		return true
+	}
+
+	return change.RolledOut(change.Condition(group, v1alpha1.ConditionRollingChange))
 }

@@ -155,6 +155,8 @@ func (r *restore) loadServerAndDatabases(ctx context.Context) error {
 		return database.Spec.ServerRef.Name != r.Name
 	})
 
+	r.LookForOperator(ctx)
+
 	return errors.Join(backups.CheckManaged(&r.Call), r.CheckNotPaused())
 }
 
@@ -367,6 +369,12 @@ func (r *restore) startRestore(ctx context.Context, name string, plan backup.Res
 
 	if err := r.refuseAmbiguousTime(plan); err != nil {
 		return err
+	}
+
+	if existing == nil {
+		if err := r.RefuseInvalidObject(ctx, desired, nil); err != nil {
+			return err
+		}
 	}
 
 	write := func() error {

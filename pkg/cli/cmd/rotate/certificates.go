@@ -59,6 +59,11 @@ func (o *certificateOptions) run(ctx context.Context, result *change.Result) err
 		return err
 	}
 
+	o.LookForOperator(ctx)
+
+	rotation := &observedRotation{requestedBefore: o.Status().Certificates.Since()}
+	rotation.observe(o.View)
+
 	request, err := o.FindSamePendingRequest(func(p *v1alpha1.Request) bool {
 		return p.Kind == v1alpha1.RequestRotateCertificates
 	})
@@ -82,7 +87,7 @@ func (o *certificateOptions) run(ctx context.Context, result *change.Result) err
 	result.Request = request
 	result.RequestID = request.ID
 
-	return o.followRotation(ctx, result, request)
+	return o.followRotation(ctx, result, request, rotation)
 }
 
 // confirmAndSend shows the plan and writes the request. It returns nil without an error after a dry run.
@@ -191,13 +196,37 @@ func (o *certificateOptions) followRotation(
 	ctx context.Context,
 	result *change.Result,
 	request *v1alpha1.Request,
+	rotation *observedRotation,
 ) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 	progress.Done("request %s sent", request.ID)
 	progress.Track(steps.Work{Job: steps.RotateCertificates, RequestID: request.ID}, o.View)
 
+	// One time limit covers both waits.
+	ctx, cancel := o.WithTimeout(ctx)
+	defer cancel()
+
+	err := o.followOwnRequest(ctx, progress, result, request, rotation)
+	if exit.Of(err) != exit.Conflict || !rotation.outlivesRequest(o.View, request) {
+		return err
+	}
+
+	return o.followWithoutRequest(ctx, progress, result, rotation)
+}
+
+// followOwnRequest waits for the operator's last answer to the request.
+func (o *certificateOptions) followOwnRequest(
+	ctx context.Context,
+	progress *change.Progress,
+	result *change.Result,
+	request *v1alpha1.Request,
+	rotation *observedRotation,
+) error {
 	return o.FollowRequest(ctx, progress, request, func(answer v1alpha1.LastRequestStatus) (bool, error) {
+		rotation.wasAnswered = true
+		rotation.observe(o.View)
+
 		result.Result = answer.Result
 		result.Reason = answer.Reason
 		result.Message = answer.Message
@@ -211,10 +240,7 @@ func (o *certificateOptions) followRotation(
 				exit.Conflict, o.Command("status", o.Name, "-v"), "the rotation %s was %s", request.ID, answer.Message,
 			)
 		case answer.Result != v1alpha1.RequestRunning:
-			return true, exit.Errorf(exit.Unexpected,
-				o.Factory.Name()+" explain "+v1alpha1.ReasonCertificateRotationFailed,
-				"cannot rotate the certificates of %s: %s",
-				o.Name, answer.Message)
+			return true, o.failedRotationError(answer.Message)
 		case !o.Wait:
 			progress.Done("accepted; the rotation continues in the background")
 			return true, nil
@@ -222,4 +248,9 @@ func (o *certificateOptions) followRotation(
 
 		return false, nil
 	})
+}
+
+func (o *certificateOptions) failedRotationError(why string) error {
+	return exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+v1alpha1.ReasonCertificateRotationFailed,
+		"cannot rotate the certificates of %s: %s", o.Name, why)
 }

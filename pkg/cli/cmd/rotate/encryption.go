@@ -50,6 +50,8 @@ func (o *options) rotateEncryption(ctx context.Context, result *change.Result) e
 	oldCertificate := encryption.Certificate
 	messageBefore := backups.EncryptedCondition(o.View).Message
 
+	o.LookForOperator(ctx)
+
 	if err := cmp.Or(
 		installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption),
 		o.CheckNotPaused(),

@@ -27,6 +27,8 @@ func (o *options) rotateOperatorPassword(ctx context.Context, result *change.Res
 		return err
 	}
 
+	o.LookForOperator(ctx)
+
 	request, err := o.FindSamePendingRequest(func(p *v1alpha1.Request) bool {
 		return p.Kind == v1alpha1.RequestRotatePassword
 	})

@@ -2,6 +2,7 @@ package scale
 
 import (
 	"context"
+	"slices"
 	"strconv"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,8 +17,8 @@ import (
 )
 
 // whyScalingPending returns what the scaling is waiting for, or "" if it is complete. A removal is complete when the
-// leaving replicas are gone. Any other scaling is complete when every replica has caught up.
-func whyScalingPending(group *v1alpha1.SQLServerAvailabilityGroup, isRemoval bool) string {
+// leaving replicas are gone. Any other scaling is complete when the replicas that it waits for have caught up.
+func whyScalingPending(before, group *v1alpha1.SQLServerAvailabilityGroup, isRemoval bool) string {
 	rollingChange := change.Condition(group, v1alpha1.ConditionRollingChange)
 
 	operatorIsScaling := rollingChange.Status == metav1.ConditionTrue &&
@@ -36,13 +37,13 @@ func whyScalingPending(group *v1alpha1.SQLServerAvailabilityGroup, isRemoval boo
 		return ""
 	}
 
-	return whyNotAllCaughtUp(group)
+	return whyNotAllCaughtUp(group, steps.AwaitedByScaling(before, group))
 }
 
-// whyNotAllCaughtUp describes what the first replica that has not caught up is waiting for. It returns "" if all have
-// caught up.
-func whyNotAllCaughtUp(group *v1alpha1.SQLServerAvailabilityGroup) string {
-	for _, name := range group.ReplicaNames() {
+// whyNotAllCaughtUp describes what the first of the named replicas that has not caught up is waiting for. It returns ""
+// if all have caught up.
+func whyNotAllCaughtUp(group *v1alpha1.SQLServerAvailabilityGroup, names []string) string {
+	for _, name := range names {
 		replica := cluster.StatusOf(group, name)
 		switch {
 		case steps.CaughtUp(replica): // Its pod may be outdated, because a rollout can wait for the user.
@@ -57,6 +58,20 @@ func whyNotAllCaughtUp(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	}
 
 	return ""
+}
+
+// describeAddition returns the last line of an addition. Replicas that the group had before may still be behind.
+func describeAddition(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	text := "scaled to " + humanize.Count(len(group.Spec.Replicas), "replica")
+
+	behind := slices.DeleteFunc(group.ReplicaNames(), func(name string) bool {
+		return steps.CaughtUp(cluster.StatusOf(group, name))
+	})
+	if len(behind) == 0 {
+		return text + ", all caught up"
+	}
+
+	return text + "; " + humanize.Names(behind) + " " + humanize.Plural(len(behind), "has", "have") + " not caught up"
 }
 
 // followScaling prints the progress of the scaling until the leaving replicas are gone, or the new ones have caught up.
@@ -95,7 +110,7 @@ func (o *Options) followScaling(
 			return true, nil
 		}
 
-		if why := whyScalingPending(group, isRemoval); why != "" {
+		if why := whyScalingPending(groupBefore, group, isRemoval); why != "" {
 			progress.DetailStep(why)
 			return false, nil
 		}
@@ -103,7 +118,7 @@ func (o *Options) followScaling(
 		if isRemoval {
 			progress.Done("scaled to %s", humanize.Count(o.Replicas, "replica"))
 		} else {
-			progress.Done("scaled to %s, all caught up", humanize.Count(o.Replicas, "replica"))
+			progress.Done("%s", describeAddition(group))
 		}
 
 		if result.Result == "" {

@@ -29,7 +29,7 @@ func TestPending_IsAboutTheNewReplica(t *testing.T) {
 			{Name: "db-0", Ready: true, Role: "PRIMARY", State: "online", Outdated: true},
 			added,
 		}
-		if got := whyScalingPending(g, false); got != want {
+		if got := whyScalingPending(g, g, false); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

@@ -140,6 +140,7 @@ func (o *Options) planRemoval(ctx context.Context) *change.Plan {
 	}
 
 	o.addRedundancy(plan, course.After)
+	o.addPendingRollout(plan)
 	o.addReplicasWithLostCommits(plan)
 
 	o.addOutsideDatabases(plan, leaving)
@@ -153,6 +154,22 @@ func (o *Options) planRemoval(ctx context.Context) *change.Plan {
 	plan.Add("undo", "with the same volumes: %s", o.scaleCommand(len(group.Replicas())))
 
 	return plan
+}
+
+// addPendingRollout says that a rollout has yet to restart replicas that stay. The removal may be what lets it go on,
+// and the rest of the plan describes the group without those restarts.
+func (o *Options) addPendingRollout(plan *change.Plan) {
+	var outdated []string
+	for _, replica := range o.Group.Status.ReplicaStatuses {
+		if replica.Outdated && !slices.Contains(o.leavingReplicas(), replica.Name) {
+			outdated = append(outdated, replica.Name)
+		}
+	}
+
+	if len(outdated) > 0 {
+		plan.Add("rollout", "a rollout is pending, and has yet to restart %s; this plan leaves that out",
+			humanize.Names(outdated))
+	}
 }
 
 // addOutsideDatabases names the databases outside the group that are on a leaving replica, and so block its removal.

@@ -85,6 +85,8 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	o.LookForOperator(ctx)
+
 	group := o.Group
 	currentCount := len(group.Replicas())
 	if why := group.Reordered(); why != "" {
@@ -286,8 +288,8 @@ func (o *Options) reportAlreadyScaled(ctx context.Context, result *change.Result
 
 	fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Streams.Mark(iostreams.MarkOK), result.Message)
 
-	const isRemoval = false // this also waits for every replica to catch up
-	if o.Dry() || whyScalingPending(o.Group, isRemoval) == "" {
+	const isRemoval = false // this also waits for the replicas to catch up
+	if o.Dry() || whyScalingPending(o.Group, o.Group, isRemoval) == "" {
 		return nil
 	}
 
