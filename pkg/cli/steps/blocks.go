@@ -26,7 +26,7 @@ func (t *Tracker) reportWaitsForUser(group *v1alpha1.SQLServerAvailabilityGroup)
 		if replica.Fenced && t.waitsForEveryReplica(group) {
 			found = true
 
-			t.report(Warning, "the rollout waits while %s is fenced; to go on: %s",
+			t.report(Warning, "the rollout waits while %s is fenced; to continue: %s",
 				replica.Name, t.work.Program.Command("fence off", group.Name, replica.Name))
 		}
 	}
@@ -49,7 +49,7 @@ func (t *Tracker) mayHoldUpWork(block v1alpha1.CurrentBlock) bool {
 	return !isRoleChange && block.Replica != ""
 }
 
-// waitsForEveryReplica reports whether the work is a rollout that goes on only while all replicas have caught up. A
+// waitsForEveryReplica reports whether the work is a rollout that continues only while all replicas have caught up. A
 // secondary that is restarted by name does not wait for the others.
 func (t *Tracker) waitsForEveryReplica(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 	needsHealthyGroup := len(t.work.Restarts) > 1 || slices.Contains(t.work.Restarts, t.primary)
@@ -64,7 +64,7 @@ func DescribeBlock(block v1alpha1.CurrentBlock, groupName string, program cmdlin
 		return text + "; see: " + program.Command("status", groupName)
 	}
 
-	return fmt.Sprintf("%s. %s: %s%s", text, cmp.Or(block.Remedy, "To go on"), block.Command, program.ClusterFlags)
+	return fmt.Sprintf("%s. %s: %s%s", text, cmp.Or(block.Remedy, "To continue"), block.Command, program.ClusterFlags)
 }
 
 // isReportedAsBlock reports whether a block with this reason has had its line.

@@ -14,7 +14,7 @@ var cliPackages = siblings{
 	"rights":       nil,
 	"cluster":      nil,
 	"gitops":       nil,
-	"steps":        {"cluster"},
+	"steps":        {"cluster", "cmdline"},
 	"arguments":    {"exit"},
 	"volumeflags":  {"exit"},
 	"help":         {"arguments", "exit", "iostreams", "rights"},

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -419,8 +420,10 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result, refusal err
 // describeConclusion says what a real run would do. target is the replica that can take over without data loss.
 func (o *Options) describeConclusion(target string) string {
 	if o.maxLossSeconds > 0 {
+		limit := humanize.Duration(time.Duration(o.maxLossSeconds) * time.Second)
+
 		return fmt.Sprintf("would force failover to %s after you confirm with the name of the group, "+
-			"but only if the operator finds it at most %ds behind", o.To, o.maxLossSeconds)
+			"but only if the operator finds it at most %s behind", o.To, limit)
 	}
 
 	if o.isForced() {

@@ -29,7 +29,7 @@ func (r *observedRotation) observe(state server.View) {
 }
 
 // outlivesRequest reports whether another request has replaced one that the operator had accepted, so that the rotation
-// goes on. Without endpoints that reconnect, the status does not show its end.
+// continues. Without endpoints that reconnect, the status does not show its end.
 func (r *observedRotation) outlivesRequest(state server.View, request *v1alpha1.Request) bool {
 	if state.Group == nil || len(state.ReplicaNames()) == 1 {
 		return false
