@@ -240,6 +240,8 @@ func (c *Call) unansweredHint(progress *Progress) string {
 		hint += "; " + c.HintWithoutOperator
 	}
 
+	hint += "; once it runs, the operator continues in the background"
+
 	return hint + c.resumeOrCancelHint(progress)
 }
 
