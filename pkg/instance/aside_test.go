@@ -196,9 +196,11 @@ func TestStop_AForcedPrimaryDoesNotResumeBesideAReplicaWithLostCommits(t *testin
 
 	for name, tt := range map[string]struct {
 		lostCommitHolder string
+		isRebuilt        bool
 		staysSuspended   bool
 	}{
 		"that replica is connected": {lostCommitHolder: "ag1-1", staysSuspended: true},
+		"that replica is rebuilt":   {lostCommitHolder: "ag1-1", isRebuilt: true, staysSuspended: false},
 		"that replica is away":      {lostCommitHolder: "ag1-2", staysSuspended: false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -207,6 +209,10 @@ func TestStop_AForcedPrimaryDoesNotResumeBesideAReplicaWithLostCommits(t *testin
 				b.sql.with(func(s *fixtureServer) {
 					s.sync = map[string]bool{"ag1-1": true}
 					s.suspended = true
+
+					if !tt.isRebuilt {
+						s.suspendedReplica = tt.lostCommitHolder
+					}
 				})
 				b.api.change(func(a *ag.Authority) {
 					a.Notes = &ag.Notes{LostCommitHolders: []string{tt.lostCommitHolder}}

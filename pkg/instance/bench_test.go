@@ -221,8 +221,10 @@ type fixtureServer struct {
 	// primary is whom it follows; suspended its own copy of the database.
 	primary   string
 	suspended bool
-	frozen    bool
-	bad       bool // sp_server_diagnostics reports an error
+	// suspendedReplica is another replica whose copy is suspended.
+	suspendedReplica string
+	frozen           bool
+	bad              bool // sp_server_diagnostics reports an error
 	// expiredLate: the clock of the server is ahead by this much.
 	ahead    time.Duration
 	pending  time.Duration
@@ -533,6 +535,7 @@ func (s *fixtureServer) stateResults() []mssql.Result {
 	copies := mssql.Result{
 		Columns: []string{
 			"replica_server_name", "database_name", "is_local", "synchronization_state", "database_state",
+			"is_suspended",
 		},
 	}
 	if s.role != ag.RoleNone {
@@ -561,7 +564,8 @@ func (s *fixtureServer) stateResults() []mssql.Result {
 
 			replicas.Rows = append(replicas.Rows, []any{strings.ToUpper(name), int64(1)})
 			links.Rows = append(links.Rows, []any{strings.ToUpper(name), connected})
-			copies.Rows = append(copies.Rows, []any{strings.ToUpper(name), "db", name == "ag1-0", state, int64(0)})
+			copies.Rows = append(copies.Rows,
+				[]any{strings.ToUpper(name), "db", name == "ag1-0", state, int64(0), name == s.suspendedReplica})
 		}
 	}
 

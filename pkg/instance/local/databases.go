@@ -25,6 +25,8 @@ type Databases struct {
 	Synchronized []string
 	// Disconnected are the replicas without a connection to this server, in a primary's view.
 	Disconnected []string
+	// NotSuspended are the replicas whose copies are all shown as not suspended, in a primary's view.
+	NotSuspended []string
 	// Sick lists local databases of the group that cannot be used, as "name: STATE".
 	Sick []string
 	// Starting lists local databases that are RECOVERY_PENDING or OFFLINE, which can be temporary on a new primary.
@@ -243,6 +245,7 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 	connected := map[string]bool{}
 	hasCopy := map[string]bool{}
 	hasUnsynchronizedCopy := map[string]bool{}
+	mayHaveSuspendedCopy := map[string]bool{}
 
 	for _, row := range replicas.All() {
 		connected[strings.ToLower(row.Text("replica_server_name"))] = row.Bool("connected_state")
@@ -258,6 +261,10 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 		hasCopy[replica] = true
 		if syncState != ag.SyncSynchronized {
 			hasUnsynchronizedCopy[replica] = true
+		}
+
+		if row.Bool("is_suspended") || row.Null("is_suspended") {
+			mayHaveSuspendedCopy[replica] = true
 		}
 
 		// A copy that has all the log stays SYNCHRONIZING until more is written. Its database is listed as idle.
@@ -276,6 +283,10 @@ func (s *State) parseDatabases(replicas, copies mssql.Result) {
 		replica := strings.ToLower(configured.Server)
 		if !connected[replica] {
 			s.Disconnected = append(s.Disconnected, configured.Server)
+		}
+
+		if hasCopy[replica] && !mayHaveSuspendedCopy[replica] {
+			s.NotSuspended = append(s.NotSuspended, configured.Server)
 		}
 
 		synchronized := hasCopy[replica] && !hasUnsynchronizedCopy[replica]

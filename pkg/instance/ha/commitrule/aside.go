@@ -483,8 +483,10 @@ func (r *Reconciler) resumeLocalDatabases(ctx context.Context, session *local.Se
 
 // mayResumeDiscardCommits reports whether this server is a primary that is connected to a replica with commits that a
 // forced failover has lost. RESUME on a primary can resume that replica's copies too, which only a person may do.
+//
+// A replica without a suspended copy does not count. It may have been rebuilt, and then waits for this RESUME.
 func mayResumeDiscardCommits(ctx context.Context, session *local.Session, notes *ag.Notes) (bool, error) {
-	if notes == nil || len(notes.LostCommitHolders) == 0 {
+	if notes == nil || len(notes.LostCommitHolders)+len(notes.UncheckedReplicas) == 0 {
 		return false, nil
 	}
 
@@ -499,7 +501,9 @@ func mayResumeDiscardCommits(ctx context.Context, session *local.Session, notes 
 
 	isConnectedWithLostCommits := func(replica ag.ConfiguredReplica) bool {
 		isConnected := !slices.Contains(reading.Disconnected, replica.Server)
-		return isConnected && slices.Contains(notes.LostCommitHolders, strings.ToLower(replica.Server))
+		mayBeSuspended := !slices.Contains(reading.NotSuspended, replica.Server)
+
+		return isConnected && mayBeSuspended && notes.MayHoldLostCommits(strings.ToLower(replica.Server))
 	}
 
 	return reading.Role == ag.RolePrimary && slices.ContainsFunc(reading.Configured, isConnectedWithLostCommits), nil
