@@ -34,8 +34,8 @@ func (v *view) whyCopiesAreNeeded(replica, primary *ag.Replica) string {
 	isUnexplainedAhead := repair.IsAheadOfPrimary(replica, primary) && !v.sequenceFitsAbandonedPromotion(replica)
 	if isUnexplainedAhead && !v.hasNoCommitThatPrimaryLacks(replica, primary) {
 		keepPrimary := ": " + v.commands().Reinit(replica.Name)
-		if v.commitsWaitAfterLaterPromotion(primary) {
-			keepPrimary = ", promote the primary again, because its commits wait" + v.forceAdvice(primary.Name)
+		if v.isAloneAndSuperseded(primary) {
+			keepPrimary = ", promote the primary again, or its commits can wait forever" + v.forceAdvice(primary.Name)
 		}
 
 		return fmt.Sprintf("no promotion of the record explains its configuration (sequence number %d, "+

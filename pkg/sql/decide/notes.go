@@ -293,13 +293,14 @@ func (v *view) noteForcedPromotion(next *ag.Authority, target *ag.Replica) {
 		}
 
 		// The last primary has all that its own secondaries have, so only three kinds of replica may hold more: one
-		// that a person promoted, one that may hold lost commits already, and a stale one. An unnoticed forced
+		// that was promoted since, one that may hold lost commits already, and a stale one. An unnoticed forced
 		// failover may have left the stale one behind. Its suspended copies would show that, but forcing now suspends
 		// the copies of all other replicas.
 		_, wasPromotedManually := v.recordedManualPromotion(replica.Name)
+		showsLaterPromotion := promotionCount(replica.Local.Sequence) > promotionCount(target.Local.Sequence)
 		isStale := v.policy.IsClusterTypeExternal && slices.Contains(v.authority.StaleReplicas, replica.Name)
 
-		return wasPromotedManually || v.mayHoldLostCommits(replica) || isStale
+		return wasPromotedManually || showsLaterPromotion || v.mayHoldLostCommits(replica) || isStale
 	})
 	next.Notes.UpdatedInEpoch.Forced = true
 }

@@ -111,7 +111,7 @@ func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, pri
 		newPromotionHelps = v.commitsWaitForRival(primary)
 	}
 
-	if request.AllowDataLoss && (newPromotionHelps || v.commitsWaitAfterLaterPromotion(primary)) {
+	if request.AllowDataLoss && (newPromotionHelps || v.isAloneAndSuperseded(primary)) {
 		return v.startSelfPromotion(d, primary, ag.OperationForced, requestCause(request), request)
 	}
 

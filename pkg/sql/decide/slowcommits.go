@@ -44,13 +44,19 @@ func ruleSlowCommits(v *view, d *draft) {
 	default:
 		d.nextWatch.SlowCommitPassesLeft = max(v.watchSoFar.SlowCommitPassesLeft-1, 0)
 	}
+
+	// Two passes in quick succession have seen the same unacknowledged log. The third must not wait for its usual turn.
+	wasSeenBefore := func(entry ag.Unacknowledged) bool { return entry.Since < v.input.Clock.Ended }
+	if locksAreHeld && !logIsOverdue && slices.ContainsFunc(d.nextWatch.Unacknowledged, wasSeenBefore) {
+		d.checkAgainSoon("the secondaries to acknowledge the transaction log")
+	}
 }
 
-// commitsWaitAfterLaterPromotion reports whether the primary's commits wait while another replica shows a later
-// promotion. Only a new promotion of the primary ends that wait. A rebuild of the other replica does not.
-func (v *view) commitsWaitAfterLaterPromotion(primary *ag.Replica) bool {
-	return v.watchSoFar.SlowCommitPassesLeft > 0 && isSuperseded(primary, v.snapshot) &&
-		len(v.connectedSynchronousSecondaries(primary)) == 0
+// isAloneAndSuperseded reports whether no synchronous secondary is connected to the primary, and another replica
+// shows a later promotion. The primary's commits wait once it has learned of that, which shows only while clients try
+// to write. Only a new promotion of the primary ends the wait. A rebuild of the other replica does not.
+func (v *view) isAloneAndSuperseded(primary *ag.Replica) bool {
+	return isSuperseded(primary, v.snapshot) && len(v.connectedSynchronousSecondaries(primary)) == 0
 }
 
 // isSuperseded reports whether another replica's sequence number shows a later promotion than the primary's. A primary
