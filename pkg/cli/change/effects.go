@@ -9,6 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -18,7 +20,7 @@ type StopEffect struct {
 	forecast.Outcome
 	// Leaving are the secondaries that the forecast does not count on, because they are being removed.
 	Leaving []string
-	// Restarting is the other replica that it does not count on, because a rollout stops it, or "".
+	// Restarting is the other replica that it does not count on, because a rollout has stopped it, or "".
 	Restarting string
 }
 
@@ -30,9 +32,10 @@ func EffectOfStopping(group *v1alpha1.SQLServerAvailabilityGroup, replica string
 	return StopEffect{Outcome: forecast.Of(group).Remove(leaving...).Stop(replica).Outcome(), Leaving: leaving}
 }
 
-// EffectOfFencing is EffectOfStopping for a stop that does not wait for its turn in a rollout.
+// EffectOfFencing is EffectOfStopping for a stop that does not wait for its turn in a rollout. The status shows
+// the replica that the rollout has stopped as well until the operator has checked it again.
 func EffectOfFencing(group *v1alpha1.SQLServerAvailabilityGroup, replica string) StopEffect {
-	restarting := replicaStoppedByRollout(group)
+	restarting := running.ReplicaBeingReplaced(server.Of(group))
 	if restarting == "" || restarting == replica {
 		return EffectOfStopping(group, replica)
 	}

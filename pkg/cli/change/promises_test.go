@@ -207,11 +207,32 @@ func TestAFenceDoesNotCountOnAReplicaThatARolloutStops(t *testing.T) {
 		fence := "fence on sales " + target + " --dry-run"
 
 		runOnSales(t, fence, waiting, stopped).want(t, exit.Refused, "only 1 of 3", "the rollout restarts sales-2")
-		runOnSales(t, fence, advancing).want(t, exit.Refused, "only 1 of 3")
+		runOnSales(t, fence, advancing).want(t, exit.OK, "risk the rollout can stop sales-")
 		runOnSales(t, fence, waiting).want(t, exit.OK)
+		runOnSales(t, fence, waiting).wantNo(t, "the rollout can stop")
 	}
 
 	runOnSales(t, "fence on sales sales-2 --dry-run", advancing, stopped).want(t, exit.OK)
+}
+
+func TestAFenceNamesNoRestartingReplicaAsSuccessor(t *testing.T) {
+	t.Parallel()
+
+	fiveReplicas := func(group *v1alpha1.SQLServerAvailabilityGroup) {
+		group.Status.CommitRule.K = 2
+		group.Status.Rollout = &v1alpha1.RolloutStatus{Replica: "sales-2"}
+
+		for _, name := range []string{"sales-3", "sales-4"} {
+			added := group.Status.ReplicaStatuses[1]
+			added.Name = name
+			group.Status.ReplicaStatuses = append(group.Status.ReplicaStatuses, added)
+			group.Status.CommitRule.Set = append(group.Status.CommitRule.Set, name)
+			group.Spec.Replicas = append(group.Spec.Replicas, group.Spec.Replicas[0])
+		}
+	}
+
+	runOnSales(t, "fence on sales sales-0 --dry-run", fiveReplicas).
+		want(t, exit.OK, "can take over without data loss: sales-1, sales-3, sales-4")
 }
 
 func TestAVerbForGroupsSaysThatTheNameIsAnInstance(t *testing.T) {

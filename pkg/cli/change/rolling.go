@@ -51,11 +51,19 @@ func AddRolloutWaits(plan *Plan, group *v1alpha1.SQLServerAvailabilityGroup) {
 	}
 }
 
-// replicaStoppedByRollout returns the replica that a rollout has stopped or is about to stop, or "". The status shows a
-// stopped replica as well until the operator has checked it again.
-func replicaStoppedByRollout(group *v1alpha1.SQLServerAvailabilityGroup) string {
-	if name := running.ReplicaBeingReplaced(server.Of(group)); name != "" {
-		return name
+// AddRolloutRisk warns in the plan of a fence if a rollout is about to stop another replica than the target.
+func AddRolloutRisk(plan *Plan, group *v1alpha1.SQLServerAvailabilityGroup, target string) {
+	if next := guessNextReplicaOfRollout(group); next != "" && next != target {
+		plan.Add("risk", "the rollout can stop %s before the operator sees the fence: "+
+			"writes can then stop until one of the two is back", next)
+	}
+}
+
+// guessNextReplicaOfRollout returns the replica that a rollout is likely to stop next. It returns "" if the rollout
+// waits, or has stopped one already.
+func guessNextReplicaOfRollout(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	if running.ReplicaBeingReplaced(server.Of(group)) != "" {
+		return ""
 	}
 
 	if Condition(group, v1alpha1.ConditionRollingChange).Reason != v1alpha1.ReasonRolloutInProgress {

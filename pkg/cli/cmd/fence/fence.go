@@ -174,9 +174,7 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 	}
 
 	isPrimary := group.Status.PrimaryReplica == o.Target
-
-	isRestarting := func(name string) bool { return name == impact.Restarting }
-	if isPrimary && len(slices.DeleteFunc(o.listSuccessors(), isRestarting)) == 0 {
+	if isPrimary && len(o.listSuccessors()) == 0 {
 		return exit.Errorf(exit.Refused,
 			o.Command("failover", o.Name, "--dry-run")+" shows why each replica is refused",
 			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
@@ -205,14 +203,21 @@ func (o *Options) isPrimarySilent() bool {
 // The operator's verdicts on a failover count, because one follows if the switchover fails or the primary does not
 // respond. With clusterType NONE there is no such failover.
 func (o *Options) listSuccessors() []string {
-	afterFailure := change.SuccessorsBesides(o.Group, o.Target)
+	afterFailure := o.withoutRestarting(change.SuccessorsBesides(o.Group, o.Target))
 	lacksFallback := len(afterFailure) == 0 && o.Group.Spec.ClusterType != v1alpha1.ClusterTypeNone
 
 	if o.isPrimarySilent() || lacksFallback {
 		return afterFailure
 	}
 
-	return change.SwitchoverTargets(o.Group)
+	return o.withoutRestarting(change.SwitchoverTargets(o.Group))
+}
+
+// withoutRestarting removes the replica that a rollout has stopped, which the status may still show as well.
+func (o *Options) withoutRestarting(replicas []string) []string {
+	restarting := running.ReplicaBeingReplaced(server.Of(o.Group))
+
+	return slices.DeleteFunc(replicas, func(name string) bool { return name == restarting })
 }
 
 // withRespondingPrimary returns a copy of the group in which the primary responds. The status must list the primary.
@@ -275,6 +280,7 @@ func (o *Options) buildPlan(ctx context.Context, impact change.StopEffect) *chan
 		plan.Raise(change.Copy)
 	}
 
+	change.AddRolloutRisk(plan, group, o.Target)
 	o.AddSuccessors(plan, "afterwards", impact.Outcome)
 
 	if o.takesLastCandidate() {
@@ -296,7 +302,7 @@ func (o *Options) takesLastCandidate() bool {
 		return len(o.listSuccessors()) <= 1 // One of them becomes the primary.
 	}
 
-	others := change.SuccessorsBesides(o.Group, o.Target)
+	others := o.withoutRestarting(change.SuccessorsBesides(o.Group, o.Target))
 	target := cluster.StatusOf(o.Group, o.Target)
 
 	return len(others) == 0 && target != nil && cluster.CouldTakeOver(target)

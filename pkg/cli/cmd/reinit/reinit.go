@@ -345,6 +345,10 @@ func (o *Options) buildPlan(impact change.StopEffect, fenced bool) *change.Plan 
 		plan.Add("backups", "%s", o.lostBackups)
 	}
 
+	if !fenced {
+		change.AddRolloutRisk(plan, group, o.Target)
+	}
+
 	if text := impact.DescribeWrites(); text != "" {
 		plan.Add("writes", "%s", text)
 	}
