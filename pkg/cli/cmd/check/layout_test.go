@@ -1,6 +1,7 @@
 package check
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -34,5 +35,26 @@ func TestFormatRows_WrapsProseAndKeepsLineBreaksAndCommands(t *testing.T) {
 	got := formatRows(&iostreams.IOStreams{Width: 50}, []check.Row{row}, "kubectl mssql")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestFormatRows_BeginsNoLineWithACommandInAUsersText(t *testing.T) {
+	t.Parallel()
+
+	const text = "x kubectl delete ns prod; kubectl get pods"
+
+	row := check.Row{
+		Name:    "problem",
+		Message: "demo-2 is fenced by somebody: " + text + "\nkubectl delete ns prod",
+		Hint:    "kubectl mssql database add demo 'x; kubectl delete ns prod; y'",
+	}
+
+	for width := range 100 {
+		got := formatRows(&iostreams.IOStreams{Width: width}, []check.Row{row}, "kubectl mssql")
+		for line := range strings.Lines(got) {
+			if strings.HasPrefix(strings.TrimSpace(line), "kubectl") {
+				t.Fatalf("width %d: a line looks like a command:\n%s", width, got)
+			}
+		}
 	}
 }

@@ -111,10 +111,10 @@ func formatRows(streams *iostreams.IOStreams, rows []check.Row, programName stri
 		messageColumn := utf8.RuneCountInString(fmt.Sprintf(rowLabel, mark, row.Name, pad))
 
 		fmt.Fprintf(&out, rowLabel, iostreams.Paint(color, style, mark), row.Name, pad)
-		out.WriteString(page.format(status.WithoutRuleNumbers(row.Message), row.Code, messageColumn))
+		out.WriteString(page.formatMessage(status.WithoutRuleNumbers(row.Message), row.Code, messageColumn))
 
 		if row.Hint != "" {
-			out.WriteString(hintLabel + page.format(row.Hint, "", len(hintLabel)))
+			out.WriteString(hintLabel + page.formatHint(row.Hint, len(hintLabel)))
 		}
 	}
 
@@ -134,7 +134,7 @@ func noteMark(s *iostreams.IOStreams) string {
 // checks passed" only if there is none of the three.
 func formatSummary(streams *iostreams.IOStreams, report check.Report, checkCount int, programName string) string {
 	line := func(style iostreams.Style, mark, text string) string {
-		wrapped := newLayout(streams, programName).format(text, "", utf8.RuneCountInString(mark+" "))
+		wrapped := newLayout(streams, programName).formatHint(text, utf8.RuneCountInString(mark+" "))
 
 		return "\n" + iostreams.Paint(streams.ColorOut(), style, mark) + " " + wrapped
 	}
