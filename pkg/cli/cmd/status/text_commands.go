@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
@@ -15,19 +16,56 @@ func (t *textPrinter) setCommandsApart(problem status.Problem) string {
 		return problem.Message
 	}
 
-	var lines []string
+	var text strings.Builder
 	for _, passage := range advice.SplitAtCommands(problem.Message) {
-		lines = append(lines, passage.Text)
+		text.WriteString(t.formatPassageText(problem, passage.Text))
 
-		if passage.Command != "" {
-			lines = append(lines, "  "+passage.Command+t.options.Self.ClusterFlags)
+		if t.isSuggested(problem, passage.Command) {
+			text.WriteString("\n" + t.formatCommandLine(passage.Command))
+		} else if passage.Command != "" {
+			text.WriteString(" " + passage.Command + "; ")
 		}
 	}
 
-	return strings.Join(lines, "\n")
+	return strings.TrimRight(text.String(), "\n; ")
 }
 
-// suggestsCommand reports whether the problem is about blocks, and its message has a command.
+// formatPassageText returns the text before or after a command. A text that consists of further suggested commands gets
+// a line for each. Any other may begin a line, where it must not look like a command.
+func (t *textPrinter) formatPassageText(problem status.Problem, text string) string {
+	if !strings.HasPrefix(text, advice.CommandStart) {
+		return text
+	}
+
+	var lines strings.Builder
+	for command := range strings.SplitSeq(text, "; ") {
+		if !t.isSuggested(problem, command) {
+			return "... " + text
+		}
+
+		lines.WriteString(t.formatCommandLine(command))
+	}
+
+	return lines.String()
+}
+
+func (t *textPrinter) formatCommandLine(command string) string {
+	return "  " + command + t.options.Self.ClusterFlags + "\n"
+}
+
+// isSuggested reports whether a command in the problem's message can be the operator's own. The message also quotes
+// errors and names that other people choose, and those can look like any command.
+func (t *textPrinter) isSuggested(problem status.Problem, command string) bool {
+	if command == "" {
+		return false
+	}
+
+	isCommandOfBlock := func(block v1alpha1.CurrentBlock) bool { return block.Command == command }
+
+	return slices.ContainsFunc(problem.Blocks, isCommandOfBlock) || suggestionPattern(&t.doc).MatchString(command)
+}
+
+// suggestsCommand reports whether the problem is about blocks, and its message has a command of the operator.
 func (t *textPrinter) suggestsCommand(problem status.Problem) bool {
 	// Messages name databases, and a login that may create one must not be able to put a command on the screen.
 	looksLikeCommand := func(db status.Database) bool { return strings.Contains(db.Name, advice.CommandStart) }
@@ -36,7 +74,7 @@ func (t *textPrinter) suggestsCommand(problem status.Problem) bool {
 	}
 
 	return slices.ContainsFunc(advice.SplitAtCommands(problem.Message), func(p advice.Passage) bool {
-		return p.Command != ""
+		return t.isSuggested(problem, p.Command)
 	})
 }
 
