@@ -6,6 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -97,20 +100,29 @@ func (d *Document) addReplicaProblems(in Input) {
 
 	d.addSeedingProblems(in)
 
-	if d.goesAsPlanned {
-		return // the messages of the replicas describe the present step
-	}
-
 	for _, replica := range d.Replicas {
 		switch {
 		case replica.Fenced:
 			continue // the fence explains its state
+		case d.goesAsPlanned && !hasProblemBesidesStep(in.Group, replica):
+			continue // its message describes the present step
 		case replica.Message != "":
 			d.addSharedReplicaProblem(in, replica.Message, in.Self.Command("logs", name, replica.Name))
 		case replica.Waiting != "" && !replica.Ready && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked:
 			d.addSharedReplicaProblem(in, replica.Waiting, in.Self.Command("events", name))
 		}
 	}
+}
+
+// hasProblemBesidesStep reports whether the message of a replica is a problem of its pod, which the operator keeps in
+// place of the planned step. Every new pod waits for its volume, so that is part of the step.
+func hasProblemBesidesStep(group *v1alpha1.SQLServerAvailabilityGroup, replica ReplicaRow) bool {
+	configured := meta.FindStatusCondition(group.Status.Conditions, v1alpha1.ConditionConfigured)
+	if configured == nil || replica.Ready {
+		return false
+	}
+
+	return configured.Status == metav1.ConditionFalse && configured.Reason != v1alpha1.ReasonVolumePending
 }
 
 // addSeedingProblems adds a problem for each database whose seeding has failed, even if SQL Server is trying again.
@@ -189,7 +201,7 @@ func commonCause(view server.View, replicas []string) string {
 // Server only says that some replica holds the log, so every secondary that is not receiving log normally is named.
 func (d *Document) addLogHeldProblems(in Input) {
 	primary := primaryReport(in.Reports)
-	if primary == nil || d.goesAsPlanned {
+	if primary == nil {
 		return
 	}
 
@@ -211,6 +223,8 @@ func (d *Document) addLogHeldProblems(in Input) {
 			why = "is fenced"
 		case strings.HasPrefix(replica.State, "seeding"):
 			why = "is being seeded"
+		case d.goesAsPlanned:
+			continue // only a seeding can take long enough to fill the log
 		case replica.Role == "PRIMARY" || replica.Mode == "config":
 			continue
 		case replica.Ready &&
