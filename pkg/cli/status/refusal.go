@@ -55,15 +55,3 @@ func (p commonParts) warnOfRefusedSpec(view server.View) {
 		p.warnIfHealthy("the spec is not applied: " + cmp.Or(refusal.Message, refusal.Reason))
 	}
 }
-
-// isRolloutOnlyRefusedImage reports whether the condition RollingChange merely repeats that the image is refused, so
-// that no rollout runs.
-func isRolloutOnlyRefusedImage(view server.View) bool {
-	image := meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionImageReady)
-	rollout := meta.FindStatusCondition(view.Status().Conditions, v1alpha1.ConditionRollingChange)
-	if image == nil || rollout == nil {
-		return false
-	}
-
-	return image.Status == metav1.ConditionFalse && rollout.Message == image.Message
-}

@@ -30,12 +30,7 @@ func workRunningOn(
 		facts.Uploading[pod] = reports[pod].Uploading
 	}
 
-	all := running.Now(facts)
-	if isRolloutOnlyRefusedImage(facts.Server) {
-		return withoutKind(all, running.Rollout)
-	}
-
-	return all
+	return running.Now(facts)
 }
 
 // DistinctWork returns the running work without the entries that describe another entry or the verdict again. A restart

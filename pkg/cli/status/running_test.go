@@ -17,6 +17,7 @@ func TestWorkRunningOn_HasNoRolloutForARefusedImage(t *testing.T) {
 
 	for message, want := range map[string]int{refusal: 0, "1 of 3 pods updated": 1} {
 		group := &v1alpha1.SQLServerAvailabilityGroup{}
+		group.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Outdated: want > 0}}
 		group.Status.Conditions = []metav1.Condition{
 			{Type: v1alpha1.ConditionImageReady, Status: metav1.ConditionFalse, Message: refusal},
 			{
@@ -29,6 +30,13 @@ func TestWorkRunningOn_HasNoRolloutForARefusedImage(t *testing.T) {
 
 		if got := workRunningOn(group, nil, nil); len(got) != want {
 			t.Errorf("%s: got %+v", message, got)
+		}
+
+		instance := &v1alpha1.SQLServerInstance{}
+		instance.Status.Conditions = group.Status.Conditions
+
+		if got := workRunningOn(instance, nil, nil); len(got) != want {
+			t.Errorf("%s: got %+v for an instance", message, got)
 		}
 	}
 }

@@ -130,7 +130,7 @@ func workOfServer(view server.View) (all []Work) {
 		})
 	}
 
-	all = append(all, workOfRollout(status.Conditions)...)
+	all = append(all, workOfRollout(view)...)
 
 	if name := ReplicaBeingReplaced(view); name != "" {
 		all = append(all, Work{
@@ -176,9 +176,9 @@ func isCuttingOver(view server.View) bool {
 }
 
 // workOfRollout returns the rollout or the scaling that the condition RollingChange shows, or nil.
-func workOfRollout(conditions []metav1.Condition) []Work {
-	switch rollingChange := conditionOrZero(conditions, v1alpha1.ConditionRollingChange); {
-	case !v1alpha1.RollingOut(rollingChange), IsRolloutHeldByImage(conditions):
+func workOfRollout(view server.View) []Work {
+	switch rollingChange := conditionOrZero(view.Status().Conditions, v1alpha1.ConditionRollingChange); {
+	case !v1alpha1.RollingOut(rollingChange), IsRolloutHeldByImage(view):
 		return nil
 	case rollingChange.Reason == v1alpha1.ReasonRestartScheduled:
 		return []Work{{Kind: Rollout, Message: rollingChange.Message, Idle: true}}
@@ -191,10 +191,23 @@ func workOfRollout(conditions []metav1.Condition) []Work {
 
 // IsRolloutHeldByImage reports whether the condition RollingChange is True although no rollout runs, because spec.image
 // is not accepted. Pods are still restarted on request.
-func IsRolloutHeldByImage(conditions []metav1.Condition) bool {
-	waits := conditionOrZero(conditions, v1alpha1.ConditionRollingChange).Reason == v1alpha1.ReasonRolloutWaits
+func IsRolloutHeldByImage(view server.View) bool {
+	image := conditionOrZero(view.Status().Conditions, v1alpha1.ConditionImageReady)
+	rollout := conditionOrZero(view.Status().Conditions, v1alpha1.ConditionRollingChange)
 
-	return waits && meta.IsStatusConditionFalse(conditions, v1alpha1.ConditionImageReady)
+	if image.Status != metav1.ConditionFalse || rollout.Reason != v1alpha1.ReasonRolloutWaits {
+		return false
+	}
+
+	// The status of an instance does not say whether its pod is outdated. If it is not, the message is
+	// that of the image.
+	if view.Group == nil {
+		return rollout.Message == image.Message
+	}
+
+	isOutdated := func(replica v1alpha1.ReplicaStatus) bool { return replica.Outdated }
+
+	return !slices.ContainsFunc(view.Group.Status.ReplicaStatuses, isOutdated)
 }
 
 // workOfReplicas returns the work that runs on single replicas, such as an upgrade, seeding or a backup.

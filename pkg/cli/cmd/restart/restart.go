@@ -380,7 +380,7 @@ func (o *Options) isRestartComplete(group *v1alpha1.SQLServerAvailabilityGroup) 
 		}
 	}
 
-	if o.Target != "" || running.IsRolloutHeldByImage(group.Status.Conditions) {
+	if o.Target != "" || running.IsRolloutHeldByImage(server.Of(group)) {
 		return true
 	}
 
