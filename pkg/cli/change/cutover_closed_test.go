@@ -136,6 +136,40 @@ func TestCutover_RunAgain_CanKeepADatabaseThatIsReady(t *testing.T) {
 	says(t, quiet(t, a, strings.Fields(confirmedCutover)...), exit.OK, "is open")
 }
 
+func TestCutover_RunAgain_CannotKeepADatabaseThatTheStandbyLacks(t *testing.T) {
+	t.Parallel()
+
+	s := newCutoverSites(v1alpha1.ClosureFinal)
+	s.leaveHeldRequest("closure-1", "idle")
+	s.standby.Status.Restore.Databases[0].Message = "a log backup is missing"
+	a := s.startWithLastBackups(t, &backup.LastBackups{Ready: []string{"idle", "orders"}})
+
+	says(t, quiet(t, a, strings.Fields(confirmedCutover)...), exit.Refused, "needs --without again")
+	s.wantSteps(t, "")
+}
+
+func TestCutover_NamesBothWaysForADatabaseWithoutItsFirstBackup(t *testing.T) {
+	t.Parallel()
+
+	s := newCutoverSites("")
+	s.amendAnswer = func(restore *v1alpha1.ServerRestoreStatus) {
+		restore.Databases[0].State = string(backup.DatabaseWaiting)
+		restore.Databases[0].Message = "the archive has no backup of it"
+	}
+
+	got := quiet(t, s.start(t, ""), strings.Fields(confirmedCutover)...)
+	says(t, got, exit.Refused, "backup create sales --database idle -n east")
+	says(t, got, exit.Refused, cutOverSales+"--without idle")
+
+	// The standby's status has the database before the cutover begins.
+	known := newCutoverSites("")
+	s.amendAnswer(known.standby.Status.Restore)
+
+	got = quiet(t, known.start(t, ""), strings.Fields(cutOverSales+"--dry-run")...)
+	says(t, got, exit.Refused, "backup create sales -n east --database idle")
+	says(t, got, exit.Refused, "--without")
+}
+
 func TestCutover_EndsAWaitThatCannotSucceed(t *testing.T) {
 	t.Parallel()
 

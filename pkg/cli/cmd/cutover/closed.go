@@ -25,14 +25,15 @@ type deadEndError struct {
 func (e deadEndError) Error() string { return backups.Printable(e.why) }
 
 // checkConsentRepeated refuses to continue a cutover without a database that its earlier run has given up, unless the
-// source shows that it can back that database up.
+// source shows that it can back that database up, and the standby has all its backups.
 func (c *plannedCutover) checkConsentRepeated() error {
 	standby := backups.Of(&c.Call)
 
 	forgotten := slices.DeleteFunc(c.givenUpEarlier(), func(name string) bool {
 		isReady := c.report.LastBackups != nil && slices.Contains(c.report.LastBackups.Ready, name)
+		canBeKept := isReady && hasAllBackupsOf(standby.Restore, name)
 
-		return isReady || slices.Contains(c.loss.databases, name) || !hasListedDatabase(standby, name)
+		return canBeKept || slices.Contains(c.loss.databases, name) || !hasListedDatabase(standby, name)
 	})
 	if len(forgotten) == 0 {
 		return nil

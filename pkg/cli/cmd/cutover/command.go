@@ -10,6 +10,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,6 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // These are the values of hold in a cutover request.
@@ -142,7 +144,7 @@ func (o *options) checkStandby(standby backups.Server) error {
 
 	for _, database := range restored {
 		if database.State != string(backup.DatabaseRestored) && !slices.Contains(o.abandonedDatabases, database.Name) {
-			return exit.Errorf(exit.Refused, "wait for it, or give it up with --without; "+statusHint,
+			return exit.Errorf(exit.Refused, o.hintForUnrestored(standby, database),
 				"database %s cannot be opened yet: %s",
 				backups.Printable(database.Name),
 				backups.Printable(cmp.Or(database.Message, "its restore has not begun")))
@@ -150,6 +152,23 @@ func (o *options) checkStandby(standby backups.Server) error {
 	}
 
 	return nil
+}
+
+// hintForUnrestored says what helps if the standby cannot open a database yet.
+func (o *options) hintForUnrestored(standby backups.Server, database v1alpha1.RestoredDatabase) string {
+	if !lacksFirstBackup(database) {
+		return "wait for it, or give it up with --without; see " + o.Command("status", o.Name)
+	}
+
+	namespace, name, _ := strings.Cut(standby.Restore.Standby.Source, "/")
+
+	return "give it up with --without, or try again after this backup in the source's cluster: " +
+		advice.For(namespace, name).BackUpDatabase(database.Name)
+}
+
+// lacksFirstBackup reports whether the standby has found no backup with which to begin the restore of a database.
+func lacksFirstBackup(database v1alpha1.RestoredDatabase) bool {
+	return database.State == string(backup.DatabaseWaiting) && database.Message != ""
 }
 
 // lacksDatabase reports whether it is certain that the standby does not have the database. The status may list only

@@ -47,18 +47,39 @@ func (c *plannedCutover) checkStandbyCanFollow(standby backups.Server) error {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, "see "+c.Command("status", c.Name),
+	return exit.Errorf(exit.Refused, c.hintForStandbyObstacle(standby.Restore),
 		"the source stays open, because %s cannot take its last backups: %s", c.Name, backups.Printable(obstacle))
 }
 
-// findStandbyObstacle returns what the standby reports against taking the backups of the databases that it is to open.
-func (c *plannedCutover) findStandbyObstacle(restore *v1alpha1.ServerRestoreStatus) (obstacle string, found bool) {
+// hintForStandbyObstacle says what helps against the obstacle that findStandbyObstacle returns.
+func (c *plannedCutover) hintForStandbyObstacle(restore *v1alpha1.ServerRestoreStatus) string {
+	database := c.findDatabaseWithProblem(restore)
+	if database == nil || !lacksFirstBackup(*database) {
+		return "see " + c.Command("status", c.Name)
+	}
+
+	backUp := c.source.Command("backup", "create", c.source.Name, "--database", database.Name)
+
+	return "try again after this backup: " + backUp + "; or give the database up: " + c.commandWithout(database.Name)
+}
+
+// findDatabaseWithProblem returns the first database that the standby is to open and reports a problem for, or nil.
+func (c *plannedCutover) findDatabaseWithProblem(restore *v1alpha1.ServerRestoreStatus) *v1alpha1.RestoredDatabase {
 	for _, database := range restore.Databases {
 		// The message of a database that is being restored is only its progress.
 		hasProblem := database.Message != "" && database.State != string(backup.DatabaseRestoring)
 		if hasProblem && !c.givesUp(database) {
-			return database.Name + ": " + database.Message, true
+			return &database
 		}
+	}
+
+	return nil
+}
+
+// findStandbyObstacle returns what the standby reports against taking the backups of the databases that it is to open.
+func (c *plannedCutover) findStandbyObstacle(restore *v1alpha1.ServerRestoreStatus) (obstacle string, found bool) {
+	if database := c.findDatabaseWithProblem(restore); database != nil {
+		return database.Name + ": " + database.Message, true
 	}
 
 	// A missing consent may be that of an earlier request. checkLossUnchanged compares it with this one.
@@ -100,4 +121,10 @@ func (c *plannedCutover) givesUp(database v1alpha1.RestoredDatabase) bool {
 
 func hasAllBackups(database v1alpha1.RestoredDatabase) bool {
 	return database.State == string(backup.DatabaseRestored) && database.Message == ""
+}
+
+func hasAllBackupsOf(restore *v1alpha1.ServerRestoreStatus, name string) bool {
+	return slices.ContainsFunc(restore.Databases, func(database v1alpha1.RestoredDatabase) bool {
+		return database.Name == name && hasAllBackups(database)
+	})
 }
