@@ -11,13 +11,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// operatorCheckTimeout limits the search for the operator, which a verb can do without.
-const operatorCheckTimeout = 3 * time.Second
+// OperatorCheckTimeout limits the search for the operator. A verb can do without it, and a failover is urgent.
+const OperatorCheckTimeout = time.Second
 
 // LookForOperator sets LacksOperator if an operator is installed, and none has a ready pod. A verb that needs the
 // operator calls it before its plan. Few users may list Deployments everywhere, so a failure proves nothing.
 func (c *Call) LookForOperator(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, operatorCheckTimeout)
+	ctx, cancel := context.WithTimeout(ctx, OperatorCheckTimeout)
 	defer cancel()
 
 	var operators appsv1.DeploymentList

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -19,7 +20,7 @@ const heartbeatCheckTimeout = 3 * time.Second
 
 // lookForActiveOperator sets LacksOperator if no operator runs, or if it has stopped renewing its leader Lease.
 func (o *Options) lookForActiveOperator(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, heartbeatCheckTimeout)
+	ctx, cancel := context.WithTimeout(ctx, change.OperatorCheckTimeout)
 	defer cancel()
 
 	leaderLease, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory)
