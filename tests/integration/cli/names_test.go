@@ -58,11 +58,10 @@ func there(t *testing.T, args []string) []string {
 // A printed command leads to the namespace and the cluster of the call that printed it.
 func TestHints_LeadToTheSamePlace(t *testing.T) {
 	t.Parallel()
-	a := clitest.Start(t)
+
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	g.Status.InitializationComplete = true
-	a.Add(t, g)
 
 	for _, c := range []struct {
 		args []string
@@ -77,6 +76,10 @@ func TestHints_LeadToTheSamePlace(t *testing.T) {
 		{args: []string{"status", "other"}, verb: "list", want: []string{"list"}},
 		{args: []string{"scale", "demo", "--replicas", "1"}, verb: "version", want: []string{"version"}},
 	} {
+		// Each call has its own API server, because a request that status has canceled can still arrive later.
+		a := clitest.Start(t)
+		a.Add(t, g.DeepCopy())
+
 		_, out, errOut := connect(t, a, append(c.args, "-n", "data", "--context", "test")...)
 		got := there(t, pasted(t, out+errOut, c.verb))
 		if want := append(

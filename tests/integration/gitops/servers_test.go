@@ -251,7 +251,7 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 			change: func(f *facts) {
 				f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonScaleDownNotConfirmed, Message: "confirm it"})
 			},
-			want: "Healthy ok | Ready Degraded:ScaleDownNotConfirmed | Failed | Degraded",
+			want: "Healthy warning | Ready Degraded:ScaleDownNotConfirmed | Failed | Degraded",
 		},
 		"the operator tries again": {
 			change: func(f *facts) { f.Err = errors.New("conflict") },
