@@ -71,6 +71,14 @@ func (k *checker) runStatements(o offer) error {
 		k.abandonCopy(replica)
 	}
 
+	// A RESUME on the primary can resume the secondaries too. The text must name each one whose commits it discards.
+	_, named, _ := strings.Cut(o.intro, "discard the commits that the forced failover has left on ")
+	for _, other := range k.c.nodes {
+		if strings.Contains(named, other.name) {
+			k.abandonCopy(other)
+		}
+	}
+
 	if o.says("pause your log backups") {
 		// The backups are those of other software, which this switch of the simulated server stands for.
 		batches = append([]string{"EXEC mssqlsim.fault @kind = N'logtaken', @on = N'0'"}, batches...)

@@ -86,6 +86,20 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 		return
 	}
 
+	// A member without databases would become an empty primary.
+	if len(policy.Databases) > 0 {
+		names := joinNames(members)
+
+		if members = slices.DeleteFunc(slices.Clone(members), hasNoDatabase); len(members) == 0 {
+			draft.addBlock(reasonNoPrimary, "",
+				"group %s exists on %s without its databases, and no replica is PRIMARY; it is adopted when all "+
+					"answer, but %s. Bring that replica back, or restore from backups%s",
+				policy.GroupName, names, obstacle, decide.UngroupedCopyAdvice("; ", snapshot.Replicas))
+
+			return
+		}
+	}
+
 	candidate := slices.MaxFunc(members, compareAsPrimary)
 	whyCandidate := "which has the newest configuration"
 
@@ -105,6 +119,14 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 		policy.GroupName, joinNames(members), obstacle, candidate.Name, whyCandidate,
 		policy.Commands().Query(candidate.Name, tsql.FailoverManually(policy.GroupName)),
 		policy.Commands().Query(candidate.Name, tsql.ForceFailoverManually(policy.GroupName)))
+}
+
+// hasNoDatabase reports whether a responding server is known to have no user database.
+func hasNoDatabase(replica *ag.Replica) bool {
+	local := replica.Local
+	exists := func(db ag.Database) bool { return db.State != ag.DatabaseUnknown }
+
+	return local.SlowViews == nil && len(local.UserDatabases) == 0 && !slices.ContainsFunc(local.Databases, exists)
 }
 
 // compareAsPrimary compares two replicas as candidates for primary, and is positive if a is the better one. A witness

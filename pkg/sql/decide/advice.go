@@ -107,21 +107,27 @@ func (v *view) lastResortAdvice() string {
 	return v.ungroupedCopyAdvice("; if that is not possible, ")
 }
 
-// ungroupedCopyAdvice tells a person how to save the data when no replica can be forced. A replica may still have
+// ungroupedCopyAdvice is [UngroupedCopyAdvice] for the replicas whose volumes are not outdated.
+func (v *view) ungroupedCopyAdvice(prefix string) string {
+	isOutdated := func(replica ag.Replica) bool { return v.mayHaveOutdatedVolume(&replica) }
+
+	return UngroupedCopyAdvice(prefix, slices.DeleteFunc(slices.Clone(v.snapshot.Replicas), isOutdated))
+}
+
+// UngroupedCopyAdvice tells a person how to save the data when no replica can be forced. A replica may still have
 // copies of the databases outside the group, as in the middle of a rejoin. They cannot join without a primary, so the
 // advice is to move them to a new group.
 //
 // The text begins with prefix. It is "" if there are no such copies.
-func (v *view) ungroupedCopyAdvice(prefix string) string {
+func UngroupedCopyAdvice(prefix string, replicas []ag.Replica) string {
 	const maxNamedDatabases = 3
 
 	var descriptions []string
 
-	for i := range v.snapshot.Replicas {
-		replica := &v.snapshot.Replicas[i]
+	for i := range replicas {
+		replica := &replicas[i]
 
-		databaseNames := copiesOutsideGroup(replica)
-		if len(databaseNames) > 0 && !v.mayHaveOutdatedVolume(replica) {
+		if databaseNames := copiesOutsideGroup(replica); len(databaseNames) > 0 {
 			descriptions = append(descriptions,
 				replica.Name+" has a copy of "+humanize.Some(databaseNames, maxNamedDatabases))
 		}
