@@ -291,6 +291,8 @@ func (o *Options) prepareInstall(ctx context.Context, kube client.Client, progre
 	}
 
 	progress.Step("checking the cluster")
+	defer progress.Stop() // The lines of the applied objects follow on the same terminal.
+
 	checker := check.Checker{
 		Client:    kube,
 		Server:    check.NewAPIServerReader(config, o.Factory.Clock()),

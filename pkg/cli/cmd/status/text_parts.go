@@ -351,16 +351,16 @@ func (t *textPrinter) printDatabases() {
 		return
 	}
 
-	where := ""
-	hint := ""
-	if doc.DatabasesInStep == doc.DatabasesTotal {
-		if t.options.isWide() {
-			where = " on every replica"
-		}
+	allAreSynchronized := doc.DatabasesInStep == doc.DatabasesTotal
 
-		if t.options.Verbose == 0 {
-			hint = "   (-v lists them)"
-		}
+	where := ""
+	if t.options.isWide() || !allAreSynchronized {
+		where = " on every replica"
+	}
+
+	hint := ""
+	if allAreSynchronized && t.options.Verbose == 0 {
+		hint = "   (-v lists them)"
 	}
 
 	t.startSection(fmt.Sprintf("Databases  %d of %d synchronized%s%s",

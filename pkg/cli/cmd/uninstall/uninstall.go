@@ -125,6 +125,7 @@ func (o *Options) removeOperator(
 	progress.Step("removing the operator")
 
 	reportRemoval := func(object *unstructured.Unstructured, result string) {
+		progress.Stop() // The spinner would stand in front of the line.
 		fmt.Fprint(o.Streams.Out, installation.Line(object, result))
 	}
 	if err := installation.Remove(ctx, kube, targets, reportRemoval); err != nil {
