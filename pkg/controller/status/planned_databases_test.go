@@ -117,7 +117,11 @@ func TestJoin_ALongSeedingIsNotBlockedButAStalledOneIsAnOutage(t *testing.T) {
 	w := groupAfter("join", nil)
 	for minute := range 60 {
 		w.now = w.now.Add(time.Minute)
-		if warnings := w.pass(waits, seedingsIdleFor(0)); len(warnings) > 0 || w.status.Phase != v1alpha1.PhaseProgressing {
+		if warnings := w.pass(
+			waits,
+			seedingsIdleFor(0),
+		); len(warnings) > 0 ||
+			w.status.Phase != v1alpha1.PhaseProgressing {
 			t.Fatalf("minute %d: phase %s, warnings %q", minute, w.status.Phase, warnings)
 		}
 	}
