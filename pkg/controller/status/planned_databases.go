@@ -155,6 +155,10 @@ func isGettingNewDatabase(f GroupFacts, stored *groupStatus, name string) bool {
 		return false
 	}
 
+	if name == f.Holder() && isAddingDatabase(f, stored) {
+		return true
+	}
+
 	hasStep := slices.ContainsFunc(storedSteps(stored), func(step v1alpha1.PlannedStep) bool {
 		return step.Reason == v1alpha1.ReasonJoining && step.Replica == name
 	})
@@ -167,6 +171,27 @@ func isGettingNewDatabase(f GroupFacts, stored *groupStatus, name string) bool {
 
 		return name == f.Holder()
 	})
+}
+
+// isAddingDatabase reports whether a database is ready to join the group, or has joined since the status was stored.
+// No replica can take over for some seconds around the join of a database that already has data.
+func isAddingDatabase(f GroupFacts, stored *groupStatus) bool {
+	primary := f.respondingPrimary()
+	if primary == nil || stored.GroupDatabases == nil || f.groupDatabases() == nil {
+		return false
+	}
+
+	// A join that is still running has the steps of the secondaries.
+	known := slices.Concat(stored.GroupDatabases.Opened, stored.GroupDatabases.Joining, f.groupDatabases().Joining)
+	wasHealthy := stored.Phase == v1alpha1.PhaseHealthy
+	hasJustJoined := func(db ag.Database) bool { return wasHealthy && !slices.Contains(known, db.Name) }
+
+	outside, _, _ := outsideDatabases(f)
+	isReadyToJoin := func(db v1alpha1.OutsideDatabase) bool {
+		return db.Reason == v1alpha1.ReasonJoining && db.Message == "" && !slices.Contains(known, db.Name)
+	}
+
+	return slices.ContainsFunc(primary.Local.Databases, hasJustJoined) || slices.ContainsFunc(outside, isReadyToJoin)
 }
 
 // lacksOnlyNewDatabases reports whether the replica would be in no trouble without the databases that are joining.

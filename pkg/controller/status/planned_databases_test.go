@@ -227,3 +227,22 @@ func TestJoin_InAHealthyGroupWarnsOnlyOfALostCopy(t *testing.T) {
 		t.Error("no warning for a lost copy")
 	}
 }
+
+// The join of an imported database lowers the number of required secondaries first, and can end between two passes.
+func TestJoin_OfAnImportIsPlannedWhileNoReplicaCanTakeOver(t *testing.T) {
+	t.Parallel()
+
+	isDeclaredByObject := func(f *GroupFacts) { f.Group.Spec.Databases = nil }
+
+	for name, finds := range map[string][]deviation{
+		"before it is added":  {invoicesOutside, isDeclaredByObject, noSafeTarget},
+		"after it has joined": {invoicesAre(ag.SyncSynchronized, ag.SyncSynchronized)},
+	} {
+		w := groupAfter("join", nil)
+		for range 2 {
+			if warnings := w.pass(finds...); len(warnings) > 0 || w.status.Phase != v1alpha1.PhaseProgressing {
+				t.Errorf("%s: phase %s, warnings %q", name, w.status.Phase, warnings)
+			}
+		}
+	}
+}
