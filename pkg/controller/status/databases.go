@@ -57,6 +57,10 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 
 	for i := range outside {
 		correctForInitScripts(f, &outside[i])
+
+		if outside[i].Reason == v1alpha1.ReasonOnPrimaryOnly && isBeingJoinedByObject(f, outside[i].Name) {
+			outside[i].Reason = v1alpha1.ReasonJoining
+		}
 	}
 
 	return outside, total, true
@@ -117,6 +121,17 @@ func belongsInGroup(f GroupFacts, primary *ag.Replica, db ag.UserDatabase) bool 
 func (f GroupFacts) HasDatabasesOutside() bool {
 	outside, _, _ := outsideDatabases(f)
 	return len(outside) > 0
+}
+
+// isBeingJoinedByObject reports whether a SQLServerDatabase object is bringing the database into the group, as it does
+// at the end of an import or a restore.
+func isBeingJoinedByObject(f GroupFacts, name string) bool {
+	onItsWay := []string{v1alpha1.ReasonImporting, v1alpha1.ReasonRestoring, v1alpha1.ReasonJoining}
+
+	return slices.ContainsFunc(f.Databases, func(object v1alpha1.SQLServerDatabase) bool {
+		ready := FindCondition(object.Status.Conditions, v1alpha1.ConditionReady)
+		return strings.EqualFold(object.DatabaseName(), name) && slices.Contains(onItsWay, ready.Reason)
+	})
 }
 
 // correctForInitScripts changes the entry of a database that is outside the group only because the init scripts of its

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -232,7 +234,14 @@ func TestJoin_InAHealthyGroupWarnsOnlyOfALostCopy(t *testing.T) {
 func TestJoin_OfAnImportIsPlannedWhileNoReplicaCanTakeOver(t *testing.T) {
 	t.Parallel()
 
-	isDeclaredByObject := func(f *GroupFacts) { f.Group.Spec.Databases = nil }
+	isDeclaredByObject := func(f *GroupFacts) {
+		object := v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Name: "invoices"}}
+		object.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Reason: v1alpha1.ReasonJoining}}
+
+		f.Databases = []v1alpha1.SQLServerDatabase{object}
+		f.Group.Spec.Databases = nil
+		f.Report.Policy.Databases = nil
+	}
 
 	for name, finds := range map[string][]deviation{
 		"before it is added":  {invoicesOutside, isDeclaredByObject, noSafeTarget},
