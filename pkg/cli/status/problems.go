@@ -441,6 +441,26 @@ func (d *Document) adviseForcedFailover(in Input) {
 
 	d.addAdvice("Force failover to "+target.Name+" and accept data loss (last known lag: "+lag+").",
 		details, in.Self.Command("failover", in.Group.Name, "--to", target.Name, "--allow-data-loss"))
+
+	d.adviseOtherHistories(in, target.Name)
+}
+
+// adviseOtherHistories adds a forced failover to each further replica that the operator offers. Such a replica has
+// commits that the first one lacks, so the user must see both.
+func (d *Document) adviseOtherHistories(in Input, first string) {
+	offered := map[string]bool{}
+	for _, block := range in.Group.Status.Blocks {
+		for _, name := range advice.ForceTargets(block.Message) {
+			offered[name] = true
+		}
+	}
+
+	for _, replica := range d.Replicas {
+		if offered[replica.Name] && replica.Name != first && replica.ForceRefusal == "" {
+			d.addAdvice("Or force failover to "+replica.Name+", which can have other commits, and accept data loss.",
+				nil, in.Self.Command("failover", in.Group.Name, "--to", replica.Name, "--allow-data-loss"))
+		}
+	}
 }
 
 // refusesEveryForcedFailover reports whether the operator refuses a forced failover to every secondary.

@@ -84,12 +84,12 @@ func (v *view) forcedRecoveryAdvice() string {
 	for _, name := range slices.Backward(v.possiblePrimaries()) {
 		replica := v.snapshot.Find(name)
 		if v.canBeForced(replica) && v.isAsynchronousOrOnOwnVolume(replica) {
-			return forceIntro + v.forceAdvice(name)
+			return forceIntro + v.forceAdvice(name) + v.otherHistoryAdvice("; ", name)
 		}
 	}
 
 	if best := v.mostCompleteReplica(); best != nil {
-		return forceIntro + v.forceAdvice(best.Name)
+		return forceIntro + v.forceAdvice(best.Name) + v.otherHistoryAdvice("; ", best.Name)
 	}
 
 	// No replica can be forced, but one may still have the databases outside the group.
