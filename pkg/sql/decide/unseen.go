@@ -265,9 +265,20 @@ func (v *view) refuseIfForked() refusal {
 		return refusal{}
 	}
 
-	return v.refuseUntilChosen(replicasByBranch[0][0], replicasByBranch[1][0],
+	refused := v.refuseUntilChosen(replicasByBranch[0][0], replicasByBranch[1][0],
 		"one of %s and %s was forced to primary, and each has commits in database %s that the other lacks",
 		strings.Join(replicasByBranch[0], ", "), strings.Join(replicasByBranch[1], ", "), database)
+
+	// Several forced failovers leave more than two branches.
+	for _, branch := range replicasByBranch[2:] {
+		if name := branch[0]; v.canBeForced(v.snapshot.Find(name)) {
+			refused.why += "; " + name + " has yet another history, and can be kept instead: " +
+				v.commands().ForceFailover(name)
+			refused.forceTargets = append(refused.forceTargets, name)
+		}
+	}
+
+	return refused
 }
 
 // closestToLastPrimary returns the replica to suggest to a person who wants to keep the last primary's commits.
