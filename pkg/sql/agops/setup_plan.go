@@ -87,20 +87,21 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 	}
 
 	// A member without databases would become an empty primary.
+	candidates := members
 	if len(policy.Databases) > 0 {
-		names := joinNames(members)
-
-		if members = slices.DeleteFunc(slices.Clone(members), hasNoDatabase); len(members) == 0 {
-			draft.addBlock(reasonNoPrimary, "",
-				"group %s exists on %s without its databases, and no replica is PRIMARY; it is adopted when all "+
-					"answer, but %s. Bring that replica back, or restore from backups%s",
-				policy.GroupName, names, obstacle, decide.UngroupedCopyAdvice("; ", snapshot.Replicas))
-
-			return
-		}
+		candidates = slices.DeleteFunc(slices.Clone(members), hasNoDatabase)
 	}
 
-	candidate := slices.MaxFunc(members, compareAsPrimary)
+	if len(candidates) == 0 {
+		draft.addBlock(reasonNoPrimary, "",
+			"group %s exists on %s without its databases, and no replica is PRIMARY; it is adopted when all "+
+				"answer, but %s. Bring that replica back, or restore from backups%s",
+			policy.GroupName, joinNames(members), obstacle, decide.UngroupedCopyAdvice("; ", snapshot.Replicas))
+
+		return
+	}
+
+	candidate := slices.MaxFunc(candidates, compareAsPrimary)
 	whyCandidate := "which has the newest configuration"
 
 	// A forced failover has split the replicas into two sides. Each side lists its newest replica first.
