@@ -120,7 +120,7 @@ $(SUITES): e2e-%:
 	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_SUITE=$* $(GOTEST) -count=1 -timeout 120m -v -run 'Test(?i:$*)$(if $(filter pairs,$*),/)$(PART)' ./tests/e2e
 e2e-faults: deps image ## Faults of processes, pods, nodes, networks and control plane on the local cluster (about 40 minutes)
 e2e-changes: cluster-deps build image ## Fence, resize, restart and a move without an operator under a writing client (about fifteen minutes)
-e2e-calm: cluster-deps build image ## Eight planned operations raise no warning, and hide no killed replica (about ten minutes)
+e2e-calm: cluster-deps build image ## Planned operations raise no warning, and hide no killed replica (about ten minutes)
 e2e-pairs: deps build image ## Twenty pairs of changes at once under a writing client (PART=ScriptAndCrash runs one)
 e2e-nodeloss: deps image ## Instances leave nodes that are killed, frozen, cut off or deleted, under writing clients (about fifteen minutes)
 e2e-backups: cluster-deps image ## Failovers during backups, restores, a restore test and a lost group under a writing client (about fifteen minutes)
