@@ -132,6 +132,13 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 		}
 	}
 
+	// Fourth cause: SQL Server refuses to lower the number of required secondaries. A primary does that once it has
+	// learned of a later promotion, even if the replica that told it has been rebuilt since.
+	if v.loweringIsRefused(primary) && v.noSecondaryIsConnected(primary) {
+		cause = "no secondary follows, and SQL Server does not lower the number of required secondaries"
+		return cause, v.whySelfPromotionCanSucceed(primary)
+	}
+
 	// Last cause: commits are seen to wait, and nothing explains it.
 	if v.commitsStallWithoutCause(primary) {
 		return v.describeUnexplainedStall(primary)

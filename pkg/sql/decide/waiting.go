@@ -71,6 +71,16 @@ func (v *view) allowedCommitWait() time.Duration {
 	return max(v.policy.RelaxAfter, commitWaitGracePeriod) + loweringTimeout
 }
 
+// loweringIsRefused reports whether the instance manager has tried for a long time to lower the number of required
+// secondaries: the Lease has the lower number, the server has not taken it, and no change waits for a quorum.
+func (v *view) loweringIsRefused(primary *ag.Replica) bool {
+	isLowerInLease := int(v.authority.CommitRule.RequiredSecondaries) < int(primary.Local.RequiredToCommit)
+	waitsSince := v.watchSoFar.CommitsWaitSince
+	isOverdue := waitsSince != 0 && v.timeSince(waitsSince) >= v.allowedCommitWait()
+
+	return !v.durabilityIsFixed() && isLowerInLease && isOverdue && primary.Local.CommitPendingFor == 0
+}
+
 // durabilityIsFixed reports whether the number of required secondaries is never lowered. That is so if the spec has
 // durability Required, or sets the number explicitly. An unset number is negative.
 func (v *view) durabilityIsFixed() bool {
