@@ -103,6 +103,11 @@ func stableRemote(remote ag.Remote) ag.Remote {
 	remote.SeedingSize = 0
 	remote.Databases = stableCopies(remote.Databases)
 
+	// The role of a disconnected replica is only the last one heard, and can change with each attempt to connect.
+	if !remote.Connected {
+		remote.Role = ag.RoleUnknown
+	}
+
 	return remote
 }
 
