@@ -235,7 +235,7 @@ func recordAttemptResult(attempts []ag.SetupStep, step SetupStep, failure *ag.Er
 		updated[i].LastError = ""
 	case failure == nil:
 		updated = append(updated[:i], updated[i+1:]...)
-	case isNotServerRefusal(failure) || failure.NotReadyYet() || failure.Has(msgLeaseExpired):
+	case isNotServerRefusal(failure) || isWaitingForReadiness(step, failure):
 		// Nothing was sent, or the server or a person is not ready. The attempt is not counted as failed.
 		updated[i].Attempts = max(updated[i].Attempts-1, 0)
 		updated[i].LastError = failure.Error()
@@ -244,6 +244,13 @@ func recordAttemptResult(attempts []ag.SetupStep, step SetupStep, failure *ag.Er
 	}
 
 	return updated
+}
+
+// isWaitingForReadiness reports whether a step failed only because a server or its connection is not ready yet. A JOIN
+// that exceeds its deadline is still waiting for the primary, and would have ended with Msg 47106.
+func isWaitingForReadiness(step SetupStep, failure *ag.Error) bool {
+	joinTimedOut := step.kind == stepJoin && failure.Kind == ag.ErrTimeout
+	return failure.NotReadyYet() || failure.Has(msgLeaseExpired) || joinTimedOut
 }
 
 // isNotServerRefusal reports whether a step failed without SQL Server refusing anything: the server was unreachable,
