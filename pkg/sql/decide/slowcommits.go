@@ -45,11 +45,22 @@ func ruleSlowCommits(v *view, d *draft) {
 		d.nextWatch.SlowCommitPassesLeft = max(v.watchSoFar.SlowCommitPassesLeft-1, 0)
 	}
 
+	// A commit may have been canceled before this process began to watch. With no secondary to show unacknowledged log,
+	// only a log that grows rules that out.
+	if d.nextWatch.LogEndsAtSlowCommit == "" && v.hasLostAllSynchronousSecondaries(primary) {
+		d.nextWatch.LogEndsAtSlowCommit = logEndsText(primary)
+	}
+
 	// Two passes in quick succession have seen the same unacknowledged log. The third must not wait for its usual turn.
 	wasSeenBefore := func(entry ag.Unacknowledged) bool { return entry.Since < v.input.Clock.Ended }
 	if locksAreHeld && !logIsOverdue && slices.ContainsFunc(d.nextWatch.Unacknowledged, wasSeenBefore) {
 		d.checkAgainSoon("the secondaries to acknowledge the transaction log")
 	}
+}
+
+// hasLostAllSynchronousSecondaries reports whether the group has synchronous secondaries, and none is connected.
+func (v *view) hasLostAllSynchronousSecondaries(primary *ag.Replica) bool {
+	return len(v.authority.CommitRule.Members) > 1 && len(v.connectedSynchronousSecondaries(primary)) == 0
 }
 
 // isAloneAndSuperseded reports whether no synchronous secondary is connected to the primary, and another replica
