@@ -144,10 +144,15 @@ REST ?= 10m
 e2e-rest: deps image ## The writes that the API server counts during REST (10m) at rest, and a failover while an admission webhook hangs
 	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_REST=$(REST) $(GOTEST) -count=1 -timeout 60m -v -run TestRest ./tests/e2e
 
-OUTAGE_RUNS ?= 5
+OUTAGE_RUNS ?= 9
+OUTAGE_TURNS ?= 3
+OUTAGE_BESIDE ?= 0.4.0
+OUTAGE_FROM_REST ?= true
 .PHONY: bench-outage
-bench-outage: deps image ## What clients notice of each kind of loss of the primary, OUTAGE_RUNS (5) times: docs/reference/measurements.md#failover
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_OUTAGES=$(OUTAGE_RUNS) $(GOTEST) -count=1 -timeout 90m -v -run TestOutages ./tests/e2e
+bench-outage: deps image ## What clients notice of each kind of loss, beside a bare FAILOVER and 0.4.0 (PART=Handovers OUTAGE_RUNS=9 OUTAGE_ROWS=…): docs/contributing/benchmarks.md#outages
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_OUTAGES=$(OUTAGE_RUNS) KUBECTL_MSSQL_OUTAGE_ROWS='$(OUTAGE_ROWS)' KUBECTL_MSSQL_OUTAGE_TURNS=$(OUTAGE_TURNS) \
+		KUBECTL_MSSQL_OUTAGE_BESIDE=$(OUTAGE_BESIDE) KUBECTL_MSSQL_OUTAGE_FROM_REST=$(OUTAGE_FROM_REST) \
+		$(GOTEST) -count=1 -timeout 6h -v -run '^Test($(or $(PART),Handovers|Outages|RepeatedCrashes))$$' ./tests/e2e
 
 BENCH_MANAGER_FOR ?= 2m
 .PHONY: bench-manager

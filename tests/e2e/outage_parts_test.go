@@ -3,7 +3,6 @@ package e2e
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -122,22 +121,20 @@ func roleChange(t *testing.T, log string) float64 {
 }
 
 func partsRow(name string, all []outageParts) string {
-	median := func(of func(outageParts) float64) float64 {
+	medianOf := func(of func(outageParts) float64) float64 {
 		var values []float64
 		for _, p := range all {
 			values = append(values, of(p))
 		}
 
-		slices.Sort(values)
-
-		return values[len(values)/2]
+		return median(values)
 	}
-	own := median(func(p outageParts) float64 { return p.operator })
+	own := medianOf(func(p outageParts) float64 { return p.operator })
 
-	return fmt.Sprintf("| %s | %.2f s | %.2f s | ≤ %g s, %s | %.2f s |", name, median(func(p outageParts) float64 {
+	return fmt.Sprintf("| %s | %.2f s | %.2f s | ≤ %g s, %s | %.2f s |", name, medianOf(func(p outageParts) float64 {
 		return p.server
 	}),
-		own, operatorGoal, met(own <= operatorGoal), median(func(p outageParts) float64 { return p.others }))
+		own, operatorGoal, met(own <= operatorGoal), medianOf(func(p outageParts) float64 { return p.others }))
 }
 
 func met(is bool) string {

@@ -1,10 +1,6 @@
 package e2e
 
 import (
-	"fmt"
-	"os"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -120,92 +116,6 @@ func (o outage) withController() bool { return strings.Contains(o.name, "acting 
 func (s *scene) silence(t *testing.T, node string) {
 	t.Helper()
 	s.partition(t, node, cluster.Cut{From: cluster.PeerAll})
-}
-
-// TestOutages measures what a client notices of the loss of a primary, several times a
-// kind, and prints the table of docs/reference/measurements.md. Role change and recovery take
-// the lower figures of FG 4.6 in the simulated server: 1 to 2 s together.
-func TestOutages(t *testing.T) {
-	e := shared
-
-	if os.Getenv("KUBECTL_MSSQL_OUTAGES") == "" {
-		t.Skip("skipped: make bench-outage measures, about 50 minutes")
-	}
-
-	if !e.local() {
-		t.Skip("this kind of cluster cannot be broken in every way: use CLUSTER=local")
-	}
-
-	runs, err := strconv.Atoi(os.Getenv("KUBECTL_MSSQL_OUTAGES"))
-	if err != nil || runs < 1 {
-		t.Fatalf("KUBECTL_MSSQL_OUTAGES is %q, want the number of runs a kind", os.Getenv("KUBECTL_MSSQL_OUTAGES"))
-	}
-
-	rows := []string{
-		"| Loss | Target | Median | Least | Most | Runs | From rest |",
-		"| --- | --- | --- | --- | --- | --- | --- |",
-	}
-	shares := []string{
-		"| Loss | Server's role change | Operator | Goal | Kubernetes and client |",
-		"| --- | --- | --- | --- | --- |",
-	}
-	t.Cleanup(func() {
-		t.Logf("client-seen outage, seconds:\n%s\n\nthe medians of its parts:\n%s",
-			strings.Join(rows, "\n"), strings.Join(shares, "\n"))
-	})
-
-	present := ""
-	for _, o := range outages() {
-		t.Run(o.name, func(t *testing.T) {
-			if present != "" && present != o.topology.group {
-				e.dropGroup(t, three)
-			}
-
-			present = o.topology.group
-			e.freshControllers(t)
-			e.ensureGroup(t, o.topology)
-			var seen []float64
-			lose := o.lose
-			rested := 0
-
-			o.lose = func(t *testing.T, s *scene) {
-				if e.restsSoon(t) {
-					rested++
-				}
-
-				lose(t, s)
-			}
-			var parts []outageParts
-			for i := range runs {
-				t.Run(strconv.Itoa(i+1), func(t *testing.T) {
-					if o.name != plannedMove && o.name != crash {
-						seen = append(seen, e.measure(t, o))
-						return
-					}
-
-					gap, p := e.measureParts(t, o)
-					seen, parts = append(seen, gap), append(parts, p)
-				})
-			}
-
-			if len(parts) > 0 {
-				shares = append(shares, partsRow(o.name, parts))
-			}
-
-			if len(seen) == 0 {
-				return
-			}
-
-			slices.Sort(seen)
-
-			median := seen[len(seen)/2]
-			rows = append(rows, fmt.Sprintf("| %s | ≤ %g s | %.1f s | %.1f s | %.1f s | %d | %d |",
-				o.name, o.limit, median, seen[0], seen[len(seen)-1], len(seen), rested))
-			if median > o.limit {
-				t.Errorf("the median outage is %.1f s, the target %g s: %.1f", median, o.limit, seen)
-			}
-		})
-	}
 }
 
 // measure loses the primary once and gives the longest time without an acknowledged row.

@@ -197,6 +197,16 @@ type gap struct {
 	Seconds float64
 	// Failed is when the first write after From failed.
 	Failed time.Time
+	// Attempts are the connections that failed, the one that broke first.
+	Attempts []failedConnection
+	// Connected is the last successful login.
+	Connected time.Time
+}
+
+type failedConnection struct {
+	From    time.Time
+	Seconds float64
+	Error   string
 }
 
 // writer is a client inside the cluster that writes all the time.

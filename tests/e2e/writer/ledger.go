@@ -18,6 +18,17 @@ type Gap struct {
 	Seconds float64   `json:"seconds"`
 	// Failed is when the first write after From failed; zero when none did.
 	Failed time.Time `json:"failed"`
+	// Attempts are the connections that failed in the gap, the one that broke first.
+	Attempts []Attempt `json:"attempts,omitempty"`
+	// Connected is the last successful login in the gap; zero when the connection has lasted.
+	Connected time.Time `json:"connected"`
+}
+
+// Attempt is the time that one connection has spent without an acknowledged row before it failed.
+type Attempt struct {
+	From    time.Time `json:"from"`
+	Seconds float64   `json:"seconds"`
+	Error   string    `json:"error"`
 }
 
 // Report is what a checker needs: which rows the server said yes to, and when it said nothing.
@@ -54,6 +65,10 @@ type ledger struct {
 	failed  time.Time // the first failure since lastAck
 	lastErr string
 	reads   map[string]int
+
+	// These describe the time since lastAck.
+	attempts  []Attempt
+	connected time.Time
 }
 
 const (
@@ -75,12 +90,21 @@ func (l *ledger) ack(n int64, now time.Time) {
 		}
 
 		if d >= longGap {
-			l.gaps = append(l.gaps, Gap{From: l.lastAck, Seconds: d.Seconds(), Failed: l.failed})
+			l.gaps = append(l.gaps, Gap{
+				From:      l.lastAck,
+				Seconds:   d.Seconds(),
+				Failed:    l.failed,
+				Attempts:  l.attempts,
+				Connected: l.connected,
+			})
 		}
 	}
 
 	l.lastAck = now
 	l.failed = time.Time{}
+	l.attempts = nil
+	l.connected = time.Time{}
+
 	if k := len(l.acked); k > 0 && l.acked[k-1].Last == n-1 {
 		l.acked[k-1].Last = n
 		return
@@ -102,6 +126,24 @@ func (l *ledger) fail(n int64, sent bool, err error, now time.Time) {
 	}
 
 	l.lastErr = err.Error()
+}
+
+func (l *ledger) noteLogin(now time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	l.connected = now
+}
+
+func (l *ledger) noteFailedConnection(began time.Time, err error, now time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	if began.Before(l.lastAck) {
+		began = l.lastAck
+	}
+
+	l.attempts = append(l.attempts, Attempt{From: began, Seconds: now.Sub(began).Seconds(), Error: err.Error()})
 }
 
 func (l *ledger) read(server string) {

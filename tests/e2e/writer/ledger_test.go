@@ -44,3 +44,34 @@ func TestLedger_KeepsRangesGapsAndUnknownRows(t *testing.T) {
 		t.Errorf("after a reset: %+v", got)
 	}
 }
+
+func TestLedger_AGapHasOnlyItsOwnConnections(t *testing.T) {
+	t.Parallel()
+	at := func(second int64) time.Time { return time.Unix(second, 0) }
+	l := &ledger{}
+
+	l.noteFailedConnection(at(0), errors.New("starting"), at(1))
+	l.noteLogin(at(2))
+	l.ack(1, at(3))
+	l.noteFailedConnection(at(2), errors.New("broken"), at(4))
+	l.noteFailedConnection(at(5), errors.New("refused"), at(7))
+	l.noteLogin(at(8))
+	l.ack(2, at(9))
+	l.ack(3, at(11))
+
+	want := []Gap{
+		{
+			From:    at(3),
+			Seconds: 6,
+			Attempts: []Attempt{
+				{From: at(3), Seconds: 1, Error: "broken"},
+				{From: at(5), Seconds: 2, Error: "refused"},
+			},
+			Connected: at(8),
+		},
+		{From: at(9), Seconds: 2},
+	}
+	if diff := cmp.Diff(want, l.report(at(11)).Gaps); diff != "" {
+		t.Error(diff)
+	}
+}

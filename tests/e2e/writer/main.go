@@ -1,6 +1,7 @@
 // Command writer is a client that writes unique rows all the time and remembers
 // which of them were acknowledged. It runs inside the cluster; a checker reads
-// GET /report and resets the measurement with POST /reset. With -binding it is an
+// GET /report and resets the measurement with POST /reset. POST /server?address=HOST:PORT
+// sends its later connections to another server. With -binding it is an
 // application that has nothing but the connection Secret of its login, and reads too.
 package main
 
@@ -16,6 +17,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -30,18 +32,20 @@ func main() {
 }
 
 type settings struct {
-	server, database, client string
-	password                 string
+	// server has the address for the next connection.
+	server           *atomic.Pointer[string]
+	database, client string
+	password         string
 	// binding is the directory of a mounted connection Secret; empty: the client is sa.
 	binding           string
 	interval, timeout time.Duration
 }
 
 func run() error {
-	var s settings
+	s := settings{server: new(atomic.Pointer[string])}
 	var passwordFile, listen string
 	var environment bool
-	flag.StringVar(&s.server, "server", "", "host:port of the listener")
+	s.server.Store(flag.String("server", "", "host:port of the listener"))
 	flag.StringVar(&s.database, "database", "orders", "database to write to")
 	flag.StringVar(&s.client, "client", "", "name of this client, the first part of each row's key")
 	flag.StringVar(&s.binding, "binding", "",
@@ -79,6 +83,9 @@ func run() error {
 		_ = json.NewEncoder(w).Encode(l.report(time.Now())) // a reader that went away needs no answer
 	})
 	mux.HandleFunc("POST /reset", func(http.ResponseWriter, *http.Request) { l.reset(time.Now()) })
+	mux.HandleFunc("POST /server", func(_ http.ResponseWriter, r *http.Request) {
+		s.server.Store(new(r.FormValue("address")))
+	})
 	srv := &http.Server{Addr: listen, Handler: mux, ReadHeaderTimeout: 5 * time.Second}
 	go func() {
 		<-ctx.Done()
@@ -138,7 +145,7 @@ func (s settings) uri(key string) (string, error) {
 	return (&url.URL{
 		Scheme:   "sqlserver",
 		User:     url.UserPassword("sa", s.password),
-		Host:     s.server,
+		Host:     *s.server.Load(),
 		RawQuery: q.Encode(),
 	}).String(), nil
 }
@@ -178,6 +185,8 @@ func read(ctx context.Context, s settings, l *ledger) {
 func write(ctx context.Context, s settings, l *ledger) {
 	next := int64(1)
 	for ctx.Err() == nil {
+		began := time.Now()
+
 		db, err := s.open("uri")
 		if err == nil {
 			db.SetMaxOpenConns(1)
@@ -187,6 +196,7 @@ func write(ctx context.Context, s settings, l *ledger) {
 
 		if err != nil && ctx.Err() == nil {
 			l.fail(next, false, err, time.Now())
+			l.noteFailedConnection(began, err, time.Now())
 		}
 
 		pause(ctx, 100*time.Millisecond)
@@ -203,6 +213,8 @@ func session(ctx context.Context, db *sql.DB, s settings, l *ledger, next *int64
 	}
 
 	defer conn.Close()
+	l.noteLogin(time.Now())
+
 	// The driver resets a new session with its first request. Where the database has closed since the login, the
 	// simulated server continues in master: rows that are acknowledged there would count as lost.
 	var database string

@@ -1,0 +1,209 @@
+package e2e
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+const (
+	// maxSecondsAboveBaseline is what the operator, the Service and all safety rules may add to a bare FAILOVER.
+	maxSecondsAboveBaseline = 0.5
+	// maxBaselineDelay is how many seconds after the recovery the baseline's client may write: one retry, and a login.
+	maxBaselineDelay = 0.3
+	// slowConnectionSeconds tells a connection that has waited for a lost packet from one that was refused.
+	slowConnectionSeconds = 0.5
+)
+
+// handoverSeries has all runs of one way to move the primary.
+type handoverSeries struct {
+	name    string
+	measure func(t *testing.T) *milestones
+	runs    []*milestones
+}
+
+// TestHandovers compares a switchover and the deletion of the primary's pod with a bare FAILOVER, in turns.
+func TestHandovers(t *testing.T) {
+	runs := outageRuns(t)
+	shared.skipWithout(t, needsServerFaults)
+
+	e := shared.withFixedRoleChange(t)
+	group := e.waitGroup(t, e.installAfresh(t, three).group, "healthy", 2*time.Minute, healthy)
+	clientNode := e.podNode(t, group.Status.ReplicaStatuses[0].Name)
+	client := e.startWriter(t, group.Name, group.Name, clientNode)
+
+	baseline := &handoverSeries{name: "bare FAILOVER", measure: e.startBareGroup(t, group, clientNode).failOver}
+	all := []*handoverSeries{
+		baseline,
+		{name: "switchover", measure: func(t *testing.T) *milestones { return e.handOver(t, client, e.switchToNext) }},
+		{
+			name:    "pod deleted",
+			measure: func(t *testing.T) *milestones { return e.handOver(t, client, e.deletePrimary) },
+		},
+	}
+
+	for run := range runs {
+		for _, series := range all {
+			m := series.measure(t)
+			series.runs = append(series.runs, m)
+			t.Logf("%s, run %d: %.2f s\n%s", series.name, run+1, m.gap.Seconds, m)
+		}
+	}
+
+	client.check(t)
+	t.Logf("medians, in ms from the last acknowledged row:\n%s", milestoneTable(all))
+	t.Logf("client-seen outage:\n%s", handoverTable(all, baseline))
+
+	if delay := baseline.medianGap() - median(baseline.secondsUntil(recoveryComplete)); delay > maxBaselineDelay {
+		t.Errorf("the baseline is too slow to compare with: its client writes %.2f s after the recovery", delay)
+	}
+
+	for _, series := range all {
+		if excess := series.medianGap() - baseline.medianGap(); excess > maxSecondsAboveBaseline {
+			t.Errorf("%s: %.2f s above the baseline, want at most %g s", series.name, excess, maxSecondsAboveBaseline)
+		}
+	}
+}
+
+// handOver moves the primary of the client's group once, and returns when the group is whole again.
+func (e *env) handOver(
+	t *testing.T,
+	client *writer,
+	begin func(*testing.T, *v1alpha1.SQLServerAvailabilityGroup),
+) *milestones {
+	t.Helper()
+
+	before := e.waitGroup(t, client.ag, "healthy", time.Minute, healthy)
+	old := before.Status.PrimaryReplica
+	t.Logf("the primary is %s; at rest: %t", old, e.awaitRestIfWanted(t))
+
+	client.reset(t)
+	m := e.startMilestones(t, old)
+	m.watchGroup(t, before)
+
+	begin(t, before)
+	m.await(t, newEndpoint)
+	client.waitCount(t, 10, time.Minute)
+
+	after := e.waitGroup(t, client.ag, "healthy with another primary", 3*time.Minute,
+		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.PrimaryReplica != old && e.isPodStaying(t, old)
+		})
+
+	if controller := e.actingController(t); controller != nil {
+		m.readLog(t, controller.Namespace, controller.Name)
+	}
+
+	m.finish(t, after.Status.PrimaryReplica, client)
+
+	return m
+}
+
+func (e *env) switchToNext(t *testing.T, g *v1alpha1.SQLServerAvailabilityGroup) {
+	t.Helper()
+
+	replicas := g.Status.ReplicaStatuses
+	for i, replica := range replicas {
+		if replica.Name == g.Status.PrimaryReplica {
+			(&scene{e: e, group: g.Name}).requestMove(t, replicas[(i+1)%len(replicas)].Name)
+		}
+	}
+}
+
+func (e *env) deletePrimary(t *testing.T, g *v1alpha1.SQLServerAvailabilityGroup) {
+	t.Helper()
+	e.deletePod(t, g.Status.PrimaryReplica, nil)
+}
+
+// secondsUntil returns the time from the last acknowledged row to a milestone, for each run that has passed it.
+func (s *handoverSeries) secondsUntil(milestone string) []float64 {
+	var seconds []float64
+
+	for _, m := range s.runs {
+		if at, ok := m.reached[milestone]; ok {
+			seconds = append(seconds, at.Sub(m.gap.From).Seconds())
+		}
+	}
+
+	return seconds
+}
+
+func (s *handoverSeries) medianGap() float64 { return median(s.secondsUntil(firstRow)) }
+
+func (s *handoverSeries) runsWithSlowConnection() (count int) {
+	isSlow := func(c failedConnection) bool { return c.Seconds > slowConnectionSeconds }
+
+	for _, m := range s.runs {
+		if slices.ContainsFunc(m.gap.Attempts, isSlow) {
+			count++
+		}
+	}
+
+	return count
+}
+
+func handoverTable(all []*handoverSeries, baseline *handoverSeries) string {
+	rows := []string{
+		"| Handover | Median | Least | Most | Runs | Above the baseline | Runs with a connection that hung |",
+		"| --- | --- | --- | --- | --- | --- | --- |",
+	}
+	for _, series := range all {
+		rows = append(rows, fmt.Sprintf("| %s | %s | %+.2f s | %d |", series.name,
+			spreadCells(series.secondsUntil(firstRow)), series.medianGap()-baseline.medianGap(),
+			series.runsWithSlowConnection()))
+	}
+
+	return strings.Join(rows, "\n")
+}
+
+// milestoneTable has a column for each series, and is in the order of the last one that passes each milestone.
+func milestoneTable(all []*handoverSeries) string {
+	header := "| Milestone |"
+	position := map[string]float64{}
+
+	for _, series := range all {
+		header += " " + series.name + " |"
+
+		for _, m := range series.runs {
+			for milestone := range m.reached {
+				position[milestone] = median(series.secondsUntil(milestone))
+			}
+		}
+	}
+
+	rows := []string{header, "|" + strings.Repeat(" --- |", len(all)+1)}
+	byPosition := func(a, b string) int { return cmp.Compare(position[a], position[b]) }
+
+	for _, milestone := range slices.SortedFunc(maps.Keys(position), byPosition) {
+		row := "| " + milestone + " |"
+
+		for _, series := range all {
+			if seconds := series.secondsUntil(milestone); len(seconds) > 0 {
+				row += fmt.Sprintf(" %.0f", 1000*median(seconds))
+			}
+
+			row += " |"
+		}
+
+		rows = append(rows, row)
+	}
+
+	return strings.Join(rows, "\n")
+}
+
+// isPodStaying reports whether the pod exists and is not being deleted.
+func (e *env) isPodStaying(t *testing.T, name string) bool {
+	pod := &corev1.Pod{}
+	err := e.client.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: name}, pod)
+
+	return err == nil && pod.DeletionTimestamp == nil
+}

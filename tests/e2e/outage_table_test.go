@@ -1,0 +1,190 @@
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// A row is clearly slower than a release's if its median is higher by more than both of these.
+const (
+	toleratedSeconds  = 0.3
+	toleratedFraction = 0.1
+)
+
+// measuredBuild has the results of one build, by the name of the outage.
+type measuredBuild struct {
+	e      *env
+	gaps   map[string][]float64
+	parts  map[string][]outageParts
+	rested map[string]int
+}
+
+func newMeasuredBuild(e *env) *measuredBuild {
+	return &measuredBuild{
+		e:      e,
+		gaps:   map[string][]float64{},
+		parts:  map[string][]outageParts{},
+		rested: map[string]int{},
+	}
+}
+
+// TestOutages measures what a client notices of each kind of loss, with a release and this build in turns. It prints
+// the tables of docs/reference/measurements.md.
+func TestOutages(t *testing.T) {
+	runs := outageRuns(t)
+	turns := min(positiveVariable(t, "KUBECTL_MSSQL_OUTAGE_TURNS"), runs)
+	version := os.Getenv("KUBECTL_MSSQL_OUTAGE_BESIDE")
+	chosen := chosenOutages(t)
+
+	present := newMeasuredBuild(shared.withFixedRoleChange(t))
+	released := newMeasuredBuild(nil)
+
+	if version != "" {
+		released.e = present.e.release(t, releaseNamed(t, version))
+	}
+
+	for turn := range turns {
+		runsOfTurn := (runs + turn) / turns
+
+		if version != "" {
+			t.Run(version, func(t *testing.T) { released.takeTurn(t, chosen, runsOfTurn) })
+		}
+
+		t.Run("this build", func(t *testing.T) { present.takeTurn(t, chosen, runsOfTurn) })
+	}
+
+	present.checkTargets(t, chosen)
+
+	if version != "" {
+		present.checkNoRowIsSlower(t, chosen, released, version)
+	}
+}
+
+func chosenOutages(t *testing.T) []outage {
+	t.Helper()
+
+	pattern, err := regexp.Compile(os.Getenv("KUBECTL_MSSQL_OUTAGE_ROWS"))
+	if err != nil {
+		t.Fatalf("OUTAGE_ROWS is no regular expression: %v", err)
+	}
+
+	chosen := slices.DeleteFunc(outages(), func(o outage) bool { return !pattern.MatchString(o.name) })
+	if len(chosen) == 0 {
+		t.Fatalf("OUTAGE_ROWS is %q, which matches no name in tests/e2e/outage_test.go", pattern)
+	}
+
+	return chosen
+}
+
+func releaseNamed(t *testing.T, version string) release {
+	t.Helper()
+
+	i := slices.IndexFunc(releases, func(r release) bool { return r.version == version })
+	if i < 0 {
+		t.Fatalf("OUTAGE_BESIDE is %q, want a release such as 0.4.0, or nothing", version)
+	}
+
+	return releases[i]
+}
+
+// takeTurn installs the build, and measures each outage so many times.
+func (b *measuredBuild) takeTurn(t *testing.T, chosen []outage, runs int) {
+	var installed topology
+
+	for i, o := range chosen {
+		if i == 0 || o.topology.group != chosen[i-1].topology.group {
+			installed = b.e.installAfresh(t, o.topology)
+		}
+
+		o.topology = installed
+		t.Run(o.name, func(t *testing.T) {
+			b.e.freshControllers(t)
+
+			for run := range runs {
+				t.Run(strconv.Itoa(run+1), func(t *testing.T) { b.measureOnce(t, o) })
+			}
+		})
+	}
+}
+
+func (b *measuredBuild) measureOnce(t *testing.T, o outage) {
+	lose := o.lose
+	o.lose = func(t *testing.T, s *scene) {
+		if b.e.awaitRestIfWanted(t) {
+			b.rested[o.name]++
+		}
+
+		lose(t, s)
+	}
+
+	if o.name != plannedMove && o.name != crash {
+		b.gaps[o.name] = append(b.gaps[o.name], b.e.measure(t, o))
+		return
+	}
+
+	seconds, parts := b.e.measureParts(t, o)
+	b.gaps[o.name] = append(b.gaps[o.name], seconds)
+	b.parts[o.name] = append(b.parts[o.name], parts)
+}
+
+func (b *measuredBuild) checkTargets(t *testing.T, chosen []outage) {
+	rows := []string{
+		"| Loss | Target | Median | Least | Most | Runs | From rest |",
+		"| --- | --- | --- | --- | --- | --- | --- |",
+	}
+	shares := []string{
+		"| Loss | Server's role change | Operator | Goal | Kubernetes and client |",
+		"| --- | --- | --- | --- | --- |",
+	}
+
+	for _, o := range chosen {
+		gaps := b.gaps[o.name]
+		if len(gaps) == 0 {
+			continue // Its runs have failed, and said why.
+		}
+
+		rows = append(rows,
+			fmt.Sprintf("| %s | ≤ %g s | %s | %d |", o.name, o.limit, spreadCells(gaps), b.rested[o.name]))
+		if parts := b.parts[o.name]; len(parts) > 0 {
+			shares = append(shares, partsRow(o.name, parts))
+		}
+
+		if median(gaps) > o.limit {
+			t.Errorf("%s: the median is %.2f s, the target %g s: %.2f", o.name, median(gaps), o.limit, gaps)
+		}
+	}
+
+	t.Logf("client-seen outage:\n%s\n\nthe medians of its parts:\n%s",
+		strings.Join(rows, "\n"), strings.Join(shares, "\n"))
+}
+
+func (b *measuredBuild) checkNoRowIsSlower(t *testing.T, chosen []outage, released *measuredBuild, version string) {
+	rows := []string{
+		"| Loss | Median of " + version + " | Least | Most | Runs | Median of this build | Difference |",
+		"| --- | --- | --- | --- | --- | --- | --- |",
+	}
+
+	for _, o := range chosen {
+		before := released.gaps[o.name]
+		now := b.gaps[o.name]
+
+		if len(before) == 0 || len(now) == 0 {
+			continue // Its runs have failed, and said why.
+		}
+
+		excess := median(now) - median(before)
+		rows = append(rows,
+			fmt.Sprintf("| %s | %s | %.2f s | %+.2f s |", o.name, spreadCells(before), median(now), excess))
+
+		if excess > max(toleratedSeconds, toleratedFraction*median(before)) {
+			t.Errorf("%s is %.2f s slower than with %s: %.2f against %.2f", o.name, excess, version, now, before)
+		}
+	}
+
+	t.Logf("beside %s:\n%s", version, strings.Join(rows, "\n"))
+}
