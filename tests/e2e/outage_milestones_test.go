@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -39,6 +40,8 @@ var (
 		"Recovery is complete":            recoveryComplete,
 	}
 )
+
+var redundantLogFields = regexp.MustCompile(`"(time|level|namespace|group|logger|component|replica)":"[^"]*",`)
 
 // milestones records when each step of one handover first happened. It uses watches and logs, because polling would
 // take the processor from what it measures.
@@ -256,7 +259,8 @@ func (m *milestones) finish(t *testing.T, target string, w *writer) {
 	m.note(firstRow, m.gap.From.Add(time.Duration(m.gap.Seconds*float64(time.Second))))
 
 	for _, attempt := range m.gap.Attempts {
-		text := fmt.Sprintf("fails after %.0f ms: %s", 1000*attempt.Seconds, attempt.Error)
+		reason, _, _ := strings.Cut(attempt.Error, "\n")
+		text := fmt.Sprintf("fails after %.0f ms: %s", 1000*attempt.Seconds, reason)
 		m.details = append(m.details, logLine{at: attempt.From, source: "client", text: text})
 	}
 }
@@ -274,7 +278,10 @@ func (m *milestones) noteLogLines(pod string, milestoneByText map[string]string)
 // String returns the timeline in milliseconds from the last acknowledged row. The milestones have a star, and between
 // them are the logs and the client's failed connections up to the first row.
 func (m *milestones) String() string {
-	lines := slices.DeleteFunc(slices.Clone(m.details), func(l logLine) bool { return l.at.After(m.reached[firstRow]) })
+	lines := slices.DeleteFunc(slices.Clone(m.details), func(l logLine) bool {
+		repeatsClient := strings.Contains(l.text, " Logon ")
+		return repeatsClient || l.at.After(m.reached[firstRow])
+	})
 	for milestone, at := range m.reached {
 		lines = append(lines, logLine{at: at, source: "*", text: milestone})
 	}
@@ -283,7 +290,8 @@ func (m *milestones) String() string {
 
 	var text strings.Builder
 	for _, l := range lines {
-		fmt.Fprintf(&text, "%6d %s %.220s\n", l.at.Sub(m.gap.From).Milliseconds(), l.source, l.text)
+		message := redundantLogFields.ReplaceAllString(l.text, "")
+		fmt.Fprintf(&text, "%6d %s %.180s\n", l.at.Sub(m.gap.From).Milliseconds(), l.source, message)
 	}
 
 	return text.String()
