@@ -140,10 +140,8 @@ func (s *handoverSeries) secondsUntil(milestone string) []float64 {
 func (s *handoverSeries) medianGap() float64 { return median(s.secondsUntil(firstRow)) }
 
 func (s *handoverSeries) runsWithSlowConnection() (count int) {
-	isSlow := func(c failedConnection) bool { return c.Seconds > slowConnectionSeconds }
-
 	for _, m := range s.runs {
-		if slices.ContainsFunc(m.gap.Attempts, isSlow) {
+		if m.gap.hasSlowConnection() {
 			count++
 		}
 	}

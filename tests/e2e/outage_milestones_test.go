@@ -28,6 +28,7 @@ import (
 const (
 	recoveryComplete = "target: recovery complete"
 	newEndpoint      = "EndpointSlice: has the target"
+	lastFailure      = "client: last failure"
 	firstRow         = "client: first row"
 )
 
@@ -251,10 +252,11 @@ func (m *milestones) finish(t *testing.T, target string, w *writer) {
 	}
 
 	m.gap = r.longest()
-	if m.gap.Connected.IsZero() {
+	if m.gap.Connected.IsZero() || len(m.gap.Attempts) == 0 {
 		t.Fatalf("the client has not changed its server in its longest pause: %+v", r.Gaps)
 	}
 
+	m.note(lastFailure, m.gap.endOfLastAttempt())
 	m.note("client: logged in", m.gap.Connected)
 	m.note(firstRow, m.gap.From.Add(time.Duration(m.gap.Seconds*float64(time.Second))))
 
@@ -263,6 +265,19 @@ func (m *milestones) finish(t *testing.T, target string, w *writer) {
 		text := fmt.Sprintf("fails after %.0f ms: %s", 1000*attempt.Seconds, reason)
 		m.details = append(m.details, logLine{at: attempt.From, source: "client", text: text})
 	}
+}
+
+func (g gap) endOfLastAttempt() time.Time {
+	last := g.Attempts[len(g.Attempts)-1]
+	return last.From.Add(time.Duration(last.Seconds * float64(time.Second)))
+}
+
+// hasSlowConnection reports whether a connection has hung, be it one that failed or the one that succeeded.
+func (g gap) hasSlowConnection() bool {
+	isSlow := func(c failedConnection) bool { return c.Seconds > slowConnectionSeconds }
+	isLoginSlow := g.Connected.Sub(g.endOfLastAttempt()).Seconds() > slowConnectionSeconds
+
+	return isLoginSlow || slices.ContainsFunc(g.Attempts, isSlow)
 }
 
 func (m *milestones) noteLogLines(pod string, milestoneByText map[string]string) {
