@@ -188,7 +188,7 @@ bench-backup: ## Uploads and downloads against rclone, their memory, the cost of
 	$(if $(PART),,KUBECTL_MSSQL_BENCH_BACKUP=1 $(GOTEST) -count=1 -v -run TestMemory ./pkg/instance/backups)
 
 .PHONY: bench-fleet
-bench-fleet: build ## What many groups cost the operator, in about an hour (GROUPS=30,100,300 REST=10m WINDOW=1m PARTS=… ROUNDS=3 PROFILE=30s): docs/reference/measurements.md#operator
+bench-fleet: build ## What many groups cost the operator, in about an hour (GROUPS=30,100,300 REST=10m WINDOW=1m PARTS=… ROUNDS=9 PROFILE=30s): docs/reference/measurements.md#operator
 	@$(GOBUILD) -o $(BIN)/fleet/fleet ./tests/bench/fleet
 	@KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$($(GORUN) ./tests/support/cluster/cmd/cluster assets)} $(BIN)/fleet/fleet --program $(BIN)/kubectl-mssql --out $(BIN)/fleet --rest '$(REST)' --cache '$(CACHE)' $(if $(ROUNDS),--rounds '$(ROUNDS)') \
 	  $(if $(GROUPS),--groups '$(GROUPS)') $(if $(WINDOW),--window '$(WINDOW)') $(if $(PARTS),--parts '$(PARTS)') $(if $(PROFILE),--profile '$(PROFILE)') $(ARGS)

@@ -193,7 +193,7 @@ func (c *container) newLoops() (*instance.Loops, error) {
 			IP:        p.ip,
 			Node:      c.run.Node,
 		},
-		API:           p.farm.live,
+		API:           p.farm.asManager,
 		Peers:         peers,
 		Lists:         finishingLister{c.lists},
 		CountsChanges: true,

@@ -116,7 +116,7 @@ func (c *controller) scrape(ctx context.Context) (exposition, error) {
 
 // await waits until a gauge counts all groups.
 func (c *controller) await(ctx context.Context, gauge string, groups int, limit time.Duration) error {
-	return until(ctx, limit, time.Second, func() error {
+	return until(ctx, limit, time.Second/2, func() error {
 		text, err := c.scrape(ctx)
 		if n := int(text.total(gauge)); err == nil && n < groups {
 			err = fmt.Errorf("%s is %d, not %d", gauge, n, groups)

@@ -30,15 +30,18 @@ const controllerName = "kubectl-mssql-controller"
 // controlPlane is etcd and an API server with the operator's installation. No controller of Kubernetes runs, so the
 // installation's Deployment gets no pods.
 type controlPlane struct {
-	env    *envtest.Environment
-	config *rest.Config
-	client client.Client
-	raw    rest.Interface
+	env             *envtest.Environment
+	config          *rest.Config
+	client          client.Client
+	raw             rest.Interface
+	tokens          map[user]string
+	audit           auditLog
+	apiServer, etcd process
 	// adminFile and controllerFile are kubeconfigs. The second has the rights of the operator's ServiceAccount.
 	adminFile, controllerFile string
 }
 
-func startControlPlane(ctx context.Context, dir string) (_ *controlPlane, err error) {
+func startControlPlane(ctx context.Context, dir string, audited bool) (_ *controlPlane, err error) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)); err != nil {
 		return nil, err
@@ -53,11 +56,26 @@ func startControlPlane(ctx context.Context, dir string) (_ *controlPlane, err er
 		},
 		adminFile:      filepath.Join(dir, "admin.kubeconfig"),
 		controllerFile: filepath.Join(dir, "controller.kubeconfig"),
+		audit:          auditLog(filepath.Join(dir, "audit.log")),
 	}
 	c.env.ControlPlane.Etcd = &envtest.Etcd{DataDir: filepath.Join(dir, "etcd")}
 	c.env.ControlPlane.GetAPIServer().Configure().Set(
 		"service-cluster-ip-range", "10.0.0.0/16",
 	).Set("enable-priority-and-fairness", "false")
+
+	tokenFile := filepath.Join(dir, "tokens.csv")
+	c.env.ControlPlane.GetAPIServer().Configure().Set("token-auth-file", tokenFile)
+
+	if c.tokens, err = writeTokens(tokenFile); err != nil {
+		return nil, err
+	}
+
+	if audited {
+		if err := c.audit.enable(c.env.ControlPlane.GetAPIServer()); err != nil {
+			return nil, err
+		}
+	}
+
 	// The control plane shares the cores with the controller, so it trades memory for them. Only its
 	// processes inherit this.
 	if err := os.Setenv("GOGC", "400"); err != nil {
@@ -75,8 +93,18 @@ func startControlPlane(ctx context.Context, dir string) (_ *controlPlane, err er
 		return nil, err
 	}
 
+	if c.apiServer, err = childProcess("kube-apiserver"); err != nil {
+		return nil, err
+	}
+
+	if c.etcd, err = childProcess("etcd"); err != nil {
+		return nil, err
+	}
+
 	c.config.QPS = -1
 	c.config.Proxy = isolate.NoProxy
+	c.config = c.configOf(userAdmin)
+
 	if c.client, err = client.New(c.config, client.Options{Scheme: scheme}); err != nil {
 		return nil, err
 	}
@@ -93,26 +121,10 @@ func startControlPlane(ctx context.Context, dir string) (_ *controlPlane, err er
 
 func (c *controlPlane) install(ctx context.Context) error {
 	const ns = manifests.DefaultNamespace
-	for file, user := range map[string]envtest.User{
-		c.adminFile: {Name: "admin", Groups: []string{"system:masters"}},
-		c.controllerFile: {
-			Name:   "system:serviceaccount:" + ns + ":" + controllerName,
-			Groups: []string{"system:serviceaccounts"},
-		},
-	} {
-		added, err := c.env.AddUser(user, nil)
-		if err != nil {
-			return err
-		}
 
-		text, err := added.KubeConfig()
-		if err != nil {
-			return err
-		}
-
-		if err := os.WriteFile(file, text, 0o600); err != nil {
-			return err
-		}
+	err := errors.Join(c.writeKubeconfig(userAdmin, c.adminFile), c.writeKubeconfig(userController, c.controllerFile))
+	if err != nil {
+		return err
 	}
 
 	kubectl := c.env.ControlPlane.KubectlPath
@@ -129,7 +141,7 @@ func (c *controlPlane) install(ctx context.Context) error {
 	}
 
 	// The plugin judges the operator by this status.
-	_, err := c.run(ctx, kubectl, "patch", "deployment", controllerName, "-n", ns, "--subresource=status", "-p",
+	_, err = c.run(ctx, kubectl, "patch", "deployment", controllerName, "-n", ns, "--subresource=status", "-p",
 		`{"status": {"replicas": 2, "readyReplicas": 2}}`)
 
 	return err

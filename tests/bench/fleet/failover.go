@@ -6,25 +6,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
-	"sync"
 	"syscall"
 	"time"
 )
 
-const (
-	singleFailovers = 5
-	failoverLimit   = 90 * time.Second
-	// mostSlower is the ratio to 0.3.0 that a shared machine explains.
-	mostSlower = 1.25
-	// writeEvery is how often a client tries to commit after the loss of its primary.
-	writeEvery = 50 * time.Millisecond
-)
+// afterIdle is the pause in which groups that have just become idle finish their last pass.
+const afterIdle = time.Second
 
-// zoneLoss has the times until the next commit, in seconds, with one controller.
-type zoneLoss struct{ single, last float64 }
+// build is a controller that takes part in the comparison, with one outage of each kind for each of its turns.
+type build struct {
+	name, program  string
+	single, atOnce []*outage
+}
 
-// failovers lets the controllers of release 0.3.0 and of this build take turns. The instance managers are
+// failovers lets the controllers of this build and of release 0.4.0 take turns. The instance managers are
 // always of this build.
 func (b *bench) failovers(ctx context.Context) error {
 	groups := slices.DeleteFunc(slices.Clone(b.groups), func(g *group) bool { return g.standsIn.Load() })
@@ -32,118 +30,80 @@ func (b *bench) failovers(ctx context.Context) error {
 		return errors.New("no group has real instance managers")
 	}
 
-	var was, is []zoneLoss
-	present := b.program
-	defer func() { b.program = present }()
+	present := &build{name: "this build", program: b.program}
+	released := &build{name: "0.4.0", program: b.release}
+
+	defer func() { b.program = present.program }()
 
 	for round := range b.rounds {
-		for i, turn := range []struct {
-			name, program string
-			turns         *[]zoneLoss
-		}{{name: "This build", program: present, turns: &is}, {name: "0.3.0", program: b.release, turns: &was}} {
-			b.program = turn.program
-			if round+i > 0 {
-				if err := b.restartController(ctx, syscall.SIGTERM); err != nil {
-					return err
-				}
-			}
+		for _, next := range []*build{present, released} {
+			b.say("turn %d of %s", round+1, next.name)
 
-			z, err := b.loseZone(ctx, turn.name, groups)
-			if err != nil {
+			if err := b.takeTurn(ctx, next, groups, groups[round%len(groups)]); err != nil {
 				return err
 			}
-
-			*turn.turns = append(*turn.turns, z)
 		}
 	}
 
-	last := fmt.Sprintf("last of %d failovers at once among %d groups, mean of %d turns, compared with ",
-		len(groups), len(b.groups), b.rounds)
-	before := mean(was)
-	now := mean(is)
-	b.report.goal(last+"the median of single ones", now.last/now.single, 3, "")
-	b.report.atMost(last+"0.3.0", now.last/before.last, mostSlower, "")
-	b.report.atMost("a single failover, compared with 0.3.0", now.single/before.single, mostSlower, "")
+	b.report.compareFailovers(present, released)
 
 	return nil
 }
 
-// mean returns the mean times. These failovers saturate the machine, so single turns of one build can
-// differ by more than mostSlower.
-func mean(turns []zoneLoss) (m zoneLoss) {
-	for _, z := range turns {
-		m.single += z.single / float64(len(turns))
-		m.last += z.last / float64(len(turns))
-	}
-
-	return m
-}
-
-// loseZone kills one primary at a time, and then the primaries of all groups at once.
-func (b *bench) loseZone(ctx context.Context, build string, groups []*group) (zoneLoss, error) {
-	var single []time.Duration
-	errs := []error{b.controller.await(ctx, metricResting, len(b.groups), restLimit)}
-	for i := range min(singleFailovers, len(groups)) {
-		times, _, err := b.killPrimaries(ctx, groups[i:i+1])
-		single = append(single, times...)
-		errs = append(errs, err)
-	}
-
-	if err := errors.Join(append(errs, b.restartServers(ctx))...); err != nil {
-		return zoneLoss{}, err
-	}
-
-	slices.Sort(single)
-	b.report.note("%s: one primary killed, until the next commit: %v.", build, single)
-	measured := b.awaitRest(ctx)
-
-	b.say("killing %d primaries", len(groups))
-	before, errBefore := b.plane.requests(ctx)
-	times, used, err := b.killPrimaries(ctx, groups)
-	measured()
-
-	after, errAfter := b.plane.requests(ctx)
-	if err = errors.Join(err, errBefore, errAfter); err != nil {
-		return zoneLoss{}, errors.Join(err, b.restartServers(ctx))
-	}
-
-	b.report.note("%s: %d primaries killed at once: first %v, median %v, last %v. That took %s. "+
-		"Requests to the API server meanwhile: %v.",
-		build, len(times), times[0], times[len(times)/2], slices.Max(times), used, after.since(before))
-
-	return zoneLoss{single: single[len(single)/2].Seconds(), last: slices.Max(times).Seconds()}, b.restartServers(ctx)
-}
-
-// killPrimaries returns, in ascending order, the times from the kill to the first commit on another server. The killed
-// servers stay down.
-func (b *bench) killPrimaries(ctx context.Context, groups []*group) (times []time.Duration, _ load, _ error) {
-	primaries := map[*group]*container{}
-	for _, g := range groups {
-		c, err := g.routed(ctx)
-		if err = errors.Join(err, g.write(ctx, nil)); err != nil {
-			return nil, load{}, fmt.Errorf("before the kill: %w", err)
-		}
-
-		primaries[g] = c
-	}
-
-	var mu sync.Mutex
-	loadSince := b.startLoad()
-	began := time.Now()
-	err := each(groups, func(g *group) error {
-		c := primaries[g]
-		c.pod.held.Store(true)
-		c.kill()
-		err := until(ctx, failoverLimit, writeEvery, func() error { return g.write(ctx, c) })
-		mu.Lock()
-		defer mu.Unlock()
-		times = append(times, time.Since(began).Round(10*time.Millisecond))
-
+// takeTurn starts the build's controller, kills the primary of one group, and then those of all groups at once.
+func (b *bench) takeTurn(ctx context.Context, turn *build, all []*group, one *group) error {
+	b.program = turn.program
+	if err := b.restartController(ctx, syscall.SIGTERM); err != nil {
 		return err
-	})
-	used, _, errLoad := loadSince()
+	}
 
-	return times, used, errors.Join(err, errLoad)
+	single, err := b.killPrimaries(ctx, []*group{one})
+	if err != nil {
+		return err
+	}
+
+	turn.single = append(turn.single, single)
+	if err := b.saveTimeline(turn); err != nil {
+		return err
+	}
+
+	atOnce, err := b.killPrimaries(ctx, all)
+	if err != nil {
+		return err
+	}
+
+	turn.atOnce = append(turn.atOnce, atOnce)
+	b.report.note("Turn %d of %s: one primary %.2f s. %d at once: first %.2f s, median %.2f s, last %.2f s, with %s.",
+		len(turn.atOnce), turn.name, single.last(),
+		len(all), slices.Min(atOnce.times()), median(atOnce.times()), atOnce.last(), atOnce.load)
+
+	return nil
+}
+
+// saveTimeline writes the requests of the build's single failovers to a file.
+func (b *bench) saveTimeline(of *build) error {
+	var text []byte
+	for i, o := range of.single {
+		text = fmt.Appendf(text, "Turn %d of %s\n%s\n", i+1, of.name, o.timeline())
+	}
+
+	file := "requests.txt"
+	if of.program == b.release {
+		file = "requests-of-release.txt"
+	}
+
+	return os.WriteFile(filepath.Join(b.out, file), text, 0o600)
+}
+
+// awaitIdleGroups waits until all groups are idle, and still are after a pause.
+func (b *bench) awaitIdleGroups(ctx context.Context) error {
+	if err := b.controller.await(ctx, metricResting, len(b.groups), restLimit); err != nil {
+		return err
+	}
+
+	pause(ctx, afterIdle)
+
+	return b.controller.await(ctx, metricResting, len(b.groups), restLimit)
 }
 
 // restartServers lets the killed servers start, and waits until their groups are ready.

@@ -32,9 +32,12 @@ const major = 16
 type farm struct {
 	// live asks the API server, and cached reads from watches.
 	live, cached client.Client
-	dir          string
-	log          *slog.Logger
-	readings     engine.Readings
+	// asManager and asKubernetes ask the API server as users whose requests a failover counts.
+	asManager, asKubernetes client.Client
+
+	dir      string
+	log      *slog.Logger
+	readings engine.Readings
 	// network is the second byte of the pods' loopback addresses, so that two runs can share a machine.
 	network int
 
@@ -67,16 +70,25 @@ func startFarm(ctx context.Context, cp *controlPlane, dir string, log *slog.Logg
 		return nil, err
 	}
 
+	asManager, errManager := client.New(cp.configOf(userManagers), client.Options{Scheme: cp.env.Scheme})
+
+	asKubernetes, err := client.New(cp.configOf(userKubernetes), client.Options{Scheme: cp.env.Scheme})
+	if err = errors.Join(err, errManager); err != nil {
+		return nil, err
+	}
+
 	f := &farm{
-		live:     cp.client,
-		cached:   mgr.GetClient(),
-		dir:      dir,
-		log:      log,
-		readings: seen,
-		network:  64 + rand.IntN(128),
-		ctx:      ctx,
-		pods:     map[client.ObjectKey]*pod{},
-		routes:   map[client.ObjectKey][]string{},
+		live:         cp.client,
+		cached:       mgr.GetClient(),
+		asManager:    asManager,
+		asKubernetes: asKubernetes,
+		dir:          dir,
+		log:          log,
+		readings:     seen,
+		network:      64 + rand.IntN(128),
+		ctx:          ctx,
+		pods:         map[client.ObjectKey]*pod{},
+		routes:       map[client.ObjectKey][]string{},
 	}
 	parallel := crcontroller.Options{MaxConcurrentReconciles: 16}
 

@@ -36,8 +36,8 @@ func namespaceOf(n int) string { return fmt.Sprintf("team-%d", n/perNamespace) }
 
 // group is an availability group with a declared database and a declared login, which have its name.
 type group struct {
-	farm *farm
-	key  client.ObjectKey
+	farm              *farm
+	key, writeService client.ObjectKey
 	// standsIn is true while its containers are stand-ins.
 	standsIn atomic.Bool
 	// parked is true while no controller watches it, so that stand-ins need not renew its Lease.
@@ -80,7 +80,11 @@ func (f *farm) createGroup(ctx context.Context, n int) (*group, error) {
 		}
 	}
 
-	return &group{farm: f, key: client.ObjectKeyFromObject(g)}, nil
+	return &group{
+		farm:         f,
+		key:          client.ObjectKeyFromObject(g),
+		writeService: client.ObjectKey{Namespace: g.Namespace, Name: g.ListenerName()},
+	}, nil
 }
 
 // newRSAKey gives authorities keys of the real size, which the controller signs and verifies with. Servers get short
@@ -151,13 +155,8 @@ func (g *group) pods() []*pod {
 }
 
 // routed returns the container behind the write Service.
-func (g *group) routed(ctx context.Context) (*container, error) {
-	var object v1alpha1.SQLServerAvailabilityGroup
-	if err := g.farm.cached.Get(ctx, g.key, &object); err != nil {
-		return nil, err
-	}
-
-	names := g.farm.routesOf(client.ObjectKey{Namespace: g.key.Namespace, Name: object.ListenerName()})
+func (g *group) routed() (*container, error) {
+	names := g.farm.routesOf(g.writeService)
 	if len(names) == 1 {
 		if c := g.farm.pod(g.key.Namespace, names[0]).current.Load(); c != nil {
 			return c, nil
@@ -191,7 +190,7 @@ func (g *group) unready(ctx context.Context) error {
 		}
 	}
 
-	_, err := g.routed(ctx)
+	_, err := g.routed()
 
 	return errors.Join(err,
 		g.lacks("the group", object.Status.Conditions, v1alpha1.ConditionFailoverReady),
@@ -236,7 +235,7 @@ func (g *group) age(ctx context.Context) error {
 // standIn replaces the instance managers of a ready group with stand-ins. It refuses while the reading of one is late,
 // as on a busy machine, because that would stay so.
 func (g *group) standIn(ctx context.Context) error {
-	primary, err := g.routed(ctx)
+	primary, err := g.routed()
 	if err != nil {
 		return err
 	}
@@ -277,7 +276,7 @@ func (g *group) revive(why error) {
 
 // write commits a row through the write Service, on another server than except.
 func (g *group) write(ctx context.Context, except *container) error {
-	c, err := g.routed(ctx)
+	c, err := g.routed()
 	if err != nil {
 		return err
 	}

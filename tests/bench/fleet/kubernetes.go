@@ -177,9 +177,9 @@ func (r router) Reconcile(ctx context.Context, service *corev1.Service) (reconci
 		return reconcile.Result{}, nil
 	}
 
-	err := r.live.Update(ctx, slice.DeepCopy())
+	err := r.asKubernetes.Update(ctx, slice.DeepCopy())
 	if apierrors.IsNotFound(err) {
-		err = r.live.Create(ctx, slice)
+		err = r.asKubernetes.Create(ctx, slice)
 	}
 
 	if err == nil {

@@ -22,6 +22,24 @@ import (
 // process is a process ID.
 type process int
 
+// childProcess returns the process with that name which this one has started.
+func childProcess(name string) (process, error) {
+	entries, err := os.ReadDir("/proc")
+	if err != nil {
+		return 0, err
+	}
+
+	for _, entry := range entries {
+		status := "/proc/" + entry.Name() + "/status"
+		if procField(status, "PPid") == strconv.Itoa(os.Getpid()) && procField(status, "Name") == name {
+			id, err := strconv.Atoi(entry.Name())
+			return process(id), err
+		}
+	}
+
+	return 0, fmt.Errorf("no child process has the name %s", name)
+}
+
 // cpu returns the processor time of all threads.
 func (p process) cpu() (time.Duration, error) {
 	const scheduled = 2 // the clock that clock_getcpuclockid(3) names

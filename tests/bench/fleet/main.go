@@ -38,7 +38,7 @@ type bench struct {
 	controller *controller
 	groups     []*group
 	report     *report
-	// release is the program of 0.3.0.
+	// release is the program of 0.4.0.
 	release string
 	// began is the start of the run.
 	began time.Time
@@ -91,7 +91,7 @@ func run(args []string) error {
 		b.report.Hardware, verifications.Round(time.Millisecond), o.out)
 
 	if o.has(partFailover) {
-		if b.release, err = programs.Release(ctx, programs.Commit030, o.cache); err != nil {
+		if b.release, err = programs.Release(ctx, programs.Commit040, o.cache); err != nil {
 			return err
 		}
 	}
@@ -124,7 +124,7 @@ func (b *bench) withFleet(ctx context.Context, do func(context.Context)) (err er
 	}
 	defer os.RemoveAll(dir)
 
-	if b.plane, err = startControlPlane(ctx, dir); err != nil {
+	if b.plane, err = startControlPlane(ctx, dir, b.has(partFailover)); err != nil {
 		return err
 	}
 

@@ -50,9 +50,9 @@ func parseOptions(args []string) (o options, err error) {
 	f := pflag.NewFlagSet("fleet", pflag.ContinueOnError)
 	f.StringVar(&o.program, "program", "bin/kubectl-mssql", "The built product")
 	f.StringVar(&o.out, "out", "bin/fleet", "Directory for the report, the logs and the profiles")
-	f.StringVar(&o.cache, "cache", "bin/fleet", "Directory that keeps the build of release 0.3.0")
-	f.IntVar(&o.rounds, "rounds", 3,
-		"How often the controllers of 0.3.0 and of --program take turns in the phase failover")
+	f.StringVar(&o.cache, "cache", "bin/fleet", "Directory that keeps the build of release 0.4.0")
+	f.IntVar(&o.rounds, "rounds", 9,
+		"How often the controllers of 0.4.0 and of --program take turns in the phase failover")
 	f.IntSliceVar(&o.sizes, "groups", []int{30, 100, 300}, "Sizes through which the fleet grows")
 	f.IntVar(&o.real, "real", 30,
 		"Groups that keep real instance managers, and lose their primaries at once: the last ones")
@@ -101,8 +101,8 @@ func (o options) has(p part) bool { return slices.Contains(o.parts, string(p)) }
 
 // limit is the time after which a run is aborted.
 func (o options) limit() time.Duration {
-	const phases = 20 * time.Minute
+	const phases, round = 40 * time.Minute, 10 * time.Minute
 
-	return time.Duration(1+o.rounds)*phases + o.setupLimit + o.rest + 2*o.manager +
+	return phases + time.Duration(o.rounds)*round + o.setupLimit + o.rest + 2*o.manager +
 		time.Duration(len(o.sizes)+2)*(o.window+o.profile)
 }

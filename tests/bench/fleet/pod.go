@@ -166,7 +166,7 @@ func (p *pod) report(ctx context.Context, s corev1.ContainerStatus) {
 			return err
 		}
 
-		return p.farm.live.Status().Patch(
+		return p.farm.asKubernetes.Status().Patch(
 			ctx,
 			&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name}},
 			client.RawPatch(types.MergePatchType, patch),

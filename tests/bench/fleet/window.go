@@ -50,6 +50,8 @@ type window struct {
 type load struct {
 	Controller float64 `json:"controllerCores"`
 	Farm       float64 `json:"farmCores"`
+	APIServer  float64 `json:"apiServerCores"`
+	Etcd       float64 `json:"etcdCores"`
 	Machine    float64 `json:"machineCores"`
 	// Stolen is the part of Machine that a hypervisor has withheld.
 	Stolen float64 `json:"stolenCores"`
@@ -57,8 +59,9 @@ type load struct {
 
 func (l load) String() string {
 	return fmt.Sprintf(
-		"%.2f cores for the controller, %.2f for the farm and %.2f for the whole machine, of which %.2f were stolen",
-		l.Controller, l.Farm, l.Machine, l.Stolen,
+		"%.2f cores for the controller, %.2f for the farm, %.2f for the API server, %.2f for etcd "+
+			"and %.2f for the whole machine, of which %.2f were stolen",
+		l.Controller, l.Farm, l.APIServer, l.Etcd, l.Machine, l.Stolen,
 	)
 }
 
@@ -66,12 +69,14 @@ func (w window) perGroup() float64 { return w.Controller / float64(w.Groups) }
 
 // startLoad returns a function that tells the load since now.
 func (b *bench) startLoad() func() (load, time.Duration, error) {
-	read := func() (t [4]time.Duration, err error) {
-		var errs [4]error
+	read := func() (t [6]time.Duration, err error) {
+		var errs [6]error
 		t[0], errs[0] = b.controller.cpu()
 		t[1], errs[1] = process(os.Getpid()).cpu()
 		t[2], errs[2] = idle()
 		t[3], errs[3] = stolen()
+		t[4], errs[4] = b.plane.apiServer.cpu()
+		t[5], errs[5] = b.plane.etcd.cpu()
 
 		return t, errors.Join(errs[:]...)
 	}
@@ -86,6 +91,8 @@ func (b *bench) startLoad() func() (load, time.Duration, error) {
 		return load{
 			Controller: cores(0),
 			Farm:       cores(1),
+			APIServer:  cores(4),
+			Etcd:       cores(5),
 			Machine:    float64(runtime.NumCPU()) - cores(2),
 			Stolen:     cores(3),
 		}, took, errors.Join(errBefore, err)

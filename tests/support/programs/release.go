@@ -12,6 +12,9 @@ import (
 // Commit030 is release 0.3.0, with which the benchmarks compare.
 const Commit030 = "b3146dba1d4cd0ccdab09e9bb26910586fb67a98"
 
+// Commit040 is release 0.4.0, with which failovers are compared.
+const Commit040 = "daf2714c8269835d47bd4cf5b41053154acc0203"
+
 // Release returns the file of the product as it was at a commit. It builds it once into the directory cache, without
 // touching this checkout. The working directory must be in the project.
 func Release(ctx context.Context, commit, cache string) (string, error) {
