@@ -54,7 +54,7 @@ func (b *bench) killPrimaries(ctx context.Context, groups []*group) (*outage, er
 	}
 
 	resumeCollecting := b.keepGarbage()
-	errRest := b.awaitIdleGroups(ctx)
+	b.report.fail("all groups are idle before the kill", b.awaitIdleGroups(ctx))
 
 	requestsSince := b.plane.audit.follow()
 	loadSince := b.startLoad()
@@ -69,7 +69,7 @@ func (b *bench) killPrimaries(ctx context.Context, groups []*group) (*outage, er
 	requests, errAudit := requestsSince()
 	o.requests = slices.DeleteFunc(requests, func(r *request) bool { return !o.includes(r) })
 
-	return o, errors.Join(errRest, errWrite, errLoad, errRestart, errAudit)
+	return o, errors.Join(errWrite, errLoad, errRestart, errAudit)
 }
 
 // killAndAwaitCommits kills the containers, and leaves them down.
