@@ -44,6 +44,7 @@ type cluster struct {
 
 	certificates certificates
 	resting      restState
+	restarts     restartLog
 	moveWait     ag.MoveWait // of a rollout
 
 	lengthened     bool // the timing in the spec

@@ -260,6 +260,7 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 				if !k.inDoubt() {
 					k.c.upgrade.passed(r)
 					k.c.rollTiming(r)
+					k.c.replaceCrashedPods(r)
 				}
 			}
 

@@ -44,6 +44,7 @@ type node struct {
 	gone       bool // it never comes back
 	removed    bool // the group no longer has it, so it gets no pod
 	crashes    int  // in a row, for the kubelet's back-off
+	kubelet    kubelet
 
 	released bool // its manager is of 0.1.0
 	of020    bool // its manager is of 0.2.0
@@ -116,6 +117,7 @@ func (n *node) startContainer() {
 		return
 	}
 
+	n.noteStart()
 	n.syncPod()
 
 	up := within(w.draw(counter{
@@ -151,6 +153,7 @@ func (n *node) startContainer() {
 				w.mu.Lock()
 				defer w.mu.Unlock()
 				m.arrive(m.loops.ServerAccepts)
+				n.setReady(n.manager == m && n.alive())
 			})
 		})
 	})
@@ -217,6 +220,12 @@ func (n *node) containerEnded(reason string, code int32) {
 		FinishedAt:  metav1.NewTime(n.host.local()),
 	}
 	n.syncPod()
+
+	if n.backsOff() {
+		n.restartAfterBackOff()
+		return
+	}
+
 	n.crashes++
 	pause := min(time.Second<<min(n.crashes, 5), 20*time.Second)
 	w.after(pause, n.startContainer)
@@ -263,6 +272,7 @@ func (n *node) tellPod() {
 
 		p.Status.ContainerStatuses = []corev1.ContainerStatus{s}
 		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: isReady(n.alive())}}
+		n.addKubeletState(&p.Status)
 	})
 }
 

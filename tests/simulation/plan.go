@@ -33,6 +33,8 @@ type plan struct {
 	of040     []int    // and of 0.4.0: released040.go
 	major     int      // version of SQL Server, 16 when 0
 	people    people   // what people have set: people.go
+	// backOff is nil unless the kubelets back off as real ones do: crashes.go.
+	backOff *backOffPlan
 	// keys: the managers of this release read certificates and master keys.
 	keys bool
 	// backups is nil for a group without a backup policy.

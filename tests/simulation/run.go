@@ -44,6 +44,7 @@ type result struct {
 	rests        restTally
 	passes       []passRecord
 	outages      []outage
+	restarts     restartLog
 
 	// panicked is set if a panic has ended the run. The result then has no measurements.
 	panicked *panicReport
@@ -153,6 +154,7 @@ func runPlan(w *world, p plan, o config.Options) result {
 	r.lost = c.check.lag.lost
 	r.kept = c.faults.kept
 	r.rests = c.resting.tally
+	r.restarts = c.restarts
 	r.passes = c.resting.passes
 	r.outages = c.check.outages.listEnded()
 	c.kill()

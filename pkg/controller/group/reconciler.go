@@ -155,6 +155,7 @@ func (r *Reconciler) runUpkeep(
 	err := errors.Join(scope.LoadGroupConfig(group, sc), r.Phases.Run(ctx, sc))
 
 	if report := latestReport(); report != nil {
+		err = errors.Join(err, r.replaceCrashedPods(ctx, sc, report))
 		err = errors.Join(err, r.updateReadableLabels(ctx, sc, report), r.routeReaders(ctx, sc, group, report))
 		for i := range report.Snapshot.Replicas {
 			replica := &report.Snapshot.Replicas[i]

@@ -53,4 +53,5 @@ func summarizeWithRotations(view server.View, now time.Time) {
 func (r *Runner) Forget(kind string, key types.NamespacedName) {
 	r.Secrets.Forget(kind, key)
 	r.Backups.Forget(kind, key)
+	r.runs.Delete(resourceKey{kind: kind, name: key})
 }

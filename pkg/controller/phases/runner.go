@@ -97,6 +97,8 @@ type Runner struct {
 	// appliedReclaimPolicies maps the name of a volume to the reclaim policy that this process has applied to it.
 	appliedReclaimPolicies sync.Map
 	podVolumes             podVolumes
+	// runs maps a resourceKey to its replicaRuns.
+	runs sync.Map
 }
 
 // New returns a Runner that works through the client.

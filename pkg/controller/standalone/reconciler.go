@@ -122,6 +122,7 @@ func (r *Reconciler) reconcileObjects(
 
 	const noEpoch = 0 // only a group has epochs
 	replicas := backupView(sc, manager).Replicas
+	err = errors.Join(err, r.Phases.ReplaceCrashedPods(ctx, sc, ag.Snapshot{Replicas: replicas}, nil /* no group */))
 	err = errors.Join(err, r.Phases.AdvanceFeatures(ctx, sc, replicas, instance.ReplicaName(), noEpoch))
 
 	// Only the manager's status shows whether the server must restart to load a renewed certificate.

@@ -154,8 +154,7 @@ func diagnoseContainer(pod *corev1.Pod, container corev1.ContainerStatus, imageS
 		}
 
 		return newTrouble(v1alpha1.ReasonServerDoesNotStart,
-			"the container has exited %d times, the last time with %s: %s",
-			container.RestartCount, exitText(last), explainExit(last.Message))
+			"the container has exited %d times, the last time with %s", container.RestartCount, DescribeExit(last))
 	}
 
 	return nil
@@ -180,6 +179,11 @@ func imageOfContainer(pod *corev1.Pod, container string) string {
 	}
 
 	return ""
+}
+
+// DescribeExit says how a container has ended, and quotes the cause from the end of its log.
+func DescribeExit(exit *corev1.ContainerStateTerminated) string {
+	return exitText(exit) + ": " + explainExit(exit.Message)
 }
 
 // exitText says how a container has ended: out of memory, by a signal, or with an exit code.

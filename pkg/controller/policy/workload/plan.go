@@ -100,6 +100,15 @@ func planNewPod(f PodFacts) PodPlan {
 	return plan
 }
 
+// SuccessorNeedsNoProof reports whether the next pod of a replica is created on the node of this one, if that node is
+// Ready and this pod vanishes without proof that it has stopped. claim is the replica's data PVC.
+func SuccessorNeedsNoProof(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod) bool {
+	last, err := ParseLastPod(claim)
+	isRecorded := err == nil && last.UID == pod.UID && last.Node == pod.Spec.NodeName
+
+	return isRecorded && len(last.Attachments) == 0
+}
+
 // endNotProvenText explains why no new pod is created while the previous one may still use the volume, and what a
 // person can do.
 func endNotProvenText(f PodFacts) string {

@@ -1,0 +1,114 @@
+package crashes
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+const (
+	// MinTimeInService is how long a server must have been ready for its crash not to count as a failed start. It also
+	// limits how often the pod of one replica is replaced.
+	MinTimeInService = 10 * time.Second
+	// backOffResetsAfter is how long a container must have run for the kubelet to restart it at once again.
+	backOffResetsAfter = 10 * time.Minute
+)
+
+// Facts is what is known about one replica.
+type Facts struct {
+	Pod *corev1.Pod
+	Run Run
+	// Group is nil for a standalone instance.
+	Group *Group
+	// OnHold is true if the resource is paused or the replica is fenced.
+	OnHold bool
+	// Outdated is true if a new pod would differ from this one.
+	Outdated bool
+	// HasScratchVolume is true if the user has added a volume whose files outlive a container, but not its pod.
+	HasScratchVolume bool
+}
+
+// Group is what the choice needs to know about a replica's availability group.
+type Group struct {
+	Lease  ag.Authority
+	Policy ag.Policy
+}
+
+// Reason says why a pod is kept.
+type Reason string
+
+// The results of WhyKeep.
+const (
+	NoReason      Reason = ""
+	NoBackOff     Reason = "the kubelet does not make its container wait"
+	FailedAtStart Reason = "its server has failed at its start"
+	OnHold        Reason = "the resource is paused, or the replica is fenced"
+	Outdated      Reason = "a new pod would apply a pending change"
+	LosesFiles    Reason = "files outside its persistent volumes would be lost"
+	ProvesExit    Reason = "its status may be needed as proof that its server cannot write"
+)
+
+// WhyKeep returns why a pod must be left to the kubelet. With NoReason its server has crashed in service and waits for
+// the kubelet's back-off, which a new pod does not have.
+func WhyKeep(f Facts) Reason {
+	exit := LastExit(f.Pod)
+
+	switch {
+	case exit == nil || !waitsForBackOff(f.Pod, exit):
+		return NoBackOff
+	case f.Run.timeInService(f.Pod, exit) < MinTimeInService:
+		return FailedAtStart
+	case f.OnHold:
+		return OnHold
+	case f.Outdated:
+		return Outdated
+	case f.HasScratchVolume || f.Run.hadStrayFiles:
+		return LosesFiles
+	case f.Group != nil && f.Group.needsExitOf(f.Pod):
+		return ProvesExit
+	}
+
+	return NoReason
+}
+
+// waitsForBackOff reports whether the kubelet delays the restart of a container that has exited. The status can show
+// CrashLoopBackOff seconds later than the exit, so until then the function applies the kubelet's own rule: it restarts
+// at once only the first container of a pod, and one that has run for a long time.
+func waitsForBackOff(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) bool {
+	// The kubelet gives these reasons to an exit that it has not observed, as after a reboot.
+	exitIsInferred := exit.Reason == "ContainerStatusUnknown" || exit.Reason == "Unknown"
+	if exitIsInferred || pod.DeletionTimestamp != nil || pod.Status.Phase != corev1.PodRunning {
+		return false
+	}
+
+	container := serverContainer(pod)
+	if waiting := container.State.Waiting; waiting != nil {
+		return waiting.Reason == "CrashLoopBackOff"
+	}
+
+	return container.RestartCount > 0 && exit.FinishedAt.Sub(exit.StartedAt.Time) <= backOffResetsAfter
+}
+
+// needsExitOf reports whether a failover may still need the pod's status as proof that a primary has stopped (R8).
+// Without that proof it would take the whole failover wait.
+func (g *Group) needsExitOf(pod *corev1.Pod) bool {
+	if !g.Lease.Exists {
+		return true // Any replica may have been the primary.
+	}
+
+	// No other replica can take over from the only one, and its next pod proves the exit by locking the volume.
+	if len(g.Policy.Replicas) == 1 {
+		return false
+	}
+
+	// This also keeps the pod of a primary for which crashLoopDelaySeconds waits.
+	isHolder := g.Lease.Holder.Replica == pod.Name
+	isTarget := g.Lease.Operation != nil && g.Lease.Operation.Target == pod.Name
+
+	return isHolder || isTarget || slices.ContainsFunc(g.Lease.UnfencedGrants, func(grant ag.Grant) bool {
+		return grant.Run.Replica == pod.Name && grant.ProofOfEnd != ag.ProofDeath
+	})
+}

@@ -1,0 +1,94 @@
+package crashes
+
+import (
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// Run is what the operator has seen of a container while it ran. The pod's status no longer shows that after the exit.
+type Run struct {
+	containerID string
+	// readySince is when the pod first became ready with this container, by its node's clock. It is zero until then.
+	readySince time.Time
+	// wasRecovering and hadStrayFiles are from the last response of the container's instance manager.
+	wasRecovering, hadStrayFiles bool
+}
+
+// Observe returns the Run after one more look at a pod and its server, which may be nil. A new container begins a new
+// Run. While no container runs, the Run of the last one stays.
+func (r Run) Observe(pod *corev1.Pod, server *ag.Replica) Run {
+	container := serverContainer(pod)
+	if container.State.Running == nil {
+		return r
+	}
+
+	if container.ContainerID != r.containerID {
+		r = Run{containerID: container.ContainerID}
+	}
+
+	if ready := readyCondition(pod); ready.Status == corev1.ConditionTrue && r.readySince.IsZero() {
+		r.readySince = ready.LastTransitionTime.Time
+	}
+
+	if server != nil && server.Manager.Reach == ag.ReachOK {
+		r.wasRecovering = server.Recovering()
+		r.hadStrayFiles = len(server.Manager.StrayFiles) > 0
+	}
+
+	return r
+}
+
+// timeInService returns for how long the container that has exited was ready. A server accepts logins while it recovers
+// its databases, so one that was last seen recovering has not served at all.
+func (r Run) timeInService(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) time.Duration {
+	// If the container was never ready, the condition last changed before its start, and the result is not positive.
+	until := readyCondition(pod).LastTransitionTime.Time
+	if exit.FinishedAt.Time.Before(until) {
+		until = exit.FinishedAt.Time
+	}
+
+	switch {
+	case r.containerID != exit.ContainerID:
+		return until.Sub(exit.StartedAt.Time) // This process has not seen it run, so its start counts too.
+	case r.readySince.IsZero(), r.wasRecovering:
+		return 0
+	}
+
+	return until.Sub(r.readySince)
+}
+
+// LastExit returns how SQL Server's container in a pod has exited, or nil if it runs or has never run.
+func LastExit(pod *corev1.Pod) *corev1.ContainerStateTerminated {
+	container := serverContainer(pod)
+	if container.State.Waiting != nil {
+		return container.LastTerminationState.Terminated
+	}
+
+	return container.State.Terminated
+}
+
+// serverContainer returns the status of SQL Server's container, or the zero value if the pod has none yet.
+func serverContainer(pod *corev1.Pod) corev1.ContainerStatus {
+	for _, container := range pod.Status.ContainerStatuses {
+		if container.Name == v1alpha1.ContainerName {
+			return container
+		}
+	}
+
+	return corev1.ContainerStatus{}
+}
+
+// readyCondition returns the pod's condition Ready, or the zero value if it has none.
+func readyCondition(pod *corev1.Pod) corev1.PodCondition {
+	for _, condition := range pod.Status.Conditions {
+		if condition.Type == corev1.PodReady {
+			return condition
+		}
+	}
+
+	return corev1.PodCondition{}
+}
