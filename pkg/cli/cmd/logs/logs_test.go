@@ -170,6 +170,20 @@ func TestLogs_ColourTheReplicas(t *testing.T) {
 	}
 }
 
+func TestLogs_ANewPodPointsToTheCauseOfACrash(t *testing.T) {
+	t.Parallel()
+
+	a := withLogs(t)
+	a.Add(t, pod("demo-2", "mssql")) // It has no log.
+
+	for replica, want := range map[string]bool{"demo-1": false, "demo-2": true} {
+		_, errOut, _ := run(t, a, "demo", replica, "--previous")
+		if got := strings.Contains(errOut, "A new pod has no previous run"); got != want {
+			t.Errorf("%s: the hint is shown: %t, want %t\n%s", replica, got, want, errOut)
+		}
+	}
+}
+
 func TestLogs_ErrorsHaveTheirCodes(t *testing.T) {
 	t.Parallel()
 

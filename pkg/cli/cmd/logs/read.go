@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
@@ -161,11 +162,31 @@ func (o *Options) printExisting(
 		out.printLine(l)
 	}
 
+	if o.Previous {
+		o.explainMissingPreviousRun(streams, errs)
+	}
+
 	if err := o.reportReadErrors(errs); err != nil {
 		return nil, err
 	}
 
 	return newest, nil
+}
+
+// explainMissingPreviousRun says where to look if no SQL Server container has a previous run, as after the operator has
+// replaced a crashed pod. errs has the result of reading each stream.
+func (o *Options) explainMissingPreviousRun(streams []stream, errs []error) {
+	for i, s := range streams {
+		if s.container == v1alpha1.ContainerName && !isLogMissing(errs[i]) {
+			return
+		}
+	}
+
+	program := o.Factory.Program()
+	fmt.Fprintf(o.Streams.ErrOut,
+		"A new pod has no previous run. If a crashed pod was replaced, %s shows the cause, "+
+			"and %s saves SQL Server's previous error log\n",
+		program.Command("events", o.Name), program.Command("report", o.Name))
 }
 
 // reportReadErrors warns of the logs that could not be read. errs has one element for each log, nil for a success. It
