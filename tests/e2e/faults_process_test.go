@@ -38,7 +38,6 @@ func processFaults() []faultCase {
 				s.waitGranted(t, s.epoch)
 				s.waitPublished(t)
 				s.waitRestarted(t, s.primary) // the status may still be that of before
-				s.restarts[s.primary]++
 				s.e.waitGroup(t, s.group, "healthy", 2*time.Minute, healthy)
 				// Whoever was elected, the first one of the others has been told to follow: it never
 				// comes back as PRIMARY by itself.

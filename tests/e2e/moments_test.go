@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -80,14 +81,20 @@ func (s *scene) waitMovedOrBlocked(t *testing.T) {
 		})
 }
 
-// waitRestarted waits until the kubelet has started the container of a replica anew.
+// waitRestarted waits until the kubelet has started the container of a replica anew, in the same pod or in a new one.
+// The next call then waits for the start after that.
 func (s *scene) waitRestarted(t *testing.T, replica string) {
 	t.Helper()
-	again := func() bool {
-		var p corev1.Pod
-		err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: replica}, &p)
 
-		return err == nil && restarts(&p) > s.restarts[replica] && p.Status.ContainerStatuses[0].State.Running != nil
+	var p corev1.Pod
+	again := func() bool {
+		p = corev1.Pod{}
+		err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: replica}, &p)
+		if err != nil || !workload.HasRunningContainer(&p) {
+			return false
+		}
+
+		return restarts(&p) > s.restarts[replica] || string(p.UID) != s.podUIDs[replica]
 	}
 
 	err := wait.PollUntilContextTimeout(t.Context(), 100*time.Millisecond, 2*time.Minute, true,
@@ -97,6 +104,9 @@ func (s *scene) waitRestarted(t *testing.T, replica string) {
 	if err != nil {
 		t.Fatalf("the container of %s was not started anew", replica)
 	}
+
+	s.restarts[replica] = restarts(&p)
+	s.podUIDs[replica] = string(p.UID)
 }
 
 // catch watches the record for a moment from now on and does something in that instant.

@@ -50,6 +50,7 @@ type scene struct {
 	witness     string            // or empty
 	node        map[string]string // of each replica
 	restarts    map[string]int32  // of its container, before the fault
+	podUIDs     map[string]string // before the fault
 	client      *writer           // on another node than the primary's, unless asked for
 	local       *writer           // on the primary's node, or nil
 	undo        map[string]func(ctx context.Context) error
@@ -103,6 +104,7 @@ func (e *env) scene(t *testing.T, top topology, local, beside bool) *scene {
 		primary:  g.Status.PrimaryReplica,
 		node:     map[string]string{},
 		restarts: map[string]int32{},
+		podUIDs:  map[string]string{},
 		undo:     map[string]func(context.Context) error{},
 	}
 	for i, r := range g.Status.ReplicaStatuses {
@@ -112,6 +114,8 @@ func (e *env) scene(t *testing.T, top topology, local, beside bool) *scene {
 		}
 
 		s.node[r.Name] = p.Spec.NodeName
+		s.podUIDs[r.Name] = string(p.UID)
+
 		if len(p.Status.ContainerStatuses) > 0 {
 			s.restarts[r.Name] = p.Status.ContainerStatuses[0].RestartCount
 		}
