@@ -97,7 +97,7 @@ func TestCrashes_TheKubeletAloneBacksOff(t *testing.T) {
 }
 
 // The replica is made the primary again before each crash.
-func TestCrashes_AFailoverKeepsItsProofOfTheExit(t *testing.T) {
+func TestCrashes_APrimaryFailsOverAndReturnsEachTime(t *testing.T) {
 	t.Parallel()
 
 	const apart = 45 * time.Second
