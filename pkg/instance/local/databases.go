@@ -97,6 +97,10 @@ func (r *DatabaseReader) startReading(ctx context.Context, state State) {
 
 	srv.databasesAskedAt.Store(int64(srv.Clock.Now().Mono))
 
+	// A loop that starts with a promotion must not spend a timeout on learning what another loop knows already.
+	knownNeed := timeoutGrowth * time.Duration(srv.slowQueryTime.Load())
+	r.timeout = max(r.timeout, min(knownNeed, MaxReadingTimeout))
+
 	go func() {
 		began := srv.Clock.Now().Mono
 
@@ -108,6 +112,7 @@ func (r *DatabaseReader) startReading(ctx context.Context, state State) {
 				r.timeout = min(timeoutGrowth*r.timeout, MaxReadingTimeout)
 			}
 		} else {
+			srv.slowQueryTime.Store(int64(state.SlowQueryTime))
 			srv.View.recordDatabases(state)
 		}
 

@@ -79,6 +79,8 @@ type Server struct {
 
 	// databasesAskedAt is when the last reading of the databases began, in any loop.
 	databasesAskedAt atomic.Int64
+	// slowQueryTime is SlowQueryTime of the last reading of the databases, in any loop and in any role.
+	slowQueryTime atomic.Int64
 
 	// loggedMu guards loggedProblems, which holds the text that LogOnce logged last for each problem.
 	loggedMu       sync.Mutex
