@@ -63,8 +63,6 @@ type workloadCase struct {
 	moves int
 	// canWait: nothing forces the move, so the server's own work must be short too.
 	canWait bool
-	// readings is the time in which the operator waits for slow views.
-	readings time.Duration
 }
 
 func workloadCases(redo time.Duration) []workloadCase {
@@ -137,7 +135,6 @@ func TestWorkload_AHundredDatabases(t *testing.T) {
 	}
 
 	for _, c := range cases[:2] {
-		c.readings = 3 * 2 * 2 * time.Second // three steps need a reading, which has two such views
 		cases = append(cases, c.with("views of 2 s", nil, slowViews...))
 	}
 
@@ -195,8 +192,8 @@ func (c workloadCase) run(t *testing.T, p plan) {
 		switch {
 		case d.outages < c.moves:
 			t.Errorf("no outage of %s has ended", name)
-		case d.added > productAdds+c.readings:
-			t.Errorf("%s, want at most %s more", d, productAdds+c.readings)
+		case d.added > productAdds:
+			t.Errorf("%s, want at most %s more", d, productAdds)
 		case c.canWait && d.own > 15*time.Second:
 			t.Errorf("the move did not wait: %s", d)
 		}

@@ -306,14 +306,17 @@ const LongAlter = 4 * time.Second
 // Responded reports whether the server has responded, and reported its role in the group.
 func (l Local) Responded() bool { return l.Reach == ReachOK && l.Role != RoleUnknown }
 
-// RoleReading is what a server with slow views can report at once. It is only used to validate a complete reading, and
-// no rule is based on it.
+// RoleReading is what a server with slow views can report at once. It validates a complete reading, and lets a new
+// primary get its role label. No safety rule is based on it.
 type RoleReading struct {
 	At       time.Time `json:"at,omitzero"`
 	Role     Role      `json:"role,omitempty"`
 	Sequence int64     `json:"sequence,omitempty"`
 	// CommitWait is as in [Local].
 	CommitWait time.Duration `json:"-"`
+	// CanServe is true if a database of the group is ONLINE, and all others are ONLINE or RECOVERING. It is read only
+	// from a PRIMARY that lacks the primary's role label.
+	CanServe bool `json:"-"`
 }
 
 // RoleOnly reports whether the server has reported its role, but not its databases, because their system views were too

@@ -1,5 +1,7 @@
 package tsql
 
+import "slices"
+
 // Observe reads all that one server knows about a group, in one round trip. The seven result sets are the server, the
 // group, its replicas, their copies, the user databases, the endpoint and the seedings. A primary reports the state of
 // all replicas; any other replica reports only its own, and the stored configuration (FG 3.1).
@@ -15,6 +17,29 @@ func ObserveRole(group string) string { return batch(observeStatements(group)[:1
 
 // ObserveRoleSets is the number of result sets of [ObserveRole].
 const ObserveRoleSets = 2
+
+// ObserveInHalves returns [Observe] as two batches, each with one of the two queries that open every database. Where
+// those are slow, the batches can run at the same time. Their result sets, one after the other, are those of [Observe].
+func ObserveInHalves(group string) (first, second string) {
+	statements := observeStatements(group)
+	noCount := statements[:1]
+	split := 1 + ObserveFirstHalfSets
+
+	return batch(statements[:split]...), batch(slices.Concat(noCount, statements[split:])...)
+}
+
+// ObserveFirstHalfSets is the number of result sets of the first batch of [ObserveInHalves].
+const ObserveFirstHalfSets = 4
+
+// GroupDatabaseStates has a row for each database of a group, with its state in sys.databases (FG 3.9). The state is
+// NULL if this server has no copy in the group. The query opens no database.
+func GroupDatabaseStates(group string) string {
+	return batch(`SELECT d.state
+FROM sys.availability_groups AS g
+JOIN sys.availability_databases_cluster AS a ON a.group_id = g.group_id
+LEFT JOIN sys.databases AS d ON d.group_database_id = a.group_database_id
+WHERE g.name = ` + Literal(group))
+}
 
 // observeStatements returns SET NOCOUNT ON, followed by one query for each result set of [Observe].
 func observeStatements(group string) []string {

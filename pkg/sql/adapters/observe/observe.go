@@ -320,6 +320,26 @@ func (o Observer) readServer(
 	query observationQuery,
 	replica ag.Replica,
 ) (ag.Local, remoteView) {
+	results, err := o.runQueryWithRetry(ctx, key, query, replica)
+	if err != nil {
+		return failedReading(err), remoteView{}
+	}
+
+	return parseObservation(results, replica.Name)
+}
+
+// failedReading returns what a snapshot has for a server whose query has failed.
+func failedReading(err error) ag.Local {
+	return ag.Local{Reach: mssql.Reach(err), Err: mssql.AsError(err)}
+}
+
+// runQueryWithRetry runs the query on a replica's server, and once more if the connection was lost.
+func (o Observer) runQueryWithRetry(
+	ctx context.Context,
+	key ag.Key,
+	query observationQuery,
+	replica ag.Replica,
+) ([]mssql.Result, error) {
 	// A kept connection may have died since the last pass. A read is safe to repeat, so it gets a second attempt.
 	const attempts = 2
 
@@ -328,7 +348,7 @@ func (o Observer) readServer(
 		var results []mssql.Result
 		results, err = o.runQuery(ctx, key, query, replica)
 		if err == nil {
-			return parseObservation(results, replica.Name)
+			return results, nil
 		}
 
 		// A lost connection has the kind ErrTimeout, although ctx still has time left.
@@ -342,7 +362,7 @@ func (o Observer) readServer(
 		err = &ag.Error{Kind: ag.ErrTimeout, Message: err.Error()}
 	}
 
-	return ag.Local{Reach: mssql.Reach(err), Err: mssql.AsError(err)}, remoteView{}
+	return nil, err
 }
 
 // runQuery runs the query on a replica's server. A wrong number of result sets is an error.

@@ -2,11 +2,11 @@ package observe
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -20,9 +20,6 @@ const (
 	// slowServerRetention is how long a slow server is remembered. If it has exceeded maxSlowWait, no pass waits
 	// for it meanwhile.
 	slowServerRetention = 5 * time.Minute
-	// maxSlowReadAttempts limits how often one pass starts to read the slow servers. Each change in the group makes the
-	// readings start again.
-	maxSlowReadAttempts = 3
 )
 
 // SlowServers remembers the slow servers: those that report their role at once, but need longer than a pass usually
@@ -30,6 +27,7 @@ const (
 type SlowServers struct {
 	mu      sync.Mutex
 	servers map[string]slowServer // by pod UID
+	kept    map[ag.Key]keptReadings
 }
 
 // slowServer is what is remembered about one slow server.
@@ -122,6 +120,8 @@ func (o Observer) readRoleOnly(ctx context.Context, key ag.Key, group string, re
 		return local
 	}
 
+	awaitsLabel := local.Role == ag.RolePrimary && replica.Pod.RoleLabel != ag.RolePrimary
+
 	return ag.Local{
 		Reach: ag.ReachTimeout,
 		SlowViews: &ag.RoleReading{
@@ -129,6 +129,7 @@ func (o Observer) readRoleOnly(ctx context.Context, key ag.Key, group string, re
 			Role:       local.Role,
 			Sequence:   local.Sequence,
 			CommitWait: local.CommitWait,
+			CanServe:   awaitsLabel && o.canServe(ctx, key, group, replica),
 		},
 		Err: &ag.Error{
 			Kind:    ag.ErrTimeout,
@@ -137,205 +138,26 @@ func (o Observer) readRoleOnly(ctx context.Context, key ag.Key, group string, re
 	}
 }
 
-// slowReading is the result of reading a slow server in full.
-type slowReading struct {
-	local ag.Local
-	view  remoteView
-	took  time.Duration
-}
+// canServe reports whether a server has a database of the group ONLINE, and no other that is worse than RECOVERING. It
+// uses no slow view.
+func (o Observer) canServe(ctx context.Context, key ag.Key, group string, replica ag.Replica) bool {
+	query := observationQuery{batch: tsql.GroupDatabaseStates(group), resultSets: 1}
 
-// Complete fills in a snapshot in which slow servers have reported only their role. It reads those servers in full,
-// which can take long, and returns a newer snapshot with the results.
-//
-// Meanwhile it keeps taking ordinary snapshots. If one shows that the group has changed, the slow readings start again.
-// If shouldKeepWaiting rejects one, that snapshot is returned at once.
-func (o Observer) Complete(
-	ctx context.Context,
-	key ag.Key,
-	policy ag.Policy,
-	holder string,
-	snapshot ag.Snapshot,
-	shouldKeepWaiting func(ag.Snapshot) bool,
-) (ag.Snapshot, error) {
-	slowCtx, cancel := context.WithTimeout(ctx, maxSlowWait)
-	defer cancel()
-
-	// Overdue shortens a replica's timeout by the time that a change poll has already waited for that replica. That
-	// applies only to the first snapshot of a pass, which the caller has taken.
-	o.Overdue = nil
-	timeout := o.replicaTimeout(policy)
-
-	for range maxSlowReadAttempts {
-		if !snapshot.IsPartial() {
-			break
-		}
-
-		before := snapshot
-		readings, done, stopReadings := o.startSlowReadings(slowCtx, key, policy.GroupName, before)
-		defer stopReadings()
-
-		for {
-			readingsAreDone := waitUntilClosed(done, timeout)
-
-			next, views, err := o.takeSnapshot(ctx, key, policy, holder)
-			snapshot = next
-			if err != nil || !shouldKeepWaiting(snapshot) {
-				return snapshot, err
-			}
-
-			if !isGroupUnchanged(before, snapshot) {
-				break // The readings may be outdated, so the next attempt starts them again.
-			}
-
-			if !readingsAreDone {
-				continue
-			}
-
-			o.applySlowReadings(before, snapshot.Replicas, views, readings, timeout)
-
-			applyPrimaryView(&snapshot, views, holder)
-
-			return snapshot, nil
-		}
-
-		stopReadings()
-	}
-
-	return snapshot, nil
-}
-
-// applySlowReadings stores the full readings of slow servers in replicas and views. The three slices are in the same
-// order. before is the snapshot from before those readings began.
-func (o Observer) applySlowReadings(
-	before ag.Snapshot,
-	replicas []ag.Replica,
-	views []remoteView,
-	readings []slowReading,
-	usualTimeout time.Duration,
-) {
-	for i, reading := range readings {
-		o.applySlowReading(&replicas[i], &views[i], reading, usualTimeout)
-
-		// An election needs readings from after the old primary was fenced (R10). The age of the grant is evidence of
-		// that fence, so it must be the age from before the slow readings began.
-		replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo
-	}
-}
-
-// startSlowReadings starts a full reading of each server that has reported only its role. The readings are in the
-// order of the snapshot's replicas, and must not be used until done is closed. stop cancels them.
-func (o Observer) startSlowReadings(
-	ctx context.Context,
-	key ag.Key,
-	group string,
-	snapshot ag.Snapshot,
-) (readings []slowReading, done chan struct{}, stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
-
-	readings = make([]slowReading, len(snapshot.Replicas))
-	done = make(chan struct{})
-	began := o.Clock.Now()
-
-	var readers sync.WaitGroup
-	for i, replica := range snapshot.Replicas {
-		if !replica.Local.RoleOnly() {
-			continue
-		}
-
-		wait := max(o.Slow.lookUp(replica.Pod.UID, began).readTimeout, initialSlowWait)
-		o.Slow.remember(replica.Pod.UID, slowServer{readTimeout: wait, updatedAt: began})
-
-		readers.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, wait)
-			defer cancel()
-
-			local, view := o.readServer(ctx, key, fullQuery(group), replica)
-			readings[i] = slowReading{local: local, view: view, took: o.Clock.Since(began)}
-		})
-	}
-
-	go func() {
-		readers.Wait()
-		close(done)
-	}()
-
-	return readings, done, cancel
-}
-
-// waitUntilClosed reports whether done is closed within the timeout.
-func waitUntilClosed(done <-chan struct{}, timeout time.Duration) bool {
-	timer := time.NewTimer(timeout)
-	defer timer.Stop()
-
-	select {
-	case <-done:
-		return true
-	case <-timer.C:
+	results, err := o.runQuery(ctx, key, query, replica)
+	if err != nil {
 		return false
 	}
-}
 
-// applySlowReading stores the full reading of a slow server in replica and view. It drops a reading that has failed, or
-// whose role or configuration differs from what the server has reported since. Whether it stores or drops the reading,
-// it adjusts the server's timeout for the next one.
-func (o Observer) applySlowReading(
-	replica *ag.Replica,
-	view *remoteView,
-	reading slowReading,
-	usualTimeout time.Duration,
-) {
-	wasRead := reading.local.Reach != ag.ReachUnknown
-	if !replica.Local.RoleOnly() || !wasRead {
-		return
+	anyIsOnline := false
+
+	for _, row := range results[0].All() {
+		state := mssql.EnumValue(row, "state", ag.DatabaseStates)
+		if state != ag.DatabaseOnline && state != ag.DatabaseRecovering {
+			return false
+		}
+
+		anyIsOnline = anyIsOnline || state == ag.DatabaseOnline
 	}
 
-	succeeded := reading.local.Reach == ag.ReachOK
-
-	// A server that has failed after using up nearly the longest wait is hung, and is not waited for again.
-	server := slowServer{updatedAt: o.Clock.Now(), hung: !succeeded && reading.took > maxSlowWait-usualTimeout}
-	if isStillSlow := reading.took > usualTimeout/2; isStillSlow && !server.hung {
-		server.readTimeout = min(slowWaitFactor*reading.took, maxSlowWait)
-	}
-
-	o.Slow.remember(replica.Pod.UID, server)
-
-	latest := replica.Local.SlowViews
-	if !succeeded || reading.local.Role != latest.Role || reading.local.Sequence != latest.Sequence {
-		return
-	}
-
-	*view = reading.view
-	replica.Local = reading.local
-	// These values are newer than the slow reading.
-	replica.Local.SlowViews = latest
-	replica.Local.At = latest.At
-	replica.Local.CommitWait = latest.CommitWait
-}
-
-// isGroupUnchanged reports whether two snapshots show the same roles, processes and nodes. Only then is a slow reading
-// that was made between them still valid.
-func isGroupUnchanged(before, after ag.Snapshot) bool {
-	return slices.EqualFunc(before.Replicas, after.Replicas, isReplicaUnchanged) &&
-		slices.Equal(before.Nodes, after.Nodes)
-}
-
-// isReplicaUnchanged reports whether a replica has the same role, configuration, instance manager and container in two
-// snapshots. After a change in one of those, log positions that were read earlier may be too low for an election.
-func isReplicaUnchanged(before, after ag.Replica) bool {
-	sameRole := roleAndSequence(before.Local) == roleAndSequence(after.Local)
-	sameManager := before.Manager.Nonce == after.Manager.Nonce &&
-		before.Manager.HasVolumeLock == after.Manager.HasVolumeLock
-	sameContainer := before.Pod.UID == after.Pod.UID &&
-		before.Pod.Container.TerminatedID == after.Pod.Container.TerminatedID
-
-	return sameRole && sameManager && sameContainer
-}
-
-// roleAndSequence returns a server's role and configuration sequence number, whether or not it was read in full.
-func roleAndSequence(local ag.Local) ag.RoleReading {
-	if local.SlowViews != nil {
-		return ag.RoleReading{Role: local.SlowViews.Role, Sequence: local.SlowViews.Sequence}
-	}
-
-	return ag.RoleReading{Role: local.Role, Sequence: local.Sequence}
+	return anyIsOnline
 }

@@ -44,11 +44,27 @@ func (s *slowServer) Query(ctx context.Context, batch string) ([]mssql.Result, e
 
 	select {
 	case <-time.After(s.delay):
-		return answer("ag1-0", role, 0), nil
+		return setsOfBatch(batch, answer("ag1-0", role, 0)), nil
 	case <-ctx.Done():
 		return s.blocked.Query(ctx, batch)
 	}
 }
+
+// setsOfBatch returns the part of a whole observation that the batch asks for.
+func setsOfBatch(batch string, whole []mssql.Result) []mssql.Result {
+	switch first, second := tsql.ObserveInHalves("ag1"); batch {
+	case first:
+		return whole[:tsql.ObserveFirstHalfSets]
+	case second:
+		return whole[tsql.ObserveFirstHalfSets:]
+	}
+
+	return whole
+}
+
+func alwaysWait(ag.Snapshot) bool { return true }
+
+func noDeadPrimary(ag.Snapshot) string { return "" }
 
 func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 	t.Parallel()
@@ -65,14 +81,14 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 			restarts: never,
 			resolves: never,
 			roles:    []ag.Role{ag.RoleSecondary, ag.RoleSecondary},
-			last:     3 * s,
+			last:     3*s + 50*time.Millisecond,
 		},
 		"the wait grows": {
 			delay:    90 * s,
 			restarts: never,
 			resolves: never,
 			roles:    []ag.Role{"", "", ag.RoleSecondary, ag.RoleSecondary},
-			last:     90 * s,
+			last:     90*s + 50*time.Millisecond,
 		},
 		"read again after a change": {
 			delay:    5 * s,
@@ -123,7 +139,7 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 						t.Fatalf("pass %d: the role alone counts as an answer, or: %v", i, err)
 					}
 
-					seen, err = o.Complete(t.Context(), ag.Key{}, p, "", seen, func(ag.Snapshot) bool { return true })
+					seen, err = o.Complete(t.Context(), ag.Key{}, p, "", seen, alwaysWait, noDeadPrimary)
 					if got := seen.Replicas[0].Local.Role; err != nil || got != want {
 						t.Fatalf("pass %d: got %q and %v, want %q", i, got, err, want)
 					}

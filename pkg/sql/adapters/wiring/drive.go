@@ -33,11 +33,13 @@ func (s *System) Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.R
 		return report, err
 	}
 
+	noDeadPrimary := func(ag.Snapshot) string { return "" } // A look reuses no reading.
+
 	// Each call waits longer for slow servers than the one before. It returns at once if the snapshot is complete.
 	const completionAttempts = 3
 	for range completionAttempts {
 		report.Snapshot, err = s.Observer.Complete(
-			ctx, key, loaded.Policy, holder, report.Snapshot, ag.Snapshot.IsPartial,
+			ctx, key, loaded.Policy, holder, report.Snapshot, ag.Snapshot.IsPartial, noDeadPrimary,
 		)
 		if err != nil {
 			return report, err

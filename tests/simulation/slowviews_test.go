@@ -1,0 +1,112 @@
+//go:build linux
+
+package simulation
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+)
+
+// roleChangeCase is an event that moves the primary of a group.
+type roleChangeCase struct {
+	topology int
+	event    fault
+	// lowersRule is true if the new primary has no secondary. Its instance manager then needs a reading of its own, and
+	// must lower k before a commit succeeds.
+	lowersRule bool
+}
+
+// planWithViewsOf returns the plan of the event, on servers whose views of all databases take this long.
+func (c roleChangeCase) planWithViewsOf(delay time.Duration, seed uint64) plan {
+	const settling = 20 * time.Second
+
+	group := topologies()[c.topology]
+	group.secondDatabase = true
+
+	var faults []fault
+	for i := range group.modes {
+		faults = append(faults, fault{
+			at:    quiet + time.Duration(i)*time.Millisecond,
+			what:  "slow-views",
+			who:   fmt.Sprintf("node:%d", i),
+			other: delay.String(),
+		})
+	}
+
+	// The seeds strike at different moments of the passes and of the instance managers' loops.
+	event := c.event
+	event.at = quiet + settling + time.Duration(seed)*370*time.Millisecond
+
+	p := ordinaryWith(2*seed, append(faults, event)...)
+	p.topology = group
+	p.class = ""
+	p.size = &size{gigabytes: 1, rate: 1, measured: true}
+
+	return p
+}
+
+// medianAddedDowntime returns how much longer than the server's own work the worst database takes no writes, as the
+// median of nine seeds.
+func (c roleChangeCase) medianAddedDowntime(t *testing.T, delay time.Duration) time.Duration {
+	t.Helper()
+
+	var added []time.Duration
+	for seed := range uint64(9) {
+		p := c.planWithViewsOf(delay, seed+1)
+
+		r := simulate(t, p, passwords(t), os.Getenv("SIM_TRACE") != "")
+		if r.failed() || r.promotions != 2 {
+			t.Fatalf("want one change of the primary and no violation\n%s", r.text())
+		}
+
+		var worst time.Duration
+		for _, name := range p.topology.written() {
+			worst = max(worst, downtimeOf(name, r.outages).added)
+		}
+
+		added = append(added, worst.Round(10*time.Millisecond))
+	}
+
+	slices.Sort(added)
+	t.Logf("with views of %s, writes are down for %s more than the server's own work (all seeds: %s)",
+		delay, added[len(added)/2], added)
+
+	return added[len(added)/2]
+}
+
+func TestCI_SlowViews_AddLittleToARoleChange(t *testing.T) {
+	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
+	crash := fault{what: "kill", who: "primary"}
+	switchover := fault{what: "move", who: "node:1"}
+	deletion := fault{what: "delete-pod", who: "primary"}
+
+	for name, c := range map[string]roleChangeCase{
+		"crash":                       {topology: threeSync, event: crash},
+		"switchover":                  {topology: threeSync, event: switchover},
+		"deleted pod":                 {topology: threeSync, event: deletion},
+		"crash with a witness":        {topology: withWitness, event: crash, lowersRule: true},
+		"deleted pod of two replicas": {topology: twoSync, event: deletion, lowersRule: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			withFastViews := c.medianAddedDowntime(t, 0)
+
+			limit := productAdds
+			if c.lowersRule {
+				limit += withFastViews
+			}
+
+			if added := c.medianAddedDowntime(t, 2*time.Second); added > limit {
+				t.Errorf("views of 2 s add %s to the server's own work, want at most %s", added, limit)
+			}
+		})
+	}
+}
