@@ -54,6 +54,8 @@ type Watch struct {
 	SlowCommitPassesLeft int `json:"slowCommits,omitempty"`
 	// LogEndsAtSlowCommit is where the primary's transaction logs ended when a slow commit was last seen.
 	LogEndsAtSlowCommit string `json:"slowLog,omitempty"`
+	// HasSeenPrimary is true once this process has seen a primary of the group.
+	HasSeenPrimary bool `json:"-"`
 	// Stall is set while commits on the primary stall without a visible cause.
 	Stall Stall `json:"stall,omitzero"`
 	// Unacknowledged are the synchronized copies for whose acknowledgement the primary waits.

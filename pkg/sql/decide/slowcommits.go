@@ -47,9 +47,12 @@ func ruleSlowCommits(v *view, d *draft) {
 
 	// A commit may have been canceled before this process began to watch. With no secondary to show unacknowledged log,
 	// only a log that grows rules that out.
-	if d.nextWatch.LogEndsAtSlowCommit == "" && v.hasLostAllSynchronousSecondaries(primary) {
+	foundAtWork := !v.watchSoFar.HasSeenPrimary && v.authority.Operation == nil
+	if foundAtWork && v.hasLostAllSynchronousSecondaries(primary) {
 		d.nextWatch.LogEndsAtSlowCommit = logEndsText(primary)
 	}
+
+	d.nextWatch.HasSeenPrimary = true
 
 	// Two passes in quick succession have seen the same unacknowledged log. The third must not wait for its usual turn.
 	wasSeenBefore := func(entry ag.Unacknowledged) bool { return entry.Since < v.input.Clock.Ended }
@@ -58,9 +61,10 @@ func ruleSlowCommits(v *view, d *draft) {
 	}
 }
 
-// hasLostAllSynchronousSecondaries reports whether the group has synchronous secondaries, and none is connected.
+// hasLostAllSynchronousSecondaries reports whether the group has synchronous secondaries, and none is synchronized.
 func (v *view) hasLostAllSynchronousSecondaries(primary *ag.Replica) bool {
-	return len(v.authority.CommitRule.Members) > 1 && len(v.connectedSynchronousSecondaries(primary)) == 0
+	return len(v.authority.CommitRule.Members) > 1 &&
+		!slices.ContainsFunc(v.connectedSynchronousSecondaries(primary), v.isReportedSynchronized)
 }
 
 // isAloneAndSuperseded reports whether no synchronous secondary is connected to the primary, and another replica
