@@ -2,9 +2,7 @@ package e2e
 
 import (
 	"fmt"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -29,32 +27,18 @@ const (
 // TestRepeatedCrashes kills one server five times in a row, and compares how long each crash takes to heal. Its cases
 // run in parallel, each on a server of its own.
 func TestRepeatedCrashes(t *testing.T) {
+	series := outageRuns(t)
 	e := shared
-
-	setting := os.Getenv("KUBECTL_MSSQL_OUTAGES")
-	if setting == "" {
-		t.Skip("skipped: KUBECTL_MSSQL_OUTAGES is the number of series, of about two minutes each")
-	}
-
-	if !e.local() {
-		t.Skip("this kind of cluster cannot be broken in every way: use CLUSTER=local")
-	}
-
-	series, err := strconv.Atoi(setting)
-	if err != nil || series < 1 {
-		t.Fatalf("KUBECTL_MSSQL_OUTAGES is %q, want the number of series", setting)
-	}
-
-	e.ensureGroup(t, three)
+	group := e.installAfresh(t, three).group
 
 	t.Run("replica", func(t *testing.T) {
 		t.Parallel()
-		e.crashSecondary(t, series)
+		e.crashSecondary(t, group, series)
 	})
 	t.Run("instance", func(t *testing.T) {
 		t.Parallel()
 
-		instance := e.instanceWith(t, "crashing")
+		instance := e.instanceWith(t, "i"+group)
 		t.Cleanup(func() { e.dropWithVolumes(t, instance) })
 
 		e.crashInstance(t, instance, series)
@@ -80,21 +64,21 @@ func (e *env) crashInstance(t *testing.T, instance *v1alpha1.SQLServerInstance, 
 }
 
 // crashSecondary measures the time until the group is healthy again.
-func (e *env) crashSecondary(t *testing.T, series int) {
-	pod := three.group + "-1"
-	if e.waitGroup(t, three.group, "healthy", 3*time.Minute, healthy).Status.PrimaryReplica == pod {
-		pod = three.group + "-2"
+func (e *env) crashSecondary(t *testing.T, group string, series int) {
+	pod := group + "-1"
+	if e.waitGroup(t, group, "healthy", 3*time.Minute, healthy).Status.PrimaryReplica == pod {
+		pod = group + "-2"
 	}
 
 	e.measureCrashes(t, "replica, until the group is healthy", pod, series, func() float64 {
-		e.waitGroup(t, three.group, "healthy before the crash", 3*time.Minute, healthy)
+		e.waitGroup(t, group, "healthy before the crash", 3*time.Minute, healthy)
 
 		killedAt := time.Now()
 		e.signalServer(t, pod, syscall.SIGKILL)
-		e.waitGroup(t, three.group, "degraded", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, group, "degraded", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return !healthy(g)
 		})
-		e.waitGroup(t, three.group, "healthy again", 3*time.Minute, healthy)
+		e.waitGroup(t, group, "healthy again", 3*time.Minute, healthy)
 
 		return time.Since(killedAt).Seconds()
 	})

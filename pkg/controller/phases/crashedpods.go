@@ -46,12 +46,12 @@ func (r *Runner) ReplaceCrashedPods(
 	var errs []error
 	for name, pod := range sc.Pods {
 		whyKeep := crashes.WhyKeep(crashes.Facts{
-			Pod:              pod,
-			Run:              runs[name],
-			Group:            group,
-			OnHold:           sc.PauseRequested || isFenced(sc, name),
-			Outdated:         slices.Contains(sc.Outdated, name),
-			HasScratchVolume: hasScratchVolume(sc),
+			Pod:           pod,
+			Run:           runs[name],
+			Group:         group,
+			OnHold:        sc.PauseRequested || isFenced(sc, name),
+			Outdated:      slices.Contains(sc.Outdated, name),
+			HasFilesInPod: hasScratchVolume(sc) || sc.LastKnownStrayFiles(name, ag.ManagerStatus{}) != "",
 		})
 		switch whyKeep {
 		case crashes.NoReason:

@@ -20,7 +20,7 @@ func (s *Scope) RefuseRestartThatLosesFiles(managerOf func(replica string) ag.Ma
 			continue
 		}
 
-		files := s.lastKnownStrayFiles(replica, managerOf(replica))
+		files := s.LastKnownStrayFiles(replica, managerOf(replica))
 		if files == "" {
 			continue
 		}
@@ -48,10 +48,10 @@ func (s *Scope) MayLoseFiles(replica string) bool {
 	return s.Restart != nil && s.Restart.AllowDataLoss && slices.Contains(s.PendingRestarts, replica)
 }
 
-// lastKnownStrayFiles describes the files that a replica loses with its pod, or returns "". If its instance manager
+// LastKnownStrayFiles describes the files that a replica loses with its pod, or returns "". If its instance manager
 // does not respond, the stored condition Configured decides. The plugin uses the same condition to decide whether it
 // asks for consent.
-func (s *Scope) lastKnownStrayFiles(replica string, manager ag.ManagerStatus) string {
+func (s *Scope) LastKnownStrayFiles(replica string, manager ag.ManagerStatus) string {
 	if manager.Reach == ag.ReachOK {
 		return s.describeStrayFiles(replica, manager)
 	}

@@ -27,8 +27,8 @@ type Facts struct {
 	OnHold bool
 	// Outdated is true if a new pod would differ from this one.
 	Outdated bool
-	// HasScratchVolume is true if the user has added a volume whose files outlive a container, but not its pod.
-	HasScratchVolume bool
+	// HasFilesInPod is true if the spec or the stored status shows files that can outlive a container, but not its pod.
+	HasFilesInPod bool
 }
 
 // Group is what the choice needs to know about a replica's availability group.
@@ -65,7 +65,7 @@ func WhyKeep(f Facts) Reason {
 		return OnHold
 	case f.Outdated:
 		return Outdated
-	case f.HasScratchVolume || f.Run.hadStrayFiles:
+	case f.HasFilesInPod || f.Run.hadStrayFiles:
 		return LosesFiles
 	case f.Group != nil && f.Group.needsExitOf(f.Pod):
 		return ProvesExit
@@ -95,13 +95,15 @@ func waitsForBackOff(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) boo
 // needsExitOf reports whether a failover may still need the pod's status as proof that a primary has stopped (R8).
 // Without that proof it would take the whole failover wait.
 func (g *Group) needsExitOf(pod *corev1.Pod) bool {
-	if !g.Lease.Exists {
-		return true // Any replica may have been the primary.
+	// Where no other replica takes over by itself, clients wait for this one. Its next pod proves the exit by locking
+	// the volume.
+	failsOverByItself := g.Policy.IsClusterTypeExternal && g.Policy.AutoFailover && len(g.Policy.Replicas) > 1
+	if !failsOverByItself && g.Lease.Operation == nil {
+		return false
 	}
 
-	// No other replica can take over from the only one, and its next pod proves the exit by locking the volume.
-	if len(g.Policy.Replicas) == 1 {
-		return false
+	if !g.Lease.Exists {
+		return true // Any replica may have been the primary.
 	}
 
 	// This also keeps the pod of a primary for which crashLoopDelaySeconds waits.

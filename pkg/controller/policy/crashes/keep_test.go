@@ -106,7 +106,7 @@ func TestWhyKeep(t *testing.T) {
 		OnHold:   {"paused or fenced": func(f *Facts) { f.OnHold = true }},
 		Outdated: {"a change waits": func(f *Facts) { f.Outdated = true }},
 		LosesFiles: {
-			"a scratch volume": func(f *Facts) { f.HasScratchVolume = true },
+			"a scratch volume": func(f *Facts) { f.HasFilesInPod = true },
 			"a stray file":     func(f *Facts) { f.Run = f.Run.Observe(ready, withStrayFile) },
 		},
 	} {
@@ -134,6 +134,10 @@ func TestWhyKeep_InAGroup(t *testing.T) {
 		NoReason: {
 			"a secondary":                 func(*Group) {},
 			"the Lease records its death": revoked(ag.ProofDeath),
+			"the holder, without automatic failover": func(g *Group) {
+				g.Lease.Holder = crashed
+				g.Policy.AutoFailover = false
+			},
 			"the only replica": func(g *Group) {
 				g.Lease.Holder = crashed
 				g.Policy.Replicas = g.Policy.Replicas[:1]
@@ -149,8 +153,12 @@ func TestWhyKeep_InAGroup(t *testing.T) {
 	} {
 		for name, change := range cases {
 			group := &Group{
-				Lease:  ag.Authority{Exists: true, Holder: ag.Run{Replica: "db-1"}},
-				Policy: ag.Policy{Replicas: []ag.ReplicaPolicy{{Name: "db-0"}, {Name: "db-1"}}},
+				Lease: ag.Authority{Exists: true, Holder: ag.Run{Replica: "db-1"}},
+				Policy: ag.Policy{
+					IsClusterTypeExternal: true,
+					AutoFailover:          true,
+					Replicas:              []ag.ReplicaPolicy{{Name: "db-0"}, {Name: "db-1"}},
+				},
 			}
 			change(group)
 
