@@ -197,7 +197,7 @@ func TestSwap(t *testing.T) {
 	}
 	setUp := func(t *testing.T) (client.Client, kubestore.Leases, ag.Authority) {
 		c := fake.NewClientBuilder().WithScheme(scheme(t)).Build()
-		s := kubestore.Leases{Reader: c, Writer: c}
+		s := kubestore.Leases{Reader: c, Writer: c, Records: &kubestore.RecordCache{}}
 
 		a, err := s.Swap(ctx, owner, ag.Authority{}, record(1), false)
 		if err != nil {

@@ -127,10 +127,16 @@ func whyRecordDoesNotFit(lease *coordinationv1.Lease, record *ag.Authority, agUI
 	return ""
 }
 
-// RecordCache keeps a [Decoder] for each availability group whose Lease is read. It is safe for concurrent use.
+// RecordCache keeps the last reading of each availability group's Lease. It is safe for concurrent use.
 type RecordCache struct {
 	mu       sync.Mutex
-	decoders map[ag.Key]*Decoder
+	readings map[ag.Key]*leaseReading
+}
+
+// leaseReading is a Lease as it was last read or written, with the decoder that has parsed its record.
+type leaseReading struct {
+	lease   *coordinationv1.Lease
+	decoder Decoder
 }
 
 // maxRecords limits the number of groups in [RecordCache]. At the limit all are dropped, which only costs one more
@@ -147,17 +153,36 @@ func (r *RecordCache) decodeLease(key ag.Key, lease *coordinationv1.Lease, agUID
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	decoder := r.decoders[key]
-	if decoder == nil {
-		if r.decoders == nil || len(r.decoders) >= maxRecords {
-			r.decoders = map[ag.Key]*Decoder{}
+	reading := r.readings[key]
+	if reading == nil {
+		if r.readings == nil || len(r.readings) >= maxRecords {
+			r.readings = map[ag.Key]*leaseReading{}
 		}
 
-		decoder = &Decoder{}
-		r.decoders[key] = decoder
+		reading = &leaseReading{}
+		r.readings[key] = reading
 	}
 
-	return decoder.Decode(lease, agUID)
+	reading.lease = lease
+
+	return reading.decoder.Decode(lease, agUID)
+}
+
+// leaseWithVersion returns a copy of the group's last Lease if that has the given resource version, and otherwise nil.
+func (r *RecordCache) leaseWithVersion(key ag.Key, version string) *coordinationv1.Lease {
+	if r == nil {
+		return nil
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	reading := r.readings[key]
+	if reading == nil || reading.lease == nil || reading.lease.ResourceVersion != version {
+		return nil
+	}
+
+	return reading.lease.DeepCopy()
 }
 
 // Encode writes the authority record into a Lease object. It preserves the fields of the record that only newer

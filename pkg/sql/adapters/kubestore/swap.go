@@ -23,7 +23,8 @@ type Leases struct {
 	// resourceVersion is a quorum read. In a controller-runtime manager, use the APIReader.
 	Reader client.Reader
 	Writer client.Writer
-	// Records caches the parsed records. With nil, every read parses the record again.
+	// Records keeps the Leases that were read last. With nil, every read parses the record again, and every swap begins
+	// with a read.
 	Records *RecordCache
 }
 
@@ -94,8 +95,13 @@ func (s Leases) Swap(
 
 	errorPrefix := fmt.Sprintf("swap Lease %s/%s", owner.Key.Namespace, v1alpha1.LeaseName(owner.Key.Name))
 
-	for range maxSwapAttempts {
-		lease, err := s.getLease(ctx, owner)
+	// A conflict with a renewal costs one more request, which a promotion cannot afford within its time limit (R5).
+	isPromotion := newRecord.Operation != nil && newRecord.Operation.Phase == ag.PhasePromoting
+
+	for attempt := range maxSwapAttempts {
+		maySkipRead := attempt == 0 && !isPromotion
+
+		lease, err := s.leaseForSwap(ctx, owner, oldRecord.Version, maySkipRead)
 		if err != nil {
 			return ag.Authority{}, err
 		}
@@ -128,7 +134,7 @@ func (s Leases) Swap(
 		}
 
 		err = s.createOrUpdate(ctx, lease)
-		if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
+		if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || (apierrors.IsNotFound(err) && maySkipRead) {
 			continue // The next read shows whether the other write was only a renewal.
 		}
 
@@ -136,7 +142,7 @@ func (s Leases) Swap(
 			return ag.Authority{}, fmt.Errorf("%s: %w", errorPrefix, err)
 		}
 
-		written, whyInvalid := Decode(lease, owner.UID)
+		written, whyInvalid := s.Records.decodeLease(owner.Key, lease, owner.UID)
 		if !written.Exists {
 			return ag.Authority{}, fmt.Errorf("%s: the answer is no record: %s", errorPrefix, whyInvalid)
 		}
@@ -145,6 +151,24 @@ func (s Leases) Swap(
 	}
 
 	return ag.Authority{}, fmt.Errorf("%s: %w: lost %d times to renewals", errorPrefix, ErrSwapLost, maxSwapAttempts)
+}
+
+// leaseForSwap returns the Lease object that a swap changes. With maySkipRead, that is the object from
+// which the caller's record was read, if that is still known. The API server refuses the write unless it
+// still has this version (R1).
+func (s Leases) leaseForSwap(
+	ctx context.Context,
+	owner LeaseOwner,
+	version string,
+	maySkipRead bool,
+) (*coordinationv1.Lease, error) {
+	if maySkipRead {
+		if lease := s.Records.leaseWithVersion(owner.Key, version); lease != nil {
+			return lease, nil
+		}
+	}
+
+	return s.getLease(ctx, owner)
 }
 
 // isRecordUnchanged reports whether a compare-and-swap that expects oldRecord may proceed. It may if the Lease has not
