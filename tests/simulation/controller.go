@@ -62,8 +62,8 @@ func (p published) Unpublish(ctx context.Context, key ag.Key, replica string) er
 // linksOf gives a process its ways to servers and managers.
 func (c *cluster) linksOf(p *proc) *links { return &links{c: c, p: p, idle: map[string]*conn{}} }
 
-// engine makes the engine of a process, wired as pkg/sql/adapters/wiring does. overdue is nil where no group rests.
-func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, string) time.Duration) *agops.Engine {
+// engine makes the engine of a process, wired as pkg/sql/adapters/wiring does. q is nil for the plugin.
+func (c *cluster) engine(link *links, identity string, q *queue) *agops.Engine {
 	p := link.p
 	cached := &kube{p: p, a: c.api, cached: true}
 	seed := mix(c.w.seed, uint64(p.station), uint64(c.w.procs)) //nolint:gosec // a seed
@@ -72,6 +72,14 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 	labels := kubestore.Kube{Client: cached}
 	if c.api.direct {
 		labels.Reader = &kube{p: p, a: c.api}
+	}
+
+	var overdue func(ag.Key, string) time.Duration
+	var promotions *agops.PromotionWatcher
+
+	if q != nil {
+		overdue = q.rest.Overdue
+		promotions = q.promotionWatcher(link)
 	}
 
 	return agops.NewEngine(agops.Options{
@@ -109,11 +117,12 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 				return nil
 			},
 		},
-		Nodes:    kubestore.Nodes{Reader: &kube{p: p, a: c.api}},
-		Clock:    calendar{skipped: &c.certificates.skipped},
-		Identity: identity,
-		Omit:     c.omit,
-		Rotator:  c.rotator(p, identity, link),
+		Nodes:      kubestore.Nodes{Reader: &kube{p: p, a: c.api}},
+		Clock:      calendar{skipped: &c.certificates.skipped},
+		Identity:   identity,
+		Omit:       c.omit,
+		Rotator:    c.rotator(p, identity, link),
+		Promotions: promotions,
 		FailoverOnly: func(context.Context) bool {
 			c.w.mu.Lock()
 			defer c.w.mu.Unlock()
@@ -224,7 +233,7 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 	defer beside.p.cancel()
 	link := k.c.linksOf(p)
 	q := newQueue(link)
-	e := wiring.NewWriteProbe(k.c.engine(link, "controller/"+identity, q.rest.Overdue),
+	e := wiring.NewWriteProbe(k.c.engine(link, "controller/"+identity, q),
 		observe.Observer{Servers: pooled{beside}}, clock.RealClock{},
 		func(_ context.Context, _ ag.Key, w ag.Writes, _ []ag.Readiness) { k.publish(p, w) })
 	q.watch(e.Engine)
@@ -406,8 +415,16 @@ func (k *kept) Close() error {
 	}
 
 	k.links.c.w.mu.Lock()
-	defer k.links.c.w.mu.Unlock()
-	k.links.idle[k.replica] = k.conn
+	hasIdle := k.links.idle[k.replica] != nil
+	if !hasIdle {
+		k.links.idle[k.replica] = k.conn
+	}
+
+	k.links.c.w.mu.Unlock()
+
+	if hasIdle {
+		return k.conn.Close()
+	}
 
 	return nil
 }

@@ -97,6 +97,28 @@ func newQueue(l *links) *queue {
 	return q
 }
 
+// promotionWatcher returns the product's watcher of promotions, or nil in a plan without watches.
+func (q *queue) promotionWatcher(l *links) *agops.PromotionWatcher {
+	if q.c.faults.plan.rest == 0 {
+		return nil
+	}
+
+	return &agops.PromotionWatcher{
+		Servers: pooled{l},
+		Clock:   clock.RealClock{}, // the bubble's
+		Go: func(poll func(context.Context)) {
+			q.w.mu.Lock()
+			defer q.w.mu.Unlock()
+			q.spawn(poll)
+		},
+		Wake: func(ag.Key) {
+			q.w.mu.Lock()
+			defer q.w.mu.Unlock()
+			q.wake(string(idle.Changed))
+		},
+	}
+}
+
 // watch starts the watches, in a plan that has them. It takes mu.
 func (q *queue) watch(e *agops.Engine) {
 	if q.c.faults.plan.rest == 0 {

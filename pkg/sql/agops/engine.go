@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 	"sync"
 	"time"
 
@@ -24,6 +23,7 @@ type Engine struct {
 	executor     Executor
 	setup        *Setup
 	rotator      *Rotator
+	promotions   *PromotionWatcher
 	nodes        Nodes
 	clock        clock.PassiveClock
 	identity     string
@@ -33,7 +33,8 @@ type Engine struct {
 	// failoverOnly is never nil.
 	failoverOnly func(context.Context) bool
 
-	failovers openFailovers
+	failovers    openFailovers
+	heldMemories heldMemories
 
 	// mu guards the maps below, whose keys are the UIDs of groups.
 	mu      sync.Mutex
@@ -51,6 +52,8 @@ type Options struct {
 	// Rotator replaces endpoint certificates. If it is nil, they are never replaced, and the certificates of encrypted
 	// databases are not copied.
 	Rotator *Rotator
+	// Promotions starts a pass as soon as a promoted server is ready. If it is nil, passes poll for that.
+	Promotions *PromotionWatcher
 	// Nodes rereads a node whose state proves that a server has stopped. If it is nil, the snapshot is trusted.
 	Nodes Nodes
 	Clock clock.PassiveClock
@@ -87,6 +90,7 @@ func NewEngine(options Options) *Engine {
 		executor:     options.Executor,
 		setup:        options.Setup,
 		rotator:      options.Rotator,
+		promotions:   options.Promotions,
 		nodes:        options.Nodes,
 		clock:        options.Clock,
 		identity:     options.Identity,
@@ -116,7 +120,7 @@ type Report struct {
 	Setup SetupReport
 	// Rotation is the state of the endpoint certificates.
 	Rotation rotation.Progress
-	// Memory is the memory after the pass, as it was saved.
+	// Memory is the memory after the pass. During a role change, some of its notes may not be saved yet.
 	Memory   ag.Memory
 	Outcomes []ag.Outcome
 	// Events are to be published in this order. What they say has already happened.
@@ -168,6 +172,8 @@ func (e *Engine) runPass(ctx context.Context, key ag.Key) (Report, error) {
 	if err != nil {
 		return Report{Key: key, Next: idleInterval}, err
 	}
+
+	loaded.Memory = e.heldMemories.restore(loaded.Policy.UID, loaded.Memory)
 
 	// A database with its own SQLServerDatabase object is managed by that object, not by the group's spec.
 	loaded.Policy = e.setup.omitDatabasesWithObjects(ctx, key, loaded.Policy)
@@ -294,8 +300,13 @@ func (e *Engine) applyDecision(ctx context.Context, report *Report, passBegan ti
 }
 
 // scheduleNextPass sets report.Next, the pause before the next pass. The pause is shortened when a wait is about to
-// end, after an action, and during a switchover or failover. The last of these that applies wins.
+// end, after an action, and during a switchover or failover. The last of these that applies wins. None applies while
+// the promotion is being watched.
 func (e *Engine) scheduleNextPass(report *Report, passBegan time.Duration) {
+	if e.promotions.follow(*report) {
+		return
+	}
+
 	if wait := report.Decision.Wait; wait != nil {
 		untilWaitEnds := max(wait.Until.Sub(report.Now), followUpInterval)
 		report.Next = min(report.Next, untilWaitEnds)
@@ -544,17 +555,20 @@ func swapRecord(
 }
 
 // saveMemory stores newMemory in the resource's status, and sets report.Memory to it. It skips the write if nothing has
-// changed. The memory always keeps the highest change count of the Lease seen so far.
+// changed, or if the change can wait for a later step of a failover. The memory always keeps the highest change count
+// of the Lease seen so far.
 func (e *Engine) saveMemory(ctx context.Context, report *Report, newMemory ag.Memory) error {
 	newMemory.HighestChangeCount = max(
 		newMemory.HighestChangeCount, report.Memory.HighestChangeCount, report.Authority.ChangeCount,
 	)
-	if reflect.DeepEqual(normalizeMemory(report.Memory), normalizeMemory(newMemory)) {
+
+	stored, isHeld := e.heldMemories.holdOrRelease(report, newMemory, e.clock.Now())
+	if isHeld || isSameMemory(stored, newMemory) {
 		report.Memory = newMemory
 		return nil
 	}
 
-	if err := e.store.Save(ctx, report.Key, report.Memory, newMemory); err != nil {
+	if err := e.store.Save(ctx, report.Key, stored, newMemory); err != nil {
 		return fmt.Errorf("save the memory of %s/%s: %w", report.Key.Namespace, report.Key.Name, err)
 	}
 
@@ -702,6 +716,8 @@ func (e *Engine) Forget(uid string) {
 	delete(e.relays, uid)
 	e.rotator.forgetGroup(uid)
 	e.failovers.closeFailover(uid)
+	e.promotions.forgetGroup(uid)
+	e.heldMemories.forgetGroup(uid)
 }
 
 // applyRebootstrapRequest handles the request "rebootstrap", which lets the setup try again by resetting its count of

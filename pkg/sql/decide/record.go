@@ -81,6 +81,7 @@ func recordPromote(memory *ag.Memory, action ag.Promote, err *ag.Error, now time
 	memory.Promotion = promotion
 
 	if err == nil {
+		memory.NoPrimarySince = time.Time{} // The target may become PRIMARY, and write without being seen.
 		return
 	}
 

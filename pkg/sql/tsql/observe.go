@@ -18,6 +18,17 @@ func ObserveRole(group string) string { return batch(observeStatements(group)[:1
 // ObserveRoleSets is the number of result sets of [ObserveRole].
 const ObserveRoleSets = 2
 
+// PromotionProgress returns one row with the role of the local replica, the number of its databases, and how many of
+// them are online. It reads no view that is slow with many databases (FG 3.6).
+func PromotionProgress(group string) string {
+	return batch("SET NOCOUNT ON", `SELECT rs.role,
+  (SELECT COUNT(*) FROM sys.databases AS d WHERE d.replica_id = rs.replica_id) AS database_count,
+  (SELECT COUNT(*) FROM sys.databases AS d WHERE d.replica_id = rs.replica_id AND d.state = 0) AS online_count
+FROM sys.availability_groups AS g
+JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.group_id = g.group_id AND rs.is_local = 1
+WHERE g.name = `+Literal(group))
+}
+
 // ObserveInHalves returns [Observe] as two batches, each with one of the two queries that open every database. Where
 // those are slow, the batches can run at the same time. Their result sets, one after the other, are those of [Observe].
 func ObserveInHalves(group string) (first, second string) {

@@ -434,6 +434,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{name: "own copies", text: tsql.OwnCopies("ag1")},
 		{name: "observe", text: tsql.Observe("ag1")},
 		{name: "observe role", text: tsql.ObserveRole("ag1")},
+		{name: "promotion progress", text: tsql.PromotionProgress("ag1")},
 		{name: "states of the group's databases", text: tsql.GroupDatabaseStates("ag1")},
 		{name: "trust", text: tsql.EndpointTrust()},
 		{name: "ping", text: tsql.Ping("t-1")},

@@ -5,12 +5,13 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/idle"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // newWatcher returns a watcher of idle groups whose change polls share the connections that the passes keep open.
-// The returned function cancels all change polls.
-func newWatcher(options Options, sessions *sessionPool, managers managerConnector) (*idle.Watcher, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(context.Background())
+// They end with ctx.
+func newWatcher(ctx context.Context, options Options, sessions *sessionPool, managers managerConnector) *idle.Watcher {
 	managers.useCachedCredentials = true
 
 	return idle.New(idle.Options{
@@ -22,5 +23,19 @@ func newWatcher(options Options, sessions *sessionPool, managers managerConnecto
 		Reader:   observe.Observer{Servers: sessions, Managers: managers, Clock: options.Clock},
 		Managers: managers,
 		Go:       func(pollLoop func(context.Context)) { go pollLoop(ctx) },
-	}), cancel
+	})
+}
+
+// newPromotionWatcher returns a watcher of promotions that uses the same sessions, or nil if nothing can be woken.
+func newPromotionWatcher(ctx context.Context, options Options, sessions *sessionPool) *agops.PromotionWatcher {
+	if options.Wake == nil {
+		return nil
+	}
+
+	return &agops.PromotionWatcher{
+		Servers: sessions,
+		Clock:   options.Clock,
+		Go:      func(poll func(context.Context)) { go poll(ctx) },
+		Wake:    func(key ag.Key) { options.Wake(key, idle.Changed) },
+	}
 }

@@ -51,7 +51,7 @@ type Options struct {
 	// port-forward does not promise.
 	KeepManagers bool
 	// IdleInterval, Wake, PollBySQL and OnPoll are passed on to [idle.Options] as Interval, Wake, BySQL and OnPoll.
-	// Without the first two, no group is idle.
+	// Without the first two, no group is idle. Without Wake, passes poll for the end of a promotion.
 	IdleInterval time.Duration
 	Wake         func(ag.Key, idle.Cause)
 	PollBySQL    bool
@@ -76,8 +76,8 @@ type System struct {
 	sessions           *sessionPool
 	managerConnections *managerapi.ConnPool
 	identity           string
-	// endChangePolls cancels the change polls of all groups.
-	endChangePolls context.CancelFunc
+	// endPolls cancels the change polls and the watches on promotions of all groups.
+	endPolls context.CancelFunc
 }
 
 // New assembles an engine with all of its parts. The caller must call [System.Close] when it is done.
@@ -103,7 +103,8 @@ func New(options Options) *System {
 		managers.keptConnections = &managerapi.ConnPool{}
 	}
 
-	watcher, endChangePolls := newWatcher(options, sessions, managers)
+	background, endPolls := context.WithCancel(context.Background())
+	watcher := newWatcher(background, options, sessions, managers)
 	observer := observe.Observer{
 		Cluster:    kubestore.Cluster{Reader: options.Client},
 		Servers:    sessions,
@@ -142,6 +143,7 @@ func New(options Options) *System {
 		},
 		Setup:        setup,
 		Rotator:      rotator,
+		Promotions:   newPromotionWatcher(background, options, sessions),
 		FailoverOnly: options.FailoverOnly,
 		Nodes:        kubestore.Nodes{Reader: options.Reader},
 		Clock:        options.Clock,
@@ -160,7 +162,7 @@ func New(options Options) *System {
 		sessions:           sessions,
 		managerConnections: managers.keptConnections,
 		identity:           options.Identity,
-		endChangePolls:     endChangePolls,
+		endPolls:           endPolls,
 	}
 }
 
@@ -169,7 +171,7 @@ func NewEngine(options Options) *agops.Engine { return New(options).Engine.Engin
 
 // Close cancels the change polls, and closes the connections that are kept open between passes.
 func (s *System) Close() {
-	s.endChangePolls()
+	s.endPolls()
 	s.sessions.closeAll()
 
 	if s.managerConnections != nil {
