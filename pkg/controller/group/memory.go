@@ -21,6 +21,10 @@ type groupState struct {
 	// switchoverWait is how long the rollout has delayed the replacement of the primary in order to shorten the outage
 	// of the switchover.
 	switchoverWait ag.MoveWait
+	// heldEvents are the engine's events that wait for the end of an outage.
+	heldEvents []ag.Event
+	// deferredStatus is what the stored status does not show yet.
+	deferredStatus deferredStatus
 }
 
 // memory holds the state of each group by UID, so that a new group inherits nothing from an earlier one of the same
@@ -57,6 +61,9 @@ func (m *memory) updateState(group types.UID, change func(*groupState)) {
 func (m *memory) forgetGroup(group types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
+	state := m.groups[group]
+	state.deferredStatus.stopWithdrawal()
 
 	delete(m.groups, group)
 }

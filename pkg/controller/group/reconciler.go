@@ -78,16 +78,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 // runPass runs one step of the failover engine, starts the upkeep of the group's Kubernetes objects in the background,
 // writes the status, and schedules the next pass. The engine's step comes first, so that a broken Service or a slow
-// write cannot delay a failover.
+// write cannot delay a failover. While clients wait for a new primary, most of the rest waits too.
 func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (ctrl.Result, error) {
 	passStart := r.Clock.Now()
 	report, stepErr := r.stepEngine(ctx, group)
 	stepEnd := r.Clock.Now()
 
-	lastUpkeep, upkeepIsFresh := r.upkeeps.startAndWait(ctx, group, report, r.runUpkeep)
+	deferral := r.Scheduler.Defer(ag.Key(client.ObjectKeyFromObject(group)), report, stepEnd)
+	r.recordEngineEvents(group, report, deferral)
+	lastUpkeep, upkeepIsFresh := r.keepObjects(ctx, group, report, deferral)
 
 	facts := r.collectFacts(ctx, group, report, stepErr, lastUpkeep, upkeepIsFresh)
-	if !upkeepIsFresh {
+	if !upkeepIsFresh && !deferral.OtherWork {
 		facts.Scope.Requeue(scope.AfterWrite)
 	}
 
@@ -98,8 +100,10 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 	// reported on an initialized group.
 	hasFindings := !facts.PhasesHaveNotRun || (report != nil && facts.Initialized())
 	if hasFindings {
-		if !r.Scheduler.DefersStatus(ag.Key(client.ObjectKeyFromObject(group)), report, stepEnd) {
-			statusWasCurrent, writeErr = r.writeStatus(ctx, facts)
+		if deferral.Status {
+			r.deferStatus(ctx, facts, deferral.StatusDueIn)
+		} else {
+			statusWasCurrent, writeErr = r.reportStatus(ctx, facts)
 		}
 
 		r.updateMetrics(facts, r.Clock.Since(passStart))
@@ -227,8 +231,7 @@ func (r *Reconciler) updateMetrics(facts status.GroupFacts, took time.Duration) 
 	})
 }
 
-// stepEngine runs one step of the engine and records its events. It returns no report for a new group
-// that has no pods yet.
+// stepEngine runs one step of the engine. It returns no report for a new group that has no pods yet.
 func (r *Reconciler) stepEngine(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -242,10 +245,6 @@ func (r *Reconciler) stepEngine(
 		return nil, fmt.Errorf("availability: %w", err)
 	}
 
-	for _, e := range report.Events {
-		r.RecordEvent(group, e.Type, e.Reason, "Reconcile", "%s", events.Shorten(e.Message))
-	}
-
 	return &report, nil
 }
 
@@ -254,10 +253,6 @@ const minRequeueDelay = 100 * time.Millisecond
 
 // writeStatus writes the status if it has changed. wasCurrent is true if the status was already up to date.
 func (r *Reconciler) writeStatus(ctx context.Context, facts status.GroupFacts) (wasCurrent bool, err error) {
-	if facts.IsOutdated() { // the Lease changed during the observation, so the facts are inconsistent
-		return false, nil
-	}
-
 	updated := facts.Group.DeepCopy()
 	fillStatus(facts, updated)
 

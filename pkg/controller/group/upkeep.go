@@ -77,8 +77,7 @@ func (u *upkeeps) startAndWait(
 	report *agops.Report,
 	run upkeepFunc,
 ) (last *upkeepResult, fresh bool) {
-	state, done := u.startUnlessRunning(ctx, group, report, run)
-	if done != nil {
+	if done := u.startUnlessRunning(ctx, group, report, run); done != nil {
 		if timeout := u.waitTimeout; timeout > 0 { // without a timeout, wait until the upkeep ends
 			// A group becomes idle only after a pass with a finished upkeep, so wait longer if it has
 			// nothing else to do.
@@ -98,11 +97,17 @@ func (u *upkeeps) startAndWait(
 		}
 	}
 
+	return u.latestResult(group)
+}
+
+// latestResult returns the result of the group's latest upkeep, or nil. fresh is true if the calling pass started it.
+func (u *upkeeps) latestResult(group *v1alpha1.SQLServerAvailabilityGroup) (last *upkeepResult, fresh bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
 	// A result with another UID belongs to an earlier group of the same name.
-	if state.lastResult == nil || state.lastResult.group.UID != group.UID {
+	state := u.groups[client.ObjectKeyFromObject(group)]
+	if state == nil || state.lastResult == nil || state.lastResult.group.UID != group.UID {
 		return nil, false
 	}
 
@@ -110,18 +115,9 @@ func (u *upkeeps) startAndWait(
 	return state.lastResult, state.lastResult.group == group
 }
 
-// startUnlessRunning starts the background work on a group's Kubernetes objects (its upkeep), unless a run is in
-// progress, the operator is stopping, or it may have lost its leadership. In any case it stores the engine's report,
-// for the run to read.
-//
-// It returns the group's state, and a channel that is closed when the new run ends. The channel is nil if no run was
-// started.
-func (u *upkeeps) startUnlessRunning(
-	ctx context.Context,
-	group *v1alpha1.SQLServerAvailabilityGroup,
-	report *agops.Report,
-	run upkeepFunc,
-) (*upkeep, <-chan struct{}) {
+// noteReport stores the engine's report for an upkeep that is running, and cancels one whose input is outdated. It
+// returns the group's state.
+func (u *upkeeps) noteReport(group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) *upkeep {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
@@ -137,13 +133,32 @@ func (u *upkeeps) startUnlessRunning(
 	state := u.groups[key]
 	state.report = report
 
-	isRunning := state.cancelRun != nil
-	if isRunning && !hasSameInput(state.group, group) {
+	if state.cancelRun != nil && !hasSameInput(state.group, group) {
 		state.cancelRun() // the spec or an annotation has changed; for example, the group may be paused now
 	}
 
+	return state
+}
+
+// startUnlessRunning starts the background work on a group's Kubernetes objects (its upkeep), unless a run is in
+// progress, the operator is stopping, or it may have lost its leadership. In any case it stores the engine's report,
+// for the run to read.
+//
+// It returns a channel that is closed when the new run ends, or nil if no run was started.
+func (u *upkeeps) startUnlessRunning(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+	run upkeepFunc,
+) <-chan struct{} {
+	state := u.noteReport(group, report)
+
+	u.mu.Lock()
+	defer u.mu.Unlock()
+
+	isRunning := state.cancelRun != nil
 	if isRunning || u.stopped || leader.IsLeadershipInDoubt(ctx) {
-		return state, nil
+		return nil
 	}
 
 	// The run outlives the pass that starts it.
@@ -177,7 +192,7 @@ func (u *upkeeps) startUnlessRunning(
 		}
 	})
 
-	return state, done
+	return done
 }
 
 // runUpkeepSafely calls run and logs its error. It returns nil if the run was canceled or has panicked: a fault in one

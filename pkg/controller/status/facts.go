@@ -32,7 +32,9 @@ type GroupFacts struct {
 	PhasesHaveNotRun bool
 	// MissingRoute is set while a primary is up but the write Service is not known to route to it.
 	MissingRoute *CutOff
-	Backups      scope.BackupReport
+	// Unreported is what earlier passes have found without writing a status.
+	Unreported UnreportedOutage
+	Backups    scope.BackupReport
 }
 
 // Initialized reports whether the availability group has been created in SQL Server.

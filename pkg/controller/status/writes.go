@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -56,12 +57,32 @@ func writesReason(writes ag.Writes) string {
 	}
 }
 
+// UnreportedOutage has the beginning and the end of an outage, as far as passes without a status have seen them.
+type UnreportedOutage struct {
+	first   ag.Writes
+	endedAt time.Time
+}
+
+// With returns the outage after one more pass, which has found these writes.
+func (o UnreportedOutage) With(writes ag.Writes, now time.Time) UnreportedOutage {
+	if writes.State == ag.WritesOK {
+		o.endedAt = cmp.Or(o.endedAt, now)
+		return o
+	}
+
+	o.endedAt = time.Time{}
+	if !o.first.Down() {
+		o.first = writes
+	}
+
+	return o
+}
+
 // fillOutages maintains status.outages, the list of times in which clients could not commit. An outage opens when
 // commits are known to fail, and closes only when they are known to work. Call it while the status still has the
 // conditions of the previous pass.
 func fillOutages(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	writes := f.Writes()
-	ongoing := status.OngoingOutage()
 	storedAvailable := FindCondition(status.Conditions, v1alpha1.ConditionAvailable)
 
 	// A lost route makes Available False at once, but writes count as down only after RouteGrace. The wait of a
@@ -69,13 +90,17 @@ func fillOutages(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus
 	wasUp := (storedAvailable.Reason != "" && storedAvailable.Status != metav1.ConditionFalse) ||
 		storedAvailable.Reason == v1alpha1.ReasonServiceLeadsElsewhere ||
 		storedAvailable.Reason == v1alpha1.ReasonJoining
-	begins := writes.Down() && wasUp && f.Initialized() && !isBeforeFirstWrite(status)
+	mayBegin := status.OngoingOutage() == nil && wasUp && f.Initialized() && !isBeforeFirstWrite(status)
 
 	switch {
-	case ongoing != nil && writes.State == ag.WritesOK && f.MissingRoute == nil:
-		ongoing.EndedAt = &metav1.Time{Time: f.Now} // ongoing points into status.Outages
-	case ongoing == nil && begins:
+	case mayBegin && f.Unreported.first.Down():
+		openOutage(status, f.Unreported.first, storedAvailable)
+	case mayBegin && writes.Down():
 		openOutage(status, writes, storedAvailable)
+	}
+
+	if ongoing := status.OngoingOutage(); ongoing != nil && writes.State == ag.WritesOK && f.MissingRoute == nil {
+		ongoing.EndedAt = &metav1.Time{Time: cmp.Or(f.Unreported.endedAt, f.Now)} // ongoing points into status.Outages
 	}
 }
 

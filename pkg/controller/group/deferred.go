@@ -1,0 +1,144 @@
+package group
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/scheduler"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
+)
+
+// withdrawalDelay is how long after the status was due a pass may still be running before "writes OK" is withdrawn
+// without it.
+const withdrawalDelay = 500 * time.Millisecond
+
+// deferredStatus is what passes have found since the status was last written.
+type deferredStatus struct {
+	outage status.UnreportedOutage
+	// withdrawal sets the condition Available to Unknown, unless it is stopped in time. It may be nil.
+	withdrawal *time.Timer
+}
+
+func (d *deferredStatus) stopWithdrawal() {
+	if d.withdrawal != nil {
+		d.withdrawal.Stop()
+		d.withdrawal = nil
+	}
+}
+
+// deferStatus notes the beginning or end of an outage that this pass does not report. If the status must report the
+// outage after dueIn, it asks for a pass then. That pass can take long, as with slow views, so a timer withdraws
+// "writes OK" if it is late.
+func (r *Reconciler) deferStatus(ctx context.Context, facts status.GroupFacts, dueIn time.Duration) {
+	key := ag.Key(client.ObjectKeyFromObject(facts.Group))
+	writes := facts.Writes()
+	withdraw := func() {
+		err := WithdrawAvailable(context.WithoutCancel(ctx), r.Live, r.Client, key, writes, r.Clock.Now())
+		if err != nil {
+			ctrl.LoggerFrom(ctx).Info("Cannot update the condition Available", "error", err.Error())
+			return
+		}
+
+		r.Scheduler.NoteStatusWritten(key, r.Clock.Now())
+	}
+
+	facts.Scope.Requeue(dueIn)
+
+	r.memory.updateState(facts.Group.UID, func(state *groupState) {
+		deferred := &state.deferredStatus
+		deferred.outage = deferred.outage.With(writes, facts.Now)
+
+		switch {
+		case writes.State == ag.WritesOK:
+			deferred.stopWithdrawal()
+		case dueIn > 0 && deferred.withdrawal == nil:
+			deferred.withdrawal = time.AfterFunc(dueIn+withdrawalDelay, withdraw)
+		}
+	})
+}
+
+// reportStatus writes the status if it has changed, with the outage that earlier passes have left unreported.
+// wasCurrent is true if the status was already up to date.
+func (r *Reconciler) reportStatus(ctx context.Context, facts status.GroupFacts) (wasCurrent bool, err error) {
+	if facts.IsOutdated() { // the Lease changed during the observation, so the facts are inconsistent
+		return false, nil
+	}
+
+	facts.Unreported = r.memory.stateOf(facts.Group.UID).deferredStatus.outage
+
+	wasCurrent, err = r.writeStatus(ctx, facts)
+	if err != nil {
+		return false, err
+	}
+
+	r.Scheduler.NoteStatusWritten(ag.Key(client.ObjectKeyFromObject(facts.Group)), r.Clock.Now())
+	r.memory.updateState(facts.Group.UID, func(state *groupState) {
+		state.deferredStatus.stopWithdrawal()
+		state.deferredStatus = deferredStatus{}
+	})
+
+	return wasCurrent, nil
+}
+
+// recordEngineEvents records the events of the engine's step, after those that earlier passes have held back. While
+// clients wait for their writes, it holds these back too. report is nil if the step has failed.
+func (r *Reconciler) recordEngineEvents(
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+	deferral scheduler.Deferral,
+) {
+	var due []ag.Event
+
+	r.memory.updateState(group.UID, func(state *groupState) {
+		if report != nil {
+			state.heldEvents = append(state.heldEvents, report.Events...)
+		}
+
+		if !deferral.OtherWork {
+			due, state.heldEvents = state.heldEvents, nil
+		}
+	})
+
+	for _, e := range due {
+		r.RecordEvent(group, e.Type, e.Reason, "Reconcile", "%s", events.Shorten(e.Message))
+	}
+}
+
+// keepObjects runs the upkeep of the group's objects as far as the deferral allows, and returns its latest result, or
+// nil. isFresh is true if that result is from this pass.
+func (r *Reconciler) keepObjects(
+	ctx context.Context,
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	report *agops.Report,
+	deferral scheduler.Deferral,
+) (last *upkeepResult, isFresh bool) {
+	switch {
+	case !deferral.OtherWork:
+		return r.upkeeps.startAndWait(ctx, group, report, r.runUpkeep)
+	case roleChangeNeedsUpkeep(report):
+		r.upkeeps.startUnlessRunning(ctx, group, report, r.runUpkeep)
+	default:
+		r.upkeeps.noteReport(group, report)
+	}
+
+	return r.upkeeps.latestResult(group)
+}
+
+// roleChangeNeedsUpkeep reports whether the upkeep cannot wait for the end of a role change. While all pods are
+// ready, the disruption budget must be told to protect the target. A missing pod must be created, because its container
+// proves that the old one has ended.
+func roleChangeNeedsUpkeep(report *agops.Report) bool {
+	replicas := report.Snapshot.Replicas
+	allPodsAreReady := !slices.ContainsFunc(replicas, func(r ag.Replica) bool { return !r.Pod.Ready })
+	lacksPod := slices.ContainsFunc(replicas, func(r ag.Replica) bool { return !r.Pod.Exists })
+
+	return (report.Authority.Operation != nil && allPodsAreReady) || lacksPod
+}
