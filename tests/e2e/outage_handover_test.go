@@ -22,6 +22,8 @@ const (
 	maxBaselineDelay = 0.3
 	// slowConnectionSeconds tells a connection that has waited for a lost packet from one that was refused.
 	slowConnectionSeconds = 0.5
+	// synRetransmitSeconds is how long TCP waits before it repeats a first packet that got no answer.
+	synRetransmitSeconds = 1.0
 )
 
 // handoverSeries has all runs of one way to move the primary.
@@ -29,6 +31,24 @@ type handoverSeries struct {
 	name    string
 	measure func(t *testing.T) *milestones
 	runs    []*milestones
+}
+
+// serviceClients are two clients of the write Service. A Service without endpoints answers only about one connection a
+// second, and lets the others hang. The plain client waits for TCP then, and the quick one gives up after 50 ms.
+type serviceClients struct{ plain, quick *writer }
+
+func (e *env) startServiceClients(t *testing.T, group, node string) serviceClients {
+	t.Helper()
+
+	clients := serviceClients{
+		plain: e.startWriter(t, group, group, node),
+		quick: e.startWriter(t, group, group+"-quick", node),
+	}
+	if _, err := clients.quick.call(t.Context(), "POST", "dial?timeout=50ms"); err != nil {
+		t.Fatal(err)
+	}
+
+	return clients
 }
 
 // TestHandovers compares a switchover and the deletion of the primary's pod with a bare FAILOVER, in turns.
@@ -39,15 +59,15 @@ func TestHandovers(t *testing.T) {
 	e := shared.withFixedRoleChange(t)
 	group := e.waitGroup(t, e.installAfresh(t, three).group, "healthy", 2*time.Minute, healthy)
 	clientNode := e.podNode(t, group.Status.ReplicaStatuses[0].Name)
-	client := e.startWriter(t, group.Name, group.Name, clientNode)
+	clients := e.startServiceClients(t, group.Name, clientNode)
 
 	baseline := &handoverSeries{name: "bare FAILOVER", measure: e.startBareGroup(t, group, clientNode).failOver}
 	all := []*handoverSeries{
 		baseline,
-		{name: "switchover", measure: func(t *testing.T) *milestones { return e.handOver(t, client, e.switchToNext) }},
+		{name: "switchover", measure: func(t *testing.T) *milestones { return e.handOver(t, clients, e.switchToNext) }},
 		{
 			name:    "pod deleted",
-			measure: func(t *testing.T) *milestones { return e.handOver(t, client, e.deletePrimary) },
+			measure: func(t *testing.T) *milestones { return e.handOver(t, clients, e.deletePrimary) },
 		},
 	}
 
@@ -59,7 +79,8 @@ func TestHandovers(t *testing.T) {
 		}
 	}
 
-	client.check(t)
+	clients.plain.check(t)
+	clients.quick.check(t)
 	t.Logf("medians, in ms from the last acknowledged row:\n%s", milestoneTable(all))
 	t.Logf("client-seen outage:\n%s", handoverTable(all, baseline))
 
@@ -67,9 +88,15 @@ func TestHandovers(t *testing.T) {
 		t.Errorf("the baseline is too slow to compare with: its client writes %.2f s after the recovery", delay)
 	}
 
-	for _, series := range all {
-		if excess := series.medianGap() - baseline.medianGap(); excess > maxSecondsAboveBaseline {
-			t.Errorf("%s: %.2f s above the baseline, want at most %g s", series.name, excess, maxSecondsAboveBaseline)
+	limits := map[string]float64{
+		quickFirstRow: maxSecondsAboveBaseline,
+		firstRow:      maxSecondsAboveBaseline + synRetransmitSeconds,
+	}
+	for _, series := range all[1:] {
+		for row, limit := range limits {
+			if excess := median(series.secondsUntil(row)) - baseline.medianGap(); excess > limit {
+				t.Errorf("%s, %s: %.2f s after the baseline's, want at most %g s", series.name, row, excess, limit)
+			}
 		}
 	}
 }
@@ -77,16 +104,18 @@ func TestHandovers(t *testing.T) {
 // handOver moves the primary of the client's group once, and returns when the group is whole again.
 func (e *env) handOver(
 	t *testing.T,
-	client *writer,
+	clients serviceClients,
 	begin func(*testing.T, *v1alpha1.SQLServerAvailabilityGroup),
 ) *milestones {
 	t.Helper()
 
+	client := clients.plain
 	before := e.waitGroup(t, client.ag, "healthy", time.Minute, healthy)
 	old := before.Status.PrimaryReplica
 	t.Logf("the primary is %s; at rest: %t", old, e.awaitRestIfWanted(t))
 
 	client.reset(t)
+	clients.quick.reset(t)
 	m := e.startMilestones(t, old)
 	m.watchGroup(t, before)
 
@@ -104,6 +133,7 @@ func (e *env) handOver(
 	}
 
 	m.finish(t, after.Status.PrimaryReplica, client)
+	m.noteQuickClient(t, clients.quick)
 
 	return m
 }
@@ -151,13 +181,18 @@ func (s *handoverSeries) runsWithSlowConnection() (count int) {
 
 func handoverTable(all []*handoverSeries, baseline *handoverSeries) string {
 	rows := []string{
-		"| Handover | Median | Least | Most | Runs | Above the baseline | Runs with a connection that hung |",
-		"| --- | --- | --- | --- | --- | --- | --- |",
+		"| Handover | Client | Median | Least | Most | Runs | Above the baseline | Runs with a connection that hung |",
+		"| --- | --- | --- | --- | --- | --- | --- | --- |",
 	}
 	for _, series := range all {
-		rows = append(rows, fmt.Sprintf("| %s | %s | %+.2f s | %d |", series.name,
+		rows = append(rows, fmt.Sprintf("| %s | plain | %s | %+.2f s | %d |", series.name,
 			spreadCells(series.secondsUntil(firstRow)), series.medianGap()-baseline.medianGap(),
 			series.runsWithSlowConnection()))
+
+		if quick := series.secondsUntil(quickFirstRow); len(quick) > 0 {
+			rows = append(rows, fmt.Sprintf("| %s | quick | %s | %+.2f s | |",
+				series.name, spreadCells(quick), median(quick)-baseline.medianGap()))
+		}
 	}
 
 	return strings.Join(rows, "\n")

@@ -30,6 +30,7 @@ const (
 	newEndpoint      = "EndpointSlice: has the target"
 	lastFailure      = "client: last failure"
 	firstRow         = "client: first row"
+	quickFirstRow    = "quick client: first row"
 )
 
 // These maps name the milestones in the servers' error logs, by a part of their line.
@@ -265,6 +266,18 @@ func (m *milestones) finish(t *testing.T, target string, w *writer) {
 		text := fmt.Sprintf("fails after %.0f ms: %s", 1000*attempt.Seconds, reason)
 		m.details = append(m.details, logLine{at: attempt.From, source: "client", text: text})
 	}
+}
+
+// noteQuickClient adds the first row of a second client, counted from that client's own last row.
+func (m *milestones) noteQuickClient(t *testing.T, w *writer) {
+	t.Helper()
+
+	r, err := w.report(t.Context())
+	if err != nil || len(r.Gaps) == 0 {
+		t.Fatalf("the quick client reports no outage: %v", err)
+	}
+
+	m.note(quickFirstRow, m.gap.From.Add(time.Duration(r.longest().Seconds*float64(time.Second))))
 }
 
 func (g gap) endOfLastAttempt() time.Time {

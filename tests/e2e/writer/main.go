@@ -1,8 +1,8 @@
 // Command writer is a client that writes unique rows all the time and remembers
 // which of them were acknowledged. It runs inside the cluster; a checker reads
 // GET /report and resets the measurement with POST /reset. POST /server?address=HOST:PORT
-// sends its later connections to another server. With -binding it is an
-// application that has nothing but the connection Secret of its login, and reads too.
+// sends its later connections to another server, and POST /dial?timeout=DURATION limits their TCP handshake. With
+// -binding it is an application that has nothing but the connection Secret of its login, and reads too.
 package main
 
 import (
@@ -11,6 +11,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -21,7 +22,7 @@ import (
 	"syscall"
 	"time"
 
-	_ "github.com/microsoft/go-mssqldb"
+	mssql "github.com/microsoft/go-mssqldb"
 )
 
 func main() {
@@ -33,7 +34,9 @@ func main() {
 
 type settings struct {
 	// server has the address for the next connection.
-	server           *atomic.Pointer[string]
+	server *atomic.Pointer[string]
+	// dialTimeout limits the TCP handshake of the next connection. With 0, the connection string decides.
+	dialTimeout      *atomic.Int64
 	database, client string
 	password         string
 	// binding is the directory of a mounted connection Secret; empty: the client is sa.
@@ -42,7 +45,7 @@ type settings struct {
 }
 
 func run() error {
-	s := settings{server: new(atomic.Pointer[string])}
+	s := settings{server: new(atomic.Pointer[string]), dialTimeout: new(atomic.Int64)}
 	var passwordFile, listen string
 	var environment bool
 	s.server.Store(flag.String("server", "", "host:port of the listener"))
@@ -85,6 +88,15 @@ func run() error {
 	mux.HandleFunc("POST /reset", func(http.ResponseWriter, *http.Request) { l.reset(time.Now()) })
 	mux.HandleFunc("POST /server", func(_ http.ResponseWriter, r *http.Request) {
 		s.server.Store(new(r.FormValue("address")))
+	})
+	mux.HandleFunc("POST /dial", func(w http.ResponseWriter, r *http.Request) {
+		timeout, err := time.ParseDuration(r.FormValue("timeout"))
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+
+		s.dialTimeout.Store(int64(timeout))
 	})
 	srv := &http.Server{Addr: listen, Handler: mux, ReadHeaderTimeout: 5 * time.Second}
 	go func() {
@@ -156,7 +168,16 @@ func (s settings) open(key string) (*sql.DB, error) {
 		return nil, err
 	}
 
-	return sql.Open("sqlserver", uri)
+	connector, err := mssql.NewConnector(uri)
+	if err != nil {
+		return nil, err
+	}
+
+	if timeout := time.Duration(s.dialTimeout.Load()); timeout > 0 {
+		connector.Dialer = &net.Dialer{Timeout: timeout}
+	}
+
+	return sql.OpenDB(connector), nil
 }
 
 // read asks for a row over a new connection each time, and counts who answers.
