@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -88,28 +89,22 @@ func (r *Reconciler) reportStatus(ctx context.Context, facts status.GroupFacts) 
 	return wasCurrent, nil
 }
 
-// recordEngineEvents records the events of the engine's step, after those that earlier passes have held back. While
-// clients wait for their writes, it holds these back too. report is nil if the step has failed.
-func (r *Reconciler) recordEngineEvents(
-	group *v1alpha1.SQLServerAvailabilityGroup,
-	report *agops.Report,
-	deferral scheduler.Deferral,
-) {
-	var due []ag.Event
+// queueEvents adds events to those that recordQueuedEvents records. The queue keeps the events of the engine and those
+// of the status in order while they wait for the end of an outage.
+func (r *Reconciler) queueEvents(group types.UID, added ...events.Event) {
+	r.memory.updateState(group, func(state *groupState) { state.queuedEvents = append(state.queuedEvents, added...) })
+}
 
-	r.memory.updateState(group.UID, func(state *groupState) {
-		if report != nil {
-			state.heldEvents = append(state.heldEvents, report.Events...)
-		}
-
-		if !deferral.OtherWork {
-			due, state.heldEvents = state.heldEvents, nil
-		}
-	})
-
-	for _, e := range due {
-		r.RecordEvent(group, e.Type, e.Reason, "Reconcile", "%s", events.Shorten(e.Message))
+// recordQueuedEvents records the group's events, unless they must wait.
+func (r *Reconciler) recordQueuedEvents(group *v1alpha1.SQLServerAvailabilityGroup, deferral scheduler.Deferral) {
+	if deferral.OtherWork {
+		return
 	}
+
+	var due []events.Event
+
+	r.memory.updateState(group.UID, func(state *groupState) { due, state.queuedEvents = state.queuedEvents, nil })
+	r.RecordEvents(group, due)
 }
 
 // keepObjects runs the upkeep of the group's objects as far as the deferral allows, and returns its latest result, or

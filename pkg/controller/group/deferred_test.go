@@ -1,6 +1,7 @@
 package group
 
 import (
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/scheduler"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // deferringWorld is a reconciler whose API server has one group with a healthy status.
@@ -116,25 +117,31 @@ func TestReportStatus_AnOutageWithoutAStatusOfItsOwnKeepsItsTimes(t *testing.T) 
 	}
 }
 
-func TestRecordEngineEvents_HeldEventsFollowOnce(t *testing.T) {
+func TestRecordQueuedEvents_EventsWaitInOrderAndAreRecordedOnce(t *testing.T) {
 	t.Parallel()
 
 	w := newDeferringWorld(t)
-	report := &agops.Report{Events: []ag.Event{{Type: ag.EventNormal, Reason: ag.EventPromoted}}}
+	w.queueEvents(w.group.UID, events.Event{Reason: ag.EventGranted})
 
-	for i, pass := range []struct {
-		report   *agops.Report
-		deferral scheduler.Deferral
-		want     int
-	}{
-		{report: report, deferral: scheduler.Deferral{OtherWork: true}, want: 0},
-		{report: report, want: 2},
-		{report: nil, want: 2},
-	} {
-		w.recordEngineEvents(w.group, pass.report, pass.deferral)
+	if _, err := w.reportStatus(t.Context(), w.factsAfter(0, ag.RoleResolving)); err != nil {
+		t.Fatal(err)
+	}
 
-		if got := len(w.recorder.Events); got != pass.want {
-			t.Errorf("after pass %d, %d events are recorded, want %d", i, got, pass.want)
-		}
+	w.recordQueuedEvents(w.group, scheduler.Deferral{OtherWork: true})
+
+	if early := len(w.recorder.Events); early > 0 {
+		t.Fatalf("%d events were recorded during the outage", early)
+	}
+
+	w.recordQueuedEvents(w.group, scheduler.Deferral{})
+	recorded := len(w.recorder.Events)
+	w.recordQueuedEvents(w.group, scheduler.Deferral{})
+
+	if recorded < 2 || len(w.recorder.Events) != recorded {
+		t.Fatalf("%d events were recorded, and %d after the next pass", recorded, len(w.recorder.Events))
+	}
+
+	if first := <-w.recorder.Events; !strings.Contains(first, ag.EventGranted) {
+		t.Errorf("the first event is %q, want the engine's", first)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/placement"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -21,8 +22,8 @@ type groupState struct {
 	// switchoverWait is how long the rollout has delayed the replacement of the primary in order to shorten the outage
 	// of the switchover.
 	switchoverWait ag.MoveWait
-	// heldEvents are the engine's events that wait for the end of an outage.
-	heldEvents []ag.Event
+	// queuedEvents are the events that are not recorded yet.
+	queuedEvents []events.Event
 	// deferredStatus is what the stored status does not show yet.
 	deferredStatus deferredStatus
 }

@@ -85,7 +85,7 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 	stepEnd := r.Clock.Now()
 
 	deferral := r.Scheduler.Defer(ag.Key(client.ObjectKeyFromObject(group)), report, stepEnd)
-	r.recordEngineEvents(group, report, deferral)
+	r.recordQueuedEvents(group, deferral)
 	lastUpkeep, upkeepIsFresh := r.keepObjects(ctx, group, report, deferral)
 
 	facts := r.collectFacts(ctx, group, report, stepErr, lastUpkeep, upkeepIsFresh)
@@ -104,6 +104,7 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 			r.deferStatus(ctx, facts, deferral.StatusDueIn)
 		} else {
 			statusWasCurrent, writeErr = r.reportStatus(ctx, facts)
+			r.recordQueuedEvents(group, deferral)
 		}
 
 		r.updateMetrics(facts, r.Clock.Since(passStart))
@@ -231,7 +232,7 @@ func (r *Reconciler) updateMetrics(facts status.GroupFacts, took time.Duration) 
 	})
 }
 
-// stepEngine runs one step of the engine. It returns no report for a new group that has no pods yet.
+// stepEngine runs one step of the engine and queues its events. It returns no report for a new group without pods.
 func (r *Reconciler) stepEngine(
 	ctx context.Context,
 	group *v1alpha1.SQLServerAvailabilityGroup,
@@ -245,13 +246,18 @@ func (r *Reconciler) stepEngine(
 		return nil, fmt.Errorf("availability: %w", err)
 	}
 
+	for _, e := range report.Events {
+		r.queueEvents(group.UID, events.Event{Kind: e.Type, Reason: e.Reason, Note: e.Message})
+	}
+
 	return &report, nil
 }
 
 // minRequeueDelay is the shortest delay after which a pass asks to be run again.
 const minRequeueDelay = 100 * time.Millisecond
 
-// writeStatus writes the status if it has changed. wasCurrent is true if the status was already up to date.
+// writeStatus writes the status if it has changed, and queues the events of that change. wasCurrent is true if the
+// status was already up to date.
 func (r *Reconciler) writeStatus(ctx context.Context, facts status.GroupFacts) (wasCurrent bool, err error) {
 	updated := facts.Group.DeepCopy()
 	fillStatus(facts, updated)
@@ -266,15 +272,17 @@ func (r *Reconciler) writeStatus(ctx context.Context, facts status.GroupFacts) (
 		facts.Group = withStatus(facts.Group, stored.Status)
 		fillStatus(facts, next.Group)
 	}
-	eventsOfChange := func(next server.View) []events.Event {
-		return slices.Concat(
+	queueEventsOfChange := func(next server.View) []events.Event {
+		r.queueEvents(facts.Group.UID, slices.Concat(
 			events.OfGroup(stored.Status, next.Group.Status, facts.Scope.Restart),
 			events.OfUpgrade(stored.Status, next.Group),
 			requests.Events(server.Of(stored), next),
-		)
+		)...)
+
+		return nil // PatchStatus would record them at once.
 	}
 
-	return false, r.PatchStatus(ctx, facts.Group, stored, update, eventsOfChange)
+	return false, r.PatchStatus(ctx, facts.Group, stored, update, queueEventsOfChange)
 }
 
 // fillStatus updates the group's status from the facts.
