@@ -61,13 +61,22 @@ func (p Pass) Writes() ag.Writes {
 	case holder.Local.Reach != ag.ReachOK:
 		return p.writesOfUnreachableHolder(holder)
 	case holder.Local.Role != ag.RolePrimary:
-		role := cmp.Or(string(holder.Local.Role), "unknown")
-		return p.outageWithoutPrimary(name + " holds the primary Lease, but its role is " + role)
+		return p.outageWithoutPrimary(p.whyHolderIsNotPrimary(holder))
 	case p.tookOffline(name):
 		return p.outageWithoutPrimary("primary " + name + " was taken offline for a role change")
 	}
 
 	return p.writesOfPrimary(holder)
+}
+
+// whyHolderIsNotPrimary explains an outage in which the holder of the Lease responds with another role. During a role
+// change, people need its cause.
+func (p Pass) whyHolderIsNotPrimary(holder *ag.Replica) string {
+	if op := p.Authority.Operation; op != nil && op.Target == holder.Name && op.Cause != "" {
+		return op.Cause + "; " + holder.Name + " is not the primary yet"
+	}
+
+	return holder.Name + " holds the primary Lease, but its role is " + cmp.Or(string(holder.Local.Role), "unknown")
 }
 
 // writesOfPrimary returns whether applications can write to a holder of the Lease that responds and is PRIMARY. It

@@ -186,7 +186,7 @@ func (o *Options) explainMissingPreviousRun(streams []stream, errs []error) {
 	fmt.Fprintf(o.Streams.ErrOut,
 		"A new pod has no previous run. If a crashed pod was replaced, %s shows the cause, "+
 			"and %s saves SQL Server's previous error log\n",
-		program.Command("events", o.Name), program.Command("report", o.Name))
+		program.Command("events", o.Name), program.Command("report", o.Name, "--errorlog"))
 }
 
 // reportReadErrors warns of the logs that could not be read. errs has one element for each log, nil for a success. It

@@ -153,8 +153,10 @@ func diagnoseContainer(pod *corev1.Pod, container corev1.ContainerStatus, imageS
 				messageOrReason(waiting))
 		}
 
+		// The container that waits has exited once more often than it was restarted.
 		return newTrouble(v1alpha1.ReasonServerDoesNotStart,
-			"the container has exited %d times, the last time with %s", container.RestartCount, DescribeExit(last))
+			"the container has exited %d times, the last time with %s: %s",
+			container.RestartCount+1, exitText(last), explainExit(last.Message))
 	}
 
 	return nil
@@ -181,9 +183,9 @@ func imageOfContainer(pod *corev1.Pod, container string) string {
 	return ""
 }
 
-// DescribeExit says how a container has ended, and quotes the cause from the end of its log.
+// DescribeExit says how a container has ended, and quotes the end of its log, which need not show the cause.
 func DescribeExit(exit *corev1.ContainerStateTerminated) string {
-	return exitText(exit) + ": " + explainExit(exit.Message)
+	return exitText(exit) + ". Last output: " + explainExit(exit.Message)
 }
 
 // exitText says how a container has ended: out of memory, by a signal, or with an exit code.
