@@ -342,7 +342,7 @@ func TestCI_ARemovalThatMustWaitMakesItsReplicaSynchronousAgain(t *testing.T) {
 			promotions: 1,
 			traced:     []string{"k 1 of [ag1-0 ag1-1 ag1-2] (rule 8)"},
 			faults: []fault{
-				{at: quiet + 2*s, what: "poweroff", who: "node:1", length: 60 * s},
+				{at: quiet, what: "poweroff", who: "node:1", length: 60 * s, aim: "rule", nth: 1},
 			},
 		},
 	} {
