@@ -415,6 +415,7 @@ func (k *kept) Close() error {
 	}
 
 	k.links.c.w.mu.Lock()
+
 	hasIdle := k.links.idle[k.replica] != nil
 	if !hasIdle {
 		k.links.idle[k.replica] = k.conn

@@ -22,7 +22,7 @@ import (
 	"syscall"
 	"time"
 
-	mssql "github.com/microsoft/go-mssqldb"
+	driver "github.com/microsoft/go-mssqldb"
 )
 
 func main() {
@@ -168,7 +168,7 @@ func (s settings) open(key string) (*sql.DB, error) {
 		return nil, err
 	}
 
-	connector, err := mssql.NewConnector(uri)
+	connector, err := driver.NewConnector(uri)
 	if err != nil {
 		return nil, err
 	}
