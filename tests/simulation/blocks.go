@@ -104,12 +104,14 @@ func (k *checker) isRequiredButBehindLog(replica *node) bool {
 	return isRequired && !primary.disk.LogReaches(database, replica.disk)
 }
 
-// isBehindPrimaryLog reports, under strict healing, whether the replica has a copy that ends before the primary's log
+// isBehindPrimaryLog reports, where every replica must follow, whether it has a copy that ends before the primary's log
 // begins, as when the primary was seeded later. Only a new copy helps, and by default a person decides on that.
 func (k *checker) isBehindPrimaryLog(replica *node) bool {
 	primary := k.c.primary()
 	isLivingSecondary := primary != nil && primary != replica && !replica.gone
-	if !k.c.faults.plan.strict || !isLivingSecondary || !k.c.has(replica) {
+	mustFollow := k.c.faults.plan.strict || k.c.faults.plan.wholeGroup
+
+	if !mustFollow || !isLivingSecondary || !k.c.has(replica) {
 		return false
 	}
 

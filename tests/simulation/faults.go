@@ -471,7 +471,9 @@ func (i *injector) freeze(d time.Duration, procs []*proc, h *host) {
 			p.freeze()
 		}
 	}, func() {
-		if h != nil {
+		// A machine that has restarted a process was running, and that process must not see its clock go back.
+		hasRun := slices.ContainsFunc(procs, func(p *proc) bool { return p.dead })
+		if h != nil && !hasRun {
 			h.stood.Add(int64(i.c.w.now() - began))
 		}
 
