@@ -133,6 +133,7 @@ const (
 
 	EventPodCreated        = "PodCreated"
 	EventPodReplaced       = "PodReplaced"
+	EventServerCrashed     = "ServerCrashed"
 	EventCertificateIssued = "CertificateIssued"
 	EventVolumeExpanding   = "VolumeExpanding"
 	EventPhaseChanged      = "PhaseChanged"

@@ -21,6 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // replicaRuns holds, by replica, what this process has seen of the latest containers of one resource.
@@ -65,7 +66,8 @@ func (r *Runner) ReplaceCrashedPods(
 	return errors.Join(errs...)
 }
 
-// observeRuns adds what this pass has seen of the resource's containers to what earlier passes have seen.
+// observeRuns adds what this pass has seen of the resource's containers to what earlier passes have seen,
+// and reports new crashes.
 func (r *Runner) observeRuns(sc *scope.Scope, servers ag.Snapshot) replicaRuns {
 	key := resourceKey{kind: sc.Server.Kind, name: client.ObjectKeyFromObject(sc.Resource)}
 	stored, _ := r.runs.Load(key)
@@ -75,6 +77,7 @@ func (r *Runner) observeRuns(sc *scope.Scope, servers ag.Snapshot) replicaRuns {
 	for _, name := range sc.Server.Replicas {
 		runs[name] = before[name]
 		if pod := sc.Pods[name]; pod != nil {
+			r.reportCrash(sc, name, before[name].NewCrash(pod))
 			runs[name] = before[name].Observe(pod, servers.Find(name))
 		}
 	}
@@ -82,6 +85,15 @@ func (r *Runner) observeRuns(sc *scope.Scope, servers ag.Snapshot) replicaRuns {
 	r.runs.Store(key, runs)
 
 	return runs
+}
+
+// reportCrash records an event for a crash, unless exit is nil. The pod's own record of it goes with the pod.
+func (r *Runner) reportCrash(sc *scope.Scope, replica string, exit *corev1.ContainerStateTerminated) {
+	if exit != nil {
+		r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventServerCrashed, "Observe",
+			"SQL Server in pod %s has exited at %s with %s",
+			replica, humanize.RFC3339(exit.FinishedAt.Time), workload.DescribeExit(exit))
+	}
 }
 
 // isFenced reports whether a person has fenced the replica. An unreadable annotation may mean that too.
@@ -125,9 +137,15 @@ func (r *Runner) replaceCrashedPod(ctx context.Context, sc *scope.Scope, pod *co
 		return fmt.Errorf("delete the crashed pod %s: %w", pod.Name, err)
 	}
 
-	r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete",
-		"deleted pod %s to start SQL Server without the kubelet's back-off: it has crashed again, with %s",
-		pod.Name, workload.DescribeExit(crashes.LastExit(pod)))
+	const note = "deleted pod %s to start SQL Server without the kubelet's back-off"
+
+	// A container also exits without a fault, as when its replica is unfenced.
+	if exit := crashes.LastExit(pod); exit.ExitCode == 0 {
+		r.RecordEvent(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete", note, pod.Name)
+	} else {
+		r.RecordEvent(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventPodReplaced, "Delete",
+			note+": it has crashed again, with %s", pod.Name, workload.DescribeExit(exit))
+	}
 
 	return nil
 }

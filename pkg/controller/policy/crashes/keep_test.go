@@ -168,3 +168,42 @@ func TestWhyKeep_InAGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestNewCrash_IsReportedOnce(t *testing.T) {
+	t.Parallel()
+
+	running := func(id string) corev1.ContainerStatus {
+		state := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+		return corev1.ContainerStatus{ContainerID: id, State: state}
+	}
+	exitOf := func(id string, code int32) corev1.ContainerState {
+		return corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ContainerID: id, ExitCode: code}}
+	}
+	after := func(exit corev1.ContainerState, next corev1.ContainerStatus) corev1.ContainerStatus {
+		next.LastTerminationState = exit
+		return next
+	}
+
+	var run Run
+
+	for i, look := range []struct {
+		container corev1.ContainerStatus
+		isNew     bool
+	}{
+		{container: after(exitOf("unseen", 1), running("a"))},
+		{container: corev1.ContainerStatus{State: exitOf("a", 137)}, isNew: true},
+		{container: after(exitOf("a", 137), running("b"))},
+		{container: after(exitOf("b", 137), running("c")), isNew: true},
+		{container: after(exitOf("b", 137), running("c"))},
+		{container: after(exitOf("c", 0), running("d"))},
+	} {
+		look.container.Name = v1alpha1.ContainerName
+		pod := &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{look.container}}}
+
+		if isNew := run.NewCrash(pod) != nil; isNew != look.isNew {
+			t.Errorf("look %d: a new crash: %t, want %t", i, isNew, look.isNew)
+		}
+
+		run = run.Observe(pod, nil)
+	}
+}

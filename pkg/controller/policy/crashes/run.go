@@ -16,6 +16,7 @@ type Run struct {
 	readySince time.Time
 	// wasRecovering and hadStrayFiles are from the last response of the container's instance manager.
 	wasRecovering, hadStrayFiles bool
+	hasEnded                     bool
 }
 
 // Observe returns the Run after one more look at a pod and its server, which may be nil. A new container begins a new
@@ -23,6 +24,7 @@ type Run struct {
 func (r Run) Observe(pod *corev1.Pod, server *ag.Replica) Run {
 	container := serverContainer(pod)
 	if container.State.Running == nil {
+		r.hasEnded = true
 		return r
 	}
 
@@ -40,6 +42,23 @@ func (r Run) Observe(pod *corev1.Pod, server *ag.Replica) Run {
 	}
 
 	return r
+}
+
+// NewCrash returns how the container of this Run has exited, if it has failed since the last look at its pod.
+// Otherwise it returns nil.
+func (r Run) NewCrash(pod *corev1.Pod) *corev1.ContainerStateTerminated {
+	if r.containerID == "" || r.hasEnded || pod.DeletionTimestamp != nil {
+		return nil
+	}
+
+	container := serverContainer(pod)
+	for _, state := range []corev1.ContainerState{container.State, container.LastTerminationState} {
+		if exit := state.Terminated; exit != nil && exit.ContainerID == r.containerID && exit.ExitCode != 0 {
+			return exit
+		}
+	}
+
+	return nil
 }
 
 // timeInService returns for how long the container that has exited was ready. A server accepts logins while it recovers

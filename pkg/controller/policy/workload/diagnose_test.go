@@ -121,7 +121,7 @@ func TestPodsThatDoNotComeUpAreExplained(t *testing.T) {
 					1, "Error"),
 			),
 			reason: v1alpha1.ReasonServerDoesNotStart,
-			words:  []string{"at least 2000 megabytes", "4 times", "exit code 1"},
+			words:  []string{"at least 2000 megabytes", "5 times", "exit code 1"},
 		},
 		"killed for memory": {
 			pod: testPod(
