@@ -230,8 +230,8 @@ func TestRun_CopiesNoLoginWhereAPersonHasMadeTheSecret(t *testing.T) {
 }
 
 func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
-	gone := httptest.NewServer(http.NotFoundHandler())
-	gone.Close()
+	// A port that was free a moment ago can belong to the registry of another test by now.
+	const closedAddress = "127.0.0.1:1"
 
 	for what, c := range map[string]struct {
 		spoil func(*fakeDeployment)
@@ -252,7 +252,7 @@ func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 			want:  `config.json is not JSON`,
 		},
 		"a wrong registry": {
-			spoil: func(b *fakeDeployment) { b.Registry = strings.TrimPrefix(gone.URL, "http://") },
+			spoil: func(b *fakeDeployment) { b.Registry = closedAddress },
 			want:  `cannot reach the registry .*connection refused\nhint: check REGISTRY`,
 		},
 		"a URL": {spoil: func(b *fakeDeployment) { b.Registry = "https://" + b.host }, want: `is a URL`},
