@@ -107,7 +107,7 @@ func TestCrashedPod_OfAnInstanceIsReplacedOnItsNode(t *testing.T) {
 	isOther := func(event string) bool { return !strings.Contains(event, v1alpha1.EventPodReplaced) }
 
 	events := slices.DeleteFunc(i.events.all(), isOther)
-	if len(events) != 1 || !strings.Contains(events[0], "exit code 134: Stack overflow") {
+	if len(events) != 1 || !strings.Contains(events[0], "exit code 134. Last output: Stack overflow") {
 		t.Errorf("want one event with the cause, got %q", events)
 	}
 }
@@ -160,7 +160,12 @@ func TestCrashedPod_OfAPrimaryIsReplacedWhenTheLeaseHasMoved(t *testing.T) {
 	a.createGroup(t, ns, "shop", goodPassword)
 
 	holder := "shop-1"
-	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return healthyReport(holder), nil }}
+	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) {
+		report := healthyReport(holder)
+		report.Policy.IsClusterTypeExternal, report.Policy.AutoFailover = true, true
+
+		return report, nil
+	}}
 	r, _ := groupReconciler(a.cli, a.cli, engine)
 	pass(t, r, ns, "shop", 1)
 

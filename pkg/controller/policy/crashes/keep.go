@@ -78,9 +78,7 @@ func WhyKeep(f Facts) Reason {
 // CrashLoopBackOff seconds later than the exit, so until then the function applies the kubelet's own rule: it restarts
 // at once only the first container of a pod, and one that has run for a long time.
 func waitsForBackOff(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) bool {
-	// The kubelet gives these reasons to an exit that it has not observed, as after a reboot.
-	exitIsInferred := exit.Reason == "ContainerStatusUnknown" || exit.Reason == "Unknown"
-	if exitIsInferred || pod.DeletionTimestamp != nil || pod.Status.Phase != corev1.PodRunning {
+	if isInferred(exit) || pod.DeletionTimestamp != nil || pod.Status.Phase != corev1.PodRunning {
 		return false
 	}
 
@@ -92,12 +90,17 @@ func waitsForBackOff(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) boo
 	return container.RestartCount > 0 && exit.FinishedAt.Sub(exit.StartedAt.Time) <= backOffResetsAfter
 }
 
+// isInferred reports whether the kubelet has not observed the exit itself, as after a reboot.
+func isInferred(exit *corev1.ContainerStateTerminated) bool {
+	return exit.Reason == "ContainerStatusUnknown" || exit.Reason == "Unknown"
+}
+
 // needsExitOf reports whether a failover may still need the pod's status as proof that a primary has stopped (R8).
 // Without that proof it would take the whole failover wait.
 func (g *Group) needsExitOf(pod *corev1.Pod) bool {
 	// Where no other replica takes over by itself, clients wait for this one. Its next pod proves the exit by locking
 	// the volume.
-	failsOverByItself := g.Policy.IsClusterTypeExternal && g.Policy.AutoFailover && len(g.Policy.Replicas) > 1
+	failsOverByItself := g.Policy.IsClusterTypeExternal && g.Policy.AutoFailover && len(g.Policy.Replicas) != 1
 	if !failsOverByItself && g.Lease.Operation == nil {
 		return false
 	}

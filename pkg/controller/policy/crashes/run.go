@@ -23,8 +23,9 @@ type Run struct {
 // Run. While no container runs, the Run of the last one stays.
 func (r Run) Observe(pod *corev1.Pod, server *ag.Replica) Run {
 	container := serverContainer(pod)
-	if container.State.Running == nil {
-		r.hasEnded = true
+
+	r.hasEnded = container.State.Running == nil
+	if r.hasEnded {
 		return r
 	}
 
@@ -53,7 +54,8 @@ func (r Run) NewCrash(pod *corev1.Pod) *corev1.ContainerStateTerminated {
 
 	container := serverContainer(pod)
 	for _, state := range []corev1.ContainerState{container.State, container.LastTerminationState} {
-		if exit := state.Terminated; exit != nil && exit.ContainerID == r.containerID && exit.ExitCode != 0 {
+		exit := state.Terminated
+		if exit != nil && exit.ContainerID == r.containerID && exit.ExitCode != 0 && !isInferred(exit) {
 			return exit
 		}
 	}
