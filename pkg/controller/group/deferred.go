@@ -39,31 +39,35 @@ func (d *deferredStatus) stopWithdrawal() {
 // outage after dueIn, it asks for a pass then. That pass can take long, as with slow views, so a timer withdraws
 // "writes OK" if it is late.
 func (r *Reconciler) deferStatus(ctx context.Context, facts status.GroupFacts, dueIn time.Duration) {
-	key := ag.Key(client.ObjectKeyFromObject(facts.Group))
 	writes := facts.Writes()
-	withdraw := func() {
-		err := WithdrawAvailable(context.WithoutCancel(ctx), r.Live, r.Client, key, writes, r.Clock.Now())
-		if err != nil {
-			ctrl.LoggerFrom(ctx).Info("Cannot update the condition Available", "error", err.Error())
-			return
-		}
-
-		r.Scheduler.NoteStatusWritten(key, r.Clock.Now())
-	}
+	withdraw := func() { r.withdrawDeferred(context.WithoutCancel(ctx), facts) }
 
 	facts.Scope.Requeue(dueIn)
 
 	r.memory.updateState(facts.Group.UID, func(state *groupState) {
 		deferred := &state.deferredStatus
 		deferred.outage = deferred.outage.With(writes, facts.Now)
+		deferred.stopWithdrawal()
 
-		switch {
-		case writes.State == ag.WritesOK:
-			deferred.stopWithdrawal()
-		case dueIn > 0 && deferred.withdrawal == nil:
+		if dueIn > 0 && writes.State != ag.WritesOK {
 			deferred.withdrawal = time.AfterFunc(dueIn+withdrawalDelay, withdraw)
 		}
 	})
+}
+
+// withdrawDeferred ends "writes OK" in the stored status, for the outage that the pass with these facts has found.
+func (r *Reconciler) withdrawDeferred(ctx context.Context, facts status.GroupFacts) {
+	key := ag.Key(client.ObjectKeyFromObject(facts.Group))
+
+	err := changeAvailableStatus(ctx, r.Live, r.Client, key, func(group *v1alpha1.SQLServerAvailabilityGroup) {
+		markUncertain(group, facts.Operation(), facts.Writes(), r.Clock.Now(), nil /* no replica is unready */)
+	})
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Info("Cannot update the condition Available", "error", err.Error())
+		return
+	}
+
+	r.Scheduler.NoteStatusWritten(key, facts.Writes(), r.Clock.Now())
 }
 
 // reportStatus writes the status if it has changed, with the outage that earlier passes have left unreported.
@@ -80,7 +84,7 @@ func (r *Reconciler) reportStatus(ctx context.Context, facts status.GroupFacts) 
 		return false, err
 	}
 
-	r.Scheduler.NoteStatusWritten(ag.Key(client.ObjectKeyFromObject(facts.Group)), r.Clock.Now())
+	r.Scheduler.NoteStatusWritten(ag.Key(client.ObjectKeyFromObject(facts.Group)), facts.Writes(), r.Clock.Now())
 	r.memory.updateState(facts.Group.UID, func(state *groupState) {
 		state.deferredStatus.stopWithdrawal()
 		state.deferredStatus = deferredStatus{}

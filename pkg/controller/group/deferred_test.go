@@ -92,6 +92,25 @@ func TestDeferStatus_WritesOKIsWithdrawnIfTheNextPassIsLate(t *testing.T) {
 	}
 }
 
+func TestWithdrawDeferred_AKnownSwitchoverIsNoFault(t *testing.T) {
+	t.Parallel()
+
+	for kind, want := range map[ag.OperationKind]v1alpha1.Phase{
+		ag.OperationHandover: v1alpha1.PhaseSwitchingOver,
+		ag.OperationFailover: v1alpha1.PhaseDegraded,
+	} {
+		w := newDeferringWorld(t)
+		facts := w.factsAfter(0, ag.RoleResolving)
+		facts.Report.Authority.Operation = &ag.Operation{Kind: kind, From: "shop-0", Target: "shop-1"}
+
+		w.withdrawDeferred(t.Context(), facts)
+
+		if got := w.storedStatus(t).Phase; got != want {
+			t.Errorf("in a %s, the phase is %s, want %s", kind, got, want)
+		}
+	}
+}
+
 func TestReportStatus_AnOutageWithoutAStatusOfItsOwnKeepsItsTimes(t *testing.T) {
 	t.Parallel()
 

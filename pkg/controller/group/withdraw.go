@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// withdrawTimeout is the deadline of WithdrawAvailable.
+// withdrawTimeout is the deadline of a withdrawal.
 const withdrawTimeout = 5 * time.Second
 
 // WithdrawAvailable changes the group's condition Available from True to Unknown. The engine calls it in the middle of
@@ -29,6 +29,32 @@ func WithdrawAvailable(
 	now time.Time,
 	unready ...ag.Readiness,
 ) error {
+	return changeAvailableStatus(ctx, live, writer, key, func(group *v1alpha1.SQLServerAvailabilityGroup) {
+		markUncertain(group, nil /* no known role change */, writes, now, unready)
+	})
+}
+
+// markUncertain changes the group's status to say that writes may be failing. op may be nil.
+func markUncertain(
+	group *v1alpha1.SQLServerAvailabilityGroup,
+	op *ag.Operation,
+	writes ag.Writes,
+	now time.Time,
+	unready []ag.Readiness,
+) {
+	status.ExpectSwitchover(group, op, writes, now)
+	status.MarkWritesUncertain(&group.Status, writes, now, unready...)
+	server.Of(group).SetProblemCondition(now)
+}
+
+// changeAvailableStatus applies a change to the stored status of a group, if that says that the group is available.
+func changeAvailableStatus(
+	ctx context.Context,
+	live client.Reader,
+	writer client.StatusClient,
+	key ag.Key,
+	change func(*v1alpha1.SQLServerAvailabilityGroup),
+) error {
 	ctx, cancel := context.WithTimeout(ctx, withdrawTimeout)
 	defer cancel()
 
@@ -42,9 +68,7 @@ func WithdrawAvailable(
 	}
 
 	updated := group.DeepCopy()
-	status.ExpectSwitchover(updated, writes, now)
-	status.MarkWritesUncertain(&updated.Status, writes, now, unready...)
-	server.Of(updated).SetProblemCondition(now)
+	change(updated)
 
 	return writer.Status().Patch(
 		ctx,

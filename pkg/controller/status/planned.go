@@ -247,8 +247,9 @@ func (p plan) describeReplica(replica *ag.Replica) string {
 
 // ExpectSwitchover marks a stored status as SwitchingOver if the primary has been asked to move. Call it before
 // MarkWritesUncertain: the pass that begins a switchover takes the primary offline before it writes the status. The end
-// of that pass corrects the status if the primary has failed instead.
-func ExpectSwitchover(group *v1alpha1.SQLServerAvailabilityGroup, writes ag.Writes, now time.Time) {
+// of that pass corrects the status if the primary has failed instead. op is the role change that is known
+// to have begun, or nil.
+func ExpectSwitchover(group *v1alpha1.SQLServerAvailabilityGroup, op *ag.Operation, writes ag.Writes, now time.Time) {
 	status := &group.Status
 
 	// An older CRD drops status.plannedWork.
@@ -257,7 +258,9 @@ func ExpectSwitchover(group *v1alpha1.SQLServerAvailabilityGroup, writes ag.Writ
 	}
 
 	hasNoFault := status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhaseProgressing
-	if !hasNoFault || writes.State == ag.WritesBlocked || !isPrimaryAskedToMove(group) {
+	isMoving := isPrimaryAskedToMove(group) || (op != nil && isPlannedMove(op))
+
+	if !hasNoFault || writes.State == ag.WritesBlocked || !isMoving {
 		return
 	}
 

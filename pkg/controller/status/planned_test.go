@@ -558,7 +558,7 @@ func TestExpectSwitchover_LeavesTheStatusAlone(t *testing.T) {
 		group.Status = groupAfter(name, nil).status
 		change(&group.Status)
 
-		ExpectSwitchover(group, ag.Writes{State: ag.WritesNoPrimary}, statustest.Now)
+		ExpectSwitchover(group, nil, ag.Writes{State: ag.WritesNoPrimary}, statustest.Now)
 
 		if group.Status.Phase != v1alpha1.PhaseHealthy {
 			t.Errorf("%s: phase %s", name, group.Status.Phase)
@@ -630,7 +630,7 @@ func TestPlannedWork_ADoubtInTheMiddleOfAPassIsDegradedUnlessThePrimaryMustMove(
 		group.Status = groupAfter("switchover", nil).status
 
 		writes := ag.Writes{State: ag.WritesNoPrimary, Why: "offline"}
-		ExpectSwitchover(group, writes, statustest.Now)
+		ExpectSwitchover(group, nil, writes, statustest.Now)
 		MarkWritesUncertain(&group.Status, writes, statustest.Now)
 
 		w := watchedGroup{status: group.Status}

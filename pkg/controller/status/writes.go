@@ -99,7 +99,8 @@ func fillOutages(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus
 		openOutage(status, writes, storedAvailable)
 	}
 
-	if ongoing := status.OngoingOutage(); ongoing != nil && writes.State == ag.WritesOK && f.MissingRoute == nil {
+	hasEnded := writes.State == ag.WritesOK || (!f.Unreported.endedAt.IsZero() && !writes.Down())
+	if ongoing := status.OngoingOutage(); ongoing != nil && hasEnded && f.MissingRoute == nil {
 		ongoing.EndedAt = &metav1.Time{Time: cmp.Or(f.Unreported.endedAt, f.Now)} // ongoing points into status.Outages
 	}
 }

@@ -73,7 +73,7 @@ func (p Pass) Writes() ag.Writes {
 // change, people need its cause.
 func (p Pass) whyHolderIsNotPrimary(holder *ag.Replica) string {
 	if op := p.Authority.Operation; op != nil && op.Target == holder.Name && op.Cause != "" {
-		return op.Cause + "; " + holder.Name + " is not the primary yet"
+		return cmp.Or(op.AbortReason, op.Cause) + "; " + holder.Name + " is not the primary yet"
 	}
 
 	return holder.Name + " holds the primary Lease, but its role is " + cmp.Or(string(holder.Local.Role), "unknown")

@@ -10,11 +10,14 @@ import (
 const (
 	// firstReportWithin is how long the status may still say "writes OK" once a pass has found an outage.
 	firstReportWithin = time.Second
-	// maxDeferral is how long other work waits for the writes to return, and how late any later status can be.
+	// reportInterval is the least time between two writes of the status while other work waits.
+	reportInterval = 2 * time.Second
+	// maxDeferral is how long other work waits for the writes to return.
 	maxDeferral = 5 * time.Second
 
-	// These two apply instead when many groups fail over at once, as after the loss of a zone.
+	// These three apply instead when many groups fail over at once, as after the loss of a zone.
 	firstReportOfManyWithin = 4 * time.Second
+	reportIntervalOfMany    = 5 * time.Second
 	maxDeferralOfMany       = 10 * time.Second
 )
 
@@ -41,9 +44,9 @@ type Deferral struct {
 
 // Defer returns what the pass with this report leaves to a later one. It must be called once for each pass.
 //
-// During the first seconds of an outage, the status is written once: when FAILOVER has been sent, because the operator
-// must then wait anyway, or after firstReportWithin. A block is reported at once. When many groups fail over, those
-// that are done wait for the others too.
+// The first status of an outage is written when FAILOVER has been sent, because the operator must then wait anyway, or
+// after firstReportWithin. A block is reported at once. When many groups fail over, those that are done wait for the
+// others too, until their own status is due.
 func (s *Scheduler) Defer(key ag.Key, report *agops.Report, now time.Time) Deferral {
 	if s == nil {
 		return Deferral{}
@@ -59,7 +62,7 @@ func (s *Scheduler) Defer(key ag.Key, report *agops.Report, now time.Time) Defer
 	}
 
 	if s.yieldsToOtherOutages(known, report, now) {
-		return Deferral{Status: true, OtherWork: true}
+		return known.deferral(report, now)
 	}
 
 	delete(s.outages, key)
@@ -67,8 +70,8 @@ func (s *Scheduler) Defer(key ag.Key, report *agops.Report, now time.Time) Defer
 	return Deferral{}
 }
 
-// NoteStatusWritten records that the stored status of a group shows its outage, if it has one.
-func (s *Scheduler) NoteStatusWritten(key ag.Key, now time.Time) {
+// NoteStatusWritten records that the stored status of a group now shows these writes.
+func (s *Scheduler) NoteStatusWritten(key ag.Key, writes ag.Writes, now time.Time) {
 	if s == nil {
 		return
 	}
@@ -76,7 +79,11 @@ func (s *Scheduler) NoteStatusWritten(key ag.Key, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if current := s.outages[key]; current != nil {
+	switch current := s.outages[key]; {
+	case current == nil:
+	case !current.endedAt.IsZero():
+		delete(s.outages, key)
+	case writes.State != ag.WritesOK:
 		current.reportedAt = now
 	}
 }
@@ -101,7 +108,8 @@ func (s *Scheduler) noteOutage(key ag.Key, now time.Time) *outage {
 // yieldsToOtherOutages reports whether a group that accepts writes again still defers its work, because it has failed
 // over with many others, of which some are not done. The caller must hold the lock.
 func (s *Scheduler) yieldsToOtherOutages(own *outage, report *agops.Report, now time.Time) bool {
-	if own == nil || !own.isOneOfMany || report == nil || report.Writes().State != ag.WritesOK {
+	isDone := report != nil && len(report.Decision.Blocks) == 0 && report.Writes().State == ag.WritesOK
+	if own == nil || !own.isOneOfMany || !isDone {
 		return false
 	}
 
@@ -111,7 +119,7 @@ func (s *Scheduler) yieldsToOtherOutages(own *outage, report *agops.Report, now 
 
 	for _, other := range s.outages {
 		if other.isRecent(now) {
-			return now.Sub(own.endedAt) < maxDeferral
+			return now.Before(own.nextReportAt(report, now))
 		}
 	}
 
@@ -120,9 +128,9 @@ func (s *Scheduler) yieldsToOtherOutages(own *outage, report *agops.Report, now 
 
 // deferral returns what a pass during this outage defers.
 func (o *outage) deferral(report *agops.Report, now time.Time) Deferral {
-	dueIn := o.nextReportAt(report).Sub(now)
+	dueIn := o.nextReportAt(report, now).Sub(now)
 
-	deferral := Deferral{Status: dueIn > 0, OtherWork: o.isRecent(now)}
+	deferral := Deferral{Status: dueIn > 0, OtherWork: o.isRecent(now) || !o.endedAt.IsZero()}
 	if deferral.Status && o.reportedAt.IsZero() {
 		deferral.StatusDueIn = dueIn
 	}
@@ -141,17 +149,19 @@ func (o *outage) isRecent(now time.Time) bool {
 }
 
 // nextReportAt returns the time from which the status of this group is written again.
-func (o *outage) nextReportAt(report *agops.Report) time.Time {
+func (o *outage) nextReportAt(report *agops.Report, now time.Time) time.Time {
 	wasReported := !o.reportedAt.IsZero()
 	operation := report.Authority.Operation
 
 	switch {
 	case o.isOneOfMany && wasReported:
-		return o.reportedAt.Add(maxDeferral)
+		return o.reportedAt.Add(reportIntervalOfMany)
 	case o.isOneOfMany:
 		return o.began.Add(firstReportOfManyWithin)
+	case !o.isRecent(now):
+		return now
 	case wasReported:
-		return o.began.Add(maxDeferral)
+		return o.reportedAt.Add(reportInterval)
 	case operation != nil && operation.Phase == ag.PhasePromoting:
 		return o.began
 	}

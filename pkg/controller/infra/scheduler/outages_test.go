@@ -61,7 +61,8 @@ func TestDefer_WorkWaitsForTheWritesButTheOutageIsReported(t *testing.T) {
 			passes: []pass{
 				{report: fencing, want: allFor(time.Second)},
 				{at: time.Second, report: fencing, want: allButStatus},
-				{at: 4 * time.Second, report: fencing, want: all},
+				{at: 2 * time.Second, report: fencing, want: all},
+				{at: 4 * time.Second, report: fencing, want: allButStatus},
 				{at: 5 * time.Second, report: fencing, want: nothing},
 				{at: 5 * time.Second, report: promoting, want: nothing},
 			},
@@ -81,9 +82,17 @@ func TestDefer_WorkWaitsForTheWritesButTheOutageIsReported(t *testing.T) {
 			others: maxActiveTurns + 1,
 			passes: []pass{
 				{report: promoting, want: allFor(4 * time.Second)},
-				{at: 2 * time.Second, report: writable, want: all},
-				{at: 6 * time.Second, report: writable, want: all},
-				{at: 7 * time.Second, report: writable, want: nothing},
+				{at: 4 * time.Second, report: promoting, want: allButStatus},
+				{at: 5 * time.Second, report: writable, want: all},
+				{at: 9 * time.Second, report: writable, want: nothing},
+			},
+		},
+		"its first status is not later for that": {
+			others: maxActiveTurns + 1,
+			passes: []pass{
+				{report: promoting, want: allFor(4 * time.Second)},
+				{at: 3 * time.Second, report: writable, want: allFor(time.Second)},
+				{at: 4 * time.Second, report: writable, want: nothing},
 			},
 		},
 		"one of few that is done does not": {
@@ -118,7 +127,7 @@ func TestDefer_WorkWaitsForTheWritesButTheOutageIsReported(t *testing.T) {
 			}
 
 			if !p.want.Status && !p.writeFails {
-				s.NoteStatusWritten(shop, began.Add(p.at))
+				s.NoteStatusWritten(shop, ag.Writes{State: ag.WritesNoPrimary}, began.Add(p.at))
 			}
 		}
 	}
