@@ -102,7 +102,7 @@ func (e *env) measureCrashes(t *testing.T, what, pod string, series int, crash f
 
 	rows := []string{"| Crash | Median | All |", "| --- | --- | --- |"}
 	for i, all := range seconds {
-		medians = append(medians, slices.Sorted(slices.Values(all))[series/2])
+		medians = append(medians, median(all))
 		rows = append(rows, fmt.Sprintf("| %d | %.1f s | %.1f |", i+1, medians[i], all))
 	}
 

@@ -22,8 +22,6 @@ const (
 	maxBaselineDelay = 0.3
 	// slowConnectionSeconds tells a connection that has waited for a lost packet from one that was refused.
 	slowConnectionSeconds = 0.5
-	// synRetransmitSeconds is how long TCP waits before it repeats a first packet that got no answer.
-	synRetransmitSeconds = 1.0
 )
 
 // handoverSeries has all runs of one way to move the primary.
@@ -88,14 +86,11 @@ func TestHandovers(t *testing.T) {
 		t.Errorf("the baseline is too slow to compare with: its client writes %.2f s after the recovery", delay)
 	}
 
-	limits := map[string]float64{
-		quickFirstRow: maxSecondsAboveBaseline,
-		firstRow:      maxSecondsAboveBaseline + synRetransmitSeconds,
-	}
 	for _, series := range all[1:] {
-		for row, limit := range limits {
-			if excess := median(series.secondsUntil(row)) - baseline.medianGap(); excess > limit {
-				t.Errorf("%s, %s: %.2f s after the baseline's, want at most %g s", series.name, row, excess, limit)
+		for _, row := range []string{firstRow, quickFirstRow} {
+			if excess := median(series.secondsUntil(row)) - baseline.medianGap(); excess > maxSecondsAboveBaseline {
+				t.Errorf("%s, %s: %.2f s after the baseline's, want at most %g s",
+					series.name, row, excess, maxSecondsAboveBaseline)
 			}
 		}
 	}
