@@ -74,9 +74,13 @@ func (j *job) followBackups(ctx context.Context) error {
 		status := poll.statusAfter(err)
 		status.PolledAt = began
 		status.Round = request.Round
+
+		// An import updates its own report when it is asked. That comes first, so that nobody sees this poll's result
+		// beside the report of an earlier one.
+		shouldRecover := status.Usable && request.ShouldRecover(status)
 		j.follower.publishStatus(status)
 
-		if status.Usable && request.ShouldRecover(status) {
+		if shouldRecover {
 			err = j.markFollowingComplete(request)
 			if err == nil {
 				return nil
