@@ -342,12 +342,16 @@ func judgeHealthy(f GroupFacts) Verdict {
 		return notCreatedVerdict(f)
 	}
 
-	if writes := f.Writes(); writes.State != ag.WritesOK {
-		return falseVerdict(writesReason(writes), writes.Why)
-	}
-
+	writes := f.Writes()
 	missing, behind := describeReplicasNotCaughtUp(f)
+
 	switch {
+	case writes.State == ag.WritesBlocked || writes.State == ag.WritesSlow:
+		// The commits may be waiting for the missing replicas, so the reader needs their names.
+		causes := append([]string{writes.Why}, missing...)
+		return falseVerdict(writesReason(writes), strings.Join(causes, "; "))
+	case writes.State != ag.WritesOK:
+		return falseVerdict(writesReason(writes), writes.Why)
 	case len(missing) > 0:
 		causes := slices.Concat(missing, behind, f.setupBlockMessages())
 		return falseVerdict(v1alpha1.ReasonReplicasMissing, strings.Join(causes, "; "))

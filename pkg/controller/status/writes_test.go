@@ -115,6 +115,22 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 	}
 }
 
+func TestBlockedCommitsNameTheSecondariesThatAreDown(t *testing.T) {
+	t.Parallel()
+
+	w := groupAfter("nothing", nil)
+	w.pass(isDown("shop-1"), hasNoPod("shop-2"), func(f *GroupFacts) {
+		f.Report.Snapshot.Replicas[0].Local.RequiredToCommit = 1
+	})
+
+	degraded := FindCondition(w.status.Conditions, v1alpha1.ConditionDegraded)
+	for _, want := range []string{"are blocked", "shop-1 is not ready", "shop-2 has no pod"} {
+		if !strings.Contains(degraded.Message, want) {
+			t.Errorf("want %q in %q", want, degraded.Message)
+		}
+	}
+}
+
 // One outage lasts from the first waiting commit until commits work again, whatever is unknown in between.
 func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 	t.Parallel()
