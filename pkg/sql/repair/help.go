@@ -122,8 +122,13 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 
 	// Give the previous step time to take effect.
 	if taken := int(recovery.Attempts); taken > 0 && taken <= len(steps) {
+		pause := steps[taken-1].pause
+		if skipsToRejoinAfterRefusal(recovery, nextIndex) {
+			pause = min(pause, refusedReseatPause) // A refused step has no effect to wait for.
+		}
+
 		waited := min(p.timeSince(recovery.LastAttemptAt), p.timeSince(recovery.Since))
-		if left := steps[taken-1].pause - waited; left > 0 {
+		if left := pause - waited; left > 0 {
 			p.addWait(left, "%s to rejoin as a secondary", replica.Name)
 			return false
 		}
@@ -147,6 +152,14 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 	p.recordAttempt(recovery, nextIndex+1)
 
 	return true
+}
+
+// skipsToRejoinAfterRefusal reports whether SQL Server has refused the last step with Msg 41104, and the milder steps
+// that are left are passed over.
+func skipsToRejoinAfterRefusal(recovery *ag.Recovery, nextIndex int32) bool {
+	skipsToRejoin := nextIndex == rejoinStepIndex && nextIndex > recovery.Attempts
+
+	return skipsToRejoin && recovery.LastMsg == ag.MsgResourcePreviousError
 }
 
 // allowDiscardOrReportWhyNot reports whether a step that can discard the replica's copies may be taken now. stepKind is

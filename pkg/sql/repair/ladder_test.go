@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -90,6 +91,26 @@ func TestAReplicaThatIsRefusedIsRejoinedSoonerWhereThePrimarysEndpointStays(t *t
 		g.Memory.Recoveries[0].LastMsg = ag.MsgResourcePreviousError
 		if got := text(Next(g)); strings.Contains(got, "rejoin mssql-1") != healthy {
 			t.Errorf("another secondary is synchronized %t: %q", healthy, got)
+		}
+	}
+}
+
+func TestTheRejoinOfARefusedReplicaDoesNotWaitForTheRefusedStep(t *testing.T) {
+	t.Parallel()
+
+	for since, wantsRejoin := range map[time.Duration]bool{time.Second: false, refusedReseatPause: true} {
+		g := group(func(sick *Replica) {
+			sick.Local.Role = ag.RoleResolving
+			sick.Synchronized = false
+		})
+		g.Replicas[2].Synchronized = true
+
+		g.Memory = ill(ag.SymptomResolving, StepsThroughFirstRound, 0)
+		g.Memory.Recoveries[0].LastMsg = ag.MsgResourcePreviousError
+		g.Memory.Recoveries[0].LastAttemptAt = now.Add(-since)
+
+		if got := text(Next(g)); strings.Contains(got, "rejoin mssql-1") != wantsRejoin {
+			t.Errorf("%s after the refusal: %q", since, got)
 		}
 	}
 }
