@@ -54,7 +54,7 @@ const (
 )
 
 // A replica of the group. Its pod and its server are named <group>-<index>, where the first replica in the list
-// has index 0.
+// has index 0. A name of more than 13 characters is shortened for that to its beginning and a hash.
 type AGReplicaSpec struct {
 	// Name for people, which the status shows. The pod's name does not depend on it.
 	// +optional
@@ -65,12 +65,23 @@ type AGReplicaSpec struct {
 	// decide which replica can be the primary.
 	// +kubebuilder:default=SynchronousCommit
 	AvailabilityMode AvailabilityMode `json:"availabilityMode,omitempty"`
-	// Automatic: the operator can promote this replica by itself. Manual: only on request.
+	// Automatic: the operator can promote this replica by itself. Manual: only on request. An AsynchronousCommit
+	// replica is always treated as Manual.
 	// +kubebuilder:default=Automatic
 	FailoverMode FailoverMode `json:"failoverMode,omitempty"`
 	// Whether clients can read from this replica while it is a secondary.
 	// +optional
 	ReadableSecondary bool `json:"readableSecondary,omitempty"`
+}
+
+// EffectiveFailoverMode returns the failover mode that applies. An asynchronous replica may lack commits, so it is
+// Manual whatever the spec says.
+func (r AGReplicaSpec) EffectiveFailoverMode() FailoverMode {
+	if r.AvailabilityMode == AsynchronousCommit || r.FailoverMode == FailoverManual {
+		return FailoverManual
+	}
+
+	return FailoverAutomatic
 }
 
 // What happens to databases that are not in the spec.
@@ -263,7 +274,6 @@ type SQLServerAvailabilityGroupSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self.filter(r, r.availabilityMode == 'ConfigurationOnly').size() <= 1",message="a group can have at most one ConfigurationOnly replica (Msg 47107)"
 	// +kubebuilder:validation:XValidation:rule="self.filter(r, r.availabilityMode == 'ConfigurationOnly').size() == 0 || self.filter(r, r.availabilityMode == 'SynchronousCommit').size() <= 2",message="a group with a ConfigurationOnly replica can have at most two SynchronousCommit replicas (Msg 47108)"
 	// +kubebuilder:validation:XValidation:rule="self.filter(r, r.availabilityMode == 'SynchronousCommit').size() <= 5",message="a group can have at most five SynchronousCommit replicas"
-	// +kubebuilder:validation:XValidation:rule="self.all(r, r.availabilityMode == 'SynchronousCommit' || r.failoverMode == 'Manual' || r.availabilityMode == 'ConfigurationOnly')",message="an AsynchronousCommit replica must have failoverMode Manual"
 	Replicas []AGReplicaSpec `json:"replicas"`
 	// Which connections the replicas with readableSecondary accept. All: every one. ReadOnlyIntent: only those with
 	// ApplicationIntent=ReadOnly. Default All.
@@ -369,13 +379,13 @@ type SQLServerAvailabilityGroupSpec struct {
 // +kubebuilder:printcolumn:name="Reason",type=string,priority=1,JSONPath=`.status.reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Problems",type=string,JSONPath=`.status.conditions[?(@.type=="ProblemFound")].message`
-// +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 13",message="the name can have at most 13 characters: servers are named <name>-0, <name>-1 and so on, and SQL Server allows 15"
+// +kubebuilder:validation:XValidation:rule="self.metadata.name.size() <= 50",message="the name can have at most 50 characters: the names of its Services and other objects are longer, and Kubernetes allows 63"
 // +kubebuilder:validation:XValidation:rule="self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",message="the name must start with a letter and contain only a-z, 0-9 and -"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.listener.name) || !has(self.spec.readOnlyListener.name) || self.spec.listener.name != self.spec.readOnlyListener.name",message="listener and readOnlyListener must have different names"
 // +kubebuilder:validation:XValidation:rule="(!has(self.spec.listener.name) || self.spec.listener.name != self.metadata.name) && (!has(self.spec.readOnlyListener.name) || self.spec.readOnlyListener.name != self.metadata.name)",message="a listener cannot have the group's own name: that is its headless Service"
 // +kubebuilder:validation:XValidation:rule="!has(self.spec.additionalServices) || self.spec.additionalServices.all(s, s.name != self.metadata.name && s.name != (has(self.spec.listener.name) ? self.spec.listener.name : self.metadata.name + '-rw') && s.name != (has(self.spec.readOnlyListener.name) ? self.spec.readOnlyListener.name : self.metadata.name + '-ro'))",message="additionalServices must have other names than the group, its listener and its readOnlyListener"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.spec.restoreFrom) || !has(oldSelf.spec.restoreFrom.follow) || !oldSelf.spec.restoreFrom.follow || has(self.spec.restoreFrom) || has(oldSelf.status) && has(oldSelf.status.restore) && (oldSelf.status.restore.phase == 'Skipped' || has(oldSelf.status.restore.standby) && has(oldSelf.status.restore.standby.opened))",message="restoreFrom cannot be removed from a standby: open it with kubectl mssql cutover first, or delete the resource"
-// +kubebuilder:validation:XValidation:rule="!has(self.spec.preferredPrimaries) || self.spec.preferredPrimaries.all(p, p.matches('-[0-8]$') && p.substring(0, p.size() - 2) == self.metadata.name && int(p.substring(p.size() - 1)) < self.spec.replicas.size())",message="preferredPrimaries may only name replicas of the group"
+// +kubebuilder:validation:XValidation:rule="!has(self.spec.preferredPrimaries) || self.spec.preferredPrimaries.all(p, p.matches('-[0-8]$') && (self.metadata.name.size() > 13 || p.substring(0, p.size() - 2) == self.metadata.name) && int(p.substring(p.size() - 1)) < self.spec.replicas.size())",message="preferredPrimaries may only name replicas of the group"
 type SQLServerAvailabilityGroup struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`

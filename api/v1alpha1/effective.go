@@ -2,6 +2,7 @@ package v1alpha1
 
 import (
 	"crypto/sha256"
+	"encoding/base32"
 	"encoding/hex"
 	"fmt"
 	"strings"
@@ -12,7 +13,30 @@ import (
 
 // ReplicaName is the name of the replica, pod and server with this ordinal.
 func (g *SQLServerAvailabilityGroup) ReplicaName(ordinal int) string {
-	return fmt.Sprintf("%s-%d", g.Name, ordinal)
+	return GroupReplicaName(g.Name, ordinal)
+}
+
+// GroupReplicaName returns the name of the replica with this ordinal in the group of that name.
+func GroupReplicaName(group string, ordinal int) string {
+	return fmt.Sprintf("%s-%d", ReplicaPrefix(group), ordinal)
+}
+
+// ReplicaPrefix returns what the names of a group's replicas begin with. That is the group's name if it leaves room
+// for "-0" in a host name, and otherwise its beginning and a hash. Volumes are found by it, so it must never change.
+func ReplicaPrefix(group string) string {
+	const (
+		maxPrefix  = MaxHostName - len("-0")
+		hashLength = 6
+	)
+
+	if len(group) <= maxPrefix {
+		return group
+	}
+
+	sum := sha256.Sum256([]byte(group))
+	hash := strings.ToLower(base32.StdEncoding.EncodeToString(sum[:]))[:hashLength]
+
+	return strings.TrimRight(group[:maxPrefix-hashLength-1], "-") + "-" + hash
 }
 
 // ReplicaNames returns the names of the group's replicas, by ordinal.
@@ -42,7 +66,7 @@ const MaxHostName = 15
 
 // HostName returns the host name of a replica's pod, which becomes @@SERVERNAME. It is the replica's name, or, if that
 // is too long for SQL Server, the start of the name and a digest. Only standalone instances can have such long names,
-// because they are refused for an availability group.
+// because those of a group's replicas are short already.
 func HostName(replica string) string {
 	if len(replica) <= MaxHostName {
 		return replica

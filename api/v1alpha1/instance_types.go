@@ -8,6 +8,10 @@ import (
 // +kubebuilder:validation:XValidation:rule="self.edition == oldSelf.edition",message="edition is immutable: to change it, delete the instance and apply it again. The data stays on its volume"
 // +kubebuilder:validation:XValidation:rule="self.port == oldSelf.port",message="port is immutable"
 // +kubebuilder:validation:XValidation:rule="!has(self.restoreFrom) || has(oldSelf.restoreFrom)",message="restoreFrom cannot be added later: it acts only when the resource is created"
+// +kubebuilder:validation:XValidation:rule="has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)",message="storageClassName is immutable for an instance: move it with a standby (kubectl mssql cutover)"
+// +kubebuilder:validation:XValidation:rule="!has(self.storage.volumes) || !has(self.storage.volumes.log) || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.log) || has(self.storage.volumes.log.storageClassName) == has(oldSelf.storage.volumes.log.storageClassName) && (!has(self.storage.volumes.log.storageClassName) || self.storage.volumes.log.storageClassName == oldSelf.storage.volumes.log.storageClassName)",message="storageClassName is immutable for an instance: move it with a standby (kubectl mssql cutover)"
+// +kubebuilder:validation:XValidation:rule="!has(self.storage.volumes) || !has(self.storage.volumes.tempdb) || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.tempdb) || has(self.storage.volumes.tempdb.storageClassName) == has(oldSelf.storage.volumes.tempdb.storageClassName) && (!has(self.storage.volumes.tempdb.storageClassName) || self.storage.volumes.tempdb.storageClassName == oldSelf.storage.volumes.tempdb.storageClassName)",message="storageClassName is immutable for an instance: move it with a standby (kubectl mssql cutover)"
+// +kubebuilder:validation:XValidation:rule="!has(self.storage.volumes) || !has(self.storage.volumes.backup) || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.backup) || has(self.storage.volumes.backup.storageClassName) == has(oldSelf.storage.volumes.backup.storageClassName) && (!has(self.storage.volumes.backup.storageClassName) || self.storage.volumes.backup.storageClassName == oldSelf.storage.volumes.backup.storageClassName)",message="storageClassName is immutable for an instance: move it with a standby (kubectl mssql cutover)"
 type SQLServerInstanceSpec struct {
 	ServerSpec `json:",inline"`
 	// Service that routes to the server. Its name is <instance>-client unless you set another one.
@@ -33,7 +37,8 @@ type SQLServerInstanceSpec struct {
 type SQLServerInstanceStatus struct {
 	// Generation of the spec to which this status belongs. It is -1 until the operator has seen the resource.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// State in one word: Pending, Starting, Restoring, Running, Failed or Paused.
+	// State in one word: Pending, Starting, Restoring, Running, Failed, Paused, Hibernating, Hibernated or
+	// Waking.
 	Phase Phase `json:"phase,omitempty"`
 	// Why the instance is in this phase, in one sentence.
 	Reason string `json:"reason,omitempty"`
@@ -47,6 +52,8 @@ type SQLServerInstanceStatus struct {
 	Drain *DrainStatus `json:"drain,omitempty"`
 	// Step of a rollout that is in progress.
 	Rollout *RolloutStatus `json:"rollout,omitempty"`
+	// The latest hibernation. Empty if there was none.
+	Hibernation *HibernationStatus `json:"hibernation,omitempty"`
 	// State of the data volume.
 	Volume *VolumeStatus `json:"volume,omitempty"`
 	// State of the volumes in spec.storage.volumes.

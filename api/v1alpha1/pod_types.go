@@ -7,6 +7,7 @@ import (
 
 // Settings that fit the pods into a cluster and its policies.
 // +kubebuilder:validation:XValidation:rule="!has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name == m.name))",message="additionalVolumeMounts can only name volumes of additionalVolumes"
+// +kubebuilder:validation:XValidation:rule="!has(self.sidecars) || self.sidecars.all(s, !has(s.volumeMounts) || s.volumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name == m.name)))",message="a sidecar can only mount volumes of additionalVolumes, and the error logs through logsMountPath"
 // +kubebuilder:validation:XValidation:rule="!has(self.dnsPolicy) || self.dnsPolicy != 'None' || has(self.dnsConfig)",message="dnsPolicy None needs dnsConfig"
 type PodSettings struct {
 	// Scheduler that places the pods. If it is not set, the cluster's default scheduler does.
@@ -66,6 +67,13 @@ type PodSettings struct {
 	// +listMapKey=mountPath
 	// +kubebuilder:validation:MaxItems=32
 	AdditionalVolumeMounts []AdditionalVolumeMount `json:"additionalVolumeMounts,omitempty"`
+	// Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files.
+	// A change restarts the servers.
+	// +optional
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=8
+	Sidecars []Sidecar `json:"sidecars,omitempty"`
 }
 
 // Metadata of a ServiceAccount.

@@ -10,7 +10,6 @@ import (
 type Edition string
 
 // Volumes of a server.
-// +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",message="storageClassName is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes) || self.accessModes == oldSelf.accessModes)",message="accessModes is immutable"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes) && has(self.volumes.log)",message="the log volume cannot be removed: it holds the transaction logs of the databases"
 // +kubebuilder:validation:XValidation:rule="!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes) && has(oldSelf.volumes.log)",message="the log volume cannot be added later: the operator does not move transaction logs. Create a new resource with restoreFrom"
@@ -26,7 +25,8 @@ type StorageSpec struct {
 	// Volumes of their own for transaction logs, tempdb and backups. What has none is on the data volume.
 	// +optional
 	Volumes *VolumesSpec `json:"volumes,omitempty"`
-	// StorageClass of the data volume. If it is not set, the cluster's default is used. Immutable.
+	// StorageClass of the data volume. If it is not set, the cluster's default is used. For an instance it is
+	// immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.
 	// +optional
 	StorageClassName *string `json:"storageClassName,omitempty"`
 	// Access mode of the data volume: ReadWriteOnce or ReadWriteOncePod. Immutable.
@@ -100,6 +100,9 @@ type ServerSpec struct {
 	// them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".
 	// +kubebuilder:validation:Enum=Y
 	AcceptEula string `json:"acceptEula"`
+	// Whether the API server refuses to delete this resource. It can still be deleted with its namespace or its CRD.
+	// +optional
+	DeletionProtection bool `json:"deletionProtection,omitempty"`
 	// Secret and key with the password of the login sa. If it is not set, the operator creates the Secret
 	// <name>-sa with a random password.
 	// +optional

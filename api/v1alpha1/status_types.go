@@ -92,6 +92,8 @@ type VolumeStatus struct {
 	Requested string `json:"requested,omitempty"`
 	// Size that the volume has.
 	Capacity string `json:"capacity,omitempty"`
+	// StorageClass of the PVC. Set only if the spec names another one.
+	OutdatedClass string `json:"outdatedClass,omitempty"`
 	// Used part of the file system at the last measurement, in steps of 5 percent. Absent if it is unknown.
 	UsedPercent *int32 `json:"usedPercent,omitempty"`
 	// When the volume is full at the current rate. Set only while it is almost full and fills steadily.
@@ -407,7 +409,7 @@ type SQLServerAvailabilityGroupStatus struct {
 	// Generation of the spec to which this status belongs. It is -1 until the operator has seen the resource.
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 	// State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Progressing, Degraded, SwitchingOver,
-	// FailingOver, Blocked, Failed or Paused.
+	// FailingOver, Blocked, Failed, Paused, Hibernating, Hibernated or Waking.
 	Phase Phase `json:"phase,omitempty"`
 	// Why the group is in this phase, in one sentence.
 	Reason string `json:"reason,omitempty"`
@@ -451,6 +453,8 @@ type SQLServerAvailabilityGroupStatus struct {
 	Drain *DrainStatus `json:"drain,omitempty"`
 	// Step of a rollout that is in progress.
 	Rollout *RolloutStatus `json:"rollout,omitempty"`
+	// The latest hibernation. Empty if there was none.
+	Hibernation *HibernationStatus `json:"hibernation,omitempty"`
 	// Planned work that keeps the group from being healthy.
 	PlannedWork *PlannedWorkStatus `json:"plannedWork,omitempty"`
 	// Which databases of the group are new.

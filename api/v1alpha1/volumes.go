@@ -22,13 +22,13 @@ type VolumesSpec struct {
 }
 
 // A volume of each server. It has the access mode and the reclaim policy of the data volume.
-// +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",message="storageClassName is immutable"
 // +kubebuilder:validation:XValidation:rule="!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0",message="maxSize must be at least size"
 type VolumeSpec struct {
 	// Size of the volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.
 	// +kubebuilder:validation:XValidation:rule="quantity(string(self)).compareTo(quantity('1Gi')) >= 0",message="size must be at least 1Gi"
 	Size resource.Quantity `json:"size"`
-	// StorageClass of the volume. If it is not set, that of the data volume is used. Immutable.
+	// StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
+	// immutable. For a group, a change applies to new PVCs.
 	// +optional
 	// +kubebuilder:validation:MaxLength=253
 	StorageClassName *string `json:"storageClassName,omitempty"`

@@ -104,6 +104,7 @@ type Status struct {
 	Rollout            *v1alpha1.RolloutStatus
 	Integrity          *v1alpha1.IntegrityStatus
 	Encryption         *v1alpha1.EncryptionStatus
+	Hibernation        *v1alpha1.HibernationStatus
 }
 
 // Status returns the status for reading.
@@ -127,6 +128,7 @@ func (v View) Status() Status {
 			Rollout:            s.Rollout,
 			Integrity:          s.Integrity,
 			Encryption:         s.Encryption,
+			Hibernation:        s.Hibernation,
 		}
 	}
 
@@ -148,6 +150,7 @@ func (v View) Status() Status {
 		Rollout:            s.Rollout,
 		Integrity:          s.Integrity,
 		Encryption:         s.Encryption,
+		Hibernation:        s.Hibernation,
 	}
 }
 
@@ -161,6 +164,7 @@ type StatusFields struct {
 	Conditions       *[]metav1.Condition
 	Encryption       **v1alpha1.EncryptionStatus
 	ActiveDirectory  **v1alpha1.ActiveDirectoryStatus
+	Hibernation      **v1alpha1.HibernationStatus
 }
 
 // StatusFields returns the status for writing.
@@ -177,6 +181,7 @@ func (v View) StatusFields() StatusFields {
 			Conditions:       &s.Conditions,
 			Encryption:       &s.Encryption,
 			ActiveDirectory:  &s.ActiveDirectory,
+			Hibernation:      &s.Hibernation,
 		}
 	}
 
@@ -191,5 +196,6 @@ func (v View) StatusFields() StatusFields {
 		Conditions:       &s.Conditions,
 		Encryption:       &s.Encryption,
 		ActiveDirectory:  &s.ActiveDirectory,
+		Hibernation:      &s.Hibernation,
 	}
 }

@@ -26,10 +26,12 @@ type Scope struct {
 	Server desired.Server
 	// Resource is the availability group or the instance.
 	Resource server.Object
-	// Paused is true if the resource is paused: the pass reads its objects but does not change them.
+	// Paused is true if the resource is paused or hibernates: the pass reads its objects but does not change them.
 	Paused bool
-	// PauseRequested is true if a pause is requested, even while the pause still waits for a replica to come back.
+	// PauseRequested is true if Paused is, and while a pause still waits for a replica to come back.
 	PauseRequested bool
+	// Hibernating is true while a hibernation stops the servers or keeps them stopped.
+	Hibernating bool
 
 	// Each of these parts says who fills it.
 
@@ -65,11 +67,14 @@ type Scope struct {
 
 // New returns an empty Scope for one pass over the resource.
 func New(s desired.Server, obj server.Object) *Scope {
+	hibernating := server.Of(obj).Status().Hibernation.HoldsServers()
+
 	return &Scope{
 		Server:         s,
 		Resource:       obj,
-		Paused:         running.Paused(server.Of(obj)),
-		PauseRequested: obj.GetAnnotations()[v1alpha1.AnnotationPaused] == "true",
+		Paused:         hibernating || running.Paused(server.Of(obj)),
+		PauseRequested: hibernating || obj.GetAnnotations()[v1alpha1.AnnotationPaused] == "true",
+		Hibernating:    hibernating,
 		SecretFindings: SecretFindings{
 			Certificates:        map[string]string{},
 			certificateIssuedAt: map[string]time.Time{},

@@ -1740,6 +1740,10 @@ spec:
                     treats them as the same name'
                   rule: self.map(d, d.name.lowerAscii()).all(n, self.exists_one(d,
                     d.name.lowerAscii() == n))
+              deletionProtection:
+                description: Whether the API server refuses to delete this resource.
+                  It can still be deleted with its namespace or its CRD.
+                type: boolean
               dnsConfig:
                 description: Name servers, search domains and resolver options of
                   the pods, in addition to those of dnsPolicy.
@@ -2421,7 +2425,7 @@ spec:
                 items:
                   description: |-
                     A replica of the group. Its pod and its server are named <group>-<index>, where the first replica in the list
-                    has index 0.
+                    has index 0. A name of more than 13 characters is shortened for that to its beginning and a hash.
                   properties:
                     availabilityMode:
                       default: SynchronousCommit
@@ -2436,8 +2440,9 @@ spec:
                       type: string
                     failoverMode:
                       default: Automatic
-                      description: 'Automatic: the operator can promote this replica
-                        by itself. Manual: only on request.'
+                      description: |-
+                        Automatic: the operator can promote this replica by itself. Manual: only on request. An AsynchronousCommit
+                        replica is always treated as Manual.
                       enum:
                       - Automatic
                       - Manual
@@ -2472,9 +2477,6 @@ spec:
                 - message: a group can have at most five SynchronousCommit replicas
                   rule: self.filter(r, r.availabilityMode == 'SynchronousCommit').size()
                     <= 5
-                - message: an AsynchronousCommit replica must have failoverMode Manual
-                  rule: self.all(r, r.availabilityMode == 'SynchronousCommit' || r.failoverMode
-                    == 'Manual' || r.availabilityMode == 'ConfigurationOnly')
               requiredSynchronizedSecondariesToCommit:
                 description: |-
                   Number of secondaries that must have a commit before it is acknowledged. Commits wait until enough are back,
@@ -2952,6 +2954,228 @@ spec:
                     maxProperties: 32
                     type: object
                 type: object
+              sidecars:
+                description: |-
+                  Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files.
+                  A change restarts the servers.
+                items:
+                  description: A container that runs beside SQL Server, such as a
+                    log shipper or a monitoring agent.
+                  properties:
+                    args:
+                      description: Arguments of the program.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    command:
+                      description: Program to run. If it is not set, the image's entry
+                        point runs.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    env:
+                      description: Environment variables. They cannot use the operator's
+                        own Secrets, or that with the password of sa.
+                      items:
+                        description: EnvVar represents an environment variable present
+                          in a Container.
+                        properties:
+                          name:
+                            description: Name of the environment variable.
+                            type: string
+                          value:
+                            description: Variable references $(VAR_NAME) are expanded
+                              using the previously defined environment variables in
+                              the container and any service environment variables.
+                            type: string
+                          valueFrom:
+                            description: Source for the environment variable's value.
+                            properties:
+                              configMapKeyRef:
+                                properties:
+                                  key:
+                                    type: string
+                                  name:
+                                    default: ""
+                                    type: string
+                                  optional:
+                                    type: boolean
+                                required:
+                                - key
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              fieldRef:
+                                properties:
+                                  apiVersion:
+                                    type: string
+                                  fieldPath:
+                                    type: string
+                                required:
+                                - fieldPath
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              fileKeyRef:
+                                properties:
+                                  key:
+                                    type: string
+                                  optional:
+                                    default: false
+                                    type: boolean
+                                  path:
+                                    type: string
+                                  volumeName:
+                                    type: string
+                                required:
+                                - key
+                                - path
+                                - volumeName
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              resourceFieldRef:
+                                properties:
+                                  containerName:
+                                    type: string
+                                  divisor:
+                                    anyOf:
+                                    - type: integer
+                                    - type: string
+                                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                    x-kubernetes-int-or-string: true
+                                  resource:
+                                    type: string
+                                required:
+                                - resource
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              secretKeyRef:
+                                properties:
+                                  key:
+                                    type: string
+                                  name:
+                                    default: ""
+                                    type: string
+                                  optional:
+                                    type: boolean
+                                required:
+                                - key
+                                type: object
+                                x-kubernetes-map-type: atomic
+                            type: object
+                        required:
+                        - name
+                        type: object
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    image:
+                      description: Image of the container. It must be able to run
+                        as the pod's user, without privileges.
+                      minLength: 1
+                      type: string
+                    logsMountPath:
+                      description: |-
+                        Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not
+                        set, the container does not see that folder.
+                      maxLength: 255
+                      type: string
+                      x-kubernetes-validations:
+                      - message: logsMountPath must be an absolute path without a
+                          colon, . or .., and without a double or final slash
+                        rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
+                    name:
+                      description: Name of the container.
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    resources:
+                      description: CPU and memory of the container.
+                      properties:
+                        claims:
+                          description: Claims lists the names of resources, defined
+                            in spec.resourceClaims, that are used by this container.
+                          items:
+                            properties:
+                              name:
+                                type: string
+                              request:
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - name
+                          x-kubernetes-list-type: map
+                        limits:
+                          additionalProperties:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                            x-kubernetes-int-or-string: true
+                          description: Limits describes the maximum amount of compute
+                            resources allowed.
+                          type: object
+                        requests:
+                          additionalProperties:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                            x-kubernetes-int-or-string: true
+                          description: Requests describes the minimum amount of compute
+                            resources required.
+                          type: object
+                      type: object
+                    volumeMounts:
+                      description: Where the container mounts volumes of additionalVolumes.
+                      items:
+                        description: A mount in a sidecar.
+                        properties:
+                          mountPath:
+                            description: Absolute path in the container.
+                            maxLength: 255
+                            type: string
+                            x-kubernetes-validations:
+                            - message: mountPath must be an absolute path without
+                                a colon, . or .., and without a double or final slash
+                              rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
+                          name:
+                            description: Name of a volume in additionalVolumes.
+                            maxLength: 63
+                            type: string
+                          readOnly:
+                            description: Whether the mount is read-only.
+                            type: boolean
+                          subPath:
+                            description: File or directory of the volume to mount
+                              instead of all of it.
+                            maxLength: 255
+                            type: string
+                        required:
+                        - mountPath
+                        - name
+                        type: object
+                      maxItems: 16
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - mountPath
+                      x-kubernetes-list-type: map
+                  required:
+                  - image
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: 'the operator has a container of this name: choose another
+                      name'
+                    rule: '!(self.name in [''mssql'',''controller''])'
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               sources:
                 description: |-
                   Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read.
@@ -3143,8 +3367,9 @@ spec:
                     - Delete
                     type: string
                   storageClassName:
-                    description: StorageClass of the data volume. If it is not set,
-                      the cluster's default is used. Immutable.
+                    description: |-
+                      StorageClass of the data volume. If it is not set, the cluster's default is used. For an instance it is
+                      immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.
                     type: string
                   volumes:
                     description: Volumes of their own for transaction logs, tempdb
@@ -3177,18 +3402,15 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: StorageClass of the volume. If it is not
-                              set, that of the data volume is used. Immutable.
+                            description: |-
+                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
+                              immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
                         - size
                         type: object
                         x-kubernetes-validations:
-                        - message: storageClassName is immutable
-                          rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                            && (!has(self.storageClassName) || self.storageClassName
-                            == oldSelf.storageClassName)
                         - message: maxSize must be at least size
                           rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
                             >= 0'
@@ -3218,18 +3440,15 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: StorageClass of the volume. If it is not
-                              set, that of the data volume is used. Immutable.
+                            description: |-
+                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
+                              immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
                         - size
                         type: object
                         x-kubernetes-validations:
-                        - message: storageClassName is immutable
-                          rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                            && (!has(self.storageClassName) || self.storageClassName
-                            == oldSelf.storageClassName)
                         - message: maxSize must be at least size
                           rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
                             >= 0'
@@ -3259,27 +3478,21 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: StorageClass of the volume. If it is not
-                              set, that of the data volume is used. Immutable.
+                            description: |-
+                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
+                              immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
                         - size
                         type: object
                         x-kubernetes-validations:
-                        - message: storageClassName is immutable
-                          rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                            && (!has(self.storageClassName) || self.storageClassName
-                            == oldSelf.storageClassName)
                         - message: maxSize must be at least size
                           rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
                             >= 0'
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: storageClassName is immutable
-                  rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                    && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
                 - message: accessModes is immutable
                   rule: has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes)
                     || self.accessModes == oldSelf.accessModes)
@@ -3521,6 +3734,11 @@ spec:
               rule: '!has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m,
                 has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name
                 == m.name))'
+            - message: a sidecar can only mount volumes of additionalVolumes, and
+                the error logs through logsMountPath
+              rule: '!has(self.sidecars) || self.sidecars.all(s, !has(s.volumeMounts)
+                || s.volumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v,
+                v.name == m.name)))'
             - message: dnsPolicy None needs dnsConfig
               rule: '!has(self.dnsPolicy) || self.dnsPolicy != ''None'' || has(self.dnsConfig)'
           status:
@@ -3935,6 +4153,51 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
+                type: object
+              hibernation:
+                description: The latest hibernation. Empty if there was none.
+                properties:
+                  backedUpAt:
+                    description: When the last log backups were requested, if they
+                      have succeeded. Later commits can be on the volumes only.
+                    format: date-time
+                    type: string
+                  backupSkipped:
+                    description: Why no last log backups were taken.
+                    type: string
+                  by:
+                    description: 'Who has asked for the hibernation: the user that
+                      the plugin has noted, or the program that has set the annotation.'
+                    type: string
+                  message:
+                    description: What the step is doing or waiting for.
+                    type: string
+                  primary:
+                    description: Replica that was the primary, and is stopped first.
+                    type: string
+                  reason:
+                    description: Why, in that person's words.
+                    type: string
+                  retries:
+                    description: How often the servers were started again because
+                      the operator had not seen one of them stop.
+                    format: int32
+                    type: integer
+                  since:
+                    description: When this step began.
+                    format: date-time
+                    type: string
+                  step:
+                    description: Waiting, BackingUp, Stopping, Confirming, Asleep,
+                      Waking or Awake.
+                    type: string
+                  wokenAt:
+                    description: When the servers were last woken.
+                    format: date-time
+                    type: string
+                required:
+                - since
+                - step
                 type: object
               history:
                 description: Last ten changes of the primary, newest first.
@@ -4570,7 +4833,7 @@ spec:
               phase:
                 description: |-
                   State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Progressing, Degraded, SwitchingOver,
-                  FailingOver, Blocked, Failed or Paused.
+                  FailingOver, Blocked, Failed, Paused, Hibernating, Hibernated or Waking.
                 type: string
               plannedWork:
                 description: Planned work that keeps the group from being healthy.
@@ -4786,6 +5049,10 @@ spec:
                           description: Why the volume does not grow, or what it is
                             waiting for.
                           type: string
+                        outdatedClass:
+                          description: StorageClass of the PVC. Set only if the spec
+                            names another one.
+                          type: string
                         requested:
                           description: Size that the PVC requests, for example 20Gi.
                           type: string
@@ -4814,6 +5081,10 @@ spec:
                             type: string
                           name:
                             description: 'What the volume holds: log, tempdb or backup.'
+                            type: string
+                          outdatedClass:
+                            description: StorageClass of the PVC. Set only if the
+                              spec names another one.
                             type: string
                           requested:
                             description: Size that the PVC requests, for example 20Gi.
@@ -5338,9 +5609,9 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'the name can have at most 13 characters: servers are named <name>-0,
-            <name>-1 and so on, and SQL Server allows 15'
-          rule: self.metadata.name.size() <= 13
+        - message: 'the name can have at most 50 characters: the names of its Services
+            and other objects are longer, and Kubernetes allows 63'
+          rule: self.metadata.name.size() <= 50
         - message: the name must start with a letter and contain only a-z, 0-9 and
             -
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
@@ -5367,8 +5638,9 @@ spec:
             || has(oldSelf.status.restore.standby) && has(oldSelf.status.restore.standby.opened))'
         - message: preferredPrimaries may only name replicas of the group
           rule: '!has(self.spec.preferredPrimaries) || self.spec.preferredPrimaries.all(p,
-            p.matches(''-[0-8]$'') && p.substring(0, p.size() - 2) == self.metadata.name
-            && int(p.substring(p.size() - 1)) < self.spec.replicas.size())'
+            p.matches(''-[0-8]$'') && (self.metadata.name.size() > 13 || p.substring(0,
+            p.size() - 2) == self.metadata.name) && int(p.substring(p.size() - 1))
+            < self.spec.replicas.size())'
     served: true
     storage: true
     subresources:

@@ -1453,6 +1453,10 @@ spec:
                 - message: 'backup.encryption needs backup.store: the operator encrypts
                     only its own backups'
                   rule: '!has(self.encryption) || !self.encryption || has(self.store)'
+              deletionProtection:
+                description: Whether the API server refuses to delete this resource.
+                  It can still be deleted with its namespace or its CRD.
+                type: boolean
               dnsConfig:
                 description: Name servers, search domains and resolver options of
                   the pods, in addition to those of dnsPolicy.
@@ -2406,6 +2410,228 @@ spec:
                     maxProperties: 32
                     type: object
                 type: object
+              sidecars:
+                description: |-
+                  Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files.
+                  A change restarts the servers.
+                items:
+                  description: A container that runs beside SQL Server, such as a
+                    log shipper or a monitoring agent.
+                  properties:
+                    args:
+                      description: Arguments of the program.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    command:
+                      description: Program to run. If it is not set, the image's entry
+                        point runs.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    env:
+                      description: Environment variables. They cannot use the operator's
+                        own Secrets, or that with the password of sa.
+                      items:
+                        description: EnvVar represents an environment variable present
+                          in a Container.
+                        properties:
+                          name:
+                            description: Name of the environment variable.
+                            type: string
+                          value:
+                            description: Variable references $(VAR_NAME) are expanded
+                              using the previously defined environment variables in
+                              the container and any service environment variables.
+                            type: string
+                          valueFrom:
+                            description: Source for the environment variable's value.
+                            properties:
+                              configMapKeyRef:
+                                properties:
+                                  key:
+                                    type: string
+                                  name:
+                                    default: ""
+                                    type: string
+                                  optional:
+                                    type: boolean
+                                required:
+                                - key
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              fieldRef:
+                                properties:
+                                  apiVersion:
+                                    type: string
+                                  fieldPath:
+                                    type: string
+                                required:
+                                - fieldPath
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              fileKeyRef:
+                                properties:
+                                  key:
+                                    type: string
+                                  optional:
+                                    default: false
+                                    type: boolean
+                                  path:
+                                    type: string
+                                  volumeName:
+                                    type: string
+                                required:
+                                - key
+                                - path
+                                - volumeName
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              resourceFieldRef:
+                                properties:
+                                  containerName:
+                                    type: string
+                                  divisor:
+                                    anyOf:
+                                    - type: integer
+                                    - type: string
+                                    pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                                    x-kubernetes-int-or-string: true
+                                  resource:
+                                    type: string
+                                required:
+                                - resource
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              secretKeyRef:
+                                properties:
+                                  key:
+                                    type: string
+                                  name:
+                                    default: ""
+                                    type: string
+                                  optional:
+                                    type: boolean
+                                required:
+                                - key
+                                type: object
+                                x-kubernetes-map-type: atomic
+                            type: object
+                        required:
+                        - name
+                        type: object
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    image:
+                      description: Image of the container. It must be able to run
+                        as the pod's user, without privileges.
+                      minLength: 1
+                      type: string
+                    logsMountPath:
+                      description: |-
+                        Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not
+                        set, the container does not see that folder.
+                      maxLength: 255
+                      type: string
+                      x-kubernetes-validations:
+                      - message: logsMountPath must be an absolute path without a
+                          colon, . or .., and without a double or final slash
+                        rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
+                    name:
+                      description: Name of the container.
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    resources:
+                      description: CPU and memory of the container.
+                      properties:
+                        claims:
+                          description: Claims lists the names of resources, defined
+                            in spec.resourceClaims, that are used by this container.
+                          items:
+                            properties:
+                              name:
+                                type: string
+                              request:
+                                type: string
+                            required:
+                            - name
+                            type: object
+                          type: array
+                          x-kubernetes-list-map-keys:
+                          - name
+                          x-kubernetes-list-type: map
+                        limits:
+                          additionalProperties:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                            x-kubernetes-int-or-string: true
+                          description: Limits describes the maximum amount of compute
+                            resources allowed.
+                          type: object
+                        requests:
+                          additionalProperties:
+                            anyOf:
+                            - type: integer
+                            - type: string
+                            pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                            x-kubernetes-int-or-string: true
+                          description: Requests describes the minimum amount of compute
+                            resources required.
+                          type: object
+                      type: object
+                    volumeMounts:
+                      description: Where the container mounts volumes of additionalVolumes.
+                      items:
+                        description: A mount in a sidecar.
+                        properties:
+                          mountPath:
+                            description: Absolute path in the container.
+                            maxLength: 255
+                            type: string
+                            x-kubernetes-validations:
+                            - message: mountPath must be an absolute path without
+                                a colon, . or .., and without a double or final slash
+                              rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
+                          name:
+                            description: Name of a volume in additionalVolumes.
+                            maxLength: 63
+                            type: string
+                          readOnly:
+                            description: Whether the mount is read-only.
+                            type: boolean
+                          subPath:
+                            description: File or directory of the volume to mount
+                              instead of all of it.
+                            maxLength: 255
+                            type: string
+                        required:
+                        - mountPath
+                        - name
+                        type: object
+                      maxItems: 16
+                      type: array
+                      x-kubernetes-list-map-keys:
+                      - mountPath
+                      x-kubernetes-list-type: map
+                  required:
+                  - image
+                  - name
+                  type: object
+                  x-kubernetes-validations:
+                  - message: 'the operator has a container of this name: choose another
+                      name'
+                    rule: '!(self.name in [''mssql'',''controller''])'
+                maxItems: 8
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               sources:
                 description: |-
                   Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read.
@@ -2597,8 +2823,9 @@ spec:
                     - Delete
                     type: string
                   storageClassName:
-                    description: StorageClass of the data volume. If it is not set,
-                      the cluster's default is used. Immutable.
+                    description: |-
+                      StorageClass of the data volume. If it is not set, the cluster's default is used. For an instance it is
+                      immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.
                     type: string
                   volumes:
                     description: Volumes of their own for transaction logs, tempdb
@@ -2631,18 +2858,15 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: StorageClass of the volume. If it is not
-                              set, that of the data volume is used. Immutable.
+                            description: |-
+                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
+                              immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
                         - size
                         type: object
                         x-kubernetes-validations:
-                        - message: storageClassName is immutable
-                          rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                            && (!has(self.storageClassName) || self.storageClassName
-                            == oldSelf.storageClassName)
                         - message: maxSize must be at least size
                           rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
                             >= 0'
@@ -2672,18 +2896,15 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: StorageClass of the volume. If it is not
-                              set, that of the data volume is used. Immutable.
+                            description: |-
+                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
+                              immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
                         - size
                         type: object
                         x-kubernetes-validations:
-                        - message: storageClassName is immutable
-                          rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                            && (!has(self.storageClassName) || self.storageClassName
-                            == oldSelf.storageClassName)
                         - message: maxSize must be at least size
                           rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
                             >= 0'
@@ -2713,27 +2934,21 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: StorageClass of the volume. If it is not
-                              set, that of the data volume is used. Immutable.
+                            description: |-
+                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
+                              immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
                         - size
                         type: object
                         x-kubernetes-validations:
-                        - message: storageClassName is immutable
-                          rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                            && (!has(self.storageClassName) || self.storageClassName
-                            == oldSelf.storageClassName)
                         - message: maxSize must be at least size
                           rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
                             >= 0'
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: storageClassName is immutable
-                  rule: has(self.storageClassName) == has(oldSelf.storageClassName)
-                    && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)
                 - message: accessModes is immutable
                   rule: has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes)
                     || self.accessModes == oldSelf.accessModes)
@@ -2906,6 +3121,32 @@ spec:
             - message: 'restoreFrom cannot be added later: it acts only when the resource
                 is created'
               rule: '!has(self.restoreFrom) || has(oldSelf.restoreFrom)'
+            - message: 'storageClassName is immutable for an instance: move it with
+                a standby (kubectl mssql cutover)'
+              rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName)
+                && (!has(self.storage.storageClassName) || self.storage.storageClassName
+                == oldSelf.storage.storageClassName)
+            - message: 'storageClassName is immutable for an instance: move it with
+                a standby (kubectl mssql cutover)'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.log)
+                || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.log)
+                || has(self.storage.volumes.log.storageClassName) == has(oldSelf.storage.volumes.log.storageClassName)
+                && (!has(self.storage.volumes.log.storageClassName) || self.storage.volumes.log.storageClassName
+                == oldSelf.storage.volumes.log.storageClassName)'
+            - message: 'storageClassName is immutable for an instance: move it with
+                a standby (kubectl mssql cutover)'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.tempdb)
+                || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.tempdb)
+                || has(self.storage.volumes.tempdb.storageClassName) == has(oldSelf.storage.volumes.tempdb.storageClassName)
+                && (!has(self.storage.volumes.tempdb.storageClassName) || self.storage.volumes.tempdb.storageClassName
+                == oldSelf.storage.volumes.tempdb.storageClassName)'
+            - message: 'storageClassName is immutable for an instance: move it with
+                a standby (kubectl mssql cutover)'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.backup)
+                || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.backup)
+                || has(self.storage.volumes.backup.storageClassName) == has(oldSelf.storage.volumes.backup.storageClassName)
+                && (!has(self.storage.volumes.backup.storageClassName) || self.storage.volumes.backup.storageClassName
+                == oldSelf.storage.volumes.backup.storageClassName)'
             - message: 'with productKeySecretRef, edition must name the edition of
                 the key: Standard, Enterprise, EnterpriseCore or Web'
               rule: '!has(self.productKeySecretRef) || self.edition in [''Standard'',''Enterprise'',''EnterpriseCore'',''Web'']'
@@ -2942,6 +3183,11 @@ spec:
               rule: '!has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m,
                 has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name
                 == m.name))'
+            - message: a sidecar can only mount volumes of additionalVolumes, and
+                the error logs through logsMountPath
+              rule: '!has(self.sidecars) || self.sidecars.all(s, !has(s.volumeMounts)
+                || s.volumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v,
+                v.name == m.name)))'
             - message: dnsPolicy None needs dnsConfig
               rule: '!has(self.dnsPolicy) || self.dnsPolicy != ''None'' || has(self.dnsConfig)'
           status:
@@ -3179,6 +3425,51 @@ spec:
               endpoint:
                 description: Address for clients inside the cluster, as host:port.
                 type: string
+              hibernation:
+                description: The latest hibernation. Empty if there was none.
+                properties:
+                  backedUpAt:
+                    description: When the last log backups were requested, if they
+                      have succeeded. Later commits can be on the volumes only.
+                    format: date-time
+                    type: string
+                  backupSkipped:
+                    description: Why no last log backups were taken.
+                    type: string
+                  by:
+                    description: 'Who has asked for the hibernation: the user that
+                      the plugin has noted, or the program that has set the annotation.'
+                    type: string
+                  message:
+                    description: What the step is doing or waiting for.
+                    type: string
+                  primary:
+                    description: Replica that was the primary, and is stopped first.
+                    type: string
+                  reason:
+                    description: Why, in that person's words.
+                    type: string
+                  retries:
+                    description: How often the servers were started again because
+                      the operator had not seen one of them stop.
+                    format: int32
+                    type: integer
+                  since:
+                    description: When this step began.
+                    format: date-time
+                    type: string
+                  step:
+                    description: Waiting, BackingUp, Stopping, Confirming, Asleep,
+                      Waking or Awake.
+                    type: string
+                  wokenAt:
+                    description: When the servers were last woken.
+                    format: date-time
+                    type: string
+                required:
+                - since
+                - step
+                type: object
               image:
                 description: Result of the check of spec.image.
                 properties:
@@ -3279,8 +3570,9 @@ spec:
                 - since
                 type: object
               phase:
-                description: 'State in one word: Pending, Starting, Restoring, Running,
-                  Failed or Paused.'
+                description: |-
+                  State in one word: Pending, Starting, Restoring, Running, Failed, Paused, Hibernating, Hibernated or
+                  Waking.
                 type: string
               reason:
                 description: Why the instance is in this phase, in one sentence.
@@ -3718,6 +4010,10 @@ spec:
                     description: Why the volume does not grow, or what it is waiting
                       for.
                     type: string
+                  outdatedClass:
+                    description: StorageClass of the PVC. Set only if the spec names
+                      another one.
+                    type: string
                   requested:
                     description: Size that the PVC requests, for example 20Gi.
                     type: string
@@ -3746,6 +4042,10 @@ spec:
                       type: string
                     name:
                       description: 'What the volume holds: log, tempdb or backup.'
+                      type: string
+                    outdatedClass:
+                      description: StorageClass of the PVC. Set only if the spec names
+                        another one.
                       type: string
                     requested:
                       description: Size that the PVC requests, for example 20Gi.

@@ -53,6 +53,8 @@ type Policy struct {
 	// RelaxAfter is how long a secondary can be missing before k is lowered.
 	RelaxAfter time.Duration `json:"relaxAfter"`
 	Paused     bool          `json:"paused,omitempty"`
+	// Hibernating is true if a hibernation is the cause of Paused.
+	Hibernating bool `json:"hibernating,omitempty"`
 	// HandsOverOnStop is true if a primary whose pod is told to stop switches over first, for at most MaxHandoverDelay.
 	HandsOverOnStop  bool          `json:"handover,omitempty"`
 	MaxHandoverDelay time.Duration `json:"handoverMax,omitempty"`

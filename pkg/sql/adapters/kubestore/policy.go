@@ -50,7 +50,8 @@ func PolicyFromGroup(group *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, err
 		ExplicitRequiredSecondaries: -1, // The spec sets no number of required secondaries, unless one is found below.
 		RelaxAfter:                  secondsToDuration(spec.RelaxAfterSeconds),
 		AllowReseed:                 spec.AutomaticReseed,
-		Paused:                      running.Paused(server.Of(group)),
+		Paused:                      running.Paused(server.Of(group)) || group.Status.Hibernation.HoldsServers(),
+		Hibernating:                 group.Status.Hibernation.HoldsServers(),
 		HandsOverOnStop:             spec.PreStopFailover.Enabled == nil || *spec.PreStopFailover.Enabled,
 		MaxHandoverDelay:            secondsToDuration(spec.PreStopFailover.TimeoutSeconds),
 		Initialized:                 group.Status.InitializationComplete,
