@@ -232,7 +232,7 @@ func unlessPlanned(test problemTest) problemTest {
 // step waits is none.
 func isNotConfigured(view View, condition *metav1.Condition) bool {
 	if condition.Reason == v1alpha1.ReasonVolumePending || condition.Reason == v1alpha1.ReasonUnschedulable {
-		return unlessPlanned(isFalse())(view, condition)
+		return view.Status().Phase != v1alpha1.PhaseWaking && unlessPlanned(isFalse())(view, condition)
 	}
 
 	return isFalse()(view, condition)
@@ -247,8 +247,9 @@ func isUnavailable(view View, condition *metav1.Condition) bool {
 		return condition.Reason == v1alpha1.ReasonClosedForCutover
 	}
 
-	// These reasons are part of a normal start or restore.
+	// These reasons are part of a normal start, restore or hibernation.
 	starting := append([]string{
+		v1alpha1.ReasonHibernating, v1alpha1.ReasonHibernated, v1alpha1.ReasonWaking,
 		v1alpha1.ReasonStarting, v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized,
 	}, normalRestoreReasons...)
 

@@ -267,6 +267,10 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 				k.c.releaseVolumes(r)
 
 				if !k.inDoubt() {
+					k.c.advanceHibernation(r)
+				}
+
+				if !k.inDoubt() && !k.c.holdsServers() {
 					k.c.upgrade.passed(r)
 					k.c.rollTiming(r)
 					k.c.replaceCrashedPods(r)

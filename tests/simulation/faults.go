@@ -405,6 +405,7 @@ func (i *injector) strike(f fault) {
 			!i.loseVolume(f, n) &&
 			!i.scales(f) &&
 			!i.retimes(f) &&
+			!i.hibernates(f) &&
 			!i.aimedAt(f, n) &&
 			!i.injectServerFault(f, n) &&
 			!i.upgrading(f, n) &&

@@ -63,6 +63,8 @@ type node struct {
 	pods    int  // that came after the first
 	// terminating: the pod is deleted, and ends with its container.
 	terminating bool
+	// endedPodUID is the last deleted pod whose end a hibernation has seen.
+	endedPodUID string
 	// nextPodAt is the earliest start of the pod that replaces an evicted one.
 	nextPodAt time.Duration
 	// forced: a person has sent FORCE; outlaw: it has become PRIMARY by that, and nobody has confirmed it.
@@ -94,6 +96,10 @@ func (n *node) alive() bool { return n.manager != nil && !n.manager.dead }
 // startContainer starts manager and server; mu is held.
 func (n *node) startContainer() {
 	if n.alive() || n.host.off || n.gone || n.removed {
+		return
+	}
+
+	if n.terminating && n.c.holdsServers() {
 		return
 	}
 

@@ -143,6 +143,7 @@ func ordinaryIngredients() []ingredient {
 		{name: "scaling", percent: 6, draw: scalingDraw},
 		{name: "longer timing", percent: 12, draw: drawLongerTiming},
 		{name: "primary that keeps crashing", percent: 8, draw: drawCrashLoop},
+		{name: "hibernation", percent: 35, draw: drawHibernation},
 	}
 }
 

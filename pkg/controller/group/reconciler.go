@@ -8,6 +8,7 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -85,6 +86,10 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 	stepEnd := r.Clock.Now()
 
 	deferral := r.Scheduler.Defer(ag.Key(client.ObjectKeyFromObject(group)), report, stepEnd)
+	if group.Status.Hibernation.ExcusesDowntime() {
+		deferral = scheduler.Deferral{} // Waking needs the upkeep, and the status shows no outage.
+	}
+
 	r.recordQueuedEvents(group, deferral)
 	lastUpkeep, upkeepIsFresh := r.keepObjects(ctx, group, report, deferral)
 
@@ -129,6 +134,10 @@ func (r *Reconciler) runPass(ctx context.Context, group *v1alpha1.SQLServerAvail
 
 	// The next pass is due when the engine wants its next step, or earlier if the scope asks for that.
 	delay := max(report.Next-r.Clock.Since(stepEnd), minRequeueDelay)
+	if pass.Complete && group.Status.Hibernation.IsAt(v1alpha1.HibernationAsleep) {
+		delay = asleepPassInterval
+	}
+
 	if facts.Scope.RequeueAfter != 0 {
 		delay = min(delay, facts.Scope.RequeueAfter)
 	}
@@ -194,9 +203,10 @@ func (r *Reconciler) runUpkeep(
 			r.Phases.AdvanceFeatures(ctx, sc, report.Snapshot.Replicas, primary, report.Authority.Epoch))
 	}
 
-	facts := status.GroupFacts{Group: group, Scope: sc, Report: latestReport()}
+	facts := status.GroupFacts{Group: group, Scope: sc, Report: latestReport(), Now: r.Clock.Now()}
+	err = errors.Join(err, r.Phases.EndRolloutStep(ctx, sc, facts.HasRejoined))
 
-	return sc, errors.Join(err, r.Phases.EndRolloutStep(ctx, sc, facts.HasRejoined))
+	return sc, errors.Join(err, r.advanceHibernation(ctx, facts))
 }
 
 // forgetGroup drops all in-memory state of a deleted group.
@@ -247,6 +257,10 @@ func (r *Reconciler) stepEngine(
 	}
 
 	for _, e := range report.Events {
+		if group.Status.Hibernation.ExcusesDowntime() {
+			e.Type = corev1.EventTypeNormal // The loss of the primary was asked for.
+		}
+
 		r.queueEvents(group.UID, events.Event{Kind: e.Type, Reason: e.Reason, Note: e.Message})
 	}
 

@@ -118,7 +118,8 @@ func (r *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage 
 		return pending, r.removeProbe(ctx, sc, existing)
 	}
 
-	if sc.Paused || sc.BlocksPodCreation {
+	// Waking starts all servers with the image that they had, so that a new one arrives by a rollout.
+	if sc.Paused || sc.BlocksPodCreation || sc.Server.Status().Hibernation.ExcusesDowntime() {
 		return images.Finding{}, nil
 	}
 

@@ -134,6 +134,7 @@ func (r *Reconciler) reconcileObjects(
 	}
 
 	err = errors.Join(err, r.Phases.EndRolloutStep(ctx, sc, workload.Ready))
+	err = errors.Join(err, r.advanceHibernation(ctx, sc, manager))
 
 	if request := sc.Server.PendingRequest(); request != nil && request.Kind == v1alpha1.RequestRotateCertificates {
 		sc.Requeue(scope.AfterWrite)

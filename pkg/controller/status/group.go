@@ -25,7 +25,7 @@ import (
 func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	status.ObservedGeneration = f.Group.Generation
 	status.ReplicaStatuses = replicaStatuses(f)
-	status.ReadyReplicas = fmt.Sprintf("%d/%d", f.Scope.ReadyPods(), len(f.Group.Replicas()))
+	status.ReadyReplicas = readyReplicasText(f)
 	fillImage(f.Scope, &status.Image)
 	status.GroupDatabases = f.groupDatabases()
 	fillOutages(f, status)
@@ -51,6 +51,10 @@ func fillGroupStatus(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupSt
 	} else {
 		withdrawSafeTargets(f, status)
 	}
+}
+
+func readyReplicasText(f GroupFacts) string {
+	return fmt.Sprintf("%d/%d", f.Scope.ReadyPods(), len(f.Group.Replicas()))
 }
 
 // fillGroupIntegrity writes status.integrity, which names the primary's databases that have no recent integrity check.
@@ -347,6 +351,13 @@ func firstLine(s string) string {
 // Fill updates status from the facts. status must hold the previous status, because transition times and unchecked
 // values carry over.
 func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	setHibernatedCondition(&status.Conditions, status.Hibernation, f.Group.Generation, f.Now)
+
+	if status.Hibernation.ExcusesDowntime() {
+		f.fillDowntime(status)
+		return
+	}
+
 	before := status.DeepCopy()
 	f = f.withoutExpectedCommitWait()
 

@@ -36,6 +36,13 @@ type InstanceFacts struct {
 // Fill updates status from the facts. status must hold the previous status, because transition times and unchecked
 // values carry over.
 func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
+	setHibernatedCondition(&status.Conditions, status.Hibernation, f.Instance.Generation, f.Now)
+
+	if status.Hibernation.ExcusesDowntime() {
+		f.fillDowntime(status)
+		return
+	}
+
 	before := status.DeepCopy()
 	replica := f.Instance.ReplicaName()
 

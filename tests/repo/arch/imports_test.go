@@ -72,6 +72,7 @@ var choices = map[string][]string{
 	"pkg/controller/status/events":          {"pkg/controller/status/conditions", "pkg/sql/ag"},
 	"pkg/controller/status/conditions":      {},
 	"pkg/controller/policy/crashes":         {"pkg/sql/ag"},
+	"pkg/controller/policy/hibernation":     {"pkg/sql/ag"},
 	"pkg/controller/policy/ignoredsettings": {"pkg/controller/desired", "pkg/instance/config", "pkg/sql/ag"},
 	"pkg/controller/policy/images":          {"pkg/controller/policy/workload", "pkg/instance/config", "pkg/sql/ag"},
 	"pkg/controller/policy/readers":         {"pkg/controller/policy/workload", "pkg/sql/ag"},

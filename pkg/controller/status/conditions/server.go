@@ -109,6 +109,12 @@ func (s serverStatus) summarize() summary {
 	case v1alpha1.PhaseClosed:
 		result.whyIdle = cause{reason: v1alpha1.ReasonClosedForCutover, message: s.phaseMessage}
 		result.postponedChange = s.unfinishedSpecChange()
+	case v1alpha1.PhaseHibernated:
+		result.whyIdle = cause{reason: v1alpha1.ReasonHibernated, message: s.phaseMessage}
+	case v1alpha1.PhaseHibernating:
+		result.change = cause{reason: v1alpha1.ReasonHibernating, message: s.phaseMessage}
+	case v1alpha1.PhaseWaking:
+		result.change = cause{reason: v1alpha1.ReasonWaking, message: s.phaseMessage}
 	case v1alpha1.PhaseSwitchingOver:
 		result.change = cause{reason: v1alpha1.ReasonSwitchingOver, message: s.phaseMessage}
 	case v1alpha1.PhaseProgressing:
@@ -134,12 +140,19 @@ func (s serverStatus) summarize() summary {
 	}
 
 	// A rotation waits for every server, so it would hide a fault for as long as that lasts.
-	isOutOfService := s.phase == v1alpha1.PhasePaused || s.phase == v1alpha1.PhaseClosed
+	isOutOfService := s.phase == v1alpha1.PhasePaused || s.phase == v1alpha1.PhaseClosed || s.isDownOnPurpose()
 	if !isOutOfService && !result.fault.isSet() {
 		result.change = cmp.Or(result.change, s.rotation)
 	}
 
 	return result
+}
+
+// isDownOnPurpose reports whether the servers hibernate, or are on their way into or out of that.
+func (s serverStatus) isDownOnPurpose() bool {
+	return s.phase == v1alpha1.PhaseHibernating ||
+		s.phase == v1alpha1.PhaseHibernated ||
+		s.phase == v1alpha1.PhaseWaking
 }
 
 // causeWithPhaseMessage returns a cause whose message is the explanation of the phase. It takes the reason from the
@@ -209,7 +222,7 @@ func (s serverStatus) healthFault() cause {
 		)
 	case creationBlocked:
 		return s.causeWithPhaseMessage(v1alpha1.ReasonInitializing, unhealthy)
-	case !s.hasEverStarted, s.phase == v1alpha1.PhaseClosed, s.plannedReason != "":
+	case !s.hasEverStarted, s.phase == v1alpha1.PhaseClosed, s.plannedReason != "", s.isDownOnPurpose():
 		return cause{}
 	case s.phase == v1alpha1.PhaseSwitchingOver:
 		return unhealthy // the switchover does not go as planned
@@ -243,7 +256,7 @@ func (s serverStatus) failedDatabases() cause {
 // missing is no fault. Neither is the volume or the node for which a planned step waits.
 func (s serverStatus) specFault() cause {
 	configured := s.causeIfFalse(v1alpha1.ConditionConfigured).unlessReason(v1alpha1.ReasonControllerError)
-	if !s.hasEverStarted || s.plannedReason != "" {
+	if !s.hasEverStarted || s.plannedReason != "" || s.phase == v1alpha1.PhaseWaking {
 		configured = configured.unlessReason(dependencyReasons()...)
 	}
 

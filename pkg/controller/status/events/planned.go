@@ -42,9 +42,11 @@ func isUsualSymptom(condition metav1.Condition, phase v1alpha1.Phase) bool {
 		return false
 	}
 
-	// In these phases, only a pod that a drain has evicted can lack a node.
+	// In these phases, a pod can lack a node only after a drain or a hibernation.
 	if condition.Reason == v1alpha1.ReasonUnschedulable {
-		return phase == v1alpha1.PhaseProgressing || phase == v1alpha1.PhaseSwitchingOver
+		return phase == v1alpha1.PhaseProgressing ||
+			phase == v1alpha1.PhaseSwitchingOver ||
+			phase == v1alpha1.PhaseWaking
 	}
 
 	return slices.Contains(usualSymptoms[condition.Type], condition.Reason)
@@ -60,7 +62,8 @@ func isFirstVerdictOnBackups(stored *metav1.Condition, current metav1.Condition)
 // requestedStates holds the reasons that only say what a person has asked for.
 var requestedStates = []string{
 	v1alpha1.ReasonStandby, v1alpha1.ReasonCuttingOver, v1alpha1.ReasonClosedForCutover, v1alpha1.ReasonEncrypting,
-	v1alpha1.ReasonPaused, v1alpha1.ReasonAutomaticFailoverOff,
+	v1alpha1.ReasonPaused, v1alpha1.ReasonAutomaticFailoverOff, v1alpha1.ReasonHibernationWaits,
+	v1alpha1.ReasonHibernating, v1alpha1.ReasonHibernated, v1alpha1.ReasonWaking, v1alpha1.ReasonAwake,
 }
 
 // isRequestedState reports whether a condition is False only because of what a person has asked for. all holds the

@@ -1,0 +1,66 @@
+package group
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/hibernation"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// asleepPassInterval is the time between two passes over a hibernated group. A change of an object triggers one anyway.
+const asleepPassInterval = time.Minute
+
+// advanceHibernation takes the next step in stopping or waking the group's servers.
+func (r *Reconciler) advanceHibernation(ctx context.Context, facts status.GroupFacts) error {
+	sc := facts.Scope
+	if !phases.HasHibernationWork(sc) {
+		return nil
+	}
+
+	// The check before the first pod stops counts only if the engine could no longer begin anything after it.
+	if sc.Hibernating && facts.Report != nil && !facts.Report.Policy.Paused {
+		sc.Requeue(scope.AfterWrite)
+		return nil
+	}
+
+	return r.Phases.AdvanceHibernation(ctx, sc, serverState(facts))
+}
+
+func serverState(facts status.GroupFacts) phases.ServerState {
+	state := phases.ServerState{View: backupView(facts)}
+	allPodsAreReady := facts.Scope.ReadyPods() == len(facts.Scope.Server.Replicas)
+
+	switch {
+	case facts.Report == nil:
+		state.Obstacle = "the servers could not be checked"
+	case facts.Initialized():
+		state.Obstacle = hibernation.GroupObstacle(facts.Report.Snapshot, facts.Report.Authority)
+		state.AreBack = isBackAfterWaking(facts, state.Obstacle)
+		state.NeedsPerson = status.AwaitsPerson(facts)
+	case v1alpha1.Following(facts.Group.Spec.RestoreFrom, facts.Group.Status.Restore):
+		state.Primary = facts.Group.ReplicaName(0)
+		state.AreBack = allPodsAreReady
+	default:
+		state.Obstacle = "the group is being created"
+	}
+
+	return state
+}
+
+// isBackAfterWaking reports whether the group is healthy, or is as well as its fences let it be.
+func isBackAfterWaking(facts status.GroupFacts, obstacle string) bool {
+	if facts.Report.Policy.Paused {
+		return false // The report is from before the waking.
+	}
+
+	hasFence := slices.ContainsFunc(facts.Report.Snapshot.Replicas, func(r ag.Replica) bool { return r.Fenced })
+	isWritable := obstacle == "" && facts.Writes().State == ag.WritesOK
+
+	return facts.WhyUnhealthy() == "" || (hasFence && isWritable)
+}

@@ -1,0 +1,87 @@
+package controller
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+)
+
+func (i crashingInstance) annotateHibernated(t *testing.T, jsonValue string) {
+	t.Helper()
+
+	patch := fmt.Sprintf(`{"metadata":{"annotations":{%q:%s}}}`, v1alpha1.AnnotationHibernated, jsonValue)
+	i.mergePatch(t, i.instance(t, i.ns, "db"), patch)
+}
+
+// expectPhase runs some passes, and checks the phase and that nothing is reported as a fault.
+func (i crashingInstance) expectPhase(t *testing.T, phase v1alpha1.Phase) *v1alpha1.SQLServerInstance {
+	t.Helper()
+	pass(t, i.reconciler, i.ns, "db", 4)
+
+	instance := i.instance(t, i.ns, "db")
+	if instance.Status.Phase != phase {
+		t.Fatalf("the phase is %s, want %s: %+v", instance.Status.Phase, phase, instance.Status.Hibernation)
+	}
+
+	if problems := server.Of(instance).Problems(); len(problems) > 0 {
+		t.Errorf("in the phase %s: %+v", phase, problems)
+	}
+
+	return instance
+}
+
+func TestHibernation_StopsAnInstanceUntilItIsWoken(t *testing.T) {
+	t.Parallel()
+
+	i := newCrashingInstance(t)
+	instance := i.instance(t, i.ns, "db")
+	instance.Status.Version = "16.0.4165.4"
+
+	if err := i.cli.Status().Update(t.Context(), instance); err != nil {
+		t.Fatal(err)
+	}
+
+	eventsBefore := len(i.events.all())
+	i.annotateHibernated(t, `"true"`)
+
+	// The pod is deleted, but its node has not reported the end yet.
+	instance = i.expectPhase(t, v1alpha1.PhaseHibernating)
+	if meta.IsStatusConditionTrue(instance.Status.Conditions, v1alpha1.ConditionHibernated) {
+		t.Error("the condition is True before the server has stopped")
+	}
+
+	i.end(t, i.ns, "db-0")
+	pass(t, i.reconciler, i.ns, "db", 1)
+	i.deletePod(t, i.ns, "db-0", 0)
+
+	asleep := i.expectPhase(t, v1alpha1.PhaseHibernated)
+	if asleep.Status.Hibernation.By == "" || len(i.pods(t, i.ns)) > 0 {
+		t.Errorf("the record is %+v, with %d pods", asleep.Status.Hibernation, len(i.pods(t, i.ns)))
+	}
+
+	if later := i.expectPhase(t, v1alpha1.PhaseHibernated); later.ResourceVersion != asleep.ResourceVersion {
+		t.Error("the status is written during the sleep")
+	}
+
+	// An autoscaler removes the node meanwhile.
+	if err := i.cli.Delete(t.Context(), i.host); err != nil {
+		t.Fatal(err)
+	}
+
+	i.annotateHibernated(t, "null")
+	i.expectPhase(t, v1alpha1.PhaseWaking)
+	i.run(t, i.ns, "db-0", i.schedulableNode(t).Name)
+	i.expectPhase(t, v1alpha1.PhaseRunning)
+
+	isWarning := func(event string) bool { return strings.HasPrefix(event, corev1.EventTypeWarning) }
+	if events := i.events.all()[eventsBefore:]; slices.ContainsFunc(events, isWarning) {
+		t.Errorf("want no warning in %q", events)
+	}
+}

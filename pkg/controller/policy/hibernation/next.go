@@ -1,0 +1,268 @@
+package hibernation
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+const (
+	// BackupLimit is how long a hibernation waits for the last log backups.
+	BackupLimit = 5 * time.Minute
+	// WakeLimit is how long waking excuses servers that are not back.
+	WakeLimit = 5 * time.Minute
+	// proofLimit is how long after the last pod has gone a proof of its end can still arrive.
+	proofLimit = 15 * time.Second
+	// maxRetries limits how often the servers are started again for want of a proof.
+	maxRetries = 2
+)
+
+// Facts are the inputs of Next.
+type Facts struct {
+	// Stored is status.hibernation, or nil.
+	Stored *v1alpha1.HibernationStatus
+	// Requested is true while the resource has the annotation.
+	Requested bool
+	Note      v1alpha1.HibernationNote
+	// Paused is true while a person's pause forbids changes.
+	Paused bool
+
+	// Obstacle says why the servers must not be stopped now, or is "".
+	Obstacle string
+	// Primary is the replica that accepts writes, or that last did.
+	Primary  string
+	Replicas []Replica
+	Backup   Backup
+
+	// AreServersBack is true if the servers are in service, and HasFault is true if they need a person for that.
+	AreServersBack, HasFault bool
+
+	Now time.Time
+}
+
+// Replica is the state of one replica's pod.
+type Replica struct {
+	Name string
+	// HasPod is true until the pod is gone. IsStopping is true once it has been deleted.
+	HasPod, IsStopping bool
+	// HasEnded is true if the data PVC records that its last server has stopped, or if there is no PVC.
+	HasEnded bool
+}
+
+// Backup is the state of the last log backups. The zero value means that they are running.
+type Backup struct {
+	Succeeded bool
+	// WhySkipped is set if they have failed, or cannot be taken.
+	WhySkipped string
+}
+
+// Plan is the result of Next. It either records a new step or deletes pods, so that no pod is deleted before the hold
+// on pods and elections is stored.
+type Plan struct {
+	// Status is what status.hibernation must become.
+	Status *v1alpha1.HibernationStatus
+	// Stop lists the replicas whose pods are to be deleted.
+	Stop []string
+}
+
+// Next returns the next step of a hibernation.
+func Next(f Facts) Plan {
+	switch {
+	case f.Stored.IsAt(v1alpha1.HibernationWaking):
+		return f.finishWaking()
+	case !f.Requested:
+		return f.wake()
+	case f.Stored == nil, f.Stored.IsAt(v1alpha1.HibernationAwake):
+		return f.begin()
+	case f.Stored.IsAt(v1alpha1.HibernationBackingUp):
+		return f.awaitBackup()
+	case f.Stored.IsAt(v1alpha1.HibernationStopping):
+		return f.stopServers()
+	case f.Stored.IsAt(v1alpha1.HibernationConfirming):
+		return f.awaitProofs()
+	case f.Stored.IsAt(v1alpha1.HibernationAsleep) && len(f.replicasWithPods()) == 0:
+		return Plan{Status: f.Stored}
+	}
+
+	// This includes servers that an operator which knows no hibernation has started.
+	return f.awaitSafeMoment()
+}
+
+// at returns the plan that records a step. A step that continues keeps the time of its beginning.
+func (f Facts) at(step v1alpha1.HibernationStep, message string) Plan {
+	status := cmp.Or(f.Stored.DeepCopy(), &v1alpha1.HibernationStatus{})
+	if status.Step != step {
+		status.Since = metav1.NewTime(f.Now.Truncate(time.Second))
+	}
+
+	status.Step = step
+	status.Message = message
+
+	return Plan{Status: status}
+}
+
+// begin starts a new record, which keeps only the time of the last waking.
+func (f Facts) begin() Plan {
+	earlier := cmp.Or(f.Stored, &v1alpha1.HibernationStatus{})
+	f.Stored = &v1alpha1.HibernationStatus{By: f.Note.By, Reason: f.Note.Reason, WokenAt: earlier.WokenAt}
+
+	return f.awaitSafeMoment()
+}
+
+func (f Facts) whyNotNow() string {
+	if f.Paused {
+		return "the resource is paused"
+	}
+
+	return f.Obstacle
+}
+
+func (f Facts) awaitSafeMoment() Plan {
+	plan := f.at(v1alpha1.HibernationBackingUp, "taking the last log backups")
+	if why := f.whyNotNow(); why != "" {
+		plan = f.at(v1alpha1.HibernationWaiting, why)
+	}
+
+	plan.Status.BackedUpAt = nil
+	plan.Status.BackupSkipped = ""
+
+	return plan
+}
+
+func (f Facts) awaitBackup() Plan {
+	if f.whyNotNow() != "" {
+		return f.awaitSafeMoment()
+	}
+
+	plan := f.at(v1alpha1.HibernationStopping, "stopping "+f.Primary)
+	plan.Status.Primary = f.Primary
+
+	switch {
+	case f.Backup.Succeeded:
+		plan.Status.BackedUpAt = f.Stored.Since.DeepCopy()
+	case f.Backup.WhySkipped != "":
+		plan.Status.BackupSkipped = f.Backup.WhySkipped
+	case f.Now.Sub(f.Stored.Since.Time) >= BackupLimit:
+		plan.Status.BackupSkipped = "the log backups did not finish within five minutes"
+	default:
+		return Plan{Status: f.Stored}
+	}
+
+	return plan
+}
+
+// stopServers stops the primary before the others. A primary that outlived a secondary would commit without it, and
+// that secondary could then not take its place after waking.
+func (f Facts) stopServers() Plan {
+	running := f.replicasWithPods()
+	isPrimary := func(r Replica) bool { return r.Name == f.Stored.Primary }
+
+	if i := slices.IndexFunc(running, isPrimary); i >= 0 {
+		// The group may have changed between the last check and the hold.
+		hasChanged := f.whyNotNow() != "" || f.Primary != f.Stored.Primary
+		if !running[i].IsStopping && hasChanged {
+			return f.at(v1alpha1.HibernationWaiting, cmp.Or(f.whyNotNow(), "the primary has changed"))
+		}
+
+		running = running[i : i+1]
+	}
+
+	if len(running) == 0 {
+		return f.awaitProofs()
+	}
+
+	if f.Paused {
+		return f.at(v1alpha1.HibernationStopping, "the resource is paused, so no more servers are stopped")
+	}
+
+	plan := f.at(v1alpha1.HibernationStopping, "stopping "+namesOf(running))
+	for _, replica := range running {
+		if !replica.IsStopping {
+			plan.Stop = append(plan.Stop, replica.Name)
+		}
+	}
+
+	return plan
+}
+
+// awaitProofs ends the hibernation's work only when each volume records that its server has stopped. Without that
+// record, a replica could not start again once an autoscaler has removed its node (safety rule R8).
+func (f Facts) awaitProofs() Plan {
+	unproven := slices.DeleteFunc(slices.Clone(f.Replicas), func(r Replica) bool { return r.HasEnded })
+	if len(unproven) == 0 {
+		return f.at(v1alpha1.HibernationAsleep, "all servers have stopped")
+	}
+
+	why := "no node has reported the end of " + namesOf(unproven)
+	isOverdue := f.Stored.IsAt(v1alpha1.HibernationConfirming) && f.Now.Sub(f.Stored.Since.Time) >= proofLimit
+
+	switch {
+	case !isOverdue:
+		return f.at(v1alpha1.HibernationConfirming, why)
+	case f.Stored.Retries >= maxRetries:
+		return f.at(v1alpha1.HibernationConfirming,
+			why+", also after the servers were started and stopped again. Keep their nodes, or wake the servers")
+	}
+
+	// A pod's last status is lost if no controller runs at that moment. Only a new pod can give a new proof.
+	plan := f.startServers(why + ", so the servers start and stop once more")
+	plan.Status.Retries++
+
+	return plan
+}
+
+// wake ends a hibernation whose annotation is gone.
+func (f Facts) wake() Plan {
+	switch {
+	case f.Stored == nil, f.Stored.IsAt(v1alpha1.HibernationAwake):
+		return Plan{Status: f.Stored}
+	case f.Stored.HoldsServers():
+		return f.startServers("starting the servers")
+	}
+
+	return f.at(v1alpha1.HibernationAwake, "the hibernation was withdrawn before a server stopped")
+}
+
+func (f Facts) startServers(message string) Plan {
+	plan := f.at(v1alpha1.HibernationWaking, message)
+	plan.Status.WokenAt = plan.Status.Since.DeepCopy()
+
+	return plan
+}
+
+// finishWaking returns the servers to the usual judgment once they are back, or something keeps them from it.
+func (f Facts) finishWaking() Plan {
+	isOverdue := f.Now.Sub(f.Stored.Since.Time) >= WakeLimit
+	// The pods of an interrupted hibernation look well until they have stopped.
+	isStopping := slices.ContainsFunc(f.Replicas, func(r Replica) bool { return r.IsStopping })
+	isBack := f.AreServersBack && !isStopping
+
+	switch {
+	case !isBack && !f.HasFault && !isOverdue:
+		return Plan{Status: f.Stored}
+	case f.Requested && f.Stored.Retries > 0:
+		return f.awaitSafeMoment()
+	case isBack:
+		return f.at(v1alpha1.HibernationAwake, "the servers are back")
+	}
+
+	return f.at(v1alpha1.HibernationAwake, "the servers were started, but were not all back when waking ended")
+}
+
+func (f Facts) replicasWithPods() []Replica {
+	return slices.DeleteFunc(slices.Clone(f.Replicas), func(r Replica) bool { return !r.HasPod })
+}
+
+func namesOf(replicas []Replica) string {
+	var names []string
+	for _, replica := range replicas {
+		names = append(names, replica.Name)
+	}
+
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,29 @@
+package standalone
+
+import (
+	"context"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// advanceHibernation takes the next step in stopping or waking the instance's server.
+func (r *Reconciler) advanceHibernation(ctx context.Context, sc *scope.Scope, manager ag.ManagerStatus) error {
+	if !phases.HasHibernationWork(sc) {
+		return nil
+	}
+
+	state := phases.ServerState{View: backupView(sc, manager), AreBack: sc.ReadyPods() > 0}
+
+	switch {
+	case !scope.HasStarted(sc.Server):
+		state.Obstacle = "the server is starting for the first time"
+	case sc.Move.Step != "":
+		state.Obstacle = "the instance is moving to another node"
+	case state.Replicas[0].Recovering():
+		state.Obstacle = "SQL Server is recovering a database"
+	}
+
+	return r.Phases.AdvanceHibernation(ctx, sc, state)
+}

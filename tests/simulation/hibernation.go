@@ -1,0 +1,109 @@
+//go:build linux
+
+package simulation
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/hibernation"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
+)
+
+// A person hibernates the group, and wakes it at any step of that.
+
+// seedsBeforeHibernation never hibernate.
+const seedsBeforeHibernation = 13_000_000
+
+func drawHibernation(d dice) []fault {
+	if d.seed <= seedsBeforeHibernation {
+		return nil
+	}
+
+	return []fault{{what: "hibernate", length: span(d.Rand, time.Second, 150*time.Second)}}
+}
+
+// hibernates carries out the fault hibernate. It reports false for any other; mu is held.
+func (i *injector) hibernates(f fault) bool {
+	if f.what != "hibernate" {
+		return false
+	}
+
+	annotate := func(value string) func() {
+		return func() { i.c.api.annotate(v1alpha1.AnnotationHibernated, value) }
+	}
+	i.during(f.length, annotate("true"), annotate("false"))
+
+	return true
+}
+
+// holdsServers reports whether a hibernation keeps the operator from creating and replacing pods. mu is held.
+func (c *cluster) holdsServers() bool { return c.api.group.Status.Hibernation.HoldsServers() }
+
+// advanceHibernation stands for the operator's upkeep after a pass of the acting controller. mu is held.
+func (c *cluster) advanceHibernation(r agops.Report) {
+	if c.api.away > 0 || r.Policy.Hibernating != c.holdsServers() {
+		return
+	}
+
+	facts := c.hibernationFacts(r)
+	plan := hibernation.Next(facts)
+
+	if !equality.Semantic.DeepEqual(plan.Status, facts.Stored) {
+		c.recordHibernation(plan.Status)
+	}
+
+	for _, name := range plan.Stop {
+		c.node(name).deletePod()
+	}
+}
+
+func (c *cluster) hibernationFacts(r agops.Report) hibernation.Facts {
+	facts := hibernation.Facts{
+		Stored:   c.api.group.Status.Hibernation,
+		Obstacle: hibernation.GroupObstacle(r.Snapshot, r.Authority),
+		Primary:  r.Authority.Holder.Replica,
+		Backup:   hibernation.Backup{WhySkipped: "the group has no backup policy"},
+		Now:      r.Now,
+	}
+	facts.Note, facts.Requested = v1alpha1.HibernationRequested(c.api.group.Annotations)
+	facts.AreServersBack = facts.Obstacle == "" && r.Writes().State == ag.WritesOK
+
+	for _, n := range c.nodes {
+		if c.has(n) {
+			if n.terminating && !n.alive() && !n.host.off {
+				n.endedPodUID = n.podUID
+			}
+
+			hasEnded := n.endedPodUID == n.podUID
+			facts.Replicas = append(facts.Replicas, hibernation.Replica{
+				Name:       n.name,
+				HasPod:     !hasEnded,
+				IsStopping: n.terminating && !hasEnded,
+				HasEnded:   hasEnded,
+			})
+		}
+	}
+
+	return facts
+}
+
+// recordHibernation stores a step, and creates the missing pods if it ends the hold. mu is held.
+func (c *cluster) recordHibernation(status *v1alpha1.HibernationStatus) {
+	c.w.fact("operator", "hibernation: %s: %s", status.Step, status.Message)
+
+	wasHeld := c.holdsServers()
+	group := c.api.group.DeepCopy()
+	group.Status.Hibernation = status
+	group.ResourceVersion = c.api.next()
+	c.api.group = group
+
+	if wasHeld && !c.holdsServers() {
+		for _, n := range c.nodes {
+			n.startContainer()
+		}
+	}
+}

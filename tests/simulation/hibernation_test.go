@@ -1,0 +1,31 @@
+//go:build linux
+
+package simulation
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+func TestAGroupWakesAfterAYearWithEveryCommit(t *testing.T) {
+	t.Parallel()
+
+	// These seeds have three replicas, two, and two with a witness.
+	for _, seed := range []uint64{2, 1, 3} {
+		p := ordinaryWith(seed,
+			fault{at: quiet, what: "hibernate", length: 70 * time.Second},
+			fault{at: quiet + 10*time.Second, what: "kill-controller"},
+			fault{at: quiet + 60*time.Second, what: "days-pass", nth: 365},
+			fault{at: quiet + 61*time.Second, what: "poweroff", who: "node:0", length: 5 * time.Second})
+
+		r := simulate(t, p, passwords(t), testing.Verbose())
+		switch h := r.status.Hibernation; {
+		case r.failed():
+			t.Errorf("seed %d has violations\n%s", seed, r.text())
+		case !h.IsAt(v1alpha1.HibernationAwake) || h.WokenAt == nil:
+			t.Errorf("seed %d: the group has not slept and woken: %+v\n%s", seed, h, r.text())
+		}
+	}
+}
