@@ -77,6 +77,9 @@ type HibernationStatus struct {
 	Retries int32 `json:"retries,omitempty"`
 	// When the servers were last woken.
 	WokenAt *metav1.Time `json:"wokenAt,omitempty"`
+	// Whether no server has accepted writes since then. Meanwhile automaticFailover.allowDataLoss has no effect, because
+	// the replicas that have every commit may only be waiting for their nodes.
+	AwaitsWrites bool `json:"awaitsWrites,omitempty"`
 }
 
 // HoldsServers reports whether the servers are being stopped or have stopped, so that the operator creates no pod and
@@ -89,6 +92,9 @@ func (h *HibernationStatus) HoldsServers() bool {
 func (h *HibernationStatus) ExcusesDowntime() bool {
 	return h.HoldsServers() || h.IsAt(HibernationWaking)
 }
+
+// IsStillDown reports whether no server has accepted writes since the last waking. The receiver may be nil.
+func (h *HibernationStatus) IsStillDown() bool { return h != nil && h.AwaitsWrites }
 
 // IsAt reports whether the hibernation is at this step. The receiver may be nil.
 func (h *HibernationStatus) IsAt(step HibernationStep) bool { return h != nil && h.Step == step }

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -37,8 +38,8 @@ func (i crashingInstance) expectPhase(t *testing.T, phase v1alpha1.Phase) *v1alp
 	return instance
 }
 
-func TestHibernation_StopsAnInstanceUntilItIsWoken(t *testing.T) {
-	t.Parallel()
+func newStartedInstance(t *testing.T) crashingInstance {
+	t.Helper()
 
 	i := newCrashingInstance(t)
 	instance := i.instance(t, i.ns, "db")
@@ -48,11 +49,37 @@ func TestHibernation_StopsAnInstanceUntilItIsWoken(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	return i
+}
+
+func TestHibernation_KeepsThePodThatHoldsADeletedVolume(t *testing.T) {
+	t.Parallel()
+
+	i := newStartedInstance(t)
+
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: i.ns, Name: "data-db-0"}}
+	if err := i.cli.Delete(t.Context(), claim); err != nil {
+		t.Fatal(err)
+	}
+
+	i.annotateHibernated(t, `"true"`)
+	pass(t, i.reconciler, i.ns, "db", 4)
+
+	record := i.instance(t, i.ns, "db").Status.Hibernation
+	if !record.IsAt(v1alpha1.HibernationWaiting) || i.pod(t, i.ns, "db-0").DeletionTimestamp != nil {
+		t.Errorf("the hibernation goes on: %+v", record)
+	}
+}
+
+func TestHibernation_StopsAnInstanceUntilItIsWoken(t *testing.T) {
+	t.Parallel()
+
+	i := newStartedInstance(t)
 	eventsBefore := len(i.events.all())
 	i.annotateHibernated(t, `"true"`)
 
 	// The pod is deleted, but its node has not reported the end yet.
-	instance = i.expectPhase(t, v1alpha1.PhaseHibernating)
+	instance := i.expectPhase(t, v1alpha1.PhaseHibernating)
 	if meta.IsStatusConditionTrue(instance.Status.Conditions, v1alpha1.ConditionHibernated) {
 		t.Error("the condition is True before the server has stopped")
 	}

@@ -70,7 +70,8 @@ func (c *cluster) hibernationFacts(r agops.Report) hibernation.Facts {
 		Now:      r.Now,
 	}
 	facts.Note, facts.Requested = v1alpha1.HibernationRequested(c.api.group.Annotations)
-	facts.AreServersBack = facts.Obstacle == "" && r.Writes().State == ag.WritesOK
+	facts.AcceptsWrites = !r.Policy.Paused && r.Writes().State == ag.WritesOK
+	facts.AreServersBack = facts.AcceptsWrites && facts.Obstacle == ""
 
 	for _, n := range c.nodes {
 		if c.has(n) {

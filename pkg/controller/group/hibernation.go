@@ -41,6 +41,7 @@ func serverState(facts status.GroupFacts) phases.ServerState {
 		state.Obstacle = "the servers could not be checked"
 	case facts.Initialized():
 		state.Obstacle = hibernation.GroupObstacle(facts.Report.Snapshot, facts.Report.Authority)
+		state.AcceptsWrites = !facts.Report.Policy.Paused && facts.Writes().State == ag.WritesOK
 		state.AreBack = isBackAfterWaking(facts, state.Obstacle)
 		state.NeedsPerson = status.AwaitsPerson(facts)
 	case v1alpha1.Following(facts.Group.Spec.RestoreFrom, facts.Group.Status.Restore):

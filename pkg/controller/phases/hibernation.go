@@ -27,15 +27,16 @@ type ServerState struct {
 	backups.View
 	// Obstacle says why this kind of resource must not be stopped now, or is "".
 	Obstacle string
-	// AreBack is true if the servers are in service. NeedsPerson is true if they will not be without help.
-	AreBack, NeedsPerson bool
+	// AcceptsWrites is true if a server does, and AreBack if all are in service. NeedsPerson is true if
+	// they will not be without help.
+	AcceptsWrites, AreBack, NeedsPerson bool
 }
 
 // HasHibernationWork reports whether a hibernation is requested, or has not ended.
 func HasHibernationWork(sc *scope.Scope) bool {
 	stored := sc.Server.Status().Hibernation
 	_, requested := v1alpha1.HibernationRequested(sc.Resource.GetAnnotations())
-	isUnfinished := stored != nil && !stored.IsAt(v1alpha1.HibernationAwake)
+	isUnfinished := stored.IsStillDown() || (stored != nil && !stored.IsAt(v1alpha1.HibernationAwake))
 
 	// An older CRD drops the record, and no pod may be deleted without it. The condition DefinitionOutdated says so.
 	return (requested || isUnfinished) && sc.Stores("status.hibernation")
@@ -55,9 +56,19 @@ func (r *Runner) AdvanceHibernation(ctx context.Context, sc *scope.Scope, server
 		return nil
 	}
 
-	sc.Requeue(scope.AfterWrite) // a change of the status triggers no pass
+	if plan.IsStuck {
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonEndNotProven, Message: plan.Status.Message})
+	}
 
-	if !isUnchanged {
+	// A change of the status triggers no pass.
+	if isUnchanged && (plan.IsStuck || plan.Status.IsAt(v1alpha1.HibernationWaiting)) {
+		sc.Requeue(scope.InputRecheck)
+	} else {
+		sc.Requeue(scope.AfterWrite)
+	}
+
+	// This also makes sure that the hold still stands before a pod is deleted.
+	if !isUnchanged || len(plan.Stop) > 0 {
 		if stored, err := r.recordHibernation(ctx, sc, plan.Status); !stored {
 			return err
 		}
@@ -78,9 +89,12 @@ func (r *Runner) hibernationFacts(
 	facts := hibernation.Facts{
 		Stored:         sc.Server.Status().Hibernation,
 		Primary:        servers.Primary,
+		AcceptsWrites:  servers.AcceptsWrites || servers.AreBack,
 		AreServersBack: servers.AreBack,
-		HasFault:       servers.NeedsPerson || slices.ContainsFunc(sc.Problems, keepsServerFromWaking),
-		Now:            r.Clock.Now(),
+		HasFault: servers.NeedsPerson ||
+			len(sc.Lost) > 0 ||
+			slices.ContainsFunc(sc.Problems, keepsServerFromWaking),
+		Now: r.Clock.Now(),
 	}
 	facts.Note, facts.Requested = v1alpha1.HibernationRequested(sc.Resource.GetAnnotations())
 	_, facts.Paused = v1alpha1.Paused(sc.Resource.GetAnnotations())
@@ -159,6 +173,12 @@ func workBeforeHibernation(sc *scope.Scope, databases []v1alpha1.SQLServerDataba
 
 // whyStopLosesData returns what would be lost with the pods, or why they could not be created again, or "".
 func whyStopLosesData(sc *scope.Scope, servers ServerState) string {
+	for _, name := range sc.Server.Replicas {
+		if lost := sc.Lost[name]; lost != nil && lost.Pod != nil {
+			return "PVC " + lost.Claim + " is lost or being deleted, and its data would go with pod " + name
+		}
+	}
+
 	for _, replica := range servers.Replicas {
 		if files := sc.LastKnownStrayFiles(replica.Name, replica.Manager); files != "" {
 			return replica.Name + ": " + files

@@ -27,6 +27,9 @@ func (r *Runner) phaseImage(ctx context.Context, sc *scope.Scope) error {
 	verdict := images.Check(facts)
 	var err error
 	switch {
+	// Waking starts all servers with the image that they had, so that a new one arrives by a rollout.
+	case sc.Server.Status().Hibernation.ExcusesDowntime():
+		err = r.removeProbe(ctx, sc, r.cachedOwnPod(ctx, sc, v1alpha1.ProbePodName(sc.Server.Name)))
 	case verdict.NeedsProbe:
 		facts.Probe, err = r.probeImage(ctx, sc, verdict.Image.Accepted)
 		verdict = images.Check(facts)
@@ -118,8 +121,7 @@ func (r *Runner) probeImage(ctx context.Context, sc *scope.Scope, acceptedImage 
 		return pending, r.removeProbe(ctx, sc, existing)
 	}
 
-	// Waking starts all servers with the image that they had, so that a new one arrives by a rollout.
-	if sc.Paused || sc.BlocksPodCreation || sc.Server.Status().Hibernation.ExcusesDowntime() {
+	if sc.Paused || sc.BlocksPodCreation {
 		return images.Finding{}, nil
 	}
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/conditions"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -128,7 +129,7 @@ func (f GroupFacts) fillDowntime(status *groupStatus) {
 		status.PrimaryReplica = f.Holder()
 	}
 
-	down.setConditions(&status.Conditions, f.Group.Generation, f.Now, available, judgeConfigured(f.Scope, f.Err))
+	down.setConditions(&status.Conditions, f.Group.Generation, f.Now, available, f.judgeSleepingVolumes())
 
 	if f.PhasesHaveNotRun {
 		restoreCondition(before.Conditions, &status.Conditions, v1alpha1.ConditionConfigured)
@@ -159,7 +160,7 @@ func (f GroupFacts) fillSleepingReplicas(before, status *groupStatus) {
 			Volume:           row.Volume,
 			Volumes:          row.Volumes,
 			State:            sleepingState(f, status.Hibernation, name),
-			Message:          firstProblemMessage(f.Scope.Problems, name),
+			Message:          cmp.Or(firstProblemMessage(f.Scope.Problems, name), f.describeMissingVolume(name)),
 		}
 		if i < len(before.ReplicaStatuses) {
 			sleeping.Version = before.ReplicaStatuses[i].Version
@@ -167,6 +168,34 @@ func (f GroupFacts) fillSleepingReplicas(before, status *groupStatus) {
 
 		status.ReplicaStatuses[i] = sleeping
 	}
+}
+
+// judgeSleepingVolumes returns the verdict for Configured. It includes lost volumes, which the conditions about
+// replicas report while the group runs.
+func (f GroupFacts) judgeSleepingVolumes() Verdict {
+	for _, name := range f.Group.ReplicaNames() {
+		if missing := f.describeMissingVolume(name); missing != "" {
+			return falseVerdict(v1alpha1.ReasonVolumeLost, name+": "+missing)
+		}
+	}
+
+	return judgeConfigured(f.Scope, f.Err)
+}
+
+// describeMissingVolume says how a replica has lost its data volume, or returns "".
+func (f GroupFacts) describeMissingVolume(replica string) string {
+	if lost := f.Scope.Lost[replica]; lost != nil {
+		return lost.Message()
+	}
+
+	hasRun := slices.ContainsFunc(f.Group.Status.ReplicaStatuses, func(row v1alpha1.ReplicaStatus) bool {
+		return row.Name == replica && row.Version != ""
+	})
+	if hasRun && slices.Contains(f.Scope.StartsEmpty, replica) {
+		return "its PVC no longer exists. It gets an empty volume, and is seeded after waking"
+	}
+
+	return ""
 }
 
 func sleepingState(f GroupFacts, h *v1alpha1.HibernationStatus, replica string) string {
@@ -216,6 +245,7 @@ func (f InstanceFacts) fillDowntime(status *v1alpha1.SQLServerInstanceStatus) {
 // AwaitsPerson reports whether the engine has found a block that only a person can end. f.Report must not be nil.
 func AwaitsPerson(f GroupFacts) bool {
 	return !f.Report.Policy.Paused && slices.ContainsFunc(currentBlocks(f, nil), func(b v1alpha1.CurrentBlock) bool {
-		return b.WaitsFor == v1alpha1.WaitsForUser
+		// Without automatic failover, the last primary still gets its role back when it has started.
+		return b.WaitsFor == v1alpha1.WaitsForUser && b.Reason != ag.ReasonAutomaticFailoverOff
 	})
 }

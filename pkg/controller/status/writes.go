@@ -86,10 +86,11 @@ func fillOutages(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus
 	storedAvailable := FindCondition(status.Conditions, v1alpha1.ConditionAvailable)
 
 	// A lost route makes Available False at once, but writes count as down only after RouteGrace. The wait of a
-	// first database for its secondaries counts only once it has failed.
+	// first database for its secondaries counts only once it has failed, and so does a waking.
 	wasUp := (storedAvailable.Reason != "" && storedAvailable.Status != metav1.ConditionFalse) ||
 		storedAvailable.Reason == v1alpha1.ReasonServiceLeadsElsewhere ||
-		storedAvailable.Reason == v1alpha1.ReasonJoining
+		storedAvailable.Reason == v1alpha1.ReasonJoining ||
+		storedAvailable.Reason == v1alpha1.ReasonWaking
 	mayBegin := status.OngoingOutage() == nil && wasUp && f.Initialized() && !isBeforeFirstWrite(status)
 
 	switch {

@@ -39,8 +39,9 @@ type Facts struct {
 	Replicas []Replica
 	Backup   Backup
 
-	// AreServersBack is true if the servers are in service, and HasFault is true if they need a person for that.
-	AreServersBack, HasFault bool
+	// AcceptsWrites is true if a server does, and AreServersBack if all are in service. HasFault is true if they will
+	// not be without a repair.
+	AcceptsWrites, AreServersBack, HasFault bool
 
 	Now time.Time
 }
@@ -68,10 +69,28 @@ type Plan struct {
 	Status *v1alpha1.HibernationStatus
 	// Stop lists the replicas whose pods are to be deleted.
 	Stop []string
+	// IsStuck is true if the step cannot end without a person or a node.
+	IsStuck bool
 }
 
 // Next returns the next step of a hibernation.
 func Next(f Facts) Plan {
+	// The pods of an interrupted hibernation look well until they have stopped.
+	if slices.ContainsFunc(f.Replicas, func(r Replica) bool { return r.IsStopping }) {
+		f.AcceptsWrites = false
+		f.AreServersBack = false
+	}
+
+	plan := f.nextStep()
+	if plan.Status.IsStillDown() && f.AcceptsWrites && !f.Stored.HoldsServers() {
+		plan.Status = plan.Status.DeepCopy()
+		plan.Status.AwaitsWrites = false
+	}
+
+	return plan
+}
+
+func (f Facts) nextStep() Plan {
 	switch {
 	case f.Stored.IsAt(v1alpha1.HibernationWaking):
 		return f.finishWaking()
@@ -106,10 +125,15 @@ func (f Facts) at(step v1alpha1.HibernationStep, message string) Plan {
 	return Plan{Status: status}
 }
 
-// begin starts a new record, which keeps only the time of the last waking.
+// begin starts a new record, which keeps only what is known of the last waking.
 func (f Facts) begin() Plan {
 	earlier := cmp.Or(f.Stored, &v1alpha1.HibernationStatus{})
-	f.Stored = &v1alpha1.HibernationStatus{By: f.Note.By, Reason: f.Note.Reason, WokenAt: earlier.WokenAt}
+	f.Stored = &v1alpha1.HibernationStatus{
+		By:           f.Note.By,
+		Reason:       f.Note.Reason,
+		WokenAt:      earlier.WokenAt,
+		AwaitsWrites: earlier.AwaitsWrites,
+	}
 
 	return f.awaitSafeMoment()
 }
@@ -117,6 +141,11 @@ func (f Facts) begin() Plan {
 func (f Facts) whyNotNow() string {
 	if f.Paused {
 		return "the resource is paused"
+	}
+
+	// A replica that has lost its node would give no proof in the end either.
+	if i := slices.IndexFunc(f.Replicas, func(r Replica) bool { return !r.HasPod && !r.HasEnded }); i >= 0 {
+		return f.Replicas[i].Name + " has no pod, and no node has reported the end of its last one"
 	}
 
 	return f.Obstacle
@@ -202,11 +231,14 @@ func (f Facts) awaitProofs() Plan {
 	isOverdue := f.Stored.IsAt(v1alpha1.HibernationConfirming) && f.Now.Sub(f.Stored.Since.Time) >= proofLimit
 
 	switch {
-	case !isOverdue:
+	case !isOverdue || f.Paused:
 		return f.at(v1alpha1.HibernationConfirming, why)
 	case f.Stored.Retries >= maxRetries:
-		return f.at(v1alpha1.HibernationConfirming,
+		plan := f.at(v1alpha1.HibernationConfirming,
 			why+", also after the servers were started and stopped again. Keep their nodes, or wake the servers")
+		plan.IsStuck = true
+
+		return plan
 	}
 
 	// A pod's last status is lost if no controller runs at that moment. Only a new pod can give a new proof.
@@ -221,6 +253,8 @@ func (f Facts) wake() Plan {
 	switch {
 	case f.Stored == nil, f.Stored.IsAt(v1alpha1.HibernationAwake):
 		return Plan{Status: f.Stored}
+	case f.Stored.HoldsServers() && f.Paused:
+		return f.at(f.Stored.Step, "the servers are woken when the pause ends")
 	case f.Stored.HoldsServers():
 		return f.startServers("starting the servers")
 	}
@@ -231,6 +265,7 @@ func (f Facts) wake() Plan {
 func (f Facts) startServers(message string) Plan {
 	plan := f.at(v1alpha1.HibernationWaking, message)
 	plan.Status.WokenAt = plan.Status.Since.DeepCopy()
+	plan.Status.AwaitsWrites = true
 
 	return plan
 }
@@ -238,16 +273,13 @@ func (f Facts) startServers(message string) Plan {
 // finishWaking returns the servers to the usual judgment once they are back, or something keeps them from it.
 func (f Facts) finishWaking() Plan {
 	isOverdue := f.Now.Sub(f.Stored.Since.Time) >= WakeLimit
-	// The pods of an interrupted hibernation look well until they have stopped.
-	isStopping := slices.ContainsFunc(f.Replicas, func(r Replica) bool { return r.IsStopping })
-	isBack := f.AreServersBack && !isStopping
 
 	switch {
-	case !isBack && !f.HasFault && !isOverdue:
+	case !f.AreServersBack && !f.HasFault && !isOverdue:
 		return Plan{Status: f.Stored}
 	case f.Requested && f.Stored.Retries > 0:
 		return f.awaitSafeMoment()
-	case isBack:
+	case f.AreServersBack:
 		return f.at(v1alpha1.HibernationAwake, "the servers are back")
 	}
 

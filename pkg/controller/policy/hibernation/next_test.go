@@ -130,6 +130,7 @@ func TestAChangeJustBeforeTheHoldLiftsIt(t *testing.T) {
 	for name, change := range map[string]func(*Facts){
 		"an obstacle":     func(f *Facts) { f.Obstacle = "the primary is changing" },
 		"another primary": func(f *Facts) { f.Primary = "a" },
+		"a lost node":     func(f *Facts) { f.Replicas[2].HasPod = false },
 		"a pause":         func(f *Facts) { f.Paused = true },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -190,6 +191,38 @@ func TestWakingExcusesNoFault_AndNotForLong(t *testing.T) {
 			f.expect(t, v1alpha1.HibernationAwake)
 		})
 	}
+}
+
+func TestNoLossIsAcceptedUntilAWokenGroupHasAcceptedWrites(t *testing.T) {
+	t.Parallel()
+
+	f := awakeGroup()
+	f.Stored = &v1alpha1.HibernationStatus{Step: v1alpha1.HibernationAsleep}
+	f.Requested = false
+	f.expect(t, v1alpha1.HibernationWaking)
+
+	f.Now = f.Now.Add(WakeLimit)
+	if f.expect(t, v1alpha1.HibernationAwake); !f.Stored.IsStillDown() {
+		t.Error("the group counts as back without a write")
+	}
+
+	f.AcceptsWrites = true
+	if f.expect(t, v1alpha1.HibernationAwake); f.Stored.IsStillDown() {
+		t.Error("the group still counts as down")
+	}
+}
+
+func TestAPauseDelaysTheWaking(t *testing.T) {
+	t.Parallel()
+
+	f := awakeGroup()
+	f.Stored = &v1alpha1.HibernationStatus{Step: v1alpha1.HibernationAsleep}
+	f.Requested = false
+	f.Paused = true
+	f.expect(t, v1alpha1.HibernationAsleep)
+
+	f.Paused = false
+	f.expect(t, v1alpha1.HibernationWaking)
 }
 
 func TestServersThatAnOlderOperatorHasStartedAreNotCalledAsleep(t *testing.T) {

@@ -35,7 +35,7 @@ func PolicyFromGroup(group *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, err
 		FailsafeHoldOff:         secondsToDuration(failover.FailsafeHoldOffSeconds),
 		MinTimeBetweenFailovers: secondsToDuration(failover.MinTimeBetweenFailoversSeconds),
 		StabilityWindow:         secondsToDuration(failover.PrimaryStabilityWindowSeconds),
-		AllowDataLoss:           failover.AllowDataLoss,
+		AllowDataLoss:           failover.AllowDataLoss && !group.Status.Hibernation.IsStillDown(),
 		ForceAfter:              secondsToDuration(failover.ForceFailoverGracePeriodSeconds),
 		MaxSwitchoverDelay:      secondsToDuration(spec.MaxSwitchoverDelaySeconds),
 		Timing: ag.Timing{
