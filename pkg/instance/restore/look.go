@@ -75,8 +75,8 @@ func (j *job) followBackups(ctx context.Context) error {
 		status.PolledAt = began
 		status.Round = request.Round
 
-		// An import updates its own report when it is asked. That comes first, so that nobody sees this poll's result
-		// beside the report of an earlier one.
+		// An import updates its own report when it is asked. That comes first, so that no caller sees this poll's
+		// result beside the report of an earlier one.
 		shouldRecover := status.Usable && request.ShouldRecover(status)
 		j.follower.publishStatus(status)
 
