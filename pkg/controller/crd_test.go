@@ -159,10 +159,20 @@ func TestResourcesThatCannotWorkAreRefusedAtAdmissionWithACause(t *testing.T) {
 				"spec: {acceptEula: \"Y\", replicas: [{}]}",
 			want: "",
 		},
-		"a group's name of 14 characters": {
-			text: "kind: SQLServerAvailabilityGroup\nmetadata: {name: abcdefghijklmn}\n" +
+		"a group's name of 14 characters, with a preferred primary": {
+			text: "kind: SQLServerAvailabilityGroup\nmetadata: {name: cluster-sample}\n" +
+				"spec: {acceptEula: \"Y\", replicas: [{}, {}], preferredPrimaries: [cluste-mvhbqh-1]}",
+			want: "",
+		},
+		"a group's name of 50 characters": {
+			text: "kind: SQLServerAvailabilityGroup\nmetadata: {name: " + strings.Repeat("a", 50) + "}\n" +
 				"spec: {acceptEula: \"Y\", replicas: [{}]}",
-			want: "at most 13 characters",
+			want: "",
+		},
+		"a group's name of 51 characters": {
+			text: "kind: SQLServerAvailabilityGroup\nmetadata: {name: " + strings.Repeat("a", 51) + "}\n" +
+				"spec: {acceptEula: \"Y\", replicas: [{}]}",
+			want: "at most 50 characters",
 		},
 		"a group's name that begins with 1": {
 			text: "kind: SQLServerAvailabilityGroup\nmetadata: {name: 1shop}\n" +

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
@@ -37,9 +36,7 @@ func (m *manager) checkVersion() error {
 func (m *manager) checkUpgradeAndRecordLater(program volume.Program) error {
 	remedy := ""
 	if m.Config.Group != "" {
-		// The name of a pod is that of its resource, a dash and a number.
-		resourceName := m.Identity.Pod[:max(0, strings.LastIndex(m.Identity.Pod, "-"))]
-		remedy = ", or rebuild a secondary: " + advice.For(m.Identity.Namespace, resourceName).Reinit(m.Identity.Pod)
+		remedy = ", or rebuild a secondary: " + advice.For(m.Identity.Namespace, m.Config.Name).Reinit(m.Identity.Pod)
 	}
 
 	if err := m.stateFile.Get().Server.CheckUpgrade(program, remedy); err != nil {

@@ -333,7 +333,8 @@ func (v View) HasForeignKeytab() bool {
 		host, _, _ := strings.Cut(strings.TrimPrefix(name, directory.Service), ":")
 		service, _, _ := strings.Cut(host, ".")
 
-		if service == v.Meta().Name || strings.HasPrefix(service, v.Meta().Name+"-") {
+		beginsWithName := service == v.Meta().Name || strings.HasPrefix(service, v.Meta().Name+"-")
+		if beginsWithName || slices.Contains(v.ReplicaNames(), service) {
 			return true
 		}
 

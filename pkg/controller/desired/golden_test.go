@@ -161,7 +161,7 @@ func TestNamesOfChildrenFitIntoSixtyThreeCharactersForTheLongestResourceName(t *
 	i.Name = strings.Repeat("a", 50)
 	i.Namespace = "default"
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Name = strings.Repeat("a", 13)
+	g.Name = strings.Repeat("a", 50)
 
 	g.Namespace = "default"
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 9)

@@ -33,21 +33,29 @@ func (r *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	return r.Secrets.CheckSASecret(ctx, sc)
 }
 
-// reportInvalidGroupSettings records a problem if a group's failover timing contradicts itself, or if its preferred
-// primary is not a replica. The CRD's validation rules cannot check these, because they depend on defaults.
+// reportInvalidGroupSettings records a problem if a group's failover timing contradicts itself, or if a preferred
+// primary is not a replica. The CRD's validation rules cannot check these, because they depend on defaults or a hash.
 func reportInvalidGroupSettings(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if err := group.Spec.AutomaticFailover.Timing.Effective().Validate(); err != nil {
 		sc.Refuse(v1alpha1.ReasonInvalidSpec,
 			fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))
 	}
 
-	if preferred := group.Spec.PreferredPrimary; preferred != "" && !slices.Contains(group.ReplicaNames(), preferred) {
-		sc.AddProblem(scope.Problem{
-			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: fmt.Sprintf(
-				"spec.preferredPrimary is %q, which is not a replica. The replicas are %v",
-				preferred, group.ReplicaNames()),
-		})
+	preferred, field := group.Spec.Preference()
+
+	verb := "has"
+	if group.Spec.PreferredPrimary != "" {
+		verb = "is"
+	}
+
+	for _, name := range preferred {
+		if !slices.Contains(group.ReplicaNames(), name) {
+			sc.AddProblem(scope.Problem{
+				Reason: v1alpha1.ReasonInvalidSpec,
+				Message: fmt.Sprintf("spec.%s %s %q, which is not a replica. The replicas are %v",
+					field, verb, name, group.ReplicaNames()),
+			})
+		}
 	}
 }
 

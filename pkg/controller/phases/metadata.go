@@ -30,7 +30,7 @@ func (r *Runner) protectAndLabelClaim(
 	desired.KeepFromPruning(&claim.ObjectMeta)
 
 	for key, value := range sc.Server.ReplicaLabels(replica) {
-		operatorNeedsValue := key == v1alpha1.LabelManagedBy || key == v1alpha1.LabelReplica
+		operatorNeedsValue := key == v1alpha1.LabelManagedBy || key == v1alpha1.LabelReplica || key == v1alpha1.LabelAG
 		if !metav1.HasLabel(claim.ObjectMeta, key) || operatorNeedsValue {
 			metav1.SetMetaDataLabel(&claim.ObjectMeta, key, value)
 		}

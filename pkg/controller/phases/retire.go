@@ -36,7 +36,7 @@ func (r *Runner) RetireReplica(ctx context.Context, sc *scope.Scope, replica str
 	}
 
 	claim := &corev1.PersistentVolumeClaim{}
-	if readCached(desired.DataClaimName(replica), claim) {
+	if readCached(desired.DataClaimName(replica), claim) && otherOwnerOf(claim, sc.Server) == "" {
 		if err := r.recordPodEnd(ctx, sc, claim, pod); err != nil {
 			return err
 		}

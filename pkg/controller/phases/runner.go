@@ -53,6 +53,12 @@ func (r *Runner) orderedPhases() []phase {
 // Run runs the phases in order and returns all their errors. Load the configuration into the scope first. For a paused
 // resource, it runs only the phases that read the state or announce the pause.
 func (r *Runner) Run(ctx context.Context, sc *scope.Scope) error {
+	// No phase runs on the volumes of another resource, because several of them would change its PVCs.
+	if refused, err := r.refuseForeignClaims(ctx, sc); refused || err != nil {
+		sc.BlocksPodCreation = true
+		return err
+	}
+
 	var errs []error
 	for _, phase := range r.orderedPhases() {
 		if sc.Paused && !phase.runsWhilePaused {

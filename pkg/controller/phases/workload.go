@@ -293,6 +293,10 @@ func (r *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		return err
 	}
 
+	if refuseIfForeign(sc, facts.Claim) { // another resource has created the PVC a moment ago
+		return nil
+	}
+
 	plan := workload.PlanPod(facts)
 	if !plan.Create || plan.Node != cachedPlan.Node {
 		sc.Requeue(scope.AfterWrite)

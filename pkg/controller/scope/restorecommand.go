@@ -25,13 +25,18 @@ func RestoreAdvice(s desired.Server) string {
 
 // restoreCommand returns the command that creates a server like source from the backups of source.
 func restoreCommand(source desired.Server) string {
-	const maxGroupName, maxInstanceName = 13, 50
+	const maxShortName, maxLongName = 13, 50
 
 	kind := "instance"
-	maxName := maxInstanceName
+	maxName := maxLongName
+
 	if source.Group != nil {
 		kind = "ag"
-		maxName = maxGroupName
+	}
+
+	// A group with a short name is offered a short one, which older plugins accept too.
+	if source.Group != nil && len(source.Name) <= maxShortName {
+		maxName = maxShortName
 	}
 
 	var command strings.Builder

@@ -60,12 +60,17 @@ func (s Server) createInstance(edition, image string) string {
 	return s.Create("instance") + " --edition " + quoteWord(edition) + " --image " + Quote(image)
 }
 
-// StandbyName suggests a name for the standby of a server, such as demo-dr for demo. The name has at most the 13
-// characters that create accepts.
+// StandbyName suggests a name for the standby of a server, such as demo-dr for demo. A source with a short name gets a
+// short one, which older plugins accept too.
 func StandbyName(source string) string {
-	const maxStemLength = 10
+	const maxShortName, maxLongName = 13, 50
 
-	stem := strings.TrimRight(source[:min(len(source), maxStemLength)], "-")
+	maxName := maxLongName
+	if len(source) <= maxShortName {
+		maxName = maxShortName
+	}
+
+	stem := strings.TrimRight(source[:min(len(source), maxName-len("-dr"))], "-")
 	if source == stem+"-dr" { // The standby must not get the name of its source.
 		return stem + "-d2"
 	}

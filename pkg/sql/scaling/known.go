@@ -3,6 +3,7 @@ package scaling
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -62,12 +63,15 @@ func (g Group) findUnrecordedReplicas(firstOrdinal int) []ag.KnownReplica {
 		configSource = FindNewestConfiguration(g.Snapshot)
 	}
 
+	// The replicas of a group with a long name do not begin with that name.
+	prefix := strings.TrimSuffix(g.Policy.KnownReplicas[0].Name, "-0")
+
 	var candidates []ag.KnownReplica
 
 	countToKeep := 0
 	for ordinal := firstOrdinal; ordinal < MaxReplicas; ordinal++ {
 		candidate := ag.KnownReplica{
-			Name: fmt.Sprintf("%s-%d", g.Policy.Name, ordinal),
+			Name: fmt.Sprintf("%s-%d", prefix, ordinal),
 			Mode: ag.ModeAsynchronous,
 			// Only a confirmation for a later generation removes the replica. With this value, a confirmation for the
 			// current spec is enough.
