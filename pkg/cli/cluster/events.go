@@ -143,7 +143,8 @@ func newObjectFilter(ctx context.Context, kube client.Client, namespace, name st
 
 // objectFilterOf returns the filter for the events of a server. group is nil for an instance.
 func objectFilterOf(name string, group *v1alpha1.SQLServerAvailabilityGroup) objectFilter {
-	replicas := []string{name + "-0"}
+	// Without a group, the name is that of an instance, or of a group that is deleted or cannot be read.
+	replicas := []string{name + "-0", v1alpha1.GroupReplicaName(name, 0)}
 	if group == nil {
 		group = &v1alpha1.SQLServerAvailabilityGroup{}
 	} else {

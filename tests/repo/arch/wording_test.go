@@ -19,6 +19,7 @@ var otherSearches = []string{
 	"cli/cluster.isForbidden",
 	"cli/cluster.fetchThroughTunnel",
 	"cli/cmd/create.isUnknownField", "cli/cmd/create.explainAPIError", "cli/complete.describeFailure",
+	"cli/cmd/create.isLongNameRejected",
 	"cli/status.mentionsUnnamedTaints",
 	"controller/infra/kube.IsRejected",
 	"controller/phases.quotaRemedy", "controller/phases/podcheck.fitsWithout",

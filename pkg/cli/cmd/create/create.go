@@ -204,10 +204,11 @@ func (o *options) validateFlags() error {
 	return o.settings.validateGroupFlags()
 }
 
+// maxNameLength leaves room for the suffixes of Services in the 63 characters that Kubernetes allows.
+const maxNameLength = 50
+
 // Limits of SQL Server.
 const (
-	// maxNameLength leaves room for "-0" in the 15 characters of a server's name.
-	maxNameLength          = 13
 	maxReplicas            = 9
 	maxSynchronousReplicas = 5
 	// maxSynchronousWithWitness is the limit of a group with a configuration-only replica.
@@ -226,9 +227,8 @@ func (o *options) validateNameAndOutput() error {
 	case !namePattern.MatchString(name):
 		return usageErrorf("start with a letter, then use a-z, 0-9 and -", "%q is not a valid name", name)
 	case len(name) > maxNameLength:
-		return usageErrorf("choose a name of at most 13 characters",
-			"the name %q is too long: the first server would be %s-0, and SQL Server allows at most 15 characters",
-			name, name)
+		return usageErrorf("choose a shorter name",
+			"the name %q is too long: it can have at most %d characters, and has %d", name, maxNameLength, len(name))
 	case !o.settings.AcceptEULA:
 		return usageErrorf("add --accept-eula after you have read them: https://go.microsoft.com/fwlink/?LinkId=746388",
 			"SQL Server runs only if you accept Microsoft's license terms")
@@ -377,6 +377,8 @@ func (o *options) run(ctx context.Context, name string) error {
 // name, the namespace, the backup policy, the encryption and the restore.
 func (o *options) completeFromFlags(name string) error {
 	o.settings.Name = name
+	o.settings.Preferred = o.settings.resolvePreferred()
+
 	if err := cmp.Or(o.validateFlags(), o.restoreFlags.ShareStore()); err != nil {
 		return err
 	}
@@ -411,6 +413,10 @@ func (o *options) completeFromFlags(name string) error {
 
 // checkCluster checks what the flags refer to in the cluster, and adds a CPU limit if a quota requires one.
 func (o *options) checkCluster(ctx context.Context, kube client.Client) error {
+	if err := o.checkOperatorKnowsLongNames(ctx, kube); err != nil {
+		return err
+	}
+
 	if err := o.checkSAPassword(ctx, kube); err != nil {
 		return err
 	}
@@ -458,6 +464,8 @@ func (o *options) createAndWait(ctx context.Context, kube client.Client, object 
 	if err := createObject(ctx, kube, object, opts...); err != nil {
 		return explainAPIError(err, o.factory.Program(), name)
 	}
+
+	o.printShortenedReplicaNames(object)
 
 	if o.dryRun == "server" {
 		if o.output == "yaml" {
@@ -537,6 +545,8 @@ func explainAPIError(err error, program cmdline.Program, name string) error {
 		return backups.UnsupportedError(program)
 	case isUnknownField(err, "spec.encryption") || isUnknownField(err, "spec.backup.encryption"):
 		return backups.CannotEncrypt(program)
+	case isLongNameRejected(err):
+		return longNameUnsupportedError("an older CRD", program.In("").Command("upgrade"))
 	case apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
 		return exit.With(exit.Usage, "", err)
 	}

@@ -36,9 +36,9 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 		change func(*options)
 		want   string
 	}{
-		"a name of 14 characters": {
-			change: func(o *options) { o.settings.Name = "abcdefghijklmn" },
-			want:   "at most 15 characters",
+		"a name of 51 characters": {
+			change: func(o *options) { o.settings.Name = strings.Repeat("a", 51) },
+			want:   "at most 50 characters",
 		},
 		"a name with a capital": {change: func(o *options) { o.settings.Name = "Demo" }, want: "not a valid name"},
 		"no license":            {change: func(o *options) { o.settings.AcceptEULA = false }, want: "license terms"},

@@ -202,7 +202,7 @@ const serverTemplate = `{{define "server"}}  # You accept Microsoft's license te
 const groupTemplate = `apiVersion: kubectl-mssql.io/v1alpha1
 kind: SQLServerAvailabilityGroup
 metadata:
-  name: {{.Name}}    # the servers are {{.Name}}-0, {{.Name}}-1, …
+  name: {{.Name}}    # the servers are {{.ReplicaName 0}}, {{.ReplicaName 1}}, …
   namespace: {{.Namespace}}
 {{- if .IgnoredArchive}}
   annotations: {kubectl-mssql.io/ignore-newer-archive: {{q .IgnoredArchive}} }

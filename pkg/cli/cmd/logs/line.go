@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // Line is one log line of a server, an instance manager or the operator.
@@ -191,6 +193,8 @@ func IsAboutResource(rawLine, namespace, name string, replicas ...string) bool {
 		return false
 	}
 
+	replicaPrefix := v1alpha1.ReplicaPrefix(name)
+
 	return containsField("", fields, func(key, value string) bool {
 		if key == "msg" || key == "namespace" {
 			return false
@@ -203,10 +207,9 @@ func IsAboutResource(rawLine, namespace, name string, replicas ...string) bool {
 
 		// A replica can be newer than the list of replicas, or gone. Elsewhere than in a field for replicas,
 		// NAME-NUMBER can be the name of another server.
-		suffix, hasPrefix := strings.CutPrefix(value, name+"-")
 		canBeReplica := key == "replica" || key == "pod" || len(replicas) == 0
 
-		return canBeReplica && hasPrefix && isOrdinal(suffix)
+		return canBeReplica && (isReplicaName(value, name) || isReplicaName(value, replicaPrefix))
 	})
 }
 
@@ -225,10 +228,12 @@ func isAboutOtherNamespace(fields map[string]any, namespace string) bool {
 	return namesAny && !namesThis
 }
 
-// isOrdinal reports whether s is a number such as the 2 in the replica name demo-2.
-func isOrdinal(s string) bool {
-	_, err := strconv.ParseUint(s, 10, 16)
-	return err == nil
+// isReplicaName reports whether s is the prefix, a dash and a number, such as demo-2.
+func isReplicaName(s, prefix string) bool {
+	ordinal, hasPrefix := strings.CutPrefix(s, prefix+"-")
+	_, err := strconv.ParseUint(ordinal, 10, 16)
+
+	return hasPrefix && err == nil
 }
 
 // containsField reports whether a decoded JSON value, which stands under key, has a matching string at any depth.

@@ -142,3 +142,11 @@ func FuzzParse_NeverPanics(f *testing.F) {
 	f.Add(`2026-08-22T08:15:17.5Z {"msg":"x","a":[1,{"b":null}]}`)
 	f.Fuzz(func(_ *testing.T, raw string) { Parse("x", raw) })
 }
+
+func TestIsAboutResource_KnowsANewReplicaOfAGroupWithALongName(t *testing.T) {
+	t.Parallel()
+
+	if !IsAboutResource(`{"msg":"x","replica":"cluste-mvhbqh-7"}`, "prod", "cluster-sample", "cluste-mvhbqh-0") {
+		t.Error("a line about the replica does not count for its group")
+	}
+}

@@ -258,14 +258,22 @@ func (g *gatherer) belongsToResource(object corev1.ObjectReference) bool {
 		return true
 	}
 
-	prefix := g.options.Name + "-"
-	if object.Name == g.options.Name || strings.HasPrefix(object.Name, prefix) {
+	name := g.options.Name
+
+	// The replicas of a group with a long name have a prefix of their own.
+	return object.Name == name ||
+		isNamedWithPrefix(object.Name, name+"-") ||
+		isNamedWithPrefix(object.Name, v1alpha1.ReplicaPrefix(name)+"-")
+}
+
+// isNamedWithPrefix reports whether a name begins with the prefix, or is that of a PVC of a replica that does.
+func isNamedWithPrefix(name, prefix string) bool {
+	if strings.HasPrefix(name, prefix) {
 		return true
 	}
 
-	// The name of a PVC does not begin with the name of the resource.
 	return slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
-		return strings.HasPrefix(object.Name, kind.ClaimName(prefix))
+		return strings.HasPrefix(name, kind.ClaimName(prefix))
 	})
 }
 
