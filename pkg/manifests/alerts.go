@@ -27,12 +27,6 @@ func groupMetric(metric string) string {
 	return "max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_" + metric + ")"
 }
 
-// withNameLabel wraps PromQL so that its series get the label "name", with the name of their group or instance. It
-// derives that from the label "pod": demo-0 gives demo.
-func withNameLabel(series string) string {
-	return `label_replace(` + series + `, "name", "$1", "pod", "(.+)-[0-9]+")`
-}
-
 // inPhase returns PromQL that is 1 for each group whose phase matches the regular expression phases. It drops the
 // labels of the controller's pod, so that the result can be joined with other metrics of the group.
 func inPhase(phases string) string {
@@ -59,14 +53,13 @@ const backupsNeedAction = `{condition="BackupsHealthy",reason=~"` +
 // controller is down. The controller covers series that are missing: an instance manager that is down or too old, or a
 // database without a backup.
 // The right side of each join is aggregated, because a pod that is scraped at two addresses would fail the whole rule.
-const notRestorable = `max without (container, endpoint, instance, job, pod, kind)` +
+var notRestorable = `max without (container, endpoint, instance, job, pod, kind)` +
 	` (kubectl_mssql_controller_backups_failing) == 1` +
 	` unless on (namespace, name)` +
 	` (label_replace(mssql_instance_phase{phase="fenced"} == 1, "name", "$1", "pod", "(.+)-0")` +
 	` and on (namespace, name) kubectl_mssql_controller_backups_failing{kind="SQLServerInstance"})` +
-	` or max by (namespace, name) (label_replace(time() - mssql_backup_restorable_timestamp_seconds` +
-	` > on (namespace, pod) group_left () max by (namespace, pod)` +
-	` (mssql_backup_tolerance_seconds), "name", "$1", "pod", "(.+)-[0-9]+"))`
+	` or max by (namespace, name) (` + withNameLabel(`time() - mssql_backup_restorable_timestamp_seconds`+
+	` > on (namespace, pod) group_left () max by (namespace, pod) (mssql_backup_tolerance_seconds)`) + `)`
 
 // restoreUnproven compares the last success with the period. A server that never had one has no such series: it counts
 // once its condition says so, or once a test has had another result.
@@ -271,12 +264,13 @@ func allAlerts(o Options) []alert {
 		replicaBehind(5, "critical"),
 		{
 			name:       "MSSQLQueueGrows",
-			expr:       queueGrows(),
+			expr:       withLongNameOfTarget(queueGrows()),
 			pendingFor: "30m",
 			severity:   "warning",
 			summary: "{{ $labels.database }} on {{ $labels.namespace }}/{{ $labels.target }} falls behind: " +
 				"{{ $value | humanize1024 }}B of log are not sent or not redone",
-			command: `kubectl mssql status -n {{ $labels.namespace }} {{ reReplaceAll "-[0-9]+$" "" $labels.target }}`,
+			command: `kubectl mssql status -n {{ $labels.namespace }} ` +
+				`{{ or $labels.name (reReplaceAll "-[0-9]+$" "" $labels.target) }}`,
 		},
 		{
 			name:       "MSSQLWriteLeaseMissing",

@@ -17,17 +17,29 @@ func groupMetric(metric, extraLabels, extraMatchers string) string {
 		extraMatchers + "})"
 }
 
+// selectedPods is 1 for each pod of the selected groups, with the label "group". The name of a pod gives that of its
+// group only if that is short. It is used for older instance managers, which do not export mssql_instance_info.
+const selectedPods = `max by (namespace, pod, group) (` +
+	`label_replace(mssql_instance_info{namespace=~"$namespace", name=~"$group"}, "group", "$1", "name", "(.+)")` +
+	` or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~"$namespace", pod=~"($group)-[0-9]+"},` +
+	` "group", "$1", "pod", "(.+)-[0-9]+"))`
+
+// withGroupLabel wraps PromQL about pods so that its series get the label "group".
+func withGroupLabel(series string) string {
+	return "(" + series + ") * on (namespace, pod) group_left (group) " + selectedPods
+}
+
 // replicaMetric returns the PromQL for a metric of every replica of the selected groups. extraMatchers is empty or
 // begins with a comma.
 func replicaMetric(metric, extraMatchers string) string {
-	return metric + `{namespace=~"$namespace", pod=~"($group)-[0-9]+"` + extraMatchers + "}"
+	return "(" + metric + `{namespace=~"$namespace"` + extraMatchers + "} and on (namespace, pod) " + selectedPods + ")"
 }
 
-// maxPerGroup returns the PromQL for the highest value among the replicas of each group. It derives the group from the
-// pod's name. Standalone instances are left out, because they have no metric group_phase.
+// maxPerGroup returns the PromQL for the highest value among the replicas of each group. Standalone instances are left
+// out, because they have no metric group_phase.
 func maxPerGroup(series string) string {
-	return `max by (namespace, group) (label_replace(` + series +
-		`, "group", "$1", "pod", "(.+)-[0-9]+")) and on (namespace, group) ` + groupMetric("group_phase", "", "")
+	return "max by (namespace, group) (" + withGroupLabel(series) + ") and on (namespace, group) " +
+		groupMetric("group_phase", "", "")
 }
 
 // podsWithRole returns the PromQL for the replicas whose role matches the regular expression roles.
@@ -100,17 +112,19 @@ func groupSummaryPanels() []panel {
 	}
 }
 
-// groupTablePanel returns the table with a row for each group. It links to the dashboard of a server.
+// groupTablePanel returns the table with a row for each group. It links to the dashboard of a server, which selects a
+// group by the prefix of its pods. A hidden column has that prefix.
 func groupTablePanel() panel {
 	const toServer = "/d/" + product + "-server?${datasource:queryparam}&${__url_time_range}" +
-		"&var-namespace=${__data.fields.namespace}&var-group=${__data.fields.group}&var-pod=${__value.raw}"
+		"&var-namespace=${__data.fields.namespace}&var-group=${__data.fields.prefix}&var-pod=${__value.raw}"
 
 	return tablePanel("Groups",
 		"Each group now. The name of the primary opens its server. The operator checks a healthy group once a minute.",
 		column{expr: groupMetric("group_phase", ", phase", "")},
 		column{
-			expr: `max by (namespace, group, primary) (label_replace(` + groupMetric("group_primary", ", replica", "") +
-				`, "primary", "$1", "replica", "(.+)"))`,
+			expr: `max by (namespace, group, primary, prefix) (label_replace(label_replace(` +
+				groupMetric("group_primary", ", replica", "") +
+				`, "primary", "$1", "replica", "(.+)"), "prefix", "$1", "replica", "(.+)-[0-9]+"))`,
 		},
 		column{title: "ready replicas", unit: noUnit, expr: groupMetric("group_ready_replicas", "", "")},
 		column{title: "safe targets", unit: noUnit, expr: groupMetric("group_safe_targets", "", "")},
@@ -123,6 +137,7 @@ func groupTablePanel() panel {
 		column{title: "fullest volume", unit: units.PercentUnit, expr: maxPerGroup(replicaVolumeUsage())},
 	).Span(24).SortBy(sortBy("safe targets", ascending)).
 		OverrideByName("phase", coloredTextCells(phaseLabels()...)).
+		OverrideByName("prefix", []dashboard.DynamicConfigValue{{Id: "custom.hidden", Value: true}}).
 		OverrideByName("primary", []dashboard.DynamicConfigValue{{
 			Id:    "links",
 			Value: []link{{Title: "Open the server", URL: toServer}},
@@ -230,8 +245,7 @@ func limitsRow() row {
 				SortBy(sortBy("expires in", ascending)),
 			graphPanel("Volumes", "The part in use of the fullest volume of each kind.", units.PercentUnit,
 				line{
-					expr: `max by (namespace, group, volume) (label_replace(` + replicaVolumeUsage() +
-						`, "group", "$1", "pod", "(.+)-[0-9]+"))`,
+					expr:   "max by (namespace, group, volume) (" + withGroupLabel(replicaVolumeUsage()) + ")",
 					legend: "{{namespace}}/{{group}} {{volume}}",
 				}).
 				Span(12).

@@ -179,6 +179,13 @@ func transactionLogRow() row {
 	}
 }
 
+// lastRestoreTest is when a restore test of the selected server last succeeded. $group is the prefix of the pods, which
+// differs from the name of a group with a long name.
+const lastRestoreTest = `1000 * max(` +
+	`mssql_restore_test_timestamp_seconds{namespace="$namespace", name="$group", result="Succeeded"}` +
+	` or mssql_restore_test_timestamp_seconds{namespace="$namespace", result="Succeeded"}` +
+	` and on (namespace, name) mssql_instance_info{namespace="$namespace", pod="$pod"})`
+
 // backupsRow returns the panels about backups. They cover the whole group of the selected server, because the metrics
 // come from whichever replica takes the backups.
 func backupsRow() row {
@@ -230,7 +237,7 @@ func backupsRow() row {
 				"Last successful restore test",
 				"When a restore test last proved the backups.",
 				units.DateTimeFromNow,
-				`1000 * max(mssql_restore_test_timestamp_seconds{namespace="$namespace", name="$group", result="Succeeded"})`,
+				lastRestoreTest,
 			).
 				Span(8).
 				NoValue("none"),

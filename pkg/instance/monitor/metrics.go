@@ -24,6 +24,7 @@ type gauge struct {
 type viewCollector struct {
 	monitor     *Monitor
 	gauges      []gauge
+	info        *prometheus.Desc
 	phase       *prometheus.Desc
 	role        *prometheus.Desc
 	diagnostics *prometheus.Desc
@@ -61,6 +62,7 @@ func newViewCollector(m *Monitor) *viewCollector {
 			"Time when the server's logins were last compared with the primary's, as a Unix time."),
 		objectDifferences: desc("mssql_server_objects_differences",
 			"Server objects that differ from the primary's and stay so.", "type"),
+		info:  desc("mssql_instance_info", "1, with the name of the server's group or instance.", "name"),
 		phase: desc("mssql_instance_phase", "1 for the current phase of the server.", "phase"),
 		role:  desc("mssql_replica_role", "1 for the role that the server reports.", "role"),
 		diagnostics: desc("mssql_diagnostics_state",
@@ -194,6 +196,7 @@ func (c *viewCollector) Describe(ch chan<- *prometheus.Desc) {
 		ch <- g.desc
 	}
 
+	ch <- c.info
 	ch <- c.phase
 	ch <- c.role
 	ch <- c.diagnostics
@@ -213,6 +216,8 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 			emit(gauge.desc, value)
 		}
 	}
+
+	emit(c.info, 1, c.monitor.Config.Name)
 
 	// The phase and the role have one series for each possible value. The current one is 1, and the others are 0.
 	for _, phase := range []local.Phase{

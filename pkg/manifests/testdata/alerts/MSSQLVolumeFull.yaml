@@ -27,3 +27,21 @@ tests:
         command: kubectl mssql status -n prod shop
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLVolumeFull.md
   - {alertname: MSSQLVolumeFull, eval_time: 5m}
+- name: a group with a long name
+  interval: 1m
+  input_series:
+  - series: 'mssql_volume_size_bytes{namespace="prod",pod="paymen-soebon-0",volume="data"}'
+    values: '100x5'
+  - series: 'mssql_volume_available_bytes{namespace="prod",pod="paymen-soebon-0",volume="data"}'
+    values: '2x5'
+  - series: 'mssql_instance_info{namespace="prod",pod="paymen-soebon-0",name="payments-db-48482"}'
+    values: '1x5'
+  alert_rule_test:
+  - alertname: MSSQLVolumeFull
+    eval_time: 5m
+    exp_alerts:
+    - exp_labels: {severity: critical, namespace: prod, name: payments-db-48482, pod: paymen-soebon-0, volume: data, persistentvolumeclaim: data-paymen-soebon-0}
+      exp_annotations:
+        summary: "the volume prod/data-paymen-soebon-0 is 98% full: writes may fail"
+        command: kubectl mssql status -n prod payments-db-48482
+        runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLVolumeFull.md
