@@ -170,14 +170,14 @@ func TestAvailabilityGroup(t *testing.T) {
 	})
 
 	t.Run("bad input is refused or explained", func(t *testing.T) {
-		e.plugin(t, time.Minute, "create", "ag", "far-too-long-name", "-n", namespace, "--accept-eula").must(t, 2)
+		e.plugin(t, time.Minute, "create", "ag", strings.Repeat("a", 51), "-n", namespace, "--accept-eula").must(t, 2)
 		e.plugin(t, time.Minute, "create", "ag", "noeula", "-n", namespace).must(t, 2)
 
 		for name, tc := range map[string]struct {
 			change func(*v1alpha1.SQLServerAvailabilityGroup)
 			want   string
 		}{
-			"longnamelonger": {change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: "13 characters"},
+			strings.Repeat("a", 51): {change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: "50 characters"},
 			"noeula": {
 				change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.AcceptEula = "N" },
 				want:   "acceptEula",
