@@ -316,7 +316,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max(mssql_database_lag_seconds{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"})",
+              "expr": "max((mssql_database_lag_seconds{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))))",
               "instant": true,
               "legendFormat": "Longest lag",
               "range": false,
@@ -390,7 +390,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max(max by (namespace, group) (label_replace(1 - mssql_volume_available_bytes{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"} / mssql_volume_size_bytes{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
+              "expr": "max(max by (namespace, group) ((1 - (mssql_volume_available_bytes{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) / (mssql_volume_size_bytes{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")))) * on (namespace, pod) group_left (group) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
               "instant": true,
               "legendFormat": "Fullest volume",
               "range": false,
@@ -475,7 +475,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (namespace, group, primary) (label_replace(max by (namespace, group, replica) (kubectl_mssql_controller_group_primary{namespace=~\"$namespace\", group=~\"$group\"}), \"primary\", \"$1\", \"replica\", \"(.+)\"))",
+              "expr": "max by (namespace, group, primary, prefix) (label_replace(label_replace(max by (namespace, group, replica) (kubectl_mssql_controller_group_primary{namespace=~\"$namespace\", group=~\"$group\"}), \"primary\", \"$1\", \"replica\", \"(.+)\"), \"prefix\", \"$1\", \"replica\", \"(.+)-[0-9]+\"))",
               "format": "table",
               "instant": true,
               "range": false,
@@ -508,7 +508,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (namespace, group) (label_replace(mssql_required_synchronized_secondaries{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"} and on (namespace, pod) max by (namespace, pod) (mssql_replica_role{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\", role=~\"primary\"} == 1), \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
+              "expr": "max by (namespace, group) (((mssql_required_synchronized_secondaries{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) and on (namespace, pod) max by (namespace, pod) ((mssql_replica_role{namespace=~\"$namespace\", role=~\"primary\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) == 1)) * on (namespace, pod) group_left (group) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
               "format": "table",
               "instant": true,
               "range": false,
@@ -519,7 +519,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (namespace, group) (label_replace(mssql_database_lag_seconds{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
+              "expr": "max by (namespace, group) (((mssql_database_lag_seconds{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")))) * on (namespace, pod) group_left (group) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
               "format": "table",
               "instant": true,
               "range": false,
@@ -530,7 +530,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (namespace, group) (label_replace(1 - mssql_volume_available_bytes{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"} / mssql_volume_size_bytes{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
+              "expr": "max by (namespace, group) ((1 - (mssql_volume_available_bytes{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) / (mssql_volume_size_bytes{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")))) * on (namespace, pod) group_left (group) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
               "format": "table",
               "instant": true,
               "range": false,
@@ -767,6 +767,18 @@ data:
               {
                 "matcher": {
                   "id": "byName",
+                  "options": "prefix"
+                },
+                "properties": [
+                  {
+                    "id": "custom.hidden",
+                    "value": true
+                  }
+                ]
+              },
+              {
+                "matcher": {
+                  "id": "byName",
                   "options": "primary"
                 },
                 "properties": [
@@ -775,7 +787,7 @@ data:
                     "value": [
                       {
                         "title": "Open the server",
-                        "url": "/d/kubectl-mssql-server?${datasource:queryparam}\u0026${__url_time_range}\u0026var-namespace=${__data.fields.namespace}\u0026var-group=${__data.fields.group}\u0026var-pod=${__value.raw}"
+                        "url": "/d/kubectl-mssql-server?${datasource:queryparam}\u0026${__url_time_range}\u0026var-namespace=${__data.fields.namespace}\u0026var-group=${__data.fields.prefix}\u0026var-pod=${__value.raw}"
                       }
                     ]
                   }
@@ -806,7 +818,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (namespace, pod) (mssql_replica_role{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\", role=~\"primary\"} == 1) or 2 * max by (namespace, pod) (mssql_replica_role{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\", role=~\"secondary\"} == 1) or 3 * max by (namespace, pod) (mssql_replica_role{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\", role=~\"resolving\"} == 1)",
+              "expr": "max by (namespace, pod) ((mssql_replica_role{namespace=~\"$namespace\", role=~\"primary\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) == 1) or 2 * max by (namespace, pod) ((mssql_replica_role{namespace=~\"$namespace\", role=~\"secondary\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) == 1) or 3 * max by (namespace, pod) ((mssql_replica_role{namespace=~\"$namespace\", role=~\"resolving\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) == 1)",
               "instant": false,
               "legendFormat": "{{ "{{" }}namespace}}/{{ "{{" }}pod}}",
               "range": true,
@@ -948,7 +960,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (namespace, group) (label_replace(mssql_required_synchronized_secondaries{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"} and on (namespace, pod) max by (namespace, pod) (mssql_replica_role{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\", role=~\"primary\"} == 1), \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
+              "expr": "max by (namespace, group) (((mssql_required_synchronized_secondaries{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) and on (namespace, pod) max by (namespace, pod) ((mssql_replica_role{namespace=~\"$namespace\", role=~\"primary\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) == 1)) * on (namespace, pod) group_left (group) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
               "instant": false,
               "legendFormat": "{{ "{{" }}namespace}}/{{ "{{" }}group}} required",
               "range": true,
@@ -960,7 +972,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (namespace, group) (label_replace(mssql_synchronized_secondaries{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"} and on (namespace, pod) max by (namespace, pod) (mssql_replica_role{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\", role=~\"primary\"} == 1), \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
+              "expr": "max by (namespace, group) (((mssql_synchronized_secondaries{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) and on (namespace, pod) max by (namespace, pod) ((mssql_replica_role{namespace=~\"$namespace\", role=~\"primary\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) == 1)) * on (namespace, pod) group_left (group) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) and on (namespace, group) max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"})",
               "instant": false,
               "legendFormat": "{{ "{{" }}namespace}}/{{ "{{" }}group}} synchronized",
               "range": true,
@@ -1125,7 +1137,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (namespace, target) (mssql_database_lag_seconds{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"})",
+              "expr": "max by (namespace, target) ((mssql_database_lag_seconds{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))))",
               "instant": false,
               "legendFormat": "{{ "{{" }}namespace}}/{{ "{{" }}target}}",
               "range": true,
@@ -1181,7 +1193,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum by (namespace, target) (max by (namespace, target, database) (mssql_database_send_queue_bytes{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}))",
+              "expr": "sum by (namespace, target) (max by (namespace, target, database) ((mssql_database_send_queue_bytes{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")))))",
               "instant": false,
               "legendFormat": "{{ "{{" }}namespace}}/{{ "{{" }}target}}",
               "range": true,
@@ -1237,7 +1249,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum by (namespace, target) (max by (namespace, target, database) (mssql_database_redo_queue_bytes{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}))",
+              "expr": "sum by (namespace, target) (max by (namespace, target, database) ((mssql_database_redo_queue_bytes{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")))))",
               "instant": false,
               "legendFormat": "{{ "{{" }}namespace}}/{{ "{{" }}target}}",
               "range": true,
@@ -1400,7 +1412,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (namespace, group, volume) (label_replace(1 - mssql_volume_available_bytes{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"} / mssql_volume_size_bytes{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))",
+              "expr": "max by (namespace, group, volume) ((1 - (mssql_volume_available_bytes{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\"))) / (mssql_volume_size_bytes{namespace=~\"$namespace\"} and on (namespace, pod) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")))) * on (namespace, pod) group_left (group) max by (namespace, pod, group) (label_replace(mssql_instance_info{namespace=~\"$namespace\", name=~\"$group\"}, \"group\", \"$1\", \"name\", \"(.+)\") or on (namespace, pod) label_replace(mssql_instance_phase{namespace=~\"$namespace\", pod=~\"($group)-[0-9]+\"}, \"group\", \"$1\", \"pod\", \"(.+)-[0-9]+\")))",
               "instant": false,
               "legendFormat": "{{ "{{" }}namespace}}/{{ "{{" }}group}} {{ "{{" }}volume}}",
               "range": true,
@@ -3246,7 +3258,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "1000 * max(mssql_restore_test_timestamp_seconds{namespace=\"$namespace\", name=\"$group\", result=\"Succeeded\"})",
+              "expr": "1000 * max(mssql_restore_test_timestamp_seconds{namespace=\"$namespace\", name=\"$group\", result=\"Succeeded\"} or mssql_restore_test_timestamp_seconds{namespace=\"$namespace\", result=\"Succeeded\"} and on (namespace, name) mssql_instance_info{namespace=\"$namespace\", pod=\"$pod\"})",
               "instant": true,
               "legendFormat": "Last successful restore test",
               "range": false,

@@ -137,9 +137,13 @@ spec:
       expr: max without (container, endpoint, instance, job, pod, kind) (kubectl_mssql_controller_backups_failing)
         == 1 unless on (namespace, name) (label_replace(mssql_instance_phase{phase="fenced"}
         == 1, "name", "$1", "pod", "(.+)-0") and on (namespace, name) kubectl_mssql_controller_backups_failing{kind="SQLServerInstance"})
-        or max by (namespace, name) (label_replace(time() - mssql_backup_restorable_timestamp_seconds
+        or max by (namespace, name) (((time() - mssql_backup_restorable_timestamp_seconds
+        > on (namespace, pod) group_left () max by (namespace, pod) (mssql_backup_tolerance_seconds))
+        * on (namespace, pod) group_left (name) topk by (namespace, pod) (1, max by
+        (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
+        or on (namespace, pod) label_replace(time() - mssql_backup_restorable_timestamp_seconds
         > on (namespace, pod) group_left () max by (namespace, pod) (mssql_backup_tolerance_seconds),
-        "name", "$1", "pod", "(.+)-[0-9]+"))
+        "name", "$1", "pod", "(.+)-[0-9]+")))
       for: 10m
       labels:
         severity: critical
@@ -149,10 +153,16 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLStandbyBehind.md
         summary: the standby {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.name }} lacks backups
           of its source, or the source writes none
-      expr: time() - max by (namespace, name) (label_replace(mssql_standby_synced_timestamp_seconds,
-        "name", "$1", "pod", "(.+)-[0-9]+")) > 300 or time() - max by (namespace,
-        name) (label_replace(max_over_time(mssql_standby_synced_timestamp_seconds[1d]),
-        "name", "$1", "pod", "(.+)-[0-9]+")) > 300 and on (namespace, name) (label_replace(kubectl_mssql_controller_group_condition{condition="Restored",reason!="CuttingOver"},
+      expr: time() - max by (namespace, name) (((mssql_standby_synced_timestamp_seconds)
+        * on (namespace, pod) group_left (name) topk by (namespace, pod) (1, max by
+        (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
+        or on (namespace, pod) label_replace(mssql_standby_synced_timestamp_seconds,
+        "name", "$1", "pod", "(.+)-[0-9]+"))) > 300 or time() - max by (namespace,
+        name) (((max_over_time(mssql_standby_synced_timestamp_seconds[1d])) * on (namespace,
+        pod) group_left (name) topk by (namespace, pod) (1, max by (namespace, pod,
+        name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d]))) or on (namespace,
+        pod) label_replace(max_over_time(mssql_standby_synced_timestamp_seconds[1d]),
+        "name", "$1", "pod", "(.+)-[0-9]+"))) > 300 and on (namespace, name) (label_replace(kubectl_mssql_controller_group_condition{condition="Restored",reason!="CuttingOver"},
         "name", "$1", "group", "(.+)") == 0 or kubectl_mssql_controller_instance_condition{condition="Restored",reason!="CuttingOver"}
         == 0)
       for: 10m
@@ -268,10 +278,15 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLVolumeFull.md
         summary: 'the volume {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.persistentvolumeclaim
           }} is {{ "{{" }} $value | humanizePercentage }} full: writes may fail'
-      expr: label_replace(label_join((max by (namespace, pod, volume) (mssql_volume_size_bytes)
+      expr: ((label_join((max by (namespace, pod, volume) (mssql_volume_size_bytes)
         - max by (namespace, pod, volume) (mssql_volume_available_bytes)) / max by
         (namespace, pod, volume) (mssql_volume_size_bytes) > 0.95, "persistentvolumeclaim",
-        "-", "volume", "pod"), "name", "$1", "pod", "(.+)-[0-9]+")
+        "-", "volume", "pod")) * on (namespace, pod) group_left (name) topk by (namespace,
+        pod) (1, max by (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
+        or on (namespace, pod) label_replace(label_join((max by (namespace, pod, volume)
+        (mssql_volume_size_bytes) - max by (namespace, pod, volume) (mssql_volume_available_bytes))
+        / max by (namespace, pod, volume) (mssql_volume_size_bytes) > 0.95, "persistentvolumeclaim",
+        "-", "volume", "pod"), "name", "$1", "pod", "(.+)-[0-9]+"))
       for: 2m
       labels:
         severity: critical
@@ -282,13 +297,21 @@ spec:
         summary: the volume {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.persistentvolumeclaim
           }} is {{ "{{" }} $value | humanizePercentage }} full, and full within 24 hours at
           the rate of the last 6
-      expr: label_replace(label_join((max by (namespace, pod, volume) (mssql_volume_size_bytes)
+      expr: ((label_join((max by (namespace, pod, volume) (mssql_volume_size_bytes)
         - max by (namespace, pod, volume) (mssql_volume_available_bytes)) / max by
         (namespace, pod, volume) (mssql_volume_size_bytes) > 0.5 and predict_linear((max
         by (namespace, pod, volume) (mssql_volume_size_bytes) - max by (namespace,
         pod, volume) (mssql_volume_available_bytes))[6h:5m], 24 * 3600) > max by (namespace,
         pod, volume) (mssql_volume_size_bytes), "persistentvolumeclaim", "-", "volume",
-        "pod"), "name", "$1", "pod", "(.+)-[0-9]+")
+        "pod")) * on (namespace, pod) group_left (name) topk by (namespace, pod) (1,
+        max by (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
+        or on (namespace, pod) label_replace(label_join((max by (namespace, pod, volume)
+        (mssql_volume_size_bytes) - max by (namespace, pod, volume) (mssql_volume_available_bytes))
+        / max by (namespace, pod, volume) (mssql_volume_size_bytes) > 0.5 and predict_linear((max
+        by (namespace, pod, volume) (mssql_volume_size_bytes) - max by (namespace,
+        pod, volume) (mssql_volume_available_bytes))[6h:5m], 24 * 3600) > max by (namespace,
+        pod, volume) (mssql_volume_size_bytes), "persistentvolumeclaim", "-", "volume",
+        "pod"), "name", "$1", "pod", "(.+)-[0-9]+"))
       for: 1h
       labels:
         severity: warning
@@ -299,12 +322,17 @@ spec:
         summary: transaction logs of {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.name }} wait
           for a replica or a log backup, and take {{ "{{" }} $value | humanizePercentage }}
           of their volume
-      expr: max by (namespace, name) (label_replace(sum by (namespace, pod) (max by
-        (namespace, pod, database) (mssql_log_used_bytes) and on (namespace, pod,
-        database) max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m])
+      expr: max by (namespace, name) (((sum by (namespace, pod) (max by (namespace,
+        pod, database) (mssql_log_used_bytes) and on (namespace, pod, database) max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m])
+        > 0) / (max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or
+        max by (namespace, pod) (mssql_volume_size_bytes{volume="data"}))) * on (namespace,
+        pod) group_left (name) topk by (namespace, pod) (1, max by (namespace, pod,
+        name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d]))) or on (namespace,
+        pod) label_replace(sum by (namespace, pod) (max by (namespace, pod, database)
+        (mssql_log_used_bytes) and on (namespace, pod, database) max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m])
         > 0) / (max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or
         max by (namespace, pod) (mssql_volume_size_bytes{volume="data"})), "name",
-        "$1", "pod", "(.+)-[0-9]+")) > 0.5
+        "$1", "pod", "(.+)-[0-9]+"))) > 0.5
       for: 15m
       labels:
         severity: warning
@@ -314,8 +342,11 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLReplicaBehind.md
         summary: the replica {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.target }} is {{ "{{" }} $value
           | humanizeDuration }} behind its primary
-      expr: max by (namespace, name, target) (label_replace(last_over_time(mssql_database_lag_seconds[2m]),
-        "name", "$1", "pod", "(.+)-[0-9]+")) > 60
+      expr: max by (namespace, name, target) (((last_over_time(mssql_database_lag_seconds[2m]))
+        * on (namespace, pod) group_left (name) topk by (namespace, pod) (1, max by
+        (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
+        or on (namespace, pod) label_replace(last_over_time(mssql_database_lag_seconds[2m]),
+        "name", "$1", "pod", "(.+)-[0-9]+"))) > 60
       for: 5m
       labels:
         severity: warning
@@ -325,22 +356,31 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLReplicaBehind.md
         summary: the replica {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.target }} is {{ "{{" }} $value
           | humanizeDuration }} behind its primary
-      expr: max by (namespace, name, target) (label_replace(last_over_time(mssql_database_lag_seconds[2m]),
-        "name", "$1", "pod", "(.+)-[0-9]+")) > 300
+      expr: max by (namespace, name, target) (((last_over_time(mssql_database_lag_seconds[2m]))
+        * on (namespace, pod) group_left (name) topk by (namespace, pod) (1, max by
+        (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
+        or on (namespace, pod) label_replace(last_over_time(mssql_database_lag_seconds[2m]),
+        "name", "$1", "pod", "(.+)-[0-9]+"))) > 300
       for: 5m
       labels:
         severity: critical
     - alert: MSSQLQueueGrows
       annotations:
-        command: kubectl mssql status -n {{ "{{" }} $labels.namespace }} {{ "{{" }} reReplaceAll "-[0-9]+$"
-          "" $labels.target }}
+        command: kubectl mssql status -n {{ "{{" }} $labels.namespace }} {{ "{{" }} or $labels.name
+          (reReplaceAll "-[0-9]+$" "" $labels.target) }}
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLQueueGrows.md
         summary: '{{ "{{" }} $labels.database }} on {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.target
           }} falls behind: {{ "{{" }} $value | humanize1024 }}B of log are not sent or not
           redone'
-      expr: max without (container, endpoint, instance, job, pod) ((mssql_database_send_queue_bytes
+      expr: (max without (container, endpoint, instance, job, pod) ((mssql_database_send_queue_bytes
         > 2 ^ 30 and deriv(mssql_database_send_queue_bytes[30m]) > 0) or (mssql_database_redo_queue_bytes
-        > 2 ^ 30 and deriv(mssql_database_redo_queue_bytes[30m]) > 0))
+        > 2 ^ 30 and deriv(mssql_database_redo_queue_bytes[30m]) > 0))) * on (namespace,
+        target) group_left (name) label_replace(topk by (namespace, pod) (1, max by
+        (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d]))),
+        "target", "$1", "pod", "(.+)") or on (namespace, target) (max without (container,
+        endpoint, instance, job, pod) ((mssql_database_send_queue_bytes > 2 ^ 30 and
+        deriv(mssql_database_send_queue_bytes[30m]) > 0) or (mssql_database_redo_queue_bytes
+        > 2 ^ 30 and deriv(mssql_database_redo_queue_bytes[30m]) > 0)))
       for: 30m
       labels:
         severity: warning
