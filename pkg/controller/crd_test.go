@@ -199,9 +199,9 @@ func TestResourcesThatCannotWorkAreRefusedAtAdmissionWithACause(t *testing.T) {
 			text: group("replicas: [{availabilityMode: AsynchronousCommit, failoverMode: Manual}, {}]"),
 			want: "the first replica must be SynchronousCommit",
 		},
-		"asynchronous and automatic": {
+		"asynchronous without a failoverMode": {
 			text: group("replicas: [{}, {availabilityMode: AsynchronousCommit}]"),
-			want: "must have failoverMode Manual",
+			want: "",
 		},
 		"two witnesses": {
 			text: group("replicas: [{}, {availabilityMode: ConfigurationOnly}, {availabilityMode: ConfigurationOnly}]"),

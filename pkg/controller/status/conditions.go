@@ -407,7 +407,8 @@ func wantsFailoverReady(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 
 	candidates := 0
 	for _, replica := range group.Replicas() {
-		if replica.AvailabilityMode == v1alpha1.SynchronousCommit && replica.FailoverMode != v1alpha1.FailoverManual {
+		if replica.AvailabilityMode == v1alpha1.SynchronousCommit &&
+			replica.EffectiveFailoverMode() == v1alpha1.FailoverAutomatic {
 			candidates++
 		}
 	}

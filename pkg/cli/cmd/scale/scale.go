@@ -317,8 +317,9 @@ func (o *Options) addedReplicas(group *v1alpha1.SQLServerAvailabilityGroup) []v1
 	template.Name = ""
 	if o.Async {
 		template.AvailabilityMode = v1alpha1.AsynchronousCommit
-		template.FailoverMode = v1alpha1.FailoverManual
 	}
+
+	template.FailoverMode = template.EffectiveFailoverMode()
 
 	return slices.Repeat([]v1alpha1.AGReplicaSpec{template}, max(o.Replicas-len(group.Replicas()), 0))
 }

@@ -110,7 +110,7 @@ func replicaPolicies(group *v1alpha1.SQLServerAvailabilityGroup, fences []v1alph
 			Name:           name,
 			Ordinal:        ordinal,
 			Mode:           Mode(replica.AvailabilityMode),
-			AutoFailover:   replica.FailoverMode != v1alpha1.FailoverManual,
+			AutoFailover:   replica.EffectiveFailoverMode() == v1alpha1.FailoverAutomatic,
 			Readable:       replica.ReadableSecondary,
 			Fenced:         isFenced,
 			FencedWhy:      whyFenced,

@@ -20,7 +20,7 @@ func replicasToRemember(group *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownRe
 			Name:         group.ReplicaName(i),
 			DisplayName:  replica.Name,
 			Mode:         Mode(replica.AvailabilityMode),
-			AutoFailover: replica.FailoverMode != v1alpha1.FailoverManual,
+			AutoFailover: replica.EffectiveFailoverMode() == v1alpha1.FailoverAutomatic,
 			Readable:     replica.ReadableSecondary,
 			Generation:   group.Generation,
 		}
@@ -28,8 +28,8 @@ func replicasToRemember(group *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownRe
 		if i < len(recorded) {
 			known.MayHaveOldVolume = recorded[i].Returning
 
-			// Keep the recorded generation unless a confirmation has overtaken it for a replica that stays. Updating it at
-			// every change of the spec would cause needless writes of the status.
+			// Keep the recorded generation unless a confirmation has overtaken it for a replica that stays. Updating it
+			// at every change of the spec would cause needless writes of the status.
 			isInSpec := i < len(group.Spec.Replicas)
 			isConfirmationNewer := confirmation.Generation > recorded[i].Generation
 			if !isInSpec || !isConfirmationNewer {
@@ -47,11 +47,14 @@ func replicasToRemember(group *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownRe
 func knownReplicasFromStatus(statuses []v1alpha1.KnownReplica) []ag.KnownReplica {
 	var out []ag.KnownReplica
 	for _, replica := range statuses {
+		// An older operator records an asynchronous replica as Automatic if the spec says so.
+		spec := v1alpha1.AGReplicaSpec{AvailabilityMode: replica.AvailabilityMode, FailoverMode: replica.FailoverMode}
+
 		out = append(out, ag.KnownReplica{
 			Name:             replica.Replica,
 			DisplayName:      replica.DisplayName,
 			Mode:             Mode(replica.AvailabilityMode),
-			AutoFailover:     replica.FailoverMode != v1alpha1.FailoverManual,
+			AutoFailover:     spec.EffectiveFailoverMode() == v1alpha1.FailoverAutomatic,
 			Readable:         replica.ReadableSecondary,
 			Generation:       replica.Generation,
 			MayHaveOldVolume: replica.Returning,
