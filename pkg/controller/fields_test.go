@@ -60,6 +60,7 @@ func shownElsewhere() map[string][2]string {
 		"activeDirectory.keytabSecretRef.name": {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
 		"activeDirectory.keytabSecretRef.key":  {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
 		"activeDirectory.domainControllers":    {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
+		"deletionProtection":                   {".", "TestDeletionProtection"},
 		"restartWindow.schedule":               {".", "TestWindow_AChangeWaitsUntilItOpens"},
 		"restartWindow.durationSeconds":        {".", "TestWindow_WhatDoesNotWait"},
 		"replicas.1.failoverMode": {

@@ -26,6 +26,8 @@ const (
 	Created    Result = "created"
 	Configured Result = "configured"
 	Unchanged  Result = "unchanged"
+	// Skipped is the result for an optional object that could not be applied. See MaySkip.
+	Skipped Result = "skipped"
 )
 
 // Applied is one object with its result.
@@ -35,6 +37,8 @@ type Applied struct {
 	// Before is the object as it was; nil when there was none.
 	Before *unstructured.Unstructured
 	Result Result
+	// WhySkipped is the error that made the result Skipped.
+	WhySkipped error
 }
 
 // ApplyOptions of Apply.
@@ -70,7 +74,9 @@ func Apply(
 		mustWaitForCRDs = mustWaitForCRDs || isCRD
 
 		applied, err := applyOne(ctx, c, object, options)
-		if err != nil {
+		if MaySkip(object.GroupVersionKind(), err) {
+			applied = Applied{Object: object, Result: Skipped, WhySkipped: err}
+		} else if err != nil {
 			return done, err
 		}
 

@@ -164,6 +164,12 @@ func clusterRules() []rule {
 			verbs:     []string{"get"},
 		},
 		{
+			why:       "check that the API server enforces spec.deletionProtection",
+			groups:    []string{"admissionregistration.k8s.io"},
+			resources: []string{"validatingadmissionpolicies", "validatingadmissionpolicybindings"},
+			verbs:     []string{"list"},
+		},
+		{
 			why:       "check whether a watched namespace in which it has lost its Role is being deleted",
 			groups:    []string{""},
 			resources: []string{"namespaces"},

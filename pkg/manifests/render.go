@@ -88,6 +88,8 @@ func workloadObjects(options Options, settings *corev1.ConfigMap) []runtime.Obje
 	typed = append(typed, userRoles(options)...)
 	typed = append(
 		typed,
+		protectionPolicy(options),
+		protectionBinding(options),
 		restoreTestClass(options),
 		priorityQuota(options),
 		newDeployment(options),

@@ -32,7 +32,8 @@ func TestDemo(t *testing.T) {
 	sh := func(line string) result { return e.run(t, time.Hour, "bash", filepath.Join(u.home, "shell"), line) }
 	objects := func() string {
 		return e.kubectl(
-			t, "get", "ns,crd,clusterrole,clusterrolebinding,priorityclass,secret,pvc", "-A", "-o", "name",
+			t, "get", "ns,crd,clusterrole,clusterrolebinding,priorityclass,secret,pvc,"+
+				"validatingadmissionpolicy,validatingadmissionpolicybinding", "-A", "-o", "name",
 		).must(t, 0).stdout
 	}
 	before := objects()

@@ -138,6 +138,8 @@ func templateFileName(u *unstructured.Unstructured) string {
 		}
 
 		return "settings.yaml"
+	case "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding":
+		return "deletion-protection.yaml"
 	case "PodMonitor", "PrometheusRule":
 		return "monitoring.yaml"
 	default:

@@ -55,6 +55,8 @@ const (
 	CodeAutoClose     = "MSSQL5231"
 	CodeMovingTag     = "MSSQL5232"
 
+	CodeNoDeletionProtection = "MSSQL5235"
+
 	CodeServicePrincipal = "MSSQL5250"
 	CodeAccountLookUp    = "MSSQL5251"
 )

@@ -22,6 +22,11 @@ func (ch *Checker) checkPermissions(ctx context.Context) []Row {
 		return s.rows
 	}
 
+	// install continues without the optional objects, and says so.
+	objects = slices.DeleteFunc(objects, func(object *unstructured.Unstructured) bool {
+		return manifests.IsOptional(object.GroupVersionKind())
+	})
+
 	wanted := accessToApply(objects)
 	var denied []string
 	for _, access := range wanted {

@@ -167,6 +167,22 @@ func knownKinds() []kind {
 			subresources: nil,
 		},
 		{
+			group:        "admissionregistration.k8s.io",
+			version:      "v1",
+			resource:     "validatingadmissionpolicies",
+			kind:         "ValidatingAdmissionPolicy",
+			namespaced:   false,
+			subresources: nil,
+		},
+		{
+			group:        "admissionregistration.k8s.io",
+			version:      "v1",
+			resource:     "validatingadmissionpolicybindings",
+			kind:         "ValidatingAdmissionPolicyBinding",
+			namespaced:   false,
+			subresources: nil,
+		},
+		{
 			group:        "scheduling.k8s.io",
 			version:      "v1",
 			resource:     "priorityclasses",

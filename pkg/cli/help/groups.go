@@ -30,7 +30,10 @@ func sectionsByVerb() map[string][]section {
 		flags: "max-storage max-log-storage max-tempdb-storage max-backup-storage",
 	}
 	server := []section{
-		{title: "Server", flags: "image image-pull-secret image-pull-policy cpu-limit node-selector sa-secret"},
+		{
+			title: "Server",
+			flags: "image image-pull-secret image-pull-policy cpu-limit node-selector sa-secret deletion-protection",
+		},
 		{
 			title: "Separate volumes",
 			flags: "log-storage log-storage-class tempdb-storage tempdb-storage-class backup-storage " +

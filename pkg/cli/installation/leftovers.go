@@ -21,7 +21,7 @@ import (
 func prunableKinds() []schema.GroupVersionKind {
 	const rbac = "rbac.authorization.k8s.io"
 
-	return append(manifests.MonitoringKinds(), []schema.GroupVersionKind{
+	return slices.Concat(manifests.MonitoringKinds(), manifests.ProtectionKinds(), []schema.GroupVersionKind{
 		{Group: "apps", Version: "v1", Kind: "Deployment"},
 		{Version: "v1", Kind: "ResourceQuota"},
 		{Group: "scheduling.k8s.io", Version: "v1", Kind: "PriorityClass"},
@@ -33,7 +33,7 @@ func prunableKinds() []schema.GroupVersionKind {
 		{Group: rbac, Version: "v1", Kind: "Role"},
 		{Version: "v1", Kind: "ServiceAccount"},
 		{Version: "v1", Kind: "ConfigMap"},
-	}...)
+	})
 }
 
 // Leftovers returns the objects of the installation in this namespace that are not among the newly rendered manifests,
@@ -61,6 +61,8 @@ func Leftovers(
 		switch {
 		case manifests.IsNoSuchKind(err) && slices.Contains(manifests.MonitoringKinds(), gvk):
 			continue // most clusters do not have these kinds
+		case manifests.IsNoSuchKind(err) && manifests.IsOptional(gvk):
+			continue
 		case apierrors.IsForbidden(err) || manifests.IsNoSuchKind(err):
 			skipped = append(skipped, fmt.Sprintf("%s: %v", gvk.Kind, err))
 			continue
@@ -157,17 +159,16 @@ func Remove(
 ) error {
 	var errs []error
 	for _, object := range objects {
-		result := "deleted"
-		if err := kube.Delete(ctx, object, client.PropagationPolicy("Foreground")); err != nil {
-			if !manifests.IsNoSuchKind(err) { // the object's CRD may have been deleted first
-				errs = append(errs, fmt.Errorf("delete %s: %w", manifests.Describe(object), err))
-				continue
-			}
-
-			result = "not found"
+		switch err := kube.Delete(ctx, object, client.PropagationPolicy("Foreground")); {
+		case err == nil:
+			report(object, "deleted")
+		case manifests.IsNoSuchKind(err): // the object's CRD may have been deleted first
+			report(object, "not found")
+		case manifests.MaySkip(object.GroupVersionKind(), err):
+			report(object, "skipped: you are not allowed to delete it")
+		default:
+			errs = append(errs, fmt.Errorf("delete %s: %w", manifests.Describe(object), err))
 		}
-
-		report(object, result)
 	}
 
 	return errors.Join(errs...)

@@ -70,6 +70,8 @@ type Features struct {
 	FullVolume string `json:"fullVolume,omitempty"`
 	// Encryption is absent unless the spec declares encryption.
 	Encryption *Encryption `json:"encryption,omitempty"`
+	// DeletionProtection is spec.deletionProtection. A problem says if it has no effect.
+	DeletionProtection bool `json:"deletionProtection,omitempty"`
 	// KeyVersions has the newest key version in each pod's keytab, with 0 for none or unknown. It is absent without
 	// spec.activeDirectory.
 	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
@@ -166,6 +168,7 @@ func (p commonParts) copyFromInput(kind string, view server.View, in CommonInput
 
 	p.Conditions = conditionsOf(status.Conditions)
 	p.Certificates = certificatesOf(status.Certificates)
+	p.DeletionProtection = view.ServerSpec().DeletionProtection
 	p.Paused = pauseOf(view)
 	p.PasswordRotation = status.PasswordRotation
 	p.Restore = status.Restore

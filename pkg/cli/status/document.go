@@ -146,6 +146,10 @@ type ReplicaRow struct {
 	DisplayName string `json:"displayName"`
 	Role        string `json:"role"`
 	Mode        string `json:"mode"`
+	// FailoverMode is the mode that applies, which is Manual for every asynchronous replica.
+	FailoverMode v1alpha1.FailoverMode `json:"failoverMode"`
+	// FailoverModeOverridden is true if the replica counts as Manual although its spec says Automatic.
+	FailoverModeOverridden bool `json:"failoverModeOverridden,omitempty"`
 	// State is a short description, with progress or age where that matters: synchronized, seeding 2/4,
 	// lost 31s, FENCED 3h.
 	State string `json:"state"`

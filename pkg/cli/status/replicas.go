@@ -25,13 +25,17 @@ func (d *Document) setReplicas(in Input) {
 		name := group.ReplicaName(i)
 
 		row := ReplicaRow{
-			Name:        name,
-			DisplayName: spec.Name,
-			Mode:        formatMode(spec.AvailabilityMode),
-			Role:        "?",
-			State:       "?",
-			IfPromoted:  "?",
+			Name:         name,
+			DisplayName:  spec.Name,
+			Mode:         formatMode(spec.AvailabilityMode),
+			FailoverMode: spec.EffectiveFailoverMode(),
+			Role:         "?",
+			State:        "?",
+			IfPromoted:   "?",
 		}
+		row.FailoverModeOverridden = spec.FailoverMode == v1alpha1.FailoverAutomatic &&
+			row.FailoverMode != spec.FailoverMode
+
 		status, hasStatus := statuses[name]
 		if hasStatus {
 			row.fillFromStatus(in, d, status)

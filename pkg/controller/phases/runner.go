@@ -46,6 +46,7 @@ func (r *Runner) orderedPhases() []phase {
 		{name: "workload", run: r.phaseWorkload, runsWhilePaused: true},
 		{name: "references", run: r.phaseReferences},
 		{name: "placement", run: r.phasePlacement, runsWhilePaused: true, optionalForPods: true},
+		{name: "deletion protection", run: r.phaseDeletionProtection, runsWhilePaused: true, optionalForPods: true},
 		{name: "backup delivery", run: r.Backups.Deliver, optionalForPods: true},
 	}
 }

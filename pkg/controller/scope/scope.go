@@ -43,7 +43,7 @@ type Scope struct {
 	managerReports
 	Decisions
 
-	// Set by the phases for backups, encryption, the image and the network, one field each.
+	// Set by the phases for backups, encryption, the image, the network and deletion protection, one field each.
 
 	// Backup is nil until the backup policy has been determined.
 	Backup     *Backup
@@ -52,6 +52,8 @@ type Scope struct {
 	Image images.Verdict
 	// Services holds when each Service was created, by name.
 	Services map[string]time.Time
+	// ProtectionWarning says why spec.deletionProtection has no effect, or may have none. It is "" otherwise.
+	ProtectionWarning string
 
 	// Set by any part of the pass, mostly through AddProblem, Refuse, Requeue and Poll.
 
@@ -162,6 +164,8 @@ func (s *Scope) Running() ignoredsettings.Running {
 		Collations: s.collations,
 		Editions:   s.editions,
 		Managers:   s.managers,
+
+		ProtectionWarning: s.ProtectionWarning,
 	}
 }
 

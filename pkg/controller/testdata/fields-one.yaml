@@ -4,6 +4,7 @@ rollout: {majorVersion: Automatic}
 imagePullPolicy: Always
 imagePullSecrets: [{name: registry-one}]
 edition: Developer
+deletionProtection: false
 acceptEula: "Y"
 saPasswordSecretRef: {name: sa-one, key: password}
 port: 1433

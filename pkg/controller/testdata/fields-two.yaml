@@ -4,6 +4,7 @@ rollout: {majorVersion: Manual}
 imagePullPolicy: IfNotPresent
 imagePullSecrets: [{name: registry-two}]
 edition: Enterprise
+deletionProtection: true
 saPasswordSecretRef: {name: sa-two, key: password}
 port: 1434
 storage: {dataVolumeSize: 20Gi, growth: {maxSize: 200Gi}, storageClassName: two, accessModes: [ReadWriteOncePod], reclaimPolicy: Delete,

@@ -370,7 +370,8 @@ func checkEntries() []Entry {
 				"For production, create a group with --edition Enterprise or --edition EnterpriseCore. " +
 					"A standalone instance can also have --edition Standard.",
 				"spec.edition is immutable. To change it, delete the group or instance and apply it again with the " +
-					"new edition. The data stays on its volumes, and the servers are down in between.",
+					"new edition. The data stays on its volumes, and the servers are down in between. " +
+					"If it has spec.deletionProtection, set that to false first.",
 			},
 		},
 		{
@@ -505,6 +506,18 @@ func checkEntries() []Entry {
 			Do: []string{
 				"Set spec.image to the tag of one cumulative update, at least as new as the newest build that runs. " +
 					"This restarts the servers.",
+			},
+		},
+		{
+			Code:  "MSSQL5235",
+			Name:  "NoDeletionProtection",
+			Title: "No deletion protection",
+			Summary: "One kubectl delete, or a prune by Flux or Argo CD, removes the resource and stops its servers. " +
+				"Its PVCs stay.",
+			Look: nil,
+			Do: []string{
+				"Set spec.deletionProtection to true. No server restarts. The API server then refuses to delete the " +
+					"resource, except with its namespace or its CRD.",
 			},
 		},
 		{

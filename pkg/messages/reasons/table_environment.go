@@ -458,6 +458,8 @@ func environmentEntries() []Entry {
 			Look: status,
 			Do: []string{
 				"Remove these settings, or change the one that leaves them without effect. The group works either way.",
+				"If the message names deletionProtection, keep that field. A cluster administrator restores its " +
+					"admission policy with kubectl mssql upgrade, or with the tool that has installed the operator.",
 			},
 		},
 	}

@@ -170,6 +170,8 @@ func (o *options) addServerFlags(cmd *cobra.Command) {
 		"Labels of the nodes that the servers can run on")
 	flagSet.StringVar(&settings.SASecret, "sa-secret", "",
 		"Secret with the password of sa, as NAME or NAME/KEY; created by default")
+	flagSet.BoolVar(&settings.Protected, "deletion-protection", false,
+		"Have the API server refuse to delete it until spec.deletionProtection is set to false")
 	o.policyFlags.AddTo(cmd)
 	o.restoreFlags.AddTo(cmd)
 	o.flags = flagSet

@@ -38,6 +38,7 @@ type serverOptions struct {
 	Encryption      *v1alpha1.EncryptionSpec
 	RestoreFrom     *v1alpha1.ServerRestoreFrom
 	IgnoredArchive  string
+	Protected       bool // --deletion-protection
 }
 
 func (o serverOptions) saName() string { name, _, _ := strings.Cut(o.SASecret, "/"); return name }
@@ -117,6 +118,9 @@ const ServerImage = "mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04"
 const serverTemplate = `{{define "server"}}  # You accept Microsoft's license terms for SQL Server.
   acceptEula: "Y"
   edition: {{.Edition}}
+{{- if .Protected}}
+  deletionProtection: true    # set it to false before you delete this resource
+{{- end}}
 {{- if .Image}}
   image: {{q .Image}}
 {{- else}}

@@ -147,7 +147,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return err
 	}
 
-	changed, err := o.applyObjects(ctx, kube, objects)
+	changed, err := o.applyObjects(ctx, kube, objects, progress)
 	if err != nil {
 		return installation.Explain(err)
 	}
@@ -221,16 +221,15 @@ func (o *Options) applyObjects(
 	ctx context.Context,
 	kube client.Client,
 	objects []*unstructured.Unstructured,
+	progress *ui.Progress,
 ) (changed int, err error) {
 	_, err = manifests.Apply(ctx, kube, objects, manifests.ApplyOptions{
 		ForceConflicts: o.ForceConflicts,
 		DryRun:         o.DryRun == "server",
 		Report: func(applied manifests.Applied) {
-			if applied.Result != manifests.Unchanged {
+			if hasChanged := installation.PrintApplied(o.Streams.Out, progress, applied); hasChanged {
 				changed++
 			}
-
-			fmt.Fprint(o.Streams.Out, installation.Line(applied.Object, string(applied.Result)))
 		},
 	})
 

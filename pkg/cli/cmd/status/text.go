@@ -84,6 +84,7 @@ func writeGroupText(w io.Writer, streams *iostreams.IOStreams, doc status.Docume
 	printer.printKeytab(doc.KeyVersions, doc.KeyVersionZero)
 	printer.printRefusals()
 	printer.printReplicas()
+	printer.printOverriddenFailoverModes()
 	printer.printDatabases()
 	printer.printVerboseSections()
 	printer.printBackupProblems(doc.Backups, doc.Writable)
@@ -229,6 +230,7 @@ func (t *textPrinter) printSummary() {
 	t.printVolumes(doc.Volumes, doc.Replicas)
 	t.printBackups(doc.Backups, doc.Name)
 	t.printEncryption(doc.Encryption)
+	t.printDeletionProtection(doc.DeletionProtection)
 	t.printCertificateRotation()
 
 	t.printVersions(doc.Software)

@@ -29,6 +29,7 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	t.printNodes(doc.Drain, nil)
 	t.printBackups(doc.Backups, doc.Name)
 	t.printEncryption(doc.Encryption)
+	t.printDeletionProtection(doc.DeletionProtection)
 
 	t.printVersions(doc.Software)
 	t.printVersionDetails(doc.ServerVersion, nil, doc.OldLevels)

@@ -261,6 +261,15 @@ func (t *textPrinter) printReplicas() {
 	t.warnOfOldMeasurements()
 }
 
+// printOverriddenFailoverModes names the replicas whose failoverMode in the spec does not apply.
+func (t *textPrinter) printOverriddenFailoverModes() {
+	for _, replica := range t.doc.Replicas {
+		if replica.FailoverModeOverridden {
+			t.printLine("  %s is asynchronous, so its failoverMode counts as Manual", replica.Name)
+		}
+	}
+}
+
 // printReplicaRecords prints each replica as a block with one value on each line, for a terminal that is too narrow for
 // the table.
 func (t *textPrinter) printReplicaRecords() {

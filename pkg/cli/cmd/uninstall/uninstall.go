@@ -298,6 +298,12 @@ func (o *Options) printPlan(targets []*unstructured.Unstructured, resources cust
 				"a changed policy or store key does not reach it\n", strings.Join(resources.backedUp, ", "))
 	}
 
+	if len(resources.protected) > 0 {
+		fmt.Fprintf(o.Streams.ErrOut,
+			"  open   %s: can be deleted despite spec.deletionProtection, unless another operator is installed\n",
+			strings.Join(resources.protected, ", "))
+	}
+
 	if len(resources.withFinalizer) > 0 {
 		fmt.Fprintf(o.Streams.ErrOut, "  held   %s: cannot be deleted until the operator is back\n",
 			strings.Join(resources.withFinalizer, ", "))
@@ -325,18 +331,20 @@ type customResources struct {
 	withFinalizer []string
 	// backedUp are the servers whose backups the operator manages.
 	backedUp []string
+	// protected are the servers with spec.deletionProtection.
+	protected []string
 }
 
-// backupPolicyOf returns the backup policy of a group or an instance, and nil for any other object.
-func backupPolicyOf(object runtime.Object) *v1alpha1.BackupSpec {
+// serverSpecOf returns the spec of a group or an instance, and an empty one for any other object.
+func serverSpecOf(object runtime.Object) *v1alpha1.ServerSpec {
 	switch server := object.(type) {
 	case *v1alpha1.SQLServerAvailabilityGroup:
-		return server.Spec.Backup
+		return &server.Spec.ServerSpec
 	case *v1alpha1.SQLServerInstance:
-		return server.Spec.Backup
+		return &server.Spec.ServerSpec
 	}
 
-	return nil
+	return &v1alpha1.ServerSpec{}
 }
 
 // listCustomResources returns the groups, instances, databases and logins of all namespaces.
@@ -380,8 +388,12 @@ func listCustomResources(ctx context.Context, kube client.Client) (found customR
 
 			name := kind.shortName + "/" + object.GetNamespace() + "/" + object.GetName()
 			*kind.names = append(*kind.names, name)
-			if backupPolicyOf(item).Managed() {
+			if serverSpecOf(item).Backup.Managed() {
 				found.backedUp = append(found.backedUp, name)
+			}
+
+			if serverSpecOf(item).DeletionProtection {
+				found.protected = append(found.protected, name)
 			}
 
 			finalizers := object.GetFinalizers()

@@ -28,6 +28,10 @@ func compareLocally(ctx context.Context, kube client.Client, objects []*unstruct
 			Object: map[string]any{"apiVersion": object.GetAPIVersion(), "kind": object.GetKind()},
 		}
 		err := kube.Get(ctx, client.ObjectKeyFromObject(object), live)
+		if manifests.MaySkip(object.GroupVersionKind(), err) {
+			continue
+		}
+
 		if apierrors.IsNotFound(err) {
 			live = nil
 		} else if err != nil {
@@ -65,6 +69,10 @@ func compareOnServer(
 
 	changes := make([]change, 0, len(applied))
 	for _, outcome := range applied {
+		if outcome.Result == manifests.Skipped {
+			continue
+		}
+
 		compared, err := compareObjects(outcome.Object, outcome.Before, manifests.WithoutServerFields(outcome.Object))
 		if err != nil {
 			return nil, err

@@ -365,11 +365,9 @@ func (o *Options) applyUpgrade(
 	_, err := manifests.Apply(ctx, kube, objects, manifests.ApplyOptions{
 		ForceConflicts: o.ForceConflicts,
 		Report: func(applied manifests.Applied) {
-			if applied.Result != manifests.Unchanged {
+			if hasChanged := installation.PrintApplied(o.Streams.Out, progress, applied); hasChanged {
 				changed++
 			}
-
-			fmt.Fprint(o.Streams.Out, installation.Line(applied.Object, string(applied.Result)))
 		},
 	})
 	if err != nil {

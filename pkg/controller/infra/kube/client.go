@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -44,6 +45,8 @@ type Client struct {
 	// versionsThatStillDiffered maps the UID of an object that still differed from the desired state right after an
 	// apply to its resourceVersion at that time.
 	versionsThatStillDiffered sync.Map
+	// lastProtectionCheck is nil until a resource with spec.deletionProtection has had a pass.
+	lastProtectionCheck atomic.Pointer[protectionCheck]
 }
 
 // Read gets an object from the cache, or from the API server if the cache lacks it. The cache holds only objects with

@@ -29,6 +29,7 @@ func OfGroup(group *v1alpha1.SQLServerAvailabilityGroup, running Running) []stri
 		checkAdditionalServices(group.Spec.AdditionalServices),
 		checkBackupMode(group.Spec.Backup),
 		checkRunningServers(running),
+		checkDeletionProtection(running),
 	)
 }
 
@@ -37,6 +38,7 @@ func OfInstance(instance *v1alpha1.SQLServerInstance, running Running) []string 
 	return slices.Concat(
 		checkPauseAnnotation(instance.Annotations),
 		checkRunningServers(running),
+		checkDeletionProtection(running),
 		checkService("service", instance.Spec.Service),
 		checkAdditionalServices(instance.Spec.AdditionalServices),
 		checkBackupMode(instance.Spec.Backup),
@@ -55,6 +57,15 @@ func checkPauseAnnotation(annotations map[string]string) []string {
 		fmt.Sprintf(`the annotation %s is %.20q, so the operator is not paused: only "true" pauses it`,
 			v1alpha1.AnnotationPaused, value),
 	}
+}
+
+// checkDeletionProtection returns a sentence if the API server is not known to enforce spec.deletionProtection.
+func checkDeletionProtection(running Running) []string {
+	if running.ProtectionWarning == "" {
+		return nil
+	}
+
+	return []string{running.ProtectionWarning}
 }
 
 // checkAdditionalServices returns a sentence for each additional Service with settings that its type does not support.

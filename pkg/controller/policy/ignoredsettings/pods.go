@@ -18,6 +18,8 @@ import (
 // Running describes the servers as they currently run, which may be with earlier settings.
 type Running struct {
 	Server desired.Server
+	// ProtectionWarning says why spec.deletionProtection has no effect, or may have none. It is "" otherwise.
+	ProtectionWarning string
 	// Pods holds the pods by replica. Outdated lists the replicas whose pods will be replaced anyway.
 	Pods     map[string]*corev1.Pod
 	Outdated []string
