@@ -11106,6 +11106,13 @@ rules:
   verbs:
   - get
 - apiGroups:
+  - admissionregistration.k8s.io
+  resources:
+  - validatingadmissionpolicies
+  - validatingadmissionpolicybindings
+  verbs:
+  - list
+- apiGroups:
   - ""
   resources:
   - namespaces
@@ -11373,6 +11380,57 @@ rules:
   - get
   - list
   - watch
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  labels:
+    app.kubernetes.io/component: controller
+    app.kubernetes.io/managed-by: kubectl-mssql
+    app.kubernetes.io/name: kubectl-mssql
+    app.kubernetes.io/part-of: kubectl-mssql
+    kubectl-mssql.io/installation: mssql-system
+  name: kubectl-mssql-deletion-protection
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+    - apiGroups:
+      - kubectl-mssql.io
+      apiVersions:
+      - '*'
+      operations:
+      - DELETE
+      resources:
+      - sqlserveravailabilitygroups
+      - sqlserverinstances
+      scope: Namespaced
+  validations:
+  - expression: '!has(oldObject.spec.deletionProtection) || !oldObject.spec.deletionProtection
+      || has(namespaceObject.metadata.deletionTimestamp)'
+    messageExpression: '"spec.deletionProtection is true. To delete " + oldObject.metadata.name
+      + ", first set that field to false, in Git or with: kubectl patch " + request.resource.resource
+      + " " + oldObject.metadata.name + " -n " + oldObject.metadata.namespace + "
+      --type merge -p ''{\"spec\":{\"deletionProtection\":false}}''"'
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  labels:
+    app.kubernetes.io/component: controller
+    app.kubernetes.io/managed-by: kubectl-mssql
+    app.kubernetes.io/name: kubectl-mssql
+    app.kubernetes.io/part-of: kubectl-mssql
+    kubectl-mssql.io/installation: mssql-system
+  name: kubectl-mssql-deletion-protection
+spec:
+  policyName: kubectl-mssql-deletion-protection
+  validationActions:
+  - Deny
 ---
 apiVersion: scheduling.k8s.io/v1
 description: Temporary servers of restore tests.
