@@ -38,7 +38,9 @@ func (p pass) firstReplica() string { return p.server.Replicas[0] }
 // sure that neither the group nor any replica has data.
 func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	pending := p.status.Phase == v1alpha1.ServerRestorePending
-	if _, paused := v1alpha1.Paused(p.annotations); paused {
+
+	_, paused := v1alpha1.Paused(p.annotations)
+	if paused || p.server.Status().Hibernation.HoldsServers() {
 		return p.status
 	}
 

@@ -76,7 +76,8 @@ func (p pass) closedStandbyStatus(report backup.RecoveryReport) *v1alpha1.Server
 			prefix+" is falling behind: "+humanize.Shorten(standby.Problem, maxTextBytes))
 	case standby.State == backup.StandbySilent:
 		return p.statusWithReason(v1alpha1.ReasonSourceSilent,
-			prefix+": "+standby.Problem+"; the source is down, its backups fail, or it has begun another archive")
+			prefix+": "+standby.Problem+
+				"; the source is down or hibernated, its backups fail, or it has begun another archive")
 	case standby.State == backup.StandbyLoading:
 		return inProgressStatus(p.status, fmt.Sprintf("restoring %s from archive %s, for a standby",
 			humanize.Count(p.status.TotalDatabases, "database"), report.Archive))

@@ -29,7 +29,7 @@ var (
 // blockPlaces has a row for each reason with which the decision or the setup can block. A test fails for a reason of
 // the packages ag and agops that has none.
 var blockPlaces = map[string]blockPlace{
-	ag.ReasonPaused: {topic: v1alpha1.TopicPause, waitsFor: v1alpha1.WaitsForUser, suggest: suggestEndOfPause},
+	ag.ReasonPaused: {topic: v1alpha1.TopicPause, waitsFor: v1alpha1.WaitsForUser, suggest: suggestEndOfHold},
 
 	// No replica is promoted.
 	ag.ReasonNoSafeCandidate:      failoverNeedsRepair,
@@ -88,4 +88,14 @@ var blockPlaces = map[string]blockPlace{
 func (p blockPlace) with(suggest func(GroupFacts, *v1alpha1.CurrentBlock)) blockPlace {
 	p.suggest = suggest
 	return p
+}
+
+// suggestEndOfHold names the command that ends a hibernation or a pause.
+func suggestEndOfHold(f GroupFacts, block *v1alpha1.CurrentBlock) {
+	if f.Scope.Hibernating {
+		block.Command = f.commands().Wake()
+		return
+	}
+
+	suggestEndOfPause(f, block)
 }

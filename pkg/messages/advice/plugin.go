@@ -82,6 +82,9 @@ func (s Server) Logs() string { return s.pluginCommand("logs") }
 // Resume ends a pause.
 func (s Server) Resume() string { return s.pluginCommand("resume") }
 
+// Wake ends a hibernation.
+func (s Server) Wake() string { return s.pluginCommand("wake") }
+
 // CutOverWithout returns the command for a planned cutover to a standby that abandons the given databases. The user
 // fills in the kubeconfig context of the source.
 func (s Server) CutOverWithout(databases []string) string {

@@ -91,6 +91,9 @@ type Policy struct {
 // Commands builds the commands that a message about the group suggests.
 func (p Policy) Commands() advice.Server { return advice.For(p.Namespace, p.Name) }
 
+// Hold returns the words for the cause of Paused.
+func (p Policy) Hold() advice.Hold { return p.Commands().Hold(p.Hibernating) }
+
 // Resource builds kubectl's own commands for the group's custom resource.
 func (p Policy) Resource() advice.Object { return advice.On(p.Namespace, "sqlag", p.Name) }
 

@@ -177,7 +177,7 @@ func (s *Setup) Plan(
 	draft := &draftPlan{omittedRules: s.Omit, certificates: memory.Certificates}
 	switch {
 	case policy.Paused:
-		draft.addWait("the group is paused")
+		draft.addWait("the group is %s", policy.Hold().State)
 	case !memory.Initialized:
 		planCreationOrAdoption(draft, policy, memory, snapshot, authority, now)
 	default:

@@ -7,9 +7,11 @@ import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 func rulePausedOrNotCreated(v *view, d *draft) verdict {
 	switch {
 	case v.policy.Paused:
+		hold := v.policy.Hold()
+
 		d.skipsUpkeep = true
 		d.addBlock(ag.ReasonPaused, noSafetyRule, wholeGroup,
-			"the group is paused: nothing is done until it is resumed")
+			"the group is %s: nothing is done until it is %s", hold.State, hold.Ended)
 
 		return claimPass
 	case !v.policy.Initialized:

@@ -69,7 +69,7 @@ func Next(in Input) Plan {
 	case in.RunningStep != nil: // The previous step has not ended yet.
 		p.setProgress("%s", in.RunningStep)
 	case in.Policy.Paused:
-		p.setProgress("the group is paused: %s", in.Policy.Commands().Resume())
+		p.setProgress("the group is %s: %s", in.Policy.Hold().State, in.Policy.Hold().Command)
 	case in.Now.Before(p.plan.Seen.retryAt): // The previous step has just failed.
 		p.setProgress("%s", p.plan.Seen.lastError)
 	default:

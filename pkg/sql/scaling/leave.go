@@ -101,7 +101,7 @@ func (g Group) nextReplicaToRemove() *ag.Replica {
 func (g Group) nextStepFor(leaving *ag.Replica) Removal {
 	switch {
 	case g.Policy.Paused:
-		return blockedRemoval("the group is paused. To continue: %s", g.Policy.Commands().Resume())
+		return blockedRemoval("the group is %s. To continue: %s", g.Policy.Hold().State, g.Policy.Hold().Command)
 	case g.Authority.Operation != nil:
 		return Removal{Text: "waiting for " + g.Authority.Operation.Target + " to become the primary"}
 	case g.Primary == nil:

@@ -214,6 +214,8 @@ func (f facts) whyRefused() (reason, message string) {
 func (f facts) whatRequestAwaits() string {
 	primary := f.respondingPrimary()
 	switch {
+	case f.server.Status().Hibernation.HoldsServers():
+		return "until " + f.server.Name + " is woken"
 	case f.paused:
 		return "until " + f.server.Name + " is resumed"
 	case !isManaged(f.Policy):

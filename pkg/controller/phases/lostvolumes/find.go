@@ -70,7 +70,7 @@ func (r *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 
 	anyCopyLeft := slices.ContainsFunc(replicas, replica.mayHaveCopy)
 	for _, current := range replicas {
-		lost := current.findLoss(r.Clock.Now())
+		lost := current.findLoss(r.dateOfNewLoss(sc))
 		dataClaim := current.databaseVolumes[0].claim
 		r.annotateLoss(ctx, sc, dataClaim, lost)
 
@@ -91,6 +91,16 @@ func (r *Reconciler) Find(ctx context.Context, sc *scope.Scope) error {
 	}
 
 	return nil
+}
+
+// dateOfNewLoss returns the time for a loss that no PVC records yet. A hibernation records none, so that a node's grace
+// period begins at waking. Meanwhile the time must not advance, or each pass would write the status.
+func (r *Reconciler) dateOfNewLoss(sc *scope.Scope) time.Time {
+	if hibernation := sc.Server.Status().Hibernation; sc.Hibernating && hibernation != nil {
+		return hibernation.Since.Time
+	}
+
+	return r.Clock.Now()
 }
 
 // decideEmptyStart reports whether a replica that has lost its databases may get empty volumes now, and records an

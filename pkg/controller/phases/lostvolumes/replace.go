@@ -60,6 +60,10 @@ func (r *Reconciler) Replace(
 		}
 
 		next := planStep(group, name, lost, report.Writes().PrimaryUp(), report.VolumeHold(name), r.Clock.Now())
+		if sc.Hibernating {
+			lost.Next = "The operator replaces no volume during a hibernation. To end it: " + sc.Hold().Command
+		}
+
 		changesBlocked := sc.Paused || sc.BlocksPodCreation
 		mayActNow := mayAct && !acted && !changesBlocked
 

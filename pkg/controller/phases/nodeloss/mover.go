@@ -78,7 +78,7 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.ManagerStat
 
 	switch {
 	case sc.PauseRequested:
-		facts.WhyBlocked = "the instance is paused"
+		facts.WhyBlocked = "the instance is " + sc.Hold().State
 	case sc.BlocksPodCreation:
 		facts.WhyBlocked = "a new pod could not be created; see the condition Configured"
 	}

@@ -29,7 +29,8 @@ type ObservedVolume struct {
 // Server holds the inputs of the condition StoragePressure.
 type Server struct {
 	Namespace, Name string
-	Paused          bool
+	// Hibernating is true if a hibernation is the cause of Paused.
+	Paused, Hibernating bool
 	// HadPressure is true if the condition was True.
 	HadPressure bool
 	Volumes     []ObservedVolume
@@ -192,10 +193,12 @@ func (s Server) outlookFor(volume ObservedVolume) outlook {
 			hint:   resizeCommand(kind.MaxSizeFlag()),
 		}
 	case s.Paused:
+		hold := advice.For(s.Namespace, s.Name).Hold(s.Hibernating)
+
 		return outlook{
 			reason: filling,
-			text:   "it does not grow while " + s.Name + " is paused",
-			hint:   advice.For(s.Namespace, s.Name).Resume(),
+			text:   "it does not grow while " + s.Name + " is " + hold.State,
+			hint:   hold.Command,
 		}
 	case volume.Use == nil:
 		return outlook{

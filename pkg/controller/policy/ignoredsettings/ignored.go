@@ -20,6 +20,7 @@ import (
 func OfGroup(group *v1alpha1.SQLServerAvailabilityGroup, running Running) []string {
 	return slices.Concat(
 		checkPauseAnnotation(group.Annotations),
+		checkHibernationAnnotation(group.Annotations),
 		checkClusterTypeNone(group),
 		checkDisabledFailover(group),
 		checkPreferredPrimaries(group),
@@ -36,6 +37,7 @@ func OfGroup(group *v1alpha1.SQLServerAvailabilityGroup, running Running) []stri
 func OfInstance(instance *v1alpha1.SQLServerInstance, running Running) []string {
 	return slices.Concat(
 		checkPauseAnnotation(instance.Annotations),
+		checkHibernationAnnotation(instance.Annotations),
 		checkRunningServers(running),
 		checkService("service", instance.Spec.Service),
 		checkAdditionalServices(instance.Spec.AdditionalServices),
@@ -54,6 +56,20 @@ func checkPauseAnnotation(annotations map[string]string) []string {
 	return []string{
 		fmt.Sprintf(`the annotation %s is %.20q, so the operator is not paused: only "true" pauses it`,
 			v1alpha1.AnnotationPaused, value),
+	}
+}
+
+// checkHibernationAnnotation returns a warning if the hibernation's annotation has a value other than
+// "true" or "false".
+func checkHibernationAnnotation(annotations map[string]string) []string {
+	value := annotations[v1alpha1.AnnotationHibernated]
+	if value == "" || value == "true" || value == "false" {
+		return nil
+	}
+
+	return []string{
+		fmt.Sprintf(`the annotation %s is %.20q, so the servers run: only "true" hibernates them`,
+			v1alpha1.AnnotationHibernated, value),
 	}
 }
 

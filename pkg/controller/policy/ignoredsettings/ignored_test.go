@@ -274,3 +274,19 @@ func TestAPauseWithAnotherValueIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestAHibernationWithAnotherValueIsNamed(t *testing.T) {
+	t.Parallel()
+
+	for value, named := range map[string]bool{"true": false, "false": false, "on": true} {
+		g, r := threeServers()
+		g.Annotations = map[string]string{v1alpha1.AnnotationHibernated: value}
+		i := &v1alpha1.SQLServerInstance{ObjectMeta: g.ObjectMeta}
+
+		for _, got := range []string{of(g, r), strings.Join(OfInstance(i, Running{Server: desired.For(i)}), "; ")} {
+			if strings.Contains(got, v1alpha1.AnnotationHibernated) != named {
+				t.Errorf("%q: %s", value, got)
+			}
+		}
+	}
+}

@@ -138,6 +138,8 @@ func (f Facts) remedyFor(cert v1alpha1.CertificateExpiry) string {
 		return fmt.Sprintf("clients with an old copy of ca.crt need the one in ConfigMap %s. When all have it: %s",
 			v1alpha1.CAConfigMapName(server.Name),
 			advice.On(server.Namespace, "secret", cert.Name).RemoveAnnotation(v1alpha1.AnnotationPreviousExpiry))
+	case f.Scope.Hibernating:
+		return "the operator renews nothing during a hibernation. To end it: " + f.Scope.Hold().Command
 	case f.Scope.Paused:
 		return "the operator renews nothing during a pause. To end it: " +
 			advice.For(server.Namespace, server.Name).Resume()

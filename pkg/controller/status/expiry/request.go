@@ -73,7 +73,7 @@ func (f Facts) requestProgress(id string, certificates *v1alpha1.CertificatesSta
 	})
 	switch {
 	case f.Scope.Paused:
-		return waiting(server.Name + " is paused")
+		return waiting(server.Name + " is " + f.Scope.Hold().State)
 	case issuing && f.Scope.Expiries.AuthorityProblem != "":
 		return f.finalResult(id, v1alpha1.RequestFailed, v1alpha1.ReasonCertificateRotationFailed,
 			"the TDS certificates stay until the CA can sign: "+f.Scope.Expiries.AuthorityProblem)

@@ -77,7 +77,7 @@ func jitterFor(limit time.Duration, name string) time.Duration {
 func whyPolicyPreventsIdle(policy ag.Policy) string {
 	switch {
 	case policy.Paused:
-		return "the group is paused"
+		return "the group is " + policy.Hold().State
 	case policy.MaxLag > 0: // This limit needs fresh readings, because an old reading counts as more lag.
 		return "maxReplicationLagSeconds is set"
 	case policy.Restoring:
