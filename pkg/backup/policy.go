@@ -39,6 +39,8 @@ type Policy struct {
 	Excluded           []string `json:"excluded,omitempty"`
 	// MaxLogsPerDay is zero for the default.
 	MaxLogsPerDay int32 `json:"maxLogsPerDay,omitempty"`
+	// Sleep is a recent hibernation. Its time counts neither towards the retention nor towards an overdue backup.
+	Sleep Sleep `json:"sleep,omitzero"`
 	// Recipient is the public half of the recovery key, in the text form of age.
 	Recipient string `json:"recipient,omitempty"`
 	// Encrypt asks for encrypted backups. Encryptor is the thumbprint of the certificate for them, once

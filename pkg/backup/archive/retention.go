@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
@@ -19,6 +20,8 @@ type Retention struct {
 	Now time.Time
 	// Days is for how long every moment stays restorable.
 	Days int
+	// Sleep is a recent hibernation, whose time does not count towards Days.
+	Sleep backup.Sleep
 	// OldestUnstoredAge is the age of the oldest backup that the caller has yet to store. Its parts and its file stay,
 	// even after a long outage.
 	OldestUnstoredAge time.Duration
@@ -29,6 +32,8 @@ type Retention struct {
 	// caller is still the primary.
 	Confirm func(context.Context) error
 }
+
+func (r Retention) period() time.Duration { return time.Duration(r.Days) * day }
 
 // Pruned is what retention did.
 type Pruned struct {
@@ -51,7 +56,7 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 		)
 	}
 
-	restorableFrom := policy.Now.Add(-time.Duration(policy.Days) * day)
+	restorableFrom := policy.Sleep.AwakeAgo(policy.Now, policy.period())
 	pruning := &pruner{Retention: policy, restorableFrom: restorableFrom, oldestKeptSetEnd: restorableFrom}
 
 	// A backup in an archive tier can be made readable again, so it stays for as long as any other.
@@ -219,13 +224,17 @@ func (p *pruner) existingDatabases(history *outline) []string {
 
 // findReasonToKeepFamily returns a reason to delete none of a database's backups, or nil. One reason is that restores
 // depend on an old full or differential backup whose manifest cannot be read. The other is that a later release has
-// written objects which this one does not understand.
+// written objects which this one does not understand. A third is a long hibernation that no full backup has followed.
 func (p *pruner) findReasonToKeepFamily(
 	ctx context.Context,
 	history *outline,
 	kept chain.Kept,
 	folders []string,
 ) (*Problem, error) {
+	if p.awaitsFullBackupAfterSleep(history) {
+		return &Problem{Key: p.Key(setsFolder + folders[0]), Err: errNoFullBackupAfterSleep}, nil
+	}
+
 	var unusableKey string
 	for i := range history.pieces {
 		candidate := &history.pieces[i]

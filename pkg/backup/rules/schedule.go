@@ -25,12 +25,15 @@ type Schedule struct {
 	zone               *time.Location
 	interval           time.Duration
 	logsPerDay         int
+	sleep              backup.Sleep
 }
 
 // NewSchedule parses the schedules and the time zone of a backup policy. The policy must be in the mode Managed.
 func NewSchedule(policy backup.Policy) (schedule Schedule, err error) {
 	schedule.interval = max(policy.LogInterval(), time.Second)
 	schedule.logsPerDay = int(policy.MaxLogsPerDay)
+	schedule.sleep = policy.Sleep
+
 	if schedule.zone, err = cron.Zone(policy.Zone); err != nil {
 		return schedule, err
 	}
@@ -48,7 +51,7 @@ func NewSchedule(policy backup.Policy) (schedule Schedule, err error) {
 // again. A zero slot asks for none.
 type Slots struct {
 	Full, Differential time.Time
-	// Overdue is the newest slot for a full backup that is more than a day old.
+	// Overdue is the newest slot for a full backup that is more than a day old, not counting a hibernation.
 	Overdue time.Time
 	// Log is for databases that have changed, and Quiet for all.
 	Log, IdleLog time.Time
@@ -74,7 +77,7 @@ func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 	slots := Slots{
 		Full:         s.lastSlot(s.full, now),
 		Differential: s.lastSlot(s.differential, now),
-		Overdue:      s.lastSlot(s.full, now.Add(-day)),
+		Overdue:      s.lastSlot(s.full, s.sleep.AwakeAgo(now, day)),
 		Interval:     time.Duration(stretch) * s.interval,
 		Stretched:    stretch > 1,
 	}

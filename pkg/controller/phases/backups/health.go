@@ -87,7 +87,8 @@ func (f facts) healthReport() scope.BackupReport {
 	condition.Type = v1alpha1.ConditionBackupsHealthy
 	report.Conditions = append(f.databasesBackedUpCondition(sums, condition), condition)
 
-	if f.backupsWanted() && scope.HasStarted(f.server) {
+	// The backups of a hibernated server neither fail nor work, so the metric has no value.
+	if f.backupsWanted() && scope.HasStarted(f.server) && !oldStatus.Hibernation.ExcusesDowntime() {
 		failing := condition.Reason == v1alpha1.ReasonBackupsFailing || sums.whyUnknown != ""
 		report.Failing = &failing
 	}
@@ -142,6 +143,8 @@ func (f facts) whyHealthIsUnknown() string {
 	switch {
 	case f.backupsWanted() && !isManaged(f.Policy):
 		return "the instance managers do not have the backup policy yet"
+	case primary == nil && f.server.Status().Hibernation.HoldsServers():
+		return "no backups are taken while " + f.server.Name + " is hibernated"
 	case f.Primary == "" || f.RoleChanging:
 		return "the backups cannot be checked, because there is no primary now"
 	case primary == nil:

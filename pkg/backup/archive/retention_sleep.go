@@ -1,0 +1,28 @@
+package archive
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+)
+
+var errNoFullBackupAfterSleep = errors.New("there is no full backup since the hibernation yet")
+
+// awaitsFullBackupAfterSleep reports whether a database keeps all its backups, because the server has slept for longer
+// than the retention period and the database has had no full backup since.
+//
+// A shorter sleep does not count, or the backups of a server that sleeps every night would never expire. The wait ends
+// after one retention period, because a database that is offline or excluded gets no full backup.
+func (p *pruner) awaitsFullBackupAfterSleep(history *outline) bool {
+	sleptLong := p.Sleep.Length() > p.period()
+	wokeRecently := p.Now.Sub(p.Sleep.Until) < p.period()
+
+	if !sleptLong || !wokeRecently || len(p.existingDatabases(history)) == 0 {
+		return false
+	}
+
+	return !slices.ContainsFunc(history.pieces, func(listed piece) bool {
+		return listed.set.Kind == chain.Full && listed.set.Finish.After(p.Sleep.Until)
+	})
+}
