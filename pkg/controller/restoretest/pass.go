@@ -49,9 +49,9 @@ func (r *Reconciler) newPass(s source) (p *pass, stored *v1alpha1.RestoreTestSta
 }
 
 // updateUnproven sets status.restoreTest.unproven, which says why no recent test has shown that the backups can be
-// restored. It returns the longest time between two scheduled tests, or 0 without a schedule.
+// restored. It returns the longest time between two scheduled tests, or 0 if no test can be overdue.
 func (p *pass) updateUnproven() (period time.Duration) {
-	if !p.schedule.slots.Never() {
+	if !p.schedule.slots.Never() && !p.isExcusedByHibernation() {
 		period = p.cachedPeriod(p.source.policy.Schedule)
 	}
 
@@ -167,6 +167,10 @@ func (p *pass) archiveChanged() bool {
 // beginTest starts a test that is due, or says what it waits for.
 func (p *pass) beginTest(ctx context.Context) (time.Duration, error) {
 	p.Waiting = p.source.whyNotReady()
+	if p.source.isAskedToHibernate() {
+		return idlePollInterval, nil // the removal of the annotation triggers a pass
+	}
+
 	if p.Waiting != "" {
 		return waitPollInterval, nil
 	}
@@ -195,6 +199,8 @@ func (p *pass) advanceTest(ctx context.Context) error {
 	switch {
 	case !p.source.hasManagedBackups():
 		p.skipTest("the operator no longer takes the backups")
+	case p.source.hibernation().HoldsServers():
+		p.skipTest(p.source.Name + " was hibernated")
 	case p.source.isPaused():
 		p.skipTest(p.source.Name + " was paused")
 	case p.archiveChanged():

@@ -67,6 +67,8 @@ func (s source) isPaused() bool {
 // whyNotReady says what a test must wait for before it may use the source, or returns "".
 func (s source) whyNotReady() string {
 	switch {
+	case s.isAskedToHibernate(), s.hibernation().HoldsServers():
+		return "waiting until " + s.Name + " is woken from its hibernation"
 	case s.isPaused():
 		return "waiting until " + s.Name + " is resumed"
 	case !s.acceptsWrites || s.primary == "":
