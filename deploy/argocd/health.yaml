@@ -25,6 +25,13 @@ data:
       return { status = "Degraded", message = degraded.reason .. ": " .. degraded.message }
     end
 
+    -- Nothing progresses until a person wakes the server. A database or a login that was ready stays Healthy.
+    local ready = conditions["Ready"] or {}
+    local waitsForWaking = ready.reason == "Hibernated" and ready.status ~= "True"
+    if (status.phase == "Hibernated" or waitsForWaking) and degraded.status ~= "True" then
+      return { status = "Suspended", message = status.reason or ready.message }
+    end
+
     -- The first condition that is True decides. A rollout restarts replicas, so Progressing comes before Degraded.
     for _, rule in ipairs({ { "Stalled", "Degraded" }, { "Progressing", "Progressing" }, { "Degraded", "Degraded" } }) do
       local c = conditions[rule[1]]
@@ -36,7 +43,6 @@ data:
     if status.phase == "Paused" or status.phase == "Closed" then
       return { status = "Suspended", message = status.reason }
     end
-    local ready = conditions["Ready"] or {}
     -- Any other status would block later sync waves and hooks until the restart window.
     local rolling = conditions["RollingChange"] or {}
     if ready.status == "True" and rolling.reason == "RestartScheduled" then

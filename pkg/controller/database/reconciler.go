@@ -106,8 +106,8 @@ func outcomeIfBlocked(db *v1alpha1.SQLServerDatabase, server declared.Server) (o
 		}, true
 	case server.WhyUnavailable != "":
 		return outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
-			requeueAfter: declared.RetryDelay,
+			ready:        server.ReadyWhileUnavailable(db),
+			requeueAfter: server.UnavailableDelay(),
 		}, true
 	}
 
@@ -255,8 +255,8 @@ func (r *Reconciler) finalizeDatabase(
 		return 0, nil // there is no database that this object may drop
 	case server.WhyUnavailable != "":
 		return r.writeOutcome(ctx, db, server, outcome{
-			ready:        declared.NotReady(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
-			requeueAfter: declared.RetryDelay,
+			ready:        declared.NotReady(v1alpha1.ReasonServerUnavailable, server.WhyDeletionWaits(db)),
+			requeueAfter: server.UnavailableDelay(),
 		})
 	}
 

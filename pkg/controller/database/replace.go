@@ -46,7 +46,7 @@ func (r *Reconciler) reconcileReplacement(
 
 	if server.WhyUnavailable != "" {
 		return r.writeOutcome(ctx, db, server, outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
+			ready:        declared.ReadyUnknown(server.UnavailableReason(), server.WhyUnavailable),
 			requeueAfter: taskPollInterval,
 		})
 	}

@@ -166,8 +166,8 @@ func (r *Reconciler) pollRestore(
 	}
 	if server.WhyUnavailable != "" {
 		return outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
-			requeueAfter: declared.RetryDelay,
+			ready:        declared.ReadyUnknown(server.UnavailableReason(), server.WhyUnavailable),
+			requeueAfter: server.UnavailableDelay(),
 		}, nil
 	}
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -118,6 +119,10 @@ func (s Server) whyNoTasks(annotations map[string]string) string {
 	switch {
 	case s.IsGone:
 		return s.Key.Name + " is being deleted"
+	case s.Status().Hibernation.HoldsServers():
+		return s.Key.Name + " is hibernated. To wake it: " + advice.For(s.Key.Namespace, s.Key.Name).Wake()
+	case s.Status().Hibernation.IsAt(v1alpha1.HibernationWaking):
+		return s.Key.Name + " is waking from a hibernation"
 	case paused:
 		return s.Key.Name + " is paused"
 	case v1alpha1.IsClosed(annotations, s.Status().Backup), isShownClosed:
@@ -137,6 +142,11 @@ func affectsDeclaredObjects(e event.UpdateEvent) bool {
 	after := server.Of(e.ObjectNew)
 	if before.Meta().Generation != after.Meta().Generation ||
 		!slices.Equal(before.UnavailableDatabases(), after.UnavailableDatabases()) {
+		return true
+	}
+
+	if before.Status().Hibernation.ExcusesDowntime() != after.Status().Hibernation.ExcusesDowntime() ||
+		before.Status().Hibernation.HoldsServers() != after.Status().Hibernation.HoldsServers() {
 		return true
 	}
 

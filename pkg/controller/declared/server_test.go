@@ -41,6 +41,12 @@ func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 			change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.PrimaryReplica = "demo-1" },
 			want:   true,
 		},
+		"a hibernation": {
+			change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+				s.Hibernation = &v1alpha1.HibernationStatus{Step: v1alpha1.HibernationWaking}
+			},
+			want: true,
+		},
 		"a suspect database": {
 			change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 				s.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "crm"}}

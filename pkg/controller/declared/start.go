@@ -64,15 +64,19 @@ func (s *Start) Delay(object Object, target Server) time.Duration {
 
 // isSettled reports whether an object was ready when it was last checked, and neither it nor its server shows a change.
 func isSettled(object Object, server Server) bool {
+	canSendTasks := server.WhyUnavailable == "" && server.OlderDuplicate == ""
+	isHealthyGroup := server.Group != nil && server.Group.Status.Phase == v1alpha1.PhaseHealthy
+
+	return wasReadyAndIsUnchanged(object) && canSendTasks && isHealthyGroup
+}
+
+// wasReadyAndIsUnchanged reports whether an object was ready when it was last checked, and asks for nothing new.
+func wasReadyAndIsUnchanged(object Object) bool {
 	ready := StoredReady(object, metav1.Condition{})
 	request, err := PendingRequest(object)
 
 	wasReady := ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == object.GetGeneration()
 	hasWork := request != nil || err != nil || object.Declaration().Unfinished
-	canSendTasks := server.WhyUnavailable == "" && server.OlderDuplicate == ""
-	isHealthyGroup := server.Group != nil && server.Group.Status.Phase == v1alpha1.PhaseHealthy
 
-	isServerSettled := canSendTasks && isHealthyGroup
-
-	return wasReady && !hasWork && isServerSettled
+	return wasReady && !hasWork
 }

@@ -27,6 +27,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
+const monitoringNotChecked = "cannot check the monitoring login: "
+
 // Monitoring reconciles spec.monitoringLogin of groups and instances, and writes their condition MonitoringLoginReady.
 // That condition is also the record that a login may exist, so it is written before the first task.
 type Monitoring struct {
@@ -159,7 +161,8 @@ func (r *Monitoring) ensureLogin(
 	}
 
 	if server.WhyUnavailable != "" {
-		return monitoringUnavailable(server.WhyUnavailable)
+		return declared.ReadyUnknown(server.UnavailableReason(), monitoringNotChecked+server.WhyUnavailable),
+			server.UnavailableDelay(), nil
 	}
 
 	answer, err := r.sendTask(ctx, server, task, version)
@@ -227,8 +230,7 @@ func (r *Monitoring) sendTask(
 // monitoringUnavailable returns the condition for a monitoring login that cannot be checked now, the delay until the
 // next attempt, and a nil error.
 func monitoringUnavailable(why string) (metav1.Condition, time.Duration, error) {
-	return declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable,
-		"cannot check the monitoring login: "+why), declared.RetryDelay, nil
+	return declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, monitoringNotChecked+why), declared.RetryDelay, nil
 }
 
 // readPasswordSecret returns the Secret with the password, or why the spec cannot be applied.

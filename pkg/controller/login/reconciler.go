@@ -202,8 +202,8 @@ func outcomeIfBlocked(
 		return refuse(v1alpha1.ReasonConflict, conflict), true
 	case server.WhyUnavailable != "": // the primary cannot take a task now
 		return outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
-			requeueAfter: declared.RetryDelay,
+			ready:        server.ReadyWhileUnavailable(login),
+			requeueAfter: server.UnavailableDelay(),
 		}, true
 	}
 
@@ -323,8 +323,8 @@ func (r *Reconciler) finalizeLogin(
 		return 0, nil
 	case server.WhyUnavailable != "": // the primary cannot take a task now
 		return r.writeOutcome(ctx, login, outcome{
-			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyUnavailable),
-			requeueAfter: declared.RetryDelay,
+			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyDeletionWaits(login)),
+			requeueAfter: server.UnavailableDelay(),
 		})
 	}
 

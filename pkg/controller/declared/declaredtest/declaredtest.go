@@ -117,6 +117,23 @@ func Pass[T client.Object](t *testing.T, r interface {
 	return object
 }
 
+// EnterHibernationStep sets status.hibernation of the group demo and of the instance single.
+func EnterHibernationStep(t *testing.T, c client.Client, step v1alpha1.HibernationStep) {
+	t.Helper()
+
+	for _, name := range []string{"demo", "single"} {
+		server, err := declared.FindServer(t.Context(), c, client.ObjectKey{Namespace: Namespace, Name: name})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		*server.StatusFields().Hibernation = &v1alpha1.HibernationStatus{Step: step}
+		if err := c.Status().Update(t.Context(), server.Object()); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // Wants fails the test unless the object's condition Ready is of the current generation, has the given status and
 // reason, and contains text in its message.
 func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reason, text string) {
