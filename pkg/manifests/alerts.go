@@ -40,16 +40,29 @@ func inPhase(phases string) string {
 		` (kubectl_mssql_controller_group_phase{phase=~"` + phases + `"}) == 1`
 }
 
-// actionNeeded are the conditions that a group or an instance can have for days without being degraded.
-// Each ends only when a person acts.
-const actionNeeded = `kubectl_mssql_controller_group_condition` +
-	`{condition=~"Configured|DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"} == 0` +
-	` or kubectl_mssql_controller_group_condition` +
-	`{condition=~"BootstrapFailed|CutoverUnfinished|DefinitionOutdated|RecoveryBlocked|StoragePressure"} == 1` +
-	` or kubectl_mssql_controller_instance_condition{condition=~"CutoverUnfinished|StoragePressure"} == 1` +
-	` or kubectl_mssql_controller_instance_condition{condition="LogsBackedUp"} == 0` +
-	` or kubectl_mssql_controller_group_condition` + backupsNeedAction +
-	` == 0 or kubectl_mssql_controller_instance_condition` + backupsNeedAction + ` == 0`
+// actionNeeded returns the PromQL for the conditions that a group or an instance can have for days without being
+// degraded. Each ends only when a person acts. Those that need a running server rest during a hibernation.
+func actionNeeded() string {
+	const group = "kubectl_mssql_controller_group_condition"
+	const instance = "kubectl_mssql_controller_instance_condition"
+
+	const atAnyTime = group + `{condition="Configured"} == 0` +
+		` or ` + group + `{condition=~"BootstrapFailed|CutoverUnfinished|DefinitionOutdated|RecoveryBlocked"} == 1` +
+		` or ` + instance + `{condition="CutoverUnfinished"} == 1`
+
+	const ofRunningGroup = group +
+		`{condition=~"DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"} == 0` +
+		` or ` + group + `{condition="StoragePressure"} == 1` +
+		` or ` + group + backupsNeedAction + ` == 0`
+
+	const ofRunningInstance = instance + `{condition="LogsBackedUp"} == 0` +
+		` or ` + instance + `{condition="StoragePressure"} == 1` +
+		` or ` + instance + backupsNeedAction + ` == 0`
+
+	return "max without (container, endpoint, instance, job, pod) (" + atAnyTime +
+		" or " + unlessGroupHibernated(ofRunningGroup) + " or " + unlessHibernated(ofRunningInstance) +
+		") or " + hibernationStuck()
+}
 
 // backupsNeedAction selects the reasons of the condition BackupsHealthy that have no alert of their own.
 const backupsNeedAction = `{condition="BackupsHealthy",reason=~"` +
@@ -89,7 +102,7 @@ const outageReasons = v1alpha1.ReasonNoPrimary + "|" + v1alpha1.ReasonCommitsBlo
 
 // closedReasons are those of a server that is meant to have no clients.
 const closedReasons = v1alpha1.ReasonStandby + "|" + v1alpha1.ReasonStandbyBehind + "|" + v1alpha1.ReasonSourceSilent +
-	"|" + v1alpha1.ReasonClosedForCutover
+	"|" + v1alpha1.ReasonClosedForCutover + "|" + hibernationReasons
 
 // standbyBehind returns the PromQL for a standby that has not caught up with its source for five minutes, or not since
 // its instance manager started.
@@ -148,11 +161,13 @@ func allAlerts(o Options) []alert {
 	logs := "kubectl logs -n {{ $labels.namespace }} {{ $labels.pod }}"
 	controllers := `{job="` + o.Namespace + "/" + Name + `"}`
 	managers := `{job="` + o.Namespace + "/" + Name + `-instances"}`
+	serverDown := `mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"} == 1 or up` +
+		managers + " == 0"
 
 	return []alert{
 		{
 			name:       "MSSQLFailoverBlocked",
-			expr:       groupMetric("failover_blocked") + " == 1",
+			expr:       unlessGroupHibernated(groupMetric("failover_blocked") + " == 1"),
 			pendingFor: "1m",
 			severity:   "critical",
 			summary:    "clients cannot write to " + group + ", and no replica can be promoted",
@@ -176,7 +191,7 @@ func allAlerts(o Options) []alert {
 		},
 		{
 			name:       "MSSQLNotRestorable",
-			expr:       notRestorable,
+			expr:       unlessHibernated(notRestorable),
 			pendingFor: "10m",
 			severity:   "critical",
 			summary: "recent changes in " + namespaceAndName +
@@ -185,7 +200,7 @@ func allAlerts(o Options) []alert {
 		},
 		{
 			name:       "MSSQLStandbyBehind",
-			expr:       standbyBehind(),
+			expr:       unlessHibernated(standbyBehind()),
 			pendingFor: "10m",
 			severity:   "warning",
 			summary:    "the standby " + namespaceAndName + " lacks backups of its source, or the source writes none",
@@ -193,7 +208,7 @@ func allAlerts(o Options) []alert {
 		},
 		{
 			name:       "MSSQLRestoreUnproven",
-			expr:       restoreUnproven,
+			expr:       unlessHibernated(restoreUnproven),
 			pendingFor: "1h",
 			severity:   "warning",
 			summary:    "no recent restore test of " + namespaceAndName + " has succeeded",
@@ -204,7 +219,8 @@ func allAlerts(o Options) []alert {
 			// with any fault, and when a step is overdue. SwitchingOver does not, so it is no exception.
 			name: "MSSQLNoSafeTarget",
 			expr: groupMetric("safe_targets") + " == 0 and " + groupMetric("ready_replicas") + " > 1 unless " +
-				inPhase("Healthy|Progressing|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"),
+				inPhase("Healthy|Progressing|Paused|Starting|Bootstrapping|Restoring|Standby|Closed|"+
+					"Hibernating|Hibernated|Waking"),
 			pendingFor: "10m",
 			severity:   "warning",
 			summary:    "no replica of " + group + " can take over without data loss",
@@ -220,7 +236,7 @@ func allAlerts(o Options) []alert {
 		},
 		{
 			name:       "MSSQLActionNeeded",
-			expr:       "max without (container, endpoint, instance, job, pod) (" + actionNeeded + ")",
+			expr:       actionNeeded(),
 			pendingFor: "15m",
 			severity:   "warning",
 			summary: "{{ $labels.namespace }}/{{ $labels.group }}{{ $labels.name }} needs action: " +
@@ -239,9 +255,8 @@ func allAlerts(o Options) []alert {
 		},
 		{
 			// A server whose container keeps exiting, or whose node is lost, has no mssql_up.
-			name: "MSSQLServerDown",
-			expr: `mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"} == 1 or up` +
-				managers + " == 0",
+			name:       "MSSQLServerDown",
+			expr:       unlessPodHibernated(serverDown, managers),
 			pendingFor: "5m",
 			severity:   "warning",
 			summary:    "the server of " + server + " does not respond",
@@ -249,7 +264,7 @@ func allAlerts(o Options) []alert {
 		},
 		{
 			name:       "MSSQLDatabaseUnusable",
-			expr:       "mssql_databases_unusable > 0",
+			expr:       unlessPodHibernated("mssql_databases_unusable > 0", managers),
 			pendingFor: "5m",
 			severity:   "critical",
 			summary:    "{{ $value }} databases of " + server + " cannot be used",
@@ -288,8 +303,9 @@ func allAlerts(o Options) []alert {
 			command: "kubectl mssql explain NoWriteLease",
 		},
 		{
-			name:       "MSSQLEndpointCertificateExpires",
-			expr:       "mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600",
+			name: "MSSQLEndpointCertificateExpires",
+			expr: "(mssql_endpoint_certificate_expiry_timestamp_seconds or on (namespace, pod) " +
+				endpointExpiryWhileHibernated() + ") - time() < 14 * 24 * 3600",
 			pendingFor: "1h",
 			severity:   "warning",
 			summary:    "the endpoint certificate of " + server + " expires within 14 days",
@@ -320,8 +336,8 @@ func certificateExpires(days int, severity string) alert {
 		expr: fmt.Sprintf(
 			`max without (container, endpoint, instance, job, pod)`+
 				` (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m]))`+
-				` - time() < %d * 24 * 3600`,
-			days,
+				` - time() < %d * 24 * 3600 unless on (namespace, server, kind) %s`,
+			days, renewedAtWaking(),
 		),
 		pendingFor: "1h",
 		severity:   severity,

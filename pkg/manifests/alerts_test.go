@@ -30,11 +30,15 @@ func TestAlerts_OfAGroupDoNotNameTheControllersPod(t *testing.T) {
 
 	seen := 0
 	for _, a := range allAlerts(Default()) {
+		// The series of hibernated servers are aggregated where they are selected; their cases show the labels.
+		own := strings.NewReplacer(endpointExpiryWhileHibernated(), "", hibernatedServers, "").Replace(a.expr)
+
 		// That one only filters by the controller's series.
-		if strings.Contains(a.expr, "kubectl_mssql_controller_") && a.name != "MSSQLStandbyBehind" {
+		if strings.Contains(own, "kubectl_mssql_controller_") && a.name != "MSSQLStandbyBehind" {
 			seen++
 
-			if !strings.HasPrefix(a.expr, "max without (container, endpoint, instance, job, pod") {
+			if !strings.HasPrefix(strings.TrimPrefix(own, "("),
+				"max without (container, endpoint, instance, job, pod") {
 				t.Errorf("%s keeps the labels of the controller's pod: %s", a.name, a.expr)
 			}
 		}
@@ -70,7 +74,7 @@ func TestAlerts_NameConditionsAndReasonsThatExist(t *testing.T) {
 		v1alpha1.ConditionLogsBackedUp,
 		v1alpha1.ConditionServerObjectsInSync, v1alpha1.ConditionBootstrapFailed, v1alpha1.ConditionDefinitionOutdated,
 		v1alpha1.ConditionCutoverUnfinished,
-		v1alpha1.ConditionRecoveryBlocked,
+		v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionHibernated,
 		v1alpha1.ConditionBackupsHealthy, v1alpha1.ConditionStoragePressure, v1alpha1.ConditionRestored,
 	}
 

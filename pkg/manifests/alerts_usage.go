@@ -76,8 +76,8 @@ func logHeld() alert {
 func replicaBehind(minutes int, severity string) alert {
 	return alert{
 		name: "MSSQLReplicaBehind",
-		expr: fmt.Sprintf("max by (namespace, name, target) (%s) > %d",
-			withNameLabel("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60),
+		expr: unlessHibernated(fmt.Sprintf("max by (namespace, name, target) (%s) > %d",
+			withNameLabel("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60)),
 		pendingFor: "5m",
 		severity:   severity,
 		summary: "the replica {{ $labels.namespace }}/{{ $labels.target }} is {{ $value | humanizeDuration }} " +

@@ -17,6 +17,9 @@ func groupMetric(metric, extraLabels, extraMatchers string) string {
 		extraMatchers + "})"
 }
 
+// hibernationStates matches the phases of a group that is down on purpose, and its reasons of the condition Available.
+const hibernationStates = "Hibernating|Hibernated|Waking"
+
 // replicaMetric returns the PromQL for a metric of every replica of the selected groups. extraMatchers is empty or
 // begins with a comma.
 func replicaMetric(metric, extraMatchers string) string {
@@ -83,15 +86,19 @@ func groupSummaryPanels() []panel {
 		valuePanel("Groups",
 			"Availability groups that the operator reports. Unknown while no controller is the leader.",
 			noUnit, "count("+groupMetric("group_phase", "", "")+")"),
-		valuePanel("Not available", "Groups that take no writes, without standbys.", noUnit,
-			countGroups(groupMetric("group_condition", "", `, condition="Available", reason!~"Standby.*|SourceSilent"`)+
-				" == 0")).Thresholds(bad("red")),
-		valuePanel("Not healthy", "Groups that are not healthy, without standbys and planned work.",
+		valuePanel("Not available", "Groups that take no writes, without standbys and hibernated ones.", noUnit,
+			countGroups(groupMetric("group_condition", "",
+				`, condition="Available", reason!~"Standby.*|SourceSilent|`+hibernationStates+`"`)+" == 0")).
+			Thresholds(bad("red")),
+		valuePanel("Not healthy", "Groups that are not healthy, without standbys, hibernations and planned work.",
 			noUnit,
-			countGroups(groupMetric("group_phase", "", `, phase!~"Healthy|Standby|Progressing|SwitchingOver"`))).
+			countGroups(groupMetric("group_phase", "",
+				`, phase!~"Healthy|Standby|Progressing|SwitchingOver|`+hibernationStates+`"`))).
 			Thresholds(bad("orange")),
-		valuePanel("Without a safe target", "Groups in which no replica can take over without data loss.",
-			noUnit, countGroups(groupMetric("group_safe_targets", "", "")+" == 0")).Thresholds(bad("orange")),
+		valuePanel("Without a safe target", "Running groups in which no replica can take over without data loss.",
+			noUnit, countGroups(groupMetric("group_safe_targets", "", "")+" == 0 unless "+
+				groupMetric("group_phase", "", `, phase=~"`+hibernationStates+`"`))).
+			Thresholds(bad("orange")),
 		valuePanel("Longest lag", "How far the slowest connected replica is behind its primary.",
 			units.Seconds, "max("+replicaMetric("mssql_database_lag_seconds", "")+")").
 			Thresholds(colorThresholds(colorFrom(0, "green"), colorFrom(60, "orange"), colorFrom(300, "red"))),
@@ -140,6 +147,7 @@ func phaseLabels() []valueLabel {
 
 	add("green", "Healthy", "Standby")
 	add("blue", "Progressing", "SwitchingOver", "Starting", "Bootstrapping", "Restoring")
+	add("blue", "Hibernating", "Hibernated", "Waking")
 	add("orange", "Degraded", "Paused", "Pending", "Closed")
 	add("red", "FailingOver", "Blocked", "Failed")
 

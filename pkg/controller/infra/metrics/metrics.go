@@ -29,6 +29,7 @@ type Metrics struct {
 	passDuration      *prometheus.HistogramVec
 	actionDuration    *prometheus.HistogramVec
 	backupsFailing    *prometheus.GaugeVec
+	hibernated        *prometheus.GaugeVec
 	restoreTestTimes  *prometheus.GaugeVec
 	restoreTestPeriod *prometheus.GaugeVec
 	expiries          *ownedGauge
@@ -37,6 +38,8 @@ type Metrics struct {
 
 	mu             sync.Mutex
 	lastRoleChange map[types.NamespacedName]time.Time
+	// wakeEpochs has the epochs of the entries in each group's history that were only the end of a hibernation.
+	wakeEpochs map[types.NamespacedName][]int64
 }
 
 // New creates the collectors and registers them.
@@ -67,6 +70,9 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 			"1 while the backups that the operator must take fail or cannot be checked, otherwise 0; "+
 				"absent if it takes none.",
 			[]string{"namespace", "name", "kind"}),
+		hibernated: gauge("hibernated",
+			"1 from when a hibernation stops the servers until they have woken, otherwise 0.",
+			[]string{"namespace", "name", "kind"}),
 		restoreTestTimes: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "mssql_restore_test_timestamp_seconds",
 			Help: "When the newest restore test with this result ended.",
@@ -75,7 +81,9 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 		}),
 		restoreTestPeriod: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "mssql_restore_test_period_seconds",
-			Help: "Longest time between two scheduled restore tests; absent without a schedule.",
+			Help: "Longest time between two scheduled restore tests; absent without a schedule, " +
+				"and while a hibernation " +
+				"delays them.",
 		},
 			[]string{"namespace", "name", "kind"}),
 		roleChanges: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -101,6 +109,7 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 		expiries:       newOwnedGauge(newExpiries()),
 		fleet:          newFleet(prefix),
 		lastRoleChange: map[types.NamespacedName]time.Time{},
+		wakeEpochs:     map[types.NamespacedName][]int64{},
 	}
 	for _, c := range m.collectors() {
 		if err := registry.Register(c); err != nil {
@@ -116,7 +125,7 @@ func (m *Metrics) collectors() []prometheus.Collector {
 	return append(m.fleet.collectors(),
 		m.phase, m.primary, m.readyReplicas, m.safeTargets, m.failoverBlocked, m.condition, m.instanceCondition,
 		m.backupsFailing, m.restoreTestTimes, m.restoreTestPeriod, m.expiries, m.unchecked, m.roleChanges,
-		m.roleChangeTimes, m.passDuration, m.actionDuration)
+		m.roleChangeTimes, m.passDuration, m.actionDuration, m.hibernated)
 }
 
 // Pass is what one pass over a group has found.
@@ -153,6 +162,7 @@ func (m *Metrics) Observe(pass Pass) {
 
 	m.failoverBlocked.WithLabelValues(ns, name).Set(blocked)
 	m.condition.setSeries(pass.Group, conditionSeries(pass.Status.Conditions)...)
+	m.observeHibernation(groupKind, pass.Group, pass.Status.Conditions)
 	m.ObserveCertificates(pass.Group, pass.Status.Certificates)
 	m.ObserveIntegrity(pass.Group, pass.Status.Integrity)
 	m.passDuration.WithLabelValues(ns, name).Observe(pass.Took.Seconds())
@@ -161,7 +171,7 @@ func (m *Metrics) Observe(pass Pass) {
 		return
 	}
 
-	m.countRoleChanges(pass.Group, pass.Report.Memory.History)
+	m.countRoleChanges(pass.Group, m.withoutWakes(pass.Group, pass.Report.Memory.History, pass.Status.Hibernation))
 
 	m.observeActions(pass.Report)
 }
@@ -202,6 +212,7 @@ func (m *Metrics) ObserveInstance(key types.NamespacedName, conditions []metav1.
 	}
 
 	m.instanceCondition.setSeries(key, conditionSeries(conditions)...)
+	m.observeHibernation(instanceKind, key, conditions)
 }
 
 // countRoleChanges updates a group's metrics for failovers and switchovers from its history. It counts the entries that
@@ -251,9 +262,11 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 	}
 
 	m.ObserveCertificates(key, nil)
+	m.observeHibernation(groupKind, key, nil)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.lastRoleChange, key)
+	delete(m.wakeEpochs, key)
 }
 
 // actionName returns the kind of an action as a label value, from a small fixed set.
