@@ -7,8 +7,8 @@ type Hold struct {
 	Command      string
 }
 
-// Hold returns the words for a hibernation, or else those for a pause.
-func (s Server) Hold(isHibernation bool) Hold {
+// HoldOf returns the words for a server's hibernation, or else those for its pause.
+func HoldOf(s Server, isHibernation bool) Hold {
 	if isHibernation {
 		return Hold{State: "hibernated", Ended: "woken", Command: s.Wake()}
 	}

@@ -193,7 +193,7 @@ func (s Server) outlookFor(volume ObservedVolume) outlook {
 			hint:   resizeCommand(kind.MaxSizeFlag()),
 		}
 	case s.Paused:
-		hold := advice.For(s.Namespace, s.Name).Hold(s.Hibernating)
+		hold := advice.HoldOf(advice.For(s.Namespace, s.Name), s.Hibernating)
 
 		return outlook{
 			reason: filling,
