@@ -20,6 +20,7 @@ import (
 func OfGroup(group *v1alpha1.SQLServerAvailabilityGroup, running Running) []string {
 	return slices.Concat(
 		checkPauseAnnotation(group.Annotations),
+		checkHibernationAnnotation(group.Annotations),
 		checkClusterTypeNone(group),
 		checkDisabledFailover(group),
 		checkPreferredPrimaries(group),
@@ -37,6 +38,7 @@ func OfGroup(group *v1alpha1.SQLServerAvailabilityGroup, running Running) []stri
 func OfInstance(instance *v1alpha1.SQLServerInstance, running Running) []string {
 	return slices.Concat(
 		checkPauseAnnotation(instance.Annotations),
+		checkHibernationAnnotation(instance.Annotations),
 		checkRunningServers(running),
 		checkDeletionProtection(running),
 		checkService("service", instance.Spec.Service),
@@ -66,6 +68,20 @@ func checkDeletionProtection(running Running) []string {
 	}
 
 	return []string{running.ProtectionWarning}
+}
+
+// checkHibernationAnnotation returns a warning if the hibernation's annotation has a value other than
+// "true" or "false".
+func checkHibernationAnnotation(annotations map[string]string) []string {
+	value := annotations[v1alpha1.AnnotationHibernated]
+	if value == "" || value == "true" || value == "false" {
+		return nil
+	}
+
+	return []string{
+		fmt.Sprintf(`the annotation %s is %.20q, so the servers run: only "true" hibernates them`,
+			v1alpha1.AnnotationHibernated, value),
+	}
 }
 
 // checkAdditionalServices returns a sentence for each additional Service with settings that its type does not support.
