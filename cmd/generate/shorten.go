@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"strings"
 
+	yamlencoder "go.yaml.in/yaml/v2"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
@@ -19,6 +20,9 @@ import (
 // keep the first sentence of their description, and deeper fields keep none: kubectl explain pod.spec has them all.
 // Nothing but descriptions changes.
 func shortenCRDs(sourceDir, targetDir string) error {
+	// Half of a CRD's file is indentation, and each further line of a description adds to it.
+	yamlencoder.FutureLineWrap()
+
 	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		return err
@@ -88,8 +92,8 @@ func shortenDescriptions(schema map[string]any, typ reflect.Type) {
 }
 
 // shortenFields shortens the descriptions in the schema of a struct, in place. In a struct of Kubernetes, each field
-// keeps its first sentence and deeper fields keep no description. Other structs keep theirs, and are searched for
-// structs of Kubernetes.
+// keeps its first sentence and deeper fields keep no description. Other structs keep theirs, on one line, and are
+// searched for structs of Kubernetes.
 func shortenFields(schema map[string]any, typ reflect.Type) {
 	for i := range typ.NumField() {
 		goField := typ.Field(i)
@@ -106,6 +110,10 @@ func shortenFields(schema map[string]any, typ reflect.Type) {
 
 			removeNestedDescriptions(field)
 		default:
+			if text, ok := field["description"].(string); ok {
+				field["description"] = strings.Join(strings.Fields(text), " ")
+			}
+
 			shortenDescriptions(field, goField.Type)
 		}
 	}

@@ -69,6 +69,11 @@ func (d downtime) setConditions(
 	}
 
 	setConditions(list, generation, now, verdicts)
+
+	// Flux would wait for Ready to become True, and True would mislead everyone else who waits for it.
+	if d.phase == v1alpha1.PhaseHibernated {
+		meta.RemoveStatusCondition(list, v1alpha1.ConditionReady)
+	}
 }
 
 func verdictOf(condition metav1.Condition) Verdict {

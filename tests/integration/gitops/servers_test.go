@@ -294,6 +294,12 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 			},
 			want: "Paused warning | Ready | Current | Suspended",
 		},
+		"hibernated": {
+			change: func(f *facts) {
+				f.Group.Status.Hibernation = &v1alpha1.HibernationStatus{Step: v1alpha1.HibernationAsleep}
+			},
+			want: "| | Current | Suspended",
+		},
 		"paused with a change": {
 			change: func(f *facts) {
 				f.Scope.Paused = true
