@@ -27,6 +27,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/explain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/failover"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/fence"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/hibernate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/history"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/install"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/login"
@@ -191,6 +192,8 @@ func addVerbs(
 		pluginVerb(pause.New(f, s), groupFence),
 		pluginVerb(pause.NewResume(f, s), groupFence),
 		pluginVerb(pause.NewMaintenance(f, s), groupFence), // This hidden verb keeps the names of release 0.1.0.
+		pluginVerb(hibernate.New(f, s), groupFence),
+		pluginVerb(hibernate.NewWake(f, s), groupFence),
 		pluginVerb(resize.New(f, s), groupChange),
 		pluginVerb(scale.New(f, s), groupChange),
 		pluginVerb(reinit.New(f, s), groupChange),
@@ -205,7 +208,7 @@ func addHelpGroups(root *cobra.Command) {
 		&cobra.Group{ID: groupCreate, Title: "Create:"},
 		&cobra.Group{ID: groupInspect, Title: "Inspect:"},
 		&cobra.Group{ID: groupFailover, Title: "Fail over and restart:"},
-		&cobra.Group{ID: groupFence, Title: "Fence and pause:"},
+		&cobra.Group{ID: groupFence, Title: "Fence, pause and hibernate:"},
 		&cobra.Group{ID: groupChange, Title: "Change:"},
 		&cobra.Group{ID: groupData, Title: "Data:"},
 		&cobra.Group{ID: groupShell, Title: "Shell:"},

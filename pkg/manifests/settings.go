@@ -23,7 +23,7 @@ const (
 
 // RequestAPI is the version of the request annotation that this operator understands.
 // It rises when the plugin writes requests that an older operator would misread.
-const RequestAPI = RequestAPINamedBackup
+const RequestAPI = RequestAPIHibernation
 
 // The versions of the request annotation that requests need.
 const (
@@ -35,6 +35,8 @@ const (
 	RequestAPINamedBackup = 3
 	// RequestAPIEncryption is that of the first release that encrypts.
 	RequestAPIEncryption = RequestAPINamedBackup
+	// RequestAPIHibernation is that of the first release that hibernates.
+	RequestAPIHibernation = 4
 )
 
 // Settings are what the ConfigMap holds.

@@ -364,6 +364,8 @@ func (c *Call) describeChange(seen, current server.View) string {
 		return "it was fenced or unfenced"
 	case differs(v1alpha1.AnnotationPaused):
 		return "it was paused or resumed"
+	case differs(v1alpha1.AnnotationHibernated):
+		return "it was hibernated or woken"
 	case current.Instance != nil:
 	// The remaining cases apply only to a group.
 	case differs(v1alpha1.AnnotationFenced):

@@ -93,9 +93,18 @@ func (c *Call) Submit(
 	return c.Send(result, plan, build, write)
 }
 
-// CheckNotPaused returns a Refused error if the resource is paused. A request would otherwise stay pending and run
-// unexpectedly after resume.
+// CheckNotPaused returns a Refused error if the resource is paused or hibernated. A request would otherwise stay
+// pending, and run unexpectedly after resume or wake.
 func (c *Call) CheckNotPaused() error {
+	if err := c.CheckOperatorActs(); err != nil {
+		return err
+	}
+
+	return c.CheckAwake()
+}
+
+// CheckOperatorActs returns a Refused error if a pause keeps the operator from acting on the resource.
+func (c *Call) CheckOperatorActs() error {
 	note, paused := v1alpha1.Paused(c.Meta().Annotations)
 	if !paused {
 		return nil

@@ -148,6 +148,8 @@ func (c *Call) AddRunningWork(plan *Plan) {
 		case running.Waits:
 			plan.Add("waits", "%s; this waits for up to %s. If it is interrupted, %s. To interrupt it: %s",
 				text, humanize.Duration(verdict.Limit), verdict.Reason, c.interruptCommand(work))
+		case running.Follows:
+			plan.Add("waits", "%s; %s", text, verdict.Reason)
 		case running.Proceeds, running.Refused:
 			plan.Add("running", "%s", text)
 		}

@@ -23,6 +23,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -248,8 +250,9 @@ func judgeGroup(s *section, group *v1alpha1.SQLServerAvailabilityGroup, program 
 
 	doc := status.Build(status.Input{Group: group, CommonInput: shared.statusInput(program)})
 	judgeVerdict(s, status.Snapshot{Group: &doc}.Verdict(), doc.Reason, group.Status.Conditions, statusCommand)
+	judgeHibernation(s, doc.Hibernation)
 
-	if hasNoClients(group.Status.Phase) {
+	if hasNoClients(group.Status.Phase) || doc.Hibernation.ExpectsNoServers() {
 		judgeProblems(s, doc.Problems, program)
 		return
 	}
@@ -305,9 +308,10 @@ func judgeInstance(s *section, instance *v1alpha1.SQLServerInstance, program cmd
 
 	doc := status.BuildInstance(status.InstanceInput{Instance: instance, CommonInput: shared.statusInput(program)})
 	judgeVerdict(s, status.Snapshot{Instance: &doc}.Verdict(), doc.Reason, instance.Status.Conditions, statusCommand)
+	judgeHibernation(s, doc.Hibernation)
 	judgeProblems(s, doc.Problems, program)
 
-	if hasNoClients(instance.Status.Phase) {
+	if hasNoClients(instance.Status.Phase) || doc.Hibernation.ExpectsNoServers() {
 		return
 	}
 
@@ -363,7 +367,8 @@ func (ch *Checker) checkLease(
 	apiServer APIServerInfo,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 ) {
-	if !group.Status.InitializationComplete {
+	// Nobody renews the Lease of a hibernated group.
+	if !group.Status.InitializationComplete || running.HibernatedOrWaking(server.Of(group)) {
 		return
 	}
 
@@ -448,6 +453,12 @@ func (ch *Checker) checkServerResources(
 	masterKeySecrets := ch.checkMasterKeys(s, owner, databases)
 	ch.checkSecrets(ctx, s, owner, spec, replicas, masterKeySecrets, now)
 	ch.checkVolumes(ctx, s, owner, claimNames(owner, spec, replicas))
+
+	if running.HibernatedOrWaking(server.Of(owner)) {
+		judgeImage(s, spec.Image, ch.Self)
+		return // the remaining checks are about pods
+	}
+
 	pods := ch.checkPods(ctx, s, owner, replicas)
 	judgeMemory(s, spec, pods, ch.programFor(owner).Command("resize", owner.GetName()))
 	judgeImage(s, spec.Image, ch.Self)

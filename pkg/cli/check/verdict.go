@@ -55,6 +55,19 @@ func judgeVerdict(s *section, verdict status.Verdict, reason string, conditions 
 	}
 }
 
+// judgeHibernation notes a hibernation that is requested, with the command that ends it. hibernation may be nil.
+func judgeHibernation(s *section, hibernation *status.Hibernation) {
+	switch {
+	case hibernation == nil || hibernation.WakeCommand == "":
+	case hibernation.ExpectsNoServers():
+		s.addNote(reasons.Code(v1alpha1.ReasonHibernated), "hibernation",
+			"pods, failover and backups are not checked until the servers run again", hibernation.WakeCommand)
+	default:
+		s.addNote(reasons.Code(v1alpha1.ReasonHibernationWaits), "hibernation",
+			"requested, and the servers still run: "+hibernation.Message, hibernation.WakeCommand)
+	}
+}
+
 // conditionBehind returns the condition that explains the verdict on a standby, a closed source or a server with a full
 // volume. For any other server it returns nil.
 func conditionBehind(verdict status.Verdict, conditions []metav1.Condition) *metav1.Condition {

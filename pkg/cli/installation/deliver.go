@@ -89,11 +89,18 @@ func RefuseDowngrade(installed *Installation, newVersion string, program cmdline
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused,
-		fmt.Sprintf("use a plugin of version %s or newer; to go back on purpose, run %s first: "+
-			"SQL Server keeps running, without automatic failover", installed.Version, program.Command("uninstall")),
+	hint := fmt.Sprintf("use a plugin of version %s or newer; to go back on purpose, run %s first: "+
+		"SQL Server keeps running, without automatic failover", installed.Version, program.Command("uninstall"))
+	if isOlder(newVersion, firstHibernatingVersion) && !isOlder(installed.Version, firstHibernatingVersion) {
+		hint += ", and version " + newVersion + " wakes every hibernated server"
+	}
+
+	return exit.Errorf(exit.Refused, hint,
 		"cannot downgrade the operator from version %s to %s", installed.Version, newVersion)
 }
+
+// firstHibernatingVersion is the first release whose operator keeps the servers of a hibernated resource stopped.
+const firstHibernatingVersion = "0.5.0"
 
 // isOlder reports whether the first version is older than the second. It is false if either cannot be parsed.
 func isOlder(version, than string) bool {

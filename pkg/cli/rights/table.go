@@ -116,6 +116,9 @@ func needsByVerb() map[string]Need {
 			Rules: []Rule{
 				rule("find the servers", "", "pods", InNamespace, "list"),
 				rule("read their logs", "", "pods/log", InNamespace, "get"),
+				optional(rule("without pods, see whether a group is hibernated",
+					v1alpha1.Group, groups, InNamespace, "get")),
+				optional(rule("the same for an instance", v1alpha1.Group, instances, InNamespace, "get")),
 				atLevel(Install, optional(rule("find the operator's pods", "", "pods", InCluster, "list"))),
 				optional(rule("without that, find the operator", apps, "deployments", InCluster, "get", "list")),
 				optional(rule("read the options of its installation", "", "configmaps", AtOperator, "get")),
@@ -338,6 +341,10 @@ func needsByVerb() map[string]Need {
 				optional(readInstance("get")),
 				rule("ask an instance manager what the store has", "", "pods/proxy", InNamespace, "get"),
 				proxyFallbackRule(), atLevel(Data, webSocketRule()),
+				atLevel(Data,
+					optional(rule("during hibernation: read the store's keys", "", "secrets", InNamespace, "get"))),
+				atLevel(Data,
+					optional(rule("during hibernation: read the store's CA", "", "configmaps", InNamespace, "get"))),
 			},
 		},
 		"backup key": {
@@ -451,6 +458,8 @@ func needsByVerb() map[string]Need {
 		"resume":          {Level: Operate, Rules: pauseRules("resume")},
 		"maintenance on":  {Level: Operate, Rules: pauseRules("pause")},
 		"maintenance off": {Level: Operate, Rules: pauseRules("resume")},
+		"hibernate":       {Level: Operate, Rules: hibernateRules()},
+		"wake":            {Level: Operate, Rules: pauseRules("wake")},
 		"fence list": {
 			Level: View,
 			Rules: []Rule{readGroup("get", "list"), optional(readInstance("get", "list"))},
@@ -514,13 +523,25 @@ func connectRules() []Rule {
 	}
 }
 
-// pauseRules returns the permissions of pause and resume. action begins the reason of each rule.
+// pauseRules returns the permissions of pause, resume and wake. action begins the reason of each rule.
 func pauseRules(action string) []Rule {
 	return []Rule{
 		readGroup("get"),
 		rule(action+" a group", v1alpha1.Group, groups, InNamespace, "patch"),
 		optional(rule(action+" an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 	}
+}
+
+// hibernateRules returns the permissions of hibernate. All but those of a pause serve its plan.
+func hibernateRules() []Rule {
+	return append(pauseRules("hibernate"),
+		runningDatabasesRule(),
+		optional(rule("name a running backup", "", "pods/proxy", InNamespace, "get")),
+		proxyFallbackRule(),
+		atLevel(Data, webSocketRule()),
+		optional(rule("find its volumes", "", "persistentvolumeclaims", InNamespace, "list")),
+		atLevel(Install, optional(rule("warn of local volumes", "", "persistentvolumes", InCluster, "get"))),
+	)
 }
 
 // proxyFallbackRule returns the permission to use a port-forward if the API server's proxy fails. It must follow a rule

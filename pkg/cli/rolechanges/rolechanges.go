@@ -23,6 +23,8 @@ type Document struct {
 	Items      []Change `json:"items"`
 	// Outages are the latest periods in which applications could not commit, with or without a role change.
 	Outages []Outage `json:"outages"`
+	// Hibernation is the latest one, which is not among the outages. It is absent if the group never hibernated.
+	Hibernation *v1alpha1.HibernationStatus `json:"hibernation,omitempty"`
 }
 
 // Outage is one such period.
@@ -66,13 +68,14 @@ type Step struct {
 // Build returns the history of a group from its status.
 func Build(group *v1alpha1.SQLServerAvailabilityGroup) Document {
 	document := Document{
-		APIVersion: cmdline.APIVersion,
-		Kind:       "AvailabilityGroupHistory",
-		Namespace:  group.Namespace,
-		Name:       group.Name,
-		Primary:    group.Status.PrimaryReplica,
-		Items:      []Change{},
-		Outages:    []Outage{},
+		APIVersion:  cmdline.APIVersion,
+		Kind:        "AvailabilityGroupHistory",
+		Namespace:   group.Namespace,
+		Name:        group.Name,
+		Primary:     group.Status.PrimaryReplica,
+		Items:       []Change{},
+		Outages:     []Outage{},
+		Hibernation: group.Status.Hibernation,
 	}
 	for _, recorded := range group.Status.Outages {
 		outage := Outage{Started: recorded.StartedAt.UTC(), Cause: recorded.Cause}

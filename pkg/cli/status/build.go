@@ -113,11 +113,12 @@ func Build(in Input) Document {
 	d.setBackups(in)
 	d.common().setFeatures(view, in.CommonInput)
 
-	// Derive the verdict. The last four steps override it in special cases.
+	// Derive the verdict. The last five steps override it in special cases.
 	d.checkWriteRouting(in)
 	d.setAdvice(in)
 	d.setLevelAndReason(in)
 	d.common().applyStandby(view, in.CommonInput)
+	d.common().applyHibernation(view, in.CommonInput)
 	d.warnOfFullVolume(in)
 	d.common().warnOfUnavailableDatabase(view, in.Databases)
 	d.common().warnOfRefusedSpec(view)
@@ -331,6 +332,8 @@ func (d *Document) setAutomaticFailover(in Input) {
 		d.AutomaticFailover = "off (clusterType NONE)"
 	case !group.AutomaticFailoverEnabled():
 		d.AutomaticFailover = "off"
+	case d.Hibernation.ExpectsNoServers():
+		d.AutomaticFailover = "disarmed: hibernation"
 	case d.Paused != nil && d.Paused.awaitedReplica == "":
 		d.AutomaticFailover = "disarmed: " + d.Paused.summaryText(in.Now)
 	case in.isOperatorDown():

@@ -49,10 +49,12 @@ type Diagnosis struct {
 	ExitCode     int           `json:"exitCode"`
 }
 
-// Maintenance describes the pause, the drain and the update that affect a server.
+// Maintenance describes the pause, the hibernation, the drain and the update that affect a server.
 type Maintenance struct {
 	// Paused describes the pause of reconciliation. It is null if the resource is not paused.
 	Paused *Pause `json:"paused"`
+	// Hibernation is absent unless one is requested, or the servers are not back from one.
+	Hibernation *Hibernation `json:"hibernation,omitempty"`
 	// Drain is null unless a pod is on a node that is being drained.
 	Drain *Drain `json:"drain"`
 	// OtherManagers is null unless an instance manager runs another version than the operator.
@@ -167,6 +169,7 @@ func (p commonParts) copyFromInput(kind string, view server.View, in CommonInput
 	p.Conditions = conditionsOf(status.Conditions)
 	p.Certificates = certificatesOf(status.Certificates)
 	p.Paused = pauseOf(view)
+	p.Hibernation = hibernationOf(view, in.Self)
 	p.PasswordRotation = status.PasswordRotation
 	p.Restore = status.Restore
 	p.ObservedGeneration = status.ObservedGeneration

@@ -27,6 +27,7 @@ func TestTheReferenceNamesEveryKeyOfTheDocument(t *testing.T) {
 		BackupProblem{},
 		Volume{},
 		Encryption{},
+		Hibernation{},
 	} {
 		typ := reflect.TypeOf(v)
 		for _, field := range reflect.VisibleFields(typ) {

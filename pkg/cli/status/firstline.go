@@ -68,6 +68,8 @@ func (d *Document) FirstLine(now time.Time, wide bool) FirstLine {
 		}
 	case v1alpha1.PhaseStandby:
 		line.addPart("%s", d.Reason)
+	case v1alpha1.PhaseHibernating, v1alpha1.PhaseHibernated, v1alpha1.PhaseWaking:
+		line.Reason = FirstSentence(d.Reason)
 	case v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver:
 		d.addRoleChange(&line, now, wide)
 		line.addPart("%s", d.WritesText(wide))
@@ -107,6 +109,8 @@ func (d *InstanceDocument) FirstLine(wide bool) FirstLine {
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
 		line.Reason = ""
 		line.parts = []string{d.Reason}
+	case d.Hibernation.ExpectsNoServers():
+		line.parts = nil
 	case d.Writable:
 		line.parts[0] = "writes OK"
 	}
@@ -243,6 +247,8 @@ func (d *Document) WritesText(wide bool) string {
 	switch {
 	case d.FullVolume != "":
 		return WritesMayFail(d.FullVolume)
+	case d.Hibernation.ExpectsNoServers():
+		return "no writes during hibernation"
 	case d.Writable && len(d.waitingDatabases) > 0:
 		return "writes to " + humanize.Some(d.waitingDatabases, 1) + " wait"
 	case d.Writable:

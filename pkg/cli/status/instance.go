@@ -42,6 +42,8 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		d.Node = facts.Node
 		d.Ready = facts.Ready
 		d.Waiting = facts.Waiting
+	} else if d.Phase == string(v1alpha1.PhaseHibernated) {
+		d.State = "hibernated"
 	} else if in.PodsRead {
 		d.State = "missing"
 	}
@@ -70,10 +72,11 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.setBackups(in)
 	d.common().setFeatures(view, in.CommonInput)
 
-	// Derive the verdict. The last four steps override it in special cases.
+	// Derive the verdict. The last five steps override it in special cases.
 	d.markUnattendedIfOperatorDown(in)
 	d.common().setLevel(view, writeFacts{mayWork: d.Writable, areKnownDown: !d.Writable})
 	d.common().applyStandby(view, in.CommonInput)
+	d.common().applyHibernation(view, in.CommonInput)
 	d.warnOfFullVolume(in)
 	d.common().warnOfUnavailableDatabase(view, in.Databases)
 	d.common().warnOfRefusedSpec(view)
@@ -125,6 +128,10 @@ func (d *InstanceDocument) addProblems(in InstanceInput) {
 
 	const omitRoleProblems = false // an instance has no role changes
 	d.Problems = append(d.Problems, problemsInStatus(server.Of(in.Instance), in.Self, in.Taints, omitRoleProblems)...)
+
+	if d.Hibernation.ExpectsNoServers() {
+		return
+	}
 
 	// Say why the pod does not run, unless the operator has already reported the same cause.
 	cause := strings.TrimSuffix(strings.TrimPrefix(d.Waiting, pendingPodPrefix), ".")

@@ -200,7 +200,7 @@ func (d *InstanceDocument) listRow() ListRow {
 	row := d.common().newListRow()
 	row.Type = "instance"
 	row.Ready = ready
-	row.Writable = d.Writable || d.Level == LevelOK
+	row.Writable = d.Writable || (d.Level == LevelOK && !d.Hibernation.ExpectsNoServers())
 
 	return row
 }

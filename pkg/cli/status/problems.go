@@ -50,8 +50,11 @@ func (d *Document) addProblems(in Input) {
 	d.Problems = append(d.Problems,
 		problemsInStatus(server.Of(group), in.Self, in.Taints, d.isStatusUntrusted(in.CommonInput))...)
 
-	d.addReplicaProblems(in)
-	d.addLogHeldProblems(in)
+	if !d.Hibernation.ExpectsNoServers() {
+		d.addReplicaProblems(in)
+		d.addLogHeldProblems(in)
+	}
+
 	d.Problems = withDeclaredProblems(d.Problems, server.Of(group), in.Databases, in.Logins, in.Self)
 	d.alignFindingsWithBlocks(in)
 }

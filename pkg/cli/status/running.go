@@ -30,7 +30,8 @@ func workRunningOn(
 		facts.Uploading[pod] = reports[pod].Uploading
 	}
 
-	return running.Now(facts)
+	// The document has a section of its own about a hibernation.
+	return withoutKind(running.Now(facts), running.Hibernation)
 }
 
 // DistinctWork returns the running work without the entries that describe another entry or the verdict again. A restart

@@ -26,7 +26,8 @@ func (d *Document) setWritesFromCondition(in Input) {
 		d.setWritesFromReports(in)
 	}
 
-	if d.Writable || !d.WritesKnown || !status.InitializationComplete {
+	isInService := status.InitializationComplete && !d.Hibernation.ExpectsNoServers()
+	if d.Writable || !d.WritesKnown || !isInService {
 		return
 	}
 

@@ -66,6 +66,7 @@ func All() []Entry {
 		ruleEntries(),
 		pluginEntries(),
 		summaryEntries(),
+		hibernationEntries(),
 		podEntries(),
 		versionEntries(),
 		certificateEntries(),

@@ -23,6 +23,7 @@ const (
 	Scaling      Kind = "Scaling"
 	Fence        Kind = "Fence"
 	Pause        Kind = "Pause"
+	Hibernation  Kind = "Hibernation"
 	Rotation     Kind = "Rotation"
 	Seeding      Kind = "Seeding"
 	Upgrade      Kind = "Upgrade"
@@ -53,6 +54,8 @@ const (
 	Waits
 	Refused
 	Interrupts
+	// Follows means that the change begins once the work has ended, however long that takes.
+	Follows
 )
 
 // Verdict is an outcome with its reason.
@@ -91,6 +94,7 @@ var rulesByKind = map[Kind]kindRules{
 	Scaling:        {stopsServers: true},
 	Fence:          {stopsServers: true},
 	Pause:          {},
+	Hibernation:    {stopsServers: true},
 	Rotation:       {},
 	OtherRequest:   {},
 	Seeding:        {loss: "a database that is being copied starts over"},
@@ -126,6 +130,9 @@ func Guard(work Work, change Change) Verdict {
 		}
 
 		return Verdict{Outcome: Waits, Reason: loss, Limit: PauseLimit}
+	case change.Kind == Hibernation && !work.Idle && work.Kind != Rollout:
+		// A rollout can be stopped between two pods, and continues after waking.
+		return Verdict{Outcome: Follows, Reason: "the servers stop only after that"}
 	case rules.loss == "" || !rulesByKind[change.Kind].stopsServers || !affectsWork(change, work):
 		// rules.loss says what stopping a server does to this kind of work. It is "" if that does no harm.
 		return Verdict{} // the change does not disturb the work

@@ -55,7 +55,7 @@ func eachPair(t *testing.T, check func(Work, Change, Verdict)) {
 func TestGuard_AllOrderedPairs(t *testing.T) {
 	t.Parallel()
 	long := []Kind{Seeding, Recovery, Upgrade, Backup, Restore, Import, InitScript, Cutover}
-	stops := []Kind{Failover, Switchover, Rollout, Restart, Scaling, Fence}
+	stops := []Kind{Failover, Switchover, Rollout, Restart, Scaling, Fence, Hibernation}
 	eachPair(t, func(w Work, c Change, v Verdict) {
 		held := v.Outcome == Waits || v.Outcome == Refused
 		elsewhere := slices.Contains(c.Replicas, "b")
@@ -75,8 +75,18 @@ func TestGuard_AllOrderedPairs(t *testing.T) {
 				c.WritesRequest &&
 				v.Outcome != Refused &&
 				v.Outcome != Interrupts,
-			"a rollout does not wait":    hit && c.Kind == Rollout && !c.WritesRequest && !w.Idle && v.Outcome != Waits,
-			"a wait for another replica": c.Kind == Rollout && elsewhere && v.Outcome == Waits,
+			"a rollout does not wait": hit &&
+				c.Kind == Rollout &&
+				!c.WritesRequest &&
+				!w.Idle &&
+				v.Outcome != Waits,
+			"a hibernation does not wait": hit &&
+				c.Kind == Hibernation &&
+				!c.WritesRequest &&
+				!w.Idle &&
+				v.Outcome != Follows,
+			"a hibernation holds up a change": w.Kind == Hibernation && !w.Request && held,
+			"a wait for another replica":      c.Kind == Rollout && elsewhere && v.Outcome == Waits,
 			"the override does not work": c.Kind == Rollout &&
 				v.Outcome == Waits &&
 				override.Outcome != Interrupts,

@@ -159,7 +159,7 @@ func workOfServer(view server.View) (all []Work) {
 		all = append(all, Work{Kind: Cutover, Message: "the server is closed for a cutover"})
 	}
 
-	return all
+	return append(all, workOfHibernation(view)...)
 }
 
 // isCuttingOver reports whether the server is closed or can still close, and its standby has not taken over yet.

@@ -31,7 +31,11 @@ func troubles() map[string]groupEdit {
 		"a fence":         annotate(v1alpha1.AnnotationFenced, `[{"replica":"demo-1"}]`),
 		"a damaged fence": annotate(v1alpha1.AnnotationFenced, `[`),
 		"not initialized": func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.InitializationComplete = false },
-		"no primary":      func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" },
+		"hibernated": func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			annotate(v1alpha1.AnnotationHibernated, "true")(g)
+			g.Status.Phase = v1alpha1.PhaseHibernated
+		},
+		"no primary": func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" },
 		"during a failover": func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.TargetPrimary = "demo-2"
 			g.Status.Authority = &v1alpha1.AuthorityStatus{

@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -127,7 +128,8 @@ func (o *listOptions) printListing(list listing) error {
 	return o.Output.Write(o.Streams.Out, list, compact, names...)
 }
 
-// readFromServer lists the backups of a group or instance by asking its instance managers.
+// readFromServer lists the backups of a group or instance by asking its instance managers or, while it is hibernated,
+// its store.
 func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress) (listing, error) {
 	if err := o.LoadAny(ctx); err != nil {
 		return listing{}, err
@@ -139,7 +141,12 @@ func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress)
 
 	progress.Step("reading the backups of %s", o.Name)
 
-	timeline, err := backups.Timeline(ctx, &o.Call, o.database)
+	readTimeline := backups.Timeline
+	if running.Hibernated(o.View) {
+		readTimeline = backups.TimelineOfHibernated
+	}
+
+	timeline, err := readTimeline(ctx, &o.Call, o.database)
 	if err != nil {
 		return listing{}, err
 	}

@@ -58,6 +58,10 @@ func (o *dropOptions) findRestoredCopy(ctx context.Context) (*v1alpha1.SQLServer
 		return nil, err
 	}
 
+	if err := o.CheckAwake(); err != nil {
+		return nil, err
+	}
+
 	objects, err := listDatabaseObjects(ctx, &o.Call)
 	if err != nil {
 		return nil, err

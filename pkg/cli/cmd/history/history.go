@@ -148,9 +148,23 @@ func (o *Options) printText(w io.Writer, document rolechanges.Document) error {
 		b.WriteString("\n" + formatOutages(document.Outages))
 	}
 
+	b.WriteString(formatHibernation(document.Hibernation))
+
 	_, err := io.WriteString(w, iostreams.Wrap(streams.Plain(b.String()), width, ""))
 
 	return err
+}
+
+// formatHibernation returns a paragraph about the latest hibernation, or "" if none has stopped the servers.
+func formatHibernation(hibernation *v1alpha1.HibernationStatus) string {
+	switch {
+	case hibernation.HoldsServers():
+		return "\nHibernated since " + humanize.RFC3339(hibernation.Since.Time) + ".\n"
+	case hibernation != nil && hibernation.WokenAt != nil:
+		return "\nLast woken from hibernation at " + humanize.RFC3339(hibernation.WokenAt.Time) + ".\n"
+	}
+
+	return ""
 }
 
 // formatChanges returns the table of the role changes, fitted to width. changes has the newest first, but the table has

@@ -89,6 +89,10 @@ func (o *importOptions) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
+	if err := o.CheckAwake(); err != nil {
+		return err
+	}
+
 	if err := o.target.resolveConnection(ctx); err != nil {
 		return err
 	}

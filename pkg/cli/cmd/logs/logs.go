@@ -22,6 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 )
 
 // Options holds the flags and the dependencies of one call.
@@ -180,6 +182,21 @@ func (o *Options) Run(ctx context.Context) error {
 	})
 }
 
+// explainLackOfPods returns the error for a name without pods. It names a hibernation, if that is the cause.
+func (o *Options) explainLackOfPods(ctx context.Context, c client.Client, namespace string) error {
+	key := client.ObjectKey{Namespace: namespace, Name: o.Name}
+
+	for _, resource := range []client.Object{&v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}} {
+		if c.Get(ctx, key, resource) == nil && running.Hibernated(server.Of(resource)) {
+			return exit.Errorf(exit.NotFound, "wake it first: "+o.Factory.Program().Command("wake", o.Name),
+				"%s is hibernated, so it has no pods whose logs could be read", o.Name)
+		}
+	}
+
+	return exit.Errorf(exit.NotFound, o.Factory.Program().Command("list")+" shows all groups and instances",
+		"%s has no pods in namespace %s", o.Name, namespace)
+}
+
 // findStreams returns the container logs to read, and the names of all replicas. If the user has named a replica, only
 // its containers are read. Otherwise the operator's logs are included, unless a flag leaves them out.
 func (o *Options) findStreams(ctx context.Context, c client.Client, namespace string) (logSources, error) {
@@ -204,9 +221,7 @@ func (o *Options) findStreams(ctx context.Context, c client.Client, namespace st
 	}
 
 	if len(sources.replicas) == 0 {
-		return logSources{}, exit.Errorf(exit.NotFound,
-			o.Factory.Program().Command("list")+" shows all groups and instances",
-			"%s has no pods in namespace %s", o.Name, namespace)
+		return logSources{}, o.explainLackOfPods(ctx, c, namespace)
 	}
 
 	slices.Sort(sources.replicas)

@@ -69,6 +69,10 @@ func (o *options) forwardPort(ctx context.Context) error {
 		return err
 	}
 
+	if err := o.CheckAwake(); err != nil {
+		return err
+	}
+
 	// Only check that the pods can be listed. Having none is no error, because a failover may be in progress.
 	if _, err := route.Pods(ctx); err != nil {
 		return err

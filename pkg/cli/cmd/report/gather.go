@@ -32,6 +32,15 @@ type facts struct {
 	declared []string
 }
 
+// isHibernated reports whether all servers have stopped on purpose, so that a report without their part has no gap.
+func (f *facts) isHibernated() bool {
+	if f.instance != nil {
+		return f.instance.Status.Phase == v1alpha1.PhaseHibernated
+	}
+
+	return f.group != nil && f.group.Status.Phase == v1alpha1.PhaseHibernated
+}
+
 // replicaNames returns the names of the pods that the resource asks for. If the resource could not be read, it returns
 // the names of the existing pods.
 func (f *facts) replicaNames() []string {

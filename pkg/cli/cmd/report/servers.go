@@ -28,6 +28,10 @@ const serverTimeout = 20 * time.Second
 
 // addManagerReports adds the report of each instance manager.
 func (g *gatherer) addManagerReports(ctx context.Context) {
+	if g.facts.isHibernated() {
+		return
+	}
+
 	managers, err := cluster.NewManagers(g.config)
 	if err != nil {
 		g.archive.RecordFailure("instance managers", err)
@@ -48,6 +52,10 @@ func (g *gatherer) addManagerReports(ctx context.Context) {
 // would decide from that. It uses the operator's own code, but only observes. With --errorlog, it also adds the error
 // logs.
 func (g *gatherer) addServerState(ctx context.Context) {
+	if g.facts.isHibernated() {
+		return
+	}
+
 	if g.options.ErrorLog {
 		g.addErrorLogs(ctx)
 	}

@@ -18,11 +18,13 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/complete"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd"
@@ -220,6 +222,10 @@ func (o *Options) findTarget(ctx context.Context, c client.Client, namespace str
 	err := c.Get(ctx, name, &group)
 	switch {
 	case err == nil:
+		if err := change.RefuseIfHibernated(server.Of(&group), o.Factory.Program()); err != nil {
+			return target{}, err
+		}
+
 		return o.chooseReplica(&group)
 	case meta.IsNoMatchError(err):
 		return target{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(),
@@ -237,6 +243,10 @@ func (o *Options) findTarget(ctx context.Context, c client.Client, namespace str
 		}
 
 		return target{}, fmt.Errorf("read %s: %w", o.Name, err)
+	}
+
+	if err := change.RefuseIfHibernated(server.Of(&instance), o.Factory.Program()); err != nil {
+		return target{}, err
 	}
 
 	pod := instance.ReplicaName()

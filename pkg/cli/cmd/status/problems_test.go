@@ -86,6 +86,7 @@ var notInBadReasons = map[string]string{
 		"RestoringServer " +
 		"RestoreSkipped ServerRestored Standby CuttingOver " +
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting",
+	"of a hibernation":                "HibernationWaits Hibernating Hibernated Waking Awake",
 	"of a request":                    "ReplicaFenced BackupsNotManaged BackupFailed RotationRefused",
 	"repeats Available, for an alert": "CutoverUnfinished",
 	"of a database or a login": "Conflict ServerUnavailable LoginInProgress WaitingForDatabase PasswordDiffers " +

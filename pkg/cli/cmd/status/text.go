@@ -59,6 +59,11 @@ func writeGroupText(w io.Writer, streams *iostreams.IOStreams, doc status.Docume
 	printer := &textPrinter{doc: doc, options: options, streams: streams}
 	printer.printGroupVerdict()
 
+	if doc.Hibernation.ExpectsNoServers() {
+		printer.printHibernatedGroup()
+		return printer.flushTo(w)
+	}
+
 	hasSummary := doc.Operation == nil && v1alpha1.Phase(doc.Phase) != v1alpha1.PhaseBlocked
 	if !hasSummary && printer.longReason != "" {
 		printer.printLine("")
@@ -213,6 +218,7 @@ func (t *textPrinter) printSummary() {
 		t.printRow("Health", "%s", health)
 	}
 
+	t.printHibernation(doc.Hibernation)
 	t.printFences()
 	t.printNodes(doc.Drain, doc.SharedNodes)
 	t.printEndpoints()
@@ -387,7 +393,7 @@ func (t *textPrinter) printReadErrors() {
 func (t *textPrinter) printWatchHint() {
 	transientPhases := []v1alpha1.Phase{
 		v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting,
-		v1alpha1.PhaseRestoring, v1alpha1.PhaseProgressing,
+		v1alpha1.PhaseRestoring, v1alpha1.PhaseProgressing, v1alpha1.PhaseHibernating, v1alpha1.PhaseWaking,
 	}
 	if !t.options.IsWatching && slices.Contains(transientPhases, v1alpha1.Phase(t.doc.Phase)) {
 		t.printLine("\nNext  %s To follow it: %s", t.whatToDoNext(), t.options.Self.Command("status", t.doc.Name, "-w"))

@@ -16,6 +16,7 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 	t.printFirstLine(doc.Namespace+"/"+doc.Name, doc.FirstLine(t.options.isWide()))
 	t.startSection("Summary")
 	t.printLongReason()
+	t.printHibernation(doc.Hibernation)
 	t.printRow("Server", "%s", cmp.Or(doc.State, "-"))
 	t.printRow("Applications use", "%s", cmp.Or(doc.Endpoint, "-"))
 
@@ -24,7 +25,10 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 		pod += " for " + humanize.Age(t.options.Now.Sub(*doc.Since))
 	}
 
-	t.printRow("Pod", "%s on %s", pod, cmp.Or(doc.Node, "-"))
+	if doc.Since != nil || !doc.Hibernation.ExpectsNoServers() {
+		t.printRow("Pod", "%s on %s", pod, cmp.Or(doc.Node, "-"))
+	}
+
 	t.printVolumes(doc.Volumes, nil)
 	t.printNodes(doc.Drain, nil)
 	t.printBackups(doc.Backups, doc.Name)

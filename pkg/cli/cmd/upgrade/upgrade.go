@@ -56,7 +56,7 @@ removed. SQL Server is not restarted: pods keep the old instance manager until y
 
 You can skip versions. Refused are a downgrade, CRDs that would lose stored objects, and an operator that Helm,
 OLM, Argo CD or Flux manages. To go back on purpose, uninstall first: SQL Server keeps running, without
-automatic failover.
+automatic failover. An operator older than 0.5.0 wakes every hibernated server.
 
 With --dry-run the difference is printed and nothing is changed. The exit status is then 0 if nothing would
 change, 1 if something would, and 2 or more for an error.`,

@@ -70,7 +70,8 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 		row.source.headStart = time.Minute
 	}
 
-	if item.Level != status.LevelOK || v1alpha1.Phase(item.Phase) == v1alpha1.PhaseStandby {
+	phase := v1alpha1.Phase(item.Phase)
+	if item.Level != status.LevelOK || phase == v1alpha1.PhaseStandby || phase == v1alpha1.PhaseHibernated {
 		row.Detail = status.FirstSentence(item.Reason)
 	}
 

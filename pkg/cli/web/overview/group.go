@@ -125,6 +125,7 @@ func newGroupData(snapshot status.Snapshot, target web.Target, now time.Time) *g
 		data.Seeding = newSeedings(doc)
 		data.Databases = newGrid(doc, target)
 		data.Facts = groupFacts(doc, now)
+		data.showHibernation(doc.Hibernation, now)
 		data.setCommonFields(doc.Backups, doc.Problems, doc.Volumes, doc.Errors, doc.Writable, now)
 
 		return data
@@ -135,9 +136,31 @@ func newGroupData(snapshot status.Snapshot, target web.Target, now time.Time) *g
 	data.Topology = instanceTopology(doc)
 	data.Takeover = instanceTakeover()
 	data.Facts = instanceFacts(doc, now)
+	data.showHibernation(doc.Hibernation, now)
 	data.setCommonFields(doc.Backups, doc.Problems, doc.Volumes, doc.Errors, doc.Writable, now)
 
 	return data
+}
+
+// showHibernation adds the facts of a hibernation, which may be nil. While the servers are down on purpose, the facts
+// replace the card about failover, and the states of the databases are left out.
+func (d *groupData) showHibernation(hibernation *status.Hibernation, now time.Time) {
+	rows := hibernation.Rows(now)
+
+	if !hibernation.ExpectsNoServers() {
+		for _, row := range rows {
+			d.Facts = append(d.Facts, fact{Label: row.Label, Text: row.Text})
+		}
+
+		return
+	}
+
+	d.Databases = nil
+	d.Takeover = takeover{Title: rows[0].Label, Tone: toneUnknown, Answer: rows[0].Text}
+
+	for _, row := range rows[1:] {
+		d.Takeover.Notes = append(d.Takeover.Notes, row.Label+": "+row.Text)
+	}
 }
 
 // setCommonFields sets what groups and instances have in common.

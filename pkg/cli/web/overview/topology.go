@@ -165,7 +165,7 @@ func toneAndIcon(state, mode string) (tone, icon string) {
 		return toneWarning, "fenced"
 	case "lost", "unreachable", "missing":
 		return toneError, "down"
-	case "?":
+	case "?", "hibernated":
 		return toneUnknown, ""
 	}
 

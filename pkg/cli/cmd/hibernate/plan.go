@@ -1,0 +1,68 @@
+package hibernate
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/gitops"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
+)
+
+// buildPlan describes the hibernation, and each thing that can go wrong while this server is hibernated.
+func (o *hibernateOptions) buildPlan(ctx context.Context) *change.Plan {
+	plan := &change.Plan{Title: "Hibernate " + o.Namespace + "/" + o.Name, Level: change.Outage}
+
+	plan.Add("effect", "all pods are deleted; volumes, Secrets and Services stay")
+	plan.Add("clients", "are cut off, and cannot connect until you wake it; open transactions are rolled back")
+
+	if o.ServerSpec().Backup.Managed() {
+		plan.Add("backups",
+			"a last log backup is taken first; commits after it are only on the volumes until you wake it")
+	} else {
+		plan.Add("backups", "the operator takes none; commits after your last backup are only on the volumes")
+	}
+
+	o.addRiskOfLocalVolumes(ctx, plan)
+
+	if expiry, found := firstEndpointExpiry(o.Status().Certificates); found {
+		plan.Add("risk", "an endpoint certificate expires at %s, and is not renewed during hibernation; "+
+			"wake the group before then, or its replicas cannot connect to each other", humanize.RFC3339(expiry))
+	}
+
+	if o.Status().Phase == v1alpha1.PhaseStandby {
+		plan.Add("risk", "this standby stops following its source; wake it within the source's retention, "+
+			"or the log backups that it needs are gone")
+	}
+
+	if owner := gitops.OwnerOf(o.Object()); owner != nil {
+		plan.Add("owner", "%s manages it, and keeps the annotation %s unless your manifest sets it too",
+			owner, v1alpha1.AnnotationHibernated)
+	}
+
+	plan.Add("undo", "%s", o.Command("wake", o.Name))
+
+	return plan
+}
+
+// firstEndpointExpiry returns when the first certificate of a mirroring endpoint expires. An instance has none.
+func firstEndpointExpiry(certificates *v1alpha1.CertificatesStatus) (first time.Time, found bool) {
+	if certificates == nil {
+		return time.Time{}, false
+	}
+
+	var expiries []time.Time
+	for _, certificate := range certificates.Expiries {
+		if certificate.Kind == v1alpha1.CertificateEndpoint {
+			expiries = append(expiries, certificate.Expires.Time)
+		}
+	}
+
+	if len(expiries) == 0 {
+		return time.Time{}, false
+	}
+
+	return slices.MinFunc(expiries, time.Time.Compare), true
+}

@@ -1,0 +1,55 @@
+package hibernate
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
+)
+
+// isRequested reports whether the resource has the annotation that asks for its hibernation.
+func isRequested(view server.View) bool {
+	_, requested := v1alpha1.HibernationRequested(view.Meta().Annotations)
+	return requested
+}
+
+// isPreparing reports whether the operator has accepted a hibernation, and has not stopped a server yet.
+func isPreparing(hibernation *v1alpha1.HibernationStatus) bool {
+	return hibernation.IsAt(v1alpha1.HibernationWaiting) || hibernation.IsAt(v1alpha1.HibernationBackingUp)
+}
+
+// describeStep returns the operator's words for the present step, or else the name of the step.
+func describeStep(hibernation *v1alpha1.HibernationStatus) string {
+	return cmp.Or(hibernation.Message, string(hibernation.Step))
+}
+
+// reportLastBackup says what became of the last log backups, once that is final.
+func reportLastBackup(progress *change.Progress, hibernation *v1alpha1.HibernationStatus) {
+	switch {
+	case !hibernation.HoldsServers():
+	case hibernation.BackedUpAt != nil:
+		progress.Done("the logs are backed up to %s", humanize.RFC3339(hibernation.BackedUpAt.Time))
+	case hibernation.BackupSkipped != "":
+		progress.Warn("no last log backup: %s", hibernation.BackupSkipped)
+	}
+}
+
+// reportAlreadySo tells the user why nothing has to be written.
+func reportAlreadySo(call *change.Call, result *change.Result, message string) {
+	result.Result = change.ResultAlreadySo
+	result.Message = message
+	fmt.Fprintf(call.Streams.ErrOut, "%s %s: %s\n", call.Streams.Mark(iostreams.MarkOK), call.Name, message)
+}
+
+// markDone records the success. The result stays "already so" if nothing had to be written.
+func markDone(result *change.Result) { result.Result = cmp.Or(result.Result, change.ResultDone) }
+
+// markAccepted ends a command with --wait=false.
+func markAccepted(progress *change.Progress, result *change.Result) {
+	progress.Done("accepted; the operator continues in the background")
+	result.Result = change.ResultRunning
+}

@@ -1,0 +1,55 @@
+package reasons
+
+// hibernationEntries explains the steps of a hibernation. Codes from 0090 to 0099.
+func hibernationEntries() []Entry {
+	follow := []string{"kubectl mssql status NAME -w"}
+
+	return []Entry{
+		{
+			Code:  "MSSQL0090",
+			Name:  "HibernationWaits",
+			Title: "Hibernation waits",
+			Summary: "A hibernation was requested, and the servers are still in service. The operator waits for " +
+				"running work, for a synchronous replica that is behind, or for the end of a pause. " +
+				"It also stops no server that has database files outside its volumes.",
+			Look: []string{"kubectl mssql status NAME"},
+			Do: []string{
+				"Wait, or remove the cause that the message names.",
+				"To withdraw the request: kubectl mssql wake NAME",
+			},
+		},
+		{
+			Code:  "MSSQL0091",
+			Name:  "Hibernating",
+			Title: "Hibernation in progress",
+			Summary: "The operator takes the last log backups, stops the primary and then the other servers, " +
+				"and waits for proof that each has stopped.",
+			Look: follow,
+			Do:   []string{"Wait. Keep the nodes until the phase is Hibernated."},
+		},
+		{
+			Code:  "MSSQL0092",
+			Name:  "Hibernated",
+			Title: "Hibernated",
+			Summary: "The annotation kubectl-mssql.io/hibernated keeps all servers stopped. " +
+				"The data stays on the volumes, and no backups are taken.",
+			Look: []string{"kubectl mssql status NAME"},
+			Do:   []string{"To start the servers again: kubectl mssql wake NAME"},
+		},
+		{
+			Code:    "MSSQL0093",
+			Name:    "Waking",
+			Title:   "Waking from hibernation",
+			Summary: "The operator is starting the servers after a hibernation.",
+			Look:    follow,
+			Do:      []string{"Wait. After a fault, or after 5 minutes, the status names what is missing."},
+		},
+		{
+			Code:    "MSSQL0094",
+			Name:    "Awake",
+			Title:   "Not hibernated",
+			Summary: "The latest hibernation has ended, or was withdrawn.",
+			Do:      []string{"Nothing."},
+		},
+	}
+}
