@@ -159,6 +159,16 @@ var pairCases = []pairCase{
 			p.does("pause {g}").refuses(scaleDown, "paused").edits(specScaleDown).writes().does("resume {g}")
 		},
 	},
+	{
+		name:       "HibernateAndRestart",
+		durability: v1alpha1.DurabilityPreferred,
+		from:       2,
+		to:         2,
+		play: func(p *pairScene) {
+			p.longestGap = hibernationGap
+			p.does("hibernate {g}").refuses("restart {g} --confirm {g}", "hibernated").does("wake {g}").writes()
+		},
+	},
 
 	{
 		name:       "RequiredFenceAndFence",
