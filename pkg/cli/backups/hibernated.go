@@ -63,7 +63,7 @@ func openOwnArchive(ctx context.Context, call *change.Call) (*archive.Archive, e
 }
 
 // readOwnCredentials reads the keys and the CA that the server's spec names. The keys in the user's environment are
-// never used, because somebody else may have chosen the address of the store.
+// never used, because the resource's author has chosen the address of the store.
 func readOwnCredentials(ctx context.Context, call *change.Call) (backup.Credentials, error) {
 	spec := call.ServerSpec().Backup.Effective().Store
 

@@ -367,7 +367,7 @@ func (ch *Checker) checkLease(
 	apiServer APIServerInfo,
 	group *v1alpha1.SQLServerAvailabilityGroup,
 ) {
-	// Nobody renews the Lease of a hibernated group.
+	// No instance manager renews the Lease of a hibernated group.
 	if !group.Status.InitializationComplete || running.HibernatedOrWaking(server.Of(group)) {
 		return
 	}

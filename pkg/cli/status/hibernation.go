@@ -3,7 +3,6 @@ package status
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -151,7 +150,7 @@ func (p commonParts) applyHibernation(view server.View, in CommonInput) {
 	}
 
 	if hibernation.ExpectsNoServers() {
-		p.Errors = slices.DeleteFunc(p.Errors, isAboutManager)
+		p.Errors = withoutManagerErrors(p.Errors, view.ReplicaNames())
 
 		if p.Backups.Mode == v1alpha1.BackupManaged {
 			p.Backups.Message = "no server reports on them during hibernation"
@@ -187,7 +186,12 @@ func (p commonParts) setLevelWhileAsleep(view server.View, in CommonInput) {
 	}
 }
 
-// isAboutManager reports whether a read error comes from a request to an instance manager.
-func isAboutManager(readError ReadError) bool {
-	return readError.Source == "managers" || strings.HasPrefix(readError.Source, "manager/")
+// withoutManagerErrors removes the errors of requests to the instance managers of these replicas.
+func withoutManagerErrors(readErrors []ReadError, replicas []string) []ReadError {
+	sources := []string{"managers"}
+	for _, replica := range replicas {
+		sources = append(sources, "manager/"+replica)
+	}
+
+	return slices.DeleteFunc(readErrors, func(e ReadError) bool { return slices.Contains(sources, e.Source) })
 }
