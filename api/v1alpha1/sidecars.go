@@ -2,6 +2,18 @@ package v1alpha1
 
 import corev1 "k8s.io/api/core/v1"
 
+// AnnotationSidecars on a pod lists the containers that come from spec.sidecars, with commas between them.
+const AnnotationSidecars = Group + "/sidecars"
+
+const (
+	// ConditionSidecarsReady says whether all sidecars run. It exists only while pods have sidecars.
+	ConditionSidecarsReady = "SidecarsReady"
+
+	ReasonSidecarsRunning  = "SidecarsRunning"
+	ReasonSidecarsStarting = "SidecarsStarting"
+	ReasonSidecarFailing   = "SidecarFailing"
+)
+
 // A container that runs beside SQL Server, such as a log shipper or a monitoring agent.
 // +kubebuilder:validation:XValidation:rule="!(self.name in ['mssql','controller'])",message="the operator has a container of this name: choose another name"
 type Sidecar struct {

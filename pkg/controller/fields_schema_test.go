@@ -26,7 +26,7 @@ func kubernetesOwn() []string {
 	return []string{
 		"dnsConfig", "hostAliases", "envFrom", "podSecurityContext", "securityContext", "additionalVolumes",
 		"imagePullSecrets", "saPasswordSecretRef", "resources", "additionalEnvVars", "tolerations", "affinity",
-		"topologySpreadConstraints",
+		"topologySpreadConstraints", "env",
 	}
 }
 

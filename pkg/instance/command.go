@@ -5,6 +5,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
@@ -13,8 +14,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/cloud"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/transfer"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sidecar"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/profiling"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/stoplimit"
 )
 
 // NewCommand returns the command `instance`, which is for containers and hidden from the plugin's help. Its errors may
@@ -36,7 +40,7 @@ func NewCommand(streams genericiooptions.IOStreams) *cobra.Command {
 		newTransferCommand(streams),
 		newReceiveCommand(streams),
 	)
-	cmd.AddCommand(newWaitCommand())
+	cmd.AddCommand(newWaitCommand(), newSidecarCommand())
 
 	return cmd
 }
@@ -124,15 +128,27 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 
 // newInstallCommand returns `instance install`, with which an init container copies this program into the pod.
 func newInstallCommand() *cobra.Command {
-	return &cobra.Command{
+	var logDir, dumpDir string
+	cmd := &cobra.Command{
 		Use:     "install DEST",
 		Short:   "Copy this program to DEST",
 		Example: "  kubectl-mssql instance install /controller/kubectl-mssql",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
+			if logDir != "" {
+				if err := sidecar.PrepareLogFolder(logDir, dumpDir); err != nil {
+					return err
+				}
+			}
+
 			return Install(args[0])
 		},
 	}
+	cmd.Flags().StringVar(&logDir, "log-dir", "", "Folder of error logs to prepare for sidecars")
+	cmd.Flags().StringVar(&dumpDir, "dump-dir", "", "Folder to which memory dumps are moved from --log-dir")
+	cmd.MarkFlagsRequiredTogether("log-dir", "dump-dir")
+
+	return cmd
 }
 
 // newProbeCommand returns `instance probe`, with which the operator learns the version of SQL Server in an image.
@@ -160,6 +176,29 @@ func newWaitCommand() *cobra.Command {
 		Hidden: true,
 		Args:   cobra.NoArgs,
 		Run:    func(cmd *cobra.Command, _ []string) { <-cmd.Context().Done() },
+	}
+}
+
+// sidecarStopTimeout is how long a sidecar may take to stop, and so the longest that it delays the end of its pod.
+const sidecarStopTimeout = 5 * time.Second
+
+// newSidecarCommand returns `instance sidecar`, which is process 1 of a sidecar that has a command.
+func newSidecarCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    "sidecar -- COMMAND [ARGUMENT...]",
+		Short:  "Run the command of a sidecar, and limit the time that it takes to stop",
+		Hidden: true,
+		Args:   cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			code, err := stoplimit.Run(cmd.Context(), args, sidecarStopTimeout)
+
+			wasAskedToStop := cmd.Context().Err() != nil
+			if err != nil || code == 0 || wasAskedToStop {
+				return err
+			}
+
+			return exit.Errorf(code, "%s has ended with exit code %d", args[0], code)
+		},
 	}
 }
 

@@ -184,6 +184,12 @@ var problemRows = []struct {
 		fallback:  v1alpha1.ReasonKeytabUnusable,
 	},
 	{
+		condition: v1alpha1.ConditionSidecarsReady,
+		isProblem: isFalse(),
+		topic:     "sidecars",
+		fallback:  v1alpha1.ReasonSidecarFailing,
+	},
+	{
 		condition: v1alpha1.ConditionRollingChange,
 		isProblem: isTrue(
 			v1alpha1.ReasonRolloutInProgress, v1alpha1.ReasonScalingInProgress, v1alpha1.ReasonRestartScheduled,

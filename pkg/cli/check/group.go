@@ -23,6 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -578,9 +579,7 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, program cmdline
 	ready := 0
 	for i := range pods {
 		pod := &pods[i]
-		isReady := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-			return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-		})
+		isReady := podstate.Ready(pod)
 		if isReady && !isSurplus(*pod) {
 			ready++
 		}

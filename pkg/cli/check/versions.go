@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
@@ -296,7 +297,7 @@ func listAnywhere(
 func managerVersions(ctx context.Context, asker cluster.Asker, pods []corev1.Pod) map[client.ObjectKey]string {
 	podsByNamespace := map[string][]string{}
 	for i := range pods {
-		if pods[i].Status.Phase == corev1.PodRunning {
+		if podstate.Phase(&pods[i]) == corev1.PodRunning {
 			podsByNamespace[pods[i].Namespace] = append(podsByNamespace[pods[i].Namespace], pods[i].Name)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
 // Route finds the pods behind a Service, so that the plugin can reach the same servers from outside the cluster.
@@ -98,8 +99,8 @@ func (r Route) Pods(ctx context.Context) ([]string, error) {
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 
-		isRunning := pod.DeletionTimestamp.IsZero() && pod.Status.Phase == corev1.PodRunning
-		if isRunning && (service.Spec.PublishNotReadyAddresses || isPodReady(pod)) {
+		isRunning := pod.DeletionTimestamp.IsZero() && podstate.Phase(pod) == corev1.PodRunning
+		if isRunning && (service.Spec.PublishNotReadyAddresses || podstate.Ready(pod)) {
 			names = append(names, pod.Name)
 		}
 	}
@@ -107,12 +108,6 @@ func (r Route) Pods(ctx context.Context) ([]string, error) {
 	slices.Sort(names)
 
 	return names, nil
-}
-
-func isPodReady(p *corev1.Pod) bool {
-	return slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 // ExternalAddress returns the address of the Service's load balancer, or an error with a hint if it has none.

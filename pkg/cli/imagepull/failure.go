@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
 // Cause is the kind of a failed pull. Each kind has its own remedy.
@@ -53,7 +55,7 @@ func Of(pod *corev1.Pod) (Failure, bool) {
 		}
 	}
 
-	for _, container := range pod.Status.ContainerStatuses {
+	for _, container := range podstate.ServerStatuses(pod) {
 		if failure, ok := containerFailure(pod, container); ok {
 			return failure, true
 		}

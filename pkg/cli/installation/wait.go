@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -156,7 +157,7 @@ func waitingReason(pods []corev1.Pod) string {
 
 // WhyPodWaits is why a pod does not run yet, as the kubelet or the scheduler reports it; empty if there is no problem.
 func WhyPodWaits(pod *corev1.Pod) string {
-	for _, list := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
+	for _, list := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, podstate.ServerStatuses(pod)} {
 		for _, container := range list {
 			if waiting := container.State.Waiting; waiting != nil && !isOrdinaryWait(waiting.Reason) {
 				text := waiting.Reason

@@ -28,6 +28,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
@@ -584,12 +585,8 @@ func podFacts(pods []corev1.Pod) map[string]PodFacts {
 	for i := range pods {
 		pod := &pods[i]
 		facts := PodFacts{Created: pod.CreationTimestamp.Time, Node: pod.Spec.NodeName, Waiting: whyNotRunning(pod)}
-		for _, c := range pod.Status.Conditions {
-			if c.Type == corev1.PodReady {
-				facts.Ready = c.Status == corev1.ConditionTrue
-				facts.ReadySince = c.LastTransitionTime.Time
-			}
-		}
+		facts.Ready = podstate.Ready(pod)
+		facts.ReadySince = podstate.ReadyCondition(pod).LastTransitionTime.Time
 
 		byName[pod.Name] = facts
 	}
@@ -608,7 +605,7 @@ func whyNotRunning(pod *corev1.Pod) string {
 		}
 	}
 
-	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, podstate.ServerStatuses(pod)) {
 		switch {
 		case container.State.Waiting != nil &&
 			container.State.Waiting.Reason != "" &&

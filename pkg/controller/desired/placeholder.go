@@ -1,6 +1,7 @@
 package desired
 
 import (
+	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -39,6 +40,15 @@ func (s Server) Placeholder(
 
 	spec := s.BasePodSpec(options.PlatformUser)
 	spec.Containers = []corev1.Container{container}
+
+	// The node must have room for the sidecars too. Their programs do not run here.
+	for i, sidecar := range s.Spec.Sidecars {
+		standIn := container
+		standIn.Name = fmt.Sprintf("%s-%d", componentPlaceholder, i)
+		standIn.Resources = sidecar.Resources
+		spec.Containers = append(spec.Containers, standIn)
+	}
+
 	spec.ServiceAccountName = s.accountName()
 	spec.PriorityClassName = "" // it must not evict other pods
 	spec.TerminationGracePeriodSeconds = ptr.To(int64(0))

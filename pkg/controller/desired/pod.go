@@ -87,6 +87,7 @@ func (s Server) Pod(replica string, options PodOptions) *corev1.Pod {
 	s.mountVolumes(&pod.Spec, replica)
 	s.mountMachineKey(&pod.Spec)
 	s.mountDirectory(&pod.Spec)
+	s.addSidecars(pod)
 
 	pod.Annotations[v1alpha1.AnnotationDigest] = s.Digest(replica, options.ConfigDigest)
 	if options.Restart != "" {

@@ -44,6 +44,8 @@ func (s Server) serverEnv() []corev1.EnvVar {
 		env = append(env, corev1.EnvVar{Name: "TZ", Value: s.Spec.Timezone})
 	}
 
+	env = append(env, s.dumpEnv()...)
+
 	for _, e := range s.Spec.AdditionalEnvVars {
 		if !IsPodIdentityVariable(e.Name) {
 			env = append(env, e)

@@ -95,6 +95,9 @@ func (s Server) readerService(name string, spec v1alpha1.ServiceSpec) *corev1.Se
 	selector[v1alpha1.LabelServesReads] = "true"
 
 	svc := s.clientService(name, spec, selector)
+	// A failing sidecar makes its pod unready. The operator removes the label from a pod whose server is not ready.
+	svc.Spec.PublishNotReadyAddresses = len(s.Spec.Sidecars) > 0
+
 	if spec.SessionAffinity == corev1.ServiceAffinityNone ||
 		(spec.SessionAffinity == "" && svc.Spec.Type == corev1.ServiceTypeLoadBalancer) {
 		return svc

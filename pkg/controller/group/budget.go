@@ -37,11 +37,15 @@ func (r *Reconciler) applyDisruptionBudget(
 	r.memory.updateState(group.UID, func(state *groupState) { chosen = state.budgetTimers.Budget(facts, now) })
 
 	sc.EvictionsBlocked = chosen.WhyBlocked
-	if chosen.Keep { // the existing budget stays as it is
+	if chosen.Keep && !sidecarsMisleadBudget(sc) { // the existing budget stays as it is
 		return nil
 	}
 
 	budget.Spec.MinAvailable = ptr.To(intstr.FromInt(chosen.MinAvailable))
+	if sidecarsMisleadBudget(sc) {
+		allowOnlyEvictionsOf(budget, evictableReplicas(sc, facts, chosen), facts.Replicas)
+	}
+
 	if chosen.WhyAllEvictionsBlocked != "" {
 		metav1.SetMetaDataAnnotation(
 			&budget.ObjectMeta, v1alpha1.AnnotationEvictionsHeld, chosen.WhyAllEvictionsBlocked,

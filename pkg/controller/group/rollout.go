@@ -112,7 +112,7 @@ func rolloutFacts(facts status.GroupFacts, outdated []string) workload.RolloutFa
 		PrimaryIsOnlyDataReplica: countDataReplicas(facts.Report.Snapshot) == 1,
 		WhyNoSwitchover:          whyPrimaryNeedsRestartRequest(facts.Group, facts.Holder()),
 		PrimaryRestartRequested:  slices.Contains(sc.PendingRestarts, facts.Holder()),
-		WhyUnhealthy:             withStartFailure(facts.WhyUnhealthy(), sc),
+		WhyUnhealthy:             cmp.Or(withStartFailure(facts.WhyUnhealthy(), sc), sc.WhySidecarsHoldRollout()),
 	}
 	if sc.Restart != nil {
 		rollout.RestartTarget = sc.Restart.Target

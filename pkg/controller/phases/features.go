@@ -35,6 +35,7 @@ func FillFeatureStatus(facts requests.Facts, view server.View) {
 	facts.Fill(view)
 	encryption.Fill(facts.Scope.Encryption, view, facts.Now)
 	facts.Scope.Directory.Fill(view, facts.Now)
+	facts.Scope.FillSidecars(view, facts.Now)
 	summarizeWithRotations(view, facts.Now)
 	view.SetProblemCondition(facts.Now)
 }

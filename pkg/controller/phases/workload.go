@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
 const (
@@ -124,6 +125,12 @@ func (r *Runner) inspectPod(
 	if node.Exists && !node.Ready && !node.OutOfService {
 		sc.NodesDown = append(sc.NodesDown, pod.Spec.NodeName)
 	}
+
+	if node.Exists && !node.Ready {
+		podstate.MarkNodeNotReady(pod)
+	}
+
+	r.inspectSidecars(sc, pod)
 
 	trouble := workload.Diagnose(pod)
 	sc.AddTrouble(replica, trouble)

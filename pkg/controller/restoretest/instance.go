@@ -124,6 +124,9 @@ func copyPodSettings(spec, sourceSpec *v1alpha1.ServerSpec) {
 // CSI volumes, because the test could change or block files that the source uses. It also removes every use of the
 // Secret with the Active Directory keytab. directory can be nil.
 func podSettingsForTest(settings v1alpha1.PodSettings, directory *v1alpha1.ActiveDirectorySpec) v1alpha1.PodSettings {
+	// A log shipper or a monitoring agent would report the test as if it were the source.
+	settings.Sidecars = nil
+
 	isKeytab := func(name string) bool { return directory != nil && name == directory.KeytabSecretRef.Name }
 	projectsKeytab := func(s corev1.VolumeProjection) bool { return s.Secret != nil && isKeytab(s.Secret.Name) }
 

@@ -57,6 +57,8 @@ type Scope struct {
 
 	// Problems lists the faults that a person must fix.
 	Problems []Problem
+	// SidecarProblems lists the pods with a sidecar that fails or is starting. They say nothing about the servers.
+	SidecarProblems []Problem
 	// BlocksPodCreation is true if a problem or an error blocks the creation of pods.
 	BlocksPodCreation bool
 	// RequeueAfter is the shortest delay passed to Requeue or Poll, or zero if there was none.

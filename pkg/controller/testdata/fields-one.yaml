@@ -77,6 +77,16 @@ securityContext: {runAsGroup: 1001}
 serviceAccount: {annotations: {a: one}, labels: {a: one}}
 additionalVolumes: [{name: one, emptyDir: {}}]
 additionalVolumeMounts: [{name: one, mountPath: /one, subPath: one, readOnly: false}]
+sidecars:
+  - name: one
+    image: one
+    command: [one]
+    args: [one]
+    env: [{name: A, value: one}]
+    resources: {limits: {memory: 64Mi}}
+    logsMountPath: /logs/one
+    volumeMounts: [{name: one, mountPath: /one, subPath: one, readOnly: false}]
+deletionProtection: false
 backup:
   mode: Managed
   store:

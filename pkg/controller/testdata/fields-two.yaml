@@ -75,6 +75,16 @@ securityContext: {runAsGroup: 1002}
 serviceAccount: {annotations: {a: two}, labels: {a: two}}
 additionalVolumes: [{name: two, emptyDir: {}}]
 additionalVolumeMounts: [{name: two, mountPath: /two, subPath: two, readOnly: true}]
+sidecars:
+  - name: two
+    image: two
+    command: [two]
+    args: [two]
+    env: [{name: A, value: two}]
+    resources: {limits: {memory: 128Mi}}
+    logsMountPath: /logs/two
+    volumeMounts: [{name: two, mountPath: /two, subPath: two, readOnly: true}]
+deletionProtection: true
 backup:
   mode: DiscardLog
   store:

@@ -30,7 +30,8 @@ func (srv *Server) Loopback(port int32) DialFunc { return srv.LoopbackTo(port, "
 
 // LoopbackTo returns a function that logs in to SQL Server on a port of 127.0.0.1, and opens the given database ("" for
 // the login's default). It does not verify the certificate, because no other process can listen on that port while
-// sqlservr does. It only records the certificate, so that a rejected one can be reported.
+// sqlservr does. It only records the certificate, so that a rejected one can be reported. A sidecar could take the port
+// before sqlservr, so its image must be trusted.
 func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 	dialer := &mssql.Dialer{Net: srv.Net, AppName: "kubectl-mssql instance"}
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))

@@ -20,8 +20,8 @@ func podEntries() []Entry {
 			Code:  "MSSQL1061",
 			Name:  "ObjectMissing",
 			Title: "ConfigMap or PVC missing",
-			Summary: "A ConfigMap, one of its keys, or a PVC in envFrom or additionalVolumes does not exist. " +
-				"The operator keeps the running pods, and creates no new ones.",
+			Summary: "A ConfigMap, one of its keys, or a PVC in envFrom, additionalVolumes or sidecars " +
+				"does not exist. The operator keeps the running pods, and creates no new ones.",
 			Look: status,
 			Do:   []string{"Create the object, or remove it from the spec."},
 		},
@@ -33,6 +33,31 @@ func podEntries() []Entry {
 				"The message names the cause.",
 			Look: status,
 			Do:   []string{"Follow the message, then run the command again: kubectl mssql rotate password NAME"},
+		},
+		{
+			Code:  "MSSQL1063",
+			Name:  "SidecarFailing",
+			Title: "A sidecar does not run",
+			Summary: "A container of spec.sidecars keeps exiting, or cannot start. SQL Server is not affected. " +
+				"A rollout stops, and Kubernetes calls the pod not ready.",
+			Look: []string{"kubectl mssql status NAME", "kubectl mssql logs NAME REPLICA"},
+			Do:   []string{"Correct the sidecar in spec.sidecars, or remove it."},
+		},
+		{
+			Code:    "MSSQL1064",
+			Name:    "SidecarsStarting",
+			Title:   "Sidecars are starting",
+			Summary: "Not every pod reports that its sidecars run, for example during a rollout.",
+			Look:    status,
+			Do:      []string{"Wait until all pods run."},
+		},
+		{
+			Code:    "MSSQL1065",
+			Name:    "SidecarsRunning",
+			Title:   "Sidecars run",
+			Summary: "The sidecars of all pods run.",
+			Look:    nil,
+			Do:      []string{"No action needed."},
 		},
 	}
 }

@@ -71,11 +71,11 @@ var pureCore = []string{
 var choices = map[string][]string{
 	"pkg/controller/status/events":          {"pkg/controller/status/conditions", "pkg/sql/ag"},
 	"pkg/controller/status/conditions":      {},
-	"pkg/controller/policy/crashes":         {"pkg/sql/ag"},
+	"pkg/controller/policy/crashes":         {"pkg/server/podstate", "pkg/sql/ag"},
 	"pkg/controller/policy/ignoredsettings": {"pkg/controller/desired", "pkg/instance/config", "pkg/sql/ag"},
 	"pkg/controller/policy/images":          {"pkg/controller/policy/workload", "pkg/instance/config", "pkg/sql/ag"},
 	"pkg/controller/policy/readers":         {"pkg/controller/policy/workload", "pkg/sql/ag"},
-	"pkg/controller/policy/workload":        {"pkg/util/jsonmerge"},
+	"pkg/controller/policy/workload":        {"pkg/server/podstate", "pkg/util/jsonmerge"},
 }
 
 // mayChoose tells whether a choice may import a package: it has no client.

@@ -12,6 +12,7 @@ var instancePackages = siblings{
 	"config":       nil,
 	"exit":         nil,
 	"task":         nil,
+	"sidecar":      nil,
 	"volume":       {"config", "exit"},
 	"sqlservr":     {"volume"},
 	"local":        {"volume"},

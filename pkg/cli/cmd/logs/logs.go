@@ -22,6 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
 // Options holds the flags and the dependencies of one call.
@@ -50,7 +51,8 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 order, each replica in its own color.
 
 A container's log contains the lines of its instance manager and SQL Server's own error log; --errorlog shows
-only the latter. With -f, restarted containers and new replicas are followed too.`,
+only the latter. The lines of a sidecar are labeled REPLICA/SIDECAR. With -f, restarted containers and new
+replicas are followed too.`,
 		Example: fmt.Sprintf(`  # the last ten minutes
   %[1]s logs demo --since 10m
 
@@ -199,7 +201,7 @@ func (o *Options) findStreams(ctx context.Context, c client.Client, namespace st
 		pod := &pods.Items[i]
 		sources.replicas = append(sources.replicas, pod.Name)
 		if o.Replica == "" || pod.Name == o.Replica {
-			sources.streams = append(sources.streams, containerStreams(pod)...)
+			sources.streams = append(sources.streams, o.streamsOf(pod)...)
 		}
 	}
 
@@ -267,6 +269,13 @@ func (o *Options) findOperatorStreams(ctx context.Context, c client.Client) ([]s
 	}
 
 	return streams, nil
+}
+
+// streamsOf returns the logs to read of one pod. --errorlog leaves out the sidecars, which may repeat the error log.
+func (o *Options) streamsOf(pod *corev1.Pod) []stream {
+	return slices.DeleteFunc(containerStreams(pod), func(s stream) bool {
+		return o.ErrorLog && slices.Contains(podstate.Sidecars(pod), s.container)
+	})
 }
 
 // containerStreams returns a log stream for each container of a pod. Each has a source, the label of its lines in the

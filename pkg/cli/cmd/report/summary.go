@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
@@ -70,7 +71,7 @@ func (g *gatherer) formatReadme(now time.Time, errs []string) string {
 	for i := range g.facts.pods {
 		pod := &g.facts.pods[i]
 		restarts := int32(0)
-		for _, s := range pod.Status.ContainerStatuses {
+		for _, s := range podstate.ServerStatuses(pod) {
 			restarts += s.RestartCount
 		}
 

@@ -37,6 +37,17 @@ func (o *Options) addQuotaWarning(ctx context.Context, plan *change.Plan) error 
 	return err
 }
 
+// addContainerDemand adds the requests and limits of one container to demand.
+func addContainerDemand(demand change.Demand, resources corev1.ResourceRequirements) {
+	for name, quantity := range resources.Requests {
+		demand.Add(quantity, name, "requests."+name)
+	}
+
+	for name, quantity := range resources.Limits {
+		demand.Add(quantity, "limits."+name)
+	}
+}
+
 // quotaDemand returns the least that the new replicas need from a quota. It leaves out PVCs that were kept from a
 // removal, which the quota counts already.
 func (o *Options) quotaDemand(claims []corev1.PersistentVolumeClaim) change.Demand {
@@ -47,12 +58,10 @@ func (o *Options) quotaDemand(claims []corev1.PersistentVolumeClaim) change.Dema
 	for i := len(group.Replicas()); i < o.Replicas; i++ {
 		demand.Add(one, corev1.ResourcePods)
 
-		for name, quantity := range group.Spec.Resources.Requests {
-			demand.Add(quantity, name, "requests."+name)
-		}
+		addContainerDemand(demand, group.Spec.Resources)
 
-		for name, quantity := range group.Spec.Resources.Limits {
-			demand.Add(quantity, "limits."+name)
+		for _, sidecar := range group.Spec.Sidecars {
+			addContainerDemand(demand, sidecar.Resources)
 		}
 
 		for _, volume := range volumesOfNewReplica(group) {

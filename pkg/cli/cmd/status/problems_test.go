@@ -61,6 +61,7 @@ var badReasons = map[string]string{
 	"MonitoringLoginReady=False": "MonitoringLoginBlocked",
 	"MonitoringLoginReady=True":  "InvisibleCharacter",
 	"DirectoryConfigured=False":  "KeytabUnusable",
+	"SidecarsReady=False":        "SidecarFailing",
 	"MoveReady=False":            "MoveBlocked",
 	"PrimaryCutOffFromAPI=True":  "PrimaryCutOffFromAPI",
 	"RecoveryBlocked=True":       "AttemptsUsedUp VolumeLost VolumeDamaged",
@@ -83,7 +84,7 @@ var notInBadReasons = map[string]string{
 	"in order, or in progress": "AllGood AsExpected Initializing NotInitialized NotBlocked Joining Paused " +
 		"ResizeInProgress ResizeComplete RolloutInProgress " +
 		"RolloutComplete RotatingPassword RotatingCertificates CheckingImage NodeDraining ScalingInProgress " +
-		"RestoringServer " +
+		"RestoringServer SidecarsRunning SidecarsStarting " +
 		"RestoreSkipped ServerRestored Standby CuttingOver " +
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting",
 	"of a request":                    "ReplicaFenced BackupsNotManaged BackupFailed RotationRefused",

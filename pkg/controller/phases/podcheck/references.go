@@ -21,16 +21,26 @@ type reference struct {
 	// keys are those that the object must have.
 	keys     []string
 	optional bool
+	// inSidecar is true if a sidecar gets the object.
+	inSidecar bool
 }
 
-// listReferences lists the user's objects that a pod needs for the product key, envFrom and additionalVolumes.
+// listReferences lists the user's objects that a pod needs for the product key, envFrom, additionalVolumes and
+// sidecars.
 func listReferences(spec *v1alpha1.ServerSpec) []reference {
-	var refs []reference
+	refs := listSidecarReferences(spec)
 	field := "spec.envFrom"
+	inSidecar := false
 
 	// add appends a reference from the current value of field. items are the keys that the object must have.
 	add := func(kind, name string, optional *bool, items []corev1.KeyToPath) {
-		ref := reference{field: field, kind: kind, name: name, optional: optional != nil && *optional}
+		ref := reference{
+			field:     field,
+			kind:      kind,
+			name:      name,
+			optional:  optional != nil && *optional,
+			inSidecar: inSidecar,
+		}
 		for _, item := range items {
 			ref.keys = append(ref.keys, item.Key)
 		}
@@ -49,6 +59,8 @@ func listReferences(spec *v1alpha1.ServerSpec) []reference {
 
 	for _, volume := range spec.AdditionalVolumes {
 		field = "the volume " + volume.Name + " in spec.additionalVolumes"
+		inSidecar = isMountedInSidecar(spec, volume.Name)
+
 		switch {
 		case volume.Secret != nil:
 			add(kindSecret, volume.Secret.SecretName, volume.Secret.Optional, volume.Secret.Items)

@@ -26,8 +26,8 @@ var safeSysctls = []string{
 	"net.ipv4.tcp_keepalive_time", "net.ipv4.tcp_keepalive_intvl", "net.ipv4.tcp_keepalive_probes",
 }
 
-// CheckSpec returns the first reason why no pod must be created from the spec, or nil. It checks the sysctls, and each
-// Secret, ConfigMap and PVC that the spec puts into a pod.
+// CheckSpec returns the first reason why no pod must be created from the spec, or nil. It checks the sysctls, the
+// sidecars, and each Secret, ConfigMap and PVC that the spec puts into a pod.
 func CheckSpec(ctx context.Context, from client.Reader, server desired.Server) (*scope.Problem, error) {
 	if securityContext := server.Spec.PodSecurityContext; securityContext != nil {
 		for _, sysctl := range securityContext.Sysctls {
@@ -36,6 +36,10 @@ func CheckSpec(ctx context.Context, from client.Reader, server desired.Server) (
 					"spec.podSecurityContext sets the sysctl %s, which needs privileges. Remove it", sysctl.Name), nil
 			}
 		}
+	}
+
+	if problem := checkSidecars(server); problem != nil {
+		return problem, nil
 	}
 
 	for _, ref := range listReferences(server.Spec) {
@@ -96,6 +100,9 @@ func (r reference) checkObject(server desired.Server, object client.Object) *sco
 	case r.isReserved(server, object):
 		return newProblem(v1alpha1.ReasonInvalidSpec, "%s is reserved for the operator. Name a %s of your own",
 			subject, r.kind)
+	case r.inSidecar && r.kind == kindSecret && slices.Contains(serverSecrets(server), r.name):
+		return newProblem(v1alpha1.ReasonInvalidSpec,
+			"%s is for SQL Server, not for a sidecar. Give the sidecar a Secret of its own", subject)
 	case r.optional:
 		return nil
 	case object == nil || (object.GetDeletionTimestamp() != nil && r.kind == kindClaim):

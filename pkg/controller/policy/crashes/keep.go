@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -78,7 +79,7 @@ func WhyKeep(f Facts) Reason {
 // CrashLoopBackOff seconds later than the exit, so until then the function applies the kubelet's own rule: it restarts
 // at once only the first container of a pod, and one that has run for a long time.
 func waitsForBackOff(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) bool {
-	if isInferred(exit) || pod.DeletionTimestamp != nil || pod.Status.Phase != corev1.PodRunning {
+	if isInferred(exit) || pod.DeletionTimestamp != nil || podstate.Phase(pod) != corev1.PodRunning {
 		return false
 	}
 

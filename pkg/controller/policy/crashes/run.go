@@ -6,6 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -17,6 +18,8 @@ type Run struct {
 	// wasRecovering and hadStrayFiles are from the last response of the container's instance manager.
 	wasRecovering, hadStrayFiles bool
 	hasEnded                     bool
+	// wasReadyExceptForSidecars is true if the server was last seen ready in a pod that was not.
+	wasReadyExceptForSidecars bool
 }
 
 // Observe returns the Run after one more look at a pod and its server, which may be nil. A new container begins a new
@@ -33,8 +36,14 @@ func (r Run) Observe(pod *corev1.Pod, server *ag.Replica) Run {
 		r = Run{containerID: container.ContainerID}
 	}
 
-	if ready := readyCondition(pod); ready.Status == corev1.ConditionTrue && r.readySince.IsZero() {
+	if ready := podstate.ReadyCondition(pod); ready.Status == corev1.ConditionTrue && r.readySince.IsZero() {
 		r.readySince = ready.LastTransitionTime.Time
+	}
+
+	// While a sidecar keeps the pod unready, the status does not tell since when the server is ready.
+	r.wasReadyExceptForSidecars = podstate.ReadyExceptForSidecars(pod)
+	if r.wasReadyExceptForSidecars && r.readySince.IsZero() {
+		r.readySince = container.State.Running.StartedAt.Time
 	}
 
 	if server != nil && server.Manager.Reach == ag.ReachOK {
@@ -67,8 +76,8 @@ func (r Run) NewCrash(pod *corev1.Pod) *corev1.ContainerStateTerminated {
 // its databases, so one that was last seen recovering has not served at all.
 func (r Run) timeInService(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) time.Duration {
 	// If the container was never ready, the condition last changed before its start, and the result is not positive.
-	until := readyCondition(pod).LastTransitionTime.Time
-	if exit.FinishedAt.Time.Before(until) {
+	until := podstate.ReadyCondition(pod).LastTransitionTime.Time
+	if exit.FinishedAt.Time.Before(until) || (r.wasReadyExceptForSidecars && r.containerID == exit.ContainerID) {
 		until = exit.FinishedAt.Time
 	}
 
@@ -101,15 +110,4 @@ func serverContainer(pod *corev1.Pod) corev1.ContainerStatus {
 	}
 
 	return corev1.ContainerStatus{}
-}
-
-// readyCondition returns the pod's condition Ready, or the zero value if it has none.
-func readyCondition(pod *corev1.Pod) corev1.PodCondition {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodReady {
-			return condition
-		}
-	}
-
-	return corev1.PodCondition{}
 }

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -135,18 +136,17 @@ func diagnoseContainer(pod *corev1.Pod, container corev1.ContainerStatus, imageS
 		return &Trouble{Reason: reason, Message: fmt.Sprintf(format, args...)}
 	}
 
-	switch waiting.Reason {
-	case "ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "InvalidImageName", "RegistryUnavailable",
-		"ImageInspectError":
+	switch {
+	case isPullFailure(waiting.Reason):
 		return newTrouble(v1alpha1.ReasonImagePullFailed,
 			"image %s cannot be pulled: %s. Check %s, and that spec.imagePullSecrets names a Secret in namespace %s "+
 				"with access to it",
 			imageOfContainer(pod, container.Name), strings.TrimSuffix(messageOrReason(waiting), "."), imageSource,
 			pod.Namespace)
-	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
+	case isCreationFailure(waiting.Reason):
 		return newTrouble(v1alpha1.ReasonContainerConfigError, "the container cannot be created: %s",
 			messageOrReason(waiting))
-	case "CrashLoopBackOff":
+	case waiting.Reason == "CrashLoopBackOff":
 		last := container.LastTerminationState.Terminated
 		if last == nil {
 			return newTrouble(v1alpha1.ReasonServerDoesNotStart, "the container keeps exiting: %s",
@@ -160,6 +160,19 @@ func diagnoseContainer(pod *corev1.Pod, container corev1.ContainerStatus, imageS
 	}
 
 	return nil
+}
+
+// isPullFailure reports whether a container waits for this reason because its image cannot be pulled.
+func isPullFailure(reason string) bool {
+	return slices.Contains([]string{
+		"ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "InvalidImageName", "RegistryUnavailable",
+		"ImageInspectError",
+	}, reason)
+}
+
+// isCreationFailure reports whether a container waits for this reason because the node cannot create or start it.
+func isCreationFailure(reason string) bool {
+	return slices.Contains([]string{"CreateContainerConfigError", "CreateContainerError", "RunContainerError"}, reason)
 }
 
 func messageOrReason(waiting *corev1.ContainerStateWaiting) string {

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/jsonmerge"
 )
 
@@ -88,7 +89,7 @@ const (
 
 // endFromStatus returns what a pod's status proves about whether its containers have stopped. A pod that never had a
 // node has certainly stopped. Any other needs the phase Failed or Succeeded from the kubelet, because until then a
-// container may be restarted.
+// container may be restarted. Sidecars do not count, because they cannot write to the volumes of the server.
 func endFromStatus(pod *corev1.Pod) End {
 	switch {
 	case pod.Spec.NodeName == "":
@@ -98,7 +99,7 @@ func endFromStatus(pod *corev1.Pod) End {
 	}
 
 	end := endCertain
-	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+	for _, container := range slices.Concat(pod.Status.InitContainerStatuses, podstate.ServerStatuses(pod)) {
 		switch {
 		case container.State.Running != nil:
 			return endUnproven
@@ -118,9 +119,9 @@ func wasGarbageCollected(pod *corev1.Pod) bool {
 	})
 }
 
-// everStarted reports whether a container of the pod has ever run.
+// everStarted reports whether a container of the pod has ever run. Its sidecars do not count.
 func everStarted(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+	return slices.ContainsFunc(podstate.ServerStatuses(pod), func(c corev1.ContainerStatus) bool {
 		exists := c.State.Running != nil || c.ContainerID != ""
 		ranBefore := c.RestartCount > 0 || c.LastTerminationState.Terminated != nil
 		exited := c.State.Terminated != nil && c.State.Terminated.Reason != reasonStatusUnknown

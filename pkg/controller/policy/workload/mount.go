@@ -1,10 +1,13 @@
 package workload
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
 // restartTime is how long a container may take to restart in a pod whose volumes are mounted.
@@ -29,8 +32,21 @@ func CannotMount(pod *corev1.Pod, secret string, now time.Time) bool {
 		return notReady && now.Sub(c.LastTransitionTime.Time) >= restartTime
 	})
 
+	// A sidecar can have made the pod unready long before the server exited.
+	if len(podstate.Sidecars(pod)) > 0 && serverExitedAfter(pod, now.Add(-restartTime)) {
+		downLongerThanRestart = false
+	}
+
 	// A pod that still counts as mounted is stuck too, if it is down for longer than a container needs to restart.
 	return !mounted || downLongerThanRestart
+}
+
+// serverExitedAfter reports whether the latest exit of the server's container was after a moment.
+func serverExitedAfter(pod *corev1.Pod, moment time.Time) bool {
+	return slices.ContainsFunc(podstate.ServerStatuses(pod), func(c corev1.ContainerStatus) bool {
+		exit := cmp.Or(c.State.Terminated, c.LastTerminationState.Terminated)
+		return exit != nil && exit.FinishedAt.After(moment)
+	})
 }
 
 // requiresSecret reports whether the pod has a volume from the Secret that is not optional.

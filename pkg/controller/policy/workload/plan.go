@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
 // PodFacts is what is known about one replica's pod and volume.
@@ -210,24 +211,14 @@ func CannotStop(pod *corev1.Pod, node NodeView, now time.Time) *Trouble {
 	}
 }
 
-// Ready reports whether the pod is ready and is not being deleted.
+// Ready reports whether the pod is ready and is not being deleted. Its sidecars do not count.
 func Ready(pod *corev1.Pod) bool {
-	if pod == nil || pod.DeletionTimestamp != nil {
-		return false
-	}
-
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady {
-			return c.Status == corev1.ConditionTrue
-		}
-	}
-
-	return false
+	return pod != nil && pod.DeletionTimestamp == nil && podstate.Ready(pod)
 }
 
-// HasRunningContainer reports whether a container of the pod is running.
+// HasRunningContainer reports whether a container of the pod is running. Its sidecars do not count.
 func HasRunningContainer(pod *corev1.Pod) bool {
-	for _, c := range pod.Status.ContainerStatuses {
+	for _, c := range podstate.ServerStatuses(pod) {
 		if c.State.Running != nil {
 			return true
 		}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -61,6 +62,7 @@ func (c Cluster) readPodAndVolume(ctx context.Context, key ag.Key, replica strin
 	case !belongsToGroup(&pod, key.Name):
 		// An unrelated pod that has the replica's name counts as no pod.
 	default:
+		c.checkNodeOfUnreadyPod(ctx, &pod)
 		result = convertPod(&pod)
 	}
 
@@ -79,6 +81,19 @@ func (c Cluster) readPodAndVolume(ctx context.Context, key ag.Key, replica strin
 	}
 
 	return result, nil
+}
+
+// checkNodeOfUnreadyPod keeps a pod with a failing sidecar from counting as ready while its node does not respond.
+// Without the right to read nodes, the pod's own status decides.
+func (c Cluster) checkNodeOfUnreadyPod(ctx context.Context, pod *corev1.Pod) {
+	if !podstate.ReadyExceptForSidecars(pod) {
+		return
+	}
+
+	nodes, _ := c.listNodes(ctx) // Pods lists them again, and reports an error.
+	if slices.ContainsFunc(nodes, func(node ag.Node) bool { return node.Name == pod.Spec.NodeName && !node.Ready }) {
+		podstate.MarkNodeNotReady(pod)
+	}
 }
 
 // addNodeState copies the state of the pod's node into the pod.
@@ -167,7 +182,9 @@ func convertPod(pod *corev1.Pod) ag.Pod {
 		UID:         string(pod.UID),
 		IP:          pod.Status.PodIP,
 		Node:        pod.Spec.NodeName,
-		Phase:       string(pod.Status.Phase),
+		Phase:       string(podstate.Phase(pod)),
+		Ready:       podstate.Ready(pod),
+		ReadySince:  podstate.SeenReadyAt(pod),
 		Terminating: pod.DeletionTimestamp != nil,
 		EndedBy:     explainTermination(pod),
 	}
@@ -177,15 +194,6 @@ func convertPod(pod *corev1.Pod) ag.Pod {
 		out.RoleLabel = ag.RolePrimary
 	case v1alpha1.RoleSecondary:
 		out.RoleLabel = ag.RoleSecondary
-	}
-
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == corev1.PodReady {
-			out.Ready = condition.Status == corev1.ConditionTrue
-			if out.Ready {
-				out.ReadySince = condition.LastTransitionTime.UTC()
-			}
-		}
 	}
 
 	for _, container := range pod.Spec.Containers {
