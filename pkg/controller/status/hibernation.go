@@ -21,7 +21,7 @@ var conditionsOfRunningServers = []string{
 	v1alpha1.ConditionRollingChange, v1alpha1.ConditionStorageResizing, v1alpha1.ConditionStoragePressure,
 	v1alpha1.ConditionDatabasesReady, v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionDatabasesBackedUp,
 	v1alpha1.ConditionLogsBackedUp, v1alpha1.ConditionBackupsHealthy, v1alpha1.ConditionUsersHaveLogins,
-	v1alpha1.ConditionEncryptionKeysInSync, v1alpha1.ConditionServerObjectsInSync,
+	v1alpha1.ConditionEncryptionKeysInSync, v1alpha1.ConditionServerObjectsInSync, v1alpha1.ConditionSidecarsReady,
 }
 
 // downtime describes servers that are down on purpose.
