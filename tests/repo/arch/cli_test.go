@@ -31,9 +31,10 @@ var cliPackages = siblings{
 	"change":       {"factory", "ui", "forecast", "gitops", "steps"},
 	"declared":     {"change", "arguments", "selection"},
 	"backups":      {"change", "status", "arguments"},
+	"rebuild":      {"backups"},
 	"complete":     {"declared", "backups"},
 	"connection":   {"complete"},
-	"cmd":          {"volumeflags", "check", "connection", "status", "web"},
+	"cmd":          {"volumeflags", "rebuild", "check", "connection", "status", "web"},
 	"clitest":      {"factory"},
 }
 

@@ -1,4 +1,4 @@
-package reinit
+package rebuild
 
 import (
 	"context"
@@ -21,18 +21,18 @@ import (
 type volumes []*corev1.PersistentVolumeClaim
 
 // readVolumes returns the target replica's PVCs that reinit replaces: those of the data and the log, and any other
-// whose volume is lost. It returns none if the replica has neither a data nor a log PVC.
-func (o *Options) readVolumes(ctx context.Context) (volumes, error) {
+// whose volume is lost or that a series replaces. It returns none if the replica has neither a data nor a log PVC.
+func (r *rebuilder) readVolumes(ctx context.Context) (volumes, error) {
 	var claims corev1.PersistentVolumeClaimList
-	ofTarget := client.MatchingLabels{v1alpha1.LabelInstance: o.Name, v1alpha1.LabelReplica: o.Target}
-	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), ofTarget); err != nil {
-		return nil, o.explainAPIError(err, "list", "persistentvolumeclaims")
+	ofTarget := client.MatchingLabels{v1alpha1.LabelInstance: r.Name, v1alpha1.LabelReplica: r.Target}
+	if err := r.Client.List(ctx, &claims, client.InNamespace(r.Namespace), ofTarget); err != nil {
+		return nil, r.explainAPIError(err, "list", "persistentvolumeclaims")
 	}
 
 	var toReplace volumes
 	for _, kind := range v1alpha1.VolumeKinds() {
 		i := slices.IndexFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool {
-			return c.Name == kind.ClaimName(o.Target)
+			return c.Name == kind.ClaimName(r.Target)
 		})
 		if i < 0 {
 			continue
@@ -41,12 +41,19 @@ func (o *Options) readVolumes(ctx context.Context) (volumes, error) {
 		// Data and log come first among the kinds, so toReplace is still empty at a later kind only if both are
 		// missing.
 		isDataOrLog := kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog
-		if isDataOrLog || (len(toReplace) > 0 && v1alpha1.ParseLostVolume(claims.Items[i].Annotations) != nil) {
+		if isDataOrLog || (len(toReplace) > 0 && r.replacesScratch(&claims.Items[i])) {
 			toReplace = append(toReplace, &claims.Items[i])
 		}
 	}
 
 	return toReplace, nil
+}
+
+// replacesScratch reports whether the PVC of a tempdb or backup volume is replaced together with the data volume.
+func (r *rebuilder) replacesScratch(claim *corev1.PersistentVolumeClaim) bool {
+	isLost := v1alpha1.ParseLostVolume(claim.Annotations) != nil
+
+	return isLost || (r.series != nil && r.series.Replaces(claim))
 }
 
 // hasUID reports whether one of the PVCs has this UID.
@@ -83,13 +90,13 @@ func (v volumes) deletedNodeName() string {
 // refuseIfRunningOnDeletedNode returns an error if the target's node is gone from Kubernetes but its SQL Server is
 // still connected to the primary. Kubernetes can no longer stop that server, and a new one with the same name would be
 // taken for the same replica.
-func (o *Options) refuseIfRunningOnDeletedNode(claims volumes) error {
-	if replica := cluster.StatusOf(o.Group, o.Target); claims.deletedNodeName() != "" &&
+func (r *rebuilder) refuseIfRunningOnDeletedNode(claims volumes) error {
+	if replica := cluster.StatusOf(r.Group, r.Target); claims.deletedNodeName() != "" &&
 		replica != nil &&
 		replica.Connected {
 		return exit.Errorf(exit.Refused, "power the machine off, then run the same command again",
 			"cannot reinitialize %s: node %s is gone from Kubernetes, but its SQL Server is still connected "+
-				"to the primary", o.Target, claims.deletedNodeName())
+				"to the primary", r.Target, claims.deletedNodeName())
 	}
 
 	return nil
@@ -97,18 +104,18 @@ func (o *Options) refuseIfRunningOnDeletedNode(claims volumes) error {
 
 // deleteVolumes deletes the PVCs that are not being deleted yet, and repeats the safety checks before each. The first
 // PVC is deleted last, because a later call recognizes an unfinished deletion by its UID.
-func (o *Options) deleteVolumes(ctx context.Context, progress *change.Progress, claims volumes) error {
+func (r *rebuilder) deleteVolumes(ctx context.Context, progress *change.Progress, claims volumes) error {
 	doneSoFar := "nothing was deleted"
 	for _, claim := range slices.Backward(claims) {
 		if claim.DeletionTimestamp != nil {
 			continue
 		}
 
-		if err := o.recheckBeforeDeletion(doneSoFar); err != nil {
+		if err := r.recheckBeforeDeletion(doneSoFar); err != nil {
 			return err
 		}
 
-		if err := o.deleteObject(ctx, claim, "persistentvolumeclaims"); err != nil {
+		if err := r.deleteObject(ctx, claim, "persistentvolumeclaims"); err != nil {
 			return err
 		}
 

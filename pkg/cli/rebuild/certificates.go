@@ -1,4 +1,4 @@
-package reinit
+package rebuild
 
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
@@ -8,13 +8,13 @@ import (
 
 // describeCertificateAtRisk describes an encryption certificate that would be lost with the target's volume, because no
 // other reachable replica has it. It returns "" if there is none.
-func (o *Options) describeCertificateAtRisk() string {
+func (r *rebuilder) describeCertificateAtRisk() string {
 	isReachable := func(name string) bool {
-		replica := cluster.StatusOf(o.Group, name)
+		replica := cluster.StatusOf(r.Group, name)
 
 		return replica != nil && replica.Reachable
 	}
-	why, _ := kubestore.MemoryFromStatus(&o.Group.Status).Certificates.WhyLastCopy(o.Target, isReachable)
+	why, _ := kubestore.MemoryFromStatus(&r.Group.Status).Certificates.WhyLastCopy(r.Target, isReachable)
 
 	return why
 }
@@ -22,14 +22,14 @@ func (o *Options) describeCertificateAtRisk() string {
 // refuseLossOfCertificate returns an error if the target has the last copy of an encryption certificate and still
 // responds, because the certificate can then be saved first. If the target is down, the plan asks for consent to data
 // loss instead.
-func (o *Options) refuseLossOfCertificate() error {
-	why := o.describeCertificateAtRisk()
-	target := cluster.StatusOf(o.Group, o.Target)
+func (r *rebuilder) refuseLossOfCertificate() error {
+	why := r.describeCertificateAtRisk()
+	target := cluster.StatusOf(r.Group, r.Target)
 	if why != "" && target != nil && target.Reachable {
 		return exit.Errorf(exit.Refused,
 			"wait until another replica has it, or save it with BACKUP CERTIFICATE and drop it there: "+
-				o.Command("status", o.Name),
-			"cannot reinitialize %s: %s", o.Target, why)
+				r.Command("status", r.Name),
+			"cannot reinitialize %s: %s", r.Target, why)
 	}
 
 	return nil

@@ -1,4 +1,4 @@
-package reinit
+package rebuild
 
 import (
 	"context"
@@ -14,34 +14,34 @@ import (
 // describeLostBackups warns of backups that still wait on the target's volume for their upload, and would be lost with
 // it (B9). It asks the target's instance manager, and also warns if that does not respond. It returns "" if no backup
 // is at risk.
-func (o *Options) describeLostBackups(ctx context.Context) string {
-	backupVolumeStays := o.Group.Spec.Storage.Volumes.Of(v1alpha1.VolumeBackup) != nil &&
-		!o.oldVolumes.hasName(v1alpha1.VolumeBackup.ClaimName(o.Target))
-	if !o.Group.Spec.Backup.Managed() || backupVolumeStays {
+func (r *rebuilder) describeLostBackups(ctx context.Context) string {
+	backupVolumeStays := r.Group.Spec.Storage.Volumes.Of(v1alpha1.VolumeBackup) != nil &&
+		!r.oldVolumes.hasName(v1alpha1.VolumeBackup.ClaimName(r.Target))
+	if !r.Group.Spec.Backup.Managed() || backupVolumeStays {
 		return ""
 	}
 
 	const effect = "lost with the volume, and the times that they cover cannot be restored"
 
 	var answer cluster.Answer
-	if managers, err := backups.Managers(&o.Call); err != nil {
+	if managers, err := backups.Managers(r.Call); err != nil {
 		answer.Err = err
 	} else {
-		answer = cluster.AskManagers(ctx, managers, o.Namespace, []string{o.Target})[o.Target]
+		answer = cluster.AskManagers(ctx, managers, r.Namespace, []string{r.Target})[r.Target]
 	}
 
 	summary := answer.Report.Backups
 	switch {
 	case answer.Err != nil:
 		return fmt.Sprintf("unknown whether %s has backups that are not in the store yet (%s); if so, they are %s",
-			o.Target, status.ShortError(answer.Err), effect)
+			r.Target, status.ShortError(answer.Err), effect)
 	case summary == nil || summary.SpoolFiles == 0:
 		return ""
 	default:
 		return fmt.Sprintf(
 			"not in the store yet: %s on %s (%s); they are %s; to keep them, wait until the store has them: %s",
-			humanize.Count(summary.SpoolFiles, "backup"), o.Target, humanize.Size(summary.SpoolBytes), effect,
-			o.Command("status", o.Name, "-v"),
+			humanize.Count(summary.SpoolFiles, "backup"), r.Target, humanize.Size(summary.SpoolBytes), effect,
+			r.Command("status", r.Name, "-v"),
 		)
 	}
 }
