@@ -519,12 +519,12 @@ spec:
 		"another storage class": {
 			obj:   g,
 			patch: `{"spec":{"storage":{"storageClassName":"slow"}}}`,
-			want:  "storageClassName is immutable",
+			want:  "",
 		},
 		"no storage class": {
 			obj:   g,
 			patch: `{"spec":{"storage":{"storageClassName":null}}}`,
-			want:  "storageClassName is immutable",
+			want:  "",
 		},
 		"another access mode": {
 			obj:   g,

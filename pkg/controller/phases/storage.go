@@ -112,15 +112,20 @@ func (r *Runner) reconcileClaim(ctx context.Context, sc *scope.Scope, replica st
 }
 
 // createClaim creates the PVC of a replica's volume, unless the scope forbids that. If another replica has a larger PVC
-// of this kind, the new one gets that size, because all replicas hold the same databases.
+// of this kind, the new one gets that size, because all replicas hold the same databases. A PVC that is to be replaced
+// by a smaller one does not count.
 func (r *Runner) createClaim(ctx context.Context, sc *scope.Scope, replica string, volume v1alpha1.Volume) error {
 	if sc.BlocksPodCreation || sc.Paused || sc.MustNotCreateClaim(replica, volume.Kind) {
 		return nil
 	}
 
 	for _, other := range sc.Server.Replicas {
-		if claim := sc.Claim(other, volume.Kind); claim != nil &&
-			claim.Spec.Resources.Requests.Storage().Cmp(volume.Size) > 0 {
+		claim := sc.Claim(other, volume.Kind)
+		if claim == nil || sc.IsOversized(claim) {
+			continue
+		}
+
+		if claim.Spec.Resources.Requests.Storage().Cmp(volume.Size) > 0 {
 			volume.Size = *claim.Spec.Resources.Requests.Storage()
 		}
 	}
@@ -202,7 +207,7 @@ func (r *Runner) growClaim(
 	volume v1alpha1.Volume,
 	claim *corev1.PersistentVolumeClaim,
 ) error {
-	wanted := disks.WantedSize(volume, sc.Disks(sc.ManagerSnapshot))
+	wanted := disks.WantedSize(volume, sc.DisksThatSetSizeOf(claim))
 	volumeName := scope.VolumeName(replica, volume.Kind)
 	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity, bound := claim.Status.Capacity[corev1.ResourceStorage]

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
@@ -407,7 +408,7 @@ func otherVolumes(sc *scope.Scope, replica string) (all []v1alpha1.NamedVolumeSt
 	return all
 }
 
-// volumeStatus returns the requested size, the capacity and the message of one of a replica's volumes. It returns nil
+// volumeStatus returns the sizes, the outdated class and the message of one of a replica's volumes. It returns nil
 // if the volume has no PVC.
 func volumeStatus(sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) *v1alpha1.VolumeStatus {
 	claim := sc.Claim(replica, kind)
@@ -422,6 +423,12 @@ func volumeStatus(sc *scope.Scope, replica string, kind v1alpha1.VolumeKind) *v1
 
 	if size, ok := claim.Status.Capacity[corev1.ResourceStorage]; ok {
 		status.Capacity = size.String()
+	}
+
+	for _, volume := range sc.Server.Volumes(replica) {
+		if volume.Kind == kind {
+			status.OutdatedClass = server.OutdatedClass(claim, volume)
+		}
 	}
 
 	if why := workload.ResizeError(claim); why != "" && status.Message != "" {

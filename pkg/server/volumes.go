@@ -1,0 +1,36 @@
+package server
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+// AnnotationOversized is on a group that moves to smaller volumes: the UIDs of the PVCs that are to be replaced,
+// separated by commas. Other PVCs do not follow their size. The spec cannot say that, because a PVC that has grown
+// automatically is larger than the spec too.
+const AnnotationOversized = v1alpha1.Group + "/oversized-volumes"
+
+// noClass stands for the StorageClass of a PVC that has none.
+const noClass = "(none)"
+
+// IsOversized reports whether the group's annotation lists the PVC as one to replace by a smaller one.
+func IsOversized(group *v1alpha1.SQLServerAvailabilityGroup, claim *corev1.PersistentVolumeClaim) bool {
+	return claim.UID != "" &&
+		slices.Contains(strings.Split(group.Annotations[AnnotationOversized], ","), string(claim.UID))
+}
+
+// OutdatedClass returns the StorageClass of a PVC if the spec names another one for its volume, and otherwise "".
+func OutdatedClass(claim *corev1.PersistentVolumeClaim, volume v1alpha1.Volume) string {
+	class := ptr.Deref(claim.Spec.StorageClassName, "")
+	if volume.StorageClassName == nil || *volume.StorageClassName == class {
+		return ""
+	}
+
+	return cmp.Or(class, noClass)
+}
