@@ -448,6 +448,7 @@ func (ch *Checker) checkServerResources(
 	masterKeySecrets := ch.checkMasterKeys(s, owner, databases)
 	ch.checkSecrets(ctx, s, owner, spec, replicas, masterKeySecrets, now)
 	ch.checkVolumes(ctx, s, owner, claimNames(owner, spec, replicas))
+	noteOutdatedClasses(s, owner, ch.programFor(owner))
 	pods := ch.checkPods(ctx, s, owner, replicas)
 	judgeMemory(s, spec, pods, ch.programFor(owner).Command("resize", owner.GetName()))
 	judgeImage(s, spec.Image, ch.Self)
@@ -545,7 +546,7 @@ func (ch *Checker) checkExpansion(ctx context.Context, s *section, classes map[s
 
 	if len(fixedSize) > 0 {
 		s.addWarning(CodeVolume, "growth", "volumes of class "+strings.Join(fixedSize, ", ")+" cannot be expanded",
-			"watch the free space; to grow later, create a new group or instance with another class")
+			"watch the free space; to grow later, move to another class: docs/tasks/storage.md")
 	}
 
 	if len(expandable) > 0 {

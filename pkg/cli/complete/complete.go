@@ -195,6 +195,7 @@ func addCompletions(cmd *cobra.Command, f factory.Factory, kubeconfigFlags *gene
 	}
 
 	addServerFlagCompletions(cmd, f, placeholders)
+	addClassFlagCompletions(cmd, f)
 	addKubeconfigFlagCompletions(cmd, f, kubeconfigFlags)
 
 	addFixedFlagCompletions(cmd)

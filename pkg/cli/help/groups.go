@@ -101,7 +101,14 @@ func sectionsByVerb() map[string][]section {
 				flags: "source-ca-file source-certificate-name trust-source-certificate allow-old-tls",
 			},
 		},
-		"resize": {{title: "Sizes", flags: "memory cpu storage log-storage tempdb-storage backup-storage"}, growth},
+		"resize": {
+			{title: "Sizes", flags: "memory cpu storage log-storage tempdb-storage backup-storage"},
+			growth,
+			{
+				title: "New volumes",
+				flags: "rebuild storage-class log-storage-class tempdb-storage-class backup-storage-class",
+			},
+		},
 		"restore": {
 			{title: "What to restore", flags: "database at backup archive"},
 			{title: "Where to restore it", flags: "new-name replace"},

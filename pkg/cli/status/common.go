@@ -66,6 +66,8 @@ type Features struct {
 	Backups Backups         `json:"backups"`
 	// Volumes lists the volumes whose use was measured.
 	Volumes []Volume `json:"volumes"`
+	// OutdatedClasses is absent unless a replica of a group has another StorageClass than the spec names.
+	OutdatedClasses *OutdatedClasses `json:"outdatedClasses,omitempty"`
 	// FullVolume names a full volume because of which writes may fail. It is absent if there is none.
 	FullVolume string `json:"fullVolume,omitempty"`
 	// Encryption is absent unless the spec declares encryption.
@@ -186,6 +188,10 @@ func (p commonParts) setFeatures(view server.View, in CommonInput) {
 	p.Encryption = EncryptionOf(view, p.isStatusUntrusted(in))
 	p.KeyVersions = keyVersions(view.Object(), in.Reports)
 	p.KeyVersionZero = podsWithKeyVersionZero(p.KeyVersions, in.Reports)
+
+	if view.Group != nil {
+		p.OutdatedClasses = OutdatedClassesOf(view.Group, in.Self)
+	}
 }
 
 // warnIfHealthy turns the level OK into a warning with the given reason. A server that is already in a worse state

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -26,14 +27,16 @@ type VolumeRequest struct {
 	Class         string
 }
 
-// AddForResize adds the flags of the verb resize: for each kind of volume its size, and the limit of its automatic
-// expansion.
+// AddForResize adds the flags of the verb resize: for each kind of volume its size, its StorageClass, and the limit of
+// its automatic expansion.
 func (f *Flags) AddForResize(flags *pflag.FlagSet) {
 	f.addLimits(flags)
 
 	for kind, values := range f.values {
 		flags.StringVar(&values.size, kind.SizeFlag(), "",
-			fmt.Sprintf("Size of each %s volume; it can only grow", kind))
+			fmt.Sprintf("Size of each %s volume; a smaller one needs --rebuild", kind))
+		flags.StringVar(&values.class, kind.SizeFlag()+"-class", "",
+			fmt.Sprintf("StorageClass to move each %s volume to, by rebuilding the replicas", kind))
 	}
 }
 
@@ -74,6 +77,11 @@ func (f *Flags) Parse() ([]VolumeRequest, error) {
 		values := f.values[kind]
 		if values == nil || *values == (flagValues{}) {
 			continue
+		}
+
+		if values.class != "" && len(validation.IsDNS1123Subdomain(values.class)) > 0 {
+			return nil, exit.Errorf(exit.Usage, "kubectl get storageclass lists them",
+				"--%s-class must be the name of a StorageClass, got %q", kind.SizeFlag(), values.class)
 		}
 
 		request := VolumeRequest{Kind: kind, Class: values.class}

@@ -190,6 +190,14 @@ func (o *Options) describeRequest() string {
 		if wanted.MaxSize != nil {
 			parts = append(parts, wanted.Kind.MaxSizeFlag()+" "+wanted.MaxSize.String())
 		}
+
+		if wanted.Class != "" {
+			parts = append(parts, wanted.Kind.SizeFlag()+"-class "+wanted.Class)
+		}
+	}
+
+	if o.Rebuild && len(parts) == 0 {
+		return "the StorageClasses in the spec"
 	}
 
 	if o.cpu != nil {

@@ -1,4 +1,5 @@
-// Package resize is `kubectl mssql resize`: larger volumes, more or less memory and cpu.
+// Package resize is `kubectl mssql resize`: other volumes, more or less memory and cpu. The files move*.go
+// rebuild the replicas of a group on new volumes.
 package resize
 
 import (
@@ -27,6 +28,7 @@ type Options struct {
 	change.Call
 	CPU, Memory string
 	Volumes     volumeflags.Flags
+	Rebuild     bool
 
 	cpu, memory *resource.Quantity
 	volumes     []volumeflags.VolumeRequest
@@ -37,12 +39,16 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: "resize"}}
 	cmd := &cobra.Command{
 		Use:   "resize NAME",
-		Short: "Change the volume size, memory or CPU of a group or an instance",
-		Long: `Change the volume sizes, memory or CPU of an availability group or a standalone instance.
+		Short: "Change the volumes, memory or CPU of a group or an instance",
+		Long: `Change the volumes, memory or CPU of an availability group or a standalone instance.
 
-The CSI driver expands the volumes of all replicas, without a restart if it supports that; volumes cannot shrink.
+The CSI driver expands the volumes of all replicas, without a restart if it supports that.
 Other memory or CPU replaces the pods: secondaries first, each after the previous one has caught up, then one
-switchover, the old primary last. SQL Server's own memory limit follows that of the container.`,
+switchover, the old primary last. SQL Server's own memory limit follows that of the container.
+
+Another StorageClass, or smaller volumes with --rebuild, need a group with a second replica. This command then
+rebuilds one replica at a time, as reinit does: secondaries first, then one switchover, the old primary last.
+--timeout applies to each step. If the command is interrupted, run it again to continue.`,
 		Example: fmt.Sprintf(`  # show the plan
   %[1]s resize demo --memory 8Gi --dry-run=server
 
@@ -50,7 +56,13 @@ switchover, the old primary last. SQL Server's own memory limit follows that of 
   %[1]s resize demo --storage 50Gi --yes
 
   # larger log volumes, which then grow by themselves up to a limit
-  %[1]s resize demo --log-storage 20Gi --max-log-storage 100Gi`, f.Name()),
+  %[1]s resize demo --log-storage 20Gi --max-log-storage 100Gi
+
+  # move to another StorageClass
+  %[1]s resize demo --storage-class fast
+
+  # smaller volumes
+  %[1]s resize demo --storage 20Gi --rebuild`, f.Name()),
 		Args: arguments.OneName("group or instance"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
@@ -60,6 +72,8 @@ switchover, the old primary last. SQL Server's own memory limit follows that of 
 	o.AddTo(cmd, 15*time.Minute)
 	flags := cmd.Flags()
 	o.Volumes.AddForResize(flags)
+	flags.BoolVar(&o.Rebuild, "rebuild", false,
+		"Rebuild the replicas whose volumes have another size than given, or another StorageClass than the spec")
 	flags.StringVar(&o.CPU, "cpu", "", "CPU request of each server; an existing CPU limit is changed too")
 	flags.StringVar(&o.Memory, "memory", "", "Memory request and limit of each server, at least 2000Mi")
 
@@ -87,6 +101,10 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	}
 
 	o.LookForOperator(ctx)
+
+	if o.rebuildsReplicas() {
+		return o.moveToNewVolumes(ctx, result)
+	}
 
 	if o.Instance != nil {
 		return o.resizeInstance(ctx, result)
@@ -169,6 +187,10 @@ func (o *Options) parseFlags() (err error) {
 		return err
 	}
 
+	if o.rebuildsReplicas() {
+		return o.checkRebuildFlags()
+	}
+
 	if len(o.volumes) == 0 && o.cpu == nil && o.memory == nil {
 		return exit.Errorf(exit.Usage, "use --storage, --cpu or --memory", "nothing to change")
 	}
@@ -176,6 +198,20 @@ func (o *Options) parseFlags() (err error) {
 	if o.memory != nil && o.memory.Cmp(minMemory()) < 0 {
 		return exit.Errorf(exit.Refused, "use at least --memory 2000Mi",
 			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", o.Memory)
+	}
+
+	return nil
+}
+
+// checkRebuildFlags refuses the flags that do not go with a rebuild of the replicas.
+func (o *Options) checkRebuildFlags() error {
+	switch {
+	case o.cpu != nil || o.memory != nil:
+		return exit.Errorf(exit.Usage, "change them with a second command",
+			"--cpu and --memory cannot be combined with --rebuild or a StorageClass")
+	case !o.Wait:
+		return exit.Errorf(exit.Usage, "leave it out; an interrupted command continues when you run it again",
+			"--wait=false cannot be combined with --rebuild or a StorageClass: this command rebuilds the replicas")
 	}
 
 	return nil

@@ -24,16 +24,19 @@ func volumeOf(spec *v1alpha1.StorageSpec, kind v1alpha1.VolumeKind) (v1alpha1.Vo
 	return v1alpha1.Volume{}, false
 }
 
-// applyVolume writes the requested size and growth limit of one volume into a storage spec. It does nothing if the spec
-// lacks that volume.
+// applyVolume writes the requested size, growth limit and class of one volume into a storage spec. It does nothing if
+// the spec lacks that volume.
 func applyVolume(spec *v1alpha1.StorageSpec, wanted volumeflags.VolumeRequest) {
 	// The data volume has fields of its own in the spec; all other volumes are below spec.storage.volumes.
 	size := &spec.DataVolumeSize
+	class := &spec.StorageClassName
 	other := spec.Volumes.Of(wanted.Kind)
 
 	switch {
 	case other != nil:
 		size = &other.Size
+		class = &other.StorageClassName
+
 		if wanted.MaxSize != nil {
 			other.MaxSize = wanted.MaxSize
 		}
@@ -46,9 +49,13 @@ func applyVolume(spec *v1alpha1.StorageSpec, wanted volumeflags.VolumeRequest) {
 	if wanted.Size != nil {
 		*size = *wanted.Size
 	}
+
+	if wanted.Class != "" {
+		*class = &wanted.Class
+	}
 }
 
-// storagePatch returns the requested volume sizes and growth limits as the part of a JSON merge patch below
+// storagePatch returns the requested sizes, growth limits and classes as the part of a JSON merge patch below
 // spec.storage. The data volume has fields of its own there, and all other volumes are below "volumes".
 func (o *Options) storagePatch() map[string]any {
 	storage := map[string]any{}
@@ -64,6 +71,10 @@ func (o *Options) storagePatch() map[string]any {
 				fields["size"] = wanted.Size.String()
 			}
 
+			if wanted.Class != "" {
+				fields["storageClassName"] = wanted.Class
+			}
+
 			others[string(wanted.Kind)] = fields
 			storage["volumes"] = others
 
@@ -72,6 +83,10 @@ func (o *Options) storagePatch() map[string]any {
 
 		if wanted.Size != nil {
 			storage["dataVolumeSize"] = wanted.Size.String()
+		}
+
+		if wanted.Class != "" {
+			storage["storageClassName"] = wanted.Class
 		}
 
 		if len(fields) > 0 {
@@ -210,9 +225,9 @@ func (o *Options) planSize(plan *change.Plan, volumeName string, claims []claim,
 	currentSize := smallestSize(claims)
 	switch size.Cmp(currentSize) {
 	case -1: // smaller
-		hint := "for smaller volumes, create a new group"
+		hint := "to rebuild one replica at a time on smaller volumes, add --rebuild"
 		if o.Instance != nil {
-			hint = "for smaller volumes, create a new instance"
+			hint = hintForInstance
 		}
 
 		return exit.Errorf(exit.Refused, hint,

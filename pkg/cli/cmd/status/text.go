@@ -227,6 +227,7 @@ func (t *textPrinter) printSummary() {
 	}
 
 	t.printVolumes(doc.Volumes, doc.Replicas)
+	t.printOutdatedClasses(doc.OutdatedClasses)
 	t.printBackups(doc.Backups, doc.Name)
 	t.printEncryption(doc.Encryption)
 	t.printCertificateRotation()

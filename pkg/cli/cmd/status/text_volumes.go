@@ -40,6 +40,17 @@ func (t *textPrinter) printVolumes(volumes []status.Volume, replicas []status.Re
 	}
 }
 
+// printOutdatedClasses names the replicas that still have another StorageClass than the spec, if there are any.
+func (t *textPrinter) printOutdatedClasses(outdated *status.OutdatedClasses) {
+	if outdated == nil {
+		return
+	}
+
+	t.printWrappedRow("StorageClass",
+		fmt.Sprintf("still %s on %s", strings.Join(outdated.Classes, ", "), strings.Join(outdated.Replicas, ", ")))
+	t.printRow("", "to move: %s", outdated.Command)
+}
+
 // volumeRow summarizes the volumes of one kind, such as the data volumes of all replicas. It describes the fullest one,
 // and says when the first one will be full. It overwrites elements of volumes, so the caller must pass a copy.
 func volumeRow(volumes []status.Volume, showReplicaName bool) string {

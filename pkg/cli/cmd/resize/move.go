@@ -1,0 +1,193 @@
+package resize
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rebuild"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/volumeflags"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
+)
+
+// move takes a group to another StorageClass or to volumes of another size, by rebuilding one replica at a time. It
+// stores no progress: the PVCs show which replicas are left.
+type move struct {
+	*Options
+	result *change.Result
+	series rebuild.Series
+	// storage is the group's spec.storage with the requested changes.
+	storage v1alpha1.StorageSpec
+	// hasSwitchedOver is true once this call has moved the primary.
+	hasSwitchedOver bool
+}
+
+// rebuildsReplicas reports whether the flags ask for new volumes instead of an expansion.
+func (o *Options) rebuildsReplicas() bool {
+	return o.Rebuild || slices.ContainsFunc(o.volumes, func(v volumeflags.VolumeRequest) bool { return v.Class != "" })
+}
+
+// moveToNewVolumes checks the group, asks for confirmation, changes the spec, and rebuilds the replicas.
+func (o *Options) moveToNewVolumes(ctx context.Context, result *change.Result) error {
+	if err := o.refuseUnmovableServer(); err != nil {
+		return err
+	}
+
+	m := &move{Options: o, result: result, storage: o.resizedSpec(o.View).Storage}
+	m.series = rebuild.Series{Call: &o.Call, Replaces: m.isOutdatedClaim}
+	result.From = o.Group.Status.PrimaryReplica
+
+	claims, err := m.listClaims(ctx)
+	if err != nil {
+		return err
+	}
+
+	// An interrupted call can have left a replica that is seeding, or a switchover that has not ended.
+	mayContinueEarlierCall := m.isInSpec() && len(m.replicasLeft(claims)) > 0
+	if mayContinueEarlierCall && !o.Dry() {
+		if claims, err = m.awaitSettledGroup(ctx); err != nil {
+			return err
+		}
+	}
+
+	if m.isInSpec() && len(m.replicasLeft(claims)) == 0 {
+		return m.reportNothingLeft(ctx)
+	}
+
+	if confirmed, err := m.confirmAndPatchSpec(ctx, claims); !confirmed {
+		return err
+	}
+
+	if err := m.rebuildAll(ctx); err != nil {
+		return m.addContinueHint(err)
+	}
+
+	return m.finish(ctx)
+}
+
+// isInSpec reports whether the group's spec has the requested storage.
+func (m *move) isInSpec() bool {
+	return equality.Semantic.DeepEqual(m.Group.Spec.Storage.AllVolumes(), m.storage.AllVolumes())
+}
+
+// reportNothingLeft ends a call that finds all PVCs as requested. The last replica of an earlier call may still be
+// seeding, so it waits for that one.
+func (m *move) reportNothingLeft(ctx context.Context) error {
+	if !m.Dry() {
+		if _, err := m.awaitSettledGroup(ctx); err != nil {
+			return err
+		}
+
+		if err := m.forgetOversizedClaims(ctx); err != nil {
+			return err
+		}
+	}
+
+	fmt.Fprintf(m.Streams.ErrOut, "%s %s already has these volumes\n", m.Streams.Mark(iostreams.MarkOK), m.Name)
+	m.result.Result = change.ResultAlreadySo
+	m.result.Message = "no change needed"
+
+	return nil
+}
+
+// confirmAndPatchSpec makes all checks, shows the plan, and writes the requested storage into the spec.
+func (m *move) confirmAndPatchSpec(ctx context.Context, claims []replicaClaim) (confirmed bool, err error) {
+	m.result.Order = m.replicasLeft(claims)
+	if err := m.DeclareChange(ctx, running.Change{Kind: running.Fence, Replicas: m.result.Order}); err != nil {
+		return false, err
+	}
+
+	plan, err := m.checkAndPlanMove(ctx, claims)
+	if err != nil {
+		return false, err
+	}
+
+	m.result.Request = m.mergePatch(m.ServerSpec())
+	confirmed, err = m.Apply(m.result, plan, m.patchText(m.ServerSpec()), func() error {
+		return m.Patch(ctx, "resize", func(group *v1alpha1.SQLServerAvailabilityGroup) error {
+			m.applyToSpec(&group.Spec.ServerSpec)
+			markOversized(group, claims)
+
+			return nil
+		})
+	})
+	m.result.Plan = plan.Lines
+
+	return confirmed, err
+}
+
+// markOversized lists in the group's annotation the PVCs that are larger than requested. Otherwise the operator would
+// make each new PVC as large as they are.
+func markOversized(group *v1alpha1.SQLServerAvailabilityGroup, claims []replicaClaim) {
+	var uids []string
+	for _, claim := range claims {
+		if claim.isOversized() || server.IsOversized(group, claim.PersistentVolumeClaim) {
+			uids = append(uids, string(claim.UID))
+		}
+	}
+
+	if len(uids) > 0 {
+		metav1.SetMetaDataAnnotation(&group.ObjectMeta, server.AnnotationOversized, strings.Join(uids, ","))
+	}
+}
+
+// forgetOversizedClaims removes the annotation of [markOversized], once none of its PVCs is left.
+func (m *move) forgetOversizedClaims(ctx context.Context) error {
+	if m.Group.Annotations[server.AnnotationOversized] == "" {
+		return nil
+	}
+
+	return m.retryIfReconfigured(ctx, func() error {
+		claims, err := m.listClaims(ctx)
+		if err != nil {
+			return err
+		}
+
+		isListed := func(claim replicaClaim) bool { return server.IsOversized(m.Group, claim.PersistentVolumeClaim) }
+		if slices.ContainsFunc(claims, isListed) {
+			return nil
+		}
+
+		return m.Patch(ctx, "resize", func(group *v1alpha1.SQLServerAvailabilityGroup) error {
+			delete(group.Annotations, server.AnnotationOversized)
+			return nil
+		})
+	})
+}
+
+// finish reports that every replica has its new volumes.
+func (m *move) finish(ctx context.Context) error {
+	if err := m.forgetOversizedClaims(ctx); err != nil {
+		return err
+	}
+
+	progress := m.StartProgress(m.result)
+	defer progress.Stop()
+
+	progress.Done("%s resized: %s", m.Name, m.describeRequest())
+	m.result.To = m.Group.Status.PrimaryReplica
+	m.result.Result = change.ResultDone
+
+	return nil
+}
+
+// addContinueHint corrects the hint of a wait that has ended early: the operator does not rebuild further replicas. The
+// hint of a replica that is still fenced says so already.
+func (m *move) addContinueHint(err error) error {
+	code := exit.Of(err)
+	if (code != exit.Timeout && code != exit.Interrupted) || rebuild.InProgress(m.Group) != "" {
+		return err
+	}
+
+	return exit.With(code, "no other replica is rebuilt until you run the same command again; to watch: "+
+		m.Command("status", m.Name, "-w"), err)
+}

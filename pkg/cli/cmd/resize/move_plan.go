@@ -1,0 +1,219 @@
+package resize
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rebuild"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
+)
+
+// checkAndPlanMove returns the plan of the move, or the first reason not to begin it.
+func (m *move) checkAndPlanMove(ctx context.Context, claims []replicaClaim) (*change.Plan, error) {
+	if err := m.refuseMissingClasses(ctx); err != nil {
+		return nil, err
+	}
+
+	plan := &change.Plan{
+		Title:            fmt.Sprintf("Resize %s/%s: %s", m.Namespace, m.Name, m.describeRequest()),
+		Level:            change.Outage,
+		ConfirmationText: m.Name,
+	}
+	if len(m.replicasLeft(claims)) == 0 {
+		plan.Add("storage", "every replica already has these volumes; only the spec changes")
+	} else if err := m.checkAndPlanRebuilds(ctx, plan, claims); err != nil {
+		return nil, err
+	}
+
+	return plan, m.PlanServerSpec(plan, m.applyToSpec)
+}
+
+// checkAndPlanRebuilds checks that the replicas can be rebuilt, and adds to the plan what that means.
+func (m *move) checkAndPlanRebuilds(ctx context.Context, plan *change.Plan, claims []replicaClaim) error {
+	replicas := m.replicasLeft(claims)
+	replaced := replacedClaims(claims)
+
+	if err := m.refuseLossOnReplicas(ctx, claims); err != nil {
+		return err
+	}
+
+	if why := whyUnsettled(m.Group); why != "" {
+		return exit.Errorf(exit.Refused, "wait until the group is healthy: "+m.Command("status", m.Name, "-w"),
+			"cannot rebuild the replicas of %s: %s", m.Name, why)
+	}
+
+	if err := m.refuseOutages(replicas); err != nil {
+		return err
+	}
+
+	if len(replaced) > 0 && m.DryRun != change.DryRunClient {
+		if err := m.series.CheckPermissions(ctx, replaced[0].replica, replaced[0].PersistentVolumeClaim); err != nil {
+			return err
+		}
+	}
+
+	fits, err := m.checkDataFits(ctx, claims)
+	if err != nil {
+		return err
+	}
+
+	m.addSteps(ctx, plan, replicas)
+	m.addOldVolumes(plan, replaced)
+	m.addRisks(plan, replicas)
+
+	if len(fits) > 0 {
+		plan.Add("checks", "the data fits: %s", strings.Join(fits, ", "))
+	}
+
+	plan.Add("after", "this command does the work; if it is interrupted, run it again to continue")
+
+	return m.checkQuota(ctx, plan, m.storageDemand(claims))
+}
+
+// addSteps adds to the plan in which order the replicas are rebuilt, and what that does to writes.
+func (m *move) addSteps(ctx context.Context, plan *change.Plan, replicas []string) {
+	group := m.Group
+	primary := group.Status.PrimaryReplica
+
+	plan.Add("effect", "one replica at a time loses its PVCs and its pod, and is seeded from the primary, "+
+		"which cannot truncate its transaction log meanwhile")
+
+	order := slices.Clone(replicas)
+	if i := slices.Index(order, primary); i >= 0 {
+		order = slices.Insert(order, i, "a switchover")
+	}
+
+	plan.Add("order", "%s", strings.Join(order, ", then "))
+
+	for _, replica := range replicas {
+		if text := change.EffectOfStopping(group, replica).DescribeWrites(); text != "" && replica != primary {
+			plan.Add("writes", "while %s is rebuilt: %s", replica, text)
+			break
+		}
+	}
+
+	if !slices.Contains(replicas, primary) {
+		return
+	}
+
+	plan.Add("writes", "one switchover: writes stop %s; sessions on %s are closed",
+		change.DescribeExpectedOutage(group), primary)
+	m.AddOutage(ctx, plan, change.SwitchoverTargets(group)...)
+	m.AddLeftBehind(plan)
+
+	if preferred, field := group.Spec.Preference(); slices.Contains(preferred, primary) {
+		plan.Add("writes", "%s names %s: after its rebuild, the operator can move the role back with a second "+
+			"switchover", field, primary)
+	}
+}
+
+// addOldVolumes adds to the plan what becomes of the volumes that are replaced, and of what only they have.
+func (m *move) addOldVolumes(plan *change.Plan, replaced []replicaClaim) {
+	if len(replaced) == 0 {
+		return
+	}
+
+	var total resource.Quantity
+	for _, claim := range replaced {
+		total.Add(claim.size())
+	}
+
+	volumes := fmt.Sprintf("%s of %s in all", humanize.Count(len(replaced), "old volume"), &total)
+	if m.retainsVolumes() {
+		plan.Add("volumes", "reclaimPolicy is Retain: you keep and pay for %s, until you delete them: "+
+			"docs/tasks/storage.md#the-old-volumes", volumes)
+	} else {
+		plan.Add("volumes", "reclaimPolicy is Delete: this permanently deletes %s", volumes)
+	}
+
+	plan.Add("missing", "the new volumes lack what the operator does not copy between replicas, such as linked "+
+		"servers, objects in master, and files of your own")
+
+	if slices.ContainsFunc(replaced, replicaClaim.isUndersized) {
+		plan.Add("storage", "the operator also tries to expand the old volumes; one that has grown by its turn "+
+			"is not replaced for its size alone")
+	}
+}
+
+func (m *move) retainsVolumes() bool {
+	return m.storage.ReclaimPolicy != corev1.PersistentVolumeReclaimDelete
+}
+
+// addRisks adds to the plan when the data depends on fewer copies than usual. Each risk makes the user type the name.
+func (m *move) addRisks(plan *change.Plan, replicas []string) {
+	if !hasRestorableBackup(m.Group) {
+		plan.Add("risk", "%s has no backup that is known to be restorable: the replicas are the only copies", m.Name)
+		plan.Raise(change.Copy)
+	}
+
+	if m.leavesNoSuccessor(replicas) {
+		plan.Add("risk", "during a rebuild, no replica may be able to take over; if the primary is lost then, "+
+			"the data is lost")
+		plan.Raise(change.Loss)
+
+		m.series.AcceptsNoSuccessor = true
+	}
+}
+
+// hasRestorableBackup reports whether every database has a full backup in the store, and the backups have no problem.
+func hasRestorableBackup(group *v1alpha1.SQLServerAvailabilityGroup) bool {
+	hasFullBackup := group.Status.Backup != nil && group.Status.Backup.LastFullTime != nil
+
+	return group.Spec.Backup.Managed() && hasFullBackup &&
+		change.Condition(group, v1alpha1.ConditionBackupsHealthy).Status == metav1.ConditionTrue
+}
+
+// leavesNoSuccessor reports whether the rebuild of one of these replicas can leave none that could take over.
+func (m *move) leavesNoSuccessor(replicas []string) bool {
+	group := m.Group
+
+	const primaryTargetAndSuccessor = 3
+
+	candidates := 0
+	for _, replica := range group.Replicas() {
+		if replica.AvailabilityMode == v1alpha1.SynchronousCommit && replica.FailoverMode != v1alpha1.FailoverManual {
+			candidates++
+		}
+	}
+
+	if candidates < primaryTargetAndSuccessor {
+		return true
+	}
+
+	// While a rebuild is in progress, the status would count that replica as down in every later step too.
+	if begun := rebuild.InProgress(group); begun != "" {
+		replicas = []string{begun}
+	}
+
+	return slices.ContainsFunc(replicas, func(replica string) bool {
+		return replica != group.Status.PrimaryReplica && rebuild.LeavesNoSuccessor(group, replica)
+	})
+}
+
+// storageDemand returns how much more the new PVCs take of each quota than the old ones.
+func (m *move) storageDemand(claims []replicaClaim) change.Demand {
+	demand := change.Demand{}
+	for _, claim := range replacedClaims(claims) {
+		oldClass := ptr.Deref(claim.Spec.StorageClassName, "")
+		freed := claim.size().DeepCopy()
+		freed.Neg()
+
+		demand.AddStorage(m.newSize(claim, claims), ptr.Deref(claim.wanted.StorageClassName, oldClass))
+		demand.AddStorage(freed, oldClass)
+	}
+
+	maps.DeleteFunc(demand, func(_ corev1.ResourceName, amount resource.Quantity) bool { return amount.Sign() <= 0 })
+
+	return demand
+}
