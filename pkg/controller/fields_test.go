@@ -30,10 +30,20 @@ func shownElsewhere() map[string][2]string {
 	readers := [2]string{"policy/readers", "TestReadersAreLedToSecondariesThatFollow"}
 	further := [2]string{".", "TestFurtherVolumesGrowAndStayMountedUntilTheyAreReleased"}
 	grows := [2]string{".", "TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota"}
+	newClaims := [2]string{".", "TestAnotherClassAndASmallerSizeApplyOnlyToNewClaims"}
+	immutable := [2]string{".", "TestWhatCannotBeChangedLaterIsRefusedAtAdmission"}
 	decide := func(scenario string) [2]string { return [2]string{"../sql/decide", "TestScenarios/" + scenario} }
 
 	return map[string][2]string{
-		"storage.dataVolumeSize": {".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt"},
+		"storage.dataVolumeSize":                                             {".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt"},
+		"SQLServerAvailabilityGroup storage.storageClassName":                newClaims,
+		"SQLServerAvailabilityGroup storage.volumes.log.storageClassName":    newClaims,
+		"SQLServerAvailabilityGroup storage.volumes.tempdb.storageClassName": newClaims,
+		"SQLServerAvailabilityGroup storage.volumes.backup.storageClassName": newClaims,
+		"SQLServerInstance storage.storageClassName":                         immutable,
+		"SQLServerInstance storage.volumes.log.storageClassName":             immutable,
+		"SQLServerInstance storage.volumes.tempdb.storageClassName":          immutable,
+		"SQLServerInstance storage.volumes.backup.storageClassName":          immutable,
 		"storage.growth.maxSize": {
 			".", "TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota",
 		},
