@@ -81,16 +81,17 @@ spec:
             description: Desired state of the availability group.
             properties:
               acceptEula:
-                description: |-
-                  Must be "Y", with the quotes in YAML: you accept Microsoft's license terms for SQL Server. Without
-                  them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".
+                description: 'Must be "Y", with the quotes in YAML: you accept Microsoft''s
+                  license terms for SQL Server. Without them, YAML reads Y as true,
+                  and the API server answers "must be of type string" or "expected
+                  string".'
                 enum:
                 - "Y"
                 type: string
               activeDirectory:
-                description: |-
-                  Preview: lets accounts of a Windows domain log in with Kerberos. A change of realm, account or domainControllers restarts the
-                  servers.
+                description: 'Preview: lets accounts of a Windows domain log in with
+                  Kerberos. A change of realm, account or domainControllers restarts
+                  the servers.'
                 properties:
                   account:
                     description: Account that has the service principal names, without
@@ -99,8 +100,8 @@ spec:
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*[$]?$
                     type: string
                   domainControllers:
-                    description: |-
-                      Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of
+                    description: Host names of the domain controllers to use. If it
+                      is not set, the DNS of the pods must have the SRV records of
                       the domain, which hostAliases cannot supply.
                     items:
                       maxLength: 253
@@ -109,9 +110,10 @@ spec:
                     maxItems: 16
                     type: array
                   keytabSecretRef:
-                    description: |-
-                      Secret and key with a keytab that has AES keys of the account and of its service principal names. A new keytab restarts
-                      nothing. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
+                    description: Secret and key with a keytab that has AES keys of
+                      the account and of its service principal names. A new keytab
+                      restarts nothing. No SQLServerLogin or SQLServerDatabase can
+                      use any key of this Secret.
                     properties:
                       key:
                         description: Key in the Secret.
@@ -133,9 +135,10 @@ spec:
                     pattern: ^[A-Z0-9][-A-Z0-9.]*$
                     type: string
                   shortName:
-                    description: |-
-                      Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the
-                      first part of realm is used. A change restarts nothing.
+                    description: Short (NetBIOS) name of the domain, for example CORP.
+                      kubectl mssql check looks up the account under it. If it is
+                      not set, the first part of realm is used. A change restarts
+                      nothing.
                     maxLength: 15
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_]*$
                     type: string
@@ -145,9 +148,8 @@ spec:
                 - realm
                 type: object
               additionalEnvVars:
-                description: |-
-                  Additional environment variables of the SQL Server container. Variables that the operator manages are
-                  rejected.
+                description: Additional environment variables of the SQL Server container.
+                  Variables that the operator manages are rejected.
                 items:
                   description: EnvVar represents an environment variable present in
                     a Container.
@@ -244,9 +246,9 @@ spec:
                     operator manages them'
                   rule: self.all(e, !(e.name in ['ACCEPT_EULA','MSSQL_SA_PASSWORD','SA_PASSWORD','MSSQL_PID','MSSQL_TCP_PORT','MSSQL_ENABLE_HADR']))
               additionalServices:
-                description: |-
-                  Further Services for clients, for example a load balancer beside the Service inside the cluster. A Service is
-                  deleted when its entry is removed.
+                description: Further Services for clients, for example a load balancer
+                  beside the Service inside the cluster. A Service is deleted when
+                  its entry is removed.
                 items:
                   description: One more Service for clients.
                   properties:
@@ -257,17 +259,19 @@ spec:
                         load balancer.
                       type: object
                     externalTrafficPolicy:
-                      description: |-
-                        Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                        the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                        balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: 'Cluster: every node accepts clients from outside,
+                        and their addresses are hidden from SQL Server. Local: only
+                        the node with the server does, and addresses are kept, but
+                        after a failover clients also wait until the load balancer
+                        has found the new node. Has an effect only with serviceType
+                        NodePort or LoadBalancer.'
                       enum:
                       - Cluster
                       - Local
                       type: string
                     healthCheckNodePort:
-                      description: |-
-                        Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                      description: Port of every node for the load balancer's health
+                        check. Kubernetes does not let it change. Has an effect only
                         with serviceType LoadBalancer and externalTrafficPolicy Local.
                       format: int32
                       maximum: 65535
@@ -279,14 +283,14 @@ spec:
                       description: Additional labels of the Service.
                       type: object
                     loadBalancerClass:
-                      description: |-
-                        Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                        does not let it change. Has an effect only with serviceType LoadBalancer.
+                      description: Which load balancer controller serves the Service.
+                        If it is not set, the cluster's default does. Kubernetes does
+                        not let it change. Has an effect only with serviceType LoadBalancer.
                       maxLength: 253
                       type: string
                     loadBalancerSourceRanges:
-                      description: |-
-                        Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                      description: Address ranges, for example 10.0.0.0/8, from which
+                        clients can connect through the load balancer, if the cloud
                         supports it. Has an effect only with serviceType LoadBalancer.
                       items:
                         type: string
@@ -300,9 +304,9 @@ spec:
                       pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                       type: string
                     nodePort:
-                      description: |-
-                        Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                        chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: Port of every node that leads to the Service, usually
+                        from 30000 to 32767. If it is not set, Kubernetes chooses
+                        one. Has an effect only with serviceType NodePort or LoadBalancer.
                       format: int32
                       maximum: 65535
                       minimum: 1
@@ -314,9 +318,10 @@ spec:
                       minimum: 1
                       type: integer
                     role:
-                      description: |-
-                        Primary: the same pods as listener. Secondary: the same pods as readOnlyListener. Any: every server that accepts
-                        logins. An instance has one server, to which Primary and Any lead. Default Primary.
+                      description: 'Primary: the same pods as listener. Secondary:
+                        the same pods as readOnlyListener. Any: every server that
+                        accepts logins. An instance has one server, to which Primary
+                        and Any lead. Default Primary.'
                       enum:
                       - Primary
                       - Secondary
@@ -388,9 +393,9 @@ spec:
                 - mountPath
                 x-kubernetes-list-type: map
               additionalVolumes:
-                description: |-
-                  Volumes in addition to the operator's, for example for a file share. They cannot use the operator's own
-                  Secrets or the volume of a server.
+                description: Volumes in addition to the operator's, for example for
+                  a file share. They cannot use the operator's own Secrets or the
+                  volume of a server.
                 items:
                   description: A volume of the pods, with exactly one source.
                   properties:
@@ -1234,9 +1239,8 @@ spec:
                     type: object
                 type: object
               agName:
-                description: |-
-                  Name of the group in SQL Server. If it is not set, it is the name of this resource with _ instead of -.
-                  Immutable.
+                description: Name of the group in SQL Server. If it is not set, it
+                  is the name of this resource with _ instead of -. Immutable.
                 maxLength: 128
                 pattern: ^[A-Za-z_][A-Za-z0-9_]*$
                 type: string
@@ -1245,54 +1249,53 @@ spec:
                 description: When the operator fails over by itself.
                 properties:
                   allowDataLoss:
-                    description: |-
-                      Whether the operator can force a failover with data loss by itself, if no replica can be promoted without
-                      data loss for forceFailoverGracePeriodSeconds.
+                    description: Whether the operator can force a failover with data
+                      loss by itself, if no replica can be promoted without data loss
+                      for forceFailoverGracePeriodSeconds.
                     type: boolean
                   crashLoopDelaySeconds:
-                    description: |-
-                      Seconds to wait for a primary to restart and take its role again, if its container ends within
-                      minTimeBetweenFailoversSeconds after an automatic promotion. Clients cannot write meanwhile. A requested
-                      failover and the failover from a lost node never wait. Default 0: another replica is promoted at once.
+                    description: 'Seconds to wait for a primary to restart and take
+                      its role again, if its container ends within minTimeBetweenFailoversSeconds
+                      after an automatic promotion. Clients cannot write meanwhile.
+                      A requested failover and the failover from a lost node never
+                      wait. Default 0: another replica is promoted at once.'
                     format: int32
                     maximum: 300
                     minimum: 0
                     type: integer
                   enabled:
                     default: true
-                    description: |-
-                      Whether the operator fails over by itself. If false, a failover needs a request: kubectl mssql failover
-                      NAME.
+                    description: 'Whether the operator fails over by itself. If false,
+                      a failover needs a request: kubectl mssql failover NAME.'
                     type: boolean
                   failoverThresholdSeconds:
                     default: 30
-                    description: |-
-                      Seconds without a response before the primary is considered down. If the primary does not renew its Lease
-                      either, it is considered down as soon as its write lease has expired, which is after about 20 seconds with
-                      the timing profile Balanced.
+                    description: Seconds without a response before the primary is
+                      considered down. If the primary does not renew its Lease either,
+                      it is considered down as soon as its write lease has expired,
+                      which is after about 20 seconds with the timing profile Balanced.
                     format: int32
                     minimum: 10
                     type: integer
                   failsafeHoldOffSeconds:
                     default: 300
-                    description: |-
-                      Seconds to delay the failover of a primary that is cut off from the API server but still confirmed alive by
-                      its peers.
+                    description: Seconds to delay the failover of a primary that is
+                      cut off from the API server but still confirmed alive by its
+                      peers.
                     format: int32
                     minimum: 0
                     type: integer
                   forceFailoverGracePeriodSeconds:
                     default: 300
-                    description: |-
-                      Seconds without a working primary before the operator forces a failover with data loss. Has an effect only
-                      with allowDataLoss.
+                    description: Seconds without a working primary before the operator
+                      forces a failover with data loss. Has an effect only with allowDataLoss.
                     format: int32
                     minimum: 30
                     type: integer
                   healthCheck:
-                    description: |-
-                      Disabled: failed health checks do not kill the primary; the status still shows their results. A change
-                      restarts nothing. Default Enabled.
+                    description: 'Disabled: failed health checks do not kill the primary;
+                      the status still shows their results. A change restarts nothing.
+                      Default Enabled.'
                     enum:
                     - Enabled
                     - Disabled
@@ -1319,28 +1322,31 @@ spec:
                     type: integer
                   healthThreshold:
                     default: system
-                    description: |-
-                      Which results of SQL Server's own health check (sp_server_diagnostics) count as a failure. system: severe
-                      errors of the server. resource: also a lack of memory. query_processing: also queries that cannot run. A
-                      check without a result counts too, unless SQL Server still responds on its dedicated administrator
-                      connection, for example because only worker threads are missing.
+                    description: 'Which results of SQL Server''s own health check
+                      (sp_server_diagnostics) count as a failure. system: severe errors
+                      of the server. resource: also a lack of memory. query_processing:
+                      also queries that cannot run. A check without a result counts
+                      too, unless SQL Server still responds on its dedicated administrator
+                      connection, for example because only worker threads are missing.'
                     enum:
                     - system
                     - resource
                     - query_processing
                     type: string
                   maxReplicationLagSeconds:
-                    description: |-
-                      Limit for allowDataLoss: the operator does not force a failover to a replica that may lack more than this
-                      many seconds of commits, or whose lag is unknown. If it is not set, there is no limit.
+                    description: 'Limit for allowDataLoss: the operator does not force
+                      a failover to a replica that may lack more than this many seconds
+                      of commits, or whose lag is unknown. If it is not set, there
+                      is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
                   minTimeBetweenFailoversSeconds:
                     default: 60
-                    description: |-
-                      Seconds after a failover during which the operator does not start another one. A lost primary is replaced sooner,
-                      once its write lease has expired. One that runs with a damaged database waits out the whole time.
+                    description: Seconds after a failover during which the operator
+                      does not start another one. A lost primary is replaced sooner,
+                      once its write lease has expired. One that runs with a damaged
+                      database waits out the whole time.
                     format: int32
                     minimum: 0
                     type: integer
@@ -1353,37 +1359,38 @@ spec:
                     type: integer
                   timing:
                     default: {}
-                    description: |-
-                      Timing of the write lease, which makes a primary that is cut off stop accepting writes. It can be lengthened,
+                    description: Timing of the write lease, which makes a primary
+                      that is cut off stop accepting writes. It can be lengthened,
                       which replaces the pods one by one, but never shortened again.
                     properties:
                       authoritySeconds:
-                        description: |-
-                          Seconds after its last successful Lease renewal during which the primary can still extend its write lease in
-                          SQL Server. 5.5 with Balanced, 4 with Fast, 6 with Tolerant.
+                        description: Seconds after its last successful Lease renewal
+                          during which the primary can still extend its write lease
+                          in SQL Server. 5.5 with Balanced, 4 with Fast, 6 with Tolerant.
                         format: int32
                         minimum: 3
                         type: integer
                       leaseSeconds:
-                        description: |-
-                          Seconds that the write lease in SQL Server is valid (WRITE_LEASE_VALIDITY). When it expires, the primary
-                          stops accepting writes. 15 with Balanced, 10 with Fast, 30 with Tolerant.
+                        description: Seconds that the write lease in SQL Server is
+                          valid (WRITE_LEASE_VALIDITY). When it expires, the primary
+                          stops accepting writes. 15 with Balanced, 10 with Fast,
+                          30 with Tolerant.
                         format: int32
                         minimum: 5
                         type: integer
                       marginMilliseconds:
-                        description: |-
-                          Safety margin in milliseconds for clocks that run at different speeds. 1500 with Balanced, 1000 with Fast,
+                        description: Safety margin in milliseconds for clocks that
+                          run at different speeds. 1500 with Balanced, 1000 with Fast,
                           2000 with Tolerant.
                         format: int32
                         minimum: 500
                         type: integer
                       profile:
                         default: Balanced
-                        description: |-
-                          Preset for the values below. It sets how long a primary must not have responded before another replica can
-                          be promoted. Fast: 17 seconds. Balanced: 24 seconds. Tolerant: 41 seconds, for slow networks and API
-                          servers.
+                        description: 'Preset for the values below. It sets how long
+                          a primary must not have responded before another replica
+                          can be promoted. Fast: 17 seconds. Balanced: 24 seconds.
+                          Tolerant: 41 seconds, for slow networks and API servers.'
                         enum:
                         - Balanced
                         - Fast
@@ -1465,25 +1472,26 @@ spec:
                         || self.authoritySeconds >= 2 * self.renewSeconds'
                 type: object
               automaticReseed:
-                description: |-
-                  Whether the operator can drop the databases of a replica and seed them again from the primary, if every
-                  other way to bring the replica back has failed. It never drops databases that may have commits which a
-                  forced failover lost.
+                description: Whether the operator can drop the databases of a replica
+                  and seed them again from the primary, if every other way to bring
+                  the replica back has failed. It never drops databases that may have
+                  commits which a forced failover lost.
                 type: boolean
               backup:
                 description: Backups of the databases. If it is not set, the operator
                   takes none, and only watches those of other software.
                 properties:
                   differentialSchedule:
-                    description: |-
-                      When differential backups are taken: a cron expression with five fields in the servers' time zone, or Never. Default
-                      "0 1 * * 1-6".
+                    description: 'When differential backups are taken: a cron expression
+                      with five fields in the servers'' time zone, or Never. Default
+                      "0 1 * * 1-6".'
                     maxLength: 128
                     type: string
                   encryption:
-                    description: |-
-                      Whether SQL Server encrypts each backup with AES-256. That begins once the recovery key is saved, and a new server takes no
-                      backups until then. Express and Web cannot do it. Default false.
+                    description: Whether SQL Server encrypts each backup with AES-256.
+                      That begins once the recovery key is saved, and a new server
+                      takes no backups until then. Express and Web cannot do it. Default
+                      false.
                     type: boolean
                   excludedDatabases:
                     description: Databases that are not backed up. The backups that
@@ -1496,9 +1504,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   fullSchedule:
-                    description: |-
-                      When full backups are taken: a cron expression with five fields in the servers' time zone, or Never. A database without a
-                      full backup gets one at once. Default "0 1 * * 0".
+                    description: 'When full backups are taken: a cron expression with
+                      five fields in the servers'' time zone, or Never. A database
+                      without a full backup gets one at once. Default "0 1 * * 0".'
                     maxLength: 128
                     type: string
                   logIntervalSeconds:
@@ -1517,18 +1525,20 @@ spec:
                     minimum: 10000
                     type: integer
                   mode:
-                    description: |-
-                      Who takes the backups. Managed: the operator backs up to the store. External: other software takes them, and the operator
-                      only watches. DiscardLog: the operator discards the transaction log, and nothing can be restored. Default Managed.
+                    description: 'Who takes the backups. Managed: the operator backs
+                      up to the store. External: other software takes them, and the
+                      operator only watches. DiscardLog: the operator discards the
+                      transaction log, and nothing can be restored. Default Managed.'
                     enum:
                     - Managed
                     - External
                     - DiscardLog
                     type: string
                   recoveryPublicKey:
-                    description: |-
-                      Public half of a recovery key of your own, as age-keygen prints it. Logins, jobs and certificates in the store are encrypted
-                      for it. If it is not set, the operator creates a key in the Secret <name>-recovery.
+                    description: Public half of a recovery key of your own, as age-keygen
+                      prints it. Logins, jobs and certificates in the store are encrypted
+                      for it. If it is not set, the operator creates a key in the
+                      Secret <name>-recovery.
                     pattern: ^age1[02-9ac-hj-np-z]{58}$
                     type: string
                   restoreTest:
@@ -1555,9 +1565,11 @@ spec:
                         maxLength: 128
                         type: string
                       serviceAccountName:
-                        description: |-
-                          Name of the ServiceAccount that the operator creates for each test, so that a cloud identity can trust it in advance.
-                          It must end with -restore-test. Default: NAME-test-HASH-mssql, which changes when the resource is created again.
+                        description: 'Name of the ServiceAccount that the operator
+                          creates for each test, so that a cloud identity can trust
+                          it in advance. It must end with -restore-test. Default:
+                          NAME-test-HASH-mssql, which changes when the resource is
+                          created again.'
                         maxLength: 63
                         pattern: ^[a-z0-9][-a-z0-9]*-restore-test$
                         type: string
@@ -1636,9 +1648,10 @@ spec:
                           it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the
+                              path of the URL. VirtualHost: in the host name. Auto:
+                              VirtualHost for Amazon S3, and Path for other stores.
+                              Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -1716,17 +1729,17 @@ spec:
                   rule: '!has(self.encryption) || !self.encryption || has(self.store)'
               clusterType:
                 default: EXTERNAL
-                description: |-
-                  EXTERNAL: the operator fails the group over. NONE: there is no automatic failover, for a group that only
-                  distributes reads. Immutable.
+                description: 'EXTERNAL: the operator fails the group over. NONE: there
+                  is no automatic failover, for a group that only distributes reads.
+                  Immutable.'
                 enum:
                 - EXTERNAL
                 - NONE
                 type: string
               contained:
-                description: |-
-                  Whether the group has its own master and msdb, so that SQL Server itself replicates the logins and jobs in
-                  them. Needs SQL Server 2022 or later. Immutable.
+                description: Whether the group has its own master and msdb, so that
+                  SQL Server itself replicates the logins and jobs in them. Needs
+                  SQL Server 2022 or later. Immutable.
                 type: boolean
               databases:
                 description: Databases of the group. The operator creates the ones
@@ -1788,9 +1801,9 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               dnsPolicy:
-                description: |-
-                  How the pods resolve names: ClusterFirst, Default or None. If it is not set, ClusterFirst applies. The replicas of a
-                  group must be able to resolve the names of the cluster.
+                description: 'How the pods resolve names: ClusterFirst, Default or
+                  None. If it is not set, ClusterFirst applies. The replicas of a
+                  group must be able to resolve the names of the cluster.'
                 enum:
                 - ClusterFirst
                 - Default
@@ -1798,18 +1811,17 @@ spec:
                 type: string
               durability:
                 default: Preferred
-                description: |-
-                  What happens when too few synchronous secondaries are available. Preferred: after relaxAfterSeconds, commits
-                  wait for fewer of them. Required: commits wait until enough are back.
+                description: 'What happens when too few synchronous secondaries are
+                  available. Preferred: after relaxAfterSeconds, commits wait for
+                  fewer of them. Required: commits wait until enough are back.'
                 enum:
                 - Preferred
                 - Required
                 type: string
               edition:
                 default: Developer
-                description: |-
-                  Edition of SQL Server. Standard, Enterprise, EnterpriseCore and Web need a license from Microsoft.
-                  Immutable.
+                description: Edition of SQL Server. Standard, Enterprise, EnterpriseCore
+                  and Web need a license from Microsoft. Immutable.
                 enum:
                 - Developer
                 - Express
@@ -1826,9 +1838,10 @@ spec:
                   Web do not have it.
                 properties:
                   certificateSecretRef:
-                    description: |-
-                      Secret with a certificate of your own, as BACKUP CERTIFICATE writes it, in the keys certificate, privateKey and password.
-                      Another certificate in it replaces the present one. If it is not set, the operator creates one, which needs backup.store.
+                    description: Secret with a certificate of your own, as BACKUP
+                      CERTIFICATE writes it, in the keys certificate, privateKey and
+                      password. Another certificate in it replaces the present one.
+                      If it is not set, the operator creates one, which needs backup.store.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -1857,9 +1870,10 @@ spec:
                 minimum: 1
                 type: integer
               envFrom:
-                description: |-
-                  ConfigMaps and Secrets whose keys become environment variables of SQL Server. The instance manager does not use them.
-                  Variables that the operator sets and those of additionalEnvVars win. SQL Server gets changed values when its pod restarts.
+                description: ConfigMaps and Secrets whose keys become environment
+                  variables of SQL Server. The instance manager does not use them.
+                  Variables that the operator sets and those of additionalEnvVars
+                  win. SQL Server gets changed values when its pod restarts.
                 items:
                   description: EnvFromSource represents the source of a set of ConfigMaps
                     or Secrets
@@ -1916,9 +1930,9 @@ spec:
                 maxItems: 64
                 type: array
               ignoredDatabases:
-                description: |-
-                  Databases that belong on one server only: names, or beginnings of names followed by *. They are neither
-                  reported nor added. Upper and lower case are the same.
+                description: 'Databases that belong on one server only: names, or
+                  beginnings of names followed by *. They are neither reported nor
+                  added. Upper and lower case are the same.'
                 items:
                   maxLength: 129
                   minLength: 1
@@ -1937,9 +1951,8 @@ spec:
                   or Never. A change applies to new pods.'
                 type: string
               imagePullSecrets:
-                description: |-
-                  Secrets with registry credentials for the SQL Server image and the operator's image. A change applies to new
-                  pods.
+                description: Secrets with registry credentials for the SQL Server
+                  image and the operator's image. A change applies to new pods.
                 items:
                   description: |-
                     LocalObjectReference contains enough information to let you locate the
@@ -1968,25 +1981,27 @@ spec:
                       Default true.'
                     type: boolean
                   externalTrafficPolicy:
-                    description: |-
-                      Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                      the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                      balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: 'Cluster: every node accepts clients from outside,
+                      and their addresses are hidden from SQL Server. Local: only
+                      the node with the server does, and addresses are kept, but after
+                      a failover clients also wait until the load balancer has found
+                      the new node. Has an effect only with serviceType NodePort or
+                      LoadBalancer.'
                     enum:
                     - Cluster
                     - Local
                     type: string
                   fallback:
-                    description: |-
-                      Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.
+                    description: 'Only for readOnlyListener: where readers go when
+                      no secondary can serve them. Primary: to the primary. None:
+                      nowhere. Default None.'
                     enum:
                     - Primary
                     - None
                     type: string
                   healthCheckNodePort:
-                    description: |-
-                      Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                    description: Port of every node for the load balancer's health
+                      check. Kubernetes does not let it change. Has an effect only
                       with serviceType LoadBalancer and externalTrafficPolicy Local.
                     format: int32
                     maximum: 65535
@@ -1998,14 +2013,14 @@ spec:
                     description: Additional labels of the Service.
                     type: object
                   loadBalancerClass:
-                    description: |-
-                      Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                      does not let it change. Has an effect only with serviceType LoadBalancer.
+                    description: Which load balancer controller serves the Service.
+                      If it is not set, the cluster's default does. Kubernetes does
+                      not let it change. Has an effect only with serviceType LoadBalancer.
                     maxLength: 253
                     type: string
                   loadBalancerSourceRanges:
-                    description: |-
-                      Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                    description: Address ranges, for example 10.0.0.0/8, from which
+                      clients can connect through the load balancer, if the cloud
                       supports it. Has an effect only with serviceType LoadBalancer.
                     items:
                       type: string
@@ -2013,9 +2028,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   maxLagSeconds:
-                    description: |-
-                      Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is
-                      not set, there is no limit.
+                    description: 'Only for readOnlyListener: seconds that a secondary
+                      can be behind the primary and still serve readers. If it is
+                      not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
@@ -2024,9 +2039,9 @@ spec:
                     maxLength: 63
                     type: string
                   nodePort:
-                    description: |-
-                      Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                      chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: Port of every node that leads to the Service, usually
+                      from 30000 to 32767. If it is not set, Kubernetes chooses one.
+                      Has an effect only with serviceType NodePort or LoadBalancer.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2040,9 +2055,9 @@ spec:
                     type: integer
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node.
-                      LoadBalancer: also through a load balancer.
+                    description: 'Type of the Service. ClusterIP: clients inside the
+                      cluster. NodePort: also through a port of every node. LoadBalancer:
+                      also through a load balancer.'
                     enum:
                     - ClusterIP
                     - NodePort
@@ -2067,9 +2082,9 @@ spec:
                 minimum: 10
                 type: integer
               monitoringLogin:
-                description: |-
-                  Login for monitoring tools. It sees all queries and definitions, and no table. A change restarts nothing, and the login is
-                  dropped when the field is removed.
+                description: Login for monitoring tools. It sees all queries and definitions,
+                  and no table. A change restarts nothing, and the login is dropped
+                  when the field is removed.
                 properties:
                   name:
                     default: monitoring
@@ -2102,10 +2117,10 @@ spec:
               mssqlConf:
                 additionalProperties:
                   type: string
-                description: |-
-                  Settings for SQL Server's configuration file mssql.conf, written as "section.key": "value", for example
-                  "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are
-                  rejected.
+                description: 'Settings for SQL Server''s configuration file mssql.conf,
+                  written as "section.key": "value", for example "memory.memorylimitmb":
+                  "4096". A change restarts the servers. Settings that the operator
+                  manages are rejected.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -2118,9 +2133,8 @@ spec:
               nodeSelector:
                 additionalProperties:
                   type: string
-                description: |-
-                  Labels that a node must have to run the pods. The operator adds kubernetes.io/arch=amd64 unless you set
-                  another value for it.
+                description: Labels that a node must have to run the pods. The operator
+                  adds kubernetes.io/arch=amd64 unless you set another value for it.
                 type: object
               podAnnotations:
                 additionalProperties:
@@ -2135,9 +2149,10 @@ spec:
                   pods.
                 type: object
               podSecurityContext:
-                description: |-
-                  Security settings of the pods. Each field that you set replaces the operator's: user and fsGroup 10001, and the seccomp
-                  profile RuntimeDefault. On OpenShift, the platform chooses user and fsGroup unless you set runAsUser.
+                description: 'Security settings of the pods. Each field that you set
+                  replaces the operator''s: user and fsGroup 10001, and the seccomp
+                  profile RuntimeDefault. On OpenShift, the platform chooses user
+                  and fsGroup unless you set runAsUser.'
                 properties:
                   appArmorProfile:
                     description: appArmorProfile is the AppArmor options to use by
@@ -2271,9 +2286,9 @@ spec:
                 properties:
                   enabled:
                     default: true
-                    description: |-
-                      Whether another replica becomes the primary before the primary's pod stops. If false, clients cannot write
-                      until the operator has noticed the stop and failed over.
+                    description: Whether another replica becomes the primary before
+                      the primary's pod stops. If false, clients cannot write until
+                      the operator has noticed the stop and failed over.
                     type: boolean
                   timeoutSeconds:
                     default: 30
@@ -2284,9 +2299,9 @@ spec:
                     type: integer
                 type: object
               preferredPrimaries:
-                description: |-
-                  Like preferredPrimary, with several replicas, most preferred first. The role belongs to the first one that
-                  can take it without data loss.
+                description: Like preferredPrimary, with several replicas, most preferred
+                  first. The role belongs to the first one that can take it without
+                  data loss.
                 items:
                   maxLength: 15
                   type: string
@@ -2294,17 +2309,18 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               preferredPrimary:
-                description: |-
-                  Replica that should be the primary, by its pod name, for example demo-0. The operator moves the role back to
-                  it when that needs no data loss. If it is not set, the role stays where it is.
+                description: Replica that should be the primary, by its pod name,
+                  for example demo-0. The operator moves the role back to it when
+                  that needs no data loss. If it is not set, the role stays where
+                  it is.
                 type: string
               priorityClassName:
                 description: PriorityClass of the pods.
                 type: string
               productKeySecretRef:
-                description: |-
-                  Secret and key with a product key, which SQL Server gets instead of the name of the edition. Set edition to the
-                  edition of the key. SQL Server gets a changed key when its pod restarts.
+                description: Secret and key with a product key, which SQL Server gets
+                  instead of the name of the edition. Set edition to the edition of
+                  the key. SQL Server gets a changed key when its pod restarts.
                 properties:
                   key:
                     description: Key in the Secret.
@@ -2322,9 +2338,9 @@ spec:
                 type: object
               readOnlyListener:
                 default: {}
-                description: |-
-                  Service that routes to the secondaries with readableSecondary whose databases receive the primary's changes.
-                  Its name is <group>-ro unless you set another one.
+                description: Service that routes to the secondaries with readableSecondary
+                  whose databases receive the primary's changes. Its name is <group>-ro
+                  unless you set another one.
                 properties:
                   annotations:
                     additionalProperties:
@@ -2337,25 +2353,27 @@ spec:
                       Default true.'
                     type: boolean
                   externalTrafficPolicy:
-                    description: |-
-                      Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                      the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                      balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: 'Cluster: every node accepts clients from outside,
+                      and their addresses are hidden from SQL Server. Local: only
+                      the node with the server does, and addresses are kept, but after
+                      a failover clients also wait until the load balancer has found
+                      the new node. Has an effect only with serviceType NodePort or
+                      LoadBalancer.'
                     enum:
                     - Cluster
                     - Local
                     type: string
                   fallback:
-                    description: |-
-                      Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.
+                    description: 'Only for readOnlyListener: where readers go when
+                      no secondary can serve them. Primary: to the primary. None:
+                      nowhere. Default None.'
                     enum:
                     - Primary
                     - None
                     type: string
                   healthCheckNodePort:
-                    description: |-
-                      Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                    description: Port of every node for the load balancer's health
+                      check. Kubernetes does not let it change. Has an effect only
                       with serviceType LoadBalancer and externalTrafficPolicy Local.
                     format: int32
                     maximum: 65535
@@ -2367,14 +2385,14 @@ spec:
                     description: Additional labels of the Service.
                     type: object
                   loadBalancerClass:
-                    description: |-
-                      Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                      does not let it change. Has an effect only with serviceType LoadBalancer.
+                    description: Which load balancer controller serves the Service.
+                      If it is not set, the cluster's default does. Kubernetes does
+                      not let it change. Has an effect only with serviceType LoadBalancer.
                     maxLength: 253
                     type: string
                   loadBalancerSourceRanges:
-                    description: |-
-                      Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                    description: Address ranges, for example 10.0.0.0/8, from which
+                      clients can connect through the load balancer, if the cloud
                       supports it. Has an effect only with serviceType LoadBalancer.
                     items:
                       type: string
@@ -2382,9 +2400,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   maxLagSeconds:
-                    description: |-
-                      Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is
-                      not set, there is no limit.
+                    description: 'Only for readOnlyListener: seconds that a secondary
+                      can be behind the primary and still serve readers. If it is
+                      not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
@@ -2393,9 +2411,9 @@ spec:
                     maxLength: 63
                     type: string
                   nodePort:
-                    description: |-
-                      Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                      chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: Port of every node that leads to the Service, usually
+                      from 30000 to 32767. If it is not set, Kubernetes chooses one.
+                      Has an effect only with serviceType NodePort or LoadBalancer.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2409,9 +2427,9 @@ spec:
                     type: integer
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node.
-                      LoadBalancer: also through a load balancer.
+                    description: 'Type of the Service. ClusterIP: clients inside the
+                      cluster. NodePort: also through a port of every node. LoadBalancer:
+                      also through a load balancer.'
                     enum:
                     - ClusterIP
                     - NodePort
@@ -2427,16 +2445,14 @@ spec:
                 type: object
               relaxAfterSeconds:
                 default: 15
-                description: |-
-                  Seconds without enough secondaries before commits wait for fewer of them. Has an effect only with durability
-                  Preferred.
+                description: Seconds without enough secondaries before commits wait
+                  for fewer of them. Has an effect only with durability Preferred.
                 format: int32
                 minimum: 5
                 type: integer
               replicas:
-                description: |-
-                  Replicas of the group. The first one is the first primary. Replicas are added and removed at the end of the
-                  list; see scaleDown.
+                description: Replicas of the group. The first one is the first primary.
+                  Replicas are added and removed at the end of the list; see scaleDown.
                 items:
                   description: |-
                     A replica of the group. Its pod and its server are named <group>-<index>, where the first replica in the list
@@ -2444,10 +2460,10 @@ spec:
                   properties:
                     availabilityMode:
                       default: SynchronousCommit
-                      description: |-
-                        SynchronousCommit: commits can wait for this replica, so that it can take over without data loss.
-                        AsynchronousCommit: commits never wait for it. ConfigurationOnly: it has no databases, and only helps to
-                        decide which replica can be the primary.
+                      description: 'SynchronousCommit: commits can wait for this replica,
+                        so that it can take over without data loss. AsynchronousCommit:
+                        commits never wait for it. ConfigurationOnly: it has no databases,
+                        and only helps to decide which replica can be the primary.'
                       enum:
                       - SynchronousCommit
                       - AsynchronousCommit
@@ -2455,9 +2471,9 @@ spec:
                       type: string
                     failoverMode:
                       default: Automatic
-                      description: |-
-                        Automatic: the operator can promote this replica by itself. Manual: only on request. An AsynchronousCommit
-                        replica is always treated as Manual.
+                      description: 'Automatic: the operator can promote this replica
+                        by itself. Manual: only on request. An AsynchronousCommit
+                        replica is always treated as Manual.'
                       enum:
                       - Automatic
                       - Manual
@@ -2493,16 +2509,16 @@ spec:
                   rule: self.filter(r, r.availabilityMode == 'SynchronousCommit').size()
                     <= 5
               requiredSynchronizedSecondariesToCommit:
-                description: |-
-                  Number of secondaries that must have a commit before it is acknowledged. Commits wait until enough are back,
-                  as with durability Required. If it is not set, the operator chooses the number.
+                description: Number of secondaries that must have a commit before
+                  it is acknowledged. Commits wait until enough are back, as with
+                  durability Required. If it is not set, the operator chooses the
+                  number.
                 format: int32
                 minimum: 0
                 type: integer
               resources:
-                description: |-
-                  CPU and memory of each SQL Server container. The memory limit must be at least 2000Mi: SQL Server does not
-                  start with less.
+                description: 'CPU and memory of each SQL Server container. The memory
+                  limit must be at least 2000Mi: SQL Server does not start with less.'
                 properties:
                   claims:
                     description: Claims lists the names of resources, defined in spec.resourceClaims,
@@ -2547,9 +2563,9 @@ spec:
                   rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''2000Mi''))
                     >= 0'
               restoreFrom:
-                description: |-
-                  Backups from which a new server gets its databases, logins and jobs. It acts once, and never on volumes that already have
-                  data. It can be removed later, but not changed or added.
+                description: Backups from which a new server gets its databases, logins
+                  and jobs. It acts once, and never on volumes that already have data.
+                  It can be removed later, but not changed or added.
                 properties:
                   archive:
                     description: Archive to read, as kubectl mssql backup list shows
@@ -2568,29 +2584,30 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   follow:
-                    description: |-
-                      Whether the server is a standby: it stays closed and takes each new backup, until kubectl mssql cutover. Until then,
-                      restoreFrom cannot be removed. Default false.
+                    description: 'Whether the server is a standby: it stays closed
+                      and takes each new backup, until kubectl mssql cutover. Until
+                      then, restoreFrom cannot be removed. Default false.'
                     type: boolean
                   jobs:
-                    description: |-
-                      State of the restored SQL Server Agent jobs. Disabled: none runs, so that a copy does no work twice. Enabled: those that were
-                      enabled are enabled again, as the last step. Default Disabled.
+                    description: 'State of the restored SQL Server Agent jobs. Disabled:
+                      none runs, so that a copy does no work twice. Enabled: those
+                      that were enabled are enabled again, as the last step. Default
+                      Disabled.'
                     enum:
                     - Disabled
                     - Enabled
                     type: string
                   pointInTime:
-                    description: |-
-                      Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                      Default: the latest moment.
+                    description: 'Moment to restore to, in RFC 3339 with an offset,
+                      for example 2026-12-17T14:00:00Z, or backup:NAME for a named
+                      backup. Default: the latest moment.'
                     maxLength: 70
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                     type: string
                   recoveryKeySecretRef:
-                    description: |-
-                      Secret that has the recovery key of the backups in its entry "key". Without it, logins get random passwords, and jobs,
-                      certificates and databases with TDE are not restored.
+                    description: Secret that has the recovery key of the backups in
+                      its entry "key". Without it, logins get random passwords, and
+                      jobs, certificates and databases with TDE are not restored.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -2662,9 +2679,10 @@ spec:
                           it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the
+                              path of the URL. VirtualHost: in the host name. Auto:
+                              VirtualHost for Amazon S3, and Path for other stores.
+                              Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -2744,9 +2762,10 @@ spec:
                 description: How changes of the spec reach the replicas.
                 properties:
                   majorVersion:
-                    description: |-
-                      Who moves the primary to a newer major version of SQL Server, which cannot be undone. Automatic: the operator.
-                      Manual: the operator upgrades the secondaries and waits for kubectl mssql failover. Default Automatic.
+                    description: 'Who moves the primary to a newer major version of
+                      SQL Server, which cannot be undone. Automatic: the operator.
+                      Manual: the operator upgrades the secondaries and waits for
+                      kubectl mssql failover. Default Automatic.'
                     enum:
                     - Automatic
                     - Manual
@@ -2757,9 +2776,9 @@ spec:
                 maxLength: 253
                 type: string
               saPasswordSecretRef:
-                description: |-
-                  Secret and key with the password of the login sa. If it is not set, the operator creates the Secret
-                  <name>-sa with a random password.
+                description: Secret and key with the password of the login sa. If
+                  it is not set, the operator creates the Secret <name>-sa with a
+                  random password.
                 properties:
                   key:
                     description: The key of the secret to select from.
@@ -2780,9 +2799,9 @@ spec:
                   rule: has(self.name) && size(self.name) > 0 && size(self.key) >
                     0
               scaleDown:
-                description: |-
-                  When replicas that the list no longer has are removed. Confirmed: only after kubectl mssql scale; until then they
-                  keep running. Allowed: at once. Their volumes are kept. Default Confirmed.
+                description: 'When replicas that the list no longer has are removed.
+                  Confirmed: only after kubectl mssql scale; until then they keep
+                  running. Allowed: at once. Their volumes are kept. Default Confirmed.'
                 enum:
                 - Confirmed
                 - Allowed
@@ -2793,17 +2812,18 @@ spec:
                 maxLength: 253
                 type: string
               secondaryConnections:
-                description: |-
-                  Which connections the replicas with readableSecondary accept. All: every one. ReadOnlyIntent: only those with
-                  ApplicationIntent=ReadOnly. Default All.
+                description: 'Which connections the replicas with readableSecondary
+                  accept. All: every one. ReadOnlyIntent: only those with ApplicationIntent=ReadOnly.
+                  Default All.'
                 enum:
                 - All
                 - ReadOnlyIntent
                 type: string
               securityContext:
-                description: |-
-                  Security settings of the containers. Each field that you set replaces the operator's, except capabilities: the
-                  containers always drop all of them, and SQL Server keeps NET_BIND_SERVICE, without which it cannot start.
+                description: 'Security settings of the containers. Each field that
+                  you set replaces the operator''s, except capabilities: the containers
+                  always drop all of them, and SQL Server keeps NET_BIND_SERVICE,
+                  without which it cannot start.'
                 properties:
                   allowPrivilegeEscalation:
                     description: AllowPrivilegeEscalation controls whether a process
@@ -2920,10 +2940,11 @@ spec:
                 properties:
                   jobs:
                     default: Report
-                    description: |-
-                      Jobs of SQL Server Agent. Report shows those that are not the same on every replica. Sync copies them from the
-                      primary, runs them on the primary only, and leaves those that differed before alone until you change them there;
-                      Overwrite replaces these as well.
+                    description: Jobs of SQL Server Agent. Report shows those that
+                      are not the same on every replica. Sync copies them from the
+                      primary, runs them on the primary only, and leaves those that
+                      differed before alone until you change them there; Overwrite
+                      replaces these as well.
                     enum:
                     - Report
                     - Sync
@@ -2931,10 +2952,11 @@ spec:
                     type: string
                   logins:
                     default: Sync
-                    description: |-
-                      Logins with their passwords, server roles and permissions on the server. Sync copies them from the primary to
-                      the other replicas, but leaves those that differed before the operator began to copy alone until you change them
-                      on the primary; Overwrite replaces these as well; Report only shows the differences.
+                    description: Logins with their passwords, server roles and permissions
+                      on the server. Sync copies them from the primary to the other
+                      replicas, but leaves those that differed before the operator
+                      began to copy alone until you change them on the primary; Overwrite
+                      replaces these as well; Report only shows the differences.
                     enum:
                     - Report
                     - Sync
@@ -2945,9 +2967,10 @@ spec:
                 additionalProperties:
                   format: int32
                   type: integer
-                description: |-
-                  Options of sp_configure, for example "max degree of parallelism": 4. Each server gets a new or changed value
-                  without a restart. The condition SettingsIgnored names values that are not in use.
+                description: 'Options of sp_configure, for example "max degree of
+                  parallelism": 4. Each server gets a new or changed value without
+                  a restart. The condition SettingsIgnored names values that are not
+                  in use.'
                 maxProperties: 64
                 type: object
               serviceAccount:
@@ -2970,9 +2993,9 @@ spec:
                     type: object
                 type: object
               sidecars:
-                description: |-
-                  Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files.
-                  A change restarts the servers.
+                description: Containers that run beside SQL Server, such as log shippers.
+                  They get neither the pod's token nor the data files. A change restarts
+                  the servers.
                 items:
                   description: A container that runs beside SQL Server, such as a
                     log shipper or a monitoring agent.
@@ -3090,9 +3113,9 @@ spec:
                       minLength: 1
                       type: string
                     logsMountPath:
-                      description: |-
-                        Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not
-                        set, the container does not see that folder.
+                      description: Absolute path at which the container sees SQL Server's
+                        folder of error logs and audits, read-only. If it is not set,
+                        the container does not see that folder.
                       maxLength: 255
                       type: string
                       x-kubernetes-validations:
@@ -3192,9 +3215,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               sources:
-                description: |-
-                  Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read.
-                  A change restarts nothing.
+                description: Object stores with backups of other servers, from which
+                  every SQLServerDatabase of this server can import. They are only
+                  read. A change restarts nothing.
                 items:
                   description: Object store with backups of another server. It is
                     only read.
@@ -3256,9 +3279,10 @@ spec:
                       description: Amazon S3, or a store that is compatible with it.
                       properties:
                         addressingStyle:
-                          description: |-
-                            How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                            and Path for other stores. Default Auto.
+                          description: 'How the bucket is addressed. Path: in the
+                            path of the URL. VirtualHost: in the host name. Auto:
+                            VirtualHost for Amazon S3, and Path for other stores.
+                            Default Auto.'
                           enum:
                           - Auto
                           - Path
@@ -3366,42 +3390,44 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: |-
-                          Size up to which the operator expands the data volumes automatically, when one is 85% full or fills fast. Without it
-                          they are never expanded automatically. The operator changes the PVCs, never the spec.
+                        description: Size up to which the operator expands the data
+                          volumes automatically, when one is 85% full or fills fast.
+                          Without it they are never expanded automatically. The operator
+                          changes the PVCs, never the spec.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                     type: object
                   reclaimPolicy:
                     default: Retain
-                    description: |-
-                      What happens to the data when the volume's PVC is deleted. Retain: the volume is kept. Delete: the volume is
-                      deleted.
+                    description: 'What happens to the data when the volume''s PVC
+                      is deleted. Retain: the volume is kept. Delete: the volume is
+                      deleted.'
                     enum:
                     - Retain
                     - Delete
                     type: string
                   storageClassName:
-                    description: |-
-                      StorageClass of the data volume. If it is not set, the cluster's default is used. For an instance it is
-                      immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.
+                    description: 'StorageClass of the data volume. If it is not set,
+                      the cluster''s default is used. For an instance it is immutable.
+                      For a group, a change applies to new PVCs: kubectl mssql resize
+                      --storage-class moves the replicas.'
                     type: string
                   volumes:
                     description: Volumes of their own for transaction logs, tempdb
                       and backups. What has none is on the data volume.
                     properties:
                       backup:
-                        description: |-
-                          Volume for BACKUP TO DISK without a path, and for backups that wait for their upload. Adding or removing it
-                          restarts the servers.
+                        description: Volume for BACKUP TO DISK without a path, and
+                          for backups that wait for their upload. Adding or removing
+                          it restarts the servers.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -3417,9 +3443,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -3437,9 +3464,9 @@ spec:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -3455,9 +3482,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -3475,9 +3503,9 @@ spec:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -3493,9 +3521,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -3525,9 +3554,9 @@ spec:
                     >= 0'
               terminationGracePeriodSeconds:
                 default: 60
-                description: |-
-                  Seconds that SQL Server gets to stop cleanly before it is killed. For a group, the time for a switchover in
-                  preStopFailover comes on top.
+                description: Seconds that SQL Server gets to stop cleanly before it
+                  is killed. For a group, the time for a switchover in preStopFailover
+                  comes on top.
                 format: int64
                 minimum: 10
                 type: integer
@@ -3540,9 +3569,10 @@ spec:
                   not set, the operator's own CA signs one for each server.
                 properties:
                   authoritySecretName:
-                    description: |-
-                      Secret with a CA of your own (tls.crt, tls.key, ca.crt) that signs the certificates of the servers. It needs the
-                      label kubectl-mssql.io/usable=authority, and for dnsNames the annotation kubectl-mssql.io/allowed-names.
+                    description: Secret with a CA of your own (tls.crt, tls.key, ca.crt)
+                      that signs the certificates of the servers. It needs the label
+                      kubectl-mssql.io/usable=authority, and for dnsNames the annotation
+                      kubectl-mssql.io/allowed-names.
                     maxLength: 253
                     type: string
                   dnsNames:
@@ -3556,10 +3586,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   secretName:
-                    description: |-
-                      Secret of the type kubernetes.io/tls with a certificate of your own for all servers. It must have the names of
-                      the servers and Services and those in dnsNames, an RSA key, and be valid for at least 60 days. The key ca.crt
-                      has the root. A Secret that cannot be used changes nothing, and the condition Configured says why.
+                    description: Secret of the type kubernetes.io/tls with a certificate
+                      of your own for all servers. It must have the names of the servers
+                      and Services and those in dnsNames, an RSA key, and be valid
+                      for at least 60 days. The key ca.crt has the root. A Secret
+                      that cannot be used changes nothing, and the condition Configured
+                      says why.
                     maxLength: 253
                     type: string
                 type: object
@@ -3669,10 +3701,10 @@ spec:
                   type: object
                 type: array
               undeclaredDatabases:
-                description: |-
-                  What happens to a database that was created on the primary and is not in the spec. Report: status names it.
-                  Join: the operator adds it to the group when it is online, open to all users, not read-only, in the FULL recovery
-                  model and ten minutes old. Default Report.
+                description: 'What happens to a database that was created on the primary
+                  and is not in the spec. Report: status names it. Join: the operator
+                  adds it to the group when it is online, open to all users, not read-only,
+                  in the FULL recovery model and ten minutes old. Default Report.'
                 enum:
                 - Report
                 - Join
@@ -3815,9 +3847,9 @@ spec:
                         description: Identifier of the operation.
                         type: string
                       kind:
-                        description: |-
-                          Kind: bootstrap, switchover, failover, forced or handover. handover is a switchover because the primary's
-                          pod stops.
+                        description: 'Kind: bootstrap, switchover, failover, forced
+                          or handover. handover is a switchover because the primary''s
+                          pod stops.'
                         type: string
                       phase:
                         description: 'Current step: demoting, fencing, promoting,
@@ -3952,9 +3984,9 @@ spec:
                         example repair.
                       type: string
                     waitsFor:
-                      description: |-
-                        What ends it: User (only a person), Repair (the end of a fault, such as a replica that comes back) or Operator
-                        (the operator itself).
+                      description: 'What ends it: User (only a person), Repair (the
+                        end of a fault, such as a replica that comes back) or Operator
+                        (the operator itself).'
                       type: string
                   required:
                   - message
@@ -3963,9 +3995,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               bootstrapAttempts:
-                description: |-
-                  Number of attempts at the current step of creating the group or of joining a secondary. After three, the
-                  condition BootstrapFailed says why.
+                description: Number of attempts at the current step of creating the
+                  group or of joining a secondary. After three, the condition BootstrapFailed
+                  says why.
                 format: int32
                 type: integer
               certificates:
@@ -4099,9 +4131,8 @@ spec:
                     type: string
                 type: object
               elected:
-                description: |-
-                  Replica that would be promoted if the primary were lost now, or that is being promoted. Empty if there is
-                  none.
+                description: Replica that would be promoted if the primary were lost
+                  now, or that is being promoted. Empty if there is none.
                 type: string
               encryption:
                 description: State of the encryption of databases and backups.
@@ -4112,9 +4143,10 @@ spec:
                       the cluster.
                     type: string
                   certificateUse:
-                    description: |-
-                      Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
-                      Complete if all that is encrypted uses the certificate, and Partial until then.
+                    description: Set while only databases without an encryption key
+                      block the condition Encrypted, which holds up no rotation. Complete
+                      if all that is encrypted uses the certificate, and Partial until
+                      then.
                     type: string
                   declared:
                     description: Digest of what the spec declared as encrypted at
@@ -4172,6 +4204,12 @@ spec:
               hibernation:
                 description: The latest hibernation. Empty if there was none.
                 properties:
+                  awaitsWrites:
+                    description: Whether no server has accepted writes since then.
+                      Meanwhile automaticFailover.allowDataLoss has no effect, because
+                      the replicas that have every commit may only be waiting for
+                      their nodes.
+                    type: boolean
                   backedUpAt:
                     description: When the last log backups were requested, if they
                       have succeeded. Later commits can be on the volumes only.
@@ -4235,9 +4273,9 @@ spec:
                       description: Replica that was the primary before.
                       type: string
                     kind:
-                      description: |-
-                        Kind: bootstrap (the group was created), planned (switchover), automatic (failover), forced (failover with
-                        possible data loss) or manual (with T-SQL).
+                      description: 'Kind: bootstrap (the group was created), planned
+                        (switchover), automatic (failover), forced (failover with
+                        possible data loss) or manual (with T-SQL).'
                       type: string
                     requestID:
                       description: Identifier of the request that caused the change.
@@ -4374,9 +4412,9 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     reason:
-                      description: |-
-                        LoginDropped: a user dropped them on the primary. LoginReplaced: they had another SID than the primary's logins
-                        of that name; they are disabled and have a new name.
+                      description: 'LoginDropped: a user dropped them on the primary.
+                        LoginReplaced: they had another SID than the primary''s logins
+                        of that name; they are disabled and have a new name.'
                       type: string
                     replica:
                       description: Replica on which it happened.
@@ -4809,9 +4847,10 @@ spec:
                       description: Name of the database.
                       type: string
                     reason:
-                      description: |-
-                        Why it is not on every replica: OnPrimaryOnly, Removed, Joining or CopyInTheWay. For a database that the primary
-                        does not have: Stranded, Dropped or HistoryUnknown. For either: InitFailed.
+                      description: 'Why it is not on every replica: OnPrimaryOnly,
+                        Removed, Joining or CopyInTheWay. For a database that the
+                        primary does not have: Stranded, Dropped or HistoryUnknown.
+                        For either: InitFailed.'
                       type: string
                     replicas:
                       description: Replicas that have a database of this name outside
@@ -4846,9 +4885,9 @@ spec:
                 - since
                 type: object
               phase:
-                description: |-
-                  State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Progressing, Degraded, SwitchingOver,
-                  FailingOver, Blocked, Failed, Paused, Hibernating, Hibernated or Waking.
+                description: 'State in one word: Pending, Starting, Restoring, Bootstrapping,
+                  Healthy, Progressing, Degraded, SwitchingOver, FailingOver, Blocked,
+                  Failed, Paused, Hibernating, Hibernated or Waking.'
                 type: string
               plannedWork:
                 description: Planned work that keeps the group from being healthy.
@@ -4868,9 +4907,9 @@ spec:
                             pod in its place is a fault.
                           type: string
                         reason:
-                          description: |-
-                            Operation: Initializing, SwitchingOver, RolloutInProgress, ScalingInProgress, RotatingCertificates,
-                            NodeDraining or Joining.
+                          description: 'Operation: Initializing, SwitchingOver, RolloutInProgress,
+                            ScalingInProgress, RotatingCertificates, NodeDraining
+                            or Joining.'
                           type: string
                         replica:
                           description: Replica that the step disturbs. Empty once
@@ -5017,9 +5056,9 @@ spec:
                       description: Node on which the pod runs.
                       type: string
                     outdated:
-                      description: |-
-                        Whether the pod has older settings than the spec or waits for a requested restart. The operator replaces
-                        such pods one at a time.
+                      description: Whether the pod has older settings than the spec
+                        or waits for a requested restart. The operator replaces such
+                        pods one at a time.
                       type: boolean
                     reachable:
                       description: Whether the operator can reach the server.
@@ -5037,14 +5076,14 @@ spec:
                       format: int64
                       type: integer
                     state:
-                      description: |-
-                        State in a word or two: online, synchronized, synchronizing, seeding, disconnected, promoting, starting,
-                        fenced, lost and others.
+                      description: 'State in a word or two: online, synchronized,
+                        synchronizing, seeding, disconnected, promoting, starting,
+                        fenced, lost and others.'
                       type: string
                     synchronizationState:
-                      description: |-
-                        Synchronization state of its databases: SYNCHRONIZED, SYNCHRONIZING, NOT SYNCHRONIZING, REVERTING or
-                        INITIALIZING. If they differ, the worst one.
+                      description: 'Synchronization state of its databases: SYNCHRONIZED,
+                        SYNCHRONIZING, NOT SYNCHRONIZING, REVERTING or INITIALIZING.
+                        If they differ, the worst one.'
                       type: string
                     version:
                       description: Version of SQL Server, as last seen in this pod.
@@ -5594,9 +5633,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               undeclaredDatabases:
-                description: |-
-                  Databases of the group that neither spec.databases nor an SQLServerDatabase declares, at most 50. They stay in the
-                  group. Empty with undeclaredDatabases Join.
+                description: Databases of the group that neither spec.databases nor
+                  an SQLServerDatabase declares, at most 50. They stay in the group.
+                  Empty with undeclaredDatabases Join.
                 items:
                   type: string
                 type: array
@@ -5723,22 +5762,24 @@ spec:
                 pattern: ^[A-Za-z0-9_]+$
                 type: string
               deletionPolicy:
-                description: |-
-                  What happens to the database when this object is deleted. Retain: it stays. Delete: the operator drops it on
-                  every replica once no session uses it. Default Retain.
+                description: 'What happens to the database when this object is deleted.
+                  Retain: it stays. Delete: the operator drops it on every replica
+                  once no session uses it. Default Retain.'
                 enum:
                 - Retain
                 - Delete
                 type: string
               importFrom:
-                description: |-
-                  Backup files of another server from which the database is created, once. A database that exists is never overwritten. The
-                  field cannot be changed. Removing it cancels an import that has not finished.
+                description: Backup files of another server from which the database
+                  is created, once. A database that exists is never overwritten. The
+                  field cannot be changed. Removing it cancels an import that has
+                  not finished.
                 properties:
                   additionalCertificateSecretRefs:
-                    description: |-
-                      Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation.
-                      The list can be changed while the import runs, which then continues with what it has restored.
+                    description: Further Secrets like that of certificateSecretRef,
+                      for backups that need several certificates, as after a rotation.
+                      The list can be changed while the import runs, which then continues
+                      with what it has restored.
                     items:
                       description: Secret in the same namespace.
                       properties:
@@ -5754,9 +5795,10 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   certificateSecretRef:
-                    description: |-
-                      Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE
-                      writes them. It must have the label kubectl-mssql.io/usable: "true". The certificate is installed on every replica.
+                    description: 'Secret for backups with TDE or backup encryption,
+                      with the keys certificate, privateKey and password, as BACKUP
+                      CERTIFICATE writes them. It must have the label kubectl-mssql.io/usable:
+                      "true". The certificate is installed on every replica.'
                     properties:
                       name:
                         description: Name of the Secret.
@@ -5767,19 +5809,20 @@ spec:
                     - name
                     type: object
                   database:
-                    description: |-
-                      Name of the database in the files. It is needed only if they hold several databases, and none has the new database's name.
-                      If they hold a database and its copy, the import is refused and lists values of the form NAME@FORK, which choose one.
+                    description: Name of the database in the files. It is needed only
+                      if they hold several databases, and none has the new database's
+                      name. If they hold a database and its copy, the import is refused
+                      and lists values of the form NAME@FORK, which choose one.
                     maxLength: 128
                     type: string
                   enableBroker:
-                    description: |-
-                      Whether Service Broker is turned on before the database joins the group, which refuses that later. It can be changed until the
-                      database opens. Default false.
+                    description: Whether Service Broker is turned on before the database
+                      joins the group, which refuses that later. It can be changed
+                      until the database opens. Default false.
                     type: boolean
                   follow:
-                    description: |-
-                      Whether the database stays RESTORING and takes each new backup in the source, until kubectl mssql database cutover.
+                    description: Whether the database stays RESTORING and takes each
+                      new backup in the source, until kubectl mssql database cutover.
                       Default false.
                     type: boolean
                   path:
@@ -5792,9 +5835,10 @@ spec:
                     - message: importFrom.path must not have a folder named . or ..
                       rule: '!self.matches(''(^|/)[.][.]?(/|$)'')'
                   readAll:
-                    description: |-
-                      Whether every file of the source is downloaded and read, also those whose names suggest an older backup or another database.
-                      It can be changed until the database opens. Default false.
+                    description: Whether every file of the source is downloaded and
+                      read, also those whose names suggest an older backup or another
+                      database. It can be changed until the database opens. Default
+                      false.
                     type: boolean
                   source:
                     description: Name of an entry in the server's spec.sources.
@@ -5802,9 +5846,10 @@ spec:
                     minLength: 1
                     type: string
                   trustNames:
-                    description: |-
-                      Whether files that are named like another database's backups can stay unread although they are newer than the last backup.
-                      If one of them holds this database, the import lacks its changes. Default false.
+                    description: Whether files that are named like another database's
+                      backups can stay unread although they are newer than the last
+                      backup. If one of them holds this database, the import lacks
+                      its changes. Default false.
                     type: boolean
                   upload:
                     description: Files come from kubectl mssql database import. The
@@ -5828,9 +5873,10 @@ spec:
                     : "") == (has(oldSelf.certificateSecretRef) ? oldSelf.certificateSecretRef.name
                     : "")'
               initScripts:
-                description: |-
-                  T-SQL scripts that run once, in this order, after the operator has created the database and before it is Ready. They
-                  run as its owner, without rights on the server. They never run in a database that exists, is restored or is imported.
+                description: T-SQL scripts that run once, in this order, after the
+                  operator has created the database and before it is Ready. They run
+                  as its owner, without rights on the server. They never run in a
+                  database that exists, is restored or is imported.
                 items:
                   description: InitScript names one T-SQL script in the namespace
                     of the database.
@@ -5880,19 +5926,21 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               joinMode:
-                description: |-
-                  Whether the database joins the availability group. Automatic: the operator adds it. Manual: it stays on the
-                  current primary until a person adds it. A database in the group stays there. Default Automatic.
+                description: 'Whether the database joins the availability group. Automatic:
+                  the operator adds it. Manual: it stays on the current primary until
+                  a person adds it. A database in the group stays there. Default Automatic.'
                 enum:
                 - Automatic
                 - Manual
                 type: string
               masterKeyPasswordSecretRef:
-                description: |-
-                  Secret with the password of the database's master key in its key masterKeyPassword. It must have the label
-                  kubectl-mssql.io/usable: "true". The operator creates the master key if there is none, before init scripts, and stores the
-                  password on every replica, so that the key opens after a failover or a restore. Every sysadmin can then open it. The
-                  operator never changes or drops a key. Removing the field removes nothing.
+                description: 'Secret with the password of the database''s master key
+                  in its key masterKeyPassword. It must have the label kubectl-mssql.io/usable:
+                  "true". The operator creates the master key if there is none, before
+                  init scripts, and stores the password on every replica, so that
+                  the key opens after a failover or a restore. Every sysadmin can
+                  then open it. The operator never changes or drops a key. Removing
+                  the field removes nothing.'
                 properties:
                   name:
                     description: Name of the Secret.
@@ -5903,9 +5951,9 @@ spec:
                 - name
                 type: object
               name:
-                description: |-
-                  Name of the database in SQL Server. Default: the name of the object. The server decides whether two names that
-                  differ in case are one.
+                description: 'Name of the database in SQL Server. Default: the name
+                  of the object. The server decides whether two names that differ
+                  in case are one.'
                 maxLength: 128
                 minLength: 1
                 pattern: ^[^\x00-\x1f\x7f]+$
@@ -5916,10 +5964,11 @@ spec:
                 - message: the name must not begin or end with a blank
                   rule: self.trim() == self
               restoreFrom:
-                description: |-
-                  Backups of this server from which the database is created, once. A database that exists is never overwritten. With
-                  joinMode Manual the result is a copy to look at, in SIMPLE recovery and without backups. The field cannot be changed.
-                  Removing it cancels a restore that has not finished.
+                description: Backups of this server from which the database is created,
+                  once. A database that exists is never overwritten. With joinMode
+                  Manual the result is a copy to look at, in SIMPLE recovery and without
+                  backups. The field cannot be changed. Removing it cancels a restore
+                  that has not finished.
                 properties:
                   archive:
                     description: 'Archive to read: the server''s status.backup.archive,
@@ -5941,9 +5990,9 @@ spec:
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$
                     type: string
                   pointInTime:
-                    description: |-
-                      Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                      Default: the latest moment.
+                    description: 'Moment to restore to, in RFC 3339 with an offset,
+                      for example 2026-12-17T14:00:00Z, or backup:NAME for a named
+                      backup. Default: the latest moment.'
                     maxLength: 70
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                     type: string
@@ -6037,9 +6086,9 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               differences:
-                description: |-
-                  What differs between the object and the database, such as the collation, and users that have no login on the
-                  server. The operator does not change it.
+                description: What differs between the object and the database, such
+                  as the collation, and users that have no login on the server. The
+                  operator does not change it.
                 items:
                   type: string
                 maxItems: 50
@@ -6066,9 +6115,9 @@ spec:
                 - phase
                 type: object
               joinBackup:
-                description: |-
-                  Backup files that the operator wrote to the data volume so that the database could join its group. Keep them until
-                  there is a newer full backup.
+                description: Backup files that the operator wrote to the data volume
+                  so that the database could join its group. Keep them until there
+                  is a newer full backup.
                 type: string
               lastRequest:
                 description: Result of the newest request in the annotation kubectl-mssql.io/request.
@@ -6104,9 +6153,9 @@ spec:
                 - result
                 type: object
               masterKeyChecked:
-                description: |-
-                  Digest of the Secret's version, the master key's date and the pods when the key's password was last proven and stored. It
-                  says nothing about the password.
+                description: Digest of the Secret's version, the master key's date
+                  and the pods when the key's password was last proven and stored.
+                  It says nothing about the password.
                 type: string
               observedGeneration:
                 description: Generation of the spec to which this status belongs.
@@ -6179,9 +6228,9 @@ spec:
                       3339.
                     type: string
                   stage:
-                    description: |-
-                      Last step that the operator has allowed. Empty: the live database is untouched. Swap: the names may have been exchanged.
-                      Open: the restored database may have accepted writes.
+                    description: 'Last step that the operator has allowed. Empty:
+                      the live database is untouched. Swap: the names may have been
+                      exchanged. Open: the restored database may have accepted writes.'
                     type: string
                 required:
                 - id
@@ -6287,9 +6336,10 @@ spec:
                           out. It is removed when that field is.
                         properties:
                           additionalCertificateSecretRefs:
-                            description: |-
-                              Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation.
-                              The list can be changed while the import runs, which then continues with what it has restored.
+                            description: Further Secrets like that of certificateSecretRef,
+                              for backups that need several certificates, as after
+                              a rotation. The list can be changed while the import
+                              runs, which then continues with what it has restored.
                             items:
                               description: Secret in the same namespace.
                               properties:
@@ -6305,9 +6355,11 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           certificateSecretRef:
-                            description: |-
-                              Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE
-                              writes them. It must have the label kubectl-mssql.io/usable: "true". The certificate is installed on every replica.
+                            description: 'Secret for backups with TDE or backup encryption,
+                              with the keys certificate, privateKey and password,
+                              as BACKUP CERTIFICATE writes them. It must have the
+                              label kubectl-mssql.io/usable: "true". The certificate
+                              is installed on every replica.'
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -6318,20 +6370,23 @@ spec:
                             - name
                             type: object
                           database:
-                            description: |-
-                              Name of the database in the files. It is needed only if they hold several databases, and none has the new database's name.
-                              If they hold a database and its copy, the import is refused and lists values of the form NAME@FORK, which choose one.
+                            description: Name of the database in the files. It is
+                              needed only if they hold several databases, and none
+                              has the new database's name. If they hold a database
+                              and its copy, the import is refused and lists values
+                              of the form NAME@FORK, which choose one.
                             maxLength: 128
                             type: string
                           enableBroker:
-                            description: |-
-                              Whether Service Broker is turned on before the database joins the group, which refuses that later. It can be changed until the
-                              database opens. Default false.
+                            description: Whether Service Broker is turned on before
+                              the database joins the group, which refuses that later.
+                              It can be changed until the database opens. Default
+                              false.
                             type: boolean
                           follow:
-                            description: |-
-                              Whether the database stays RESTORING and takes each new backup in the source, until kubectl mssql database cutover.
-                              Default false.
+                            description: Whether the database stays RESTORING and
+                              takes each new backup in the source, until kubectl mssql
+                              database cutover. Default false.
                             type: boolean
                           path:
                             description: 'Folder in the source, with its subfolders,
@@ -6344,9 +6399,10 @@ spec:
                                 . or ..
                               rule: '!self.matches(''(^|/)[.][.]?(/|$)'')'
                           readAll:
-                            description: |-
-                              Whether every file of the source is downloaded and read, also those whose names suggest an older backup or another database.
-                              It can be changed until the database opens. Default false.
+                            description: Whether every file of the source is downloaded
+                              and read, also those whose names suggest an older backup
+                              or another database. It can be changed until the database
+                              opens. Default false.
                             type: boolean
                           source:
                             description: Name of an entry in the server's spec.sources.
@@ -6354,9 +6410,10 @@ spec:
                             minLength: 1
                             type: string
                           trustNames:
-                            description: |-
-                              Whether files that are named like another database's backups can stay unread although they are newer than the last backup.
-                              If one of them holds this database, the import lacks its changes. Default false.
+                            description: Whether files that are named like another
+                              database's backups can stay unread although they are
+                              newer than the last backup. If one of them holds this
+                              database, the import lacks its changes. Default false.
                             type: boolean
                           upload:
                             description: Files come from kubectl mssql database import.
@@ -6428,9 +6485,9 @@ spec:
                         pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$
                         type: string
                       pointInTime:
-                        description: |-
-                          Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                          Default: the latest moment.
+                        description: 'Moment to restore to, in RFC 3339 with an offset,
+                          for example 2026-12-17T14:00:00Z, or backup:NAME for a named
+                          backup. Default: the latest moment.'
                         maxLength: 70
                         pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                         type: string
@@ -6528,16 +6585,17 @@ spec:
             description: Desired state of the instance.
             properties:
               acceptEula:
-                description: |-
-                  Must be "Y", with the quotes in YAML: you accept Microsoft's license terms for SQL Server. Without
-                  them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".
+                description: 'Must be "Y", with the quotes in YAML: you accept Microsoft''s
+                  license terms for SQL Server. Without them, YAML reads Y as true,
+                  and the API server answers "must be of type string" or "expected
+                  string".'
                 enum:
                 - "Y"
                 type: string
               activeDirectory:
-                description: |-
-                  Preview: lets accounts of a Windows domain log in with Kerberos. A change of realm, account or domainControllers restarts the
-                  servers.
+                description: 'Preview: lets accounts of a Windows domain log in with
+                  Kerberos. A change of realm, account or domainControllers restarts
+                  the servers.'
                 properties:
                   account:
                     description: Account that has the service principal names, without
@@ -6546,8 +6604,8 @@ spec:
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*[$]?$
                     type: string
                   domainControllers:
-                    description: |-
-                      Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of
+                    description: Host names of the domain controllers to use. If it
+                      is not set, the DNS of the pods must have the SRV records of
                       the domain, which hostAliases cannot supply.
                     items:
                       maxLength: 253
@@ -6556,9 +6614,10 @@ spec:
                     maxItems: 16
                     type: array
                   keytabSecretRef:
-                    description: |-
-                      Secret and key with a keytab that has AES keys of the account and of its service principal names. A new keytab restarts
-                      nothing. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
+                    description: Secret and key with a keytab that has AES keys of
+                      the account and of its service principal names. A new keytab
+                      restarts nothing. No SQLServerLogin or SQLServerDatabase can
+                      use any key of this Secret.
                     properties:
                       key:
                         description: Key in the Secret.
@@ -6580,9 +6639,10 @@ spec:
                     pattern: ^[A-Z0-9][-A-Z0-9.]*$
                     type: string
                   shortName:
-                    description: |-
-                      Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the
-                      first part of realm is used. A change restarts nothing.
+                    description: Short (NetBIOS) name of the domain, for example CORP.
+                      kubectl mssql check looks up the account under it. If it is
+                      not set, the first part of realm is used. A change restarts
+                      nothing.
                     maxLength: 15
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_]*$
                     type: string
@@ -6592,9 +6652,8 @@ spec:
                 - realm
                 type: object
               additionalEnvVars:
-                description: |-
-                  Additional environment variables of the SQL Server container. Variables that the operator manages are
-                  rejected.
+                description: Additional environment variables of the SQL Server container.
+                  Variables that the operator manages are rejected.
                 items:
                   description: EnvVar represents an environment variable present in
                     a Container.
@@ -6691,9 +6750,9 @@ spec:
                     operator manages them'
                   rule: self.all(e, !(e.name in ['ACCEPT_EULA','MSSQL_SA_PASSWORD','SA_PASSWORD','MSSQL_PID','MSSQL_TCP_PORT','MSSQL_ENABLE_HADR']))
               additionalServices:
-                description: |-
-                  Further Services for clients, for example a load balancer beside the Service inside the cluster. A Service is
-                  deleted when its entry is removed.
+                description: Further Services for clients, for example a load balancer
+                  beside the Service inside the cluster. A Service is deleted when
+                  its entry is removed.
                 items:
                   description: One more Service for clients.
                   properties:
@@ -6704,17 +6763,19 @@ spec:
                         load balancer.
                       type: object
                     externalTrafficPolicy:
-                      description: |-
-                        Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                        the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                        balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: 'Cluster: every node accepts clients from outside,
+                        and their addresses are hidden from SQL Server. Local: only
+                        the node with the server does, and addresses are kept, but
+                        after a failover clients also wait until the load balancer
+                        has found the new node. Has an effect only with serviceType
+                        NodePort or LoadBalancer.'
                       enum:
                       - Cluster
                       - Local
                       type: string
                     healthCheckNodePort:
-                      description: |-
-                        Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                      description: Port of every node for the load balancer's health
+                        check. Kubernetes does not let it change. Has an effect only
                         with serviceType LoadBalancer and externalTrafficPolicy Local.
                       format: int32
                       maximum: 65535
@@ -6726,14 +6787,14 @@ spec:
                       description: Additional labels of the Service.
                       type: object
                     loadBalancerClass:
-                      description: |-
-                        Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                        does not let it change. Has an effect only with serviceType LoadBalancer.
+                      description: Which load balancer controller serves the Service.
+                        If it is not set, the cluster's default does. Kubernetes does
+                        not let it change. Has an effect only with serviceType LoadBalancer.
                       maxLength: 253
                       type: string
                     loadBalancerSourceRanges:
-                      description: |-
-                        Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                      description: Address ranges, for example 10.0.0.0/8, from which
+                        clients can connect through the load balancer, if the cloud
                         supports it. Has an effect only with serviceType LoadBalancer.
                       items:
                         type: string
@@ -6747,9 +6808,9 @@ spec:
                       pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                       type: string
                     nodePort:
-                      description: |-
-                        Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                        chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: Port of every node that leads to the Service, usually
+                        from 30000 to 32767. If it is not set, Kubernetes chooses
+                        one. Has an effect only with serviceType NodePort or LoadBalancer.
                       format: int32
                       maximum: 65535
                       minimum: 1
@@ -6761,9 +6822,10 @@ spec:
                       minimum: 1
                       type: integer
                     role:
-                      description: |-
-                        Primary: the same pods as listener. Secondary: the same pods as readOnlyListener. Any: every server that accepts
-                        logins. An instance has one server, to which Primary and Any lead. Default Primary.
+                      description: 'Primary: the same pods as listener. Secondary:
+                        the same pods as readOnlyListener. Any: every server that
+                        accepts logins. An instance has one server, to which Primary
+                        and Any lead. Default Primary.'
                       enum:
                       - Primary
                       - Secondary
@@ -6839,9 +6901,9 @@ spec:
                 - mountPath
                 x-kubernetes-list-type: map
               additionalVolumes:
-                description: |-
-                  Volumes in addition to the operator's, for example for a file share. They cannot use the operator's own
-                  Secrets or the volume of a server.
+                description: Volumes in addition to the operator's, for example for
+                  a file share. They cannot use the operator's own Secrets or the
+                  volume of a server.
                 items:
                   description: A volume of the pods, with exactly one source.
                   properties:
@@ -7689,15 +7751,16 @@ spec:
                   takes none, and only watches those of other software.
                 properties:
                   differentialSchedule:
-                    description: |-
-                      When differential backups are taken: a cron expression with five fields in the servers' time zone, or Never. Default
-                      "0 1 * * 1-6".
+                    description: 'When differential backups are taken: a cron expression
+                      with five fields in the servers'' time zone, or Never. Default
+                      "0 1 * * 1-6".'
                     maxLength: 128
                     type: string
                   encryption:
-                    description: |-
-                      Whether SQL Server encrypts each backup with AES-256. That begins once the recovery key is saved, and a new server takes no
-                      backups until then. Express and Web cannot do it. Default false.
+                    description: Whether SQL Server encrypts each backup with AES-256.
+                      That begins once the recovery key is saved, and a new server
+                      takes no backups until then. Express and Web cannot do it. Default
+                      false.
                     type: boolean
                   excludedDatabases:
                     description: Databases that are not backed up. The backups that
@@ -7710,9 +7773,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   fullSchedule:
-                    description: |-
-                      When full backups are taken: a cron expression with five fields in the servers' time zone, or Never. A database without a
-                      full backup gets one at once. Default "0 1 * * 0".
+                    description: 'When full backups are taken: a cron expression with
+                      five fields in the servers'' time zone, or Never. A database
+                      without a full backup gets one at once. Default "0 1 * * 0".'
                     maxLength: 128
                     type: string
                   logIntervalSeconds:
@@ -7731,18 +7794,20 @@ spec:
                     minimum: 10000
                     type: integer
                   mode:
-                    description: |-
-                      Who takes the backups. Managed: the operator backs up to the store. External: other software takes them, and the operator
-                      only watches. DiscardLog: the operator discards the transaction log, and nothing can be restored. Default Managed.
+                    description: 'Who takes the backups. Managed: the operator backs
+                      up to the store. External: other software takes them, and the
+                      operator only watches. DiscardLog: the operator discards the
+                      transaction log, and nothing can be restored. Default Managed.'
                     enum:
                     - Managed
                     - External
                     - DiscardLog
                     type: string
                   recoveryPublicKey:
-                    description: |-
-                      Public half of a recovery key of your own, as age-keygen prints it. Logins, jobs and certificates in the store are encrypted
-                      for it. If it is not set, the operator creates a key in the Secret <name>-recovery.
+                    description: Public half of a recovery key of your own, as age-keygen
+                      prints it. Logins, jobs and certificates in the store are encrypted
+                      for it. If it is not set, the operator creates a key in the
+                      Secret <name>-recovery.
                     pattern: ^age1[02-9ac-hj-np-z]{58}$
                     type: string
                   restoreTest:
@@ -7769,9 +7834,11 @@ spec:
                         maxLength: 128
                         type: string
                       serviceAccountName:
-                        description: |-
-                          Name of the ServiceAccount that the operator creates for each test, so that a cloud identity can trust it in advance.
-                          It must end with -restore-test. Default: NAME-test-HASH-mssql, which changes when the resource is created again.
+                        description: 'Name of the ServiceAccount that the operator
+                          creates for each test, so that a cloud identity can trust
+                          it in advance. It must end with -restore-test. Default:
+                          NAME-test-HASH-mssql, which changes when the resource is
+                          created again.'
                         maxLength: 63
                         pattern: ^[a-z0-9][-a-z0-9]*-restore-test$
                         type: string
@@ -7850,9 +7917,10 @@ spec:
                           it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the
+                              path of the URL. VirtualHost: in the host name. Auto:
+                              VirtualHost for Amazon S3, and Path for other stores.
+                              Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -7961,9 +8029,9 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               dnsPolicy:
-                description: |-
-                  How the pods resolve names: ClusterFirst, Default or None. If it is not set, ClusterFirst applies. The replicas of a
-                  group must be able to resolve the names of the cluster.
+                description: 'How the pods resolve names: ClusterFirst, Default or
+                  None. If it is not set, ClusterFirst applies. The replicas of a
+                  group must be able to resolve the names of the cluster.'
                 enum:
                 - ClusterFirst
                 - Default
@@ -7971,9 +8039,8 @@ spec:
                 type: string
               edition:
                 default: Developer
-                description: |-
-                  Edition of SQL Server. Standard, Enterprise, EnterpriseCore and Web need a license from Microsoft.
-                  Immutable.
+                description: Edition of SQL Server. Standard, Enterprise, EnterpriseCore
+                  and Web need a license from Microsoft. Immutable.
                 enum:
                 - Developer
                 - Express
@@ -7990,9 +8057,10 @@ spec:
                   Web do not have it.
                 properties:
                   certificateSecretRef:
-                    description: |-
-                      Secret with a certificate of your own, as BACKUP CERTIFICATE writes it, in the keys certificate, privateKey and password.
-                      Another certificate in it replaces the present one. If it is not set, the operator creates one, which needs backup.store.
+                    description: Secret with a certificate of your own, as BACKUP
+                      CERTIFICATE writes it, in the keys certificate, privateKey and
+                      password. Another certificate in it replaces the present one.
+                      If it is not set, the operator creates one, which needs backup.store.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -8014,9 +8082,10 @@ spec:
                     x-kubernetes-list-type: set
                 type: object
               envFrom:
-                description: |-
-                  ConfigMaps and Secrets whose keys become environment variables of SQL Server. The instance manager does not use them.
-                  Variables that the operator sets and those of additionalEnvVars win. SQL Server gets changed values when its pod restarts.
+                description: ConfigMaps and Secrets whose keys become environment
+                  variables of SQL Server. The instance manager does not use them.
+                  Variables that the operator sets and those of additionalEnvVars
+                  win. SQL Server gets changed values when its pod restarts.
                 items:
                   description: EnvFromSource represents the source of a set of ConfigMaps
                     or Secrets
@@ -8083,9 +8152,8 @@ spec:
                   or Never. A change applies to new pods.'
                 type: string
               imagePullSecrets:
-                description: |-
-                  Secrets with registry credentials for the SQL Server image and the operator's image. A change applies to new
-                  pods.
+                description: Secrets with registry credentials for the SQL Server
+                  image and the operator's image. A change applies to new pods.
                 items:
                   description: |-
                     LocalObjectReference contains enough information to let you locate the
@@ -8099,9 +8167,9 @@ spec:
                   x-kubernetes-map-type: atomic
                 type: array
               monitoringLogin:
-                description: |-
-                  Login for monitoring tools. It sees all queries and definitions, and no table. A change restarts nothing, and the login is
-                  dropped when the field is removed.
+                description: Login for monitoring tools. It sees all queries and definitions,
+                  and no table. A change restarts nothing, and the login is dropped
+                  when the field is removed.
                 properties:
                   name:
                     default: monitoring
@@ -8134,10 +8202,10 @@ spec:
               mssqlConf:
                 additionalProperties:
                   type: string
-                description: |-
-                  Settings for SQL Server's configuration file mssql.conf, written as "section.key": "value", for example
-                  "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are
-                  rejected.
+                description: 'Settings for SQL Server''s configuration file mssql.conf,
+                  written as "section.key": "value", for example "memory.memorylimitmb":
+                  "4096". A change restarts the servers. Settings that the operator
+                  manages are rejected.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -8153,9 +8221,10 @@ spec:
                 properties:
                   action:
                     default: Wait
-                    description: |-
-                      Wait leaves the instance down until the node returns or is confirmed to be off. Move starts it on another node once
-                      Kubernetes has detached its volumes. That needs the annotation kubectl-mssql.io/detach-fences on their StorageClasses.
+                    description: Wait leaves the instance down until the node returns
+                      or is confirmed to be off. Move starts it on another node once
+                      Kubernetes has detached its volumes. That needs the annotation
+                      kubectl-mssql.io/detach-fences on their StorageClasses.
                     enum:
                     - Wait
                     - Move
@@ -8172,9 +8241,8 @@ spec:
               nodeSelector:
                 additionalProperties:
                   type: string
-                description: |-
-                  Labels that a node must have to run the pods. The operator adds kubernetes.io/arch=amd64 unless you set
-                  another value for it.
+                description: Labels that a node must have to run the pods. The operator
+                  adds kubernetes.io/arch=amd64 unless you set another value for it.
                 type: object
               podAnnotations:
                 additionalProperties:
@@ -8189,9 +8257,10 @@ spec:
                   pods.
                 type: object
               podSecurityContext:
-                description: |-
-                  Security settings of the pods. Each field that you set replaces the operator's: user and fsGroup 10001, and the seccomp
-                  profile RuntimeDefault. On OpenShift, the platform chooses user and fsGroup unless you set runAsUser.
+                description: 'Security settings of the pods. Each field that you set
+                  replaces the operator''s: user and fsGroup 10001, and the seccomp
+                  profile RuntimeDefault. On OpenShift, the platform chooses user
+                  and fsGroup unless you set runAsUser.'
                 properties:
                   appArmorProfile:
                     description: appArmorProfile is the AppArmor options to use by
@@ -8322,9 +8391,9 @@ spec:
                 description: PriorityClass of the pods.
                 type: string
               productKeySecretRef:
-                description: |-
-                  Secret and key with a product key, which SQL Server gets instead of the name of the edition. Set edition to the
-                  edition of the key. SQL Server gets a changed key when its pod restarts.
+                description: Secret and key with a product key, which SQL Server gets
+                  instead of the name of the edition. Set edition to the edition of
+                  the key. SQL Server gets a changed key when its pod restarts.
                 properties:
                   key:
                     description: Key in the Secret.
@@ -8341,9 +8410,8 @@ spec:
                 - name
                 type: object
               resources:
-                description: |-
-                  CPU and memory of each SQL Server container. The memory limit must be at least 2000Mi: SQL Server does not
-                  start with less.
+                description: 'CPU and memory of each SQL Server container. The memory
+                  limit must be at least 2000Mi: SQL Server does not start with less.'
                 properties:
                   claims:
                     description: Claims lists the names of resources, defined in spec.resourceClaims,
@@ -8388,9 +8456,10 @@ spec:
                   rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''2000Mi''))
                     >= 0'
               restartWindow:
-                description: |-
-                  When a change that needs a restart is applied. If it is not set, the server restarts at once. A requested restart, a
-                  server that is down and a certificate that expires first do not wait.
+                description: When a change that needs a restart is applied. If it
+                  is not set, the server restarts at once. A requested restart, a
+                  server that is down and a certificate that expires first do not
+                  wait.
                 properties:
                   durationSeconds:
                     default: 3600
@@ -8410,9 +8479,9 @@ spec:
                 - schedule
                 type: object
               restoreFrom:
-                description: |-
-                  Backups from which a new server gets its databases, logins and jobs. It acts once, and never on volumes that already have
-                  data. It can be removed later, but not changed or added.
+                description: Backups from which a new server gets its databases, logins
+                  and jobs. It acts once, and never on volumes that already have data.
+                  It can be removed later, but not changed or added.
                 properties:
                   archive:
                     description: Archive to read, as kubectl mssql backup list shows
@@ -8431,29 +8500,30 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   follow:
-                    description: |-
-                      Whether the server is a standby: it stays closed and takes each new backup, until kubectl mssql cutover. Until then,
-                      restoreFrom cannot be removed. Default false.
+                    description: 'Whether the server is a standby: it stays closed
+                      and takes each new backup, until kubectl mssql cutover. Until
+                      then, restoreFrom cannot be removed. Default false.'
                     type: boolean
                   jobs:
-                    description: |-
-                      State of the restored SQL Server Agent jobs. Disabled: none runs, so that a copy does no work twice. Enabled: those that were
-                      enabled are enabled again, as the last step. Default Disabled.
+                    description: 'State of the restored SQL Server Agent jobs. Disabled:
+                      none runs, so that a copy does no work twice. Enabled: those
+                      that were enabled are enabled again, as the last step. Default
+                      Disabled.'
                     enum:
                     - Disabled
                     - Enabled
                     type: string
                   pointInTime:
-                    description: |-
-                      Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                      Default: the latest moment.
+                    description: 'Moment to restore to, in RFC 3339 with an offset,
+                      for example 2026-12-17T14:00:00Z, or backup:NAME for a named
+                      backup. Default: the latest moment.'
                     maxLength: 70
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                     type: string
                   recoveryKeySecretRef:
-                    description: |-
-                      Secret that has the recovery key of the backups in its entry "key". Without it, logins get random passwords, and jobs,
-                      certificates and databases with TDE are not restored.
+                    description: Secret that has the recovery key of the backups in
+                      its entry "key". Without it, logins get random passwords, and
+                      jobs, certificates and databases with TDE are not restored.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -8525,9 +8595,10 @@ spec:
                           it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the
+                              path of the URL. VirtualHost: in the host name. Auto:
+                              VirtualHost for Amazon S3, and Path for other stores.
+                              Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -8608,9 +8679,9 @@ spec:
                 maxLength: 253
                 type: string
               saPasswordSecretRef:
-                description: |-
-                  Secret and key with the password of the login sa. If it is not set, the operator creates the Secret
-                  <name>-sa with a random password.
+                description: Secret and key with the password of the login sa. If
+                  it is not set, the operator creates the Secret <name>-sa with a
+                  random password.
                 properties:
                   key:
                     description: The key of the secret to select from.
@@ -8636,9 +8707,10 @@ spec:
                 maxLength: 253
                 type: string
               securityContext:
-                description: |-
-                  Security settings of the containers. Each field that you set replaces the operator's, except capabilities: the
-                  containers always drop all of them, and SQL Server keeps NET_BIND_SERVICE, without which it cannot start.
+                description: 'Security settings of the containers. Each field that
+                  you set replaces the operator''s, except capabilities: the containers
+                  always drop all of them, and SQL Server keeps NET_BIND_SERVICE,
+                  without which it cannot start.'
                 properties:
                   allowPrivilegeEscalation:
                     description: AllowPrivilegeEscalation controls whether a process
@@ -8753,9 +8825,10 @@ spec:
                 additionalProperties:
                   format: int32
                   type: integer
-                description: |-
-                  Options of sp_configure, for example "max degree of parallelism": 4. Each server gets a new or changed value
-                  without a restart. The condition SettingsIgnored names values that are not in use.
+                description: 'Options of sp_configure, for example "max degree of
+                  parallelism": 4. Each server gets a new or changed value without
+                  a restart. The condition SettingsIgnored names values that are not
+                  in use.'
                 maxProperties: 64
                 type: object
               service:
@@ -8774,25 +8847,27 @@ spec:
                       Default true.'
                     type: boolean
                   externalTrafficPolicy:
-                    description: |-
-                      Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                      the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                      balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: 'Cluster: every node accepts clients from outside,
+                      and their addresses are hidden from SQL Server. Local: only
+                      the node with the server does, and addresses are kept, but after
+                      a failover clients also wait until the load balancer has found
+                      the new node. Has an effect only with serviceType NodePort or
+                      LoadBalancer.'
                     enum:
                     - Cluster
                     - Local
                     type: string
                   fallback:
-                    description: |-
-                      Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.
+                    description: 'Only for readOnlyListener: where readers go when
+                      no secondary can serve them. Primary: to the primary. None:
+                      nowhere. Default None.'
                     enum:
                     - Primary
                     - None
                     type: string
                   healthCheckNodePort:
-                    description: |-
-                      Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                    description: Port of every node for the load balancer's health
+                      check. Kubernetes does not let it change. Has an effect only
                       with serviceType LoadBalancer and externalTrafficPolicy Local.
                     format: int32
                     maximum: 65535
@@ -8804,14 +8879,14 @@ spec:
                     description: Additional labels of the Service.
                     type: object
                   loadBalancerClass:
-                    description: |-
-                      Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                      does not let it change. Has an effect only with serviceType LoadBalancer.
+                    description: Which load balancer controller serves the Service.
+                      If it is not set, the cluster's default does. Kubernetes does
+                      not let it change. Has an effect only with serviceType LoadBalancer.
                     maxLength: 253
                     type: string
                   loadBalancerSourceRanges:
-                    description: |-
-                      Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                    description: Address ranges, for example 10.0.0.0/8, from which
+                      clients can connect through the load balancer, if the cloud
                       supports it. Has an effect only with serviceType LoadBalancer.
                     items:
                       type: string
@@ -8819,9 +8894,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   maxLagSeconds:
-                    description: |-
-                      Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is
-                      not set, there is no limit.
+                    description: 'Only for readOnlyListener: seconds that a secondary
+                      can be behind the primary and still serve readers. If it is
+                      not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
@@ -8830,9 +8905,9 @@ spec:
                     maxLength: 63
                     type: string
                   nodePort:
-                    description: |-
-                      Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                      chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: Port of every node that leads to the Service, usually
+                      from 30000 to 32767. If it is not set, Kubernetes chooses one.
+                      Has an effect only with serviceType NodePort or LoadBalancer.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -8846,9 +8921,9 @@ spec:
                     type: integer
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node.
-                      LoadBalancer: also through a load balancer.
+                    description: 'Type of the Service. ClusterIP: clients inside the
+                      cluster. NodePort: also through a port of every node. LoadBalancer:
+                      also through a load balancer.'
                     enum:
                     - ClusterIP
                     - NodePort
@@ -8886,9 +8961,9 @@ spec:
                     type: object
                 type: object
               sidecars:
-                description: |-
-                  Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files.
-                  A change restarts the servers.
+                description: Containers that run beside SQL Server, such as log shippers.
+                  They get neither the pod's token nor the data files. A change restarts
+                  the servers.
                 items:
                   description: A container that runs beside SQL Server, such as a
                     log shipper or a monitoring agent.
@@ -9006,9 +9081,9 @@ spec:
                       minLength: 1
                       type: string
                     logsMountPath:
-                      description: |-
-                        Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not
-                        set, the container does not see that folder.
+                      description: Absolute path at which the container sees SQL Server's
+                        folder of error logs and audits, read-only. If it is not set,
+                        the container does not see that folder.
                       maxLength: 255
                       type: string
                       x-kubernetes-validations:
@@ -9108,9 +9183,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               sources:
-                description: |-
-                  Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read.
-                  A change restarts nothing.
+                description: Object stores with backups of other servers, from which
+                  every SQLServerDatabase of this server can import. They are only
+                  read. A change restarts nothing.
                 items:
                   description: Object store with backups of another server. It is
                     only read.
@@ -9172,9 +9247,10 @@ spec:
                       description: Amazon S3, or a store that is compatible with it.
                       properties:
                         addressingStyle:
-                          description: |-
-                            How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                            and Path for other stores. Default Auto.
+                          description: 'How the bucket is addressed. Path: in the
+                            path of the URL. VirtualHost: in the host name. Auto:
+                            VirtualHost for Amazon S3, and Path for other stores.
+                            Default Auto.'
                           enum:
                           - Auto
                           - Path
@@ -9282,42 +9358,44 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: |-
-                          Size up to which the operator expands the data volumes automatically, when one is 85% full or fills fast. Without it
-                          they are never expanded automatically. The operator changes the PVCs, never the spec.
+                        description: Size up to which the operator expands the data
+                          volumes automatically, when one is 85% full or fills fast.
+                          Without it they are never expanded automatically. The operator
+                          changes the PVCs, never the spec.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                     type: object
                   reclaimPolicy:
                     default: Retain
-                    description: |-
-                      What happens to the data when the volume's PVC is deleted. Retain: the volume is kept. Delete: the volume is
-                      deleted.
+                    description: 'What happens to the data when the volume''s PVC
+                      is deleted. Retain: the volume is kept. Delete: the volume is
+                      deleted.'
                     enum:
                     - Retain
                     - Delete
                     type: string
                   storageClassName:
-                    description: |-
-                      StorageClass of the data volume. If it is not set, the cluster's default is used. For an instance it is
-                      immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.
+                    description: 'StorageClass of the data volume. If it is not set,
+                      the cluster''s default is used. For an instance it is immutable.
+                      For a group, a change applies to new PVCs: kubectl mssql resize
+                      --storage-class moves the replicas.'
                     type: string
                   volumes:
                     description: Volumes of their own for transaction logs, tempdb
                       and backups. What has none is on the data volume.
                     properties:
                       backup:
-                        description: |-
-                          Volume for BACKUP TO DISK without a path, and for backups that wait for their upload. Adding or removing it
-                          restarts the servers.
+                        description: Volume for BACKUP TO DISK without a path, and
+                          for backups that wait for their upload. Adding or removing
+                          it restarts the servers.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -9333,9 +9411,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -9353,9 +9432,9 @@ spec:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -9371,9 +9450,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -9391,9 +9471,9 @@ spec:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -9409,9 +9489,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -9441,9 +9522,9 @@ spec:
                     >= 0'
               terminationGracePeriodSeconds:
                 default: 60
-                description: |-
-                  Seconds that SQL Server gets to stop cleanly before it is killed. For a group, the time for a switchover in
-                  preStopFailover comes on top.
+                description: Seconds that SQL Server gets to stop cleanly before it
+                  is killed. For a group, the time for a switchover in preStopFailover
+                  comes on top.
                 format: int64
                 minimum: 10
                 type: integer
@@ -9456,9 +9537,10 @@ spec:
                   not set, the operator's own CA signs one for each server.
                 properties:
                   authoritySecretName:
-                    description: |-
-                      Secret with a CA of your own (tls.crt, tls.key, ca.crt) that signs the certificates of the servers. It needs the
-                      label kubectl-mssql.io/usable=authority, and for dnsNames the annotation kubectl-mssql.io/allowed-names.
+                    description: Secret with a CA of your own (tls.crt, tls.key, ca.crt)
+                      that signs the certificates of the servers. It needs the label
+                      kubectl-mssql.io/usable=authority, and for dnsNames the annotation
+                      kubectl-mssql.io/allowed-names.
                     maxLength: 253
                     type: string
                   dnsNames:
@@ -9472,10 +9554,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   secretName:
-                    description: |-
-                      Secret of the type kubernetes.io/tls with a certificate of your own for all servers. It must have the names of
-                      the servers and Services and those in dnsNames, an RSA key, and be valid for at least 60 days. The key ca.crt
-                      has the root. A Secret that cannot be used changes nothing, and the condition Configured says why.
+                    description: Secret of the type kubernetes.io/tls with a certificate
+                      of your own for all servers. It must have the names of the servers
+                      and Services and those in dnsNames, an RSA key, and be valid
+                      for at least 60 days. The key ca.crt has the root. A Secret
+                      that cannot be used changes nothing, and the condition Configured
+                      says why.
                     maxLength: 253
                     type: string
                 type: object
@@ -9875,9 +9959,10 @@ spec:
                       the cluster.
                     type: string
                   certificateUse:
-                    description: |-
-                      Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
-                      Complete if all that is encrypted uses the certificate, and Partial until then.
+                    description: Set while only databases without an encryption key
+                      block the condition Encrypted, which holds up no rotation. Complete
+                      if all that is encrypted uses the certificate, and Partial until
+                      then.
                     type: string
                   declared:
                     description: Digest of what the spec declared as encrypted at
@@ -9903,6 +9988,12 @@ spec:
               hibernation:
                 description: The latest hibernation. Empty if there was none.
                 properties:
+                  awaitsWrites:
+                    description: Whether no server has accepted writes since then.
+                      Meanwhile automaticFailover.allowDataLoss has no effect, because
+                      the replicas that have every commit may only be waiting for
+                      their nodes.
+                    type: boolean
                   backedUpAt:
                     description: When the last log backups were requested, if they
                       have succeeded. Later commits can be on the volumes only.
@@ -10045,9 +10136,8 @@ spec:
                 - since
                 type: object
               phase:
-                description: |-
-                  State in one word: Pending, Starting, Restoring, Running, Failed, Paused, Hibernating, Hibernated or
-                  Waking.
+                description: 'State in one word: Pending, Starting, Restoring, Running,
+                  Failed, Paused, Hibernating, Hibernated or Waking.'
                 type: string
               reason:
                 description: Why the instance is in this phase, in one sentence.
@@ -10631,9 +10721,9 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: |-
-                      Annotations of the Secret, for example for a tool that copies it to the application's namespace. The same rules apply
-                      as for labels.
+                    description: Annotations of the Secret, for example for a tool
+                      that copies it to the application's namespace. The same rules
+                      apply as for labels.
                     maxProperties: 32
                     type: object
                   database:
@@ -10644,15 +10734,15 @@ spec:
                   labels:
                     additionalProperties:
                       type: string
-                    description: |-
-                      Additional labels of the Secret. One that you remove here is removed there. With passwordSecretRef, that Secret needs
+                    description: Additional labels of the Secret. One that you remove
+                      here is removed there. With passwordSecretRef, that Secret needs
                       the label kubectl-mssql.io/usable=true.
                     maxProperties: 32
                     type: object
                   secretName:
-                    description: |-
-                      Name of the Secret with everything that an application needs to connect. Default: <object>-connection.
-                      Immutable. The operator overwrites no Secret that it did not create.
+                    description: 'Name of the Secret with everything that an application
+                      needs to connect. Default: <object>-connection. Immutable. The
+                      operator overwrites no Secret that it did not create.'
                     maxLength: 253
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
@@ -10696,9 +10786,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               deletionPolicy:
-                description: |-
-                  What happens to the login when this object is deleted. Retain: it stays, and so do its Secrets. Delete: the
-                  operator drops it on every replica, and its users in the databases. Default Retain.
+                description: 'What happens to the login when this object is deleted.
+                  Retain: it stays, and so do its Secrets. Delete: the operator drops
+                  it on every replica, and its users in the databases. Default Retain.'
                 enum:
                 - Retain
                 - Delete
@@ -10718,9 +10808,10 @@ spec:
                 - message: the name must not begin or end with a blank
                   rule: self.trim() == self
               passwordSecretRef:
-                description: |-
-                  Secret and key with the login's password. If it is not set, the operator creates the Secret <object>-password
-                  with a random password. The operator's other Secrets, keys that a server uses, and recovery keys are refused.
+                description: Secret and key with the login's password. If it is not
+                  set, the operator creates the Secret <object>-password with a random
+                  password. The operator's other Secrets, keys that a server uses,
+                  and recovery keys are refused.
                 properties:
                   key:
                     description: The key of the secret to select from.
@@ -10741,9 +10832,10 @@ spec:
                   rule: has(self.name) && size(self.name) > 0 && size(self.key) >
                     0
               rights:
-                description: |-
-                  What happens to a role or database that is removed from databases. Additive: the login keeps it. Exact: the
-                  operator revokes what it has granted itself, and never what a person has granted. Default Additive.
+                description: 'What happens to a role or database that is removed from
+                  databases. Additive: the login keeps it. Exact: the operator revokes
+                  what it has granted itself, and never what a person has granted.
+                  Default Additive.'
                 enum:
                 - Additive
                 - Exact
@@ -10760,9 +10852,9 @@ spec:
                 - name
                 type: object
               type:
-                description: |-
-                  SQL: the login has a password. Windows (preview): name is an account or group of the server's activeDirectory, as
-                  DOMAIN\name. Default SQL. Immutable.
+                description: 'SQL: the login has a password. Windows (preview): name
+                  is an account or group of the server''s activeDirectory, as DOMAIN\name.
+                  Default SQL. Immutable.'
                 enum:
                 - SQL
                 - Windows
@@ -10911,9 +11003,9 @@ spec:
                   operator has granted.
                 properties:
                   databases:
-                    description: |-
-                      Databases in which the login has a user, with the roles of that user. The operator reads the databases that
-                      the spec names and those in granted.
+                    description: Databases in which the login has a user, with the
+                      roles of that user. The operator reads the databases that the
+                      spec names and those in granted.
                     items:
                       description: DatabaseRoles are the roles of a login's user in
                         one database.
@@ -10953,15 +11045,15 @@ spec:
                       type: object
                     type: array
                   known:
-                    description: |-
-                      True if databases was read from the server. It is false while a database cannot be read, and under an instance
+                    description: True if databases was read from the server. It is
+                      false while a database cannot be read, and under an instance
                       manager of release 0.2.0.
                     type: boolean
                 type: object
               sid:
-                description: |-
-                  SID of the login in SQL Server, in hexadecimal digits. If the login disappears, a person dropped it, and the
-                  operator does not create it again. Another login of its name is not touched.
+                description: SID of the login in SQL Server, in hexadecimal digits.
+                  If the login disappears, a person dropped it, and the operator does
+                  not create it again. Another login of its name is not touched.
                 type: string
               step:
                 description: Step in progress.
@@ -10984,7 +11076,7 @@ spec:
 ---
 apiVersion: v1
 data:
-  requestAPI: "3"
+  requestAPI: "4"
   settings.yaml: |
     image: ghcr.io/kubectl-mssql/kubectl-mssql:0.5.0
     imagePullPolicy: IfNotPresent

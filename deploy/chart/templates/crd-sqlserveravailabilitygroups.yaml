@@ -72,16 +72,17 @@ spec:
             description: Desired state of the availability group.
             properties:
               acceptEula:
-                description: |-
-                  Must be "Y", with the quotes in YAML: you accept Microsoft's license terms for SQL Server. Without
-                  them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".
+                description: 'Must be "Y", with the quotes in YAML: you accept Microsoft''s
+                  license terms for SQL Server. Without them, YAML reads Y as true,
+                  and the API server answers "must be of type string" or "expected
+                  string".'
                 enum:
                 - "Y"
                 type: string
               activeDirectory:
-                description: |-
-                  Preview: lets accounts of a Windows domain log in with Kerberos. A change of realm, account or domainControllers restarts the
-                  servers.
+                description: 'Preview: lets accounts of a Windows domain log in with
+                  Kerberos. A change of realm, account or domainControllers restarts
+                  the servers.'
                 properties:
                   account:
                     description: Account that has the service principal names, without
@@ -90,8 +91,8 @@ spec:
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*[$]?$
                     type: string
                   domainControllers:
-                    description: |-
-                      Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of
+                    description: Host names of the domain controllers to use. If it
+                      is not set, the DNS of the pods must have the SRV records of
                       the domain, which hostAliases cannot supply.
                     items:
                       maxLength: 253
@@ -100,9 +101,10 @@ spec:
                     maxItems: 16
                     type: array
                   keytabSecretRef:
-                    description: |-
-                      Secret and key with a keytab that has AES keys of the account and of its service principal names. A new keytab restarts
-                      nothing. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
+                    description: Secret and key with a keytab that has AES keys of
+                      the account and of its service principal names. A new keytab
+                      restarts nothing. No SQLServerLogin or SQLServerDatabase can
+                      use any key of this Secret.
                     properties:
                       key:
                         description: Key in the Secret.
@@ -124,9 +126,10 @@ spec:
                     pattern: ^[A-Z0-9][-A-Z0-9.]*$
                     type: string
                   shortName:
-                    description: |-
-                      Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the
-                      first part of realm is used. A change restarts nothing.
+                    description: Short (NetBIOS) name of the domain, for example CORP.
+                      kubectl mssql check looks up the account under it. If it is
+                      not set, the first part of realm is used. A change restarts
+                      nothing.
                     maxLength: 15
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_]*$
                     type: string
@@ -136,9 +139,8 @@ spec:
                 - realm
                 type: object
               additionalEnvVars:
-                description: |-
-                  Additional environment variables of the SQL Server container. Variables that the operator manages are
-                  rejected.
+                description: Additional environment variables of the SQL Server container.
+                  Variables that the operator manages are rejected.
                 items:
                   description: EnvVar represents an environment variable present in
                     a Container.
@@ -235,9 +237,9 @@ spec:
                     operator manages them'
                   rule: self.all(e, !(e.name in ['ACCEPT_EULA','MSSQL_SA_PASSWORD','SA_PASSWORD','MSSQL_PID','MSSQL_TCP_PORT','MSSQL_ENABLE_HADR']))
               additionalServices:
-                description: |-
-                  Further Services for clients, for example a load balancer beside the Service inside the cluster. A Service is
-                  deleted when its entry is removed.
+                description: Further Services for clients, for example a load balancer
+                  beside the Service inside the cluster. A Service is deleted when
+                  its entry is removed.
                 items:
                   description: One more Service for clients.
                   properties:
@@ -248,17 +250,19 @@ spec:
                         load balancer.
                       type: object
                     externalTrafficPolicy:
-                      description: |-
-                        Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                        the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                        balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: 'Cluster: every node accepts clients from outside,
+                        and their addresses are hidden from SQL Server. Local: only
+                        the node with the server does, and addresses are kept, but
+                        after a failover clients also wait until the load balancer
+                        has found the new node. Has an effect only with serviceType
+                        NodePort or LoadBalancer.'
                       enum:
                       - Cluster
                       - Local
                       type: string
                     healthCheckNodePort:
-                      description: |-
-                        Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                      description: Port of every node for the load balancer's health
+                        check. Kubernetes does not let it change. Has an effect only
                         with serviceType LoadBalancer and externalTrafficPolicy Local.
                       format: int32
                       maximum: 65535
@@ -270,14 +274,14 @@ spec:
                       description: Additional labels of the Service.
                       type: object
                     loadBalancerClass:
-                      description: |-
-                        Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                        does not let it change. Has an effect only with serviceType LoadBalancer.
+                      description: Which load balancer controller serves the Service.
+                        If it is not set, the cluster's default does. Kubernetes does
+                        not let it change. Has an effect only with serviceType LoadBalancer.
                       maxLength: 253
                       type: string
                     loadBalancerSourceRanges:
-                      description: |-
-                        Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                      description: Address ranges, for example 10.0.0.0/8, from which
+                        clients can connect through the load balancer, if the cloud
                         supports it. Has an effect only with serviceType LoadBalancer.
                       items:
                         type: string
@@ -291,9 +295,9 @@ spec:
                       pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                       type: string
                     nodePort:
-                      description: |-
-                        Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                        chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: Port of every node that leads to the Service, usually
+                        from 30000 to 32767. If it is not set, Kubernetes chooses
+                        one. Has an effect only with serviceType NodePort or LoadBalancer.
                       format: int32
                       maximum: 65535
                       minimum: 1
@@ -305,9 +309,10 @@ spec:
                       minimum: 1
                       type: integer
                     role:
-                      description: |-
-                        Primary: the same pods as listener. Secondary: the same pods as readOnlyListener. Any: every server that accepts
-                        logins. An instance has one server, to which Primary and Any lead. Default Primary.
+                      description: 'Primary: the same pods as listener. Secondary:
+                        the same pods as readOnlyListener. Any: every server that
+                        accepts logins. An instance has one server, to which Primary
+                        and Any lead. Default Primary.'
                       enum:
                       - Primary
                       - Secondary
@@ -379,9 +384,9 @@ spec:
                 - mountPath
                 x-kubernetes-list-type: map
               additionalVolumes:
-                description: |-
-                  Volumes in addition to the operator's, for example for a file share. They cannot use the operator's own
-                  Secrets or the volume of a server.
+                description: Volumes in addition to the operator's, for example for
+                  a file share. They cannot use the operator's own Secrets or the
+                  volume of a server.
                 items:
                   description: A volume of the pods, with exactly one source.
                   properties:
@@ -1225,9 +1230,8 @@ spec:
                     type: object
                 type: object
               agName:
-                description: |-
-                  Name of the group in SQL Server. If it is not set, it is the name of this resource with _ instead of -.
-                  Immutable.
+                description: Name of the group in SQL Server. If it is not set, it
+                  is the name of this resource with _ instead of -. Immutable.
                 maxLength: 128
                 pattern: ^[A-Za-z_][A-Za-z0-9_]*$
                 type: string
@@ -1236,54 +1240,53 @@ spec:
                 description: When the operator fails over by itself.
                 properties:
                   allowDataLoss:
-                    description: |-
-                      Whether the operator can force a failover with data loss by itself, if no replica can be promoted without
-                      data loss for forceFailoverGracePeriodSeconds.
+                    description: Whether the operator can force a failover with data
+                      loss by itself, if no replica can be promoted without data loss
+                      for forceFailoverGracePeriodSeconds.
                     type: boolean
                   crashLoopDelaySeconds:
-                    description: |-
-                      Seconds to wait for a primary to restart and take its role again, if its container ends within
-                      minTimeBetweenFailoversSeconds after an automatic promotion. Clients cannot write meanwhile. A requested
-                      failover and the failover from a lost node never wait. Default 0: another replica is promoted at once.
+                    description: 'Seconds to wait for a primary to restart and take
+                      its role again, if its container ends within minTimeBetweenFailoversSeconds
+                      after an automatic promotion. Clients cannot write meanwhile.
+                      A requested failover and the failover from a lost node never
+                      wait. Default 0: another replica is promoted at once.'
                     format: int32
                     maximum: 300
                     minimum: 0
                     type: integer
                   enabled:
                     default: true
-                    description: |-
-                      Whether the operator fails over by itself. If false, a failover needs a request: kubectl mssql failover
-                      NAME.
+                    description: 'Whether the operator fails over by itself. If false,
+                      a failover needs a request: kubectl mssql failover NAME.'
                     type: boolean
                   failoverThresholdSeconds:
                     default: 30
-                    description: |-
-                      Seconds without a response before the primary is considered down. If the primary does not renew its Lease
-                      either, it is considered down as soon as its write lease has expired, which is after about 20 seconds with
-                      the timing profile Balanced.
+                    description: Seconds without a response before the primary is
+                      considered down. If the primary does not renew its Lease either,
+                      it is considered down as soon as its write lease has expired,
+                      which is after about 20 seconds with the timing profile Balanced.
                     format: int32
                     minimum: 10
                     type: integer
                   failsafeHoldOffSeconds:
                     default: 300
-                    description: |-
-                      Seconds to delay the failover of a primary that is cut off from the API server but still confirmed alive by
-                      its peers.
+                    description: Seconds to delay the failover of a primary that is
+                      cut off from the API server but still confirmed alive by its
+                      peers.
                     format: int32
                     minimum: 0
                     type: integer
                   forceFailoverGracePeriodSeconds:
                     default: 300
-                    description: |-
-                      Seconds without a working primary before the operator forces a failover with data loss. Has an effect only
-                      with allowDataLoss.
+                    description: Seconds without a working primary before the operator
+                      forces a failover with data loss. Has an effect only with allowDataLoss.
                     format: int32
                     minimum: 30
                     type: integer
                   healthCheck:
-                    description: |-
-                      Disabled: failed health checks do not kill the primary; the status still shows their results. A change
-                      restarts nothing. Default Enabled.
+                    description: 'Disabled: failed health checks do not kill the primary;
+                      the status still shows their results. A change restarts nothing.
+                      Default Enabled.'
                     enum:
                     - Enabled
                     - Disabled
@@ -1310,28 +1313,31 @@ spec:
                     type: integer
                   healthThreshold:
                     default: system
-                    description: |-
-                      Which results of SQL Server's own health check (sp_server_diagnostics) count as a failure. system: severe
-                      errors of the server. resource: also a lack of memory. query_processing: also queries that cannot run. A
-                      check without a result counts too, unless SQL Server still responds on its dedicated administrator
-                      connection, for example because only worker threads are missing.
+                    description: 'Which results of SQL Server''s own health check
+                      (sp_server_diagnostics) count as a failure. system: severe errors
+                      of the server. resource: also a lack of memory. query_processing:
+                      also queries that cannot run. A check without a result counts
+                      too, unless SQL Server still responds on its dedicated administrator
+                      connection, for example because only worker threads are missing.'
                     enum:
                     - system
                     - resource
                     - query_processing
                     type: string
                   maxReplicationLagSeconds:
-                    description: |-
-                      Limit for allowDataLoss: the operator does not force a failover to a replica that may lack more than this
-                      many seconds of commits, or whose lag is unknown. If it is not set, there is no limit.
+                    description: 'Limit for allowDataLoss: the operator does not force
+                      a failover to a replica that may lack more than this many seconds
+                      of commits, or whose lag is unknown. If it is not set, there
+                      is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
                   minTimeBetweenFailoversSeconds:
                     default: 60
-                    description: |-
-                      Seconds after a failover during which the operator does not start another one. A lost primary is replaced sooner,
-                      once its write lease has expired. One that runs with a damaged database waits out the whole time.
+                    description: Seconds after a failover during which the operator
+                      does not start another one. A lost primary is replaced sooner,
+                      once its write lease has expired. One that runs with a damaged
+                      database waits out the whole time.
                     format: int32
                     minimum: 0
                     type: integer
@@ -1344,37 +1350,38 @@ spec:
                     type: integer
                   timing:
                     default: {}
-                    description: |-
-                      Timing of the write lease, which makes a primary that is cut off stop accepting writes. It can be lengthened,
+                    description: Timing of the write lease, which makes a primary
+                      that is cut off stop accepting writes. It can be lengthened,
                       which replaces the pods one by one, but never shortened again.
                     properties:
                       authoritySeconds:
-                        description: |-
-                          Seconds after its last successful Lease renewal during which the primary can still extend its write lease in
-                          SQL Server. 5.5 with Balanced, 4 with Fast, 6 with Tolerant.
+                        description: Seconds after its last successful Lease renewal
+                          during which the primary can still extend its write lease
+                          in SQL Server. 5.5 with Balanced, 4 with Fast, 6 with Tolerant.
                         format: int32
                         minimum: 3
                         type: integer
                       leaseSeconds:
-                        description: |-
-                          Seconds that the write lease in SQL Server is valid (WRITE_LEASE_VALIDITY). When it expires, the primary
-                          stops accepting writes. 15 with Balanced, 10 with Fast, 30 with Tolerant.
+                        description: Seconds that the write lease in SQL Server is
+                          valid (WRITE_LEASE_VALIDITY). When it expires, the primary
+                          stops accepting writes. 15 with Balanced, 10 with Fast,
+                          30 with Tolerant.
                         format: int32
                         minimum: 5
                         type: integer
                       marginMilliseconds:
-                        description: |-
-                          Safety margin in milliseconds for clocks that run at different speeds. 1500 with Balanced, 1000 with Fast,
+                        description: Safety margin in milliseconds for clocks that
+                          run at different speeds. 1500 with Balanced, 1000 with Fast,
                           2000 with Tolerant.
                         format: int32
                         minimum: 500
                         type: integer
                       profile:
                         default: Balanced
-                        description: |-
-                          Preset for the values below. It sets how long a primary must not have responded before another replica can
-                          be promoted. Fast: 17 seconds. Balanced: 24 seconds. Tolerant: 41 seconds, for slow networks and API
-                          servers.
+                        description: 'Preset for the values below. It sets how long
+                          a primary must not have responded before another replica
+                          can be promoted. Fast: 17 seconds. Balanced: 24 seconds.
+                          Tolerant: 41 seconds, for slow networks and API servers.'
                         enum:
                         - Balanced
                         - Fast
@@ -1456,25 +1463,26 @@ spec:
                         || self.authoritySeconds >= 2 * self.renewSeconds'
                 type: object
               automaticReseed:
-                description: |-
-                  Whether the operator can drop the databases of a replica and seed them again from the primary, if every
-                  other way to bring the replica back has failed. It never drops databases that may have commits which a
-                  forced failover lost.
+                description: Whether the operator can drop the databases of a replica
+                  and seed them again from the primary, if every other way to bring
+                  the replica back has failed. It never drops databases that may have
+                  commits which a forced failover lost.
                 type: boolean
               backup:
                 description: Backups of the databases. If it is not set, the operator
                   takes none, and only watches those of other software.
                 properties:
                   differentialSchedule:
-                    description: |-
-                      When differential backups are taken: a cron expression with five fields in the servers' time zone, or Never. Default
-                      "0 1 * * 1-6".
+                    description: 'When differential backups are taken: a cron expression
+                      with five fields in the servers'' time zone, or Never. Default
+                      "0 1 * * 1-6".'
                     maxLength: 128
                     type: string
                   encryption:
-                    description: |-
-                      Whether SQL Server encrypts each backup with AES-256. That begins once the recovery key is saved, and a new server takes no
-                      backups until then. Express and Web cannot do it. Default false.
+                    description: Whether SQL Server encrypts each backup with AES-256.
+                      That begins once the recovery key is saved, and a new server
+                      takes no backups until then. Express and Web cannot do it. Default
+                      false.
                     type: boolean
                   excludedDatabases:
                     description: Databases that are not backed up. The backups that
@@ -1487,9 +1495,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   fullSchedule:
-                    description: |-
-                      When full backups are taken: a cron expression with five fields in the servers' time zone, or Never. A database without a
-                      full backup gets one at once. Default "0 1 * * 0".
+                    description: 'When full backups are taken: a cron expression with
+                      five fields in the servers'' time zone, or Never. A database
+                      without a full backup gets one at once. Default "0 1 * * 0".'
                     maxLength: 128
                     type: string
                   logIntervalSeconds:
@@ -1508,18 +1516,20 @@ spec:
                     minimum: 10000
                     type: integer
                   mode:
-                    description: |-
-                      Who takes the backups. Managed: the operator backs up to the store. External: other software takes them, and the operator
-                      only watches. DiscardLog: the operator discards the transaction log, and nothing can be restored. Default Managed.
+                    description: 'Who takes the backups. Managed: the operator backs
+                      up to the store. External: other software takes them, and the
+                      operator only watches. DiscardLog: the operator discards the
+                      transaction log, and nothing can be restored. Default Managed.'
                     enum:
                     - Managed
                     - External
                     - DiscardLog
                     type: string
                   recoveryPublicKey:
-                    description: |-
-                      Public half of a recovery key of your own, as age-keygen prints it. Logins, jobs and certificates in the store are encrypted
-                      for it. If it is not set, the operator creates a key in the Secret <name>-recovery.
+                    description: Public half of a recovery key of your own, as age-keygen
+                      prints it. Logins, jobs and certificates in the store are encrypted
+                      for it. If it is not set, the operator creates a key in the
+                      Secret <name>-recovery.
                     pattern: ^age1[02-9ac-hj-np-z]{58}$
                     type: string
                   restoreTest:
@@ -1546,9 +1556,11 @@ spec:
                         maxLength: 128
                         type: string
                       serviceAccountName:
-                        description: |-
-                          Name of the ServiceAccount that the operator creates for each test, so that a cloud identity can trust it in advance.
-                          It must end with -restore-test. Default: NAME-test-HASH-mssql, which changes when the resource is created again.
+                        description: 'Name of the ServiceAccount that the operator
+                          creates for each test, so that a cloud identity can trust
+                          it in advance. It must end with -restore-test. Default:
+                          NAME-test-HASH-mssql, which changes when the resource is
+                          created again.'
                         maxLength: 63
                         pattern: ^[a-z0-9][-a-z0-9]*-restore-test$
                         type: string
@@ -1627,9 +1639,10 @@ spec:
                           it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the
+                              path of the URL. VirtualHost: in the host name. Auto:
+                              VirtualHost for Amazon S3, and Path for other stores.
+                              Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -1707,17 +1720,17 @@ spec:
                   rule: '!has(self.encryption) || !self.encryption || has(self.store)'
               clusterType:
                 default: EXTERNAL
-                description: |-
-                  EXTERNAL: the operator fails the group over. NONE: there is no automatic failover, for a group that only
-                  distributes reads. Immutable.
+                description: 'EXTERNAL: the operator fails the group over. NONE: there
+                  is no automatic failover, for a group that only distributes reads.
+                  Immutable.'
                 enum:
                 - EXTERNAL
                 - NONE
                 type: string
               contained:
-                description: |-
-                  Whether the group has its own master and msdb, so that SQL Server itself replicates the logins and jobs in
-                  them. Needs SQL Server 2022 or later. Immutable.
+                description: Whether the group has its own master and msdb, so that
+                  SQL Server itself replicates the logins and jobs in them. Needs
+                  SQL Server 2022 or later. Immutable.
                 type: boolean
               databases:
                 description: Databases of the group. The operator creates the ones
@@ -1779,9 +1792,9 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               dnsPolicy:
-                description: |-
-                  How the pods resolve names: ClusterFirst, Default or None. If it is not set, ClusterFirst applies. The replicas of a
-                  group must be able to resolve the names of the cluster.
+                description: 'How the pods resolve names: ClusterFirst, Default or
+                  None. If it is not set, ClusterFirst applies. The replicas of a
+                  group must be able to resolve the names of the cluster.'
                 enum:
                 - ClusterFirst
                 - Default
@@ -1789,18 +1802,17 @@ spec:
                 type: string
               durability:
                 default: Preferred
-                description: |-
-                  What happens when too few synchronous secondaries are available. Preferred: after relaxAfterSeconds, commits
-                  wait for fewer of them. Required: commits wait until enough are back.
+                description: 'What happens when too few synchronous secondaries are
+                  available. Preferred: after relaxAfterSeconds, commits wait for
+                  fewer of them. Required: commits wait until enough are back.'
                 enum:
                 - Preferred
                 - Required
                 type: string
               edition:
                 default: Developer
-                description: |-
-                  Edition of SQL Server. Standard, Enterprise, EnterpriseCore and Web need a license from Microsoft.
-                  Immutable.
+                description: Edition of SQL Server. Standard, Enterprise, EnterpriseCore
+                  and Web need a license from Microsoft. Immutable.
                 enum:
                 - Developer
                 - Express
@@ -1817,9 +1829,10 @@ spec:
                   Web do not have it.
                 properties:
                   certificateSecretRef:
-                    description: |-
-                      Secret with a certificate of your own, as BACKUP CERTIFICATE writes it, in the keys certificate, privateKey and password.
-                      Another certificate in it replaces the present one. If it is not set, the operator creates one, which needs backup.store.
+                    description: Secret with a certificate of your own, as BACKUP
+                      CERTIFICATE writes it, in the keys certificate, privateKey and
+                      password. Another certificate in it replaces the present one.
+                      If it is not set, the operator creates one, which needs backup.store.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -1848,9 +1861,10 @@ spec:
                 minimum: 1
                 type: integer
               envFrom:
-                description: |-
-                  ConfigMaps and Secrets whose keys become environment variables of SQL Server. The instance manager does not use them.
-                  Variables that the operator sets and those of additionalEnvVars win. SQL Server gets changed values when its pod restarts.
+                description: ConfigMaps and Secrets whose keys become environment
+                  variables of SQL Server. The instance manager does not use them.
+                  Variables that the operator sets and those of additionalEnvVars
+                  win. SQL Server gets changed values when its pod restarts.
                 items:
                   description: EnvFromSource represents the source of a set of ConfigMaps
                     or Secrets
@@ -1907,9 +1921,9 @@ spec:
                 maxItems: 64
                 type: array
               ignoredDatabases:
-                description: |-
-                  Databases that belong on one server only: names, or beginnings of names followed by *. They are neither
-                  reported nor added. Upper and lower case are the same.
+                description: 'Databases that belong on one server only: names, or
+                  beginnings of names followed by *. They are neither reported nor
+                  added. Upper and lower case are the same.'
                 items:
                   maxLength: 129
                   minLength: 1
@@ -1928,9 +1942,8 @@ spec:
                   or Never. A change applies to new pods.'
                 type: string
               imagePullSecrets:
-                description: |-
-                  Secrets with registry credentials for the SQL Server image and the operator's image. A change applies to new
-                  pods.
+                description: Secrets with registry credentials for the SQL Server
+                  image and the operator's image. A change applies to new pods.
                 items:
                   description: |-
                     LocalObjectReference contains enough information to let you locate the
@@ -1959,25 +1972,27 @@ spec:
                       Default true.'
                     type: boolean
                   externalTrafficPolicy:
-                    description: |-
-                      Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                      the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                      balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: 'Cluster: every node accepts clients from outside,
+                      and their addresses are hidden from SQL Server. Local: only
+                      the node with the server does, and addresses are kept, but after
+                      a failover clients also wait until the load balancer has found
+                      the new node. Has an effect only with serviceType NodePort or
+                      LoadBalancer.'
                     enum:
                     - Cluster
                     - Local
                     type: string
                   fallback:
-                    description: |-
-                      Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.
+                    description: 'Only for readOnlyListener: where readers go when
+                      no secondary can serve them. Primary: to the primary. None:
+                      nowhere. Default None.'
                     enum:
                     - Primary
                     - None
                     type: string
                   healthCheckNodePort:
-                    description: |-
-                      Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                    description: Port of every node for the load balancer's health
+                      check. Kubernetes does not let it change. Has an effect only
                       with serviceType LoadBalancer and externalTrafficPolicy Local.
                     format: int32
                     maximum: 65535
@@ -1989,14 +2004,14 @@ spec:
                     description: Additional labels of the Service.
                     type: object
                   loadBalancerClass:
-                    description: |-
-                      Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                      does not let it change. Has an effect only with serviceType LoadBalancer.
+                    description: Which load balancer controller serves the Service.
+                      If it is not set, the cluster's default does. Kubernetes does
+                      not let it change. Has an effect only with serviceType LoadBalancer.
                     maxLength: 253
                     type: string
                   loadBalancerSourceRanges:
-                    description: |-
-                      Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                    description: Address ranges, for example 10.0.0.0/8, from which
+                      clients can connect through the load balancer, if the cloud
                       supports it. Has an effect only with serviceType LoadBalancer.
                     items:
                       type: string
@@ -2004,9 +2019,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   maxLagSeconds:
-                    description: |-
-                      Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is
-                      not set, there is no limit.
+                    description: 'Only for readOnlyListener: seconds that a secondary
+                      can be behind the primary and still serve readers. If it is
+                      not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
@@ -2015,9 +2030,9 @@ spec:
                     maxLength: 63
                     type: string
                   nodePort:
-                    description: |-
-                      Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                      chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: Port of every node that leads to the Service, usually
+                      from 30000 to 32767. If it is not set, Kubernetes chooses one.
+                      Has an effect only with serviceType NodePort or LoadBalancer.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2031,9 +2046,9 @@ spec:
                     type: integer
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node.
-                      LoadBalancer: also through a load balancer.
+                    description: 'Type of the Service. ClusterIP: clients inside the
+                      cluster. NodePort: also through a port of every node. LoadBalancer:
+                      also through a load balancer.'
                     enum:
                     - ClusterIP
                     - NodePort
@@ -2058,9 +2073,9 @@ spec:
                 minimum: 10
                 type: integer
               monitoringLogin:
-                description: |-
-                  Login for monitoring tools. It sees all queries and definitions, and no table. A change restarts nothing, and the login is
-                  dropped when the field is removed.
+                description: Login for monitoring tools. It sees all queries and definitions,
+                  and no table. A change restarts nothing, and the login is dropped
+                  when the field is removed.
                 properties:
                   name:
                     default: monitoring
@@ -2093,10 +2108,10 @@ spec:
               mssqlConf:
                 additionalProperties:
                   type: string
-                description: |-
-                  Settings for SQL Server's configuration file mssql.conf, written as "section.key": "value", for example
-                  "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are
-                  rejected.
+                description: 'Settings for SQL Server''s configuration file mssql.conf,
+                  written as "section.key": "value", for example "memory.memorylimitmb":
+                  "4096". A change restarts the servers. Settings that the operator
+                  manages are rejected.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -2109,9 +2124,8 @@ spec:
               nodeSelector:
                 additionalProperties:
                   type: string
-                description: |-
-                  Labels that a node must have to run the pods. The operator adds kubernetes.io/arch=amd64 unless you set
-                  another value for it.
+                description: Labels that a node must have to run the pods. The operator
+                  adds kubernetes.io/arch=amd64 unless you set another value for it.
                 type: object
               podAnnotations:
                 additionalProperties:
@@ -2126,9 +2140,10 @@ spec:
                   pods.
                 type: object
               podSecurityContext:
-                description: |-
-                  Security settings of the pods. Each field that you set replaces the operator's: user and fsGroup 10001, and the seccomp
-                  profile RuntimeDefault. On OpenShift, the platform chooses user and fsGroup unless you set runAsUser.
+                description: 'Security settings of the pods. Each field that you set
+                  replaces the operator''s: user and fsGroup 10001, and the seccomp
+                  profile RuntimeDefault. On OpenShift, the platform chooses user
+                  and fsGroup unless you set runAsUser.'
                 properties:
                   appArmorProfile:
                     description: appArmorProfile is the AppArmor options to use by
@@ -2262,9 +2277,9 @@ spec:
                 properties:
                   enabled:
                     default: true
-                    description: |-
-                      Whether another replica becomes the primary before the primary's pod stops. If false, clients cannot write
-                      until the operator has noticed the stop and failed over.
+                    description: Whether another replica becomes the primary before
+                      the primary's pod stops. If false, clients cannot write until
+                      the operator has noticed the stop and failed over.
                     type: boolean
                   timeoutSeconds:
                     default: 30
@@ -2275,9 +2290,9 @@ spec:
                     type: integer
                 type: object
               preferredPrimaries:
-                description: |-
-                  Like preferredPrimary, with several replicas, most preferred first. The role belongs to the first one that
-                  can take it without data loss.
+                description: Like preferredPrimary, with several replicas, most preferred
+                  first. The role belongs to the first one that can take it without
+                  data loss.
                 items:
                   maxLength: 15
                   type: string
@@ -2285,17 +2300,18 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               preferredPrimary:
-                description: |-
-                  Replica that should be the primary, by its pod name, for example demo-0. The operator moves the role back to
-                  it when that needs no data loss. If it is not set, the role stays where it is.
+                description: Replica that should be the primary, by its pod name,
+                  for example demo-0. The operator moves the role back to it when
+                  that needs no data loss. If it is not set, the role stays where
+                  it is.
                 type: string
               priorityClassName:
                 description: PriorityClass of the pods.
                 type: string
               productKeySecretRef:
-                description: |-
-                  Secret and key with a product key, which SQL Server gets instead of the name of the edition. Set edition to the
-                  edition of the key. SQL Server gets a changed key when its pod restarts.
+                description: Secret and key with a product key, which SQL Server gets
+                  instead of the name of the edition. Set edition to the edition of
+                  the key. SQL Server gets a changed key when its pod restarts.
                 properties:
                   key:
                     description: Key in the Secret.
@@ -2313,9 +2329,9 @@ spec:
                 type: object
               readOnlyListener:
                 default: {}
-                description: |-
-                  Service that routes to the secondaries with readableSecondary whose databases receive the primary's changes.
-                  Its name is <group>-ro unless you set another one.
+                description: Service that routes to the secondaries with readableSecondary
+                  whose databases receive the primary's changes. Its name is <group>-ro
+                  unless you set another one.
                 properties:
                   annotations:
                     additionalProperties:
@@ -2328,25 +2344,27 @@ spec:
                       Default true.'
                     type: boolean
                   externalTrafficPolicy:
-                    description: |-
-                      Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                      the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                      balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: 'Cluster: every node accepts clients from outside,
+                      and their addresses are hidden from SQL Server. Local: only
+                      the node with the server does, and addresses are kept, but after
+                      a failover clients also wait until the load balancer has found
+                      the new node. Has an effect only with serviceType NodePort or
+                      LoadBalancer.'
                     enum:
                     - Cluster
                     - Local
                     type: string
                   fallback:
-                    description: |-
-                      Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.
+                    description: 'Only for readOnlyListener: where readers go when
+                      no secondary can serve them. Primary: to the primary. None:
+                      nowhere. Default None.'
                     enum:
                     - Primary
                     - None
                     type: string
                   healthCheckNodePort:
-                    description: |-
-                      Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                    description: Port of every node for the load balancer's health
+                      check. Kubernetes does not let it change. Has an effect only
                       with serviceType LoadBalancer and externalTrafficPolicy Local.
                     format: int32
                     maximum: 65535
@@ -2358,14 +2376,14 @@ spec:
                     description: Additional labels of the Service.
                     type: object
                   loadBalancerClass:
-                    description: |-
-                      Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                      does not let it change. Has an effect only with serviceType LoadBalancer.
+                    description: Which load balancer controller serves the Service.
+                      If it is not set, the cluster's default does. Kubernetes does
+                      not let it change. Has an effect only with serviceType LoadBalancer.
                     maxLength: 253
                     type: string
                   loadBalancerSourceRanges:
-                    description: |-
-                      Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                    description: Address ranges, for example 10.0.0.0/8, from which
+                      clients can connect through the load balancer, if the cloud
                       supports it. Has an effect only with serviceType LoadBalancer.
                     items:
                       type: string
@@ -2373,9 +2391,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   maxLagSeconds:
-                    description: |-
-                      Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is
-                      not set, there is no limit.
+                    description: 'Only for readOnlyListener: seconds that a secondary
+                      can be behind the primary and still serve readers. If it is
+                      not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
@@ -2384,9 +2402,9 @@ spec:
                     maxLength: 63
                     type: string
                   nodePort:
-                    description: |-
-                      Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                      chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: Port of every node that leads to the Service, usually
+                      from 30000 to 32767. If it is not set, Kubernetes chooses one.
+                      Has an effect only with serviceType NodePort or LoadBalancer.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2400,9 +2418,9 @@ spec:
                     type: integer
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node.
-                      LoadBalancer: also through a load balancer.
+                    description: 'Type of the Service. ClusterIP: clients inside the
+                      cluster. NodePort: also through a port of every node. LoadBalancer:
+                      also through a load balancer.'
                     enum:
                     - ClusterIP
                     - NodePort
@@ -2418,16 +2436,14 @@ spec:
                 type: object
               relaxAfterSeconds:
                 default: 15
-                description: |-
-                  Seconds without enough secondaries before commits wait for fewer of them. Has an effect only with durability
-                  Preferred.
+                description: Seconds without enough secondaries before commits wait
+                  for fewer of them. Has an effect only with durability Preferred.
                 format: int32
                 minimum: 5
                 type: integer
               replicas:
-                description: |-
-                  Replicas of the group. The first one is the first primary. Replicas are added and removed at the end of the
-                  list; see scaleDown.
+                description: Replicas of the group. The first one is the first primary.
+                  Replicas are added and removed at the end of the list; see scaleDown.
                 items:
                   description: |-
                     A replica of the group. Its pod and its server are named <group>-<index>, where the first replica in the list
@@ -2435,10 +2451,10 @@ spec:
                   properties:
                     availabilityMode:
                       default: SynchronousCommit
-                      description: |-
-                        SynchronousCommit: commits can wait for this replica, so that it can take over without data loss.
-                        AsynchronousCommit: commits never wait for it. ConfigurationOnly: it has no databases, and only helps to
-                        decide which replica can be the primary.
+                      description: 'SynchronousCommit: commits can wait for this replica,
+                        so that it can take over without data loss. AsynchronousCommit:
+                        commits never wait for it. ConfigurationOnly: it has no databases,
+                        and only helps to decide which replica can be the primary.'
                       enum:
                       - SynchronousCommit
                       - AsynchronousCommit
@@ -2446,9 +2462,9 @@ spec:
                       type: string
                     failoverMode:
                       default: Automatic
-                      description: |-
-                        Automatic: the operator can promote this replica by itself. Manual: only on request. An AsynchronousCommit
-                        replica is always treated as Manual.
+                      description: 'Automatic: the operator can promote this replica
+                        by itself. Manual: only on request. An AsynchronousCommit
+                        replica is always treated as Manual.'
                       enum:
                       - Automatic
                       - Manual
@@ -2484,16 +2500,16 @@ spec:
                   rule: self.filter(r, r.availabilityMode == 'SynchronousCommit').size()
                     <= 5
               requiredSynchronizedSecondariesToCommit:
-                description: |-
-                  Number of secondaries that must have a commit before it is acknowledged. Commits wait until enough are back,
-                  as with durability Required. If it is not set, the operator chooses the number.
+                description: Number of secondaries that must have a commit before
+                  it is acknowledged. Commits wait until enough are back, as with
+                  durability Required. If it is not set, the operator chooses the
+                  number.
                 format: int32
                 minimum: 0
                 type: integer
               resources:
-                description: |-
-                  CPU and memory of each SQL Server container. The memory limit must be at least 2000Mi: SQL Server does not
-                  start with less.
+                description: 'CPU and memory of each SQL Server container. The memory
+                  limit must be at least 2000Mi: SQL Server does not start with less.'
                 properties:
                   claims:
                     description: Claims lists the names of resources, defined in spec.resourceClaims,
@@ -2538,9 +2554,9 @@ spec:
                   rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''2000Mi''))
                     >= 0'
               restoreFrom:
-                description: |-
-                  Backups from which a new server gets its databases, logins and jobs. It acts once, and never on volumes that already have
-                  data. It can be removed later, but not changed or added.
+                description: Backups from which a new server gets its databases, logins
+                  and jobs. It acts once, and never on volumes that already have data.
+                  It can be removed later, but not changed or added.
                 properties:
                   archive:
                     description: Archive to read, as kubectl mssql backup list shows
@@ -2559,29 +2575,30 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   follow:
-                    description: |-
-                      Whether the server is a standby: it stays closed and takes each new backup, until kubectl mssql cutover. Until then,
-                      restoreFrom cannot be removed. Default false.
+                    description: 'Whether the server is a standby: it stays closed
+                      and takes each new backup, until kubectl mssql cutover. Until
+                      then, restoreFrom cannot be removed. Default false.'
                     type: boolean
                   jobs:
-                    description: |-
-                      State of the restored SQL Server Agent jobs. Disabled: none runs, so that a copy does no work twice. Enabled: those that were
-                      enabled are enabled again, as the last step. Default Disabled.
+                    description: 'State of the restored SQL Server Agent jobs. Disabled:
+                      none runs, so that a copy does no work twice. Enabled: those
+                      that were enabled are enabled again, as the last step. Default
+                      Disabled.'
                     enum:
                     - Disabled
                     - Enabled
                     type: string
                   pointInTime:
-                    description: |-
-                      Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                      Default: the latest moment.
+                    description: 'Moment to restore to, in RFC 3339 with an offset,
+                      for example 2026-12-17T14:00:00Z, or backup:NAME for a named
+                      backup. Default: the latest moment.'
                     maxLength: 70
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                     type: string
                   recoveryKeySecretRef:
-                    description: |-
-                      Secret that has the recovery key of the backups in its entry "key". Without it, logins get random passwords, and jobs,
-                      certificates and databases with TDE are not restored.
+                    description: Secret that has the recovery key of the backups in
+                      its entry "key". Without it, logins get random passwords, and
+                      jobs, certificates and databases with TDE are not restored.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -2653,9 +2670,10 @@ spec:
                           it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the
+                              path of the URL. VirtualHost: in the host name. Auto:
+                              VirtualHost for Amazon S3, and Path for other stores.
+                              Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -2735,9 +2753,10 @@ spec:
                 description: How changes of the spec reach the replicas.
                 properties:
                   majorVersion:
-                    description: |-
-                      Who moves the primary to a newer major version of SQL Server, which cannot be undone. Automatic: the operator.
-                      Manual: the operator upgrades the secondaries and waits for kubectl mssql failover. Default Automatic.
+                    description: 'Who moves the primary to a newer major version of
+                      SQL Server, which cannot be undone. Automatic: the operator.
+                      Manual: the operator upgrades the secondaries and waits for
+                      kubectl mssql failover. Default Automatic.'
                     enum:
                     - Automatic
                     - Manual
@@ -2748,9 +2767,9 @@ spec:
                 maxLength: 253
                 type: string
               saPasswordSecretRef:
-                description: |-
-                  Secret and key with the password of the login sa. If it is not set, the operator creates the Secret
-                  <name>-sa with a random password.
+                description: Secret and key with the password of the login sa. If
+                  it is not set, the operator creates the Secret <name>-sa with a
+                  random password.
                 properties:
                   key:
                     description: The key of the secret to select from.
@@ -2771,9 +2790,9 @@ spec:
                   rule: has(self.name) && size(self.name) > 0 && size(self.key) >
                     0
               scaleDown:
-                description: |-
-                  When replicas that the list no longer has are removed. Confirmed: only after kubectl mssql scale; until then they
-                  keep running. Allowed: at once. Their volumes are kept. Default Confirmed.
+                description: 'When replicas that the list no longer has are removed.
+                  Confirmed: only after kubectl mssql scale; until then they keep
+                  running. Allowed: at once. Their volumes are kept. Default Confirmed.'
                 enum:
                 - Confirmed
                 - Allowed
@@ -2784,17 +2803,18 @@ spec:
                 maxLength: 253
                 type: string
               secondaryConnections:
-                description: |-
-                  Which connections the replicas with readableSecondary accept. All: every one. ReadOnlyIntent: only those with
-                  ApplicationIntent=ReadOnly. Default All.
+                description: 'Which connections the replicas with readableSecondary
+                  accept. All: every one. ReadOnlyIntent: only those with ApplicationIntent=ReadOnly.
+                  Default All.'
                 enum:
                 - All
                 - ReadOnlyIntent
                 type: string
               securityContext:
-                description: |-
-                  Security settings of the containers. Each field that you set replaces the operator's, except capabilities: the
-                  containers always drop all of them, and SQL Server keeps NET_BIND_SERVICE, without which it cannot start.
+                description: 'Security settings of the containers. Each field that
+                  you set replaces the operator''s, except capabilities: the containers
+                  always drop all of them, and SQL Server keeps NET_BIND_SERVICE,
+                  without which it cannot start.'
                 properties:
                   allowPrivilegeEscalation:
                     description: AllowPrivilegeEscalation controls whether a process
@@ -2911,10 +2931,11 @@ spec:
                 properties:
                   jobs:
                     default: Report
-                    description: |-
-                      Jobs of SQL Server Agent. Report shows those that are not the same on every replica. Sync copies them from the
-                      primary, runs them on the primary only, and leaves those that differed before alone until you change them there;
-                      Overwrite replaces these as well.
+                    description: Jobs of SQL Server Agent. Report shows those that
+                      are not the same on every replica. Sync copies them from the
+                      primary, runs them on the primary only, and leaves those that
+                      differed before alone until you change them there; Overwrite
+                      replaces these as well.
                     enum:
                     - Report
                     - Sync
@@ -2922,10 +2943,11 @@ spec:
                     type: string
                   logins:
                     default: Sync
-                    description: |-
-                      Logins with their passwords, server roles and permissions on the server. Sync copies them from the primary to
-                      the other replicas, but leaves those that differed before the operator began to copy alone until you change them
-                      on the primary; Overwrite replaces these as well; Report only shows the differences.
+                    description: Logins with their passwords, server roles and permissions
+                      on the server. Sync copies them from the primary to the other
+                      replicas, but leaves those that differed before the operator
+                      began to copy alone until you change them on the primary; Overwrite
+                      replaces these as well; Report only shows the differences.
                     enum:
                     - Report
                     - Sync
@@ -2936,9 +2958,10 @@ spec:
                 additionalProperties:
                   format: int32
                   type: integer
-                description: |-
-                  Options of sp_configure, for example "max degree of parallelism": 4. Each server gets a new or changed value
-                  without a restart. The condition SettingsIgnored names values that are not in use.
+                description: 'Options of sp_configure, for example "max degree of
+                  parallelism": 4. Each server gets a new or changed value without
+                  a restart. The condition SettingsIgnored names values that are not
+                  in use.'
                 maxProperties: 64
                 type: object
               serviceAccount:
@@ -2961,9 +2984,9 @@ spec:
                     type: object
                 type: object
               sidecars:
-                description: |-
-                  Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files.
-                  A change restarts the servers.
+                description: Containers that run beside SQL Server, such as log shippers.
+                  They get neither the pod's token nor the data files. A change restarts
+                  the servers.
                 items:
                   description: A container that runs beside SQL Server, such as a
                     log shipper or a monitoring agent.
@@ -3081,9 +3104,9 @@ spec:
                       minLength: 1
                       type: string
                     logsMountPath:
-                      description: |-
-                        Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not
-                        set, the container does not see that folder.
+                      description: Absolute path at which the container sees SQL Server's
+                        folder of error logs and audits, read-only. If it is not set,
+                        the container does not see that folder.
                       maxLength: 255
                       type: string
                       x-kubernetes-validations:
@@ -3183,9 +3206,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               sources:
-                description: |-
-                  Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read.
-                  A change restarts nothing.
+                description: Object stores with backups of other servers, from which
+                  every SQLServerDatabase of this server can import. They are only
+                  read. A change restarts nothing.
                 items:
                   description: Object store with backups of another server. It is
                     only read.
@@ -3247,9 +3270,10 @@ spec:
                       description: Amazon S3, or a store that is compatible with it.
                       properties:
                         addressingStyle:
-                          description: |-
-                            How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                            and Path for other stores. Default Auto.
+                          description: 'How the bucket is addressed. Path: in the
+                            path of the URL. VirtualHost: in the host name. Auto:
+                            VirtualHost for Amazon S3, and Path for other stores.
+                            Default Auto.'
                           enum:
                           - Auto
                           - Path
@@ -3357,42 +3381,44 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: |-
-                          Size up to which the operator expands the data volumes automatically, when one is 85% full or fills fast. Without it
-                          they are never expanded automatically. The operator changes the PVCs, never the spec.
+                        description: Size up to which the operator expands the data
+                          volumes automatically, when one is 85% full or fills fast.
+                          Without it they are never expanded automatically. The operator
+                          changes the PVCs, never the spec.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                     type: object
                   reclaimPolicy:
                     default: Retain
-                    description: |-
-                      What happens to the data when the volume's PVC is deleted. Retain: the volume is kept. Delete: the volume is
-                      deleted.
+                    description: 'What happens to the data when the volume''s PVC
+                      is deleted. Retain: the volume is kept. Delete: the volume is
+                      deleted.'
                     enum:
                     - Retain
                     - Delete
                     type: string
                   storageClassName:
-                    description: |-
-                      StorageClass of the data volume. If it is not set, the cluster's default is used. For an instance it is
-                      immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.
+                    description: 'StorageClass of the data volume. If it is not set,
+                      the cluster''s default is used. For an instance it is immutable.
+                      For a group, a change applies to new PVCs: kubectl mssql resize
+                      --storage-class moves the replicas.'
                     type: string
                   volumes:
                     description: Volumes of their own for transaction logs, tempdb
                       and backups. What has none is on the data volume.
                     properties:
                       backup:
-                        description: |-
-                          Volume for BACKUP TO DISK without a path, and for backups that wait for their upload. Adding or removing it
-                          restarts the servers.
+                        description: Volume for BACKUP TO DISK without a path, and
+                          for backups that wait for their upload. Adding or removing
+                          it restarts the servers.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -3408,9 +3434,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -3428,9 +3455,9 @@ spec:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -3446,9 +3473,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -3466,9 +3494,9 @@ spec:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -3484,9 +3512,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -3516,9 +3545,9 @@ spec:
                     >= 0'
               terminationGracePeriodSeconds:
                 default: 60
-                description: |-
-                  Seconds that SQL Server gets to stop cleanly before it is killed. For a group, the time for a switchover in
-                  preStopFailover comes on top.
+                description: Seconds that SQL Server gets to stop cleanly before it
+                  is killed. For a group, the time for a switchover in preStopFailover
+                  comes on top.
                 format: int64
                 minimum: 10
                 type: integer
@@ -3531,9 +3560,10 @@ spec:
                   not set, the operator's own CA signs one for each server.
                 properties:
                   authoritySecretName:
-                    description: |-
-                      Secret with a CA of your own (tls.crt, tls.key, ca.crt) that signs the certificates of the servers. It needs the
-                      label kubectl-mssql.io/usable=authority, and for dnsNames the annotation kubectl-mssql.io/allowed-names.
+                    description: Secret with a CA of your own (tls.crt, tls.key, ca.crt)
+                      that signs the certificates of the servers. It needs the label
+                      kubectl-mssql.io/usable=authority, and for dnsNames the annotation
+                      kubectl-mssql.io/allowed-names.
                     maxLength: 253
                     type: string
                   dnsNames:
@@ -3547,10 +3577,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   secretName:
-                    description: |-
-                      Secret of the type kubernetes.io/tls with a certificate of your own for all servers. It must have the names of
-                      the servers and Services and those in dnsNames, an RSA key, and be valid for at least 60 days. The key ca.crt
-                      has the root. A Secret that cannot be used changes nothing, and the condition Configured says why.
+                    description: Secret of the type kubernetes.io/tls with a certificate
+                      of your own for all servers. It must have the names of the servers
+                      and Services and those in dnsNames, an RSA key, and be valid
+                      for at least 60 days. The key ca.crt has the root. A Secret
+                      that cannot be used changes nothing, and the condition Configured
+                      says why.
                     maxLength: 253
                     type: string
                 type: object
@@ -3660,10 +3692,10 @@ spec:
                   type: object
                 type: array
               undeclaredDatabases:
-                description: |-
-                  What happens to a database that was created on the primary and is not in the spec. Report: status names it.
-                  Join: the operator adds it to the group when it is online, open to all users, not read-only, in the FULL recovery
-                  model and ten minutes old. Default Report.
+                description: 'What happens to a database that was created on the primary
+                  and is not in the spec. Report: status names it. Join: the operator
+                  adds it to the group when it is online, open to all users, not read-only,
+                  in the FULL recovery model and ten minutes old. Default Report.'
                 enum:
                 - Report
                 - Join
@@ -3806,9 +3838,9 @@ spec:
                         description: Identifier of the operation.
                         type: string
                       kind:
-                        description: |-
-                          Kind: bootstrap, switchover, failover, forced or handover. handover is a switchover because the primary's
-                          pod stops.
+                        description: 'Kind: bootstrap, switchover, failover, forced
+                          or handover. handover is a switchover because the primary''s
+                          pod stops.'
                         type: string
                       phase:
                         description: 'Current step: demoting, fencing, promoting,
@@ -3943,9 +3975,9 @@ spec:
                         example repair.
                       type: string
                     waitsFor:
-                      description: |-
-                        What ends it: User (only a person), Repair (the end of a fault, such as a replica that comes back) or Operator
-                        (the operator itself).
+                      description: 'What ends it: User (only a person), Repair (the
+                        end of a fault, such as a replica that comes back) or Operator
+                        (the operator itself).'
                       type: string
                   required:
                   - message
@@ -3954,9 +3986,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               bootstrapAttempts:
-                description: |-
-                  Number of attempts at the current step of creating the group or of joining a secondary. After three, the
-                  condition BootstrapFailed says why.
+                description: Number of attempts at the current step of creating the
+                  group or of joining a secondary. After three, the condition BootstrapFailed
+                  says why.
                 format: int32
                 type: integer
               certificates:
@@ -4090,9 +4122,8 @@ spec:
                     type: string
                 type: object
               elected:
-                description: |-
-                  Replica that would be promoted if the primary were lost now, or that is being promoted. Empty if there is
-                  none.
+                description: Replica that would be promoted if the primary were lost
+                  now, or that is being promoted. Empty if there is none.
                 type: string
               encryption:
                 description: State of the encryption of databases and backups.
@@ -4103,9 +4134,10 @@ spec:
                       the cluster.
                     type: string
                   certificateUse:
-                    description: |-
-                      Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
-                      Complete if all that is encrypted uses the certificate, and Partial until then.
+                    description: Set while only databases without an encryption key
+                      block the condition Encrypted, which holds up no rotation. Complete
+                      if all that is encrypted uses the certificate, and Partial until
+                      then.
                     type: string
                   declared:
                     description: Digest of what the spec declared as encrypted at
@@ -4163,6 +4195,12 @@ spec:
               hibernation:
                 description: The latest hibernation. Empty if there was none.
                 properties:
+                  awaitsWrites:
+                    description: Whether no server has accepted writes since then.
+                      Meanwhile automaticFailover.allowDataLoss has no effect, because
+                      the replicas that have every commit may only be waiting for
+                      their nodes.
+                    type: boolean
                   backedUpAt:
                     description: When the last log backups were requested, if they
                       have succeeded. Later commits can be on the volumes only.
@@ -4226,9 +4264,9 @@ spec:
                       description: Replica that was the primary before.
                       type: string
                     kind:
-                      description: |-
-                        Kind: bootstrap (the group was created), planned (switchover), automatic (failover), forced (failover with
-                        possible data loss) or manual (with T-SQL).
+                      description: 'Kind: bootstrap (the group was created), planned
+                        (switchover), automatic (failover), forced (failover with
+                        possible data loss) or manual (with T-SQL).'
                       type: string
                     requestID:
                       description: Identifier of the request that caused the change.
@@ -4365,9 +4403,9 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     reason:
-                      description: |-
-                        LoginDropped: a user dropped them on the primary. LoginReplaced: they had another SID than the primary's logins
-                        of that name; they are disabled and have a new name.
+                      description: 'LoginDropped: a user dropped them on the primary.
+                        LoginReplaced: they had another SID than the primary''s logins
+                        of that name; they are disabled and have a new name.'
                       type: string
                     replica:
                       description: Replica on which it happened.
@@ -4800,9 +4838,10 @@ spec:
                       description: Name of the database.
                       type: string
                     reason:
-                      description: |-
-                        Why it is not on every replica: OnPrimaryOnly, Removed, Joining or CopyInTheWay. For a database that the primary
-                        does not have: Stranded, Dropped or HistoryUnknown. For either: InitFailed.
+                      description: 'Why it is not on every replica: OnPrimaryOnly,
+                        Removed, Joining or CopyInTheWay. For a database that the
+                        primary does not have: Stranded, Dropped or HistoryUnknown.
+                        For either: InitFailed.'
                       type: string
                     replicas:
                       description: Replicas that have a database of this name outside
@@ -4837,9 +4876,9 @@ spec:
                 - since
                 type: object
               phase:
-                description: |-
-                  State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Progressing, Degraded, SwitchingOver,
-                  FailingOver, Blocked, Failed, Paused, Hibernating, Hibernated or Waking.
+                description: 'State in one word: Pending, Starting, Restoring, Bootstrapping,
+                  Healthy, Progressing, Degraded, SwitchingOver, FailingOver, Blocked,
+                  Failed, Paused, Hibernating, Hibernated or Waking.'
                 type: string
               plannedWork:
                 description: Planned work that keeps the group from being healthy.
@@ -4859,9 +4898,9 @@ spec:
                             pod in its place is a fault.
                           type: string
                         reason:
-                          description: |-
-                            Operation: Initializing, SwitchingOver, RolloutInProgress, ScalingInProgress, RotatingCertificates,
-                            NodeDraining or Joining.
+                          description: 'Operation: Initializing, SwitchingOver, RolloutInProgress,
+                            ScalingInProgress, RotatingCertificates, NodeDraining
+                            or Joining.'
                           type: string
                         replica:
                           description: Replica that the step disturbs. Empty once
@@ -5008,9 +5047,9 @@ spec:
                       description: Node on which the pod runs.
                       type: string
                     outdated:
-                      description: |-
-                        Whether the pod has older settings than the spec or waits for a requested restart. The operator replaces
-                        such pods one at a time.
+                      description: Whether the pod has older settings than the spec
+                        or waits for a requested restart. The operator replaces such
+                        pods one at a time.
                       type: boolean
                     reachable:
                       description: Whether the operator can reach the server.
@@ -5028,14 +5067,14 @@ spec:
                       format: int64
                       type: integer
                     state:
-                      description: |-
-                        State in a word or two: online, synchronized, synchronizing, seeding, disconnected, promoting, starting,
-                        fenced, lost and others.
+                      description: 'State in a word or two: online, synchronized,
+                        synchronizing, seeding, disconnected, promoting, starting,
+                        fenced, lost and others.'
                       type: string
                     synchronizationState:
-                      description: |-
-                        Synchronization state of its databases: SYNCHRONIZED, SYNCHRONIZING, NOT SYNCHRONIZING, REVERTING or
-                        INITIALIZING. If they differ, the worst one.
+                      description: 'Synchronization state of its databases: SYNCHRONIZED,
+                        SYNCHRONIZING, NOT SYNCHRONIZING, REVERTING or INITIALIZING.
+                        If they differ, the worst one.'
                       type: string
                     version:
                       description: Version of SQL Server, as last seen in this pod.
@@ -5585,9 +5624,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               undeclaredDatabases:
-                description: |-
-                  Databases of the group that neither spec.databases nor an SQLServerDatabase declares, at most 50. They stay in the
-                  group. Empty with undeclaredDatabases Join.
+                description: Databases of the group that neither spec.databases nor
+                  an SQLServerDatabase declares, at most 50. They stay in the group.
+                  Empty with undeclaredDatabases Join.
                 items:
                   type: string
                 type: array

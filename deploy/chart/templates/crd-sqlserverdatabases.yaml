@@ -65,22 +65,24 @@ spec:
                 pattern: ^[A-Za-z0-9_]+$
                 type: string
               deletionPolicy:
-                description: |-
-                  What happens to the database when this object is deleted. Retain: it stays. Delete: the operator drops it on
-                  every replica once no session uses it. Default Retain.
+                description: 'What happens to the database when this object is deleted.
+                  Retain: it stays. Delete: the operator drops it on every replica
+                  once no session uses it. Default Retain.'
                 enum:
                 - Retain
                 - Delete
                 type: string
               importFrom:
-                description: |-
-                  Backup files of another server from which the database is created, once. A database that exists is never overwritten. The
-                  field cannot be changed. Removing it cancels an import that has not finished.
+                description: Backup files of another server from which the database
+                  is created, once. A database that exists is never overwritten. The
+                  field cannot be changed. Removing it cancels an import that has
+                  not finished.
                 properties:
                   additionalCertificateSecretRefs:
-                    description: |-
-                      Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation.
-                      The list can be changed while the import runs, which then continues with what it has restored.
+                    description: Further Secrets like that of certificateSecretRef,
+                      for backups that need several certificates, as after a rotation.
+                      The list can be changed while the import runs, which then continues
+                      with what it has restored.
                     items:
                       description: Secret in the same namespace.
                       properties:
@@ -96,9 +98,10 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   certificateSecretRef:
-                    description: |-
-                      Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE
-                      writes them. It must have the label kubectl-mssql.io/usable: "true". The certificate is installed on every replica.
+                    description: 'Secret for backups with TDE or backup encryption,
+                      with the keys certificate, privateKey and password, as BACKUP
+                      CERTIFICATE writes them. It must have the label kubectl-mssql.io/usable:
+                      "true". The certificate is installed on every replica.'
                     properties:
                       name:
                         description: Name of the Secret.
@@ -109,19 +112,20 @@ spec:
                     - name
                     type: object
                   database:
-                    description: |-
-                      Name of the database in the files. It is needed only if they hold several databases, and none has the new database's name.
-                      If they hold a database and its copy, the import is refused and lists values of the form NAME@FORK, which choose one.
+                    description: Name of the database in the files. It is needed only
+                      if they hold several databases, and none has the new database's
+                      name. If they hold a database and its copy, the import is refused
+                      and lists values of the form NAME@FORK, which choose one.
                     maxLength: 128
                     type: string
                   enableBroker:
-                    description: |-
-                      Whether Service Broker is turned on before the database joins the group, which refuses that later. It can be changed until the
-                      database opens. Default false.
+                    description: Whether Service Broker is turned on before the database
+                      joins the group, which refuses that later. It can be changed
+                      until the database opens. Default false.
                     type: boolean
                   follow:
-                    description: |-
-                      Whether the database stays RESTORING and takes each new backup in the source, until kubectl mssql database cutover.
+                    description: Whether the database stays RESTORING and takes each
+                      new backup in the source, until kubectl mssql database cutover.
                       Default false.
                     type: boolean
                   path:
@@ -134,9 +138,10 @@ spec:
                     - message: importFrom.path must not have a folder named . or ..
                       rule: '!self.matches(''(^|/)[.][.]?(/|$)'')'
                   readAll:
-                    description: |-
-                      Whether every file of the source is downloaded and read, also those whose names suggest an older backup or another database.
-                      It can be changed until the database opens. Default false.
+                    description: Whether every file of the source is downloaded and
+                      read, also those whose names suggest an older backup or another
+                      database. It can be changed until the database opens. Default
+                      false.
                     type: boolean
                   source:
                     description: Name of an entry in the server's spec.sources.
@@ -144,9 +149,10 @@ spec:
                     minLength: 1
                     type: string
                   trustNames:
-                    description: |-
-                      Whether files that are named like another database's backups can stay unread although they are newer than the last backup.
-                      If one of them holds this database, the import lacks its changes. Default false.
+                    description: Whether files that are named like another database's
+                      backups can stay unread although they are newer than the last
+                      backup. If one of them holds this database, the import lacks
+                      its changes. Default false.
                     type: boolean
                   upload:
                     description: Files come from kubectl mssql database import. The
@@ -170,9 +176,10 @@ spec:
                     : "") == (has(oldSelf.certificateSecretRef) ? oldSelf.certificateSecretRef.name
                     : "")'
               initScripts:
-                description: |-
-                  T-SQL scripts that run once, in this order, after the operator has created the database and before it is Ready. They
-                  run as its owner, without rights on the server. They never run in a database that exists, is restored or is imported.
+                description: T-SQL scripts that run once, in this order, after the
+                  operator has created the database and before it is Ready. They run
+                  as its owner, without rights on the server. They never run in a
+                  database that exists, is restored or is imported.
                 items:
                   description: InitScript names one T-SQL script in the namespace
                     of the database.
@@ -222,19 +229,21 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               joinMode:
-                description: |-
-                  Whether the database joins the availability group. Automatic: the operator adds it. Manual: it stays on the
-                  current primary until a person adds it. A database in the group stays there. Default Automatic.
+                description: 'Whether the database joins the availability group. Automatic:
+                  the operator adds it. Manual: it stays on the current primary until
+                  a person adds it. A database in the group stays there. Default Automatic.'
                 enum:
                 - Automatic
                 - Manual
                 type: string
               masterKeyPasswordSecretRef:
-                description: |-
-                  Secret with the password of the database's master key in its key masterKeyPassword. It must have the label
-                  kubectl-mssql.io/usable: "true". The operator creates the master key if there is none, before init scripts, and stores the
-                  password on every replica, so that the key opens after a failover or a restore. Every sysadmin can then open it. The
-                  operator never changes or drops a key. Removing the field removes nothing.
+                description: 'Secret with the password of the database''s master key
+                  in its key masterKeyPassword. It must have the label kubectl-mssql.io/usable:
+                  "true". The operator creates the master key if there is none, before
+                  init scripts, and stores the password on every replica, so that
+                  the key opens after a failover or a restore. Every sysadmin can
+                  then open it. The operator never changes or drops a key. Removing
+                  the field removes nothing.'
                 properties:
                   name:
                     description: Name of the Secret.
@@ -245,9 +254,9 @@ spec:
                 - name
                 type: object
               name:
-                description: |-
-                  Name of the database in SQL Server. Default: the name of the object. The server decides whether two names that
-                  differ in case are one.
+                description: 'Name of the database in SQL Server. Default: the name
+                  of the object. The server decides whether two names that differ
+                  in case are one.'
                 maxLength: 128
                 minLength: 1
                 pattern: ^[^\x00-\x1f\x7f]+$
@@ -258,10 +267,11 @@ spec:
                 - message: the name must not begin or end with a blank
                   rule: self.trim() == self
               restoreFrom:
-                description: |-
-                  Backups of this server from which the database is created, once. A database that exists is never overwritten. With
-                  joinMode Manual the result is a copy to look at, in SIMPLE recovery and without backups. The field cannot be changed.
-                  Removing it cancels a restore that has not finished.
+                description: Backups of this server from which the database is created,
+                  once. A database that exists is never overwritten. With joinMode
+                  Manual the result is a copy to look at, in SIMPLE recovery and without
+                  backups. The field cannot be changed. Removing it cancels a restore
+                  that has not finished.
                 properties:
                   archive:
                     description: 'Archive to read: the server''s status.backup.archive,
@@ -283,9 +293,9 @@ spec:
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$
                     type: string
                   pointInTime:
-                    description: |-
-                      Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                      Default: the latest moment.
+                    description: 'Moment to restore to, in RFC 3339 with an offset,
+                      for example 2026-12-17T14:00:00Z, or backup:NAME for a named
+                      backup. Default: the latest moment.'
                     maxLength: 70
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                     type: string
@@ -379,9 +389,9 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               differences:
-                description: |-
-                  What differs between the object and the database, such as the collation, and users that have no login on the
-                  server. The operator does not change it.
+                description: What differs between the object and the database, such
+                  as the collation, and users that have no login on the server. The
+                  operator does not change it.
                 items:
                   type: string
                 maxItems: 50
@@ -408,9 +418,9 @@ spec:
                 - phase
                 type: object
               joinBackup:
-                description: |-
-                  Backup files that the operator wrote to the data volume so that the database could join its group. Keep them until
-                  there is a newer full backup.
+                description: Backup files that the operator wrote to the data volume
+                  so that the database could join its group. Keep them until there
+                  is a newer full backup.
                 type: string
               lastRequest:
                 description: Result of the newest request in the annotation kubectl-mssql.io/request.
@@ -446,9 +456,9 @@ spec:
                 - result
                 type: object
               masterKeyChecked:
-                description: |-
-                  Digest of the Secret's version, the master key's date and the pods when the key's password was last proven and stored. It
-                  says nothing about the password.
+                description: Digest of the Secret's version, the master key's date
+                  and the pods when the key's password was last proven and stored.
+                  It says nothing about the password.
                 type: string
               observedGeneration:
                 description: Generation of the spec to which this status belongs.
@@ -521,9 +531,9 @@ spec:
                       3339.
                     type: string
                   stage:
-                    description: |-
-                      Last step that the operator has allowed. Empty: the live database is untouched. Swap: the names may have been exchanged.
-                      Open: the restored database may have accepted writes.
+                    description: 'Last step that the operator has allowed. Empty:
+                      the live database is untouched. Swap: the names may have been
+                      exchanged. Open: the restored database may have accepted writes.'
                     type: string
                 required:
                 - id
@@ -629,9 +639,10 @@ spec:
                           out. It is removed when that field is.
                         properties:
                           additionalCertificateSecretRefs:
-                            description: |-
-                              Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation.
-                              The list can be changed while the import runs, which then continues with what it has restored.
+                            description: Further Secrets like that of certificateSecretRef,
+                              for backups that need several certificates, as after
+                              a rotation. The list can be changed while the import
+                              runs, which then continues with what it has restored.
                             items:
                               description: Secret in the same namespace.
                               properties:
@@ -647,9 +658,11 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           certificateSecretRef:
-                            description: |-
-                              Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE
-                              writes them. It must have the label kubectl-mssql.io/usable: "true". The certificate is installed on every replica.
+                            description: 'Secret for backups with TDE or backup encryption,
+                              with the keys certificate, privateKey and password,
+                              as BACKUP CERTIFICATE writes them. It must have the
+                              label kubectl-mssql.io/usable: "true". The certificate
+                              is installed on every replica.'
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -660,20 +673,23 @@ spec:
                             - name
                             type: object
                           database:
-                            description: |-
-                              Name of the database in the files. It is needed only if they hold several databases, and none has the new database's name.
-                              If they hold a database and its copy, the import is refused and lists values of the form NAME@FORK, which choose one.
+                            description: Name of the database in the files. It is
+                              needed only if they hold several databases, and none
+                              has the new database's name. If they hold a database
+                              and its copy, the import is refused and lists values
+                              of the form NAME@FORK, which choose one.
                             maxLength: 128
                             type: string
                           enableBroker:
-                            description: |-
-                              Whether Service Broker is turned on before the database joins the group, which refuses that later. It can be changed until the
-                              database opens. Default false.
+                            description: Whether Service Broker is turned on before
+                              the database joins the group, which refuses that later.
+                              It can be changed until the database opens. Default
+                              false.
                             type: boolean
                           follow:
-                            description: |-
-                              Whether the database stays RESTORING and takes each new backup in the source, until kubectl mssql database cutover.
-                              Default false.
+                            description: Whether the database stays RESTORING and
+                              takes each new backup in the source, until kubectl mssql
+                              database cutover. Default false.
                             type: boolean
                           path:
                             description: 'Folder in the source, with its subfolders,
@@ -686,9 +702,10 @@ spec:
                                 . or ..
                               rule: '!self.matches(''(^|/)[.][.]?(/|$)'')'
                           readAll:
-                            description: |-
-                              Whether every file of the source is downloaded and read, also those whose names suggest an older backup or another database.
-                              It can be changed until the database opens. Default false.
+                            description: Whether every file of the source is downloaded
+                              and read, also those whose names suggest an older backup
+                              or another database. It can be changed until the database
+                              opens. Default false.
                             type: boolean
                           source:
                             description: Name of an entry in the server's spec.sources.
@@ -696,9 +713,10 @@ spec:
                             minLength: 1
                             type: string
                           trustNames:
-                            description: |-
-                              Whether files that are named like another database's backups can stay unread although they are newer than the last backup.
-                              If one of them holds this database, the import lacks its changes. Default false.
+                            description: Whether files that are named like another
+                              database's backups can stay unread although they are
+                              newer than the last backup. If one of them holds this
+                              database, the import lacks its changes. Default false.
                             type: boolean
                           upload:
                             description: Files come from kubectl mssql database import.
@@ -770,9 +788,9 @@ spec:
                         pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$
                         type: string
                       pointInTime:
-                        description: |-
-                          Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                          Default: the latest moment.
+                        description: 'Moment to restore to, in RFC 3339 with an offset,
+                          for example 2026-12-17T14:00:00Z, or backup:NAME for a named
+                          backup. Default: the latest moment.'
                         maxLength: 70
                         pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                         type: string

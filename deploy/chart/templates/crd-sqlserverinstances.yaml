@@ -59,16 +59,17 @@ spec:
             description: Desired state of the instance.
             properties:
               acceptEula:
-                description: |-
-                  Must be "Y", with the quotes in YAML: you accept Microsoft's license terms for SQL Server. Without
-                  them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".
+                description: 'Must be "Y", with the quotes in YAML: you accept Microsoft''s
+                  license terms for SQL Server. Without them, YAML reads Y as true,
+                  and the API server answers "must be of type string" or "expected
+                  string".'
                 enum:
                 - "Y"
                 type: string
               activeDirectory:
-                description: |-
-                  Preview: lets accounts of a Windows domain log in with Kerberos. A change of realm, account or domainControllers restarts the
-                  servers.
+                description: 'Preview: lets accounts of a Windows domain log in with
+                  Kerberos. A change of realm, account or domainControllers restarts
+                  the servers.'
                 properties:
                   account:
                     description: Account that has the service principal names, without
@@ -77,8 +78,8 @@ spec:
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*[$]?$
                     type: string
                   domainControllers:
-                    description: |-
-                      Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of
+                    description: Host names of the domain controllers to use. If it
+                      is not set, the DNS of the pods must have the SRV records of
                       the domain, which hostAliases cannot supply.
                     items:
                       maxLength: 253
@@ -87,9 +88,10 @@ spec:
                     maxItems: 16
                     type: array
                   keytabSecretRef:
-                    description: |-
-                      Secret and key with a keytab that has AES keys of the account and of its service principal names. A new keytab restarts
-                      nothing. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
+                    description: Secret and key with a keytab that has AES keys of
+                      the account and of its service principal names. A new keytab
+                      restarts nothing. No SQLServerLogin or SQLServerDatabase can
+                      use any key of this Secret.
                     properties:
                       key:
                         description: Key in the Secret.
@@ -111,9 +113,10 @@ spec:
                     pattern: ^[A-Z0-9][-A-Z0-9.]*$
                     type: string
                   shortName:
-                    description: |-
-                      Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the
-                      first part of realm is used. A change restarts nothing.
+                    description: Short (NetBIOS) name of the domain, for example CORP.
+                      kubectl mssql check looks up the account under it. If it is
+                      not set, the first part of realm is used. A change restarts
+                      nothing.
                     maxLength: 15
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_]*$
                     type: string
@@ -123,9 +126,8 @@ spec:
                 - realm
                 type: object
               additionalEnvVars:
-                description: |-
-                  Additional environment variables of the SQL Server container. Variables that the operator manages are
-                  rejected.
+                description: Additional environment variables of the SQL Server container.
+                  Variables that the operator manages are rejected.
                 items:
                   description: EnvVar represents an environment variable present in
                     a Container.
@@ -222,9 +224,9 @@ spec:
                     operator manages them'
                   rule: self.all(e, !(e.name in ['ACCEPT_EULA','MSSQL_SA_PASSWORD','SA_PASSWORD','MSSQL_PID','MSSQL_TCP_PORT','MSSQL_ENABLE_HADR']))
               additionalServices:
-                description: |-
-                  Further Services for clients, for example a load balancer beside the Service inside the cluster. A Service is
-                  deleted when its entry is removed.
+                description: Further Services for clients, for example a load balancer
+                  beside the Service inside the cluster. A Service is deleted when
+                  its entry is removed.
                 items:
                   description: One more Service for clients.
                   properties:
@@ -235,17 +237,19 @@ spec:
                         load balancer.
                       type: object
                     externalTrafficPolicy:
-                      description: |-
-                        Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                        the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                        balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: 'Cluster: every node accepts clients from outside,
+                        and their addresses are hidden from SQL Server. Local: only
+                        the node with the server does, and addresses are kept, but
+                        after a failover clients also wait until the load balancer
+                        has found the new node. Has an effect only with serviceType
+                        NodePort or LoadBalancer.'
                       enum:
                       - Cluster
                       - Local
                       type: string
                     healthCheckNodePort:
-                      description: |-
-                        Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                      description: Port of every node for the load balancer's health
+                        check. Kubernetes does not let it change. Has an effect only
                         with serviceType LoadBalancer and externalTrafficPolicy Local.
                       format: int32
                       maximum: 65535
@@ -257,14 +261,14 @@ spec:
                       description: Additional labels of the Service.
                       type: object
                     loadBalancerClass:
-                      description: |-
-                        Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                        does not let it change. Has an effect only with serviceType LoadBalancer.
+                      description: Which load balancer controller serves the Service.
+                        If it is not set, the cluster's default does. Kubernetes does
+                        not let it change. Has an effect only with serviceType LoadBalancer.
                       maxLength: 253
                       type: string
                     loadBalancerSourceRanges:
-                      description: |-
-                        Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                      description: Address ranges, for example 10.0.0.0/8, from which
+                        clients can connect through the load balancer, if the cloud
                         supports it. Has an effect only with serviceType LoadBalancer.
                       items:
                         type: string
@@ -278,9 +282,9 @@ spec:
                       pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                       type: string
                     nodePort:
-                      description: |-
-                        Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                        chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: Port of every node that leads to the Service, usually
+                        from 30000 to 32767. If it is not set, Kubernetes chooses
+                        one. Has an effect only with serviceType NodePort or LoadBalancer.
                       format: int32
                       maximum: 65535
                       minimum: 1
@@ -292,9 +296,10 @@ spec:
                       minimum: 1
                       type: integer
                     role:
-                      description: |-
-                        Primary: the same pods as listener. Secondary: the same pods as readOnlyListener. Any: every server that accepts
-                        logins. An instance has one server, to which Primary and Any lead. Default Primary.
+                      description: 'Primary: the same pods as listener. Secondary:
+                        the same pods as readOnlyListener. Any: every server that
+                        accepts logins. An instance has one server, to which Primary
+                        and Any lead. Default Primary.'
                       enum:
                       - Primary
                       - Secondary
@@ -370,9 +375,9 @@ spec:
                 - mountPath
                 x-kubernetes-list-type: map
               additionalVolumes:
-                description: |-
-                  Volumes in addition to the operator's, for example for a file share. They cannot use the operator's own
-                  Secrets or the volume of a server.
+                description: Volumes in addition to the operator's, for example for
+                  a file share. They cannot use the operator's own Secrets or the
+                  volume of a server.
                 items:
                   description: A volume of the pods, with exactly one source.
                   properties:
@@ -1220,15 +1225,16 @@ spec:
                   takes none, and only watches those of other software.
                 properties:
                   differentialSchedule:
-                    description: |-
-                      When differential backups are taken: a cron expression with five fields in the servers' time zone, or Never. Default
-                      "0 1 * * 1-6".
+                    description: 'When differential backups are taken: a cron expression
+                      with five fields in the servers'' time zone, or Never. Default
+                      "0 1 * * 1-6".'
                     maxLength: 128
                     type: string
                   encryption:
-                    description: |-
-                      Whether SQL Server encrypts each backup with AES-256. That begins once the recovery key is saved, and a new server takes no
-                      backups until then. Express and Web cannot do it. Default false.
+                    description: Whether SQL Server encrypts each backup with AES-256.
+                      That begins once the recovery key is saved, and a new server
+                      takes no backups until then. Express and Web cannot do it. Default
+                      false.
                     type: boolean
                   excludedDatabases:
                     description: Databases that are not backed up. The backups that
@@ -1241,9 +1247,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   fullSchedule:
-                    description: |-
-                      When full backups are taken: a cron expression with five fields in the servers' time zone, or Never. A database without a
-                      full backup gets one at once. Default "0 1 * * 0".
+                    description: 'When full backups are taken: a cron expression with
+                      five fields in the servers'' time zone, or Never. A database
+                      without a full backup gets one at once. Default "0 1 * * 0".'
                     maxLength: 128
                     type: string
                   logIntervalSeconds:
@@ -1262,18 +1268,20 @@ spec:
                     minimum: 10000
                     type: integer
                   mode:
-                    description: |-
-                      Who takes the backups. Managed: the operator backs up to the store. External: other software takes them, and the operator
-                      only watches. DiscardLog: the operator discards the transaction log, and nothing can be restored. Default Managed.
+                    description: 'Who takes the backups. Managed: the operator backs
+                      up to the store. External: other software takes them, and the
+                      operator only watches. DiscardLog: the operator discards the
+                      transaction log, and nothing can be restored. Default Managed.'
                     enum:
                     - Managed
                     - External
                     - DiscardLog
                     type: string
                   recoveryPublicKey:
-                    description: |-
-                      Public half of a recovery key of your own, as age-keygen prints it. Logins, jobs and certificates in the store are encrypted
-                      for it. If it is not set, the operator creates a key in the Secret <name>-recovery.
+                    description: Public half of a recovery key of your own, as age-keygen
+                      prints it. Logins, jobs and certificates in the store are encrypted
+                      for it. If it is not set, the operator creates a key in the
+                      Secret <name>-recovery.
                     pattern: ^age1[02-9ac-hj-np-z]{58}$
                     type: string
                   restoreTest:
@@ -1300,9 +1308,11 @@ spec:
                         maxLength: 128
                         type: string
                       serviceAccountName:
-                        description: |-
-                          Name of the ServiceAccount that the operator creates for each test, so that a cloud identity can trust it in advance.
-                          It must end with -restore-test. Default: NAME-test-HASH-mssql, which changes when the resource is created again.
+                        description: 'Name of the ServiceAccount that the operator
+                          creates for each test, so that a cloud identity can trust
+                          it in advance. It must end with -restore-test. Default:
+                          NAME-test-HASH-mssql, which changes when the resource is
+                          created again.'
                         maxLength: 63
                         pattern: ^[a-z0-9][-a-z0-9]*-restore-test$
                         type: string
@@ -1381,9 +1391,10 @@ spec:
                           it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the
+                              path of the URL. VirtualHost: in the host name. Auto:
+                              VirtualHost for Amazon S3, and Path for other stores.
+                              Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -1492,9 +1503,9 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               dnsPolicy:
-                description: |-
-                  How the pods resolve names: ClusterFirst, Default or None. If it is not set, ClusterFirst applies. The replicas of a
-                  group must be able to resolve the names of the cluster.
+                description: 'How the pods resolve names: ClusterFirst, Default or
+                  None. If it is not set, ClusterFirst applies. The replicas of a
+                  group must be able to resolve the names of the cluster.'
                 enum:
                 - ClusterFirst
                 - Default
@@ -1502,9 +1513,8 @@ spec:
                 type: string
               edition:
                 default: Developer
-                description: |-
-                  Edition of SQL Server. Standard, Enterprise, EnterpriseCore and Web need a license from Microsoft.
-                  Immutable.
+                description: Edition of SQL Server. Standard, Enterprise, EnterpriseCore
+                  and Web need a license from Microsoft. Immutable.
                 enum:
                 - Developer
                 - Express
@@ -1521,9 +1531,10 @@ spec:
                   Web do not have it.
                 properties:
                   certificateSecretRef:
-                    description: |-
-                      Secret with a certificate of your own, as BACKUP CERTIFICATE writes it, in the keys certificate, privateKey and password.
-                      Another certificate in it replaces the present one. If it is not set, the operator creates one, which needs backup.store.
+                    description: Secret with a certificate of your own, as BACKUP
+                      CERTIFICATE writes it, in the keys certificate, privateKey and
+                      password. Another certificate in it replaces the present one.
+                      If it is not set, the operator creates one, which needs backup.store.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -1545,9 +1556,10 @@ spec:
                     x-kubernetes-list-type: set
                 type: object
               envFrom:
-                description: |-
-                  ConfigMaps and Secrets whose keys become environment variables of SQL Server. The instance manager does not use them.
-                  Variables that the operator sets and those of additionalEnvVars win. SQL Server gets changed values when its pod restarts.
+                description: ConfigMaps and Secrets whose keys become environment
+                  variables of SQL Server. The instance manager does not use them.
+                  Variables that the operator sets and those of additionalEnvVars
+                  win. SQL Server gets changed values when its pod restarts.
                 items:
                   description: EnvFromSource represents the source of a set of ConfigMaps
                     or Secrets
@@ -1614,9 +1626,8 @@ spec:
                   or Never. A change applies to new pods.'
                 type: string
               imagePullSecrets:
-                description: |-
-                  Secrets with registry credentials for the SQL Server image and the operator's image. A change applies to new
-                  pods.
+                description: Secrets with registry credentials for the SQL Server
+                  image and the operator's image. A change applies to new pods.
                 items:
                   description: |-
                     LocalObjectReference contains enough information to let you locate the
@@ -1630,9 +1641,9 @@ spec:
                   x-kubernetes-map-type: atomic
                 type: array
               monitoringLogin:
-                description: |-
-                  Login for monitoring tools. It sees all queries and definitions, and no table. A change restarts nothing, and the login is
-                  dropped when the field is removed.
+                description: Login for monitoring tools. It sees all queries and definitions,
+                  and no table. A change restarts nothing, and the login is dropped
+                  when the field is removed.
                 properties:
                   name:
                     default: monitoring
@@ -1665,10 +1676,10 @@ spec:
               mssqlConf:
                 additionalProperties:
                   type: string
-                description: |-
-                  Settings for SQL Server's configuration file mssql.conf, written as "section.key": "value", for example
-                  "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are
-                  rejected.
+                description: 'Settings for SQL Server''s configuration file mssql.conf,
+                  written as "section.key": "value", for example "memory.memorylimitmb":
+                  "4096". A change restarts the servers. Settings that the operator
+                  manages are rejected.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
@@ -1684,9 +1695,10 @@ spec:
                 properties:
                   action:
                     default: Wait
-                    description: |-
-                      Wait leaves the instance down until the node returns or is confirmed to be off. Move starts it on another node once
-                      Kubernetes has detached its volumes. That needs the annotation kubectl-mssql.io/detach-fences on their StorageClasses.
+                    description: Wait leaves the instance down until the node returns
+                      or is confirmed to be off. Move starts it on another node once
+                      Kubernetes has detached its volumes. That needs the annotation
+                      kubectl-mssql.io/detach-fences on their StorageClasses.
                     enum:
                     - Wait
                     - Move
@@ -1703,9 +1715,8 @@ spec:
               nodeSelector:
                 additionalProperties:
                   type: string
-                description: |-
-                  Labels that a node must have to run the pods. The operator adds kubernetes.io/arch=amd64 unless you set
-                  another value for it.
+                description: Labels that a node must have to run the pods. The operator
+                  adds kubernetes.io/arch=amd64 unless you set another value for it.
                 type: object
               podAnnotations:
                 additionalProperties:
@@ -1720,9 +1731,10 @@ spec:
                   pods.
                 type: object
               podSecurityContext:
-                description: |-
-                  Security settings of the pods. Each field that you set replaces the operator's: user and fsGroup 10001, and the seccomp
-                  profile RuntimeDefault. On OpenShift, the platform chooses user and fsGroup unless you set runAsUser.
+                description: 'Security settings of the pods. Each field that you set
+                  replaces the operator''s: user and fsGroup 10001, and the seccomp
+                  profile RuntimeDefault. On OpenShift, the platform chooses user
+                  and fsGroup unless you set runAsUser.'
                 properties:
                   appArmorProfile:
                     description: appArmorProfile is the AppArmor options to use by
@@ -1853,9 +1865,9 @@ spec:
                 description: PriorityClass of the pods.
                 type: string
               productKeySecretRef:
-                description: |-
-                  Secret and key with a product key, which SQL Server gets instead of the name of the edition. Set edition to the
-                  edition of the key. SQL Server gets a changed key when its pod restarts.
+                description: Secret and key with a product key, which SQL Server gets
+                  instead of the name of the edition. Set edition to the edition of
+                  the key. SQL Server gets a changed key when its pod restarts.
                 properties:
                   key:
                     description: Key in the Secret.
@@ -1872,9 +1884,8 @@ spec:
                 - name
                 type: object
               resources:
-                description: |-
-                  CPU and memory of each SQL Server container. The memory limit must be at least 2000Mi: SQL Server does not
-                  start with less.
+                description: 'CPU and memory of each SQL Server container. The memory
+                  limit must be at least 2000Mi: SQL Server does not start with less.'
                 properties:
                   claims:
                     description: Claims lists the names of resources, defined in spec.resourceClaims,
@@ -1919,9 +1930,10 @@ spec:
                   rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''2000Mi''))
                     >= 0'
               restartWindow:
-                description: |-
-                  When a change that needs a restart is applied. If it is not set, the server restarts at once. A requested restart, a
-                  server that is down and a certificate that expires first do not wait.
+                description: When a change that needs a restart is applied. If it
+                  is not set, the server restarts at once. A requested restart, a
+                  server that is down and a certificate that expires first do not
+                  wait.
                 properties:
                   durationSeconds:
                     default: 3600
@@ -1941,9 +1953,9 @@ spec:
                 - schedule
                 type: object
               restoreFrom:
-                description: |-
-                  Backups from which a new server gets its databases, logins and jobs. It acts once, and never on volumes that already have
-                  data. It can be removed later, but not changed or added.
+                description: Backups from which a new server gets its databases, logins
+                  and jobs. It acts once, and never on volumes that already have data.
+                  It can be removed later, but not changed or added.
                 properties:
                   archive:
                     description: Archive to read, as kubectl mssql backup list shows
@@ -1962,29 +1974,30 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   follow:
-                    description: |-
-                      Whether the server is a standby: it stays closed and takes each new backup, until kubectl mssql cutover. Until then,
-                      restoreFrom cannot be removed. Default false.
+                    description: 'Whether the server is a standby: it stays closed
+                      and takes each new backup, until kubectl mssql cutover. Until
+                      then, restoreFrom cannot be removed. Default false.'
                     type: boolean
                   jobs:
-                    description: |-
-                      State of the restored SQL Server Agent jobs. Disabled: none runs, so that a copy does no work twice. Enabled: those that were
-                      enabled are enabled again, as the last step. Default Disabled.
+                    description: 'State of the restored SQL Server Agent jobs. Disabled:
+                      none runs, so that a copy does no work twice. Enabled: those
+                      that were enabled are enabled again, as the last step. Default
+                      Disabled.'
                     enum:
                     - Disabled
                     - Enabled
                     type: string
                   pointInTime:
-                    description: |-
-                      Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                      Default: the latest moment.
+                    description: 'Moment to restore to, in RFC 3339 with an offset,
+                      for example 2026-12-17T14:00:00Z, or backup:NAME for a named
+                      backup. Default: the latest moment.'
                     maxLength: 70
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                     type: string
                   recoveryKeySecretRef:
-                    description: |-
-                      Secret that has the recovery key of the backups in its entry "key". Without it, logins get random passwords, and jobs,
-                      certificates and databases with TDE are not restored.
+                    description: Secret that has the recovery key of the backups in
+                      its entry "key". Without it, logins get random passwords, and
+                      jobs, certificates and databases with TDE are not restored.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -2056,9 +2069,10 @@ spec:
                           it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the
+                              path of the URL. VirtualHost: in the host name. Auto:
+                              VirtualHost for Amazon S3, and Path for other stores.
+                              Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -2139,9 +2153,9 @@ spec:
                 maxLength: 253
                 type: string
               saPasswordSecretRef:
-                description: |-
-                  Secret and key with the password of the login sa. If it is not set, the operator creates the Secret
-                  <name>-sa with a random password.
+                description: Secret and key with the password of the login sa. If
+                  it is not set, the operator creates the Secret <name>-sa with a
+                  random password.
                 properties:
                   key:
                     description: The key of the secret to select from.
@@ -2167,9 +2181,10 @@ spec:
                 maxLength: 253
                 type: string
               securityContext:
-                description: |-
-                  Security settings of the containers. Each field that you set replaces the operator's, except capabilities: the
-                  containers always drop all of them, and SQL Server keeps NET_BIND_SERVICE, without which it cannot start.
+                description: 'Security settings of the containers. Each field that
+                  you set replaces the operator''s, except capabilities: the containers
+                  always drop all of them, and SQL Server keeps NET_BIND_SERVICE,
+                  without which it cannot start.'
                 properties:
                   allowPrivilegeEscalation:
                     description: AllowPrivilegeEscalation controls whether a process
@@ -2284,9 +2299,10 @@ spec:
                 additionalProperties:
                   format: int32
                   type: integer
-                description: |-
-                  Options of sp_configure, for example "max degree of parallelism": 4. Each server gets a new or changed value
-                  without a restart. The condition SettingsIgnored names values that are not in use.
+                description: 'Options of sp_configure, for example "max degree of
+                  parallelism": 4. Each server gets a new or changed value without
+                  a restart. The condition SettingsIgnored names values that are not
+                  in use.'
                 maxProperties: 64
                 type: object
               service:
@@ -2305,25 +2321,27 @@ spec:
                       Default true.'
                     type: boolean
                   externalTrafficPolicy:
-                    description: |-
-                      Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                      the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                      balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: 'Cluster: every node accepts clients from outside,
+                      and their addresses are hidden from SQL Server. Local: only
+                      the node with the server does, and addresses are kept, but after
+                      a failover clients also wait until the load balancer has found
+                      the new node. Has an effect only with serviceType NodePort or
+                      LoadBalancer.'
                     enum:
                     - Cluster
                     - Local
                     type: string
                   fallback:
-                    description: |-
-                      Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.
+                    description: 'Only for readOnlyListener: where readers go when
+                      no secondary can serve them. Primary: to the primary. None:
+                      nowhere. Default None.'
                     enum:
                     - Primary
                     - None
                     type: string
                   healthCheckNodePort:
-                    description: |-
-                      Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
+                    description: Port of every node for the load balancer's health
+                      check. Kubernetes does not let it change. Has an effect only
                       with serviceType LoadBalancer and externalTrafficPolicy Local.
                     format: int32
                     maximum: 65535
@@ -2335,14 +2353,14 @@ spec:
                     description: Additional labels of the Service.
                     type: object
                   loadBalancerClass:
-                    description: |-
-                      Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                      does not let it change. Has an effect only with serviceType LoadBalancer.
+                    description: Which load balancer controller serves the Service.
+                      If it is not set, the cluster's default does. Kubernetes does
+                      not let it change. Has an effect only with serviceType LoadBalancer.
                     maxLength: 253
                     type: string
                   loadBalancerSourceRanges:
-                    description: |-
-                      Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
+                    description: Address ranges, for example 10.0.0.0/8, from which
+                      clients can connect through the load balancer, if the cloud
                       supports it. Has an effect only with serviceType LoadBalancer.
                     items:
                       type: string
@@ -2350,9 +2368,9 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   maxLagSeconds:
-                    description: |-
-                      Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is
-                      not set, there is no limit.
+                    description: 'Only for readOnlyListener: seconds that a secondary
+                      can be behind the primary and still serve readers. If it is
+                      not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
@@ -2361,9 +2379,9 @@ spec:
                     maxLength: 63
                     type: string
                   nodePort:
-                    description: |-
-                      Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                      chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: Port of every node that leads to the Service, usually
+                      from 30000 to 32767. If it is not set, Kubernetes chooses one.
+                      Has an effect only with serviceType NodePort or LoadBalancer.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2377,9 +2395,9 @@ spec:
                     type: integer
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node.
-                      LoadBalancer: also through a load balancer.
+                    description: 'Type of the Service. ClusterIP: clients inside the
+                      cluster. NodePort: also through a port of every node. LoadBalancer:
+                      also through a load balancer.'
                     enum:
                     - ClusterIP
                     - NodePort
@@ -2417,9 +2435,9 @@ spec:
                     type: object
                 type: object
               sidecars:
-                description: |-
-                  Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files.
-                  A change restarts the servers.
+                description: Containers that run beside SQL Server, such as log shippers.
+                  They get neither the pod's token nor the data files. A change restarts
+                  the servers.
                 items:
                   description: A container that runs beside SQL Server, such as a
                     log shipper or a monitoring agent.
@@ -2537,9 +2555,9 @@ spec:
                       minLength: 1
                       type: string
                     logsMountPath:
-                      description: |-
-                        Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not
-                        set, the container does not see that folder.
+                      description: Absolute path at which the container sees SQL Server's
+                        folder of error logs and audits, read-only. If it is not set,
+                        the container does not see that folder.
                       maxLength: 255
                       type: string
                       x-kubernetes-validations:
@@ -2639,9 +2657,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               sources:
-                description: |-
-                  Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read.
-                  A change restarts nothing.
+                description: Object stores with backups of other servers, from which
+                  every SQLServerDatabase of this server can import. They are only
+                  read. A change restarts nothing.
                 items:
                   description: Object store with backups of another server. It is
                     only read.
@@ -2703,9 +2721,10 @@ spec:
                       description: Amazon S3, or a store that is compatible with it.
                       properties:
                         addressingStyle:
-                          description: |-
-                            How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                            and Path for other stores. Default Auto.
+                          description: 'How the bucket is addressed. Path: in the
+                            path of the URL. VirtualHost: in the host name. Auto:
+                            VirtualHost for Amazon S3, and Path for other stores.
+                            Default Auto.'
                           enum:
                           - Auto
                           - Path
@@ -2813,42 +2832,44 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: |-
-                          Size up to which the operator expands the data volumes automatically, when one is 85% full or fills fast. Without it
-                          they are never expanded automatically. The operator changes the PVCs, never the spec.
+                        description: Size up to which the operator expands the data
+                          volumes automatically, when one is 85% full or fills fast.
+                          Without it they are never expanded automatically. The operator
+                          changes the PVCs, never the spec.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                     type: object
                   reclaimPolicy:
                     default: Retain
-                    description: |-
-                      What happens to the data when the volume's PVC is deleted. Retain: the volume is kept. Delete: the volume is
-                      deleted.
+                    description: 'What happens to the data when the volume''s PVC
+                      is deleted. Retain: the volume is kept. Delete: the volume is
+                      deleted.'
                     enum:
                     - Retain
                     - Delete
                     type: string
                   storageClassName:
-                    description: |-
-                      StorageClass of the data volume. If it is not set, the cluster's default is used. For an instance it is
-                      immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.
+                    description: 'StorageClass of the data volume. If it is not set,
+                      the cluster''s default is used. For an instance it is immutable.
+                      For a group, a change applies to new PVCs: kubectl mssql resize
+                      --storage-class moves the replicas.'
                     type: string
                   volumes:
                     description: Volumes of their own for transaction logs, tempdb
                       and backups. What has none is on the data volume.
                     properties:
                       backup:
-                        description: |-
-                          Volume for BACKUP TO DISK without a path, and for backups that wait for their upload. Adding or removing it
-                          restarts the servers.
+                        description: Volume for BACKUP TO DISK without a path, and
+                          for backups that wait for their upload. Adding or removing
+                          it restarts the servers.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -2864,9 +2885,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -2884,9 +2906,9 @@ spec:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -2902,9 +2924,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -2922,9 +2945,9 @@ spec:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the
+                              volume automatically. Without it the volume is never
+                              expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
@@ -2940,9 +2963,10 @@ spec:
                               rule: quantity(string(self)).compareTo(quantity('1Gi'))
                                 >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not
+                              set, that of the data volume is used. For an instance
+                              it is immutable. For a group, a change applies to new
+                              PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -2972,9 +2996,9 @@ spec:
                     >= 0'
               terminationGracePeriodSeconds:
                 default: 60
-                description: |-
-                  Seconds that SQL Server gets to stop cleanly before it is killed. For a group, the time for a switchover in
-                  preStopFailover comes on top.
+                description: Seconds that SQL Server gets to stop cleanly before it
+                  is killed. For a group, the time for a switchover in preStopFailover
+                  comes on top.
                 format: int64
                 minimum: 10
                 type: integer
@@ -2987,9 +3011,10 @@ spec:
                   not set, the operator's own CA signs one for each server.
                 properties:
                   authoritySecretName:
-                    description: |-
-                      Secret with a CA of your own (tls.crt, tls.key, ca.crt) that signs the certificates of the servers. It needs the
-                      label kubectl-mssql.io/usable=authority, and for dnsNames the annotation kubectl-mssql.io/allowed-names.
+                    description: Secret with a CA of your own (tls.crt, tls.key, ca.crt)
+                      that signs the certificates of the servers. It needs the label
+                      kubectl-mssql.io/usable=authority, and for dnsNames the annotation
+                      kubectl-mssql.io/allowed-names.
                     maxLength: 253
                     type: string
                   dnsNames:
@@ -3003,10 +3028,12 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   secretName:
-                    description: |-
-                      Secret of the type kubernetes.io/tls with a certificate of your own for all servers. It must have the names of
-                      the servers and Services and those in dnsNames, an RSA key, and be valid for at least 60 days. The key ca.crt
-                      has the root. A Secret that cannot be used changes nothing, and the condition Configured says why.
+                    description: Secret of the type kubernetes.io/tls with a certificate
+                      of your own for all servers. It must have the names of the servers
+                      and Services and those in dnsNames, an RSA key, and be valid
+                      for at least 60 days. The key ca.crt has the root. A Secret
+                      that cannot be used changes nothing, and the condition Configured
+                      says why.
                     maxLength: 253
                     type: string
                 type: object
@@ -3406,9 +3433,10 @@ spec:
                       the cluster.
                     type: string
                   certificateUse:
-                    description: |-
-                      Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
-                      Complete if all that is encrypted uses the certificate, and Partial until then.
+                    description: Set while only databases without an encryption key
+                      block the condition Encrypted, which holds up no rotation. Complete
+                      if all that is encrypted uses the certificate, and Partial until
+                      then.
                     type: string
                   declared:
                     description: Digest of what the spec declared as encrypted at
@@ -3434,6 +3462,12 @@ spec:
               hibernation:
                 description: The latest hibernation. Empty if there was none.
                 properties:
+                  awaitsWrites:
+                    description: Whether no server has accepted writes since then.
+                      Meanwhile automaticFailover.allowDataLoss has no effect, because
+                      the replicas that have every commit may only be waiting for
+                      their nodes.
+                    type: boolean
                   backedUpAt:
                     description: When the last log backups were requested, if they
                       have succeeded. Later commits can be on the volumes only.
@@ -3576,9 +3610,8 @@ spec:
                 - since
                 type: object
               phase:
-                description: |-
-                  State in one word: Pending, Starting, Restoring, Running, Failed, Paused, Hibernating, Hibernated or
-                  Waking.
+                description: 'State in one word: Pending, Starting, Restoring, Running,
+                  Failed, Paused, Hibernating, Hibernated or Waking.'
                 type: string
               reason:
                 description: Why the instance is in this phase, in one sentence.

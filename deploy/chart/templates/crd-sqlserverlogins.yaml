@@ -70,9 +70,9 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: |-
-                      Annotations of the Secret, for example for a tool that copies it to the application's namespace. The same rules apply
-                      as for labels.
+                    description: Annotations of the Secret, for example for a tool
+                      that copies it to the application's namespace. The same rules
+                      apply as for labels.
                     maxProperties: 32
                     type: object
                   database:
@@ -83,15 +83,15 @@ spec:
                   labels:
                     additionalProperties:
                       type: string
-                    description: |-
-                      Additional labels of the Secret. One that you remove here is removed there. With passwordSecretRef, that Secret needs
+                    description: Additional labels of the Secret. One that you remove
+                      here is removed there. With passwordSecretRef, that Secret needs
                       the label kubectl-mssql.io/usable=true.
                     maxProperties: 32
                     type: object
                   secretName:
-                    description: |-
-                      Name of the Secret with everything that an application needs to connect. Default: <object>-connection.
-                      Immutable. The operator overwrites no Secret that it did not create.
+                    description: 'Name of the Secret with everything that an application
+                      needs to connect. Default: <object>-connection. Immutable. The
+                      operator overwrites no Secret that it did not create.'
                     maxLength: 253
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
@@ -135,9 +135,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               deletionPolicy:
-                description: |-
-                  What happens to the login when this object is deleted. Retain: it stays, and so do its Secrets. Delete: the
-                  operator drops it on every replica, and its users in the databases. Default Retain.
+                description: 'What happens to the login when this object is deleted.
+                  Retain: it stays, and so do its Secrets. Delete: the operator drops
+                  it on every replica, and its users in the databases. Default Retain.'
                 enum:
                 - Retain
                 - Delete
@@ -157,9 +157,10 @@ spec:
                 - message: the name must not begin or end with a blank
                   rule: self.trim() == self
               passwordSecretRef:
-                description: |-
-                  Secret and key with the login's password. If it is not set, the operator creates the Secret <object>-password
-                  with a random password. The operator's other Secrets, keys that a server uses, and recovery keys are refused.
+                description: Secret and key with the login's password. If it is not
+                  set, the operator creates the Secret <object>-password with a random
+                  password. The operator's other Secrets, keys that a server uses,
+                  and recovery keys are refused.
                 properties:
                   key:
                     description: The key of the secret to select from.
@@ -180,9 +181,10 @@ spec:
                   rule: has(self.name) && size(self.name) > 0 && size(self.key) >
                     0
               rights:
-                description: |-
-                  What happens to a role or database that is removed from databases. Additive: the login keeps it. Exact: the
-                  operator revokes what it has granted itself, and never what a person has granted. Default Additive.
+                description: 'What happens to a role or database that is removed from
+                  databases. Additive: the login keeps it. Exact: the operator revokes
+                  what it has granted itself, and never what a person has granted.
+                  Default Additive.'
                 enum:
                 - Additive
                 - Exact
@@ -199,9 +201,9 @@ spec:
                 - name
                 type: object
               type:
-                description: |-
-                  SQL: the login has a password. Windows (preview): name is an account or group of the server's activeDirectory, as
-                  DOMAIN\name. Default SQL. Immutable.
+                description: 'SQL: the login has a password. Windows (preview): name
+                  is an account or group of the server''s activeDirectory, as DOMAIN\name.
+                  Default SQL. Immutable.'
                 enum:
                 - SQL
                 - Windows
@@ -350,9 +352,9 @@ spec:
                   operator has granted.
                 properties:
                   databases:
-                    description: |-
-                      Databases in which the login has a user, with the roles of that user. The operator reads the databases that
-                      the spec names and those in granted.
+                    description: Databases in which the login has a user, with the
+                      roles of that user. The operator reads the databases that the
+                      spec names and those in granted.
                     items:
                       description: DatabaseRoles are the roles of a login's user in
                         one database.
@@ -392,15 +394,15 @@ spec:
                       type: object
                     type: array
                   known:
-                    description: |-
-                      True if databases was read from the server. It is false while a database cannot be read, and under an instance
+                    description: True if databases was read from the server. It is
+                      false while a database cannot be read, and under an instance
                       manager of release 0.2.0.
                     type: boolean
                 type: object
               sid:
-                description: |-
-                  SID of the login in SQL Server, in hexadecimal digits. If the login disappears, a person dropped it, and the
-                  operator does not create it again. Another login of its name is not touched.
+                description: SID of the login in SQL Server, in hexadecimal digits.
+                  If the login disappears, a person dropped it, and the operator does
+                  not create it again. Another login of its name is not touched.
                 type: string
               step:
                 description: Step in progress.

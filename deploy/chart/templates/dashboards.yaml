@@ -106,7 +106,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "count(max by (namespace, group) (kubectl_mssql_controller_group_condition{namespace=~\"$namespace\", group=~\"$group\", condition=\"Available\", reason!~\"Standby.*|SourceSilent\"}) == 0) or 0 * count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
+              "expr": "count(max by (namespace, group) (kubectl_mssql_controller_group_condition{namespace=~\"$namespace\", group=~\"$group\", condition=\"Available\", reason!~\"Standby.*|SourceSilent|Hibernating|Hibernated|Waking\"}) == 0) or 0 * count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
               "instant": true,
               "legendFormat": "Not available",
               "range": false,
@@ -114,7 +114,7 @@ data:
             }
           ],
           "title": "Not available",
-          "description": "Groups that take no writes, without standbys.",
+          "description": "Groups that take no writes, without standbys and hibernated ones.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -176,7 +176,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\", phase!~\"Healthy|Standby|Progressing|SwitchingOver\"})) or 0 * count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
+              "expr": "count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\", phase!~\"Healthy|Standby|Progressing|SwitchingOver|Hibernating|Hibernated|Waking\"})) or 0 * count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
               "instant": true,
               "legendFormat": "Not healthy",
               "range": false,
@@ -184,7 +184,7 @@ data:
             }
           ],
           "title": "Not healthy",
-          "description": "Groups that are not healthy, without standbys and planned work.",
+          "description": "Groups that are not healthy, without standbys, hibernations and planned work.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -246,7 +246,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "count(max by (namespace, group) (kubectl_mssql_controller_group_safe_targets{namespace=~\"$namespace\", group=~\"$group\"}) == 0) or 0 * count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
+              "expr": "count(max by (namespace, group) (kubectl_mssql_controller_group_safe_targets{namespace=~\"$namespace\", group=~\"$group\"}) == 0 unless max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\", phase=~\"Hibernating|Hibernated|Waking\"})) or 0 * count(max by (namespace, group) (kubectl_mssql_controller_group_phase{namespace=~\"$namespace\", group=~\"$group\"}))",
               "instant": true,
               "legendFormat": "Without a safe target",
               "range": false,
@@ -254,7 +254,7 @@ data:
             }
           ],
           "title": "Without a safe target",
-          "description": "Groups in which no replica can take over without data loss.",
+          "description": "Running groups in which no replica can take over without data loss.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -685,7 +685,7 @@ data:
                           "Blocked": {
                             "text": "Blocked",
                             "color": "red",
-                            "index": 12
+                            "index": 15
                           },
                           "Bootstrapping": {
                             "text": "Bootstrapping",
@@ -695,37 +695,47 @@ data:
                           "Closed": {
                             "text": "Closed",
                             "color": "orange",
-                            "index": 10
+                            "index": 13
                           },
                           "Degraded": {
                             "text": "Degraded",
                             "color": "orange",
-                            "index": 7
+                            "index": 10
                           },
                           "Failed": {
                             "text": "Failed",
                             "color": "red",
-                            "index": 13
+                            "index": 16
                           },
                           "FailingOver": {
                             "text": "FailingOver",
                             "color": "red",
-                            "index": 11
+                            "index": 14
                           },
                           "Healthy": {
                             "text": "Healthy",
                             "color": "green",
                             "index": 0
                           },
+                          "Hibernated": {
+                            "text": "Hibernated",
+                            "color": "blue",
+                            "index": 8
+                          },
+                          "Hibernating": {
+                            "text": "Hibernating",
+                            "color": "blue",
+                            "index": 7
+                          },
                           "Paused": {
                             "text": "Paused",
                             "color": "orange",
-                            "index": 8
+                            "index": 11
                           },
                           "Pending": {
                             "text": "Pending",
                             "color": "orange",
-                            "index": 9
+                            "index": 12
                           },
                           "Progressing": {
                             "text": "Progressing",
@@ -751,6 +761,11 @@ data:
                             "text": "SwitchingOver",
                             "color": "blue",
                             "index": 3
+                          },
+                          "Waking": {
+                            "text": "Waking",
+                            "color": "blue",
+                            "index": 9
                           }
                         }
                       }

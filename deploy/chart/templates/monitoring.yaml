@@ -99,8 +99,9 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLFailoverBlocked.md
         summary: clients cannot write to {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.group
           }}, and no replica can be promoted
-      expr: max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_failover_blocked)
-        == 1
+      expr: (max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_failover_blocked)
+        == 1) unless on (namespace, group) label_replace(max by (namespace, name)
+        (kubectl_mssql_controller_hibernated) == 1, "group", "$1", "name", "(.+)")
       for: 1m
       labels:
         severity: critical
@@ -122,7 +123,7 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLInstanceDown.md
         summary: the standalone instance {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.name }}
           is not available
-      expr: max without (container, endpoint, instance, job, pod, reason) (kubectl_mssql_controller_instance_condition{condition="Available",reason!~"Standby|StandbyBehind|SourceSilent|ClosedForCutover"})
+      expr: max without (container, endpoint, instance, job, pod, reason) (kubectl_mssql_controller_instance_condition{condition="Available",reason!~"Standby|StandbyBehind|SourceSilent|ClosedForCutover|Hibernating|Hibernated|Waking"})
         == 0 unless on (namespace, name) label_replace(mssql_instance_phase{phase="fenced"}
         == 1, "name", "$1", "pod", "(.+)-0")
       for: 10m
@@ -134,7 +135,7 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLNotRestorable.md
         summary: recent changes in {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.name }} are
           not in the backup store, or that cannot be checked
-      expr: max without (container, endpoint, instance, job, pod, kind) (kubectl_mssql_controller_backups_failing)
+      expr: (max without (container, endpoint, instance, job, pod, kind) (kubectl_mssql_controller_backups_failing)
         == 1 unless on (namespace, name) (label_replace(mssql_instance_phase{phase="fenced"}
         == 1, "name", "$1", "pod", "(.+)-0") and on (namespace, name) kubectl_mssql_controller_backups_failing{kind="SQLServerInstance"})
         or max by (namespace, name) (((time() - mssql_backup_restorable_timestamp_seconds
@@ -143,7 +144,8 @@ spec:
         (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
         or on (namespace, pod) label_replace(time() - mssql_backup_restorable_timestamp_seconds
         > on (namespace, pod) group_left () max by (namespace, pod) (mssql_backup_tolerance_seconds),
-        "name", "$1", "pod", "(.+)-[0-9]+")))
+        "name", "$1", "pod", "(.+)-[0-9]+")))) unless on (namespace, name) max by
+        (namespace, name) (kubectl_mssql_controller_hibernated) == 1
       for: 10m
       labels:
         severity: critical
@@ -153,7 +155,7 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLStandbyBehind.md
         summary: the standby {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.name }} lacks backups
           of its source, or the source writes none
-      expr: time() - max by (namespace, name) (((mssql_standby_synced_timestamp_seconds)
+      expr: (time() - max by (namespace, name) (((mssql_standby_synced_timestamp_seconds)
         * on (namespace, pod) group_left (name) topk by (namespace, pod) (1, max by
         (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
         or on (namespace, pod) label_replace(mssql_standby_synced_timestamp_seconds,
@@ -164,7 +166,8 @@ spec:
         pod) label_replace(max_over_time(mssql_standby_synced_timestamp_seconds[1d]),
         "name", "$1", "pod", "(.+)-[0-9]+"))) > 300 and on (namespace, name) (label_replace(kubectl_mssql_controller_group_condition{condition="Restored",reason!="CuttingOver"},
         "name", "$1", "group", "(.+)") == 0 or kubectl_mssql_controller_instance_condition{condition="Restored",reason!="CuttingOver"}
-        == 0)
+        == 0)) unless on (namespace, name) max by (namespace, name) (kubectl_mssql_controller_hibernated)
+        == 1
       for: 10m
       labels:
         severity: warning
@@ -174,12 +177,14 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLRestoreUnproven.md
         summary: no recent restore test of {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.name
           }} has succeeded
-      expr: max without (container, endpoint, instance, job, pod, kind, result, condition,
+      expr: (max without (container, endpoint, instance, job, pod, kind, result, condition,
         reason, group) (time() - mssql_restore_test_timestamp_seconds{result="Succeeded"}
         > on (namespace, name) group_left () 2 * max by (namespace, name) (mssql_restore_test_period_seconds)
         or (mssql_restore_test_timestamp_seconds unless on (namespace, name) mssql_restore_test_timestamp_seconds{result="Succeeded"})
         or label_replace(kubectl_mssql_controller_group_condition{condition="BackupsHealthy",reason=~"RestoreUnproven"},
-        "name", "$1", "group", "(.+)") or kubectl_mssql_controller_instance_condition{condition="BackupsHealthy",reason=~"RestoreUnproven"})
+        "name", "$1", "group", "(.+)") or kubectl_mssql_controller_instance_condition{condition="BackupsHealthy",reason=~"RestoreUnproven"}))
+        unless on (namespace, name) max by (namespace, name) (kubectl_mssql_controller_hibernated)
+        == 1
       for: 1h
       labels:
         severity: warning
@@ -192,7 +197,7 @@ spec:
           over without data loss
       expr: max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_safe_targets)
         == 0 and max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_ready_replicas)
-        > 1 unless max without (container, endpoint, instance, job, phase, pod) (kubectl_mssql_controller_group_phase{phase=~"Healthy|Progressing|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"})
+        > 1 unless max without (container, endpoint, instance, job, phase, pod) (kubectl_mssql_controller_group_phase{phase=~"Healthy|Progressing|Paused|Starting|Bootstrapping|Restoring|Standby|Closed|Hibernating|Hibernated|Waking"})
         == 1
       for: 10m
       labels:
@@ -214,13 +219,25 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLActionNeeded.md
         summary: '{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.group }}{{ "{{" }} $labels.name }} needs
           action: {{ "{{" }} $labels.condition }}, {{ "{{" }} $labels.reason }}'
-      expr: max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_condition{condition=~"Configured|DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"}
-        == 0 or kubectl_mssql_controller_group_condition{condition=~"BootstrapFailed|CutoverUnfinished|DefinitionOutdated|RecoveryBlocked|StoragePressure"}
-        == 1 or kubectl_mssql_controller_instance_condition{condition=~"CutoverUnfinished|StoragePressure"}
-        == 1 or kubectl_mssql_controller_instance_condition{condition="LogsBackedUp"}
-        == 0 or kubectl_mssql_controller_group_condition{condition="BackupsHealthy",reason=~"BackupsMissing|BackupConflict|ManagerTooOld"}
-        == 0 or kubectl_mssql_controller_instance_condition{condition="BackupsHealthy",reason=~"BackupsMissing|BackupConflict|ManagerTooOld"}
-        == 0)
+      expr: max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_condition{condition="Configured"}
+        == 0 or kubectl_mssql_controller_group_condition{condition=~"BootstrapFailed|CutoverUnfinished|DefinitionOutdated|RecoveryBlocked"}
+        == 1 or kubectl_mssql_controller_instance_condition{condition="CutoverUnfinished"}
+        == 1 or (kubectl_mssql_controller_group_condition{condition=~"DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"}
+        == 0 or kubectl_mssql_controller_group_condition{condition="StoragePressure"}
+        == 1 or kubectl_mssql_controller_group_condition{condition="BackupsHealthy",reason=~"BackupsMissing|BackupConflict|ManagerTooOld"}
+        == 0) unless on (namespace, group) label_replace(max by (namespace, name)
+        (kubectl_mssql_controller_hibernated) == 1, "group", "$1", "name", "(.+)")
+        or (kubectl_mssql_controller_instance_condition{condition="LogsBackedUp"}
+        == 0 or kubectl_mssql_controller_instance_condition{condition="StoragePressure"}
+        == 1 or kubectl_mssql_controller_instance_condition{condition="BackupsHealthy",reason=~"BackupsMissing|BackupConflict|ManagerTooOld"}
+        == 0) unless on (namespace, name) max by (namespace, name) (kubectl_mssql_controller_hibernated)
+        == 1) or max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_condition{condition="Hibernated",reason="Hibernating"}
+        or kubectl_mssql_controller_instance_condition{condition="Hibernated",reason="Hibernating"})
+        == 0 or max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_condition{condition="Hibernated",reason="HibernationWaits"}
+        or kubectl_mssql_controller_instance_condition{condition="Hibernated",reason="HibernationWaits"})
+        == 0 and max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_condition{condition="Hibernated",reason="HibernationWaits"}
+        offset 45m or kubectl_mssql_controller_instance_condition{condition="Hibernated",reason="HibernationWaits"}
+        offset 45m) == 0
       for: 15m
       labels:
         severity: warning
@@ -242,9 +259,14 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLServerDown.md
         summary: the server of {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.pod }} does not
           respond
-      expr: mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"}
+      expr: (mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"}
         == 1 or up{job="{{ $.Release.Namespace }}/kubectl-mssql-controller-instances"}
-        == 0
+        == 0) unless on (namespace, pod) (((up{job="{{ $.Release.Namespace }}/kubectl-mssql-controller-instances"})
+        * on (namespace, pod) group_left (name) topk by (namespace, pod) (1, max by
+        (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
+        or on (namespace, pod) label_replace(up{job="{{ $.Release.Namespace }}/kubectl-mssql-controller-instances"},
+        "name", "$1", "pod", "(.+)-[0-9]+")) and on (namespace, name) max by (namespace,
+        name) (kubectl_mssql_controller_hibernated) == 1)
       for: 5m
       labels:
         severity: warning
@@ -254,7 +276,12 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLDatabaseUnusable.md
         summary: '{{ "{{" }} $value }} databases of {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.pod
           }} cannot be used'
-      expr: mssql_databases_unusable > 0
+      expr: (mssql_databases_unusable > 0) unless on (namespace, pod) (((up{job="{{ $.Release.Namespace }}/kubectl-mssql-controller-instances"})
+        * on (namespace, pod) group_left (name) topk by (namespace, pod) (1, max by
+        (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
+        or on (namespace, pod) label_replace(up{job="{{ $.Release.Namespace }}/kubectl-mssql-controller-instances"},
+        "name", "$1", "pod", "(.+)-[0-9]+")) and on (namespace, name) max by (namespace,
+        name) (kubectl_mssql_controller_hibernated) == 1)
       for: 5m
       labels:
         severity: critical
@@ -342,11 +369,12 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLReplicaBehind.md
         summary: the replica {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.target }} is {{ "{{" }} $value
           | humanizeDuration }} behind its primary
-      expr: max by (namespace, name, target) (((last_over_time(mssql_database_lag_seconds[2m]))
+      expr: (max by (namespace, name, target) (((last_over_time(mssql_database_lag_seconds[2m]))
         * on (namespace, pod) group_left (name) topk by (namespace, pod) (1, max by
         (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
         or on (namespace, pod) label_replace(last_over_time(mssql_database_lag_seconds[2m]),
-        "name", "$1", "pod", "(.+)-[0-9]+"))) > 60
+        "name", "$1", "pod", "(.+)-[0-9]+"))) > 60) unless on (namespace, name) max
+        by (namespace, name) (kubectl_mssql_controller_hibernated) == 1
       for: 5m
       labels:
         severity: warning
@@ -356,11 +384,12 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLReplicaBehind.md
         summary: the replica {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.target }} is {{ "{{" }} $value
           | humanizeDuration }} behind its primary
-      expr: max by (namespace, name, target) (((last_over_time(mssql_database_lag_seconds[2m]))
+      expr: (max by (namespace, name, target) (((last_over_time(mssql_database_lag_seconds[2m]))
         * on (namespace, pod) group_left (name) topk by (namespace, pod) (1, max by
         (namespace, pod, name) (last_over_time(mssql_instance_info{name=~".{14,}"}[1d])))
         or on (namespace, pod) label_replace(last_over_time(mssql_database_lag_seconds[2m]),
-        "name", "$1", "pod", "(.+)-[0-9]+"))) > 300
+        "name", "$1", "pod", "(.+)-[0-9]+"))) > 300) unless on (namespace, name) max
+        by (namespace, name) (kubectl_mssql_controller_hibernated) == 1
       for: 5m
       labels:
         severity: critical
@@ -400,8 +429,11 @@ spec:
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLEndpointCertificateExpires.md
         summary: the endpoint certificate of {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.pod
           }} expires within 14 days
-      expr: mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24
-        * 3600
+      expr: (mssql_endpoint_certificate_expiry_timestamp_seconds or on (namespace,
+        pod) max by (namespace, pod) (label_replace(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind="Endpoint"}
+        and on (namespace, server) label_replace(max by (namespace, name) (kubectl_mssql_controller_hibernated)
+        == 1, "server", "$1", "name", "(.+)"), "pod", "$1", "name", "(.+)"))) - time()
+        < 14 * 24 * 3600
       for: 1h
       labels:
         severity: warning
@@ -413,7 +445,9 @@ spec:
         summary: the {{ "{{" }} $labels.kind }} certificate of {{ "{{" }} $labels.namespace }}/{{ "{{" }}
           $labels.name }} expires within 30 days
       expr: max without (container, endpoint, instance, job, pod) (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m]))
-        - time() < 30 * 24 * 3600
+        - time() < 30 * 24 * 3600 unless on (namespace, server, kind) (kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind=~"TDS|Manager"}
+        and on (namespace, server) label_replace(max by (namespace, name) (kubectl_mssql_controller_hibernated)
+        == 1, "server", "$1", "name", "(.+)"))
       for: 1h
       labels:
         severity: warning
@@ -425,7 +459,9 @@ spec:
         summary: the {{ "{{" }} $labels.kind }} certificate of {{ "{{" }} $labels.namespace }}/{{ "{{" }}
           $labels.name }} expires within 7 days
       expr: max without (container, endpoint, instance, job, pod) (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m]))
-        - time() < 7 * 24 * 3600
+        - time() < 7 * 24 * 3600 unless on (namespace, server, kind) (kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind=~"TDS|Manager"}
+        and on (namespace, server) label_replace(max by (namespace, name) (kubectl_mssql_controller_hibernated)
+        == 1, "server", "$1", "name", "(.+)"))
       for: 1h
       labels:
         severity: critical

@@ -2,7 +2,7 @@
 ---
 apiVersion: v1
 data:
-  requestAPI: "3"
+  requestAPI: "4"
   settings.yaml: |
     image: {{ include "kubectl-mssql.image" $ | quote }}
     imagePullPolicy: {{ $.Values.image.pullPolicy }}

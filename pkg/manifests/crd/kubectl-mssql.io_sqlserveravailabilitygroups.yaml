@@ -53,12 +53,10 @@ spec:
           writes.
         properties:
           apiVersion:
-            description: APIVersion defines the versioned schema of this representation
-              of an object.
+            description: APIVersion defines the versioned schema of this representation of an object.
             type: string
           kind:
-            description: Kind is a string value representing the REST resource this
-              object represents.
+            description: Kind is a string value representing the REST resource this object represents.
             type: string
           metadata:
             type: object
@@ -66,27 +64,20 @@ spec:
             description: Desired state of the availability group.
             properties:
               acceptEula:
-                description: |-
-                  Must be "Y", with the quotes in YAML: you accept Microsoft's license terms for SQL Server. Without
-                  them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".
+                description: 'Must be "Y", with the quotes in YAML: you accept Microsoft''s license terms for SQL Server. Without them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".'
                 enum:
                 - "Y"
                 type: string
               activeDirectory:
-                description: |-
-                  Preview: lets accounts of a Windows domain log in with Kerberos. A change of realm, account or domainControllers restarts the
-                  servers.
+                description: 'Preview: lets accounts of a Windows domain log in with Kerberos. A change of realm, account or domainControllers restarts the servers.'
                 properties:
                   account:
-                    description: Account that has the service principal names, without
-                      its domain, for example sqluser.
+                    description: Account that has the service principal names, without its domain, for example sqluser.
                     maxLength: 64
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*[$]?$
                     type: string
                   domainControllers:
-                    description: |-
-                      Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of
-                      the domain, which hostAliases cannot supply.
+                    description: Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of the domain, which hostAliases cannot supply.
                     items:
                       maxLength: 253
                       pattern: ^[A-Za-z0-9][-A-Za-z0-9.]*$
@@ -94,9 +85,7 @@ spec:
                     maxItems: 16
                     type: array
                   keytabSecretRef:
-                    description: |-
-                      Secret and key with a keytab that has AES keys of the account and of its service principal names. A new keytab restarts
-                      nothing. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
+                    description: Secret and key with a keytab that has AES keys of the account and of its service principal names. A new keytab restarts nothing. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
                     properties:
                       key:
                         description: Key in the Secret.
@@ -118,9 +107,7 @@ spec:
                     pattern: ^[A-Z0-9][-A-Z0-9.]*$
                     type: string
                   shortName:
-                    description: |-
-                      Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the
-                      first part of realm is used. A change restarts nothing.
+                    description: Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the first part of realm is used. A change restarts nothing.
                     maxLength: 15
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_]*$
                     type: string
@@ -130,20 +117,15 @@ spec:
                 - realm
                 type: object
               additionalEnvVars:
-                description: |-
-                  Additional environment variables of the SQL Server container. Variables that the operator manages are
-                  rejected.
+                description: Additional environment variables of the SQL Server container. Variables that the operator manages are rejected.
                 items:
-                  description: EnvVar represents an environment variable present in
-                    a Container.
+                  description: EnvVar represents an environment variable present in a Container.
                   properties:
                     name:
                       description: Name of the environment variable.
                       type: string
                     value:
-                      description: Variable references $(VAR_NAME) are expanded using
-                        the previously defined environment variables in the container
-                        and any service environment variables.
+                      description: Variable references $(VAR_NAME) are expanded using the previously defined environment variables in the container and any service environment variables.
                       type: string
                     valueFrom:
                       description: Source for the environment variable's value.
@@ -224,36 +206,26 @@ spec:
                 maxItems: 64
                 type: array
                 x-kubernetes-validations:
-                - message: 'additionalEnvVars must not set ACCEPT_EULA, MSSQL_SA_PASSWORD,
-                    SA_PASSWORD, MSSQL_PID, MSSQL_TCP_PORT or MSSQL_ENABLE_HADR: the
-                    operator manages them'
+                - message: 'additionalEnvVars must not set ACCEPT_EULA, MSSQL_SA_PASSWORD, SA_PASSWORD, MSSQL_PID, MSSQL_TCP_PORT or MSSQL_ENABLE_HADR: the operator manages them'
                   rule: self.all(e, !(e.name in ['ACCEPT_EULA','MSSQL_SA_PASSWORD','SA_PASSWORD','MSSQL_PID','MSSQL_TCP_PORT','MSSQL_ENABLE_HADR']))
               additionalServices:
-                description: |-
-                  Further Services for clients, for example a load balancer beside the Service inside the cluster. A Service is
-                  deleted when its entry is removed.
+                description: Further Services for clients, for example a load balancer beside the Service inside the cluster. A Service is deleted when its entry is removed.
                 items:
                   description: One more Service for clients.
                   properties:
                     annotations:
                       additionalProperties:
                         type: string
-                      description: Annotations of the Service, for example for a cloud's
-                        load balancer.
+                      description: Annotations of the Service, for example for a cloud's load balancer.
                       type: object
                     externalTrafficPolicy:
-                      description: |-
-                        Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                        the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                        balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: 'Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only the node with the server does, and addresses are kept, but after a failover clients also wait until the load balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.'
                       enum:
                       - Cluster
                       - Local
                       type: string
                     healthCheckNodePort:
-                      description: |-
-                        Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
-                        with serviceType LoadBalancer and externalTrafficPolicy Local.
+                      description: Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer and externalTrafficPolicy Local.
                       format: int32
                       maximum: 65535
                       minimum: 1
@@ -264,15 +236,11 @@ spec:
                       description: Additional labels of the Service.
                       type: object
                     loadBalancerClass:
-                      description: |-
-                        Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                        does not let it change. Has an effect only with serviceType LoadBalancer.
+                      description: Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer.
                       maxLength: 253
                       type: string
                     loadBalancerSourceRanges:
-                      description: |-
-                        Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
-                        supports it. Has an effect only with serviceType LoadBalancer.
+                      description: Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud supports it. Has an effect only with serviceType LoadBalancer.
                       items:
                         type: string
                       maxItems: 100
@@ -285,9 +253,7 @@ spec:
                       pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                       type: string
                     nodePort:
-                      description: |-
-                        Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                        chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
                       format: int32
                       maximum: 65535
                       minimum: 1
@@ -299,25 +265,21 @@ spec:
                       minimum: 1
                       type: integer
                     role:
-                      description: |-
-                        Primary: the same pods as listener. Secondary: the same pods as readOnlyListener. Any: every server that accepts
-                        logins. An instance has one server, to which Primary and Any lead. Default Primary.
+                      description: 'Primary: the same pods as listener. Secondary: the same pods as readOnlyListener. Any: every server that accepts logins. An instance has one server, to which Primary and Any lead. Default Primary.'
                       enum:
                       - Primary
                       - Secondary
                       - Any
                       type: string
                     serviceType:
-                      description: 'Type of the Service: ClusterIP, NodePort or LoadBalancer.
-                        Default ClusterIP.'
+                      description: 'Type of the Service: ClusterIP, NodePort or LoadBalancer. Default ClusterIP.'
                       enum:
                       - ClusterIP
                       - NodePort
                       - LoadBalancer
                       type: string
                     sessionAffinity:
-                      description: 'ClientIP: the connections of one client go to
-                        the same server. None: to any.'
+                      description: 'ClientIP: the connections of one client go to the same server. None: to any.'
                       enum:
                       - None
                       - ClientIP
@@ -331,25 +293,19 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               additionalVolumeMounts:
-                description: Where the SQL Server container mounts the volumes of
-                  additionalVolumes.
+                description: Where the SQL Server container mounts the volumes of additionalVolumes.
                 items:
                   description: A mount in the SQL Server container.
                   properties:
                     mountPath:
-                      description: Absolute path in the container. It cannot be inside
-                        or above a directory that the operator mounts.
+                      description: Absolute path in the container. It cannot be inside or above a directory that the operator mounts.
                       maxLength: 255
                       type: string
                       x-kubernetes-validations:
-                      - message: mountPath must be an absolute path without a colon,
-                          . or .., and without a double or final slash
+                      - message: mountPath must be an absolute path without a colon, . or .., and without a double or final slash
                         rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
-                      - message: mountPath must not overlap /var/opt/mssql, /var/opt/mssql-volumes,
-                          /controller, /tmp, /etc/kubectl-mssql or the ServiceAccount
-                          token
-                        rule: '!self.matches(''^/(var/opt/mssql(-volumes)?|controller|tmp|etc/kubectl-mssql|(var/)?run/secrets/kubernetes[.]io)(/|$)'')
-                          && !self.matches(''^/(var|var/opt|etc|(var/)?run(/secrets)?)$'')'
+                      - message: mountPath must not overlap /var/opt/mssql, /var/opt/mssql-volumes, /controller, /tmp, /etc/kubectl-mssql or the ServiceAccount token
+                        rule: '!self.matches(''^/(var/opt/mssql(-volumes)?|controller|tmp|etc/kubectl-mssql|(var/)?run/secrets/kubernetes[.]io)(/|$)'') && !self.matches(''^/(var|var/opt|etc|(var/)?run(/secrets)?)$'')'
                     name:
                       description: Name of a volume in additionalVolumes.
                       maxLength: 63
@@ -358,9 +314,7 @@ spec:
                       description: Whether the mount is read-only.
                       type: boolean
                     subPath:
-                      description: File or directory of the volume to mount instead
-                        of all of it. Such a mount does not follow changes of a ConfigMap
-                        or Secret.
+                      description: File or directory of the volume to mount instead of all of it. Such a mount does not follow changes of a ConfigMap or Secret.
                       maxLength: 255
                       type: string
                   required:
@@ -373,9 +327,7 @@ spec:
                 - mountPath
                 x-kubernetes-list-type: map
               additionalVolumes:
-                description: |-
-                  Volumes in addition to the operator's, for example for a file share. They cannot use the operator's own
-                  Secrets or the volume of a server.
+                description: Volumes in addition to the operator's, for example for a file share. They cannot use the operator's own Secrets or the volume of a server.
                 items:
                   description: A volume of the pods, with exactly one source.
                   properties:
@@ -383,20 +335,15 @@ spec:
                       description: Files from a ConfigMap.
                       properties:
                         defaultMode:
-                          description: 'defaultMode is optional: mode bits used to
-                            set permissions on created files by default.'
+                          description: 'defaultMode is optional: mode bits used to set permissions on created files by default.'
                           format: int32
                           type: integer
                         defaultUser:
-                          description: 'defaultUser is Optional: The owner UID of
-                            the created files by default.'
+                          description: 'defaultUser is Optional: The owner UID of the created files by default.'
                           format: int64
                           type: integer
                         items:
-                          description: items if unspecified, each key-value pair in
-                            the Data field of the referenced ConfigMap will be projected
-                            into the volume as a file whose name is the key and content
-                            is the value.
+                          description: items if unspecified, each key-value pair in the Data field of the referenced ConfigMap will be projected into the volume as a file whose name is the key and content is the value.
                           items:
                             properties:
                               key:
@@ -420,8 +367,7 @@ spec:
                           description: Name of the referent.
                           type: string
                         optional:
-                          description: optional specify whether the ConfigMap or its
-                            keys must be defined
+                          description: optional specify whether the ConfigMap or its keys must be defined
                           type: boolean
                       type: object
                       x-kubernetes-map-type: atomic
@@ -429,17 +375,13 @@ spec:
                       description: A volume that a CSI driver provides for each pod.
                       properties:
                         driver:
-                          description: driver is the name of the CSI driver that handles
-                            this volume.
+                          description: driver is the name of the CSI driver that handles this volume.
                           type: string
                         fsType:
                           description: fsType to mount.
                           type: string
                         nodePublishSecretRef:
-                          description: nodePublishSecretRef is a reference to the
-                            secret object containing sensitive information to pass
-                            to the CSI driver to complete the CSI NodePublishVolume
-                            and NodeUnpublishVolume calls.
+                          description: nodePublishSecretRef is a reference to the secret object containing sensitive information to pass to the CSI driver to complete the CSI NodePublishVolume and NodeUnpublishVolume calls.
                           properties:
                             name:
                               default: ""
@@ -447,14 +389,12 @@ spec:
                           type: object
                           x-kubernetes-map-type: atomic
                         readOnly:
-                          description: readOnly specifies a read-only configuration
-                            for the volume.
+                          description: readOnly specifies a read-only configuration for the volume.
                           type: boolean
                         volumeAttributes:
                           additionalProperties:
                             type: string
-                          description: volumeAttributes stores driver-specific properties
-                            that are passed to the CSI driver.
+                          description: volumeAttributes stores driver-specific properties that are passed to the CSI driver.
                           type: object
                       required:
                       - driver
@@ -463,61 +403,49 @@ spec:
                       description: An empty directory that lives as long as the pod.
                       properties:
                         medium:
-                          description: medium represents what type of storage medium
-                            should back this directory.
+                          description: medium represents what type of storage medium should back this directory.
                           type: string
                         mode:
-                          description: mode specifies the permission bits for the
-                            emptyDir directory, in numeric notation (e.g., 0755, 01777).
+                          description: mode specifies the permission bits for the emptyDir directory, in numeric notation (e.g., 0755, 01777).
                           format: int32
                           type: integer
                         sizeLimit:
                           anyOf:
                           - type: integer
                           - type: string
-                          description: sizeLimit is the total amount of local storage
-                            required for this EmptyDir volume.
+                          description: sizeLimit is the total amount of local storage required for this EmptyDir volume.
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                           x-kubernetes-int-or-string: true
                       type: object
                     name:
-                      description: Name by which additionalVolumeMounts refers to
-                        the volume.
+                      description: Name by which additionalVolumeMounts refers to the volume.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
                       x-kubernetes-validations:
-                      - message: 'the operator has a volume of this name: choose another
-                          name'
+                      - message: 'the operator has a volume of this name: choose another name'
                         rule: '!(self in [''data'',''log'',''backup'',''tempdb'',''controller'',''config'',''sa-password'',''operator-password'',''product-key'',''tls'',''backup-store'',''tmp'',''token''])'
                     persistentVolumeClaim:
-                      description: An existing PVC. All replicas of a group mount
-                        the same one, so it needs the access mode ReadWriteMany or
-                        ReadOnlyMany.
+                      description: An existing PVC. All replicas of a group mount the same one, so it needs the access mode ReadWriteMany or ReadOnlyMany.
                       properties:
                         claimName:
-                          description: claimName is the name of a PersistentVolumeClaim
-                            in the same namespace as the pod using this volume.
+                          description: claimName is the name of a PersistentVolumeClaim in the same namespace as the pod using this volume.
                           type: string
                         readOnly:
-                          description: readOnly Will force the ReadOnly setting in
-                            VolumeMounts.
+                          description: readOnly Will force the ReadOnly setting in VolumeMounts.
                           type: boolean
                       required:
                       - claimName
                       type: object
                     projected:
-                      description: Files from several sources, for example a token
-                        for a cloud identity.
+                      description: Files from several sources, for example a token for a cloud identity.
                       properties:
                         defaultMode:
-                          description: defaultMode are the mode bits used to set permissions
-                            on created files by default.
+                          description: defaultMode are the mode bits used to set permissions on created files by default.
                           format: int32
                           type: integer
                         defaultUser:
-                          description: 'defaultUser is Optional: The owner UID of
-                            the created files by default.'
+                          description: 'defaultUser is Optional: The owner UID of the created files by default.'
                           format: int64
                           type: integer
                         sources:
@@ -716,20 +644,15 @@ spec:
                       description: Files from a Secret.
                       properties:
                         defaultMode:
-                          description: 'defaultMode is Optional: mode bits used to
-                            set permissions on created files by default.'
+                          description: 'defaultMode is Optional: mode bits used to set permissions on created files by default.'
                           format: int32
                           type: integer
                         defaultUser:
-                          description: 'defaultUser is Optional: The owner UID of
-                            the created files by default.'
+                          description: 'defaultUser is Optional: The owner UID of the created files by default.'
                           format: int64
                           type: integer
                         items:
-                          description: items If unspecified, each key-value pair in
-                            the Data field of the referenced Secret will be projected
-                            into the volume as a file whose name is the key and content
-                            is the value.
+                          description: items If unspecified, each key-value pair in the Data field of the referenced Secret will be projected into the volume as a file whose name is the key and content is the value.
                           items:
                             properties:
                               key:
@@ -749,35 +672,28 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                         optional:
-                          description: optional field specify whether the Secret or
-                            its keys must be defined
+                          description: optional field specify whether the Secret or its keys must be defined
                           type: boolean
                         secretName:
-                          description: secretName is the name of the secret in the
-                            pod's namespace to use.
+                          description: secretName is the name of the secret in the pod's namespace to use.
                           type: string
                       type: object
                   required:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: an additional volume needs exactly one of configMap,
-                      secret, projected, persistentVolumeClaim, emptyDir and csi
-                    rule: '[has(self.configMap), has(self.secret), has(self.projected),
-                      has(self.persistentVolumeClaim), has(self.emptyDir), has(self.csi)].exists_one(x,
-                      x)'
+                  - message: an additional volume needs exactly one of configMap, secret, projected, persistentVolumeClaim, emptyDir and csi
+                    rule: '[has(self.configMap), has(self.secret), has(self.projected), has(self.persistentVolumeClaim), has(self.emptyDir), has(self.csi)].exists_one(x, x)'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
               affinity:
-                description: Scheduling rules of the pods. If it is not set, the replicas
-                  of a group prefer different nodes.
+                description: Scheduling rules of the pods. If it is not set, the replicas of a group prefer different nodes.
                 properties:
                   nodeAffinity:
-                    description: Describes node affinity scheduling rules for the
-                      pod.
+                    description: Describes node affinity scheduling rules for the pod.
                     properties:
                       preferredDuringSchedulingIgnoredDuringExecution:
                         items:
@@ -882,8 +798,7 @@ spec:
                         x-kubernetes-map-type: atomic
                     type: object
                   podAffinity:
-                    description: Describes pod affinity scheduling rules (e.g. co-locate
-                      this pod in the same node, zone, etc.
+                    description: Describes pod affinity scheduling rules (e.g. co-locate this pod in the same node, zone, etc.
                     properties:
                       preferredDuringSchedulingIgnoredDuringExecution:
                         items:
@@ -1050,8 +965,7 @@ spec:
                         x-kubernetes-list-type: atomic
                     type: object
                   podAntiAffinity:
-                    description: Describes pod anti-affinity scheduling rules (e.g.
-                      avoid putting this pod in the same node, zone, etc.
+                    description: Describes pod anti-affinity scheduling rules (e.g. avoid putting this pod in the same node, zone, etc.
                     properties:
                       preferredDuringSchedulingIgnoredDuringExecution:
                         items:
@@ -1219,9 +1133,7 @@ spec:
                     type: object
                 type: object
               agName:
-                description: |-
-                  Name of the group in SQL Server. If it is not set, it is the name of this resource with _ instead of -.
-                  Immutable.
+                description: Name of the group in SQL Server. If it is not set, it is the name of this resource with _ instead of -. Immutable.
                 maxLength: 128
                 pattern: ^[A-Za-z_][A-Za-z0-9_]*$
                 type: string
@@ -1230,62 +1142,45 @@ spec:
                 description: When the operator fails over by itself.
                 properties:
                   allowDataLoss:
-                    description: |-
-                      Whether the operator can force a failover with data loss by itself, if no replica can be promoted without
-                      data loss for forceFailoverGracePeriodSeconds.
+                    description: Whether the operator can force a failover with data loss by itself, if no replica can be promoted without data loss for forceFailoverGracePeriodSeconds.
                     type: boolean
                   crashLoopDelaySeconds:
-                    description: |-
-                      Seconds to wait for a primary to restart and take its role again, if its container ends within
-                      minTimeBetweenFailoversSeconds after an automatic promotion. Clients cannot write meanwhile. A requested
-                      failover and the failover from a lost node never wait. Default 0: another replica is promoted at once.
+                    description: 'Seconds to wait for a primary to restart and take its role again, if its container ends within minTimeBetweenFailoversSeconds after an automatic promotion. Clients cannot write meanwhile. A requested failover and the failover from a lost node never wait. Default 0: another replica is promoted at once.'
                     format: int32
                     maximum: 300
                     minimum: 0
                     type: integer
                   enabled:
                     default: true
-                    description: |-
-                      Whether the operator fails over by itself. If false, a failover needs a request: kubectl mssql failover
-                      NAME.
+                    description: 'Whether the operator fails over by itself. If false, a failover needs a request: kubectl mssql failover NAME.'
                     type: boolean
                   failoverThresholdSeconds:
                     default: 30
-                    description: |-
-                      Seconds without a response before the primary is considered down. If the primary does not renew its Lease
-                      either, it is considered down as soon as its write lease has expired, which is after about 20 seconds with
-                      the timing profile Balanced.
+                    description: Seconds without a response before the primary is considered down. If the primary does not renew its Lease either, it is considered down as soon as its write lease has expired, which is after about 20 seconds with the timing profile Balanced.
                     format: int32
                     minimum: 10
                     type: integer
                   failsafeHoldOffSeconds:
                     default: 300
-                    description: |-
-                      Seconds to delay the failover of a primary that is cut off from the API server but still confirmed alive by
-                      its peers.
+                    description: Seconds to delay the failover of a primary that is cut off from the API server but still confirmed alive by its peers.
                     format: int32
                     minimum: 0
                     type: integer
                   forceFailoverGracePeriodSeconds:
                     default: 300
-                    description: |-
-                      Seconds without a working primary before the operator forces a failover with data loss. Has an effect only
-                      with allowDataLoss.
+                    description: Seconds without a working primary before the operator forces a failover with data loss. Has an effect only with allowDataLoss.
                     format: int32
                     minimum: 30
                     type: integer
                   healthCheck:
-                    description: |-
-                      Disabled: failed health checks do not kill the primary; the status still shows their results. A change
-                      restarts nothing. Default Enabled.
+                    description: 'Disabled: failed health checks do not kill the primary; the status still shows their results. A change restarts nothing. Default Enabled.'
                     enum:
                     - Enabled
                     - Disabled
                     type: string
                   healthCheckFailures:
                     default: 2
-                    description: Number of consecutive failed health checks after
-                      which SQL Server on the primary is killed.
+                    description: Number of consecutive failed health checks after which SQL Server on the primary is killed.
                     format: int32
                     minimum: 1
                     type: integer
@@ -1297,182 +1192,110 @@ spec:
                     type: integer
                   healthCheckTimeoutSeconds:
                     default: 15
-                    description: Seconds after which a health check without a result
-                      has failed. A healthy server takes about 5 seconds.
+                    description: Seconds after which a health check without a result has failed. A healthy server takes about 5 seconds.
                     format: int32
                     minimum: 10
                     type: integer
                   healthThreshold:
                     default: system
-                    description: |-
-                      Which results of SQL Server's own health check (sp_server_diagnostics) count as a failure. system: severe
-                      errors of the server. resource: also a lack of memory. query_processing: also queries that cannot run. A
-                      check without a result counts too, unless SQL Server still responds on its dedicated administrator
-                      connection, for example because only worker threads are missing.
+                    description: 'Which results of SQL Server''s own health check (sp_server_diagnostics) count as a failure. system: severe errors of the server. resource: also a lack of memory. query_processing: also queries that cannot run. A check without a result counts too, unless SQL Server still responds on its dedicated administrator connection, for example because only worker threads are missing.'
                     enum:
                     - system
                     - resource
                     - query_processing
                     type: string
                   maxReplicationLagSeconds:
-                    description: |-
-                      Limit for allowDataLoss: the operator does not force a failover to a replica that may lack more than this
-                      many seconds of commits, or whose lag is unknown. If it is not set, there is no limit.
+                    description: 'Limit for allowDataLoss: the operator does not force a failover to a replica that may lack more than this many seconds of commits, or whose lag is unknown. If it is not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
                   minTimeBetweenFailoversSeconds:
                     default: 60
-                    description: |-
-                      Seconds after a failover during which the operator does not start another one. A lost primary is replaced sooner,
-                      once its write lease has expired. One that runs with a damaged database waits out the whole time.
+                    description: Seconds after a failover during which the operator does not start another one. A lost primary is replaced sooner, once its write lease has expired. One that runs with a damaged database waits out the whole time.
                     format: int32
                     minimum: 0
                     type: integer
                   primaryStabilityWindowSeconds:
                     default: 300
-                    description: Seconds that a primary must have been running before
-                      the operator moves the role back to a preferred one.
+                    description: Seconds that a primary must have been running before the operator moves the role back to a preferred one.
                     format: int32
                     minimum: 0
                     type: integer
                   timing:
                     default: {}
-                    description: |-
-                      Timing of the write lease, which makes a primary that is cut off stop accepting writes. It can be lengthened,
-                      which replaces the pods one by one, but never shortened again.
+                    description: Timing of the write lease, which makes a primary that is cut off stop accepting writes. It can be lengthened, which replaces the pods one by one, but never shortened again.
                     properties:
                       authoritySeconds:
-                        description: |-
-                          Seconds after its last successful Lease renewal during which the primary can still extend its write lease in
-                          SQL Server. 5.5 with Balanced, 4 with Fast, 6 with Tolerant.
+                        description: Seconds after its last successful Lease renewal during which the primary can still extend its write lease in SQL Server. 5.5 with Balanced, 4 with Fast, 6 with Tolerant.
                         format: int32
                         minimum: 3
                         type: integer
                       leaseSeconds:
-                        description: |-
-                          Seconds that the write lease in SQL Server is valid (WRITE_LEASE_VALIDITY). When it expires, the primary
-                          stops accepting writes. 15 with Balanced, 10 with Fast, 30 with Tolerant.
+                        description: Seconds that the write lease in SQL Server is valid (WRITE_LEASE_VALIDITY). When it expires, the primary stops accepting writes. 15 with Balanced, 10 with Fast, 30 with Tolerant.
                         format: int32
                         minimum: 5
                         type: integer
                       marginMilliseconds:
-                        description: |-
-                          Safety margin in milliseconds for clocks that run at different speeds. 1500 with Balanced, 1000 with Fast,
-                          2000 with Tolerant.
+                        description: Safety margin in milliseconds for clocks that run at different speeds. 1500 with Balanced, 1000 with Fast, 2000 with Tolerant.
                         format: int32
                         minimum: 500
                         type: integer
                       profile:
                         default: Balanced
-                        description: |-
-                          Preset for the values below. It sets how long a primary must not have responded before another replica can
-                          be promoted. Fast: 17 seconds. Balanced: 24 seconds. Tolerant: 41 seconds, for slow networks and API
-                          servers.
+                        description: 'Preset for the values below. It sets how long a primary must not have responded before another replica can be promoted. Fast: 17 seconds. Balanced: 24 seconds. Tolerant: 41 seconds, for slow networks and API servers.'
                         enum:
                         - Balanced
                         - Fast
                         - Tolerant
                         type: string
                       renewSeconds:
-                        description: Seconds between two renewals of the primary's
-                          Lease. 2 with Balanced and Tolerant, 1.5 with Fast.
+                        description: Seconds between two renewals of the primary's Lease. 2 with Balanced and Tolerant, 1.5 with Fast.
                         format: int32
                         minimum: 1
                         type: integer
                       statementSeconds:
-                        description: Seconds that a statement to SQL Server can take.
-                          2 with Balanced and Fast, 3 with Tolerant.
+                        description: Seconds that a statement to SQL Server can take. 2 with Balanced and Fast, 3 with Tolerant.
                         format: int32
                         minimum: 1
                         type: integer
                     type: object
                     x-kubernetes-validations:
-                    - message: 'timing can only be lengthened: authoritySeconds, or
-                        the profile''s value for it, must not decrease'
-                      rule: 'self == oldSelf || (has(self.authoritySeconds) ? self.authoritySeconds
-                        * 1000 : {''Fast'': 4000, ''Balanced'': 5500, ''Tolerant'':
-                        6000}[self.profile]) >= (has(oldSelf.authoritySeconds) ? oldSelf.authoritySeconds
-                        * 1000 : {''Fast'': 4000, ''Balanced'': 5500, ''Tolerant'':
-                        6000}[oldSelf.profile])'
-                    - message: 'timing can only be lengthened: statementSeconds, or
-                        the profile''s value for it, must not decrease'
-                      rule: 'self == oldSelf || (has(self.statementSeconds) ? self.statementSeconds
-                        : {''Fast'': 2, ''Balanced'': 2, ''Tolerant'': 3}[self.profile])
-                        >= (has(oldSelf.statementSeconds) ? oldSelf.statementSeconds
-                        : {''Fast'': 2, ''Balanced'': 2, ''Tolerant'': 3}[oldSelf.profile])'
-                    - message: 'timing can only be lengthened: leaseSeconds, or the
-                        profile''s value for it, must not decrease'
-                      rule: 'self == oldSelf || (has(self.leaseSeconds) ? self.leaseSeconds
-                        : {''Fast'': 10, ''Balanced'': 15, ''Tolerant'': 30}[self.profile])
-                        >= (has(oldSelf.leaseSeconds) ? oldSelf.leaseSeconds : {''Fast'':
-                        10, ''Balanced'': 15, ''Tolerant'': 30}[oldSelf.profile])'
-                    - message: 'timing can only be lengthened: marginMilliseconds,
-                        or the profile''s value for it, must not decrease'
-                      rule: 'self == oldSelf || (has(self.marginMilliseconds) ? self.marginMilliseconds
-                        : {''Fast'': 1000, ''Balanced'': 1500, ''Tolerant'': 2000}[self.profile])
-                        >= (has(oldSelf.marginMilliseconds) ? oldSelf.marginMilliseconds
-                        : {''Fast'': 1000, ''Balanced'': 1500, ''Tolerant'': 2000}[oldSelf.profile])'
-                    - message: 'raise authoritySeconds too: it must be at least twice
-                        renewSeconds plus 1.5 seconds (1 with Fast)'
-                      rule: 'self == oldSelf || (has(self.authoritySeconds) ? self.authoritySeconds
-                        * 1000 : {''Fast'': 4000, ''Balanced'': 5500, ''Tolerant'':
-                        6000}[self.profile]) >= (has(self.renewSeconds) ? self.renewSeconds
-                        * 2000 : self.profile == ''Fast'' ? 3000 : 4000) + (has(self.renewSeconds)
-                        && self.renewSeconds == 1 ? 750 : self.profile == ''Fast''
-                        ? 1000 : 1500)'
-                    - message: 'raise leaseSeconds too: it must be at least three
-                        times renewSeconds'
-                      rule: 'self == oldSelf || (has(self.leaseSeconds) ? self.leaseSeconds
-                        : {''Fast'': 10, ''Balanced'': 15, ''Tolerant'': 30}[self.profile])
-                        >= (has(self.renewSeconds) ? self.renewSeconds * 3 : self.profile
-                        == ''Fast'' ? 5 : 6)'
-                    - message: 'raise marginMilliseconds too: it must be at least
-                        40 for each second of authoritySeconds, statementSeconds and
-                        leaseSeconds'
-                      rule: 'self == oldSelf || (has(self.marginMilliseconds) ? self.marginMilliseconds
-                        : {''Fast'': 1000, ''Balanced'': 1500, ''Tolerant'': 2000}[self.profile])
-                        * 25 >= (has(self.authoritySeconds) ? self.authoritySeconds
-                        * 1000 : {''Fast'': 4000, ''Balanced'': 5500, ''Tolerant'':
-                        6000}[self.profile]) + 1000 * ((has(self.statementSeconds)
-                        ? self.statementSeconds : {''Fast'': 2, ''Balanced'': 2, ''Tolerant'':
-                        3}[self.profile]) + (has(self.leaseSeconds) ? self.leaseSeconds
-                        : {''Fast'': 10, ''Balanced'': 15, ''Tolerant'': 30}[self.profile]))'
-                    - message: marginMilliseconds can be raised to 10000 at most,
-                        because a longer failover wait cannot be undone
-                      rule: self == oldSelf || !has(self.marginMilliseconds) || self.marginMilliseconds
-                        <= 10000
+                    - message: 'timing can only be lengthened: authoritySeconds, or the profile''s value for it, must not decrease'
+                      rule: 'self == oldSelf || (has(self.authoritySeconds) ? self.authoritySeconds * 1000 : {''Fast'': 4000, ''Balanced'': 5500, ''Tolerant'': 6000}[self.profile]) >= (has(oldSelf.authoritySeconds) ? oldSelf.authoritySeconds * 1000 : {''Fast'': 4000, ''Balanced'': 5500, ''Tolerant'': 6000}[oldSelf.profile])'
+                    - message: 'timing can only be lengthened: statementSeconds, or the profile''s value for it, must not decrease'
+                      rule: 'self == oldSelf || (has(self.statementSeconds) ? self.statementSeconds : {''Fast'': 2, ''Balanced'': 2, ''Tolerant'': 3}[self.profile]) >= (has(oldSelf.statementSeconds) ? oldSelf.statementSeconds : {''Fast'': 2, ''Balanced'': 2, ''Tolerant'': 3}[oldSelf.profile])'
+                    - message: 'timing can only be lengthened: leaseSeconds, or the profile''s value for it, must not decrease'
+                      rule: 'self == oldSelf || (has(self.leaseSeconds) ? self.leaseSeconds : {''Fast'': 10, ''Balanced'': 15, ''Tolerant'': 30}[self.profile]) >= (has(oldSelf.leaseSeconds) ? oldSelf.leaseSeconds : {''Fast'': 10, ''Balanced'': 15, ''Tolerant'': 30}[oldSelf.profile])'
+                    - message: 'timing can only be lengthened: marginMilliseconds, or the profile''s value for it, must not decrease'
+                      rule: 'self == oldSelf || (has(self.marginMilliseconds) ? self.marginMilliseconds : {''Fast'': 1000, ''Balanced'': 1500, ''Tolerant'': 2000}[self.profile]) >= (has(oldSelf.marginMilliseconds) ? oldSelf.marginMilliseconds : {''Fast'': 1000, ''Balanced'': 1500, ''Tolerant'': 2000}[oldSelf.profile])'
+                    - message: 'raise authoritySeconds too: it must be at least twice renewSeconds plus 1.5 seconds (1 with Fast)'
+                      rule: 'self == oldSelf || (has(self.authoritySeconds) ? self.authoritySeconds * 1000 : {''Fast'': 4000, ''Balanced'': 5500, ''Tolerant'': 6000}[self.profile]) >= (has(self.renewSeconds) ? self.renewSeconds * 2000 : self.profile == ''Fast'' ? 3000 : 4000) + (has(self.renewSeconds) && self.renewSeconds == 1 ? 750 : self.profile == ''Fast'' ? 1000 : 1500)'
+                    - message: 'raise leaseSeconds too: it must be at least three times renewSeconds'
+                      rule: 'self == oldSelf || (has(self.leaseSeconds) ? self.leaseSeconds : {''Fast'': 10, ''Balanced'': 15, ''Tolerant'': 30}[self.profile]) >= (has(self.renewSeconds) ? self.renewSeconds * 3 : self.profile == ''Fast'' ? 5 : 6)'
+                    - message: 'raise marginMilliseconds too: it must be at least 40 for each second of authoritySeconds, statementSeconds and leaseSeconds'
+                      rule: 'self == oldSelf || (has(self.marginMilliseconds) ? self.marginMilliseconds : {''Fast'': 1000, ''Balanced'': 1500, ''Tolerant'': 2000}[self.profile]) * 25 >= (has(self.authoritySeconds) ? self.authoritySeconds * 1000 : {''Fast'': 4000, ''Balanced'': 5500, ''Tolerant'': 6000}[self.profile]) + 1000 * ((has(self.statementSeconds) ? self.statementSeconds : {''Fast'': 2, ''Balanced'': 2, ''Tolerant'': 3}[self.profile]) + (has(self.leaseSeconds) ? self.leaseSeconds : {''Fast'': 10, ''Balanced'': 15, ''Tolerant'': 30}[self.profile]))'
+                    - message: marginMilliseconds can be raised to 10000 at most, because a longer failover wait cannot be undone
+                      rule: self == oldSelf || !has(self.marginMilliseconds) || self.marginMilliseconds <= 10000
                     - message: leaseSeconds must be at least three times renewSeconds
-                      rule: '!has(self.leaseSeconds) || !has(self.renewSeconds) ||
-                        self.leaseSeconds >= 3 * self.renewSeconds'
+                      rule: '!has(self.leaseSeconds) || !has(self.renewSeconds) || self.leaseSeconds >= 3 * self.renewSeconds'
                     - message: authoritySeconds must be at least twice renewSeconds
-                      rule: '!has(self.authoritySeconds) || !has(self.renewSeconds)
-                        || self.authoritySeconds >= 2 * self.renewSeconds'
+                      rule: '!has(self.authoritySeconds) || !has(self.renewSeconds) || self.authoritySeconds >= 2 * self.renewSeconds'
                 type: object
               automaticReseed:
-                description: |-
-                  Whether the operator can drop the databases of a replica and seed them again from the primary, if every
-                  other way to bring the replica back has failed. It never drops databases that may have commits which a
-                  forced failover lost.
+                description: Whether the operator can drop the databases of a replica and seed them again from the primary, if every other way to bring the replica back has failed. It never drops databases that may have commits which a forced failover lost.
                 type: boolean
               backup:
-                description: Backups of the databases. If it is not set, the operator
-                  takes none, and only watches those of other software.
+                description: Backups of the databases. If it is not set, the operator takes none, and only watches those of other software.
                 properties:
                   differentialSchedule:
-                    description: |-
-                      When differential backups are taken: a cron expression with five fields in the servers' time zone, or Never. Default
-                      "0 1 * * 1-6".
+                    description: 'When differential backups are taken: a cron expression with five fields in the servers'' time zone, or Never. Default "0 1 * * 1-6".'
                     maxLength: 128
                     type: string
                   encryption:
-                    description: |-
-                      Whether SQL Server encrypts each backup with AES-256. That begins once the recovery key is saved, and a new server takes no
-                      backups until then. Express and Web cannot do it. Default false.
+                    description: Whether SQL Server encrypts each backup with AES-256. That begins once the recovery key is saved, and a new server takes no backups until then. Express and Web cannot do it. Default false.
                     type: boolean
                   excludedDatabases:
-                    description: Databases that are not backed up. The backups that
-                      they already have are kept.
+                    description: Databases that are not backed up. The backups that they already have are kept.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -1481,87 +1304,67 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   fullSchedule:
-                    description: |-
-                      When full backups are taken: a cron expression with five fields in the servers' time zone, or Never. A database without a
-                      full backup gets one at once. Default "0 1 * * 0".
+                    description: 'When full backups are taken: a cron expression with five fields in the servers'' time zone, or Never. A database without a full backup gets one at once. Default "0 1 * * 0".'
                     maxLength: 128
                     type: string
                   logIntervalSeconds:
-                    description: Seconds between two backups of a transaction log.
-                      About this much can be lost with the whole cluster. Default
-                      300.
+                    description: Seconds between two backups of a transaction log. About this much can be lost with the whole cluster. Default 300.
                     format: int32
                     maximum: 3600
                     minimum: 30
                     type: integer
                   maxLogBackupsPerDay:
-                    description: Most log backups that one server takes in a day.
-                      Above that, the interval stretches. Default 60000.
+                    description: Most log backups that one server takes in a day. Above that, the interval stretches. Default 60000.
                     format: int32
                     maximum: 250000
                     minimum: 10000
                     type: integer
                   mode:
-                    description: |-
-                      Who takes the backups. Managed: the operator backs up to the store. External: other software takes them, and the operator
-                      only watches. DiscardLog: the operator discards the transaction log, and nothing can be restored. Default Managed.
+                    description: 'Who takes the backups. Managed: the operator backs up to the store. External: other software takes them, and the operator only watches. DiscardLog: the operator discards the transaction log, and nothing can be restored. Default Managed.'
                     enum:
                     - Managed
                     - External
                     - DiscardLog
                     type: string
                   recoveryPublicKey:
-                    description: |-
-                      Public half of a recovery key of your own, as age-keygen prints it. Logins, jobs and certificates in the store are encrypted
-                      for it. If it is not set, the operator creates a key in the Secret <name>-recovery.
+                    description: Public half of a recovery key of your own, as age-keygen prints it. Logins, jobs and certificates in the store are encrypted for it. If it is not set, the operator creates a key in the Secret <name>-recovery.
                     pattern: ^age1[02-9ac-hj-np-z]{58}$
                     type: string
                   restoreTest:
-                    description: Regular proof that the backups can be restored, on
-                      a temporary server.
+                    description: Regular proof that the backups can be restored, on a temporary server.
                     properties:
                       maxSize:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: Total size of the databases that one test restores.
-                          Those that are unproven for longest go first. Default 100Gi.
+                        description: Total size of the databases that one test restores. Those that are unproven for longest go first. Default 100Gi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                       physicalOnly:
-                        description: Whether DBCC CHECKDB runs with PHYSICAL_ONLY,
-                          which is several times faster and leaves out the logical
-                          checks. Default false.
+                        description: Whether DBCC CHECKDB runs with PHYSICAL_ONLY, which is several times faster and leaves out the logical checks. Default false.
                         type: boolean
                       schedule:
-                        description: 'When the test runs: a cron expression with five
-                          fields in the servers'' time zone, or Never. Default "0
-                          4 * * 0".'
+                        description: 'When the test runs: a cron expression with five fields in the servers'' time zone, or Never. Default "0 4 * * 0".'
                         maxLength: 128
                         type: string
                       serviceAccountName:
-                        description: |-
-                          Name of the ServiceAccount that the operator creates for each test, so that a cloud identity can trust it in advance.
-                          It must end with -restore-test. Default: NAME-test-HASH-mssql, which changes when the resource is created again.
+                        description: 'Name of the ServiceAccount that the operator creates for each test, so that a cloud identity can trust it in advance. It must end with -restore-test. Default: NAME-test-HASH-mssql, which changes when the resource is created again.'
                         maxLength: 63
                         pattern: ^[a-z0-9][-a-z0-9]*-restore-test$
                         type: string
                       storageClassName:
-                        description: 'StorageClass of the temporary server''s volume.
-                          Default: that of the servers.'
+                        description: 'StorageClass of the temporary server''s volume. Default: that of the servers.'
                         maxLength: 253
                         type: string
                       timeoutSeconds:
-                        description: Seconds after which a test counts as failed.
-                          By default it fails after 14400 seconds without progress.
+                        description: Seconds after which a test counts as failed. By default it fails after 14400 seconds without progress.
                         format: int32
                         maximum: 604800
                         minimum: 60
                         type: integer
                     type: object
                   retentionDays:
-                    description: Days back to which every moment can be restored.
-                      Backups that no such restore needs are deleted. Default 30.
+                    description: Days back to which every moment can be restored. Backups that no such restore needs are deleted. Default 30.
                     format: int32
                     maximum: 3650
                     minimum: 1
@@ -1573,8 +1376,7 @@ spec:
                         description: Azure Blob Storage.
                         properties:
                           caConfigMapRef:
-                            description: ConfigMap with the CA certificate of the
-                              store, if no public CA has signed the store's certificate.
+                            description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                             properties:
                               key:
                                 description: Key in the ConfigMap. Default ca.crt.
@@ -1589,15 +1391,12 @@ spec:
                             - name
                             type: object
                           containerURL:
-                            description: URL of the container without a token, for
-                              example https://account.blob.core.windows.net/sql. The
-                              container must exist.
+                            description: URL of the container without a token, for example https://account.blob.core.windows.net/sql. The container must exist.
                             maxLength: 253
                             pattern: ^https?://[^/?#@\s]+/[^?#\s]+$
                             type: string
                           credentialsSecretRef:
-                            description: Secret with the key AZURE_STORAGE_SAS_TOKEN.
-                              If it is not set, the pods' cloud identity is used.
+                            description: Secret with the key AZURE_STORAGE_SAS_TOKEN. If it is not set, the pods' cloud identity is used.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -1608,8 +1407,7 @@ spec:
                             - name
                             type: object
                           prefix:
-                            description: Folder in the container. Several servers
-                              can share one.
+                            description: Folder in the container. Several servers can share one.
                             maxLength: 64
                             pattern: ^[A-Za-z0-9/_.-]*$
                             type: string
@@ -1617,13 +1415,10 @@ spec:
                         - containerURL
                         type: object
                       s3:
-                        description: Amazon S3, or a store that is compatible with
-                          it.
+                        description: Amazon S3, or a store that is compatible with it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3, and Path for other stores. Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -1634,8 +1429,7 @@ spec:
                             pattern: ^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
                             type: string
                           caConfigMapRef:
-                            description: ConfigMap with the CA certificate of the
-                              store, if no public CA has signed the store's certificate.
+                            description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                             properties:
                               key:
                                 description: Key in the ConfigMap. Default ca.crt.
@@ -1650,9 +1444,7 @@ spec:
                             - name
                             type: object
                           credentialsSecretRef:
-                            description: Secret with the keys AWS_ACCESS_KEY_ID and
-                              AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud
-                              identity is used.
+                            description: Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud identity is used.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -1663,21 +1455,17 @@ spec:
                             - name
                             type: object
                           endpoint:
-                            description: URL of the store without a path, for example
-                              https://s3.example.com:9000. If it is not set, the store
-                              is Amazon S3.
+                            description: URL of the store without a path, for example https://s3.example.com:9000. If it is not set, the store is Amazon S3.
                             maxLength: 253
                             pattern: ^https?://[^/?#@\s]+/?$
                             type: string
                           prefix:
-                            description: Folder in the bucket. Several servers can
-                              share one.
+                            description: Folder in the bucket. Several servers can share one.
                             maxLength: 64
                             pattern: ^[A-Za-z0-9/_.-]*$
                             type: string
                           region:
-                            description: Region of the bucket. If it is not set, the
-                              store is asked for it.
+                            description: Region of the bucket. If it is not set, the store is asked for it.
                             maxLength: 63
                             pattern: ^[A-Za-z0-9_-]+$
                             type: string
@@ -1690,32 +1478,24 @@ spec:
                       rule: has(self.s3) != has(self.azure)
                 type: object
                 x-kubernetes-validations:
-                - message: backup.store is required, unless backup.mode is External
-                    or DiscardLog
+                - message: backup.store is required, unless backup.mode is External or DiscardLog
                   rule: (has(self.mode) && self.mode != 'Managed') || has(self.store)
-                - message: backup.store must not be set when backup.mode is External
-                    or DiscardLog
+                - message: backup.store must not be set when backup.mode is External or DiscardLog
                   rule: '!has(self.mode) || self.mode == ''Managed'' || !has(self.store)'
-                - message: 'backup.encryption needs backup.store: the operator encrypts
-                    only its own backups'
+                - message: 'backup.encryption needs backup.store: the operator encrypts only its own backups'
                   rule: '!has(self.encryption) || !self.encryption || has(self.store)'
               clusterType:
                 default: EXTERNAL
-                description: |-
-                  EXTERNAL: the operator fails the group over. NONE: there is no automatic failover, for a group that only
-                  distributes reads. Immutable.
+                description: 'EXTERNAL: the operator fails the group over. NONE: there is no automatic failover, for a group that only distributes reads. Immutable.'
                 enum:
                 - EXTERNAL
                 - NONE
                 type: string
               contained:
-                description: |-
-                  Whether the group has its own master and msdb, so that SQL Server itself replicates the logins and jobs in
-                  them. Needs SQL Server 2022 or later. Immutable.
+                description: Whether the group has its own master and msdb, so that SQL Server itself replicates the logins and jobs in them. Needs SQL Server 2022 or later. Immutable.
                 type: boolean
               databases:
-                description: Databases of the group. The operator creates the ones
-                  that do not exist and copies them to every replica.
+                description: Databases of the group. The operator creates the ones that do not exist and copies them to every replica.
                 items:
                   description: A database of the group.
                   properties:
@@ -1736,17 +1516,13 @@ spec:
                 - name
                 x-kubernetes-list-type: map
                 x-kubernetes-validations:
-                - message: 'two names of databases differ only in case: SQL Server
-                    treats them as the same name'
-                  rule: self.map(d, d.name.lowerAscii()).all(n, self.exists_one(d,
-                    d.name.lowerAscii() == n))
+                - message: 'two names of databases differ only in case: SQL Server treats them as the same name'
+                  rule: self.map(d, d.name.lowerAscii()).all(n, self.exists_one(d, d.name.lowerAscii() == n))
               deletionProtection:
-                description: Whether the API server refuses to delete this resource.
-                  It can still be deleted with its namespace or its CRD.
+                description: Whether the API server refuses to delete this resource. It can still be deleted with its namespace or its CRD.
                 type: boolean
               dnsConfig:
-                description: Name servers, search domains and resolver options of
-                  the pods, in addition to those of dnsPolicy.
+                description: Name servers, search domains and resolver options of the pods, in addition to those of dnsPolicy.
                 properties:
                   nameservers:
                     description: A list of DNS name server IP addresses.
@@ -1773,9 +1549,7 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               dnsPolicy:
-                description: |-
-                  How the pods resolve names: ClusterFirst, Default or None. If it is not set, ClusterFirst applies. The replicas of a
-                  group must be able to resolve the names of the cluster.
+                description: 'How the pods resolve names: ClusterFirst, Default or None. If it is not set, ClusterFirst applies. The replicas of a group must be able to resolve the names of the cluster.'
                 enum:
                 - ClusterFirst
                 - Default
@@ -1783,18 +1557,14 @@ spec:
                 type: string
               durability:
                 default: Preferred
-                description: |-
-                  What happens when too few synchronous secondaries are available. Preferred: after relaxAfterSeconds, commits
-                  wait for fewer of them. Required: commits wait until enough are back.
+                description: 'What happens when too few synchronous secondaries are available. Preferred: after relaxAfterSeconds, commits wait for fewer of them. Required: commits wait until enough are back.'
                 enum:
                 - Preferred
                 - Required
                 type: string
               edition:
                 default: Developer
-                description: |-
-                  Edition of SQL Server. Standard, Enterprise, EnterpriseCore and Web need a license from Microsoft.
-                  Immutable.
+                description: Edition of SQL Server. Standard, Enterprise, EnterpriseCore and Web need a license from Microsoft. Immutable.
                 enum:
                 - Developer
                 - Express
@@ -1807,13 +1577,10 @@ spec:
                 - EnterpriseDeveloper
                 type: string
               encryption:
-                description: Transparent data encryption of databases. Express and
-                  Web do not have it.
+                description: Transparent data encryption of databases. Express and Web do not have it.
                 properties:
                   certificateSecretRef:
-                    description: |-
-                      Secret with a certificate of your own, as BACKUP CERTIFICATE writes it, in the keys certificate, privateKey and password.
-                      Another certificate in it replaces the present one. If it is not set, the operator creates one, which needs backup.store.
+                    description: Secret with a certificate of your own, as BACKUP CERTIFICATE writes it, in the keys certificate, privateKey and password. Another certificate in it replaces the present one. If it is not set, the operator creates one, which needs backup.store.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -1824,8 +1591,7 @@ spec:
                     - name
                     type: object
                   databases:
-                    description: Databases that get TDE. A name can end with *, which
-                      matches any rest. Removing a name decrypts nothing.
+                    description: Databases that get TDE. A name can end with *, which matches any rest. Removing a name decrypts nothing.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -1842,12 +1608,9 @@ spec:
                 minimum: 1
                 type: integer
               envFrom:
-                description: |-
-                  ConfigMaps and Secrets whose keys become environment variables of SQL Server. The instance manager does not use them.
-                  Variables that the operator sets and those of additionalEnvVars win. SQL Server gets changed values when its pod restarts.
+                description: ConfigMaps and Secrets whose keys become environment variables of SQL Server. The instance manager does not use them. Variables that the operator sets and those of additionalEnvVars win. SQL Server gets changed values when its pod restarts.
                 items:
-                  description: EnvFromSource represents the source of a set of ConfigMaps
-                    or Secrets
+                  description: EnvFromSource represents the source of a set of ConfigMaps or Secrets
                   properties:
                     configMapRef:
                       description: The ConfigMap to select from
@@ -1860,8 +1623,7 @@ spec:
                       type: object
                       x-kubernetes-map-type: atomic
                     prefix:
-                      description: Optional text to prepend to the name of each environment
-                        variable.
+                      description: Optional text to prepend to the name of each environment variable.
                       type: string
                     secretRef:
                       description: The Secret to select from
@@ -1901,9 +1663,7 @@ spec:
                 maxItems: 64
                 type: array
               ignoredDatabases:
-                description: |-
-                  Databases that belong on one server only: names, or beginnings of names followed by *. They are neither
-                  reported nor added. Upper and lower case are the same.
+                description: 'Databases that belong on one server only: names, or beginnings of names followed by *. They are neither reported nor added. Upper and lower case are the same.'
                 items:
                   maxLength: 129
                   minLength: 1
@@ -1913,18 +1673,14 @@ spec:
                 x-kubernetes-list-type: set
               image:
                 default: mcr.microsoft.com/mssql/server:2025-latest
-                description: Container image of SQL Server, as Microsoft publishes
-                  it.
+                description: Container image of SQL Server, as Microsoft publishes it.
                 minLength: 1
                 type: string
               imagePullPolicy:
-                description: 'When the node pulls the SQL Server image: Always, IfNotPresent
-                  or Never. A change applies to new pods.'
+                description: 'When the node pulls the SQL Server image: Always, IfNotPresent or Never. A change applies to new pods.'
                 type: string
               imagePullSecrets:
-                description: |-
-                  Secrets with registry credentials for the SQL Server image and the operator's image. A change applies to new
-                  pods.
+                description: Secrets with registry credentials for the SQL Server image and the operator's image. A change applies to new pods.
                 items:
                   description: |-
                     LocalObjectReference contains enough information to let you locate the
@@ -1939,40 +1695,30 @@ spec:
                 type: array
               listener:
                 default: {}
-                description: Service that routes to the primary. Its name is <group>-rw
-                  unless you set another one.
+                description: Service that routes to the primary. Its name is <group>-rw unless you set another one.
                 properties:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: Annotations of the Service, for example for a cloud's
-                      load balancer.
+                    description: Annotations of the Service, for example for a cloud's load balancer.
                     type: object
                   enabled:
-                    description: 'Only for readOnlyListener: whether the Service exists.
-                      Default true.'
+                    description: 'Only for readOnlyListener: whether the Service exists. Default true.'
                     type: boolean
                   externalTrafficPolicy:
-                    description: |-
-                      Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                      the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                      balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: 'Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only the node with the server does, and addresses are kept, but after a failover clients also wait until the load balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.'
                     enum:
                     - Cluster
                     - Local
                     type: string
                   fallback:
-                    description: |-
-                      Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.
+                    description: 'Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None: nowhere. Default None.'
                     enum:
                     - Primary
                     - None
                     type: string
                   healthCheckNodePort:
-                    description: |-
-                      Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
-                      with serviceType LoadBalancer and externalTrafficPolicy Local.
+                    description: Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer and externalTrafficPolicy Local.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -1983,24 +1729,18 @@ spec:
                     description: Additional labels of the Service.
                     type: object
                   loadBalancerClass:
-                    description: |-
-                      Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                      does not let it change. Has an effect only with serviceType LoadBalancer.
+                    description: Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer.
                     maxLength: 253
                     type: string
                   loadBalancerSourceRanges:
-                    description: |-
-                      Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
-                      supports it. Has an effect only with serviceType LoadBalancer.
+                    description: Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud supports it. Has an effect only with serviceType LoadBalancer.
                     items:
                       type: string
                     maxItems: 100
                     type: array
                     x-kubernetes-list-type: atomic
                   maxLagSeconds:
-                    description: |-
-                      Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is
-                      not set, there is no limit.
+                    description: 'Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
@@ -2009,9 +1749,7 @@ spec:
                     maxLength: 63
                     type: string
                   nodePort:
-                    description: |-
-                      Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                      chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2025,17 +1763,14 @@ spec:
                     type: integer
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node.
-                      LoadBalancer: also through a load balancer.
+                    description: 'Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node. LoadBalancer: also through a load balancer.'
                     enum:
                     - ClusterIP
                     - NodePort
                     - LoadBalancer
                     type: string
                   sessionAffinity:
-                    description: 'ClientIP: the connections of one client go to the
-                      same server. None: to any.'
+                    description: 'ClientIP: the connections of one client go to the same server. None: to any.'
                     enum:
                     - None
                     - ClientIP
@@ -2046,26 +1781,21 @@ spec:
                   rule: '!has(self.enabled) && !has(self.maxLagSeconds) && !has(self.fallback)'
               maxSwitchoverDelaySeconds:
                 default: 60
-                description: Seconds that a switchover can take. After it, the switchover
-                  is aborted.
+                description: Seconds that a switchover can take. After it, the switchover is aborted.
                 format: int32
                 minimum: 10
                 type: integer
               monitoringLogin:
-                description: |-
-                  Login for monitoring tools. It sees all queries and definitions, and no table. A change restarts nothing, and the login is
-                  dropped when the field is removed.
+                description: Login for monitoring tools. It sees all queries and definitions, and no table. A change restarts nothing, and the login is dropped when the field is removed.
                 properties:
                   name:
                     default: monitoring
-                    description: Name of the login. An existing login of that name
-                      is never taken over.
+                    description: Name of the login. An existing login of that name is never taken over.
                     maxLength: 128
                     pattern: ^[A-Za-z][-A-Za-z0-9_.]*$
                     type: string
                   passwordSecretRef:
-                    description: Secret and key with the password. No SQLServerLogin
-                      or SQLServerDatabase can use any key of this Secret.
+                    description: Secret and key with the password. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
                     properties:
                       key:
                         description: Key in the Secret.
@@ -2087,46 +1817,34 @@ spec:
               mssqlConf:
                 additionalProperties:
                   type: string
-                description: |-
-                  Settings for SQL Server's configuration file mssql.conf, written as "section.key": "value", for example
-                  "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are
-                  rejected.
+                description: 'Settings for SQL Server''s configuration file mssql.conf, written as "section.key": "value", for example "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are rejected.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
                 - message: mssqlConf keys have the form section.key
                   rule: self.all(k, k.matches('^[a-z]+[.][A-Za-z0-9_]+$'))
-                - message: 'mssqlConf must not set hadr.hadrenabled, network.tcpport,
-                    network.tlscert, network.tlskey or eula.accepteula: the operator
-                    manages them'
+                - message: 'mssqlConf must not set hadr.hadrenabled, network.tcpport, network.tlscert, network.tlskey or eula.accepteula: the operator manages them'
                   rule: self.all(k, !(k in ['hadr.hadrenabled','network.tcpport','network.tlscert','network.tlskey','EULA.accepteula','eula.accepteula']))
               nodeSelector:
                 additionalProperties:
                   type: string
-                description: |-
-                  Labels that a node must have to run the pods. The operator adds kubernetes.io/arch=amd64 unless you set
-                  another value for it.
+                description: Labels that a node must have to run the pods. The operator adds kubernetes.io/arch=amd64 unless you set another value for it.
                 type: object
               podAnnotations:
                 additionalProperties:
                   type: string
-                description: Additional annotations of the pods. A change applies
-                  to new pods; one for autoscalers also to running pods.
+                description: Additional annotations of the pods. A change applies to new pods; one for autoscalers also to running pods.
                 type: object
               podLabels:
                 additionalProperties:
                   type: string
-                description: Additional labels of the pods. A change applies to new
-                  pods.
+                description: Additional labels of the pods. A change applies to new pods.
                 type: object
               podSecurityContext:
-                description: |-
-                  Security settings of the pods. Each field that you set replaces the operator's: user and fsGroup 10001, and the seccomp
-                  profile RuntimeDefault. On OpenShift, the platform chooses user and fsGroup unless you set runAsUser.
+                description: 'Security settings of the pods. Each field that you set replaces the operator''s: user and fsGroup 10001, and the seccomp profile RuntimeDefault. On OpenShift, the platform chooses user and fsGroup unless you set runAsUser.'
                 properties:
                   appArmorProfile:
-                    description: appArmorProfile is the AppArmor options to use by
-                      the containers in this pod.
+                    description: appArmorProfile is the AppArmor options to use by the containers in this pod.
                     properties:
                       localhostProfile:
                         type: string
@@ -2136,30 +1854,25 @@ spec:
                     - type
                     type: object
                   fsGroup:
-                    description: A special supplemental group that applies to all
-                      containers in a pod.
+                    description: A special supplemental group that applies to all containers in a pod.
                     format: int64
                     type: integer
                   fsGroupChangePolicy:
-                    description: fsGroupChangePolicy defines behavior of changing
-                      ownership and permission of the volume before being exposed
-                      inside Pod.
+                    description: fsGroupChangePolicy defines behavior of changing ownership and permission of the volume before being exposed inside Pod.
                     type: string
                   runAsGroup:
                     description: The GID to run the entrypoint of the container process.
                     format: int64
                     type: integer
                   runAsNonRoot:
-                    description: Indicates that the container must run as a non-root
-                      user.
+                    description: Indicates that the container must run as a non-root user.
                     type: boolean
                   runAsUser:
                     description: The UID to run the entrypoint of the container process.
                     format: int64
                     type: integer
                   seLinuxChangePolicy:
-                    description: seLinuxChangePolicy defines how the container's SELinux
-                      label is applied to all volumes used by the Pod.
+                    description: seLinuxChangePolicy defines how the container's SELinux label is applied to all volumes used by the Pod.
                     type: string
                   seLinuxOptions:
                     description: The SELinux context to be applied to all containers.
@@ -2174,8 +1887,7 @@ spec:
                         type: string
                     type: object
                   seccompProfile:
-                    description: The seccomp options to use by the containers in this
-                      pod.
+                    description: The seccomp options to use by the containers in this pod.
                     properties:
                       localhostProfile:
                         type: string
@@ -2185,21 +1897,17 @@ spec:
                     - type
                     type: object
                   supplementalGroups:
-                    description: A list of groups applied to the first process run
-                      in each container, in addition to the container's primary GID
-                      and fsGroup (if specified).
+                    description: A list of groups applied to the first process run in each container, in addition to the container's primary GID and fsGroup (if specified).
                     items:
                       format: int64
                       type: integer
                     type: array
                     x-kubernetes-list-type: atomic
                   supplementalGroupsPolicy:
-                    description: Defines how supplemental groups of the first container
-                      processes are calculated.
+                    description: Defines how supplemental groups of the first container processes are calculated.
                     type: string
                   sysctls:
-                    description: Sysctls hold a list of namespaced sysctls used for
-                      the pod.
+                    description: Sysctls hold a list of namespaced sysctls used for the pod.
                     items:
                       properties:
                         name:
@@ -2226,52 +1934,36 @@ spec:
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: 'podSecurityContext must not ask for privileges: SQL Server
-                    does not need to run as root'
-                  rule: (!has(self.runAsUser) || self.runAsUser > 0) && (!has(self.runAsNonRoot)
-                    || self.runAsNonRoot)
-                - message: 'podSecurityContext must not ask for privileges: SQL Server
-                    needs no Unconfined profile and no windowsOptions'
-                  rule: (!has(self.seccompProfile) || self.seccompProfile.type !=
-                    'Unconfined') && (!has(self.appArmorProfile) || self.appArmorProfile.type
-                    != 'Unconfined') && !has(self.windowsOptions)
-                - message: 'podSecurityContext must not ask for privileges: seLinuxOptions
-                    can only set level, and the type container_t or container_kvm_t'
-                  rule: '!has(self.seLinuxOptions) || (!has(self.seLinuxOptions.user)
-                    && !has(self.seLinuxOptions.role) && (!has(self.seLinuxOptions.type)
-                    || self.seLinuxOptions.type == ''container_t'' || self.seLinuxOptions.type
-                    == ''container_kvm_t''))'
+                - message: 'podSecurityContext must not ask for privileges: SQL Server does not need to run as root'
+                  rule: (!has(self.runAsUser) || self.runAsUser > 0) && (!has(self.runAsNonRoot) || self.runAsNonRoot)
+                - message: 'podSecurityContext must not ask for privileges: SQL Server needs no Unconfined profile and no windowsOptions'
+                  rule: (!has(self.seccompProfile) || self.seccompProfile.type != 'Unconfined') && (!has(self.appArmorProfile) || self.appArmorProfile.type != 'Unconfined') && !has(self.windowsOptions)
+                - message: 'podSecurityContext must not ask for privileges: seLinuxOptions can only set level, and the type container_t or container_kvm_t'
+                  rule: '!has(self.seLinuxOptions) || (!has(self.seLinuxOptions.user) && !has(self.seLinuxOptions.role) && (!has(self.seLinuxOptions.type) || self.seLinuxOptions.type == ''container_t'' || self.seLinuxOptions.type == ''container_kvm_t''))'
               port:
                 default: 1433
-                description: Port on which SQL Server accepts client connections inside
-                  the pod. Immutable.
+                description: Port on which SQL Server accepts client connections inside the pod. Immutable.
                 format: int32
                 maximum: 65535
                 minimum: 1
                 type: integer
               preStopFailover:
                 default: {}
-                description: What happens when the primary's pod is told to stop,
-                  for example by a node drain.
+                description: What happens when the primary's pod is told to stop, for example by a node drain.
                 properties:
                   enabled:
                     default: true
-                    description: |-
-                      Whether another replica becomes the primary before the primary's pod stops. If false, clients cannot write
-                      until the operator has noticed the stop and failed over.
+                    description: Whether another replica becomes the primary before the primary's pod stops. If false, clients cannot write until the operator has noticed the stop and failed over.
                     type: boolean
                   timeoutSeconds:
                     default: 30
-                    description: Seconds that this switchover can take. After it,
-                      SQL Server stops anyway.
+                    description: Seconds that this switchover can take. After it, SQL Server stops anyway.
                     format: int32
                     minimum: 5
                     type: integer
                 type: object
               preferredPrimaries:
-                description: |-
-                  Like preferredPrimary, with several replicas, most preferred first. The role belongs to the first one that
-                  can take it without data loss.
+                description: Like preferredPrimary, with several replicas, most preferred first. The role belongs to the first one that can take it without data loss.
                 items:
                   maxLength: 15
                   type: string
@@ -2279,17 +1971,13 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               preferredPrimary:
-                description: |-
-                  Replica that should be the primary, by its pod name, for example demo-0. The operator moves the role back to
-                  it when that needs no data loss. If it is not set, the role stays where it is.
+                description: Replica that should be the primary, by its pod name, for example demo-0. The operator moves the role back to it when that needs no data loss. If it is not set, the role stays where it is.
                 type: string
               priorityClassName:
                 description: PriorityClass of the pods.
                 type: string
               productKeySecretRef:
-                description: |-
-                  Secret and key with a product key, which SQL Server gets instead of the name of the edition. Set edition to the
-                  edition of the key. SQL Server gets a changed key when its pod restarts.
+                description: Secret and key with a product key, which SQL Server gets instead of the name of the edition. Set edition to the edition of the key. SQL Server gets a changed key when its pod restarts.
                 properties:
                   key:
                     description: Key in the Secret.
@@ -2307,41 +1995,30 @@ spec:
                 type: object
               readOnlyListener:
                 default: {}
-                description: |-
-                  Service that routes to the secondaries with readableSecondary whose databases receive the primary's changes.
-                  Its name is <group>-ro unless you set another one.
+                description: Service that routes to the secondaries with readableSecondary whose databases receive the primary's changes. Its name is <group>-ro unless you set another one.
                 properties:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: Annotations of the Service, for example for a cloud's
-                      load balancer.
+                    description: Annotations of the Service, for example for a cloud's load balancer.
                     type: object
                   enabled:
-                    description: 'Only for readOnlyListener: whether the Service exists.
-                      Default true.'
+                    description: 'Only for readOnlyListener: whether the Service exists. Default true.'
                     type: boolean
                   externalTrafficPolicy:
-                    description: |-
-                      Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                      the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                      balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: 'Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only the node with the server does, and addresses are kept, but after a failover clients also wait until the load balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.'
                     enum:
                     - Cluster
                     - Local
                     type: string
                   fallback:
-                    description: |-
-                      Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.
+                    description: 'Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None: nowhere. Default None.'
                     enum:
                     - Primary
                     - None
                     type: string
                   healthCheckNodePort:
-                    description: |-
-                      Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
-                      with serviceType LoadBalancer and externalTrafficPolicy Local.
+                    description: Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer and externalTrafficPolicy Local.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2352,24 +2029,18 @@ spec:
                     description: Additional labels of the Service.
                     type: object
                   loadBalancerClass:
-                    description: |-
-                      Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                      does not let it change. Has an effect only with serviceType LoadBalancer.
+                    description: Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer.
                     maxLength: 253
                     type: string
                   loadBalancerSourceRanges:
-                    description: |-
-                      Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
-                      supports it. Has an effect only with serviceType LoadBalancer.
+                    description: Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud supports it. Has an effect only with serviceType LoadBalancer.
                     items:
                       type: string
                     maxItems: 100
                     type: array
                     x-kubernetes-list-type: atomic
                   maxLagSeconds:
-                    description: |-
-                      Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is
-                      not set, there is no limit.
+                    description: 'Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
@@ -2378,9 +2049,7 @@ spec:
                     maxLength: 63
                     type: string
                   nodePort:
-                    description: |-
-                      Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                      chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2394,17 +2063,14 @@ spec:
                     type: integer
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node.
-                      LoadBalancer: also through a load balancer.
+                    description: 'Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node. LoadBalancer: also through a load balancer.'
                     enum:
                     - ClusterIP
                     - NodePort
                     - LoadBalancer
                     type: string
                   sessionAffinity:
-                    description: 'ClientIP: the connections of one client go to the
-                      same server. None: to any.'
+                    description: 'ClientIP: the connections of one client go to the same server. None: to any.'
                     enum:
                     - None
                     - ClientIP
@@ -2412,16 +2078,12 @@ spec:
                 type: object
               relaxAfterSeconds:
                 default: 15
-                description: |-
-                  Seconds without enough secondaries before commits wait for fewer of them. Has an effect only with durability
-                  Preferred.
+                description: Seconds without enough secondaries before commits wait for fewer of them. Has an effect only with durability Preferred.
                 format: int32
                 minimum: 5
                 type: integer
               replicas:
-                description: |-
-                  Replicas of the group. The first one is the first primary. Replicas are added and removed at the end of the
-                  list; see scaleDown.
+                description: Replicas of the group. The first one is the first primary. Replicas are added and removed at the end of the list; see scaleDown.
                 items:
                   description: |-
                     A replica of the group. Its pod and its server are named <group>-<index>, where the first replica in the list
@@ -2429,10 +2091,7 @@ spec:
                   properties:
                     availabilityMode:
                       default: SynchronousCommit
-                      description: |-
-                        SynchronousCommit: commits can wait for this replica, so that it can take over without data loss.
-                        AsynchronousCommit: commits never wait for it. ConfigurationOnly: it has no databases, and only helps to
-                        decide which replica can be the primary.
+                      description: 'SynchronousCommit: commits can wait for this replica, so that it can take over without data loss. AsynchronousCommit: commits never wait for it. ConfigurationOnly: it has no databases, and only helps to decide which replica can be the primary.'
                       enum:
                       - SynchronousCommit
                       - AsynchronousCommit
@@ -2440,21 +2099,17 @@ spec:
                       type: string
                     failoverMode:
                       default: Automatic
-                      description: |-
-                        Automatic: the operator can promote this replica by itself. Manual: only on request. An AsynchronousCommit
-                        replica is always treated as Manual.
+                      description: 'Automatic: the operator can promote this replica by itself. Manual: only on request. An AsynchronousCommit replica is always treated as Manual.'
                       enum:
                       - Automatic
                       - Manual
                       type: string
                     name:
-                      description: Name for people, which the status shows. The pod's
-                        name does not depend on it.
+                      description: Name for people, which the status shows. The pod's name does not depend on it.
                       maxLength: 63
                       type: string
                     readableSecondary:
-                      description: Whether clients can read from this replica while
-                        it is a secondary.
+                      description: Whether clients can read from this replica while it is a secondary.
                       type: boolean
                   type: object
                 maxItems: 9
@@ -2462,36 +2117,24 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
                 x-kubernetes-validations:
-                - message: 'the first replica must be SynchronousCommit: it is the
-                    first primary'
+                - message: 'the first replica must be SynchronousCommit: it is the first primary'
                   rule: self[0].availabilityMode == 'SynchronousCommit'
-                - message: a group can have at most one ConfigurationOnly replica
-                    (Msg 47107)
-                  rule: self.filter(r, r.availabilityMode == 'ConfigurationOnly').size()
-                    <= 1
-                - message: a group with a ConfigurationOnly replica can have at most
-                    two SynchronousCommit replicas (Msg 47108)
-                  rule: self.filter(r, r.availabilityMode == 'ConfigurationOnly').size()
-                    == 0 || self.filter(r, r.availabilityMode == 'SynchronousCommit').size()
-                    <= 2
+                - message: a group can have at most one ConfigurationOnly replica (Msg 47107)
+                  rule: self.filter(r, r.availabilityMode == 'ConfigurationOnly').size() <= 1
+                - message: a group with a ConfigurationOnly replica can have at most two SynchronousCommit replicas (Msg 47108)
+                  rule: self.filter(r, r.availabilityMode == 'ConfigurationOnly').size() == 0 || self.filter(r, r.availabilityMode == 'SynchronousCommit').size() <= 2
                 - message: a group can have at most five SynchronousCommit replicas
-                  rule: self.filter(r, r.availabilityMode == 'SynchronousCommit').size()
-                    <= 5
+                  rule: self.filter(r, r.availabilityMode == 'SynchronousCommit').size() <= 5
               requiredSynchronizedSecondariesToCommit:
-                description: |-
-                  Number of secondaries that must have a commit before it is acknowledged. Commits wait until enough are back,
-                  as with durability Required. If it is not set, the operator chooses the number.
+                description: Number of secondaries that must have a commit before it is acknowledged. Commits wait until enough are back, as with durability Required. If it is not set, the operator chooses the number.
                 format: int32
                 minimum: 0
                 type: integer
               resources:
-                description: |-
-                  CPU and memory of each SQL Server container. The memory limit must be at least 2000Mi: SQL Server does not
-                  start with less.
+                description: 'CPU and memory of each SQL Server container. The memory limit must be at least 2000Mi: SQL Server does not start with less.'
                 properties:
                   claims:
-                    description: Claims lists the names of resources, defined in spec.resourceClaims,
-                      that are used by this container.
+                    description: Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
                     items:
                       properties:
                         name:
@@ -2512,8 +2155,7 @@ spec:
                       - type: string
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
-                    description: Limits describes the maximum amount of compute resources
-                      allowed.
+                    description: Limits describes the maximum amount of compute resources allowed.
                     type: object
                   requests:
                     additionalProperties:
@@ -2522,29 +2164,22 @@ spec:
                       - type: string
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
-                    description: Requests describes the minimum amount of compute
-                      resources required.
+                    description: Requests describes the minimum amount of compute resources required.
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: 'resources.limits.memory must be at least 2000Mi: SQL Server
-                    does not start with less'
-                  rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''2000Mi''))
-                    >= 0'
+                - message: 'resources.limits.memory must be at least 2000Mi: SQL Server does not start with less'
+                  rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''2000Mi'')) >= 0'
               restoreFrom:
-                description: |-
-                  Backups from which a new server gets its databases, logins and jobs. It acts once, and never on volumes that already have
-                  data. It can be removed later, but not changed or added.
+                description: Backups from which a new server gets its databases, logins and jobs. It acts once, and never on volumes that already have data. It can be removed later, but not changed or added.
                 properties:
                   archive:
-                    description: Archive to read, as kubectl mssql backup list shows
-                      it.
+                    description: Archive to read, as kubectl mssql backup list shows it.
                     maxLength: 63
                     pattern: ^[a-z0-9][a-z0-9.-]*$
                     type: string
                   databases:
-                    description: 'Databases to restore. Default: all that existed
-                      at that time.'
+                    description: 'Databases to restore. Default: all that existed at that time.'
                     items:
                       maxLength: 128
                       minLength: 1
@@ -2553,29 +2188,21 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   follow:
-                    description: |-
-                      Whether the server is a standby: it stays closed and takes each new backup, until kubectl mssql cutover. Until then,
-                      restoreFrom cannot be removed. Default false.
+                    description: 'Whether the server is a standby: it stays closed and takes each new backup, until kubectl mssql cutover. Until then, restoreFrom cannot be removed. Default false.'
                     type: boolean
                   jobs:
-                    description: |-
-                      State of the restored SQL Server Agent jobs. Disabled: none runs, so that a copy does no work twice. Enabled: those that were
-                      enabled are enabled again, as the last step. Default Disabled.
+                    description: 'State of the restored SQL Server Agent jobs. Disabled: none runs, so that a copy does no work twice. Enabled: those that were enabled are enabled again, as the last step. Default Disabled.'
                     enum:
                     - Disabled
                     - Enabled
                     type: string
                   pointInTime:
-                    description: |-
-                      Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                      Default: the latest moment.
+                    description: 'Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup. Default: the latest moment.'
                     maxLength: 70
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                     type: string
                   recoveryKeySecretRef:
-                    description: |-
-                      Secret that has the recovery key of the backups in its entry "key". Without it, logins get random passwords, and jobs,
-                      certificates and databases with TDE are not restored.
+                    description: Secret that has the recovery key of the backups in its entry "key". Without it, logins get random passwords, and jobs, certificates and databases with TDE are not restored.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -2586,9 +2213,7 @@ spec:
                     - name
                     type: object
                   server:
-                    description: Group or instance whose archive is read, as NAME
-                      or NAMESPACE/NAME. Of its archives, the newest one at that time
-                      is chosen.
+                    description: Group or instance whose archive is read, as NAME or NAMESPACE/NAME. Of its archives, the newest one at that time is chosen.
                     maxLength: 127
                     pattern: ^([a-z0-9][a-z0-9-]*/)?[a-z0-9][a-z0-9.-]*$
                     type: string
@@ -2599,8 +2224,7 @@ spec:
                         description: Azure Blob Storage.
                         properties:
                           caConfigMapRef:
-                            description: ConfigMap with the CA certificate of the
-                              store, if no public CA has signed the store's certificate.
+                            description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                             properties:
                               key:
                                 description: Key in the ConfigMap. Default ca.crt.
@@ -2615,15 +2239,12 @@ spec:
                             - name
                             type: object
                           containerURL:
-                            description: URL of the container without a token, for
-                              example https://account.blob.core.windows.net/sql. The
-                              container must exist.
+                            description: URL of the container without a token, for example https://account.blob.core.windows.net/sql. The container must exist.
                             maxLength: 253
                             pattern: ^https?://[^/?#@\s]+/[^?#\s]+$
                             type: string
                           credentialsSecretRef:
-                            description: Secret with the key AZURE_STORAGE_SAS_TOKEN.
-                              If it is not set, the pods' cloud identity is used.
+                            description: Secret with the key AZURE_STORAGE_SAS_TOKEN. If it is not set, the pods' cloud identity is used.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -2634,8 +2255,7 @@ spec:
                             - name
                             type: object
                           prefix:
-                            description: Folder in the container. Several servers
-                              can share one.
+                            description: Folder in the container. Several servers can share one.
                             maxLength: 64
                             pattern: ^[A-Za-z0-9/_.-]*$
                             type: string
@@ -2643,13 +2263,10 @@ spec:
                         - containerURL
                         type: object
                       s3:
-                        description: Amazon S3, or a store that is compatible with
-                          it.
+                        description: Amazon S3, or a store that is compatible with it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3, and Path for other stores. Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -2660,8 +2277,7 @@ spec:
                             pattern: ^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
                             type: string
                           caConfigMapRef:
-                            description: ConfigMap with the CA certificate of the
-                              store, if no public CA has signed the store's certificate.
+                            description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                             properties:
                               key:
                                 description: Key in the ConfigMap. Default ca.crt.
@@ -2676,9 +2292,7 @@ spec:
                             - name
                             type: object
                           credentialsSecretRef:
-                            description: Secret with the keys AWS_ACCESS_KEY_ID and
-                              AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud
-                              identity is used.
+                            description: Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud identity is used.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -2689,21 +2303,17 @@ spec:
                             - name
                             type: object
                           endpoint:
-                            description: URL of the store without a path, for example
-                              https://s3.example.com:9000. If it is not set, the store
-                              is Amazon S3.
+                            description: URL of the store without a path, for example https://s3.example.com:9000. If it is not set, the store is Amazon S3.
                             maxLength: 253
                             pattern: ^https?://[^/?#@\s]+/?$
                             type: string
                           prefix:
-                            description: Folder in the bucket. Several servers can
-                              share one.
+                            description: Folder in the bucket. Several servers can share one.
                             maxLength: 64
                             pattern: ^[A-Za-z0-9/_.-]*$
                             type: string
                           region:
-                            description: Region of the bucket. If it is not set, the
-                              store is asked for it.
+                            description: Region of the bucket. If it is not set, the store is asked for it.
                             maxLength: 63
                             pattern: ^[A-Za-z0-9_-]+$
                             type: string
@@ -2718,8 +2328,7 @@ spec:
                 - store
                 type: object
                 x-kubernetes-validations:
-                - message: 'restoreFrom is immutable: to correct it, delete the resource
-                    and create it again'
+                - message: 'restoreFrom is immutable: to correct it, delete the resource and create it again'
                   rule: self == oldSelf
                 - message: restoreFrom must have exactly one of archive and server
                   rule: has(self.archive) != has(self.server)
@@ -2729,9 +2338,7 @@ spec:
                 description: How changes of the spec reach the replicas.
                 properties:
                   majorVersion:
-                    description: |-
-                      Who moves the primary to a newer major version of SQL Server, which cannot be undone. Automatic: the operator.
-                      Manual: the operator upgrades the secondaries and waits for kubectl mssql failover. Default Automatic.
+                    description: 'Who moves the primary to a newer major version of SQL Server, which cannot be undone. Automatic: the operator. Manual: the operator upgrades the secondaries and waits for kubectl mssql failover. Default Automatic.'
                     enum:
                     - Automatic
                     - Manual
@@ -2742,9 +2349,7 @@ spec:
                 maxLength: 253
                 type: string
               saPasswordSecretRef:
-                description: |-
-                  Secret and key with the password of the login sa. If it is not set, the operator creates the Secret
-                  <name>-sa with a random password.
+                description: Secret and key with the password of the login sa. If it is not set, the operator creates the Secret <name>-sa with a random password.
                 properties:
                   key:
                     description: The key of the secret to select from.
@@ -2762,41 +2367,31 @@ spec:
                 x-kubernetes-map-type: atomic
                 x-kubernetes-validations:
                 - message: saPasswordSecretRef needs both name and key
-                  rule: has(self.name) && size(self.name) > 0 && size(self.key) >
-                    0
+                  rule: has(self.name) && size(self.name) > 0 && size(self.key) > 0
               scaleDown:
-                description: |-
-                  When replicas that the list no longer has are removed. Confirmed: only after kubectl mssql scale; until then they
-                  keep running. Allowed: at once. Their volumes are kept. Default Confirmed.
+                description: 'When replicas that the list no longer has are removed. Confirmed: only after kubectl mssql scale; until then they keep running. Allowed: at once. Their volumes are kept. Default Confirmed.'
                 enum:
                 - Confirmed
                 - Allowed
                 type: string
               schedulerName:
-                description: Scheduler that places the pods. If it is not set, the
-                  cluster's default scheduler does.
+                description: Scheduler that places the pods. If it is not set, the cluster's default scheduler does.
                 maxLength: 253
                 type: string
               secondaryConnections:
-                description: |-
-                  Which connections the replicas with readableSecondary accept. All: every one. ReadOnlyIntent: only those with
-                  ApplicationIntent=ReadOnly. Default All.
+                description: 'Which connections the replicas with readableSecondary accept. All: every one. ReadOnlyIntent: only those with ApplicationIntent=ReadOnly. Default All.'
                 enum:
                 - All
                 - ReadOnlyIntent
                 type: string
               securityContext:
-                description: |-
-                  Security settings of the containers. Each field that you set replaces the operator's, except capabilities: the
-                  containers always drop all of them, and SQL Server keeps NET_BIND_SERVICE, without which it cannot start.
+                description: 'Security settings of the containers. Each field that you set replaces the operator''s, except capabilities: the containers always drop all of them, and SQL Server keeps NET_BIND_SERVICE, without which it cannot start.'
                 properties:
                   allowPrivilegeEscalation:
-                    description: AllowPrivilegeEscalation controls whether a process
-                      can gain more privileges than its parent process.
+                    description: AllowPrivilegeEscalation controls whether a process can gain more privileges than its parent process.
                     type: boolean
                   appArmorProfile:
-                    description: appArmorProfile is the AppArmor options to use by
-                      this container.
+                    description: appArmorProfile is the AppArmor options to use by this container.
                     properties:
                       localhostProfile:
                         type: string
@@ -2823,8 +2418,7 @@ spec:
                     description: Run container in privileged mode.
                     type: boolean
                   procMount:
-                    description: procMount denotes the type of proc mount to use for
-                      the containers.
+                    description: procMount denotes the type of proc mount to use for the containers.
                     type: string
                   readOnlyRootFilesystem:
                     description: Whether this container has a read-only root filesystem.
@@ -2834,8 +2428,7 @@ spec:
                     format: int64
                     type: integer
                   runAsNonRoot:
-                    description: Indicates that the container must run as a non-root
-                      user.
+                    description: Indicates that the container must run as a non-root user.
                     type: boolean
                   runAsUser:
                     description: The UID to run the entrypoint of the container process.
@@ -2877,38 +2470,20 @@ spec:
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: 'securityContext must not ask for privileges: SQL Server
-                    needs none'
-                  rule: (!has(self.privileged) || !self.privileged) && (!has(self.allowPrivilegeEscalation)
-                    || !self.allowPrivilegeEscalation) && (!has(self.runAsUser) ||
-                    self.runAsUser > 0) && (!has(self.runAsNonRoot) || self.runAsNonRoot)
-                - message: 'securityContext must not ask for privileges: SQL Server
-                    needs no capability but NET_BIND_SERVICE'
-                  rule: '!has(self.capabilities) || !has(self.capabilities.add) ||
-                    size(self.capabilities.add) == 0 || (size(self.capabilities.add)
-                    == 1 && self.capabilities.add[0] == ''NET_BIND_SERVICE'')'
-                - message: 'securityContext must not ask for privileges: SQL Server
-                    needs no Unconfined profile, no procMount and no windowsOptions'
-                  rule: (!has(self.seccompProfile) || self.seccompProfile.type !=
-                    'Unconfined') && (!has(self.appArmorProfile) || self.appArmorProfile.type
-                    != 'Unconfined') && (!has(self.procMount) || self.procMount ==
-                    'Default') && !has(self.windowsOptions)
-                - message: 'securityContext must not ask for privileges: seLinuxOptions
-                    can only set level, and the type container_t or container_kvm_t'
-                  rule: '!has(self.seLinuxOptions) || (!has(self.seLinuxOptions.user)
-                    && !has(self.seLinuxOptions.role) && (!has(self.seLinuxOptions.type)
-                    || self.seLinuxOptions.type == ''container_t'' || self.seLinuxOptions.type
-                    == ''container_kvm_t''))'
+                - message: 'securityContext must not ask for privileges: SQL Server needs none'
+                  rule: (!has(self.privileged) || !self.privileged) && (!has(self.allowPrivilegeEscalation) || !self.allowPrivilegeEscalation) && (!has(self.runAsUser) || self.runAsUser > 0) && (!has(self.runAsNonRoot) || self.runAsNonRoot)
+                - message: 'securityContext must not ask for privileges: SQL Server needs no capability but NET_BIND_SERVICE'
+                  rule: '!has(self.capabilities) || !has(self.capabilities.add) || size(self.capabilities.add) == 0 || (size(self.capabilities.add) == 1 && self.capabilities.add[0] == ''NET_BIND_SERVICE'')'
+                - message: 'securityContext must not ask for privileges: SQL Server needs no Unconfined profile, no procMount and no windowsOptions'
+                  rule: (!has(self.seccompProfile) || self.seccompProfile.type != 'Unconfined') && (!has(self.appArmorProfile) || self.appArmorProfile.type != 'Unconfined') && (!has(self.procMount) || self.procMount == 'Default') && !has(self.windowsOptions)
+                - message: 'securityContext must not ask for privileges: seLinuxOptions can only set level, and the type container_t or container_kvm_t'
+                  rule: '!has(self.seLinuxOptions) || (!has(self.seLinuxOptions.user) && !has(self.seLinuxOptions.role) && (!has(self.seLinuxOptions.type) || self.seLinuxOptions.type == ''container_t'' || self.seLinuxOptions.type == ''container_kvm_t''))'
               serverObjects:
-                description: What happens to logins and jobs, which SQL Server does
-                  not copy with the databases.
+                description: What happens to logins and jobs, which SQL Server does not copy with the databases.
                 properties:
                   jobs:
                     default: Report
-                    description: |-
-                      Jobs of SQL Server Agent. Report shows those that are not the same on every replica. Sync copies them from the
-                      primary, runs them on the primary only, and leaves those that differed before alone until you change them there;
-                      Overwrite replaces these as well.
+                    description: Jobs of SQL Server Agent. Report shows those that are not the same on every replica. Sync copies them from the primary, runs them on the primary only, and leaves those that differed before alone until you change them there; Overwrite replaces these as well.
                     enum:
                     - Report
                     - Sync
@@ -2916,10 +2491,7 @@ spec:
                     type: string
                   logins:
                     default: Sync
-                    description: |-
-                      Logins with their passwords, server roles and permissions on the server. Sync copies them from the primary to
-                      the other replicas, but leaves those that differed before the operator began to copy alone until you change them
-                      on the primary; Overwrite replaces these as well; Report only shows the differences.
+                    description: Logins with their passwords, server roles and permissions on the server. Sync copies them from the primary to the other replicas, but leaves those that differed before the operator began to copy alone until you change them on the primary; Overwrite replaces these as well; Report only shows the differences.
                     enum:
                     - Report
                     - Sync
@@ -2930,37 +2502,29 @@ spec:
                 additionalProperties:
                   format: int32
                   type: integer
-                description: |-
-                  Options of sp_configure, for example "max degree of parallelism": 4. Each server gets a new or changed value
-                  without a restart. The condition SettingsIgnored names values that are not in use.
+                description: 'Options of sp_configure, for example "max degree of parallelism": 4. Each server gets a new or changed value without a restart. The condition SettingsIgnored names values that are not in use.'
                 maxProperties: 64
                 type: object
               serviceAccount:
-                description: Metadata of the pods' ServiceAccount, for example for
-                  a cloud identity. A change restarts no pod.
+                description: Metadata of the pods' ServiceAccount, for example for a cloud identity. A change restarts no pod.
                 properties:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: Annotations of the ServiceAccount. One that you remove
-                      here is removed there.
+                    description: Annotations of the ServiceAccount. One that you remove here is removed there.
                     maxProperties: 32
                     type: object
                   labels:
                     additionalProperties:
                       type: string
-                    description: Labels of the ServiceAccount. The operator's own
-                      labels win.
+                    description: Labels of the ServiceAccount. The operator's own labels win.
                     maxProperties: 32
                     type: object
                 type: object
               sidecars:
-                description: |-
-                  Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files.
-                  A change restarts the servers.
+                description: Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files. A change restarts the servers.
                 items:
-                  description: A container that runs beside SQL Server, such as a
-                    log shipper or a monitoring agent.
+                  description: A container that runs beside SQL Server, such as a log shipper or a monitoring agent.
                   properties:
                     args:
                       description: Arguments of the program.
@@ -2969,26 +2533,21 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     command:
-                      description: Program to run. If it is not set, the image's entry
-                        point runs.
+                      description: Program to run. If it is not set, the image's entry point runs.
                       items:
                         type: string
                       type: array
                       x-kubernetes-list-type: atomic
                     env:
-                      description: Environment variables. They cannot use the operator's
-                        own Secrets, or that with the password of sa.
+                      description: Environment variables. They cannot use the operator's own Secrets, or that with the password of sa.
                       items:
-                        description: EnvVar represents an environment variable present
-                          in a Container.
+                        description: EnvVar represents an environment variable present in a Container.
                         properties:
                           name:
                             description: Name of the environment variable.
                             type: string
                           value:
-                            description: Variable references $(VAR_NAME) are expanded
-                              using the previously defined environment variables in
-                              the container and any service environment variables.
+                            description: Variable references $(VAR_NAME) are expanded using the previously defined environment variables in the container and any service environment variables.
                             type: string
                           valueFrom:
                             description: Source for the environment variable's value.
@@ -3070,19 +2629,15 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     image:
-                      description: Image of the container. It must be able to run
-                        as the pod's user, without privileges.
+                      description: Image of the container. It must be able to run as the pod's user, without privileges.
                       minLength: 1
                       type: string
                     logsMountPath:
-                      description: |-
-                        Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not
-                        set, the container does not see that folder.
+                      description: Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not set, the container does not see that folder.
                       maxLength: 255
                       type: string
                       x-kubernetes-validations:
-                      - message: logsMountPath must be an absolute path without a
-                          colon, . or .., and without a double or final slash
+                      - message: logsMountPath must be an absolute path without a colon, . or .., and without a double or final slash
                         rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
                     name:
                       description: Name of the container.
@@ -3093,8 +2648,7 @@ spec:
                       description: CPU and memory of the container.
                       properties:
                         claims:
-                          description: Claims lists the names of resources, defined
-                            in spec.resourceClaims, that are used by this container.
+                          description: Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
                           items:
                             properties:
                               name:
@@ -3115,8 +2669,7 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: Limits describes the maximum amount of compute
-                            resources allowed.
+                          description: Limits describes the maximum amount of compute resources allowed.
                           type: object
                         requests:
                           additionalProperties:
@@ -3125,8 +2678,7 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: Requests describes the minimum amount of compute
-                            resources required.
+                          description: Requests describes the minimum amount of compute resources required.
                           type: object
                       type: object
                     volumeMounts:
@@ -3139,8 +2691,7 @@ spec:
                             maxLength: 255
                             type: string
                             x-kubernetes-validations:
-                            - message: mountPath must be an absolute path without
-                                a colon, . or .., and without a double or final slash
+                            - message: mountPath must be an absolute path without a colon, . or .., and without a double or final slash
                               rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
                           name:
                             description: Name of a volume in additionalVolumes.
@@ -3150,8 +2701,7 @@ spec:
                             description: Whether the mount is read-only.
                             type: boolean
                           subPath:
-                            description: File or directory of the volume to mount
-                              instead of all of it.
+                            description: File or directory of the volume to mount instead of all of it.
                             maxLength: 255
                             type: string
                         required:
@@ -3168,8 +2718,7 @@ spec:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: 'the operator has a container of this name: choose another
-                      name'
+                  - message: 'the operator has a container of this name: choose another name'
                     rule: '!(self.name in [''mssql'',''controller''])'
                 maxItems: 8
                 type: array
@@ -3177,19 +2726,15 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               sources:
-                description: |-
-                  Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read.
-                  A change restarts nothing.
+                description: Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read. A change restarts nothing.
                 items:
-                  description: Object store with backups of another server. It is
-                    only read.
+                  description: Object store with backups of another server. It is only read.
                   properties:
                     azure:
                       description: Azure Blob Storage.
                       properties:
                         caConfigMapRef:
-                          description: ConfigMap with the CA certificate of the store,
-                            if no public CA has signed the store's certificate.
+                          description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                           properties:
                             key:
                               description: Key in the ConfigMap. Default ca.crt.
@@ -3204,15 +2749,12 @@ spec:
                           - name
                           type: object
                         containerURL:
-                          description: URL of the container without a token, for example
-                            https://account.blob.core.windows.net/sql. The container
-                            must exist.
+                          description: URL of the container without a token, for example https://account.blob.core.windows.net/sql. The container must exist.
                           maxLength: 253
                           pattern: ^https?://[^/?#@\s]+/[^?#\s]+$
                           type: string
                         credentialsSecretRef:
-                          description: Secret with the key AZURE_STORAGE_SAS_TOKEN.
-                            If it is not set, the pods' cloud identity is used.
+                          description: Secret with the key AZURE_STORAGE_SAS_TOKEN. If it is not set, the pods' cloud identity is used.
                           properties:
                             name:
                               description: Name of the Secret.
@@ -3223,8 +2765,7 @@ spec:
                           - name
                           type: object
                         prefix:
-                          description: Folder in the container. Several servers can
-                            share one.
+                          description: Folder in the container. Several servers can share one.
                           maxLength: 64
                           pattern: ^[A-Za-z0-9/_.-]*$
                           type: string
@@ -3232,8 +2773,7 @@ spec:
                       - containerURL
                       type: object
                     name:
-                      description: Name by which a database's importFrom.source refers
-                        to it.
+                      description: Name by which a database's importFrom.source refers to it.
                       maxLength: 63
                       pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
                       type: string
@@ -3241,9 +2781,7 @@ spec:
                       description: Amazon S3, or a store that is compatible with it.
                       properties:
                         addressingStyle:
-                          description: |-
-                            How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                            and Path for other stores. Default Auto.
+                          description: 'How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3, and Path for other stores. Default Auto.'
                           enum:
                           - Auto
                           - Path
@@ -3254,8 +2792,7 @@ spec:
                           pattern: ^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
                           type: string
                         caConfigMapRef:
-                          description: ConfigMap with the CA certificate of the store,
-                            if no public CA has signed the store's certificate.
+                          description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                           properties:
                             key:
                               description: Key in the ConfigMap. Default ca.crt.
@@ -3270,9 +2807,7 @@ spec:
                           - name
                           type: object
                         credentialsSecretRef:
-                          description: Secret with the keys AWS_ACCESS_KEY_ID and
-                            AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud
-                            identity is used.
+                          description: Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud identity is used.
                           properties:
                             name:
                               description: Name of the Secret.
@@ -3283,21 +2818,17 @@ spec:
                           - name
                           type: object
                         endpoint:
-                          description: URL of the store without a path, for example
-                            https://s3.example.com:9000. If it is not set, the store
-                            is Amazon S3.
+                          description: URL of the store without a path, for example https://s3.example.com:9000. If it is not set, the store is Amazon S3.
                           maxLength: 253
                           pattern: ^https?://[^/?#@\s]+/?$
                           type: string
                         prefix:
-                          description: Folder in the bucket. Several servers can share
-                            one.
+                          description: Folder in the bucket. Several servers can share one.
                           maxLength: 64
                           pattern: ^[A-Za-z0-9/_.-]*$
                           type: string
                         region:
-                          description: Region of the bucket. If it is not set, the
-                            store is asked for it.
+                          description: Region of the bucket. If it is not set, the store is asked for it.
                           maxLength: 63
                           pattern: ^[A-Za-z0-9_-]+$
                           type: string
@@ -3322,8 +2853,7 @@ spec:
                   accessModes:
                     default:
                     - ReadWriteOnce
-                    description: 'Access mode of the data volume: ReadWriteOnce or
-                      ReadWriteOncePod. Immutable.'
+                    description: 'Access mode of the data volume: ReadWriteOnce or ReadWriteOncePod. Immutable.'
                     items:
                       enum:
                       - ReadWriteOnce
@@ -3337,8 +2867,7 @@ spec:
                     - type: integer
                     - type: string
                     default: 10Gi
-                    description: 'Size of the data volume. A volume can grow, but
-                      never shrink: a smaller value than it has changes nothing.'
+                    description: 'Size of the data volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.'
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -3351,60 +2880,45 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: |-
-                          Size up to which the operator expands the data volumes automatically, when one is 85% full or fills fast. Without it
-                          they are never expanded automatically. The operator changes the PVCs, never the spec.
+                        description: Size up to which the operator expands the data volumes automatically, when one is 85% full or fills fast. Without it they are never expanded automatically. The operator changes the PVCs, never the spec.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                     type: object
                   reclaimPolicy:
                     default: Retain
-                    description: |-
-                      What happens to the data when the volume's PVC is deleted. Retain: the volume is kept. Delete: the volume is
-                      deleted.
+                    description: 'What happens to the data when the volume''s PVC is deleted. Retain: the volume is kept. Delete: the volume is deleted.'
                     enum:
                     - Retain
                     - Delete
                     type: string
                   storageClassName:
-                    description: |-
-                      StorageClass of the data volume. If it is not set, the cluster's default is used. For an instance it is
-                      immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.
+                    description: 'StorageClass of the data volume. If it is not set, the cluster''s default is used. For an instance it is immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.'
                     type: string
                   volumes:
-                    description: Volumes of their own for transaction logs, tempdb
-                      and backups. What has none is on the data volume.
+                    description: Volumes of their own for transaction logs, tempdb and backups. What has none is on the data volume.
                     properties:
                       backup:
-                        description: |-
-                          Volume for BACKUP TO DISK without a path, and for backups that wait for their upload. Adding or removing it
-                          restarts the servers.
+                        description: Volume for BACKUP TO DISK without a path, and for backups that wait for their upload. Adding or removing it restarts the servers.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the volume automatically. Without it the volume is never expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: 'Size of the volume. A volume can grow, but
-                              never shrink: a smaller value than it has changes nothing.'
+                            description: 'Size of the volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.'
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
                             - message: size must be at least 1Gi
-                              rule: quantity(string(self)).compareTo(quantity('1Gi'))
-                                >= 0
+                              rule: quantity(string(self)).compareTo(quantity('1Gi')) >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -3412,37 +2926,29 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - message: maxSize must be at least size
-                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
-                            >= 0'
+                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0'
                       log:
-                        description: Volume for the transaction logs of new databases.
-                          It cannot be added or removed after the resource is created.
+                        description: Volume for the transaction logs of new databases. It cannot be added or removed after the resource is created.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the volume automatically. Without it the volume is never expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: 'Size of the volume. A volume can grow, but
-                              never shrink: a smaller value than it has changes nothing.'
+                            description: 'Size of the volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.'
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
                             - message: size must be at least 1Gi
-                              rule: quantity(string(self)).compareTo(quantity('1Gi'))
-                                >= 0
+                              rule: quantity(string(self)).compareTo(quantity('1Gi')) >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -3450,37 +2956,29 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - message: maxSize must be at least size
-                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
-                            >= 0'
+                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0'
                       tempdb:
-                        description: Volume for the files of tempdb, which cannot
-                          grow beyond it. Adding or removing it restarts the servers.
+                        description: Volume for the files of tempdb, which cannot grow beyond it. Adding or removing it restarts the servers.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the volume automatically. Without it the volume is never expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: 'Size of the volume. A volume can grow, but
-                              never shrink: a smaller value than it has changes nothing.'
+                            description: 'Size of the volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.'
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
                             - message: size must be at least 1Gi
-                              rule: quantity(string(self)).compareTo(quantity('1Gi'))
-                                >= 0
+                              rule: quantity(string(self)).compareTo(quantity('1Gi')) >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -3488,51 +2986,36 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - message: maxSize must be at least size
-                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
-                            >= 0'
+                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0'
                     type: object
                 type: object
                 x-kubernetes-validations:
                 - message: accessModes is immutable
-                  rule: has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes)
-                    || self.accessModes == oldSelf.accessModes)
-                - message: 'the log volume cannot be removed: it holds the transaction
-                    logs of the databases'
-                  rule: '!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes)
-                    && has(self.volumes.log)'
-                - message: 'the log volume cannot be added later: the operator does
-                    not move transaction logs. Create a new resource with restoreFrom'
-                  rule: '!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes)
-                    && has(oldSelf.volumes.log)'
+                  rule: has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes) || self.accessModes == oldSelf.accessModes)
+                - message: 'the log volume cannot be removed: it holds the transaction logs of the databases'
+                  rule: '!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes) && has(self.volumes.log)'
+                - message: 'the log volume cannot be added later: the operator does not move transaction logs. Create a new resource with restoreFrom'
+                  rule: '!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes) && has(oldSelf.volumes.log)'
                 - message: growth.maxSize must be at least dataVolumeSize
-                  rule: '!has(self.growth) || !has(self.growth.maxSize) || !has(self.dataVolumeSize)
-                    || quantity(string(self.growth.maxSize)).compareTo(quantity(string(self.dataVolumeSize)))
-                    >= 0'
+                  rule: '!has(self.growth) || !has(self.growth.maxSize) || !has(self.dataVolumeSize) || quantity(string(self.growth.maxSize)).compareTo(quantity(string(self.dataVolumeSize))) >= 0'
               terminationGracePeriodSeconds:
                 default: 60
-                description: |-
-                  Seconds that SQL Server gets to stop cleanly before it is killed. For a group, the time for a switchover in
-                  preStopFailover comes on top.
+                description: Seconds that SQL Server gets to stop cleanly before it is killed. For a group, the time for a switchover in preStopFailover comes on top.
                 format: int64
                 minimum: 10
                 type: integer
               timezone:
-                description: Time zone of the servers, for example Europe/Berlin.
-                  If it is not set, the time zone of the image applies.
+                description: Time zone of the servers, for example Europe/Berlin. If it is not set, the time zone of the image applies.
                 type: string
               tls:
-                description: Certificate that SQL Server shows to clients. If it is
-                  not set, the operator's own CA signs one for each server.
+                description: Certificate that SQL Server shows to clients. If it is not set, the operator's own CA signs one for each server.
                 properties:
                   authoritySecretName:
-                    description: |-
-                      Secret with a CA of your own (tls.crt, tls.key, ca.crt) that signs the certificates of the servers. It needs the
-                      label kubectl-mssql.io/usable=authority, and for dnsNames the annotation kubectl-mssql.io/allowed-names.
+                    description: Secret with a CA of your own (tls.crt, tls.key, ca.crt) that signs the certificates of the servers. It needs the label kubectl-mssql.io/usable=authority, and for dnsNames the annotation kubectl-mssql.io/allowed-names.
                     maxLength: 253
                     type: string
                   dnsNames:
-                    description: Further names under which clients connect, for example
-                      sql.example.com.
+                    description: Further names under which clients connect, for example sql.example.com.
                     items:
                       maxLength: 253
                       pattern: ^([*][.])?([a-z0-9]([-a-z0-9]*[a-z0-9])?[.])*[a-z]([-a-z0-9]*[a-z0-9])?$
@@ -3541,10 +3024,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   secretName:
-                    description: |-
-                      Secret of the type kubernetes.io/tls with a certificate of your own for all servers. It must have the names of
-                      the servers and Services and those in dnsNames, an RSA key, and be valid for at least 60 days. The key ca.crt
-                      has the root. A Secret that cannot be used changes nothing, and the condition Configured says why.
+                    description: Secret of the type kubernetes.io/tls with a certificate of your own for all servers. It must have the names of the servers and Services and those in dnsNames, an RSA key, and be valid for at least 60 days. The key ca.crt has the root. A Secret that cannot be used changes nothing, and the condition Configured says why.
                     maxLength: 253
                     type: string
                 type: object
@@ -3562,30 +3042,24 @@ spec:
                       description: Effect indicates the taint effect to match.
                       type: string
                     key:
-                      description: Key is the taint key that the toleration applies
-                        to.
+                      description: Key is the taint key that the toleration applies to.
                       type: string
                     operator:
-                      description: Operator represents a key's relationship to the
-                        value.
+                      description: Operator represents a key's relationship to the value.
                       type: string
                     tolerationSeconds:
-                      description: TolerationSeconds represents the period of time
-                        the toleration (which must be of effect NoExecute, otherwise
-                        this field is ignored) tolerates the taint.
+                      description: TolerationSeconds represents the period of time the toleration (which must be of effect NoExecute, otherwise this field is ignored) tolerates the taint.
                       format: int64
                       type: integer
                     value:
-                      description: Value is the taint value the toleration matches
-                        to.
+                      description: Value is the taint value the toleration matches to.
                       type: string
                   type: object
                 type: array
               topologySpreadConstraints:
                 description: How the pods are spread over nodes and zones.
                 items:
-                  description: TopologySpreadConstraint specifies how to spread matching
-                    pods among the given topology.
+                  description: TopologySpreadConstraint specifies how to spread matching pods among the given topology.
                   properties:
                     labelSelector:
                       description: LabelSelector is used to find matching pods.
@@ -3615,37 +3089,30 @@ spec:
                       type: object
                       x-kubernetes-map-type: atomic
                     matchLabelKeys:
-                      description: MatchLabelKeys is a set of pod label keys to select
-                        the pods over which spreading will be calculated.
+                      description: MatchLabelKeys is a set of pod label keys to select the pods over which spreading will be calculated.
                       items:
                         type: string
                       type: array
                       x-kubernetes-list-type: atomic
                     maxSkew:
-                      description: MaxSkew describes the degree to which pods may
-                        be unevenly distributed.
+                      description: MaxSkew describes the degree to which pods may be unevenly distributed.
                       format: int32
                       type: integer
                     minDomains:
-                      description: MinDomains indicates a minimum number of eligible
-                        domains.
+                      description: MinDomains indicates a minimum number of eligible domains.
                       format: int32
                       type: integer
                     nodeAffinityPolicy:
-                      description: NodeAffinityPolicy indicates how we will treat
-                        Pod's nodeAffinity/nodeSelector when calculating pod topology
-                        spread skew.
+                      description: NodeAffinityPolicy indicates how we will treat Pod's nodeAffinity/nodeSelector when calculating pod topology spread skew.
                       type: string
                     nodeTaintsPolicy:
-                      description: NodeTaintsPolicy indicates how we will treat node
-                        taints when calculating pod topology spread skew.
+                      description: NodeTaintsPolicy indicates how we will treat node taints when calculating pod topology spread skew.
                       type: string
                     topologyKey:
                       description: TopologyKey is the key of node labels.
                       type: string
                     whenUnsatisfiable:
-                      description: WhenUnsatisfiable indicates how to deal with a
-                        pod if it doesn't satisfy the spread constraint.
+                      description: WhenUnsatisfiable indicates how to deal with a pod if it doesn't satisfy the spread constraint.
                       type: string
                   required:
                   - maxSkew
@@ -3654,10 +3121,7 @@ spec:
                   type: object
                 type: array
               undeclaredDatabases:
-                description: |-
-                  What happens to a database that was created on the primary and is not in the spec. Report: status names it.
-                  Join: the operator adds it to the group when it is online, open to all users, not read-only, in the FULL recovery
-                  model and ten minutes old. Default Report.
+                description: 'What happens to a database that was created on the primary and is not in the spec. Report: status names it. Join: the operator adds it to the group when it is online, open to all users, not read-only, in the FULL recovery model and ten minutes old. Default Report.'
                 enum:
                 - Report
                 - Join
@@ -3668,96 +3132,63 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: 'agName is immutable: an availability group cannot be renamed'
-              rule: has(self.agName) == has(oldSelf.agName) && (!has(self.agName)
-                || self.agName == oldSelf.agName)
+              rule: has(self.agName) == has(oldSelf.agName) && (!has(self.agName) || self.agName == oldSelf.agName)
             - message: clusterType is immutable
               rule: self.clusterType == oldSelf.clusterType
             - message: 'contained is immutable: create a new group with restoreFrom'
-              rule: '!has(self.contained) || !self.contained || has(oldSelf.contained)
-                && oldSelf.contained'
+              rule: '!has(self.contained) || !self.contained || has(oldSelf.contained) && oldSelf.contained'
             - message: 'contained is immutable: create a new group with restoreFrom'
-              rule: '!has(oldSelf.contained) || !oldSelf.contained || has(self.contained)
-                && self.contained'
-            - message: 'edition is immutable: to change it, delete the group and apply
-                it again. The data stays on its volumes'
+              rule: '!has(oldSelf.contained) || !oldSelf.contained || has(self.contained) && self.contained'
+            - message: 'edition is immutable: to change it, delete the group and apply it again. The data stays on its volumes'
               rule: self.edition == oldSelf.edition
             - message: port and endpointPort are immutable
               rule: self.port == oldSelf.port && self.endpointPort == oldSelf.endpointPort
             - message: port and endpointPort must differ
               rule: self.port != self.endpointPort
-            - message: requiredSynchronizedSecondariesToCommit must be less than the
-                number of SynchronousCommit replicas
-              rule: '!has(self.requiredSynchronizedSecondariesToCommit) || self.requiredSynchronizedSecondariesToCommit
-                <= self.replicas.filter(r, r.availabilityMode == ''SynchronousCommit'').size()
-                - 1'
-            - message: 'restoreFrom cannot be added later: it acts only when the resource
-                is created'
+            - message: requiredSynchronizedSecondariesToCommit must be less than the number of SynchronousCommit replicas
+              rule: '!has(self.requiredSynchronizedSecondariesToCommit) || self.requiredSynchronizedSecondariesToCommit <= self.replicas.filter(r, r.availabilityMode == ''SynchronousCommit'').size() - 1'
+            - message: 'restoreFrom cannot be added later: it acts only when the resource is created'
               rule: '!has(self.restoreFrom) || has(oldSelf.restoreFrom)'
-            - message: 'a group cannot use dnsPolicy Default: its replicas find each
-                other through the cluster''s DNS'
+            - message: 'a group cannot use dnsPolicy Default: its replicas find each other through the cluster''s DNS'
               rule: '!has(self.dnsPolicy) || self.dnsPolicy != ''Default'''
             - message: use preferredPrimary or preferredPrimaries, not both
               rule: '!has(self.preferredPrimaries) || !has(self.preferredPrimary)'
-            - message: 'with productKeySecretRef, edition must name the edition of
-                the key: Standard, Enterprise, EnterpriseCore or Web'
+            - message: 'with productKeySecretRef, edition must name the edition of the key: Standard, Enterprise, EnterpriseCore or Web'
               rule: '!has(self.productKeySecretRef) || self.edition in [''Standard'',''Enterprise'',''EnterpriseCore'',''Web'']'
-            - message: 'mssqlConf must not set filelocation.defaultlogdir together
-                with storage.volumes.log: the operator sets it to that volume'
-              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.log)
-                || !has(self.mssqlConf) || !(''filelocation.defaultlogdir'' in self.mssqlConf)'
-            - message: 'mssqlConf must not set filelocation.defaultbackupdir together
-                with storage.volumes.backup: the operator sets it to that volume'
-              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.backup)
-                || !has(self.mssqlConf) || !(''filelocation.defaultbackupdir'' in
-                self.mssqlConf)'
-            - message: 'the editions Express and Web cannot encrypt databases: remove
-                encryption, or use Standard'
+            - message: 'mssqlConf must not set filelocation.defaultlogdir together with storage.volumes.log: the operator sets it to that volume'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.log) || !has(self.mssqlConf) || !(''filelocation.defaultlogdir'' in self.mssqlConf)'
+            - message: 'mssqlConf must not set filelocation.defaultbackupdir together with storage.volumes.backup: the operator sets it to that volume'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.backup) || !has(self.mssqlConf) || !(''filelocation.defaultbackupdir'' in self.mssqlConf)'
+            - message: 'the editions Express and Web cannot encrypt databases: remove encryption, or use Standard'
               rule: '!has(self.encryption) || !(self.edition in [''Express'',''Web''])'
-            - message: 'the editions Express and Web cannot encrypt backups: remove
-                backup.encryption, or use Standard'
-              rule: '!has(self.backup) || !has(self.backup.encryption) || !self.backup.encryption
-                || !(self.edition in [''Express'',''Web''])'
-            - message: 'encryption has no effect without encryption.databases or backup.encryption:
-                set one of them, or remove encryption'
-              rule: '!has(self.encryption) || has(self.encryption.databases) && size(self.encryption.databases)
-                > 0 || has(self.backup) && has(self.backup.encryption) && self.backup.encryption'
-            - message: 'with activeDirectory, mssqlConf must not set network.kerberoskeytabfile,
-                privilegedadaccount, disablesssd or enablekdcfromkrb5conf: the operator
-                sets them'
-              rule: '!has(self.activeDirectory) || !has(self.mssqlConf) || self.mssqlConf.all(k,
-                !k.matches(''(?i)^network[.](kerberoskeytabfile|privilegedadaccount|disablesssd|enablekdcfromkrb5conf)$''))'
-            - message: 'with activeDirectory, additionalVolumeMounts must not mount
-                /etc/krb5.conf: the operator writes it'
-              rule: '!has(self.activeDirectory) || !has(self.additionalVolumeMounts)
-                || self.additionalVolumeMounts.all(m, m.mountPath != ''/etc/krb5.conf'')'
+            - message: 'the editions Express and Web cannot encrypt backups: remove backup.encryption, or use Standard'
+              rule: '!has(self.backup) || !has(self.backup.encryption) || !self.backup.encryption || !(self.edition in [''Express'',''Web''])'
+            - message: 'encryption has no effect without encryption.databases or backup.encryption: set one of them, or remove encryption'
+              rule: '!has(self.encryption) || has(self.encryption.databases) && size(self.encryption.databases) > 0 || has(self.backup) && has(self.backup.encryption) && self.backup.encryption'
+            - message: 'with activeDirectory, mssqlConf must not set network.kerberoskeytabfile, privilegedadaccount, disablesssd or enablekdcfromkrb5conf: the operator sets them'
+              rule: '!has(self.activeDirectory) || !has(self.mssqlConf) || self.mssqlConf.all(k, !k.matches(''(?i)^network[.](kerberoskeytabfile|privilegedadaccount|disablesssd|enablekdcfromkrb5conf)$''))'
+            - message: 'with activeDirectory, additionalVolumeMounts must not mount /etc/krb5.conf: the operator writes it'
+              rule: '!has(self.activeDirectory) || !has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m, m.mountPath != ''/etc/krb5.conf'')'
             - message: additionalVolumeMounts can only name volumes of additionalVolumes
-              rule: '!has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m,
-                has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name
-                == m.name))'
-            - message: a sidecar can only mount volumes of additionalVolumes, and
-                the error logs through logsMountPath
-              rule: '!has(self.sidecars) || self.sidecars.all(s, !has(s.volumeMounts)
-                || s.volumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v,
-                v.name == m.name)))'
+              rule: '!has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name == m.name))'
+            - message: a sidecar can only mount volumes of additionalVolumes, and the error logs through logsMountPath
+              rule: '!has(self.sidecars) || self.sidecars.all(s, !has(s.volumeMounts) || s.volumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name == m.name)))'
             - message: dnsPolicy None needs dnsConfig
               rule: '!has(self.dnsPolicy) || self.dnsPolicy != ''None'' || has(self.dnsConfig)'
           status:
             default:
               observedGeneration: -1
-            description: Observed state of the availability group, written by the
-              operator.
+            description: Observed state of the availability group, written by the operator.
             properties:
               activeDirectory:
                 description: Keytab of spec.activeDirectory.
                 properties:
                   keyVersion:
-                    description: Newest key version of the account. It is absent until
-                      a keytab was usable, and for the version 0.
+                    description: Newest key version of the account. It is absent until a keytab was usable, and for the version 0.
                     format: int64
                     type: integer
                   missingServicePrincipals:
-                    description: Those of the Services and of tls.dnsNames that lack
-                      it.
+                    description: Those of the Services and of tls.dnsNames that lack it.
                     items:
                       type: string
                     type: array
@@ -3781,8 +3212,7 @@ spec:
                     description: Replica that holds the Lease.
                     type: string
                   mayHoldMore:
-                    description: Replicas that may have commits which a forced failover
-                      lost. Only a person gives up their data.
+                    description: Replicas that may have commits which a forced failover lost. Only a person gives up their data.
                     items:
                       type: string
                     type: array
@@ -3800,13 +3230,10 @@ spec:
                         description: Identifier of the operation.
                         type: string
                       kind:
-                        description: |-
-                          Kind: bootstrap, switchover, failover, forced or handover. handover is a switchover because the primary's
-                          pod stops.
+                        description: 'Kind: bootstrap, switchover, failover, forced or handover. handover is a switchover because the primary''s pod stops.'
                         type: string
                       phase:
-                        description: 'Current step: demoting, fencing, promoting,
-                          publishing, aborting or creating.'
+                        description: 'Current step: demoting, fencing, promoting, publishing, aborting or creating.'
                         type: string
                       startedAt:
                         description: When the operation started.
@@ -3838,14 +3265,12 @@ spec:
                     - phase
                     type: object
                   stale:
-                    description: Replicas that cannot be promoted until they have
-                      synchronized with the current primary.
+                    description: Replicas that cannot be promoted until they have synchronized with the current primary.
                     items:
                       type: string
                     type: array
                   unfenced:
-                    description: Former primaries that are not confirmed stopped yet.
-                      No replica is promoted before they are.
+                    description: Former primaries that are not confirmed stopped yet. No replica is promoted before they are.
                     items:
                       type: string
                     type: array
@@ -3854,12 +3279,10 @@ spec:
                 description: State of the backups.
                 properties:
                   archive:
-                    description: Folder below the store's prefix that holds this server's
-                      backups.
+                    description: Folder below the store's prefix that holds this server's backups.
                     type: string
                   closure:
-                    description: Whether the server closes for the cutover that is
-                      requested.
+                    description: Whether the server closes for the cutover that is requested.
                     properties:
                       id:
                         description: ID in the annotation kubectl-mssql.io/closed.
@@ -3868,15 +3291,13 @@ spec:
                         description: Why the server stays open. Empty if it closes.
                         type: string
                       unchecked:
-                        description: True if it closes although its instance manager
-                          is too old to show that it can take the last backups.
+                        description: True if it closes although its instance manager is too old to show that it can take the last backups.
                         type: boolean
                     required:
                     - id
                     type: object
                   earlierArchives:
-                    description: Earlier archives of this server, the newest first.
-                      Databases can still be restored from them.
+                    description: Earlier archives of this server, the newest first. Databases can still be restored from them.
                     items:
                       type: string
                     maxItems: 20
@@ -3917,8 +3338,7 @@ spec:
                   description: Something that keeps the operator from acting now.
                   properties:
                     command:
-                      description: Command that ends the block. Empty if the message
-                        has the commands, or if no single command helps.
+                      description: Command that ends the block. Empty if the message has the commands, or if no single command helps.
                       type: string
                     message:
                       description: Details for people.
@@ -3933,13 +3353,10 @@ spec:
                       description: Replica concerned.
                       type: string
                     topic:
-                      description: Part of the operator's work that is blocked, for
-                        example repair.
+                      description: Part of the operator's work that is blocked, for example repair.
                       type: string
                     waitsFor:
-                      description: |-
-                        What ends it: User (only a person), Repair (the end of a fault, such as a replica that comes back) or Operator
-                        (the operator itself).
+                      description: 'What ends it: User (only a person), Repair (the end of a fault, such as a replica that comes back) or Operator (the operator itself).'
                       type: string
                   required:
                   - message
@@ -3948,9 +3365,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               bootstrapAttempts:
-                description: |-
-                  Number of attempts at the current step of creating the group or of joining a secondary. After three, the
-                  condition BootstrapFailed says why.
+                description: Number of attempts at the current step of creating the group or of joining a secondary. After three, the condition BootstrapFailed says why.
                 format: int32
                 type: integer
               certificates:
@@ -3966,12 +3381,10 @@ spec:
                           format: date-time
                           type: string
                         kind:
-                          description: 'Kind: Endpoint, TDS, Manager, CA, PreviousCA
-                            or ServerCA.'
+                          description: 'Kind: Endpoint, TDS, Manager, CA, PreviousCA or ServerCA.'
                           type: string
                         name:
-                          description: Replica that uses the certificate. For a CA,
-                            its Secret.
+                          description: Replica that uses the certificate. For a CA, its Secret.
                           type: string
                       required:
                       - expires
@@ -3981,18 +3394,15 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   requestedAt:
-                    description: When the operator accepted the newest request rotate-certificates.
-                      It replaces older certificates.
+                    description: When the operator accepted the newest request rotate-certificates. It replaces older certificates.
                     format: date-time
                     type: string
                 type: object
               commitRule:
-                description: How many secondaries must have a commit before it is
-                  acknowledged.
+                description: How many secondaries must have a commit before it is acknowledged.
                 properties:
                   k:
-                    description: Number of secondaries that must have a commit before
-                      it is acknowledged.
+                    description: Number of secondaries that must have a commit before it is acknowledged.
                     format: int32
                     type: integer
                   number:
@@ -4008,31 +3418,25 @@ spec:
                 - k
                 type: object
               conditions:
-                description: State of the group in detail. Each condition has a reason,
-                  which kubectl mssql explain REASON explains.
+                description: State of the group in detail. Each condition has a reason, which kubectl mssql explain REASON explains.
                 items:
-                  description: Condition contains details for one aspect of the current
-                    state of this API Resource.
+                  description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: lastTransitionTime is the last time the condition
-                        transitioned from one status to another.
+                      description: lastTransitionTime is the last time the condition transitioned from one status to another.
                       format: date-time
                       type: string
                     message:
-                      description: message is a human readable message indicating
-                        details about the transition.
+                      description: message is a human readable message indicating details about the transition.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: observedGeneration represents the .metadata.generation
-                        that the condition was set based upon.
+                      description: observedGeneration represents the .metadata.generation that the condition was set based upon.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: reason contains a programmatic identifier indicating
-                        the reason for the condition's last transition.
+                      description: reason contains a programmatic identifier indicating the reason for the condition's last transition.
                       maxLength: 1024
                       minLength: 1
                       pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
@@ -4061,12 +3465,10 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               drain:
-                description: Pods on nodes that are being drained. Empty if there
-                  are none.
+                description: Pods on nodes that are being drained. Empty if there are none.
                 properties:
                   blockedSince:
-                    description: Since when the primary cannot leave or a pod cannot
-                      be evicted. Empty if nothing is blocked.
+                    description: Since when the primary cannot leave or a pod cannot be evicted. Empty if nothing is blocked.
                     format: date-time
                     type: string
                   message:
@@ -4079,51 +3481,40 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   reason:
-                    description: NodeDraining, or DrainWaits once the drain has been
-                      blocked for five minutes.
+                    description: NodeDraining, or DrainWaits once the drain has been blocked for five minutes.
                     type: string
                 type: object
               elected:
-                description: |-
-                  Replica that would be promoted if the primary were lost now, or that is being promoted. Empty if there is
-                  none.
+                description: Replica that would be promoted if the primary were lost now, or that is being promoted. Empty if there is none.
                 type: string
               encryption:
                 description: State of the encryption of databases and backups.
                 properties:
                   certificate:
-                    description: Thumbprint of the certificate in use. It is set once
-                      every data replica has that certificate, and a copy exists outside
-                      the cluster.
+                    description: Thumbprint of the certificate in use. It is set once every data replica has that certificate, and a copy exists outside the cluster.
                     type: string
                   certificateUse:
-                    description: |-
-                      Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
-                      Complete if all that is encrypted uses the certificate, and Partial until then.
+                    description: Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation. Complete if all that is encrypted uses the certificate, and Partial until then.
                     type: string
                   declared:
-                    description: Digest of what the spec declared as encrypted at
-                      that time. Other changes of the spec leave the time as it is.
+                    description: Digest of what the spec declared as encrypted at that time. Other changes of the spec leave the time as it is.
                     type: string
                   expires:
-                    description: When that certificate expires. Only new encrypted
-                      backups need a valid one.
+                    description: When that certificate expires. Only new encrypted backups need a valid one.
                     format: date-time
                     type: string
                   secretCertificate:
                     description: Thumbprint of the certificate in certificateSecretRef.
                     type: string
                   since:
-                    description: Since when all is encrypted as declared. Earlier
-                      backups can be unencrypted.
+                    description: Since when all is encrypted as declared. Earlier backups can be unencrypted.
                     format: date-time
                     type: string
                 type: object
               findings:
                 description: What the operator observes while the group is not healthy.
                 items:
-                  description: An observation that explains what the operator does
-                    or does not do.
+                  description: An observation that explains what the operator does or does not do.
                   properties:
                     message:
                       description: What was observed.
@@ -4140,15 +3531,13 @@ spec:
                 description: Which databases of the group are new.
                 properties:
                   joining:
-                    description: New databases that have not caught up on every connected
-                      replica yet.
+                    description: New databases that have not caught up on every connected replica yet.
                     items:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
                   opened:
-                    description: Databases that have accepted writes since they were
-                      added to the group.
+                    description: Databases that have accepted writes since they were added to the group.
                     items:
                       type: string
                     type: array
@@ -4157,17 +3546,18 @@ spec:
               hibernation:
                 description: The latest hibernation. Empty if there was none.
                 properties:
+                  awaitsWrites:
+                    description: Whether no server has accepted writes since then. Meanwhile automaticFailover.allowDataLoss has no effect, because the replicas that have every commit may only be waiting for their nodes.
+                    type: boolean
                   backedUpAt:
-                    description: When the last log backups were requested, if they
-                      have succeeded. Later commits can be on the volumes only.
+                    description: When the last log backups were requested, if they have succeeded. Later commits can be on the volumes only.
                     format: date-time
                     type: string
                   backupSkipped:
                     description: Why no last log backups were taken.
                     type: string
                   by:
-                    description: 'Who has asked for the hibernation: the user that
-                      the plugin has noted, or the program that has set the annotation.'
+                    description: 'Who has asked for the hibernation: the user that the plugin has noted, or the program that has set the annotation.'
                     type: string
                   message:
                     description: What the step is doing or waiting for.
@@ -4179,8 +3569,7 @@ spec:
                     description: Why, in that person's words.
                     type: string
                   retries:
-                    description: How often the servers were started again because
-                      the operator had not seen one of them stop.
+                    description: How often the servers were started again because the operator had not seen one of them stop.
                     format: int32
                     type: integer
                   since:
@@ -4188,8 +3577,7 @@ spec:
                     format: date-time
                     type: string
                   step:
-                    description: Waiting, BackingUp, Stopping, Confirming, Asleep,
-                      Waking or Awake.
+                    description: Waiting, BackingUp, Stopping, Confirming, Asleep, Waking or Awake.
                     type: string
                   wokenAt:
                     description: When the servers were last woken.
@@ -4212,17 +3600,14 @@ spec:
                       format: date-time
                       type: string
                     epoch:
-                      description: Number of the Lease's grant that belongs to the
-                        change.
+                      description: Number of the Lease's grant that belongs to the change.
                       format: int64
                       type: integer
                     from:
                       description: Replica that was the primary before.
                       type: string
                     kind:
-                      description: |-
-                        Kind: bootstrap (the group was created), planned (switchover), automatic (failover), forced (failover with
-                        possible data loss) or manual (with T-SQL).
+                      description: 'Kind: bootstrap (the group was created), planned (switchover), automatic (failover), forced (failover with possible data loss) or manual (with T-SQL).'
                       type: string
                     requestID:
                       description: Identifier of the request that caused the change.
@@ -4264,28 +3649,23 @@ spec:
                 description: Result of the check of spec.image.
                 properties:
                   accepted:
-                    description: Image that new pods get. It becomes spec.image when
-                      that has passed the check.
+                    description: Image that new pods get. It becomes spec.image when that has passed the check.
                     type: string
                   previous:
-                    description: Image of the primary while the accepted one has a
-                      newer major version.
+                    description: Image of the primary while the accepted one has a newer major version.
                     type: string
                   refused:
                     description: Image that was refused because of its content.
                     type: string
                   refusedVersion:
-                    description: Version of SQL Server in the refused image. Empty
-                      if it has no SQL Server.
+                    description: Version of SQL Server in the refused image. Empty if it has no SQL Server.
                     type: string
                   version:
-                    description: Version of SQL Server in that image, if the check
-                      has read it.
+                    description: Version of SQL Server in that image, if the check has read it.
                     type: string
                 type: object
               initializationComplete:
-                description: Whether the group was created. It is never created a
-                  second time.
+                description: Whether the group was created. It is never created a second time.
                 type: boolean
               integrity:
                 description: Databases without a recent integrity check.
@@ -4302,8 +3682,7 @@ spec:
                     format: int32
                     type: integer
                   unknown:
-                    description: Whether the primary has reported no database or not
-                      all, so that more databases can be unchecked.
+                    description: Whether the primary has reported no database or not all, so that more databases can be unchecked.
                     type: boolean
                 required:
                 - uncheckedCount
@@ -4319,34 +3698,28 @@ spec:
                     description: Identifier of the request.
                     type: string
                   kind:
-                    description: 'Kind of the request: failover, restart, backup or
-                      rebootstrap for a server, join or restore for a database, rotate
-                      for a login.'
+                    description: 'Kind of the request: failover, restart, backup or rebootstrap for a server, join or restore for a database, rotate for a login.'
                     type: string
                   message:
                     description: Details for people.
                     type: string
                   reason:
-                    description: Why the request was refused or failed, as a code
-                      for kubectl mssql explain.
+                    description: Why the request was refused or failed, as a code for kubectl mssql explain.
                     type: string
                   result:
                     description: 'Result: Running, Done, Refused, Failed or Cancelled.'
                     type: string
                   target:
-                    description: Replica that the request names. For a backup, the
-                      database.
+                    description: Replica that the request names. For a backup, the database.
                     type: string
                 required:
                 - id
                 - result
                 type: object
               loginNotices:
-                description: Logins that the operator dropped or replaced on a secondary
-                  in the last minutes. Each entry has an event.
+                description: Logins that the operator dropped or replaced on a secondary in the last minutes. Each entry has an event.
                 items:
-                  description: LoginNotice is what the operator did with logins on
-                    a replica.
+                  description: LoginNotice is what the operator did with logins on a replica.
                   properties:
                     at:
                       description: When it happened.
@@ -4359,9 +3732,7 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     reason:
-                      description: |-
-                        LoginDropped: a user dropped them on the primary. LoginReplaced: they had another SID than the primary's logins
-                        of that name; they are disabled and have a new name.
+                      description: 'LoginDropped: a user dropped them on the primary. LoginReplaced: they had another SID than the primary''s logins of that name; they are disabled and have a new name.'
                       type: string
                     replica:
                       description: Replica on which it happened.
@@ -4376,8 +3747,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               memory:
-                description: Data that the operator keeps for its decisions. Do not
-                  change it.
+                description: Data that the operator keeps for its decisions. Do not change it.
                 properties:
                   blockedSince:
                     description: Since when the operator is blocked.
@@ -4406,15 +3776,12 @@ spec:
                       type: object
                     type: array
                   certificates:
-                    description: Certificates that protect databases or backups, and
-                      the replicas that have them.
+                    description: Certificates that protect databases or backups, and the replicas that have them.
                     items:
-                      description: A certificate in master that protects a database
-                        or backups.
+                      description: A certificate in master that protects a database or backups.
                       properties:
                         database:
-                          description: A database that it protects now. Empty if only
-                            backups or older transaction log may need it.
+                          description: A database that it protects now. Empty if only backups or older transaction log may need it.
                           type: string
                         error:
                           description: Why the last attempt to copy it failed.
@@ -4423,15 +3790,13 @@ spec:
                           description: Whether that database is in the group.
                           type: boolean
                         holders:
-                          description: Replicas that had it with its private key when
-                            they last reported.
+                          description: Replicas that had it with its private key when they last reported.
                           items:
                             type: string
                           type: array
                           x-kubernetes-list-type: atomic
                         others:
-                          description: Further databases of the group that it protects.
-                            At most 100.
+                          description: Further databases of the group that it protects. At most 100.
                           items:
                             type: string
                           type: array
@@ -4440,8 +3805,7 @@ spec:
                           description: Its thumbprint, in hexadecimal digits.
                           type: string
                         unused:
-                          description: Whether it is new and has protected nothing
-                            yet.
+                          description: Whether it is new and has protected nothing yet.
                           type: boolean
                       required:
                       - thumbprint
@@ -4456,8 +3820,7 @@ spec:
                     format: date-time
                     type: string
                   isolatedAt:
-                    description: When a primary was last replaced because it was cut
-                      off from its secondaries.
+                    description: When a primary was last replaced because it was cut off from its secondaries.
                     format: date-time
                     type: string
                   lastRoleChangeAt:
@@ -4475,8 +3838,7 @@ spec:
                         format: date-time
                         type: string
                       renewals:
-                        description: State of the Lease at the last failed check.
-                          A later renewal shows that the primary is alive.
+                        description: State of the Lease at the last failed check. A later renewal shows that the primary is alive.
                         type: string
                       since:
                         description: When the first check failed.
@@ -4502,8 +3864,7 @@ spec:
                         format: date-time
                         type: string
                       epoch:
-                        description: Number of the Lease's grant that belongs to the
-                          promotion.
+                        description: Number of the Lease's grant that belongs to the promotion.
                         format: int64
                         type: integer
                       kind:
@@ -4569,8 +3930,7 @@ spec:
                     - replica
                     x-kubernetes-list-type: map
                   refusals:
-                    description: Replicas that SQL Server refused to promote because
-                      they may lack commits (Msg 41142).
+                    description: Replicas that SQL Server refused to promote because they may lack commits (Msg 41142).
                     items:
                       description: A replica that SQL Server refused to promote.
                       properties:
@@ -4579,16 +3939,14 @@ spec:
                           format: date-time
                           type: string
                         epoch:
-                          description: Number of the Lease's grant that belongs to
-                            the promotion.
+                          description: Number of the Lease's grant that belongs to the promotion.
                           format: int64
                           type: integer
                         replica:
                           description: Name of the replica.
                           type: string
                         sequence:
-                          description: Version of the group's configuration on the
-                            replica at that time.
+                          description: Version of the group's configuration on the replica at that time.
                           format: int64
                           type: integer
                       required:
@@ -4600,11 +3958,9 @@ spec:
                     - replica
                     x-kubernetes-list-type: map
                   replicas:
-                    description: Replicas that the group has. One that the spec no
-                      longer lists keeps these settings until it is removed.
+                    description: Replicas that the group has. One that the spec no longer lists keeps these settings until it is removed.
                     items:
-                      description: A replica that the group has, with its last settings
-                        in the spec.
+                      description: A replica that the group has, with its last settings in the spec.
                       properties:
                         availabilityMode:
                           description: Its availabilityMode.
@@ -4623,8 +3979,7 @@ spec:
                           - Manual
                           type: string
                         generation:
-                          description: Generation of a spec that listed the replica.
-                            Only a later confirmation removes it.
+                          description: Generation of a spec that listed the replica. Only a later confirmation removes it.
                           format: int64
                           type: integer
                         readableSecondary:
@@ -4634,8 +3989,7 @@ spec:
                           description: Name of the replica.
                           type: string
                         returning:
-                          description: Whether its volume may be from before its removal,
-                            and has not caught up since.
+                          description: Whether its volume may be from before its removal, and has not caught up since.
                           type: boolean
                       required:
                       - replica
@@ -4649,13 +4003,11 @@ spec:
                         description: Name of its new certificate.
                         type: string
                       connectedAt:
-                        description: When all replicas were first connected with their
-                          new certificates.
+                        description: When all replicas were first connected with their new certificates.
                         format: date-time
                         type: string
                       epoch:
-                        description: Number of the Lease's grant that belongs to the
-                          test.
+                        description: Number of the Lease's grant that belongs to the test.
                         format: int64
                         type: integer
                       error:
@@ -4669,8 +4021,7 @@ spec:
                         description: Whether certificates remain to be dropped.
                         type: boolean
                       previous:
-                        description: Name of the certificate to which it returns if
-                          the test fails.
+                        description: Name of the certificate to which it returns if the test fails.
                         type: string
                       replica:
                         description: Replica whose new certificate is being tested.
@@ -4684,8 +4035,7 @@ spec:
                         type: string
                     type: object
                   setup:
-                    description: Steps of creating the group, its replicas and its
-                      databases that are not complete.
+                    description: Steps of creating the group, its replicas and its databases that are not complete.
                     items:
                       description: A step that is not complete.
                       properties:
@@ -4713,19 +4063,16 @@ spec:
                     - step
                     x-kubernetes-list-type: map
                   swaps:
-                    description: Highest number of changes seen in the Lease's record.
-                      An older record is not trusted.
+                    description: Highest number of changes seen in the Lease's record. An older record is not trusted.
                     format: int64
                     type: integer
                   timings:
-                    description: Timing of instance managers that is longer than in
-                      the spec. A failover waits for the longest one.
+                    description: Timing of instance managers that is longer than in the spec. A failover waits for the longest one.
                     items:
                       description: Timing with which an instance manager runs.
                       properties:
                         authorityMilliseconds:
-                          description: Like authoritySeconds in spec.automaticFailover.timing,
-                            in milliseconds.
+                          description: Like authoritySeconds in spec.automaticFailover.timing, in milliseconds.
                           format: int64
                           type: integer
                         leaseMilliseconds:
@@ -4751,23 +4098,19 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               observedGeneration:
-                description: Generation of the spec to which this status belongs.
-                  It is -1 until the operator has seen the resource.
+                description: Generation of the spec to which this status belongs. It is -1 until the operator has seen the resource.
                 format: int64
                 type: integer
               outages:
-                description: Last ten periods in which applications could not commit,
-                  newest first.
+                description: Last ten periods in which applications could not commit, newest first.
                 items:
-                  description: A period in which applications could not commit through
-                    the write Service.
+                  description: A period in which applications could not commit through the write Service.
                   properties:
                     cause:
                       description: What the operator saw first.
                       type: string
                     endedAt:
-                      description: When commits were possible again. Not set while
-                        the outage lasts.
+                      description: When commits were possible again. Not set while the outage lasts.
                       format: date-time
                       type: string
                     startedAt:
@@ -4780,27 +4123,21 @@ spec:
                 maxItems: 10
                 type: array
               outsideDatabases:
-                description: Databases that are missing on the primary now, or will
-                  be missing after a failover, at most 50.
+                description: Databases that are missing on the primary now, or will be missing after a failover, at most 50.
                 items:
-                  description: OutsideDatabase is a database on the primary that is
-                    not in the group, or not on every replica yet.
+                  description: OutsideDatabase is a database on the primary that is not in the group, or not on every replica yet.
                   properties:
                     message:
-                      description: What keeps its copy from a replica, and what to
-                        do about it.
+                      description: What keeps its copy from a replica, and what to do about it.
                       type: string
                     name:
                       description: Name of the database.
                       type: string
                     reason:
-                      description: |-
-                        Why it is not on every replica: OnPrimaryOnly, Removed, Joining or CopyInTheWay. For a database that the primary
-                        does not have: Stranded, Dropped or HistoryUnknown. For either: InitFailed.
+                      description: 'Why it is not on every replica: OnPrimaryOnly, Removed, Joining or CopyInTheWay. For a database that the primary does not have: Stranded, Dropped or HistoryUnknown. For either: InitFailed.'
                       type: string
                     replicas:
-                      description: Replicas that have a database of this name outside
-                        the group. One that does not respond stays listed.
+                      description: Replicas that have a database of this name outside the group. One that does not respond stays listed.
                       items:
                         type: string
                       type: array
@@ -4814,8 +4151,7 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               passwordRotation:
-                description: Progress of a rotation of the operator's password. It
-                  is absent when none is in progress.
+                description: Progress of a rotation of the operator's password. It is absent when none is in progress.
                 properties:
                   since:
                     description: When the new password was written to the Secret.
@@ -4831,39 +4167,30 @@ spec:
                 - since
                 type: object
               phase:
-                description: |-
-                  State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Progressing, Degraded, SwitchingOver,
-                  FailingOver, Blocked, Failed, Paused, Hibernating, Hibernated or Waking.
+                description: 'State in one word: Pending, Starting, Restoring, Bootstrapping, Healthy, Progressing, Degraded, SwitchingOver, FailingOver, Blocked, Failed, Paused, Hibernating, Hibernated or Waking.'
                 type: string
               plannedWork:
                 description: Planned work that keeps the group from being healthy.
                 properties:
                   asPlanned:
-                    description: Whether the steps explain all that is amiss. After
-                      any other fault, it is false until the group is healthy.
+                    description: Whether the steps explain all that is amiss. After any other fault, it is false until the group is healthy.
                     type: boolean
                   steps:
                     description: Steps that disturb replicas.
                     items:
-                      description: PlannedStep says which replica's trouble an operation
-                        has asked for, and until when.
+                      description: PlannedStep says which replica's trouble an operation has asked for, and until when.
                       properties:
                         podUID:
-                          description: UID of the pod that the step has started. Another
-                            pod in its place is a fault.
+                          description: UID of the pod that the step has started. Another pod in its place is a fault.
                           type: string
                         reason:
-                          description: |-
-                            Operation: Initializing, SwitchingOver, RolloutInProgress, ScalingInProgress, RotatingCertificates,
-                            NodeDraining or Joining.
+                          description: 'Operation: Initializing, SwitchingOver, RolloutInProgress, ScalingInProgress, RotatingCertificates, NodeDraining or Joining.'
                           type: string
                         replica:
-                          description: Replica that the step disturbs. Empty once
-                            it has caught up.
+                          description: Replica that the step disturbs. Empty once it has caught up.
                           type: string
                         until:
-                          description: When the usual time of the step ends. It moves
-                            on while the replica is being seeded.
+                          description: When the usual time of the step ends. It moves on while the replica is being seeded.
                           format: date-time
                           type: string
                       type: object
@@ -4874,12 +4201,10 @@ spec:
                 description: Newest result of the primary's health check.
                 properties:
                   component:
-                    description: 'Component with the worst state: system, resource
-                      or query_processing.'
+                    description: 'Component with the worst state: system, resource or query_processing.'
                     type: string
                   disabled:
-                    description: True if failed checks do not kill this primary, because
-                      healthCheck is Disabled.
+                    description: True if failed checks do not kill this primary, because healthCheck is Disabled.
                     type: boolean
                   failures:
                     description: Number of consecutive failed checks, at most healthCheckFailures.
@@ -4893,8 +4218,7 @@ spec:
                     format: date-time
                     type: string
                   state:
-                    description: Clean, Warning, Error, or Unknown if the check has
-                      no result.
+                    description: Clean, Warning, Error, or Unknown if the check has no result.
                     type: string
                 required:
                 - replica
@@ -4905,8 +4229,7 @@ spec:
                 description: Replica that is the primary. Empty if there is none.
                 type: string
               readyReplicas:
-                description: Number of replicas with a ready pod, and of all replicas,
-                  for example 3/3.
+                description: Number of replicas with a ready pod, and of all replicas, for example 3/3.
                 type: string
               reason:
                 description: Why the group is in this phase, in one sentence.
@@ -4914,20 +4237,17 @@ spec:
               replicaStatuses:
                 description: State of each replica.
                 items:
-                  description: A replica as last seen. Fields of which nothing is
-                    known are empty.
+                  description: A replica as last seen. Fields of which nothing is known are empty.
                   properties:
                     availabilityMode:
-                      description: 'Availability mode in the spec: SynchronousCommit,
-                        AsynchronousCommit or ConfigurationOnly.'
+                      description: 'Availability mode in the spec: SynchronousCommit, AsynchronousCommit or ConfigurationOnly.'
                       enum:
                       - SynchronousCommit
                       - AsynchronousCommit
                       - ConfigurationOnly
                       type: string
                     connected:
-                      description: Whether the primary reports that the replica is
-                        connected.
+                      description: Whether the primary reports that the replica is connected.
                       type: boolean
                     databases:
                       description: Databases that are not synchronized, at most 20.
@@ -4941,16 +4261,13 @@ spec:
                             description: Name of the database.
                             type: string
                           state:
-                            description: State that SQL Server reports, for example
-                              ONLINE or RECOVERY_PENDING.
+                            description: State that SQL Server reports, for example ONLINE or RECOVERY_PENDING.
                             type: string
                           suspended:
-                            description: Whether the replica has stopped receiving
-                              changes of this database.
+                            description: Whether the replica has stopped receiving changes of this database.
                             type: boolean
                           synchronizationState:
-                            description: Synchronization state that SQL Server reports,
-                              for example SYNCHRONIZED.
+                            description: Synchronization state that SQL Server reports, for example SYNCHRONIZED.
                             type: string
                         required:
                         - name
@@ -4963,12 +4280,10 @@ spec:
                       description: Name for people, as in the spec.
                       type: string
                     failoverReady:
-                      description: Whether the replica can be promoted now without
-                        data loss.
+                      description: Whether the replica can be promoted now without data loss.
                       type: boolean
                     failoverRefusal:
-                      description: Why the replica cannot be promoted without data
-                        loss, after the safety rule that refuses it, such as R12.
+                      description: Why the replica cannot be promoted without data loss, after the safety rule that refuses it, such as R12.
                       type: string
                     fence:
                       description: Who fenced the replica, when and why.
@@ -4985,12 +4300,10 @@ spec:
                           type: string
                       type: object
                     fenced:
-                      description: 'Whether a person fenced the replica: its server
-                        is kept stopped.'
+                      description: 'Whether a person fenced the replica: its server is kept stopped.'
                       type: boolean
                     forceRefusal:
-                      description: Why the replica cannot be promoted even if you
-                        accept data loss, after the safety rule that refuses it.
+                      description: Why the replica cannot be promoted even if you accept data loss, after the safety rule that refuses it.
                       type: string
                     message:
                       description: What is wrong with the replica.
@@ -5002,9 +4315,7 @@ spec:
                       description: Node on which the pod runs.
                       type: string
                     outdated:
-                      description: |-
-                        Whether the pod has older settings than the spec or waits for a requested restart. The operator replaces
-                        such pods one at a time.
+                      description: Whether the pod has older settings than the spec or waits for a requested restart. The operator replaces such pods one at a time.
                       type: boolean
                     reachable:
                       description: Whether the operator can reach the server.
@@ -5013,23 +4324,17 @@ spec:
                       description: Whether the pod is ready.
                       type: boolean
                     role:
-                      description: 'Role that the server reports: PRIMARY, SECONDARY
-                        or RESOLVING. Empty if the server did not respond.'
+                      description: 'Role that the server reports: PRIMARY, SECONDARY or RESOLVING. Empty if the server did not respond.'
                       type: string
                     sequenceNumber:
-                      description: Version of the group's configuration on this replica.
-                        Higher is newer.
+                      description: Version of the group's configuration on this replica. Higher is newer.
                       format: int64
                       type: integer
                     state:
-                      description: |-
-                        State in a word or two: online, synchronized, synchronizing, seeding, disconnected, promoting, starting,
-                        fenced, lost and others.
+                      description: 'State in a word or two: online, synchronized, synchronizing, seeding, disconnected, promoting, starting, fenced, lost and others.'
                       type: string
                     synchronizationState:
-                      description: |-
-                        Synchronization state of its databases: SYNCHRONIZED, SYNCHRONIZING, NOT SYNCHRONIZING, REVERTING or
-                        INITIALIZING. If they differ, the worst one.
+                      description: 'Synchronization state of its databases: SYNCHRONIZED, SYNCHRONIZING, NOT SYNCHRONIZING, REVERTING or INITIALIZING. If they differ, the worst one.'
                       type: string
                     version:
                       description: Version of SQL Server, as last seen in this pod.
@@ -5041,24 +4346,20 @@ spec:
                           description: Size that the volume has.
                           type: string
                         fullAt:
-                          description: When the volume is full at the current rate.
-                            Set only while it is almost full and fills steadily.
+                          description: When the volume is full at the current rate. Set only while it is almost full and fills steadily.
                           format: date-time
                           type: string
                         message:
-                          description: Why the volume does not grow, or what it is
-                            waiting for.
+                          description: Why the volume does not grow, or what it is waiting for.
                           type: string
                         outdatedClass:
-                          description: StorageClass of the PVC. Set only if the spec
-                            names another one.
+                          description: StorageClass of the PVC. Set only if the spec names another one.
                           type: string
                         requested:
                           description: Size that the PVC requests, for example 20Gi.
                           type: string
                         usedPercent:
-                          description: Used part of the file system at the last measurement,
-                            in steps of 5 percent. Absent if it is unknown.
+                          description: Used part of the file system at the last measurement, in steps of 5 percent. Absent if it is unknown.
                           format: int32
                           type: integer
                       type: object
@@ -5071,28 +4372,23 @@ spec:
                             description: Size that the volume has.
                             type: string
                           fullAt:
-                            description: When the volume is full at the current rate.
-                              Set only while it is almost full and fills steadily.
+                            description: When the volume is full at the current rate. Set only while it is almost full and fills steadily.
                             format: date-time
                             type: string
                           message:
-                            description: Why the volume does not grow, or what it
-                              is waiting for.
+                            description: Why the volume does not grow, or what it is waiting for.
                             type: string
                           name:
                             description: 'What the volume holds: log, tempdb or backup.'
                             type: string
                           outdatedClass:
-                            description: StorageClass of the PVC. Set only if the
-                              spec names another one.
+                            description: StorageClass of the PVC. Set only if the spec names another one.
                             type: string
                           requested:
                             description: Size that the PVC requests, for example 20Gi.
                             type: string
                           usedPercent:
-                            description: Used part of the file system at the last
-                              measurement, in steps of 5 percent. Absent if it is
-                              unknown.
+                            description: Used part of the file system at the last measurement, in steps of 5 percent. Absent if it is unknown.
                             format: int32
                             type: integer
                         required:
@@ -5129,8 +4425,7 @@ spec:
                       description: One database of a server that is restored.
                       properties:
                         message:
-                          description: Step that is in progress, or why the database
-                            is not restored.
+                          description: Step that is in progress, or why the database is not restored.
                           type: string
                         name:
                           description: Name of the database.
@@ -5140,8 +4435,7 @@ spec:
                           format: int32
                           type: integer
                         restoredTo:
-                          description: Moment whose data the database has, in RFC
-                            3339.
+                          description: Moment whose data the database has, in RFC 3339.
                           type: string
                         state:
                           description: Waiting, Restoring, Restored or Failed.
@@ -5154,48 +4448,39 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   message:
-                    description: What is being done, or what is in the way and what
-                      to do.
+                    description: What is being done, or what is in the way and what to do.
                     type: string
                   notes:
-                    description: What differs from the server that the backups were
-                      taken of.
+                    description: What differs from the server that the backups were taken of.
                     items:
                       type: string
                     maxItems: 20
                     type: array
                     x-kubernetes-list-type: atomic
                   obstacle:
-                    description: Kind of what is in the way while the reason is ServerRestoreBlocked,
-                      such as Store, Archive or Key.
+                    description: Kind of what is in the way while the reason is ServerRestoreBlocked, such as Store, Archive or Key.
                     type: string
                   phase:
-                    description: Pending, Running, Joining, Done or Skipped. Clients
-                      can connect from Joining on.
+                    description: Pending, Running, Joining, Done or Skipped. Clients can connect from Joining on.
                     type: string
                   reason:
-                    description: Short code of the state, which kubectl mssql explain
-                      REASON explains.
+                    description: Short code of the state, which kubectl mssql explain REASON explains.
                     type: string
                   restoredDatabases:
                     description: Number of databases that are restored so far.
                     format: int32
                     type: integer
                   restoredTo:
-                    description: Moment whose data the databases have, in RFC 3339.
-                      A database whose backups end earlier has its own.
+                    description: Moment whose data the databases have, in RFC 3339. A database whose backups end earlier has its own.
                     type: string
                   standby:
                     description: Set for restoreFrom.follow.
                     properties:
                       closure:
-                        description: ID of the closing of the source whose last backups
-                          the opened databases have. Empty after a cutover with data
-                          loss.
+                        description: ID of the closing of the source whose last backups the opened databases have. Empty after a cutover with data loss.
                         type: string
                       leftBehind:
-                        description: Databases of the source that a planned cutover
-                          would have to give up. At most 50.
+                        description: Databases of the source that a planned cutover would have to give up. At most 50.
                         items:
                           type: string
                         type: array
@@ -5205,19 +4490,16 @@ spec:
                         format: int32
                         type: integer
                       opened:
-                        description: Whether the cutover has begun to open the databases.
-                          That cannot be undone.
+                        description: Whether the cutover has begun to open the databases. That cannot be undone.
                         type: boolean
                       request:
-                        description: ID of the cutover request that the instance manager
-                          is working on.
+                        description: ID of the cutover request that the instance manager is working on.
                         type: string
                       source:
                         description: Server that writes the archive, as NAMESPACE/NAME.
                         type: string
                       waiting:
-                        description: What that request waits for. Empty if all databases
-                          can be opened.
+                        description: What that request waits for. Empty if all databases can be opened.
                         type: string
                     type: object
                   startedAt:
@@ -5257,8 +4539,7 @@ spec:
                               description: Whether its backups need a certificate.
                               type: boolean
                             marked:
-                              description: Whether the restored copy must have the
-                                marker.
+                              description: Whether the restored copy must have the marker.
                               type: boolean
                             name:
                               description: Name of the database.
@@ -5270,8 +4551,7 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       id:
-                        description: Random identifier of the test. It is also the
-                          marker that the test writes into the databases.
+                        description: Random identifier of the test. It is also the marker that the test writes into the databases.
                         type: string
                       message:
                         description: What is being done.
@@ -5292,13 +4572,11 @@ spec:
                         format: date-time
                         type: string
                       totalDatabases:
-                        description: Number of databases of the server, tested or
-                          not.
+                        description: Number of databases of the server, tested or not.
                         format: int32
                         type: integer
                       troubleSince:
-                        description: When this phase first met an error. The test
-                          fails if that lasts.
+                        description: When this phase first met an error. The test fails if that lasts.
                         format: date-time
                         type: string
                     required:
@@ -5307,9 +4585,7 @@ spec:
                     - startedAt
                     type: object
                   databases:
-                    description: When each database was last proven, those with problems
-                      first. At most 200. One that is not in moreDatabases either
-                      counts as never proven.
+                    description: When each database was last proven, those with problems first. At most 200. One that is not in moreDatabases either counts as never proven.
                     items:
                       description: What the restore tests have shown about one database.
                       properties:
@@ -5321,8 +4597,7 @@ spec:
                           description: Why its newest test has failed.
                           type: string
                         foundAt:
-                          description: When a test first found it. Not set once it
-                            is proven.
+                          description: When a test first found it. Not set once it is proven.
                           format: date-time
                           type: string
                         name:
@@ -5332,8 +4607,7 @@ spec:
                           description: Why the tests leave it out.
                           type: string
                         provenAt:
-                          description: When a restored copy last passed the checks.
-                            Not set if none has.
+                          description: When a restored copy last passed the checks. Not set if none has.
                           format: date-time
                           type: string
                       required:
@@ -5350,8 +4624,7 @@ spec:
                         format: date-time
                         type: string
                       message:
-                        description: What was proven, what has failed at which step,
-                          or why the test was skipped.
+                        description: What was proven, what has failed at which step, or why the test was skipped.
                         type: string
                       result:
                         description: Succeeded, Failed or Skipped.
@@ -5373,8 +4646,7 @@ spec:
                         format: date-time
                         type: string
                       message:
-                        description: What was proven, what has failed at which step,
-                          or why the test was skipped.
+                        description: What was proven, what has failed at which step, or why the test was skipped.
                         type: string
                       result:
                         description: Succeeded, Failed or Skipped.
@@ -5396,8 +4668,7 @@ spec:
                         format: date-time
                         type: string
                       message:
-                        description: What was proven, what has failed at which step,
-                          or why the test was skipped.
+                        description: What was proven, what has failed at which step, or why the test was skipped.
                         type: string
                       result:
                         description: Succeeded, Failed or Skipped.
@@ -5424,8 +4695,7 @@ spec:
                           description: Why its newest test has failed.
                           type: string
                         foundAt:
-                          description: When a test first found it. Not set once it
-                            is proven.
+                          description: When a test first found it. Not set once it is proven.
                           format: date-time
                           type: string
                         name:
@@ -5435,8 +4705,7 @@ spec:
                           description: Why the tests leave it out.
                           type: string
                         provenAt:
-                          description: When a restored copy last passed the checks.
-                            Not set if none has.
+                          description: When a restored copy last passed the checks. Not set if none has.
                           format: date-time
                           type: string
                       required:
@@ -5446,8 +4715,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   rate:
-                    description: Speed of the restore in the newest test that has
-                      succeeded.
+                    description: Speed of the restore in the newest test that has succeeded.
                     properties:
                       bytes:
                         description: Size of the restored databases' files.
@@ -5462,16 +4730,14 @@ spec:
                     - seconds
                     type: object
                   request:
-                    description: Value of the annotation kubectl-mssql.io/restore-test
-                      when the newest test began.
+                    description: Value of the annotation kubectl-mssql.io/restore-test when the newest test began.
                     type: string
                   scheduledSince:
                     description: Time from which the schedule counts.
                     format: date-time
                     type: string
                   unproven:
-                    description: Why the backups count as unproven. It makes the condition
-                      BackupsHealthy false.
+                    description: Why the backups count as unproven. It makes the condition BackupsHealthy false.
                     type: string
                   waiting:
                     description: Why a test that is due has not begun.
@@ -5488,18 +4754,15 @@ spec:
                     description: UID of the deleted pod.
                     type: string
                   replica:
-                    description: Replica whose pod the rollout has deleted, until
-                      it is back. A pause waits for that.
+                    description: Replica whose pod the rollout has deleted, until it is back. A pause waits for that.
                     type: string
                   waitingSince:
-                    description: Since when the next pod is kept for running work,
-                      such as a backup.
+                    description: Since when the next pod is kept for running work, such as a backup.
                     format: date-time
                     type: string
                 type: object
               runningJobs:
-                description: Jobs on the primary that have been running for a minute
-                  or longer. A switchover cuts them off.
+                description: Jobs on the primary that have been running for a minute or longer. A switchover cuts them off.
                 properties:
                   names:
                     description: Names of the jobs.
@@ -5515,12 +4778,10 @@ spec:
                 - replica
                 type: object
               safeTargets:
-                description: Number of replicas that can be promoted now without data
-                  loss.
+                description: Number of replicas that can be promoted now without data loss.
                 type: string
               sharedNodes:
-                description: Nodes that run several replicas, so that one failure
-                  stops all of them.
+                description: Nodes that run several replicas, so that one failure stops all of them.
                 items:
                   description: A node that runs several replicas of the group.
                   properties:
@@ -5528,8 +4789,7 @@ spec:
                       description: Why no replica can move.
                       type: string
                     movable:
-                      description: Replica that can move to a free node if you restart
-                        it. Empty if none can.
+                      description: Replica that can move to a free node if you restart it. Empty if none can.
                       type: string
                     name:
                       description: Name of the node.
@@ -5548,12 +4808,10 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               targetPrimary:
-                description: Replica that becomes the primary by the switchover or
-                  failover in progress.
+                description: Replica that becomes the primary by the switchover or failover in progress.
                 type: string
               unavailableDatabases:
-                description: Databases that clients cannot open on the primary, the
-                  worst first, at most 50.
+                description: Databases that clients cannot open on the primary, the worst first, at most 50.
                 items:
                   description: Database that clients cannot open.
                   properties:
@@ -5567,8 +4825,7 @@ spec:
                       description: Replica that has reported it.
                       type: string
                     state:
-                      description: SUSPECT, RECOVERY_PENDING, EMERGENCY, RECOVERING
-                        or OFFLINE.
+                      description: SUSPECT, RECOVERY_PENDING, EMERGENCY, RECOVERING or OFFLINE.
                       type: string
                   required:
                   - name
@@ -5579,9 +4836,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               undeclaredDatabases:
-                description: |-
-                  Databases of the group that neither spec.databases nor an SQLServerDatabase declares, at most 50. They stay in the
-                  group. Empty with undeclaredDatabases Join.
+                description: Databases of the group that neither spec.databases nor an SQLServerDatabase declares, at most 50. They stay in the group. Empty with undeclaredDatabases Join.
                 items:
                   type: string
                 type: array
@@ -5590,15 +4845,13 @@ spec:
                 description: Version of SQL Server on the primary.
                 type: string
               waiting:
-                description: What the operator is waiting for while the group is not
-                  healthy.
+                description: What the operator is waiting for while the group is not healthy.
                 properties:
                   for:
                     description: What must happen first.
                     type: string
                   until:
-                    description: When the operator continues at the latest. Empty
-                      if there is no fixed time.
+                    description: When the operator continues at the latest. Empty if there is no fixed time.
                     format: date-time
                     type: string
                 required:
@@ -5609,38 +4862,20 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'the name can have at most 50 characters: the names of its Services
-            and other objects are longer, and Kubernetes allows 63'
+        - message: 'the name can have at most 50 characters: the names of its Services and other objects are longer, and Kubernetes allows 63'
           rule: self.metadata.name.size() <= 50
-        - message: the name must start with a letter and contain only a-z, 0-9 and
-            -
+        - message: the name must start with a letter and contain only a-z, 0-9 and -
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
         - message: listener and readOnlyListener must have different names
-          rule: '!has(self.spec.listener.name) || !has(self.spec.readOnlyListener.name)
-            || self.spec.listener.name != self.spec.readOnlyListener.name'
-        - message: 'a listener cannot have the group''s own name: that is its headless
-            Service'
-          rule: (!has(self.spec.listener.name) || self.spec.listener.name != self.metadata.name)
-            && (!has(self.spec.readOnlyListener.name) || self.spec.readOnlyListener.name
-            != self.metadata.name)
-        - message: additionalServices must have other names than the group, its listener
-            and its readOnlyListener
-          rule: '!has(self.spec.additionalServices) || self.spec.additionalServices.all(s,
-            s.name != self.metadata.name && s.name != (has(self.spec.listener.name)
-            ? self.spec.listener.name : self.metadata.name + ''-rw'') && s.name !=
-            (has(self.spec.readOnlyListener.name) ? self.spec.readOnlyListener.name
-            : self.metadata.name + ''-ro''))'
-        - message: 'restoreFrom cannot be removed from a standby: open it with kubectl
-            mssql cutover first, or delete the resource'
-          rule: '!has(oldSelf.spec.restoreFrom) || !has(oldSelf.spec.restoreFrom.follow)
-            || !oldSelf.spec.restoreFrom.follow || has(self.spec.restoreFrom) || has(oldSelf.status)
-            && has(oldSelf.status.restore) && (oldSelf.status.restore.phase == ''Skipped''
-            || has(oldSelf.status.restore.standby) && has(oldSelf.status.restore.standby.opened))'
+          rule: '!has(self.spec.listener.name) || !has(self.spec.readOnlyListener.name) || self.spec.listener.name != self.spec.readOnlyListener.name'
+        - message: 'a listener cannot have the group''s own name: that is its headless Service'
+          rule: (!has(self.spec.listener.name) || self.spec.listener.name != self.metadata.name) && (!has(self.spec.readOnlyListener.name) || self.spec.readOnlyListener.name != self.metadata.name)
+        - message: additionalServices must have other names than the group, its listener and its readOnlyListener
+          rule: '!has(self.spec.additionalServices) || self.spec.additionalServices.all(s, s.name != self.metadata.name && s.name != (has(self.spec.listener.name) ? self.spec.listener.name : self.metadata.name + ''-rw'') && s.name != (has(self.spec.readOnlyListener.name) ? self.spec.readOnlyListener.name : self.metadata.name + ''-ro''))'
+        - message: 'restoreFrom cannot be removed from a standby: open it with kubectl mssql cutover first, or delete the resource'
+          rule: '!has(oldSelf.spec.restoreFrom) || !has(oldSelf.spec.restoreFrom.follow) || !oldSelf.spec.restoreFrom.follow || has(self.spec.restoreFrom) || has(oldSelf.status) && has(oldSelf.status.restore) && (oldSelf.status.restore.phase == ''Skipped'' || has(oldSelf.status.restore.standby) && has(oldSelf.status.restore.standby.opened))'
         - message: preferredPrimaries may only name replicas of the group
-          rule: '!has(self.spec.preferredPrimaries) || self.spec.preferredPrimaries.all(p,
-            p.matches(''-[0-8]$'') && (self.metadata.name.size() > 13 || p.substring(0,
-            p.size() - 2) == self.metadata.name) && int(p.substring(p.size() - 1))
-            < self.spec.replicas.size())'
+          rule: '!has(self.spec.preferredPrimaries) || self.spec.preferredPrimaries.all(p, p.matches(''-[0-8]$'') && (self.metadata.name.size() > 13 || p.substring(0, p.size() - 2) == self.metadata.name) && int(p.substring(p.size() - 1)) < self.spec.replicas.size())'
     served: true
     storage: true
     subresources:

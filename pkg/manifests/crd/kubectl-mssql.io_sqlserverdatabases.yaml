@@ -35,46 +35,35 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'SQLServerDatabase is one database: created or adopted, then
-          kept in its availability group.'
+        description: 'SQLServerDatabase is one database: created or adopted, then kept in its availability group.'
         properties:
           apiVersion:
-            description: APIVersion defines the versioned schema of this representation
-              of an object.
+            description: APIVersion defines the versioned schema of this representation of an object.
             type: string
           kind:
-            description: Kind is a string value representing the REST resource this
-              object represents.
+            description: Kind is a string value representing the REST resource this object represents.
             type: string
           metadata:
             type: object
           spec:
-            description: SQLServerDatabaseSpec describes one database. A database
-              that exists is adopted as it is.
+            description: SQLServerDatabaseSpec describes one database. A database that exists is adopted as it is.
             properties:
               collation:
-                description: 'Collation of the database when it is created. Default:
-                  the server''s. It changes no existing database.'
+                description: 'Collation of the database when it is created. Default: the server''s. It changes no existing database.'
                 maxLength: 128
                 pattern: ^[A-Za-z0-9_]+$
                 type: string
               deletionPolicy:
-                description: |-
-                  What happens to the database when this object is deleted. Retain: it stays. Delete: the operator drops it on
-                  every replica once no session uses it. Default Retain.
+                description: 'What happens to the database when this object is deleted. Retain: it stays. Delete: the operator drops it on every replica once no session uses it. Default Retain.'
                 enum:
                 - Retain
                 - Delete
                 type: string
               importFrom:
-                description: |-
-                  Backup files of another server from which the database is created, once. A database that exists is never overwritten. The
-                  field cannot be changed. Removing it cancels an import that has not finished.
+                description: Backup files of another server from which the database is created, once. A database that exists is never overwritten. The field cannot be changed. Removing it cancels an import that has not finished.
                 properties:
                   additionalCertificateSecretRefs:
-                    description: |-
-                      Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation.
-                      The list can be changed while the import runs, which then continues with what it has restored.
+                    description: Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation. The list can be changed while the import runs, which then continues with what it has restored.
                     items:
                       description: Secret in the same namespace.
                       properties:
@@ -90,9 +79,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   certificateSecretRef:
-                    description: |-
-                      Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE
-                      writes them. It must have the label kubectl-mssql.io/usable: "true". The certificate is installed on every replica.
+                    description: 'Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE writes them. It must have the label kubectl-mssql.io/usable: "true". The certificate is installed on every replica.'
                     properties:
                       name:
                         description: Name of the Secret.
@@ -103,24 +90,17 @@ spec:
                     - name
                     type: object
                   database:
-                    description: |-
-                      Name of the database in the files. It is needed only if they hold several databases, and none has the new database's name.
-                      If they hold a database and its copy, the import is refused and lists values of the form NAME@FORK, which choose one.
+                    description: Name of the database in the files. It is needed only if they hold several databases, and none has the new database's name. If they hold a database and its copy, the import is refused and lists values of the form NAME@FORK, which choose one.
                     maxLength: 128
                     type: string
                   enableBroker:
-                    description: |-
-                      Whether Service Broker is turned on before the database joins the group, which refuses that later. It can be changed until the
-                      database opens. Default false.
+                    description: Whether Service Broker is turned on before the database joins the group, which refuses that later. It can be changed until the database opens. Default false.
                     type: boolean
                   follow:
-                    description: |-
-                      Whether the database stays RESTORING and takes each new backup in the source, until kubectl mssql database cutover.
-                      Default false.
+                    description: Whether the database stays RESTORING and takes each new backup in the source, until kubectl mssql database cutover. Default false.
                     type: boolean
                   path:
-                    description: 'Folder in the source, with its subfolders, or one
-                      file. Default: the whole source.'
+                    description: 'Folder in the source, with its subfolders, or one file. Default: the whole source.'
                     maxLength: 512
                     pattern: ^[^\x00-\x1f\x7f\\]*$
                     type: string
@@ -128,9 +108,7 @@ spec:
                     - message: importFrom.path must not have a folder named . or ..
                       rule: '!self.matches(''(^|/)[.][.]?(/|$)'')'
                   readAll:
-                    description: |-
-                      Whether every file of the source is downloaded and read, also those whose names suggest an older backup or another database.
-                      It can be changed until the database opens. Default false.
+                    description: Whether every file of the source is downloaded and read, also those whose names suggest an older backup or another database. It can be changed until the database opens. Default false.
                     type: boolean
                   source:
                     description: Name of an entry in the server's spec.sources.
@@ -138,45 +116,29 @@ spec:
                     minLength: 1
                     type: string
                   trustNames:
-                    description: |-
-                      Whether files that are named like another database's backups can stay unread although they are newer than the last backup.
-                      If one of them holds this database, the import lacks its changes. Default false.
+                    description: Whether files that are named like another database's backups can stay unread although they are newer than the last backup. If one of them holds this database, the import lacks its changes. Default false.
                     type: boolean
                   upload:
-                    description: Files come from kubectl mssql database import. The
-                      import waits until that command has sent them.
+                    description: Files come from kubectl mssql database import. The import waits until that command has sent them.
                     type: object
                 type: object
                 x-kubernetes-validations:
                 - message: importFrom must have exactly one of source and upload
                   rule: has(self.source) != has(self.upload)
                 - message: importFrom.path and importFrom.follow need importFrom.source
-                  rule: has(self.source) || !has(self.path) && !(has(self.follow)
-                    && self.follow)
-                - message: 'importFrom is immutable: remove it first, or create another
-                    object'
-                  rule: '(has(self.source) ? self.source : "") == (has(oldSelf.source)
-                    ? oldSelf.source : "") && (has(self.path) ? self.path : "") ==
-                    (has(oldSelf.path) ? oldSelf.path : "") && (has(self.database)
-                    ? self.database : "") == (has(oldSelf.database) ? oldSelf.database
-                    : "") && (has(self.follow) && self.follow) == (has(oldSelf.follow)
-                    && oldSelf.follow) && (has(self.certificateSecretRef) ? self.certificateSecretRef.name
-                    : "") == (has(oldSelf.certificateSecretRef) ? oldSelf.certificateSecretRef.name
-                    : "")'
+                  rule: has(self.source) || !has(self.path) && !(has(self.follow) && self.follow)
+                - message: 'importFrom is immutable: remove it first, or create another object'
+                  rule: '(has(self.source) ? self.source : "") == (has(oldSelf.source) ? oldSelf.source : "") && (has(self.path) ? self.path : "") == (has(oldSelf.path) ? oldSelf.path : "") && (has(self.database) ? self.database : "") == (has(oldSelf.database) ? oldSelf.database : "") && (has(self.follow) && self.follow) == (has(oldSelf.follow) && oldSelf.follow) && (has(self.certificateSecretRef) ? self.certificateSecretRef.name : "") == (has(oldSelf.certificateSecretRef) ? oldSelf.certificateSecretRef.name : "")'
               initScripts:
-                description: |-
-                  T-SQL scripts that run once, in this order, after the operator has created the database and before it is Ready. They
-                  run as its owner, without rights on the server. They never run in a database that exists, is restored or is imported.
+                description: T-SQL scripts that run once, in this order, after the operator has created the database and before it is Ready. They run as its owner, without rights on the server. They never run in a database that exists, is restored or is imported.
                 items:
-                  description: InitScript names one T-SQL script in the namespace
-                    of the database.
+                  description: InitScript names one T-SQL script in the namespace of the database.
                   properties:
                     configMapKeyRef:
                       description: Key of a ConfigMap, in data or binaryData.
                       properties:
                         key:
-                          description: Key that holds the script, as UTF-8, or as
-                            UTF-16 with a byte order mark.
+                          description: Key that holds the script, as UTF-8, or as UTF-16 with a byte order mark.
                           maxLength: 253
                           pattern: ^[-._a-zA-Z0-9]+$
                           type: string
@@ -190,12 +152,10 @@ spec:
                       - name
                       type: object
                     secretKeyRef:
-                      description: 'Key of a Secret that has the label kubectl-mssql.io/usable:
-                        "true".'
+                      description: 'Key of a Secret that has the label kubectl-mssql.io/usable: "true".'
                       properties:
                         key:
-                          description: Key that holds the script, as UTF-8, or as
-                            UTF-16 with a byte order mark.
+                          description: Key that holds the script, as UTF-8, or as UTF-16 with a byte order mark.
                           maxLength: 253
                           pattern: ^[-._a-zA-Z0-9]+$
                           type: string
@@ -216,19 +176,13 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               joinMode:
-                description: |-
-                  Whether the database joins the availability group. Automatic: the operator adds it. Manual: it stays on the
-                  current primary until a person adds it. A database in the group stays there. Default Automatic.
+                description: 'Whether the database joins the availability group. Automatic: the operator adds it. Manual: it stays on the current primary until a person adds it. A database in the group stays there. Default Automatic.'
                 enum:
                 - Automatic
                 - Manual
                 type: string
               masterKeyPasswordSecretRef:
-                description: |-
-                  Secret with the password of the database's master key in its key masterKeyPassword. It must have the label
-                  kubectl-mssql.io/usable: "true". The operator creates the master key if there is none, before init scripts, and stores the
-                  password on every replica, so that the key opens after a failover or a restore. Every sysadmin can then open it. The
-                  operator never changes or drops a key. Removing the field removes nothing.
+                description: 'Secret with the password of the database''s master key in its key masterKeyPassword. It must have the label kubectl-mssql.io/usable: "true". The operator creates the master key if there is none, before init scripts, and stores the password on every replica, so that the key opens after a failover or a restore. Every sysadmin can then open it. The operator never changes or drops a key. Removing the field removes nothing.'
                 properties:
                   name:
                     description: Name of the Secret.
@@ -239,9 +193,7 @@ spec:
                 - name
                 type: object
               name:
-                description: |-
-                  Name of the database in SQL Server. Default: the name of the object. The server decides whether two names that
-                  differ in case are one.
+                description: 'Name of the database in SQL Server. Default: the name of the object. The server decides whether two names that differ in case are one.'
                 maxLength: 128
                 minLength: 1
                 pattern: ^[^\x00-\x1f\x7f]+$
@@ -252,15 +204,10 @@ spec:
                 - message: the name must not begin or end with a blank
                   rule: self.trim() == self
               restoreFrom:
-                description: |-
-                  Backups of this server from which the database is created, once. A database that exists is never overwritten. With
-                  joinMode Manual the result is a copy to look at, in SIMPLE recovery and without backups. The field cannot be changed.
-                  Removing it cancels a restore that has not finished.
+                description: Backups of this server from which the database is created, once. A database that exists is never overwritten. With joinMode Manual the result is a copy to look at, in SIMPLE recovery and without backups. The field cannot be changed. Removing it cancels a restore that has not finished.
                 properties:
                   archive:
-                    description: 'Archive to read: the server''s status.backup.archive,
-                      or one of its status.backup.earlierArchives. Default: the current
-                      one.'
+                    description: 'Archive to read: the server''s status.backup.archive, or one of its status.backup.earlierArchives. Default: the current one.'
                     maxLength: 63
                     pattern: ^[a-z0-9][a-z0-9.-]*$
                     type: string
@@ -270,16 +217,13 @@ spec:
                     minLength: 1
                     type: string
                   notBefore:
-                    description: Earliest moment that is acceptable, in RFC 3339.
-                      The restore does not start while the backups end before it.
+                    description: Earliest moment that is acceptable, in RFC 3339. The restore does not start while the backups end before it.
                     format: date-time
                     maxLength: 35
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$
                     type: string
                   pointInTime:
-                    description: |-
-                      Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                      Default: the latest moment.
+                    description: 'Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup. Default: the latest moment.'
                     maxLength: 70
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                     type: string
@@ -301,50 +245,39 @@ spec:
             - serverRef
             type: object
             x-kubernetes-validations:
-            - message: 'serverRef is immutable: create another object for a database
-                on another server'
+            - message: 'serverRef is immutable: create another object for a database on another server'
               rule: self.serverRef.name == oldSelf.serverRef.name
             - message: 'name is immutable: create another object for another database'
-              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
-                == oldSelf.name)
-            - message: 'restoreFrom is immutable: remove it first, or create another
-                object'
-              rule: '!has(self.restoreFrom) || !has(oldSelf.restoreFrom) || self.restoreFrom
-                == oldSelf.restoreFrom'
+              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)
+            - message: 'restoreFrom is immutable: remove it first, or create another object'
+              rule: '!has(self.restoreFrom) || !has(oldSelf.restoreFrom) || self.restoreFrom == oldSelf.restoreFrom'
             - message: a database can have only one of importFrom and restoreFrom
               rule: '!has(self.importFrom) || !has(self.restoreFrom)'
           status:
             default:
               observedGeneration: -1
-            description: SQLServerDatabaseStatus is what the operator sees. At rest
-              it is not written.
+            description: SQLServerDatabaseStatus is what the operator sees. At rest it is not written.
             properties:
               conditions:
-                description: State of the database in detail. Ready is the one to
-                  wait for.
+                description: State of the database in detail. Ready is the one to wait for.
                 items:
-                  description: Condition contains details for one aspect of the current
-                    state of this API Resource.
+                  description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: lastTransitionTime is the last time the condition
-                        transitioned from one status to another.
+                      description: lastTransitionTime is the last time the condition transitioned from one status to another.
                       format: date-time
                       type: string
                     message:
-                      description: message is a human readable message indicating
-                        details about the transition.
+                      description: message is a human readable message indicating details about the transition.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: observedGeneration represents the .metadata.generation
-                        that the condition was set based upon.
+                      description: observedGeneration represents the .metadata.generation that the condition was set based upon.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: reason contains a programmatic identifier indicating
-                        the reason for the condition's last transition.
+                      description: reason contains a programmatic identifier indicating the reason for the condition's last transition.
                       maxLength: 1024
                       minLength: 1
                       pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
@@ -373,23 +306,19 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               differences:
-                description: |-
-                  What differs between the object and the database, such as the collation, and users that have no login on the
-                  server. The operator does not change it.
+                description: What differs between the object and the database, such as the collation, and users that have no login on the server. The operator does not change it.
                 items:
                   type: string
                 maxItems: 50
                 type: array
               found:
-                description: Whether the database was seen on a server. If it disappears
-                  later, the operator does not create an empty one.
+                description: Whether the database was seen on a server. If it disappears later, the operator does not create an empty one.
                 type: boolean
               init:
                 description: Newest run of the init scripts.
                 properties:
                   id:
-                    description: Identifies the run. A request to run the scripts
-                      again must name it.
+                    description: Identifies the run. A request to run the scripts again must name it.
                     type: string
                   phase:
                     description: Running, Failed, Done or Skipped.
@@ -402,9 +331,7 @@ spec:
                 - phase
                 type: object
               joinBackup:
-                description: |-
-                  Backup files that the operator wrote to the data volume so that the database could join its group. Keep them until
-                  there is a newer full backup.
+                description: Backup files that the operator wrote to the data volume so that the database could join its group. Keep them until there is a newer full backup.
                 type: string
               lastRequest:
                 description: Result of the newest request in the annotation kubectl-mssql.io/request.
@@ -417,36 +344,29 @@ spec:
                     description: Identifier of the request.
                     type: string
                   kind:
-                    description: 'Kind of the request: failover, restart, backup or
-                      rebootstrap for a server, join or restore for a database, rotate
-                      for a login.'
+                    description: 'Kind of the request: failover, restart, backup or rebootstrap for a server, join or restore for a database, rotate for a login.'
                     type: string
                   message:
                     description: Details for people.
                     type: string
                   reason:
-                    description: Why the request was refused or failed, as a code
-                      for kubectl mssql explain.
+                    description: Why the request was refused or failed, as a code for kubectl mssql explain.
                     type: string
                   result:
                     description: 'Result: Running, Done, Refused, Failed or Cancelled.'
                     type: string
                   target:
-                    description: Replica that the request names. For a backup, the
-                      database.
+                    description: Replica that the request names. For a backup, the database.
                     type: string
                 required:
                 - id
                 - result
                 type: object
               masterKeyChecked:
-                description: |-
-                  Digest of the Secret's version, the master key's date and the pods when the key's password was last proven and stored. It
-                  says nothing about the password.
+                description: Digest of the Secret's version, the master key's date and the pods when the key's password was last proven and stored. It says nothing about the password.
                 type: string
               observedGeneration:
-                description: Generation of the spec to which this status belongs.
-                  It is -1 until the operator has seen the resource.
+                description: Generation of the spec to which this status belongs. It is -1 until the operator has seen the resource.
                 format: int64
                 type: integer
               progressPercent:
@@ -460,8 +380,7 @@ spec:
                     description: ID of the request.
                     type: string
                   keptAs:
-                    description: Name under which the replaced database stays, read-only,
-                      until a person drops it.
+                    description: Name under which the replaced database stays, read-only, until a person drops it.
                     type: string
                   keptOn:
                     description: Replica that has the replaced database.
@@ -474,8 +393,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   phase:
-                    description: Running, Done, Failed or Canceled. Only Running changes
-                      by itself.
+                    description: Running, Done, Failed or Canceled. Only Running changes by itself.
                     type: string
                   request:
                     description: What the request asks for.
@@ -484,23 +402,19 @@ spec:
                         description: 'Archive to read. Default: the current one.'
                         type: string
                       databaseGUID:
-                        description: 'GUID of the database to replace: its group_database_id
-                          if it is in the group, else its database_guid.'
+                        description: 'GUID of the database to replace: its group_database_id if it is in the group, else its database_guid.'
                         type: string
                       inGroup:
-                        description: Whether that database is in the availability
-                          group.
+                        description: Whether that database is in the availability group.
                         type: boolean
                       notBefore:
                         description: Earliest moment that is acceptable, in RFC 3339.
                         type: string
                       objectUID:
-                        description: UID of the SQLServerDatabase for which the request
-                          was written.
+                        description: UID of the SQLServerDatabase for which the request was written.
                         type: string
                       pointInTime:
-                        description: 'Moment to restore to, in RFC 3339, or backup:NAME.
-                          Default: the latest moment.'
+                        description: 'Moment to restore to, in RFC 3339, or backup:NAME. Default: the latest moment.'
                         type: string
                     required:
                     - databaseGUID
@@ -511,13 +425,10 @@ spec:
                     format: date-time
                     type: string
                   restoredTo:
-                    description: Moment whose data the restored database has, in RFC
-                      3339.
+                    description: Moment whose data the restored database has, in RFC 3339.
                     type: string
                   stage:
-                    description: |-
-                      Last step that the operator has allowed. Empty: the live database is untouched. Swap: the names may have been exchanged.
-                      Open: the restored database may have accepted writes.
+                    description: 'Last step that the operator has allowed. Empty: the live database is untouched. Swap: the names may have been exchanged. Open: the restored database may have accepted writes.'
                     type: string
                 required:
                 - id
@@ -532,9 +443,7 @@ spec:
                     description: Archive that is read.
                     type: string
                   beside:
-                    description: 'Whether the database is a copy to look at: on one
-                      replica only, in SIMPLE recovery and without backups, until
-                      a person adds it.'
+                    description: 'Whether the database is a copy to look at: on one replica only, in SIMPLE recovery and without backups, until a person adds it.'
                     type: boolean
                   bytes:
                     description: Bytes of the backups that are restored so far.
@@ -557,25 +466,20 @@ spec:
                         description: Cutover that was requested.
                         properties:
                           backupName:
-                            description: NAME that the last log backup of the source
-                              must have.
+                            description: NAME that the last log backup of the source must have.
                             type: string
                           complete:
-                            description: Whether the database was recovered after
-                              that backup, so that it has every commit of the source.
+                            description: Whether the database was recovered after that backup, so that it has every commit of the source.
                             type: boolean
                           requestedAt:
                             description: When it was requested.
                             format: date-time
                             type: string
                           statement:
-                            description: T-SQL for the source. It ends all sessions
-                              in the database, takes that backup, and leaves the database
-                              RESTORING.
+                            description: T-SQL for the source. It ends all sessions in the database, takes that backup, and leaves the database RESTORING.
                             type: string
                           undo:
-                            description: T-SQL that opens the database on the source
-                              again.
+                            description: T-SQL that opens the database on the source again.
                             type: string
                         required:
                         - backupName
@@ -584,24 +488,19 @@ spec:
                         - undo
                         type: object
                       formerReplica:
-                        description: Replica that did not respond after a failover,
-                          and may still have an unfinished copy. The operator removes
-                          that when it responds.
+                        description: Replica that did not respond after a failover, and may still have an unfinished copy. The operator removes that when it responds.
                         type: string
                       gap:
-                        description: Why the copy cannot take the newest backups of
-                          the source, and what bridges the gap.
+                        description: Why the copy cannot take the newest backups of the source, and what bridges the gap.
                         type: string
                       lastBackup:
-                        description: Newest backup that the database has, or is about
-                          to get.
+                        description: Newest backup that the database has, or is about to get.
                         properties:
                           file:
                             description: File that has it.
                             type: string
                           finishedAt:
-                            description: When it was finished, by the clock of the
-                              source, whose time zone most backups do not record.
+                            description: When it was finished, by the clock of the source, whose time zone most backups do not record.
                             type: string
                           lsn:
                             description: Its last log sequence number.
@@ -619,13 +518,10 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       request:
-                        description: The spec.importFrom that this import carries
-                          out. It is removed when that field is.
+                        description: The spec.importFrom that this import carries out. It is removed when that field is.
                         properties:
                           additionalCertificateSecretRefs:
-                            description: |-
-                              Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation.
-                              The list can be changed while the import runs, which then continues with what it has restored.
+                            description: Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation. The list can be changed while the import runs, which then continues with what it has restored.
                             items:
                               description: Secret in the same namespace.
                               properties:
@@ -641,9 +537,7 @@ spec:
                             type: array
                             x-kubernetes-list-type: atomic
                           certificateSecretRef:
-                            description: |-
-                              Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE
-                              writes them. It must have the label kubectl-mssql.io/usable: "true". The certificate is installed on every replica.
+                            description: 'Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE writes them. It must have the label kubectl-mssql.io/usable: "true". The certificate is installed on every replica.'
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -654,35 +548,25 @@ spec:
                             - name
                             type: object
                           database:
-                            description: |-
-                              Name of the database in the files. It is needed only if they hold several databases, and none has the new database's name.
-                              If they hold a database and its copy, the import is refused and lists values of the form NAME@FORK, which choose one.
+                            description: Name of the database in the files. It is needed only if they hold several databases, and none has the new database's name. If they hold a database and its copy, the import is refused and lists values of the form NAME@FORK, which choose one.
                             maxLength: 128
                             type: string
                           enableBroker:
-                            description: |-
-                              Whether Service Broker is turned on before the database joins the group, which refuses that later. It can be changed until the
-                              database opens. Default false.
+                            description: Whether Service Broker is turned on before the database joins the group, which refuses that later. It can be changed until the database opens. Default false.
                             type: boolean
                           follow:
-                            description: |-
-                              Whether the database stays RESTORING and takes each new backup in the source, until kubectl mssql database cutover.
-                              Default false.
+                            description: Whether the database stays RESTORING and takes each new backup in the source, until kubectl mssql database cutover. Default false.
                             type: boolean
                           path:
-                            description: 'Folder in the source, with its subfolders,
-                              or one file. Default: the whole source.'
+                            description: 'Folder in the source, with its subfolders, or one file. Default: the whole source.'
                             maxLength: 512
                             pattern: ^[^\x00-\x1f\x7f\\]*$
                             type: string
                             x-kubernetes-validations:
-                            - message: importFrom.path must not have a folder named
-                                . or ..
+                            - message: importFrom.path must not have a folder named . or ..
                               rule: '!self.matches(''(^|/)[.][.]?(/|$)'')'
                           readAll:
-                            description: |-
-                              Whether every file of the source is downloaded and read, also those whose names suggest an older backup or another database.
-                              It can be changed until the database opens. Default false.
+                            description: Whether every file of the source is downloaded and read, also those whose names suggest an older backup or another database. It can be changed until the database opens. Default false.
                             type: boolean
                           source:
                             description: Name of an entry in the server's spec.sources.
@@ -690,63 +574,44 @@ spec:
                             minLength: 1
                             type: string
                           trustNames:
-                            description: |-
-                              Whether files that are named like another database's backups can stay unread although they are newer than the last backup.
-                              If one of them holds this database, the import lacks its changes. Default false.
+                            description: Whether files that are named like another database's backups can stay unread although they are newer than the last backup. If one of them holds this database, the import lacks its changes. Default false.
                             type: boolean
                           upload:
-                            description: Files come from kubectl mssql database import.
-                              The import waits until that command has sent them.
+                            description: Files come from kubectl mssql database import. The import waits until that command has sent them.
                             type: object
                         type: object
                         x-kubernetes-validations:
-                        - message: importFrom must have exactly one of source and
-                            upload
+                        - message: importFrom must have exactly one of source and upload
                           rule: has(self.source) != has(self.upload)
                         - message: importFrom.path and importFrom.follow need importFrom.source
-                          rule: has(self.source) || !has(self.path) && !(has(self.follow)
-                            && self.follow)
-                        - message: 'importFrom is immutable: remove it first, or create
-                            another object'
-                          rule: '(has(self.source) ? self.source : "") == (has(oldSelf.source)
-                            ? oldSelf.source : "") && (has(self.path) ? self.path
-                            : "") == (has(oldSelf.path) ? oldSelf.path : "") && (has(self.database)
-                            ? self.database : "") == (has(oldSelf.database) ? oldSelf.database
-                            : "") && (has(self.follow) && self.follow) == (has(oldSelf.follow)
-                            && oldSelf.follow) && (has(self.certificateSecretRef)
-                            ? self.certificateSecretRef.name : "") == (has(oldSelf.certificateSecretRef)
-                            ? oldSelf.certificateSecretRef.name : "")'
+                          rule: has(self.source) || !has(self.path) && !(has(self.follow) && self.follow)
+                        - message: 'importFrom is immutable: remove it first, or create another object'
+                          rule: '(has(self.source) ? self.source : "") == (has(oldSelf.source) ? oldSelf.source : "") && (has(self.path) ? self.path : "") == (has(oldSelf.path) ? oldSelf.path : "") && (has(self.database) ? self.database : "") == (has(oldSelf.database) ? oldSelf.database : "") && (has(self.follow) && self.follow) == (has(oldSelf.follow) && oldSelf.follow) && (has(self.certificateSecretRef) ? self.certificateSecretRef.name : "") == (has(oldSelf.certificateSecretRef) ? oldSelf.certificateSecretRef.name : "")'
                       server:
                         description: Server that wrote the backups.
                         type: string
                       stage:
-                        description: 'While the import runs: WaitingForFiles, Checking,
-                          Blocked, Restoring or Following.'
+                        description: 'While the import runs: WaitingForFiles, Checking, Blocked, Restoring or Following.'
                         type: string
                     type: object
                   notes:
-                    description: What differs from a plain restore to the requested
-                      moment.
+                    description: What differs from a plain restore to the requested moment.
                     items:
                       type: string
                     maxItems: 20
                     type: array
                     x-kubernetes-list-type: atomic
                   phase:
-                    description: Running, Done, Failed or Canceled. Only Running changes
-                      by itself.
+                    description: Running, Done, Failed or Canceled. Only Running changes by itself.
                     type: string
                   replica:
                     description: Replica on which the database is restored.
                     type: string
                   request:
-                    description: The spec.restoreFrom that this restore carries out.
-                      It is removed when that field is.
+                    description: The spec.restoreFrom that this restore carries out. It is removed when that field is.
                     properties:
                       archive:
-                        description: 'Archive to read: the server''s status.backup.archive,
-                          or one of its status.backup.earlierArchives. Default: the
-                          current one.'
+                        description: 'Archive to read: the server''s status.backup.archive, or one of its status.backup.earlierArchives. Default: the current one.'
                         maxLength: 63
                         pattern: ^[a-z0-9][a-z0-9.-]*$
                         type: string
@@ -756,17 +621,13 @@ spec:
                         minLength: 1
                         type: string
                       notBefore:
-                        description: Earliest moment that is acceptable, in RFC 3339.
-                          The restore does not start while the backups end before
-                          it.
+                        description: Earliest moment that is acceptable, in RFC 3339. The restore does not start while the backups end before it.
                         format: date-time
                         maxLength: 35
                         pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$
                         type: string
                       pointInTime:
-                        description: |-
-                          Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                          Default: the latest moment.
+                        description: 'Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup. Default: the latest moment.'
                         maxLength: 70
                         pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                         type: string
@@ -774,8 +635,7 @@ spec:
                     - database
                     type: object
                   restoredTo:
-                    description: Moment whose data the restored database has, in RFC
-                      3339.
+                    description: Moment whose data the restored database has, in RFC 3339.
                     type: string
                   secondsLeft:
                     description: Estimate of the seconds until the restore ends.

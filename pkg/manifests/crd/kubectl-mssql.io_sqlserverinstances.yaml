@@ -40,12 +40,10 @@ spec:
         description: A standalone server with SQL Server.
         properties:
           apiVersion:
-            description: APIVersion defines the versioned schema of this representation
-              of an object.
+            description: APIVersion defines the versioned schema of this representation of an object.
             type: string
           kind:
-            description: Kind is a string value representing the REST resource this
-              object represents.
+            description: Kind is a string value representing the REST resource this object represents.
             type: string
           metadata:
             type: object
@@ -53,27 +51,20 @@ spec:
             description: Desired state of the instance.
             properties:
               acceptEula:
-                description: |-
-                  Must be "Y", with the quotes in YAML: you accept Microsoft's license terms for SQL Server. Without
-                  them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".
+                description: 'Must be "Y", with the quotes in YAML: you accept Microsoft''s license terms for SQL Server. Without them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".'
                 enum:
                 - "Y"
                 type: string
               activeDirectory:
-                description: |-
-                  Preview: lets accounts of a Windows domain log in with Kerberos. A change of realm, account or domainControllers restarts the
-                  servers.
+                description: 'Preview: lets accounts of a Windows domain log in with Kerberos. A change of realm, account or domainControllers restarts the servers.'
                 properties:
                   account:
-                    description: Account that has the service principal names, without
-                      its domain, for example sqluser.
+                    description: Account that has the service principal names, without its domain, for example sqluser.
                     maxLength: 64
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*[$]?$
                     type: string
                   domainControllers:
-                    description: |-
-                      Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of
-                      the domain, which hostAliases cannot supply.
+                    description: Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of the domain, which hostAliases cannot supply.
                     items:
                       maxLength: 253
                       pattern: ^[A-Za-z0-9][-A-Za-z0-9.]*$
@@ -81,9 +72,7 @@ spec:
                     maxItems: 16
                     type: array
                   keytabSecretRef:
-                    description: |-
-                      Secret and key with a keytab that has AES keys of the account and of its service principal names. A new keytab restarts
-                      nothing. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
+                    description: Secret and key with a keytab that has AES keys of the account and of its service principal names. A new keytab restarts nothing. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
                     properties:
                       key:
                         description: Key in the Secret.
@@ -105,9 +94,7 @@ spec:
                     pattern: ^[A-Z0-9][-A-Z0-9.]*$
                     type: string
                   shortName:
-                    description: |-
-                      Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the
-                      first part of realm is used. A change restarts nothing.
+                    description: Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the first part of realm is used. A change restarts nothing.
                     maxLength: 15
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_]*$
                     type: string
@@ -117,20 +104,15 @@ spec:
                 - realm
                 type: object
               additionalEnvVars:
-                description: |-
-                  Additional environment variables of the SQL Server container. Variables that the operator manages are
-                  rejected.
+                description: Additional environment variables of the SQL Server container. Variables that the operator manages are rejected.
                 items:
-                  description: EnvVar represents an environment variable present in
-                    a Container.
+                  description: EnvVar represents an environment variable present in a Container.
                   properties:
                     name:
                       description: Name of the environment variable.
                       type: string
                     value:
-                      description: Variable references $(VAR_NAME) are expanded using
-                        the previously defined environment variables in the container
-                        and any service environment variables.
+                      description: Variable references $(VAR_NAME) are expanded using the previously defined environment variables in the container and any service environment variables.
                       type: string
                     valueFrom:
                       description: Source for the environment variable's value.
@@ -211,36 +193,26 @@ spec:
                 maxItems: 64
                 type: array
                 x-kubernetes-validations:
-                - message: 'additionalEnvVars must not set ACCEPT_EULA, MSSQL_SA_PASSWORD,
-                    SA_PASSWORD, MSSQL_PID, MSSQL_TCP_PORT or MSSQL_ENABLE_HADR: the
-                    operator manages them'
+                - message: 'additionalEnvVars must not set ACCEPT_EULA, MSSQL_SA_PASSWORD, SA_PASSWORD, MSSQL_PID, MSSQL_TCP_PORT or MSSQL_ENABLE_HADR: the operator manages them'
                   rule: self.all(e, !(e.name in ['ACCEPT_EULA','MSSQL_SA_PASSWORD','SA_PASSWORD','MSSQL_PID','MSSQL_TCP_PORT','MSSQL_ENABLE_HADR']))
               additionalServices:
-                description: |-
-                  Further Services for clients, for example a load balancer beside the Service inside the cluster. A Service is
-                  deleted when its entry is removed.
+                description: Further Services for clients, for example a load balancer beside the Service inside the cluster. A Service is deleted when its entry is removed.
                 items:
                   description: One more Service for clients.
                   properties:
                     annotations:
                       additionalProperties:
                         type: string
-                      description: Annotations of the Service, for example for a cloud's
-                        load balancer.
+                      description: Annotations of the Service, for example for a cloud's load balancer.
                       type: object
                     externalTrafficPolicy:
-                      description: |-
-                        Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                        the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                        balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: 'Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only the node with the server does, and addresses are kept, but after a failover clients also wait until the load balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.'
                       enum:
                       - Cluster
                       - Local
                       type: string
                     healthCheckNodePort:
-                      description: |-
-                        Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
-                        with serviceType LoadBalancer and externalTrafficPolicy Local.
+                      description: Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer and externalTrafficPolicy Local.
                       format: int32
                       maximum: 65535
                       minimum: 1
@@ -251,15 +223,11 @@ spec:
                       description: Additional labels of the Service.
                       type: object
                     loadBalancerClass:
-                      description: |-
-                        Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                        does not let it change. Has an effect only with serviceType LoadBalancer.
+                      description: Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer.
                       maxLength: 253
                       type: string
                     loadBalancerSourceRanges:
-                      description: |-
-                        Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
-                        supports it. Has an effect only with serviceType LoadBalancer.
+                      description: Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud supports it. Has an effect only with serviceType LoadBalancer.
                       items:
                         type: string
                       maxItems: 100
@@ -272,9 +240,7 @@ spec:
                       pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                       type: string
                     nodePort:
-                      description: |-
-                        Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                        chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                      description: Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
                       format: int32
                       maximum: 65535
                       minimum: 1
@@ -286,25 +252,21 @@ spec:
                       minimum: 1
                       type: integer
                     role:
-                      description: |-
-                        Primary: the same pods as listener. Secondary: the same pods as readOnlyListener. Any: every server that accepts
-                        logins. An instance has one server, to which Primary and Any lead. Default Primary.
+                      description: 'Primary: the same pods as listener. Secondary: the same pods as readOnlyListener. Any: every server that accepts logins. An instance has one server, to which Primary and Any lead. Default Primary.'
                       enum:
                       - Primary
                       - Secondary
                       - Any
                       type: string
                     serviceType:
-                      description: 'Type of the Service: ClusterIP, NodePort or LoadBalancer.
-                        Default ClusterIP.'
+                      description: 'Type of the Service: ClusterIP, NodePort or LoadBalancer. Default ClusterIP.'
                       enum:
                       - ClusterIP
                       - NodePort
                       - LoadBalancer
                       type: string
                     sessionAffinity:
-                      description: 'ClientIP: the connections of one client go to
-                        the same server. None: to any.'
+                      description: 'ClientIP: the connections of one client go to the same server. None: to any.'
                       enum:
                       - None
                       - ClientIP
@@ -318,29 +280,22 @@ spec:
                 - name
                 x-kubernetes-list-type: map
                 x-kubernetes-validations:
-                - message: 'an instance has no secondaries: role must be Primary or
-                    Any'
+                - message: 'an instance has no secondaries: role must be Primary or Any'
                   rule: self.all(s, !has(s.role) || s.role != 'Secondary')
               additionalVolumeMounts:
-                description: Where the SQL Server container mounts the volumes of
-                  additionalVolumes.
+                description: Where the SQL Server container mounts the volumes of additionalVolumes.
                 items:
                   description: A mount in the SQL Server container.
                   properties:
                     mountPath:
-                      description: Absolute path in the container. It cannot be inside
-                        or above a directory that the operator mounts.
+                      description: Absolute path in the container. It cannot be inside or above a directory that the operator mounts.
                       maxLength: 255
                       type: string
                       x-kubernetes-validations:
-                      - message: mountPath must be an absolute path without a colon,
-                          . or .., and without a double or final slash
+                      - message: mountPath must be an absolute path without a colon, . or .., and without a double or final slash
                         rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
-                      - message: mountPath must not overlap /var/opt/mssql, /var/opt/mssql-volumes,
-                          /controller, /tmp, /etc/kubectl-mssql or the ServiceAccount
-                          token
-                        rule: '!self.matches(''^/(var/opt/mssql(-volumes)?|controller|tmp|etc/kubectl-mssql|(var/)?run/secrets/kubernetes[.]io)(/|$)'')
-                          && !self.matches(''^/(var|var/opt|etc|(var/)?run(/secrets)?)$'')'
+                      - message: mountPath must not overlap /var/opt/mssql, /var/opt/mssql-volumes, /controller, /tmp, /etc/kubectl-mssql or the ServiceAccount token
+                        rule: '!self.matches(''^/(var/opt/mssql(-volumes)?|controller|tmp|etc/kubectl-mssql|(var/)?run/secrets/kubernetes[.]io)(/|$)'') && !self.matches(''^/(var|var/opt|etc|(var/)?run(/secrets)?)$'')'
                     name:
                       description: Name of a volume in additionalVolumes.
                       maxLength: 63
@@ -349,9 +304,7 @@ spec:
                       description: Whether the mount is read-only.
                       type: boolean
                     subPath:
-                      description: File or directory of the volume to mount instead
-                        of all of it. Such a mount does not follow changes of a ConfigMap
-                        or Secret.
+                      description: File or directory of the volume to mount instead of all of it. Such a mount does not follow changes of a ConfigMap or Secret.
                       maxLength: 255
                       type: string
                   required:
@@ -364,9 +317,7 @@ spec:
                 - mountPath
                 x-kubernetes-list-type: map
               additionalVolumes:
-                description: |-
-                  Volumes in addition to the operator's, for example for a file share. They cannot use the operator's own
-                  Secrets or the volume of a server.
+                description: Volumes in addition to the operator's, for example for a file share. They cannot use the operator's own Secrets or the volume of a server.
                 items:
                   description: A volume of the pods, with exactly one source.
                   properties:
@@ -374,20 +325,15 @@ spec:
                       description: Files from a ConfigMap.
                       properties:
                         defaultMode:
-                          description: 'defaultMode is optional: mode bits used to
-                            set permissions on created files by default.'
+                          description: 'defaultMode is optional: mode bits used to set permissions on created files by default.'
                           format: int32
                           type: integer
                         defaultUser:
-                          description: 'defaultUser is Optional: The owner UID of
-                            the created files by default.'
+                          description: 'defaultUser is Optional: The owner UID of the created files by default.'
                           format: int64
                           type: integer
                         items:
-                          description: items if unspecified, each key-value pair in
-                            the Data field of the referenced ConfigMap will be projected
-                            into the volume as a file whose name is the key and content
-                            is the value.
+                          description: items if unspecified, each key-value pair in the Data field of the referenced ConfigMap will be projected into the volume as a file whose name is the key and content is the value.
                           items:
                             properties:
                               key:
@@ -411,8 +357,7 @@ spec:
                           description: Name of the referent.
                           type: string
                         optional:
-                          description: optional specify whether the ConfigMap or its
-                            keys must be defined
+                          description: optional specify whether the ConfigMap or its keys must be defined
                           type: boolean
                       type: object
                       x-kubernetes-map-type: atomic
@@ -420,17 +365,13 @@ spec:
                       description: A volume that a CSI driver provides for each pod.
                       properties:
                         driver:
-                          description: driver is the name of the CSI driver that handles
-                            this volume.
+                          description: driver is the name of the CSI driver that handles this volume.
                           type: string
                         fsType:
                           description: fsType to mount.
                           type: string
                         nodePublishSecretRef:
-                          description: nodePublishSecretRef is a reference to the
-                            secret object containing sensitive information to pass
-                            to the CSI driver to complete the CSI NodePublishVolume
-                            and NodeUnpublishVolume calls.
+                          description: nodePublishSecretRef is a reference to the secret object containing sensitive information to pass to the CSI driver to complete the CSI NodePublishVolume and NodeUnpublishVolume calls.
                           properties:
                             name:
                               default: ""
@@ -438,14 +379,12 @@ spec:
                           type: object
                           x-kubernetes-map-type: atomic
                         readOnly:
-                          description: readOnly specifies a read-only configuration
-                            for the volume.
+                          description: readOnly specifies a read-only configuration for the volume.
                           type: boolean
                         volumeAttributes:
                           additionalProperties:
                             type: string
-                          description: volumeAttributes stores driver-specific properties
-                            that are passed to the CSI driver.
+                          description: volumeAttributes stores driver-specific properties that are passed to the CSI driver.
                           type: object
                       required:
                       - driver
@@ -454,61 +393,49 @@ spec:
                       description: An empty directory that lives as long as the pod.
                       properties:
                         medium:
-                          description: medium represents what type of storage medium
-                            should back this directory.
+                          description: medium represents what type of storage medium should back this directory.
                           type: string
                         mode:
-                          description: mode specifies the permission bits for the
-                            emptyDir directory, in numeric notation (e.g., 0755, 01777).
+                          description: mode specifies the permission bits for the emptyDir directory, in numeric notation (e.g., 0755, 01777).
                           format: int32
                           type: integer
                         sizeLimit:
                           anyOf:
                           - type: integer
                           - type: string
-                          description: sizeLimit is the total amount of local storage
-                            required for this EmptyDir volume.
+                          description: sizeLimit is the total amount of local storage required for this EmptyDir volume.
                           pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                           x-kubernetes-int-or-string: true
                       type: object
                     name:
-                      description: Name by which additionalVolumeMounts refers to
-                        the volume.
+                      description: Name by which additionalVolumeMounts refers to the volume.
                       maxLength: 63
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                       type: string
                       x-kubernetes-validations:
-                      - message: 'the operator has a volume of this name: choose another
-                          name'
+                      - message: 'the operator has a volume of this name: choose another name'
                         rule: '!(self in [''data'',''log'',''backup'',''tempdb'',''controller'',''config'',''sa-password'',''operator-password'',''product-key'',''tls'',''backup-store'',''tmp'',''token''])'
                     persistentVolumeClaim:
-                      description: An existing PVC. All replicas of a group mount
-                        the same one, so it needs the access mode ReadWriteMany or
-                        ReadOnlyMany.
+                      description: An existing PVC. All replicas of a group mount the same one, so it needs the access mode ReadWriteMany or ReadOnlyMany.
                       properties:
                         claimName:
-                          description: claimName is the name of a PersistentVolumeClaim
-                            in the same namespace as the pod using this volume.
+                          description: claimName is the name of a PersistentVolumeClaim in the same namespace as the pod using this volume.
                           type: string
                         readOnly:
-                          description: readOnly Will force the ReadOnly setting in
-                            VolumeMounts.
+                          description: readOnly Will force the ReadOnly setting in VolumeMounts.
                           type: boolean
                       required:
                       - claimName
                       type: object
                     projected:
-                      description: Files from several sources, for example a token
-                        for a cloud identity.
+                      description: Files from several sources, for example a token for a cloud identity.
                       properties:
                         defaultMode:
-                          description: defaultMode are the mode bits used to set permissions
-                            on created files by default.
+                          description: defaultMode are the mode bits used to set permissions on created files by default.
                           format: int32
                           type: integer
                         defaultUser:
-                          description: 'defaultUser is Optional: The owner UID of
-                            the created files by default.'
+                          description: 'defaultUser is Optional: The owner UID of the created files by default.'
                           format: int64
                           type: integer
                         sources:
@@ -707,20 +634,15 @@ spec:
                       description: Files from a Secret.
                       properties:
                         defaultMode:
-                          description: 'defaultMode is Optional: mode bits used to
-                            set permissions on created files by default.'
+                          description: 'defaultMode is Optional: mode bits used to set permissions on created files by default.'
                           format: int32
                           type: integer
                         defaultUser:
-                          description: 'defaultUser is Optional: The owner UID of
-                            the created files by default.'
+                          description: 'defaultUser is Optional: The owner UID of the created files by default.'
                           format: int64
                           type: integer
                         items:
-                          description: items If unspecified, each key-value pair in
-                            the Data field of the referenced Secret will be projected
-                            into the volume as a file whose name is the key and content
-                            is the value.
+                          description: items If unspecified, each key-value pair in the Data field of the referenced Secret will be projected into the volume as a file whose name is the key and content is the value.
                           items:
                             properties:
                               key:
@@ -740,35 +662,28 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                         optional:
-                          description: optional field specify whether the Secret or
-                            its keys must be defined
+                          description: optional field specify whether the Secret or its keys must be defined
                           type: boolean
                         secretName:
-                          description: secretName is the name of the secret in the
-                            pod's namespace to use.
+                          description: secretName is the name of the secret in the pod's namespace to use.
                           type: string
                       type: object
                   required:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: an additional volume needs exactly one of configMap,
-                      secret, projected, persistentVolumeClaim, emptyDir and csi
-                    rule: '[has(self.configMap), has(self.secret), has(self.projected),
-                      has(self.persistentVolumeClaim), has(self.emptyDir), has(self.csi)].exists_one(x,
-                      x)'
+                  - message: an additional volume needs exactly one of configMap, secret, projected, persistentVolumeClaim, emptyDir and csi
+                    rule: '[has(self.configMap), has(self.secret), has(self.projected), has(self.persistentVolumeClaim), has(self.emptyDir), has(self.csi)].exists_one(x, x)'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
               affinity:
-                description: Scheduling rules of the pods. If it is not set, the replicas
-                  of a group prefer different nodes.
+                description: Scheduling rules of the pods. If it is not set, the replicas of a group prefer different nodes.
                 properties:
                   nodeAffinity:
-                    description: Describes node affinity scheduling rules for the
-                      pod.
+                    description: Describes node affinity scheduling rules for the pod.
                     properties:
                       preferredDuringSchedulingIgnoredDuringExecution:
                         items:
@@ -873,8 +788,7 @@ spec:
                         x-kubernetes-map-type: atomic
                     type: object
                   podAffinity:
-                    description: Describes pod affinity scheduling rules (e.g. co-locate
-                      this pod in the same node, zone, etc.
+                    description: Describes pod affinity scheduling rules (e.g. co-locate this pod in the same node, zone, etc.
                     properties:
                       preferredDuringSchedulingIgnoredDuringExecution:
                         items:
@@ -1041,8 +955,7 @@ spec:
                         x-kubernetes-list-type: atomic
                     type: object
                   podAntiAffinity:
-                    description: Describes pod anti-affinity scheduling rules (e.g.
-                      avoid putting this pod in the same node, zone, etc.
+                    description: Describes pod anti-affinity scheduling rules (e.g. avoid putting this pod in the same node, zone, etc.
                     properties:
                       preferredDuringSchedulingIgnoredDuringExecution:
                         items:
@@ -1210,23 +1123,17 @@ spec:
                     type: object
                 type: object
               backup:
-                description: Backups of the databases. If it is not set, the operator
-                  takes none, and only watches those of other software.
+                description: Backups of the databases. If it is not set, the operator takes none, and only watches those of other software.
                 properties:
                   differentialSchedule:
-                    description: |-
-                      When differential backups are taken: a cron expression with five fields in the servers' time zone, or Never. Default
-                      "0 1 * * 1-6".
+                    description: 'When differential backups are taken: a cron expression with five fields in the servers'' time zone, or Never. Default "0 1 * * 1-6".'
                     maxLength: 128
                     type: string
                   encryption:
-                    description: |-
-                      Whether SQL Server encrypts each backup with AES-256. That begins once the recovery key is saved, and a new server takes no
-                      backups until then. Express and Web cannot do it. Default false.
+                    description: Whether SQL Server encrypts each backup with AES-256. That begins once the recovery key is saved, and a new server takes no backups until then. Express and Web cannot do it. Default false.
                     type: boolean
                   excludedDatabases:
-                    description: Databases that are not backed up. The backups that
-                      they already have are kept.
+                    description: Databases that are not backed up. The backups that they already have are kept.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -1235,87 +1142,67 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   fullSchedule:
-                    description: |-
-                      When full backups are taken: a cron expression with five fields in the servers' time zone, or Never. A database without a
-                      full backup gets one at once. Default "0 1 * * 0".
+                    description: 'When full backups are taken: a cron expression with five fields in the servers'' time zone, or Never. A database without a full backup gets one at once. Default "0 1 * * 0".'
                     maxLength: 128
                     type: string
                   logIntervalSeconds:
-                    description: Seconds between two backups of a transaction log.
-                      About this much can be lost with the whole cluster. Default
-                      300.
+                    description: Seconds between two backups of a transaction log. About this much can be lost with the whole cluster. Default 300.
                     format: int32
                     maximum: 3600
                     minimum: 30
                     type: integer
                   maxLogBackupsPerDay:
-                    description: Most log backups that one server takes in a day.
-                      Above that, the interval stretches. Default 60000.
+                    description: Most log backups that one server takes in a day. Above that, the interval stretches. Default 60000.
                     format: int32
                     maximum: 250000
                     minimum: 10000
                     type: integer
                   mode:
-                    description: |-
-                      Who takes the backups. Managed: the operator backs up to the store. External: other software takes them, and the operator
-                      only watches. DiscardLog: the operator discards the transaction log, and nothing can be restored. Default Managed.
+                    description: 'Who takes the backups. Managed: the operator backs up to the store. External: other software takes them, and the operator only watches. DiscardLog: the operator discards the transaction log, and nothing can be restored. Default Managed.'
                     enum:
                     - Managed
                     - External
                     - DiscardLog
                     type: string
                   recoveryPublicKey:
-                    description: |-
-                      Public half of a recovery key of your own, as age-keygen prints it. Logins, jobs and certificates in the store are encrypted
-                      for it. If it is not set, the operator creates a key in the Secret <name>-recovery.
+                    description: Public half of a recovery key of your own, as age-keygen prints it. Logins, jobs and certificates in the store are encrypted for it. If it is not set, the operator creates a key in the Secret <name>-recovery.
                     pattern: ^age1[02-9ac-hj-np-z]{58}$
                     type: string
                   restoreTest:
-                    description: Regular proof that the backups can be restored, on
-                      a temporary server.
+                    description: Regular proof that the backups can be restored, on a temporary server.
                     properties:
                       maxSize:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: Total size of the databases that one test restores.
-                          Those that are unproven for longest go first. Default 100Gi.
+                        description: Total size of the databases that one test restores. Those that are unproven for longest go first. Default 100Gi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                       physicalOnly:
-                        description: Whether DBCC CHECKDB runs with PHYSICAL_ONLY,
-                          which is several times faster and leaves out the logical
-                          checks. Default false.
+                        description: Whether DBCC CHECKDB runs with PHYSICAL_ONLY, which is several times faster and leaves out the logical checks. Default false.
                         type: boolean
                       schedule:
-                        description: 'When the test runs: a cron expression with five
-                          fields in the servers'' time zone, or Never. Default "0
-                          4 * * 0".'
+                        description: 'When the test runs: a cron expression with five fields in the servers'' time zone, or Never. Default "0 4 * * 0".'
                         maxLength: 128
                         type: string
                       serviceAccountName:
-                        description: |-
-                          Name of the ServiceAccount that the operator creates for each test, so that a cloud identity can trust it in advance.
-                          It must end with -restore-test. Default: NAME-test-HASH-mssql, which changes when the resource is created again.
+                        description: 'Name of the ServiceAccount that the operator creates for each test, so that a cloud identity can trust it in advance. It must end with -restore-test. Default: NAME-test-HASH-mssql, which changes when the resource is created again.'
                         maxLength: 63
                         pattern: ^[a-z0-9][-a-z0-9]*-restore-test$
                         type: string
                       storageClassName:
-                        description: 'StorageClass of the temporary server''s volume.
-                          Default: that of the servers.'
+                        description: 'StorageClass of the temporary server''s volume. Default: that of the servers.'
                         maxLength: 253
                         type: string
                       timeoutSeconds:
-                        description: Seconds after which a test counts as failed.
-                          By default it fails after 14400 seconds without progress.
+                        description: Seconds after which a test counts as failed. By default it fails after 14400 seconds without progress.
                         format: int32
                         maximum: 604800
                         minimum: 60
                         type: integer
                     type: object
                   retentionDays:
-                    description: Days back to which every moment can be restored.
-                      Backups that no such restore needs are deleted. Default 30.
+                    description: Days back to which every moment can be restored. Backups that no such restore needs are deleted. Default 30.
                     format: int32
                     maximum: 3650
                     minimum: 1
@@ -1327,8 +1214,7 @@ spec:
                         description: Azure Blob Storage.
                         properties:
                           caConfigMapRef:
-                            description: ConfigMap with the CA certificate of the
-                              store, if no public CA has signed the store's certificate.
+                            description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                             properties:
                               key:
                                 description: Key in the ConfigMap. Default ca.crt.
@@ -1343,15 +1229,12 @@ spec:
                             - name
                             type: object
                           containerURL:
-                            description: URL of the container without a token, for
-                              example https://account.blob.core.windows.net/sql. The
-                              container must exist.
+                            description: URL of the container without a token, for example https://account.blob.core.windows.net/sql. The container must exist.
                             maxLength: 253
                             pattern: ^https?://[^/?#@\s]+/[^?#\s]+$
                             type: string
                           credentialsSecretRef:
-                            description: Secret with the key AZURE_STORAGE_SAS_TOKEN.
-                              If it is not set, the pods' cloud identity is used.
+                            description: Secret with the key AZURE_STORAGE_SAS_TOKEN. If it is not set, the pods' cloud identity is used.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -1362,8 +1245,7 @@ spec:
                             - name
                             type: object
                           prefix:
-                            description: Folder in the container. Several servers
-                              can share one.
+                            description: Folder in the container. Several servers can share one.
                             maxLength: 64
                             pattern: ^[A-Za-z0-9/_.-]*$
                             type: string
@@ -1371,13 +1253,10 @@ spec:
                         - containerURL
                         type: object
                       s3:
-                        description: Amazon S3, or a store that is compatible with
-                          it.
+                        description: Amazon S3, or a store that is compatible with it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3, and Path for other stores. Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -1388,8 +1267,7 @@ spec:
                             pattern: ^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
                             type: string
                           caConfigMapRef:
-                            description: ConfigMap with the CA certificate of the
-                              store, if no public CA has signed the store's certificate.
+                            description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                             properties:
                               key:
                                 description: Key in the ConfigMap. Default ca.crt.
@@ -1404,9 +1282,7 @@ spec:
                             - name
                             type: object
                           credentialsSecretRef:
-                            description: Secret with the keys AWS_ACCESS_KEY_ID and
-                              AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud
-                              identity is used.
+                            description: Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud identity is used.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -1417,21 +1293,17 @@ spec:
                             - name
                             type: object
                           endpoint:
-                            description: URL of the store without a path, for example
-                              https://s3.example.com:9000. If it is not set, the store
-                              is Amazon S3.
+                            description: URL of the store without a path, for example https://s3.example.com:9000. If it is not set, the store is Amazon S3.
                             maxLength: 253
                             pattern: ^https?://[^/?#@\s]+/?$
                             type: string
                           prefix:
-                            description: Folder in the bucket. Several servers can
-                              share one.
+                            description: Folder in the bucket. Several servers can share one.
                             maxLength: 64
                             pattern: ^[A-Za-z0-9/_.-]*$
                             type: string
                           region:
-                            description: Region of the bucket. If it is not set, the
-                              store is asked for it.
+                            description: Region of the bucket. If it is not set, the store is asked for it.
                             maxLength: 63
                             pattern: ^[A-Za-z0-9_-]+$
                             type: string
@@ -1444,22 +1316,17 @@ spec:
                       rule: has(self.s3) != has(self.azure)
                 type: object
                 x-kubernetes-validations:
-                - message: backup.store is required, unless backup.mode is External
-                    or DiscardLog
+                - message: backup.store is required, unless backup.mode is External or DiscardLog
                   rule: (has(self.mode) && self.mode != 'Managed') || has(self.store)
-                - message: backup.store must not be set when backup.mode is External
-                    or DiscardLog
+                - message: backup.store must not be set when backup.mode is External or DiscardLog
                   rule: '!has(self.mode) || self.mode == ''Managed'' || !has(self.store)'
-                - message: 'backup.encryption needs backup.store: the operator encrypts
-                    only its own backups'
+                - message: 'backup.encryption needs backup.store: the operator encrypts only its own backups'
                   rule: '!has(self.encryption) || !self.encryption || has(self.store)'
               deletionProtection:
-                description: Whether the API server refuses to delete this resource.
-                  It can still be deleted with its namespace or its CRD.
+                description: Whether the API server refuses to delete this resource. It can still be deleted with its namespace or its CRD.
                 type: boolean
               dnsConfig:
-                description: Name servers, search domains and resolver options of
-                  the pods, in addition to those of dnsPolicy.
+                description: Name servers, search domains and resolver options of the pods, in addition to those of dnsPolicy.
                 properties:
                   nameservers:
                     description: A list of DNS name server IP addresses.
@@ -1486,9 +1353,7 @@ spec:
                     x-kubernetes-list-type: atomic
                 type: object
               dnsPolicy:
-                description: |-
-                  How the pods resolve names: ClusterFirst, Default or None. If it is not set, ClusterFirst applies. The replicas of a
-                  group must be able to resolve the names of the cluster.
+                description: 'How the pods resolve names: ClusterFirst, Default or None. If it is not set, ClusterFirst applies. The replicas of a group must be able to resolve the names of the cluster.'
                 enum:
                 - ClusterFirst
                 - Default
@@ -1496,9 +1361,7 @@ spec:
                 type: string
               edition:
                 default: Developer
-                description: |-
-                  Edition of SQL Server. Standard, Enterprise, EnterpriseCore and Web need a license from Microsoft.
-                  Immutable.
+                description: Edition of SQL Server. Standard, Enterprise, EnterpriseCore and Web need a license from Microsoft. Immutable.
                 enum:
                 - Developer
                 - Express
@@ -1511,13 +1374,10 @@ spec:
                 - EnterpriseDeveloper
                 type: string
               encryption:
-                description: Transparent data encryption of databases. Express and
-                  Web do not have it.
+                description: Transparent data encryption of databases. Express and Web do not have it.
                 properties:
                   certificateSecretRef:
-                    description: |-
-                      Secret with a certificate of your own, as BACKUP CERTIFICATE writes it, in the keys certificate, privateKey and password.
-                      Another certificate in it replaces the present one. If it is not set, the operator creates one, which needs backup.store.
+                    description: Secret with a certificate of your own, as BACKUP CERTIFICATE writes it, in the keys certificate, privateKey and password. Another certificate in it replaces the present one. If it is not set, the operator creates one, which needs backup.store.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -1528,8 +1388,7 @@ spec:
                     - name
                     type: object
                   databases:
-                    description: Databases that get TDE. A name can end with *, which
-                      matches any rest. Removing a name decrypts nothing.
+                    description: Databases that get TDE. A name can end with *, which matches any rest. Removing a name decrypts nothing.
                     items:
                       maxLength: 128
                       minLength: 1
@@ -1539,12 +1398,9 @@ spec:
                     x-kubernetes-list-type: set
                 type: object
               envFrom:
-                description: |-
-                  ConfigMaps and Secrets whose keys become environment variables of SQL Server. The instance manager does not use them.
-                  Variables that the operator sets and those of additionalEnvVars win. SQL Server gets changed values when its pod restarts.
+                description: ConfigMaps and Secrets whose keys become environment variables of SQL Server. The instance manager does not use them. Variables that the operator sets and those of additionalEnvVars win. SQL Server gets changed values when its pod restarts.
                 items:
-                  description: EnvFromSource represents the source of a set of ConfigMaps
-                    or Secrets
+                  description: EnvFromSource represents the source of a set of ConfigMaps or Secrets
                   properties:
                     configMapRef:
                       description: The ConfigMap to select from
@@ -1557,8 +1413,7 @@ spec:
                       type: object
                       x-kubernetes-map-type: atomic
                     prefix:
-                      description: Optional text to prepend to the name of each environment
-                        variable.
+                      description: Optional text to prepend to the name of each environment variable.
                       type: string
                     secretRef:
                       description: The Secret to select from
@@ -1599,18 +1454,14 @@ spec:
                 type: array
               image:
                 default: mcr.microsoft.com/mssql/server:2025-latest
-                description: Container image of SQL Server, as Microsoft publishes
-                  it.
+                description: Container image of SQL Server, as Microsoft publishes it.
                 minLength: 1
                 type: string
               imagePullPolicy:
-                description: 'When the node pulls the SQL Server image: Always, IfNotPresent
-                  or Never. A change applies to new pods.'
+                description: 'When the node pulls the SQL Server image: Always, IfNotPresent or Never. A change applies to new pods.'
                 type: string
               imagePullSecrets:
-                description: |-
-                  Secrets with registry credentials for the SQL Server image and the operator's image. A change applies to new
-                  pods.
+                description: Secrets with registry credentials for the SQL Server image and the operator's image. A change applies to new pods.
                 items:
                   description: |-
                     LocalObjectReference contains enough information to let you locate the
@@ -1624,20 +1475,16 @@ spec:
                   x-kubernetes-map-type: atomic
                 type: array
               monitoringLogin:
-                description: |-
-                  Login for monitoring tools. It sees all queries and definitions, and no table. A change restarts nothing, and the login is
-                  dropped when the field is removed.
+                description: Login for monitoring tools. It sees all queries and definitions, and no table. A change restarts nothing, and the login is dropped when the field is removed.
                 properties:
                   name:
                     default: monitoring
-                    description: Name of the login. An existing login of that name
-                      is never taken over.
+                    description: Name of the login. An existing login of that name is never taken over.
                     maxLength: 128
                     pattern: ^[A-Za-z][-A-Za-z0-9_.]*$
                     type: string
                   passwordSecretRef:
-                    description: Secret and key with the password. No SQLServerLogin
-                      or SQLServerDatabase can use any key of this Secret.
+                    description: Secret and key with the password. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
                     properties:
                       key:
                         description: Key in the Secret.
@@ -1659,36 +1506,27 @@ spec:
               mssqlConf:
                 additionalProperties:
                   type: string
-                description: |-
-                  Settings for SQL Server's configuration file mssql.conf, written as "section.key": "value", for example
-                  "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are
-                  rejected.
+                description: 'Settings for SQL Server''s configuration file mssql.conf, written as "section.key": "value", for example "memory.memorylimitmb": "4096". A change restarts the servers. Settings that the operator manages are rejected.'
                 maxProperties: 64
                 type: object
                 x-kubernetes-validations:
                 - message: mssqlConf keys have the form section.key
                   rule: self.all(k, k.matches('^[a-z]+[.][A-Za-z0-9_]+$'))
-                - message: 'mssqlConf must not set hadr.hadrenabled, network.tcpport,
-                    network.tlscert, network.tlskey or eula.accepteula: the operator
-                    manages them'
+                - message: 'mssqlConf must not set hadr.hadrenabled, network.tcpport, network.tlscert, network.tlskey or eula.accepteula: the operator manages them'
                   rule: self.all(k, !(k in ['hadr.hadrenabled','network.tcpport','network.tlscert','network.tlskey','EULA.accepteula','eula.accepteula']))
               nodeLoss:
-                description: What happens when the instance's node is lost. A change
-                  restarts nothing.
+                description: What happens when the instance's node is lost. A change restarts nothing.
                 properties:
                   action:
                     default: Wait
-                    description: |-
-                      Wait leaves the instance down until the node returns or is confirmed to be off. Move starts it on another node once
-                      Kubernetes has detached its volumes. That needs the annotation kubectl-mssql.io/detach-fences on their StorageClasses.
+                    description: Wait leaves the instance down until the node returns or is confirmed to be off. Move starts it on another node once Kubernetes has detached its volumes. That needs the annotation kubectl-mssql.io/detach-fences on their StorageClasses.
                     enum:
                     - Wait
                     - Move
                     type: string
                   afterSeconds:
                     default: 60
-                    description: How long the node must be NotReady before a move
-                      begins.
+                    description: How long the node must be NotReady before a move begins.
                     format: int32
                     maximum: 3600
                     minimum: 10
@@ -1697,30 +1535,23 @@ spec:
               nodeSelector:
                 additionalProperties:
                   type: string
-                description: |-
-                  Labels that a node must have to run the pods. The operator adds kubernetes.io/arch=amd64 unless you set
-                  another value for it.
+                description: Labels that a node must have to run the pods. The operator adds kubernetes.io/arch=amd64 unless you set another value for it.
                 type: object
               podAnnotations:
                 additionalProperties:
                   type: string
-                description: Additional annotations of the pods. A change applies
-                  to new pods; one for autoscalers also to running pods.
+                description: Additional annotations of the pods. A change applies to new pods; one for autoscalers also to running pods.
                 type: object
               podLabels:
                 additionalProperties:
                   type: string
-                description: Additional labels of the pods. A change applies to new
-                  pods.
+                description: Additional labels of the pods. A change applies to new pods.
                 type: object
               podSecurityContext:
-                description: |-
-                  Security settings of the pods. Each field that you set replaces the operator's: user and fsGroup 10001, and the seccomp
-                  profile RuntimeDefault. On OpenShift, the platform chooses user and fsGroup unless you set runAsUser.
+                description: 'Security settings of the pods. Each field that you set replaces the operator''s: user and fsGroup 10001, and the seccomp profile RuntimeDefault. On OpenShift, the platform chooses user and fsGroup unless you set runAsUser.'
                 properties:
                   appArmorProfile:
-                    description: appArmorProfile is the AppArmor options to use by
-                      the containers in this pod.
+                    description: appArmorProfile is the AppArmor options to use by the containers in this pod.
                     properties:
                       localhostProfile:
                         type: string
@@ -1730,30 +1561,25 @@ spec:
                     - type
                     type: object
                   fsGroup:
-                    description: A special supplemental group that applies to all
-                      containers in a pod.
+                    description: A special supplemental group that applies to all containers in a pod.
                     format: int64
                     type: integer
                   fsGroupChangePolicy:
-                    description: fsGroupChangePolicy defines behavior of changing
-                      ownership and permission of the volume before being exposed
-                      inside Pod.
+                    description: fsGroupChangePolicy defines behavior of changing ownership and permission of the volume before being exposed inside Pod.
                     type: string
                   runAsGroup:
                     description: The GID to run the entrypoint of the container process.
                     format: int64
                     type: integer
                   runAsNonRoot:
-                    description: Indicates that the container must run as a non-root
-                      user.
+                    description: Indicates that the container must run as a non-root user.
                     type: boolean
                   runAsUser:
                     description: The UID to run the entrypoint of the container process.
                     format: int64
                     type: integer
                   seLinuxChangePolicy:
-                    description: seLinuxChangePolicy defines how the container's SELinux
-                      label is applied to all volumes used by the Pod.
+                    description: seLinuxChangePolicy defines how the container's SELinux label is applied to all volumes used by the Pod.
                     type: string
                   seLinuxOptions:
                     description: The SELinux context to be applied to all containers.
@@ -1768,8 +1594,7 @@ spec:
                         type: string
                     type: object
                   seccompProfile:
-                    description: The seccomp options to use by the containers in this
-                      pod.
+                    description: The seccomp options to use by the containers in this pod.
                     properties:
                       localhostProfile:
                         type: string
@@ -1779,21 +1604,17 @@ spec:
                     - type
                     type: object
                   supplementalGroups:
-                    description: A list of groups applied to the first process run
-                      in each container, in addition to the container's primary GID
-                      and fsGroup (if specified).
+                    description: A list of groups applied to the first process run in each container, in addition to the container's primary GID and fsGroup (if specified).
                     items:
                       format: int64
                       type: integer
                     type: array
                     x-kubernetes-list-type: atomic
                   supplementalGroupsPolicy:
-                    description: Defines how supplemental groups of the first container
-                      processes are calculated.
+                    description: Defines how supplemental groups of the first container processes are calculated.
                     type: string
                   sysctls:
-                    description: Sysctls hold a list of namespaced sysctls used for
-                      the pod.
+                    description: Sysctls hold a list of namespaced sysctls used for the pod.
                     items:
                       properties:
                         name:
@@ -1820,25 +1641,15 @@ spec:
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: 'podSecurityContext must not ask for privileges: SQL Server
-                    does not need to run as root'
-                  rule: (!has(self.runAsUser) || self.runAsUser > 0) && (!has(self.runAsNonRoot)
-                    || self.runAsNonRoot)
-                - message: 'podSecurityContext must not ask for privileges: SQL Server
-                    needs no Unconfined profile and no windowsOptions'
-                  rule: (!has(self.seccompProfile) || self.seccompProfile.type !=
-                    'Unconfined') && (!has(self.appArmorProfile) || self.appArmorProfile.type
-                    != 'Unconfined') && !has(self.windowsOptions)
-                - message: 'podSecurityContext must not ask for privileges: seLinuxOptions
-                    can only set level, and the type container_t or container_kvm_t'
-                  rule: '!has(self.seLinuxOptions) || (!has(self.seLinuxOptions.user)
-                    && !has(self.seLinuxOptions.role) && (!has(self.seLinuxOptions.type)
-                    || self.seLinuxOptions.type == ''container_t'' || self.seLinuxOptions.type
-                    == ''container_kvm_t''))'
+                - message: 'podSecurityContext must not ask for privileges: SQL Server does not need to run as root'
+                  rule: (!has(self.runAsUser) || self.runAsUser > 0) && (!has(self.runAsNonRoot) || self.runAsNonRoot)
+                - message: 'podSecurityContext must not ask for privileges: SQL Server needs no Unconfined profile and no windowsOptions'
+                  rule: (!has(self.seccompProfile) || self.seccompProfile.type != 'Unconfined') && (!has(self.appArmorProfile) || self.appArmorProfile.type != 'Unconfined') && !has(self.windowsOptions)
+                - message: 'podSecurityContext must not ask for privileges: seLinuxOptions can only set level, and the type container_t or container_kvm_t'
+                  rule: '!has(self.seLinuxOptions) || (!has(self.seLinuxOptions.user) && !has(self.seLinuxOptions.role) && (!has(self.seLinuxOptions.type) || self.seLinuxOptions.type == ''container_t'' || self.seLinuxOptions.type == ''container_kvm_t''))'
               port:
                 default: 1433
-                description: Port on which SQL Server accepts client connections inside
-                  the pod. Immutable.
+                description: Port on which SQL Server accepts client connections inside the pod. Immutable.
                 format: int32
                 maximum: 65535
                 minimum: 1
@@ -1847,9 +1658,7 @@ spec:
                 description: PriorityClass of the pods.
                 type: string
               productKeySecretRef:
-                description: |-
-                  Secret and key with a product key, which SQL Server gets instead of the name of the edition. Set edition to the
-                  edition of the key. SQL Server gets a changed key when its pod restarts.
+                description: Secret and key with a product key, which SQL Server gets instead of the name of the edition. Set edition to the edition of the key. SQL Server gets a changed key when its pod restarts.
                 properties:
                   key:
                     description: Key in the Secret.
@@ -1866,13 +1675,10 @@ spec:
                 - name
                 type: object
               resources:
-                description: |-
-                  CPU and memory of each SQL Server container. The memory limit must be at least 2000Mi: SQL Server does not
-                  start with less.
+                description: 'CPU and memory of each SQL Server container. The memory limit must be at least 2000Mi: SQL Server does not start with less.'
                 properties:
                   claims:
-                    description: Claims lists the names of resources, defined in spec.resourceClaims,
-                      that are used by this container.
+                    description: Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
                     items:
                       properties:
                         name:
@@ -1893,8 +1699,7 @@ spec:
                       - type: string
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
-                    description: Limits describes the maximum amount of compute resources
-                      allowed.
+                    description: Limits describes the maximum amount of compute resources allowed.
                     type: object
                   requests:
                     additionalProperties:
@@ -1903,31 +1708,24 @@ spec:
                       - type: string
                       pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                       x-kubernetes-int-or-string: true
-                    description: Requests describes the minimum amount of compute
-                      resources required.
+                    description: Requests describes the minimum amount of compute resources required.
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: 'resources.limits.memory must be at least 2000Mi: SQL Server
-                    does not start with less'
-                  rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''2000Mi''))
-                    >= 0'
+                - message: 'resources.limits.memory must be at least 2000Mi: SQL Server does not start with less'
+                  rule: '!has(self.limits) || !(''memory'' in self.limits) || quantity(string(self.limits[''memory''])).compareTo(quantity(''2000Mi'')) >= 0'
               restartWindow:
-                description: |-
-                  When a change that needs a restart is applied. If it is not set, the server restarts at once. A requested restart, a
-                  server that is down and a certificate that expires first do not wait.
+                description: When a change that needs a restart is applied. If it is not set, the server restarts at once. A requested restart, a server that is down and a certificate that expires first do not wait.
                 properties:
                   durationSeconds:
                     default: 3600
-                    description: Seconds in which a restart can begin. The server
-                      can be down beyond their end.
+                    description: Seconds in which a restart can begin. The server can be down beyond their end.
                     format: int32
                     maximum: 604800
                     minimum: 60
                     type: integer
                   schedule:
-                    description: 'When each window opens: five cron fields in spec.timezone,
-                      or in UTC if that is not set. "0 3 * * 6" is Saturday at 03:00.'
+                    description: 'When each window opens: five cron fields in spec.timezone, or in UTC if that is not set. "0 3 * * 6" is Saturday at 03:00.'
                     maxLength: 200
                     minLength: 1
                     type: string
@@ -1935,19 +1733,15 @@ spec:
                 - schedule
                 type: object
               restoreFrom:
-                description: |-
-                  Backups from which a new server gets its databases, logins and jobs. It acts once, and never on volumes that already have
-                  data. It can be removed later, but not changed or added.
+                description: Backups from which a new server gets its databases, logins and jobs. It acts once, and never on volumes that already have data. It can be removed later, but not changed or added.
                 properties:
                   archive:
-                    description: Archive to read, as kubectl mssql backup list shows
-                      it.
+                    description: Archive to read, as kubectl mssql backup list shows it.
                     maxLength: 63
                     pattern: ^[a-z0-9][a-z0-9.-]*$
                     type: string
                   databases:
-                    description: 'Databases to restore. Default: all that existed
-                      at that time.'
+                    description: 'Databases to restore. Default: all that existed at that time.'
                     items:
                       maxLength: 128
                       minLength: 1
@@ -1956,29 +1750,21 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   follow:
-                    description: |-
-                      Whether the server is a standby: it stays closed and takes each new backup, until kubectl mssql cutover. Until then,
-                      restoreFrom cannot be removed. Default false.
+                    description: 'Whether the server is a standby: it stays closed and takes each new backup, until kubectl mssql cutover. Until then, restoreFrom cannot be removed. Default false.'
                     type: boolean
                   jobs:
-                    description: |-
-                      State of the restored SQL Server Agent jobs. Disabled: none runs, so that a copy does no work twice. Enabled: those that were
-                      enabled are enabled again, as the last step. Default Disabled.
+                    description: 'State of the restored SQL Server Agent jobs. Disabled: none runs, so that a copy does no work twice. Enabled: those that were enabled are enabled again, as the last step. Default Disabled.'
                     enum:
                     - Disabled
                     - Enabled
                     type: string
                   pointInTime:
-                    description: |-
-                      Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup.
-                      Default: the latest moment.
+                    description: 'Moment to restore to, in RFC 3339 with an offset, for example 2026-12-17T14:00:00Z, or backup:NAME for a named backup. Default: the latest moment.'
                     maxLength: 70
                     pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$|^backup:[a-z0-9][a-z0-9.-]*$
                     type: string
                   recoveryKeySecretRef:
-                    description: |-
-                      Secret that has the recovery key of the backups in its entry "key". Without it, logins get random passwords, and jobs,
-                      certificates and databases with TDE are not restored.
+                    description: Secret that has the recovery key of the backups in its entry "key". Without it, logins get random passwords, and jobs, certificates and databases with TDE are not restored.
                     properties:
                       name:
                         description: Name of the Secret.
@@ -1989,9 +1775,7 @@ spec:
                     - name
                     type: object
                   server:
-                    description: Group or instance whose archive is read, as NAME
-                      or NAMESPACE/NAME. Of its archives, the newest one at that time
-                      is chosen.
+                    description: Group or instance whose archive is read, as NAME or NAMESPACE/NAME. Of its archives, the newest one at that time is chosen.
                     maxLength: 127
                     pattern: ^([a-z0-9][a-z0-9-]*/)?[a-z0-9][a-z0-9.-]*$
                     type: string
@@ -2002,8 +1786,7 @@ spec:
                         description: Azure Blob Storage.
                         properties:
                           caConfigMapRef:
-                            description: ConfigMap with the CA certificate of the
-                              store, if no public CA has signed the store's certificate.
+                            description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                             properties:
                               key:
                                 description: Key in the ConfigMap. Default ca.crt.
@@ -2018,15 +1801,12 @@ spec:
                             - name
                             type: object
                           containerURL:
-                            description: URL of the container without a token, for
-                              example https://account.blob.core.windows.net/sql. The
-                              container must exist.
+                            description: URL of the container without a token, for example https://account.blob.core.windows.net/sql. The container must exist.
                             maxLength: 253
                             pattern: ^https?://[^/?#@\s]+/[^?#\s]+$
                             type: string
                           credentialsSecretRef:
-                            description: Secret with the key AZURE_STORAGE_SAS_TOKEN.
-                              If it is not set, the pods' cloud identity is used.
+                            description: Secret with the key AZURE_STORAGE_SAS_TOKEN. If it is not set, the pods' cloud identity is used.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -2037,8 +1817,7 @@ spec:
                             - name
                             type: object
                           prefix:
-                            description: Folder in the container. Several servers
-                              can share one.
+                            description: Folder in the container. Several servers can share one.
                             maxLength: 64
                             pattern: ^[A-Za-z0-9/_.-]*$
                             type: string
@@ -2046,13 +1825,10 @@ spec:
                         - containerURL
                         type: object
                       s3:
-                        description: Amazon S3, or a store that is compatible with
-                          it.
+                        description: Amazon S3, or a store that is compatible with it.
                         properties:
                           addressingStyle:
-                            description: |-
-                              How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                              and Path for other stores. Default Auto.
+                            description: 'How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3, and Path for other stores. Default Auto.'
                             enum:
                             - Auto
                             - Path
@@ -2063,8 +1839,7 @@ spec:
                             pattern: ^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
                             type: string
                           caConfigMapRef:
-                            description: ConfigMap with the CA certificate of the
-                              store, if no public CA has signed the store's certificate.
+                            description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                             properties:
                               key:
                                 description: Key in the ConfigMap. Default ca.crt.
@@ -2079,9 +1854,7 @@ spec:
                             - name
                             type: object
                           credentialsSecretRef:
-                            description: Secret with the keys AWS_ACCESS_KEY_ID and
-                              AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud
-                              identity is used.
+                            description: Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud identity is used.
                             properties:
                               name:
                                 description: Name of the Secret.
@@ -2092,21 +1865,17 @@ spec:
                             - name
                             type: object
                           endpoint:
-                            description: URL of the store without a path, for example
-                              https://s3.example.com:9000. If it is not set, the store
-                              is Amazon S3.
+                            description: URL of the store without a path, for example https://s3.example.com:9000. If it is not set, the store is Amazon S3.
                             maxLength: 253
                             pattern: ^https?://[^/?#@\s]+/?$
                             type: string
                           prefix:
-                            description: Folder in the bucket. Several servers can
-                              share one.
+                            description: Folder in the bucket. Several servers can share one.
                             maxLength: 64
                             pattern: ^[A-Za-z0-9/_.-]*$
                             type: string
                           region:
-                            description: Region of the bucket. If it is not set, the
-                              store is asked for it.
+                            description: Region of the bucket. If it is not set, the store is asked for it.
                             maxLength: 63
                             pattern: ^[A-Za-z0-9_-]+$
                             type: string
@@ -2121,8 +1890,7 @@ spec:
                 - store
                 type: object
                 x-kubernetes-validations:
-                - message: 'restoreFrom is immutable: to correct it, delete the resource
-                    and create it again'
+                - message: 'restoreFrom is immutable: to correct it, delete the resource and create it again'
                   rule: self == oldSelf
                 - message: restoreFrom must have exactly one of archive and server
                   rule: has(self.archive) != has(self.server)
@@ -2133,9 +1901,7 @@ spec:
                 maxLength: 253
                 type: string
               saPasswordSecretRef:
-                description: |-
-                  Secret and key with the password of the login sa. If it is not set, the operator creates the Secret
-                  <name>-sa with a random password.
+                description: Secret and key with the password of the login sa. If it is not set, the operator creates the Secret <name>-sa with a random password.
                 properties:
                   key:
                     description: The key of the secret to select from.
@@ -2153,25 +1919,19 @@ spec:
                 x-kubernetes-map-type: atomic
                 x-kubernetes-validations:
                 - message: saPasswordSecretRef needs both name and key
-                  rule: has(self.name) && size(self.name) > 0 && size(self.key) >
-                    0
+                  rule: has(self.name) && size(self.name) > 0 && size(self.key) > 0
               schedulerName:
-                description: Scheduler that places the pods. If it is not set, the
-                  cluster's default scheduler does.
+                description: Scheduler that places the pods. If it is not set, the cluster's default scheduler does.
                 maxLength: 253
                 type: string
               securityContext:
-                description: |-
-                  Security settings of the containers. Each field that you set replaces the operator's, except capabilities: the
-                  containers always drop all of them, and SQL Server keeps NET_BIND_SERVICE, without which it cannot start.
+                description: 'Security settings of the containers. Each field that you set replaces the operator''s, except capabilities: the containers always drop all of them, and SQL Server keeps NET_BIND_SERVICE, without which it cannot start.'
                 properties:
                   allowPrivilegeEscalation:
-                    description: AllowPrivilegeEscalation controls whether a process
-                      can gain more privileges than its parent process.
+                    description: AllowPrivilegeEscalation controls whether a process can gain more privileges than its parent process.
                     type: boolean
                   appArmorProfile:
-                    description: appArmorProfile is the AppArmor options to use by
-                      this container.
+                    description: appArmorProfile is the AppArmor options to use by this container.
                     properties:
                       localhostProfile:
                         type: string
@@ -2198,8 +1958,7 @@ spec:
                     description: Run container in privileged mode.
                     type: boolean
                   procMount:
-                    description: procMount denotes the type of proc mount to use for
-                      the containers.
+                    description: procMount denotes the type of proc mount to use for the containers.
                     type: string
                   readOnlyRootFilesystem:
                     description: Whether this container has a read-only root filesystem.
@@ -2209,8 +1968,7 @@ spec:
                     format: int64
                     type: integer
                   runAsNonRoot:
-                    description: Indicates that the container must run as a non-root
-                      user.
+                    description: Indicates that the container must run as a non-root user.
                     type: boolean
                   runAsUser:
                     description: The UID to run the entrypoint of the container process.
@@ -2252,73 +2010,47 @@ spec:
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: 'securityContext must not ask for privileges: SQL Server
-                    needs none'
-                  rule: (!has(self.privileged) || !self.privileged) && (!has(self.allowPrivilegeEscalation)
-                    || !self.allowPrivilegeEscalation) && (!has(self.runAsUser) ||
-                    self.runAsUser > 0) && (!has(self.runAsNonRoot) || self.runAsNonRoot)
-                - message: 'securityContext must not ask for privileges: SQL Server
-                    needs no capability but NET_BIND_SERVICE'
-                  rule: '!has(self.capabilities) || !has(self.capabilities.add) ||
-                    size(self.capabilities.add) == 0 || (size(self.capabilities.add)
-                    == 1 && self.capabilities.add[0] == ''NET_BIND_SERVICE'')'
-                - message: 'securityContext must not ask for privileges: SQL Server
-                    needs no Unconfined profile, no procMount and no windowsOptions'
-                  rule: (!has(self.seccompProfile) || self.seccompProfile.type !=
-                    'Unconfined') && (!has(self.appArmorProfile) || self.appArmorProfile.type
-                    != 'Unconfined') && (!has(self.procMount) || self.procMount ==
-                    'Default') && !has(self.windowsOptions)
-                - message: 'securityContext must not ask for privileges: seLinuxOptions
-                    can only set level, and the type container_t or container_kvm_t'
-                  rule: '!has(self.seLinuxOptions) || (!has(self.seLinuxOptions.user)
-                    && !has(self.seLinuxOptions.role) && (!has(self.seLinuxOptions.type)
-                    || self.seLinuxOptions.type == ''container_t'' || self.seLinuxOptions.type
-                    == ''container_kvm_t''))'
+                - message: 'securityContext must not ask for privileges: SQL Server needs none'
+                  rule: (!has(self.privileged) || !self.privileged) && (!has(self.allowPrivilegeEscalation) || !self.allowPrivilegeEscalation) && (!has(self.runAsUser) || self.runAsUser > 0) && (!has(self.runAsNonRoot) || self.runAsNonRoot)
+                - message: 'securityContext must not ask for privileges: SQL Server needs no capability but NET_BIND_SERVICE'
+                  rule: '!has(self.capabilities) || !has(self.capabilities.add) || size(self.capabilities.add) == 0 || (size(self.capabilities.add) == 1 && self.capabilities.add[0] == ''NET_BIND_SERVICE'')'
+                - message: 'securityContext must not ask for privileges: SQL Server needs no Unconfined profile, no procMount and no windowsOptions'
+                  rule: (!has(self.seccompProfile) || self.seccompProfile.type != 'Unconfined') && (!has(self.appArmorProfile) || self.appArmorProfile.type != 'Unconfined') && (!has(self.procMount) || self.procMount == 'Default') && !has(self.windowsOptions)
+                - message: 'securityContext must not ask for privileges: seLinuxOptions can only set level, and the type container_t or container_kvm_t'
+                  rule: '!has(self.seLinuxOptions) || (!has(self.seLinuxOptions.user) && !has(self.seLinuxOptions.role) && (!has(self.seLinuxOptions.type) || self.seLinuxOptions.type == ''container_t'' || self.seLinuxOptions.type == ''container_kvm_t''))'
               serverSettings:
                 additionalProperties:
                   format: int32
                   type: integer
-                description: |-
-                  Options of sp_configure, for example "max degree of parallelism": 4. Each server gets a new or changed value
-                  without a restart. The condition SettingsIgnored names values that are not in use.
+                description: 'Options of sp_configure, for example "max degree of parallelism": 4. Each server gets a new or changed value without a restart. The condition SettingsIgnored names values that are not in use.'
                 maxProperties: 64
                 type: object
               service:
                 default: {}
-                description: Service that routes to the server. Its name is <instance>-client
-                  unless you set another one.
+                description: Service that routes to the server. Its name is <instance>-client unless you set another one.
                 properties:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: Annotations of the Service, for example for a cloud's
-                      load balancer.
+                    description: Annotations of the Service, for example for a cloud's load balancer.
                     type: object
                   enabled:
-                    description: 'Only for readOnlyListener: whether the Service exists.
-                      Default true.'
+                    description: 'Only for readOnlyListener: whether the Service exists. Default true.'
                     type: boolean
                   externalTrafficPolicy:
-                    description: |-
-                      Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only
-                      the node with the server does, and addresses are kept, but after a failover clients also wait until the load
-                      balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: 'Cluster: every node accepts clients from outside, and their addresses are hidden from SQL Server. Local: only the node with the server does, and addresses are kept, but after a failover clients also wait until the load balancer has found the new node. Has an effect only with serviceType NodePort or LoadBalancer.'
                     enum:
                     - Cluster
                     - Local
                     type: string
                   fallback:
-                    description: |-
-                      Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None:
-                      nowhere. Default None.
+                    description: 'Only for readOnlyListener: where readers go when no secondary can serve them. Primary: to the primary. None: nowhere. Default None.'
                     enum:
                     - Primary
                     - None
                     type: string
                   healthCheckNodePort:
-                    description: |-
-                      Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only
-                      with serviceType LoadBalancer and externalTrafficPolicy Local.
+                    description: Port of every node for the load balancer's health check. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer and externalTrafficPolicy Local.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2329,24 +2061,18 @@ spec:
                     description: Additional labels of the Service.
                     type: object
                   loadBalancerClass:
-                    description: |-
-                      Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes
-                      does not let it change. Has an effect only with serviceType LoadBalancer.
+                    description: Which load balancer controller serves the Service. If it is not set, the cluster's default does. Kubernetes does not let it change. Has an effect only with serviceType LoadBalancer.
                     maxLength: 253
                     type: string
                   loadBalancerSourceRanges:
-                    description: |-
-                      Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud
-                      supports it. Has an effect only with serviceType LoadBalancer.
+                    description: Address ranges, for example 10.0.0.0/8, from which clients can connect through the load balancer, if the cloud supports it. Has an effect only with serviceType LoadBalancer.
                     items:
                       type: string
                     maxItems: 100
                     type: array
                     x-kubernetes-list-type: atomic
                   maxLagSeconds:
-                    description: |-
-                      Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is
-                      not set, there is no limit.
+                    description: 'Only for readOnlyListener: seconds that a secondary can be behind the primary and still serve readers. If it is not set, there is no limit.'
                     format: int32
                     minimum: 1
                     type: integer
@@ -2355,9 +2081,7 @@ spec:
                     maxLength: 63
                     type: string
                   nodePort:
-                    description: |-
-                      Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes
-                      chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
+                    description: Port of every node that leads to the Service, usually from 30000 to 32767. If it is not set, Kubernetes chooses one. Has an effect only with serviceType NodePort or LoadBalancer.
                     format: int32
                     maximum: 65535
                     minimum: 1
@@ -2371,52 +2095,42 @@ spec:
                     type: integer
                   serviceType:
                     default: ClusterIP
-                    description: |-
-                      Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node.
-                      LoadBalancer: also through a load balancer.
+                    description: 'Type of the Service. ClusterIP: clients inside the cluster. NodePort: also through a port of every node. LoadBalancer: also through a load balancer.'
                     enum:
                     - ClusterIP
                     - NodePort
                     - LoadBalancer
                     type: string
                   sessionAffinity:
-                    description: 'ClientIP: the connections of one client go to the
-                      same server. None: to any.'
+                    description: 'ClientIP: the connections of one client go to the same server. None: to any.'
                     enum:
                     - None
                     - ClientIP
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: enabled, maxLagSeconds and fallback belong to the readOnlyListener
-                    of a group
+                - message: enabled, maxLagSeconds and fallback belong to the readOnlyListener of a group
                   rule: '!has(self.enabled) && !has(self.maxLagSeconds) && !has(self.fallback)'
               serviceAccount:
-                description: Metadata of the pods' ServiceAccount, for example for
-                  a cloud identity. A change restarts no pod.
+                description: Metadata of the pods' ServiceAccount, for example for a cloud identity. A change restarts no pod.
                 properties:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: Annotations of the ServiceAccount. One that you remove
-                      here is removed there.
+                    description: Annotations of the ServiceAccount. One that you remove here is removed there.
                     maxProperties: 32
                     type: object
                   labels:
                     additionalProperties:
                       type: string
-                    description: Labels of the ServiceAccount. The operator's own
-                      labels win.
+                    description: Labels of the ServiceAccount. The operator's own labels win.
                     maxProperties: 32
                     type: object
                 type: object
               sidecars:
-                description: |-
-                  Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files.
-                  A change restarts the servers.
+                description: Containers that run beside SQL Server, such as log shippers. They get neither the pod's token nor the data files. A change restarts the servers.
                 items:
-                  description: A container that runs beside SQL Server, such as a
-                    log shipper or a monitoring agent.
+                  description: A container that runs beside SQL Server, such as a log shipper or a monitoring agent.
                   properties:
                     args:
                       description: Arguments of the program.
@@ -2425,26 +2139,21 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     command:
-                      description: Program to run. If it is not set, the image's entry
-                        point runs.
+                      description: Program to run. If it is not set, the image's entry point runs.
                       items:
                         type: string
                       type: array
                       x-kubernetes-list-type: atomic
                     env:
-                      description: Environment variables. They cannot use the operator's
-                        own Secrets, or that with the password of sa.
+                      description: Environment variables. They cannot use the operator's own Secrets, or that with the password of sa.
                       items:
-                        description: EnvVar represents an environment variable present
-                          in a Container.
+                        description: EnvVar represents an environment variable present in a Container.
                         properties:
                           name:
                             description: Name of the environment variable.
                             type: string
                           value:
-                            description: Variable references $(VAR_NAME) are expanded
-                              using the previously defined environment variables in
-                              the container and any service environment variables.
+                            description: Variable references $(VAR_NAME) are expanded using the previously defined environment variables in the container and any service environment variables.
                             type: string
                           valueFrom:
                             description: Source for the environment variable's value.
@@ -2526,19 +2235,15 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     image:
-                      description: Image of the container. It must be able to run
-                        as the pod's user, without privileges.
+                      description: Image of the container. It must be able to run as the pod's user, without privileges.
                       minLength: 1
                       type: string
                     logsMountPath:
-                      description: |-
-                        Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not
-                        set, the container does not see that folder.
+                      description: Absolute path at which the container sees SQL Server's folder of error logs and audits, read-only. If it is not set, the container does not see that folder.
                       maxLength: 255
                       type: string
                       x-kubernetes-validations:
-                      - message: logsMountPath must be an absolute path without a
-                          colon, . or .., and without a double or final slash
+                      - message: logsMountPath must be an absolute path without a colon, . or .., and without a double or final slash
                         rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
                     name:
                       description: Name of the container.
@@ -2549,8 +2254,7 @@ spec:
                       description: CPU and memory of the container.
                       properties:
                         claims:
-                          description: Claims lists the names of resources, defined
-                            in spec.resourceClaims, that are used by this container.
+                          description: Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
                           items:
                             properties:
                               name:
@@ -2571,8 +2275,7 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: Limits describes the maximum amount of compute
-                            resources allowed.
+                          description: Limits describes the maximum amount of compute resources allowed.
                           type: object
                         requests:
                           additionalProperties:
@@ -2581,8 +2284,7 @@ spec:
                             - type: string
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
-                          description: Requests describes the minimum amount of compute
-                            resources required.
+                          description: Requests describes the minimum amount of compute resources required.
                           type: object
                       type: object
                     volumeMounts:
@@ -2595,8 +2297,7 @@ spec:
                             maxLength: 255
                             type: string
                             x-kubernetes-validations:
-                            - message: mountPath must be an absolute path without
-                                a colon, . or .., and without a double or final slash
+                            - message: mountPath must be an absolute path without a colon, . or .., and without a double or final slash
                               rule: self.matches('^(/[^/:]+)+$') && !self.matches('/[.][.]?(/|$)')
                           name:
                             description: Name of a volume in additionalVolumes.
@@ -2606,8 +2307,7 @@ spec:
                             description: Whether the mount is read-only.
                             type: boolean
                           subPath:
-                            description: File or directory of the volume to mount
-                              instead of all of it.
+                            description: File or directory of the volume to mount instead of all of it.
                             maxLength: 255
                             type: string
                         required:
@@ -2624,8 +2324,7 @@ spec:
                   - name
                   type: object
                   x-kubernetes-validations:
-                  - message: 'the operator has a container of this name: choose another
-                      name'
+                  - message: 'the operator has a container of this name: choose another name'
                     rule: '!(self.name in [''mssql'',''controller''])'
                 maxItems: 8
                 type: array
@@ -2633,19 +2332,15 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               sources:
-                description: |-
-                  Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read.
-                  A change restarts nothing.
+                description: Object stores with backups of other servers, from which every SQLServerDatabase of this server can import. They are only read. A change restarts nothing.
                 items:
-                  description: Object store with backups of another server. It is
-                    only read.
+                  description: Object store with backups of another server. It is only read.
                   properties:
                     azure:
                       description: Azure Blob Storage.
                       properties:
                         caConfigMapRef:
-                          description: ConfigMap with the CA certificate of the store,
-                            if no public CA has signed the store's certificate.
+                          description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                           properties:
                             key:
                               description: Key in the ConfigMap. Default ca.crt.
@@ -2660,15 +2355,12 @@ spec:
                           - name
                           type: object
                         containerURL:
-                          description: URL of the container without a token, for example
-                            https://account.blob.core.windows.net/sql. The container
-                            must exist.
+                          description: URL of the container without a token, for example https://account.blob.core.windows.net/sql. The container must exist.
                           maxLength: 253
                           pattern: ^https?://[^/?#@\s]+/[^?#\s]+$
                           type: string
                         credentialsSecretRef:
-                          description: Secret with the key AZURE_STORAGE_SAS_TOKEN.
-                            If it is not set, the pods' cloud identity is used.
+                          description: Secret with the key AZURE_STORAGE_SAS_TOKEN. If it is not set, the pods' cloud identity is used.
                           properties:
                             name:
                               description: Name of the Secret.
@@ -2679,8 +2371,7 @@ spec:
                           - name
                           type: object
                         prefix:
-                          description: Folder in the container. Several servers can
-                            share one.
+                          description: Folder in the container. Several servers can share one.
                           maxLength: 64
                           pattern: ^[A-Za-z0-9/_.-]*$
                           type: string
@@ -2688,8 +2379,7 @@ spec:
                       - containerURL
                       type: object
                     name:
-                      description: Name by which a database's importFrom.source refers
-                        to it.
+                      description: Name by which a database's importFrom.source refers to it.
                       maxLength: 63
                       pattern: ^[a-z0-9]([a-z0-9-]*[a-z0-9])?$
                       type: string
@@ -2697,9 +2387,7 @@ spec:
                       description: Amazon S3, or a store that is compatible with it.
                       properties:
                         addressingStyle:
-                          description: |-
-                            How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3,
-                            and Path for other stores. Default Auto.
+                          description: 'How the bucket is addressed. Path: in the path of the URL. VirtualHost: in the host name. Auto: VirtualHost for Amazon S3, and Path for other stores. Default Auto.'
                           enum:
                           - Auto
                           - Path
@@ -2710,8 +2398,7 @@ spec:
                           pattern: ^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$
                           type: string
                         caConfigMapRef:
-                          description: ConfigMap with the CA certificate of the store,
-                            if no public CA has signed the store's certificate.
+                          description: ConfigMap with the CA certificate of the store, if no public CA has signed the store's certificate.
                           properties:
                             key:
                               description: Key in the ConfigMap. Default ca.crt.
@@ -2726,9 +2413,7 @@ spec:
                           - name
                           type: object
                         credentialsSecretRef:
-                          description: Secret with the keys AWS_ACCESS_KEY_ID and
-                            AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud
-                            identity is used.
+                          description: Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. If it is not set, the pods' cloud identity is used.
                           properties:
                             name:
                               description: Name of the Secret.
@@ -2739,21 +2424,17 @@ spec:
                           - name
                           type: object
                         endpoint:
-                          description: URL of the store without a path, for example
-                            https://s3.example.com:9000. If it is not set, the store
-                            is Amazon S3.
+                          description: URL of the store without a path, for example https://s3.example.com:9000. If it is not set, the store is Amazon S3.
                           maxLength: 253
                           pattern: ^https?://[^/?#@\s]+/?$
                           type: string
                         prefix:
-                          description: Folder in the bucket. Several servers can share
-                            one.
+                          description: Folder in the bucket. Several servers can share one.
                           maxLength: 64
                           pattern: ^[A-Za-z0-9/_.-]*$
                           type: string
                         region:
-                          description: Region of the bucket. If it is not set, the
-                            store is asked for it.
+                          description: Region of the bucket. If it is not set, the store is asked for it.
                           maxLength: 63
                           pattern: ^[A-Za-z0-9_-]+$
                           type: string
@@ -2778,8 +2459,7 @@ spec:
                   accessModes:
                     default:
                     - ReadWriteOnce
-                    description: 'Access mode of the data volume: ReadWriteOnce or
-                      ReadWriteOncePod. Immutable.'
+                    description: 'Access mode of the data volume: ReadWriteOnce or ReadWriteOncePod. Immutable.'
                     items:
                       enum:
                       - ReadWriteOnce
@@ -2793,8 +2473,7 @@ spec:
                     - type: integer
                     - type: string
                     default: 10Gi
-                    description: 'Size of the data volume. A volume can grow, but
-                      never shrink: a smaller value than it has changes nothing.'
+                    description: 'Size of the data volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.'
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -2807,60 +2486,45 @@ spec:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: |-
-                          Size up to which the operator expands the data volumes automatically, when one is 85% full or fills fast. Without it
-                          they are never expanded automatically. The operator changes the PVCs, never the spec.
+                        description: Size up to which the operator expands the data volumes automatically, when one is 85% full or fills fast. Without it they are never expanded automatically. The operator changes the PVCs, never the spec.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                     type: object
                   reclaimPolicy:
                     default: Retain
-                    description: |-
-                      What happens to the data when the volume's PVC is deleted. Retain: the volume is kept. Delete: the volume is
-                      deleted.
+                    description: 'What happens to the data when the volume''s PVC is deleted. Retain: the volume is kept. Delete: the volume is deleted.'
                     enum:
                     - Retain
                     - Delete
                     type: string
                   storageClassName:
-                    description: |-
-                      StorageClass of the data volume. If it is not set, the cluster's default is used. For an instance it is
-                      immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.
+                    description: 'StorageClass of the data volume. If it is not set, the cluster''s default is used. For an instance it is immutable. For a group, a change applies to new PVCs: kubectl mssql resize --storage-class moves the replicas.'
                     type: string
                   volumes:
-                    description: Volumes of their own for transaction logs, tempdb
-                      and backups. What has none is on the data volume.
+                    description: Volumes of their own for transaction logs, tempdb and backups. What has none is on the data volume.
                     properties:
                       backup:
-                        description: |-
-                          Volume for BACKUP TO DISK without a path, and for backups that wait for their upload. Adding or removing it
-                          restarts the servers.
+                        description: Volume for BACKUP TO DISK without a path, and for backups that wait for their upload. Adding or removing it restarts the servers.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the volume automatically. Without it the volume is never expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: 'Size of the volume. A volume can grow, but
-                              never shrink: a smaller value than it has changes nothing.'
+                            description: 'Size of the volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.'
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
                             - message: size must be at least 1Gi
-                              rule: quantity(string(self)).compareTo(quantity('1Gi'))
-                                >= 0
+                              rule: quantity(string(self)).compareTo(quantity('1Gi')) >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -2868,37 +2532,29 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - message: maxSize must be at least size
-                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
-                            >= 0'
+                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0'
                       log:
-                        description: Volume for the transaction logs of new databases.
-                          It cannot be added or removed after the resource is created.
+                        description: Volume for the transaction logs of new databases. It cannot be added or removed after the resource is created.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the volume automatically. Without it the volume is never expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: 'Size of the volume. A volume can grow, but
-                              never shrink: a smaller value than it has changes nothing.'
+                            description: 'Size of the volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.'
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
                             - message: size must be at least 1Gi
-                              rule: quantity(string(self)).compareTo(quantity('1Gi'))
-                                >= 0
+                              rule: quantity(string(self)).compareTo(quantity('1Gi')) >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -2906,37 +2562,29 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - message: maxSize must be at least size
-                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
-                            >= 0'
+                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0'
                       tempdb:
-                        description: Volume for the files of tempdb, which cannot
-                          grow beyond it. Adding or removing it restarts the servers.
+                        description: Volume for the files of tempdb, which cannot grow beyond it. Adding or removing it restarts the servers.
                         properties:
                           maxSize:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: |-
-                              Size up to which the operator expands the volume automatically. Without it the volume is never expanded
-                              automatically.
+                            description: Size up to which the operator expands the volume automatically. Without it the volume is never expanded automatically.
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                           size:
                             anyOf:
                             - type: integer
                             - type: string
-                            description: 'Size of the volume. A volume can grow, but
-                              never shrink: a smaller value than it has changes nothing.'
+                            description: 'Size of the volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.'
                             pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                             x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
                             - message: size must be at least 1Gi
-                              rule: quantity(string(self)).compareTo(quantity('1Gi'))
-                                >= 0
+                              rule: quantity(string(self)).compareTo(quantity('1Gi')) >= 0
                           storageClassName:
-                            description: |-
-                              StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is
-                              immutable. For a group, a change applies to new PVCs.
+                            description: StorageClass of the volume. If it is not set, that of the data volume is used. For an instance it is immutable. For a group, a change applies to new PVCs.
                             maxLength: 253
                             type: string
                         required:
@@ -2944,51 +2592,36 @@ spec:
                         type: object
                         x-kubernetes-validations:
                         - message: maxSize must be at least size
-                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size)))
-                            >= 0'
+                          rule: '!has(self.maxSize) || quantity(string(self.maxSize)).compareTo(quantity(string(self.size))) >= 0'
                     type: object
                 type: object
                 x-kubernetes-validations:
                 - message: accessModes is immutable
-                  rule: has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes)
-                    || self.accessModes == oldSelf.accessModes)
-                - message: 'the log volume cannot be removed: it holds the transaction
-                    logs of the databases'
-                  rule: '!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes)
-                    && has(self.volumes.log)'
-                - message: 'the log volume cannot be added later: the operator does
-                    not move transaction logs. Create a new resource with restoreFrom'
-                  rule: '!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes)
-                    && has(oldSelf.volumes.log)'
+                  rule: has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes) || self.accessModes == oldSelf.accessModes)
+                - message: 'the log volume cannot be removed: it holds the transaction logs of the databases'
+                  rule: '!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes) && has(self.volumes.log)'
+                - message: 'the log volume cannot be added later: the operator does not move transaction logs. Create a new resource with restoreFrom'
+                  rule: '!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes) && has(oldSelf.volumes.log)'
                 - message: growth.maxSize must be at least dataVolumeSize
-                  rule: '!has(self.growth) || !has(self.growth.maxSize) || !has(self.dataVolumeSize)
-                    || quantity(string(self.growth.maxSize)).compareTo(quantity(string(self.dataVolumeSize)))
-                    >= 0'
+                  rule: '!has(self.growth) || !has(self.growth.maxSize) || !has(self.dataVolumeSize) || quantity(string(self.growth.maxSize)).compareTo(quantity(string(self.dataVolumeSize))) >= 0'
               terminationGracePeriodSeconds:
                 default: 60
-                description: |-
-                  Seconds that SQL Server gets to stop cleanly before it is killed. For a group, the time for a switchover in
-                  preStopFailover comes on top.
+                description: Seconds that SQL Server gets to stop cleanly before it is killed. For a group, the time for a switchover in preStopFailover comes on top.
                 format: int64
                 minimum: 10
                 type: integer
               timezone:
-                description: Time zone of the servers, for example Europe/Berlin.
-                  If it is not set, the time zone of the image applies.
+                description: Time zone of the servers, for example Europe/Berlin. If it is not set, the time zone of the image applies.
                 type: string
               tls:
-                description: Certificate that SQL Server shows to clients. If it is
-                  not set, the operator's own CA signs one for each server.
+                description: Certificate that SQL Server shows to clients. If it is not set, the operator's own CA signs one for each server.
                 properties:
                   authoritySecretName:
-                    description: |-
-                      Secret with a CA of your own (tls.crt, tls.key, ca.crt) that signs the certificates of the servers. It needs the
-                      label kubectl-mssql.io/usable=authority, and for dnsNames the annotation kubectl-mssql.io/allowed-names.
+                    description: Secret with a CA of your own (tls.crt, tls.key, ca.crt) that signs the certificates of the servers. It needs the label kubectl-mssql.io/usable=authority, and for dnsNames the annotation kubectl-mssql.io/allowed-names.
                     maxLength: 253
                     type: string
                   dnsNames:
-                    description: Further names under which clients connect, for example
-                      sql.example.com.
+                    description: Further names under which clients connect, for example sql.example.com.
                     items:
                       maxLength: 253
                       pattern: ^([*][.])?([a-z0-9]([-a-z0-9]*[a-z0-9])?[.])*[a-z]([-a-z0-9]*[a-z0-9])?$
@@ -2997,10 +2630,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   secretName:
-                    description: |-
-                      Secret of the type kubernetes.io/tls with a certificate of your own for all servers. It must have the names of
-                      the servers and Services and those in dnsNames, an RSA key, and be valid for at least 60 days. The key ca.crt
-                      has the root. A Secret that cannot be used changes nothing, and the condition Configured says why.
+                    description: Secret of the type kubernetes.io/tls with a certificate of your own for all servers. It must have the names of the servers and Services and those in dnsNames, an RSA key, and be valid for at least 60 days. The key ca.crt has the root. A Secret that cannot be used changes nothing, and the condition Configured says why.
                     maxLength: 253
                     type: string
                 type: object
@@ -3018,30 +2648,24 @@ spec:
                       description: Effect indicates the taint effect to match.
                       type: string
                     key:
-                      description: Key is the taint key that the toleration applies
-                        to.
+                      description: Key is the taint key that the toleration applies to.
                       type: string
                     operator:
-                      description: Operator represents a key's relationship to the
-                        value.
+                      description: Operator represents a key's relationship to the value.
                       type: string
                     tolerationSeconds:
-                      description: TolerationSeconds represents the period of time
-                        the toleration (which must be of effect NoExecute, otherwise
-                        this field is ignored) tolerates the taint.
+                      description: TolerationSeconds represents the period of time the toleration (which must be of effect NoExecute, otherwise this field is ignored) tolerates the taint.
                       format: int64
                       type: integer
                     value:
-                      description: Value is the taint value the toleration matches
-                        to.
+                      description: Value is the taint value the toleration matches to.
                       type: string
                   type: object
                 type: array
               topologySpreadConstraints:
                 description: How the pods are spread over nodes and zones.
                 items:
-                  description: TopologySpreadConstraint specifies how to spread matching
-                    pods among the given topology.
+                  description: TopologySpreadConstraint specifies how to spread matching pods among the given topology.
                   properties:
                     labelSelector:
                       description: LabelSelector is used to find matching pods.
@@ -3071,37 +2695,30 @@ spec:
                       type: object
                       x-kubernetes-map-type: atomic
                     matchLabelKeys:
-                      description: MatchLabelKeys is a set of pod label keys to select
-                        the pods over which spreading will be calculated.
+                      description: MatchLabelKeys is a set of pod label keys to select the pods over which spreading will be calculated.
                       items:
                         type: string
                       type: array
                       x-kubernetes-list-type: atomic
                     maxSkew:
-                      description: MaxSkew describes the degree to which pods may
-                        be unevenly distributed.
+                      description: MaxSkew describes the degree to which pods may be unevenly distributed.
                       format: int32
                       type: integer
                     minDomains:
-                      description: MinDomains indicates a minimum number of eligible
-                        domains.
+                      description: MinDomains indicates a minimum number of eligible domains.
                       format: int32
                       type: integer
                     nodeAffinityPolicy:
-                      description: NodeAffinityPolicy indicates how we will treat
-                        Pod's nodeAffinity/nodeSelector when calculating pod topology
-                        spread skew.
+                      description: NodeAffinityPolicy indicates how we will treat Pod's nodeAffinity/nodeSelector when calculating pod topology spread skew.
                       type: string
                     nodeTaintsPolicy:
-                      description: NodeTaintsPolicy indicates how we will treat node
-                        taints when calculating pod topology spread skew.
+                      description: NodeTaintsPolicy indicates how we will treat node taints when calculating pod topology spread skew.
                       type: string
                     topologyKey:
                       description: TopologyKey is the key of node labels.
                       type: string
                     whenUnsatisfiable:
-                      description: WhenUnsatisfiable indicates how to deal with a
-                        pod if it doesn't satisfy the spread constraint.
+                      description: WhenUnsatisfiable indicates how to deal with a pod if it doesn't satisfy the spread constraint.
                       type: string
                   required:
                   - maxSkew
@@ -3113,81 +2730,40 @@ spec:
             - acceptEula
             type: object
             x-kubernetes-validations:
-            - message: 'edition is immutable: to change it, delete the instance and
-                apply it again. The data stays on its volume'
+            - message: 'edition is immutable: to change it, delete the instance and apply it again. The data stays on its volume'
               rule: self.edition == oldSelf.edition
             - message: port is immutable
               rule: self.port == oldSelf.port
-            - message: 'restoreFrom cannot be added later: it acts only when the resource
-                is created'
+            - message: 'restoreFrom cannot be added later: it acts only when the resource is created'
               rule: '!has(self.restoreFrom) || has(oldSelf.restoreFrom)'
-            - message: 'storageClassName is immutable for an instance: move it with
-                a standby (kubectl mssql cutover)'
-              rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName)
-                && (!has(self.storage.storageClassName) || self.storage.storageClassName
-                == oldSelf.storage.storageClassName)
-            - message: 'storageClassName is immutable for an instance: move it with
-                a standby (kubectl mssql cutover)'
-              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.log)
-                || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.log)
-                || has(self.storage.volumes.log.storageClassName) == has(oldSelf.storage.volumes.log.storageClassName)
-                && (!has(self.storage.volumes.log.storageClassName) || self.storage.volumes.log.storageClassName
-                == oldSelf.storage.volumes.log.storageClassName)'
-            - message: 'storageClassName is immutable for an instance: move it with
-                a standby (kubectl mssql cutover)'
-              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.tempdb)
-                || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.tempdb)
-                || has(self.storage.volumes.tempdb.storageClassName) == has(oldSelf.storage.volumes.tempdb.storageClassName)
-                && (!has(self.storage.volumes.tempdb.storageClassName) || self.storage.volumes.tempdb.storageClassName
-                == oldSelf.storage.volumes.tempdb.storageClassName)'
-            - message: 'storageClassName is immutable for an instance: move it with
-                a standby (kubectl mssql cutover)'
-              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.backup)
-                || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.backup)
-                || has(self.storage.volumes.backup.storageClassName) == has(oldSelf.storage.volumes.backup.storageClassName)
-                && (!has(self.storage.volumes.backup.storageClassName) || self.storage.volumes.backup.storageClassName
-                == oldSelf.storage.volumes.backup.storageClassName)'
-            - message: 'with productKeySecretRef, edition must name the edition of
-                the key: Standard, Enterprise, EnterpriseCore or Web'
+            - message: 'storageClassName is immutable for an instance: move it with a standby (kubectl mssql cutover)'
+              rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)
+            - message: 'storageClassName is immutable for an instance: move it with a standby (kubectl mssql cutover)'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.log) || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.log) || has(self.storage.volumes.log.storageClassName) == has(oldSelf.storage.volumes.log.storageClassName) && (!has(self.storage.volumes.log.storageClassName) || self.storage.volumes.log.storageClassName == oldSelf.storage.volumes.log.storageClassName)'
+            - message: 'storageClassName is immutable for an instance: move it with a standby (kubectl mssql cutover)'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.tempdb) || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.tempdb) || has(self.storage.volumes.tempdb.storageClassName) == has(oldSelf.storage.volumes.tempdb.storageClassName) && (!has(self.storage.volumes.tempdb.storageClassName) || self.storage.volumes.tempdb.storageClassName == oldSelf.storage.volumes.tempdb.storageClassName)'
+            - message: 'storageClassName is immutable for an instance: move it with a standby (kubectl mssql cutover)'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.backup) || !has(oldSelf.storage.volumes) || !has(oldSelf.storage.volumes.backup) || has(self.storage.volumes.backup.storageClassName) == has(oldSelf.storage.volumes.backup.storageClassName) && (!has(self.storage.volumes.backup.storageClassName) || self.storage.volumes.backup.storageClassName == oldSelf.storage.volumes.backup.storageClassName)'
+            - message: 'with productKeySecretRef, edition must name the edition of the key: Standard, Enterprise, EnterpriseCore or Web'
               rule: '!has(self.productKeySecretRef) || self.edition in [''Standard'',''Enterprise'',''EnterpriseCore'',''Web'']'
-            - message: 'mssqlConf must not set filelocation.defaultlogdir together
-                with storage.volumes.log: the operator sets it to that volume'
-              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.log)
-                || !has(self.mssqlConf) || !(''filelocation.defaultlogdir'' in self.mssqlConf)'
-            - message: 'mssqlConf must not set filelocation.defaultbackupdir together
-                with storage.volumes.backup: the operator sets it to that volume'
-              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.backup)
-                || !has(self.mssqlConf) || !(''filelocation.defaultbackupdir'' in
-                self.mssqlConf)'
-            - message: 'the editions Express and Web cannot encrypt databases: remove
-                encryption, or use Standard'
+            - message: 'mssqlConf must not set filelocation.defaultlogdir together with storage.volumes.log: the operator sets it to that volume'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.log) || !has(self.mssqlConf) || !(''filelocation.defaultlogdir'' in self.mssqlConf)'
+            - message: 'mssqlConf must not set filelocation.defaultbackupdir together with storage.volumes.backup: the operator sets it to that volume'
+              rule: '!has(self.storage.volumes) || !has(self.storage.volumes.backup) || !has(self.mssqlConf) || !(''filelocation.defaultbackupdir'' in self.mssqlConf)'
+            - message: 'the editions Express and Web cannot encrypt databases: remove encryption, or use Standard'
               rule: '!has(self.encryption) || !(self.edition in [''Express'',''Web''])'
-            - message: 'the editions Express and Web cannot encrypt backups: remove
-                backup.encryption, or use Standard'
-              rule: '!has(self.backup) || !has(self.backup.encryption) || !self.backup.encryption
-                || !(self.edition in [''Express'',''Web''])'
-            - message: 'encryption has no effect without encryption.databases or backup.encryption:
-                set one of them, or remove encryption'
-              rule: '!has(self.encryption) || has(self.encryption.databases) && size(self.encryption.databases)
-                > 0 || has(self.backup) && has(self.backup.encryption) && self.backup.encryption'
-            - message: 'with activeDirectory, mssqlConf must not set network.kerberoskeytabfile,
-                privilegedadaccount, disablesssd or enablekdcfromkrb5conf: the operator
-                sets them'
-              rule: '!has(self.activeDirectory) || !has(self.mssqlConf) || self.mssqlConf.all(k,
-                !k.matches(''(?i)^network[.](kerberoskeytabfile|privilegedadaccount|disablesssd|enablekdcfromkrb5conf)$''))'
-            - message: 'with activeDirectory, additionalVolumeMounts must not mount
-                /etc/krb5.conf: the operator writes it'
-              rule: '!has(self.activeDirectory) || !has(self.additionalVolumeMounts)
-                || self.additionalVolumeMounts.all(m, m.mountPath != ''/etc/krb5.conf'')'
+            - message: 'the editions Express and Web cannot encrypt backups: remove backup.encryption, or use Standard'
+              rule: '!has(self.backup) || !has(self.backup.encryption) || !self.backup.encryption || !(self.edition in [''Express'',''Web''])'
+            - message: 'encryption has no effect without encryption.databases or backup.encryption: set one of them, or remove encryption'
+              rule: '!has(self.encryption) || has(self.encryption.databases) && size(self.encryption.databases) > 0 || has(self.backup) && has(self.backup.encryption) && self.backup.encryption'
+            - message: 'with activeDirectory, mssqlConf must not set network.kerberoskeytabfile, privilegedadaccount, disablesssd or enablekdcfromkrb5conf: the operator sets them'
+              rule: '!has(self.activeDirectory) || !has(self.mssqlConf) || self.mssqlConf.all(k, !k.matches(''(?i)^network[.](kerberoskeytabfile|privilegedadaccount|disablesssd|enablekdcfromkrb5conf)$''))'
+            - message: 'with activeDirectory, additionalVolumeMounts must not mount /etc/krb5.conf: the operator writes it'
+              rule: '!has(self.activeDirectory) || !has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m, m.mountPath != ''/etc/krb5.conf'')'
             - message: additionalVolumeMounts can only name volumes of additionalVolumes
-              rule: '!has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m,
-                has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name
-                == m.name))'
-            - message: a sidecar can only mount volumes of additionalVolumes, and
-                the error logs through logsMountPath
-              rule: '!has(self.sidecars) || self.sidecars.all(s, !has(s.volumeMounts)
-                || s.volumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v,
-                v.name == m.name)))'
+              rule: '!has(self.additionalVolumeMounts) || self.additionalVolumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name == m.name))'
+            - message: a sidecar can only mount volumes of additionalVolumes, and the error logs through logsMountPath
+              rule: '!has(self.sidecars) || self.sidecars.all(s, !has(s.volumeMounts) || s.volumeMounts.all(m, has(self.additionalVolumes) && self.additionalVolumes.exists(v, v.name == m.name)))'
             - message: dnsPolicy None needs dnsConfig
               rule: '!has(self.dnsPolicy) || self.dnsPolicy != ''None'' || has(self.dnsConfig)'
           status:
@@ -3199,13 +2775,11 @@ spec:
                 description: Keytab of spec.activeDirectory.
                 properties:
                   keyVersion:
-                    description: Newest key version of the account. It is absent until
-                      a keytab was usable, and for the version 0.
+                    description: Newest key version of the account. It is absent until a keytab was usable, and for the version 0.
                     format: int64
                     type: integer
                   missingServicePrincipals:
-                    description: Those of the Services and of tls.dnsNames that lack
-                      it.
+                    description: Those of the Services and of tls.dnsNames that lack it.
                     items:
                       type: string
                     type: array
@@ -3225,12 +2799,10 @@ spec:
                 description: State of the backups.
                 properties:
                   archive:
-                    description: Folder below the store's prefix that holds this server's
-                      backups.
+                    description: Folder below the store's prefix that holds this server's backups.
                     type: string
                   closure:
-                    description: Whether the server closes for the cutover that is
-                      requested.
+                    description: Whether the server closes for the cutover that is requested.
                     properties:
                       id:
                         description: ID in the annotation kubectl-mssql.io/closed.
@@ -3239,15 +2811,13 @@ spec:
                         description: Why the server stays open. Empty if it closes.
                         type: string
                       unchecked:
-                        description: True if it closes although its instance manager
-                          is too old to show that it can take the last backups.
+                        description: True if it closes although its instance manager is too old to show that it can take the last backups.
                         type: boolean
                     required:
                     - id
                     type: object
                   earlierArchives:
-                    description: Earlier archives of this server, the newest first.
-                      Databases can still be restored from them.
+                    description: Earlier archives of this server, the newest first. Databases can still be restored from them.
                     items:
                       type: string
                     maxItems: 20
@@ -3295,12 +2865,10 @@ spec:
                           format: date-time
                           type: string
                         kind:
-                          description: 'Kind: Endpoint, TDS, Manager, CA, PreviousCA
-                            or ServerCA.'
+                          description: 'Kind: Endpoint, TDS, Manager, CA, PreviousCA or ServerCA.'
                           type: string
                         name:
-                          description: Replica that uses the certificate. For a CA,
-                            its Secret.
+                          description: Replica that uses the certificate. For a CA, its Secret.
                           type: string
                       required:
                       - expires
@@ -3310,37 +2878,30 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   requestedAt:
-                    description: When the operator accepted the newest request rotate-certificates.
-                      It replaces older certificates.
+                    description: When the operator accepted the newest request rotate-certificates. It replaces older certificates.
                     format: date-time
                     type: string
                 type: object
               conditions:
-                description: State of the instance in detail. Each condition has a
-                  reason, which kubectl mssql explain REASON explains.
+                description: State of the instance in detail. Each condition has a reason, which kubectl mssql explain REASON explains.
                 items:
-                  description: Condition contains details for one aspect of the current
-                    state of this API Resource.
+                  description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: lastTransitionTime is the last time the condition
-                        transitioned from one status to another.
+                      description: lastTransitionTime is the last time the condition transitioned from one status to another.
                       format: date-time
                       type: string
                     message:
-                      description: message is a human readable message indicating
-                        details about the transition.
+                      description: message is a human readable message indicating details about the transition.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: observedGeneration represents the .metadata.generation
-                        that the condition was set based upon.
+                      description: observedGeneration represents the .metadata.generation that the condition was set based upon.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: reason contains a programmatic identifier indicating
-                        the reason for the condition's last transition.
+                      description: reason contains a programmatic identifier indicating the reason for the condition's last transition.
                       maxLength: 1024
                       minLength: 1
                       pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
@@ -3369,12 +2930,10 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               drain:
-                description: Pods on nodes that are being drained. Empty if there
-                  are none.
+                description: Pods on nodes that are being drained. Empty if there are none.
                 properties:
                   blockedSince:
-                    description: Since when the primary cannot leave or a pod cannot
-                      be evicted. Empty if nothing is blocked.
+                    description: Since when the primary cannot leave or a pod cannot be evicted. Empty if nothing is blocked.
                     format: date-time
                     type: string
                   message:
@@ -3387,38 +2946,30 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   reason:
-                    description: NodeDraining, or DrainWaits once the drain has been
-                      blocked for five minutes.
+                    description: NodeDraining, or DrainWaits once the drain has been blocked for five minutes.
                     type: string
                 type: object
               encryption:
                 description: State of the encryption of databases and backups.
                 properties:
                   certificate:
-                    description: Thumbprint of the certificate in use. It is set once
-                      every data replica has that certificate, and a copy exists outside
-                      the cluster.
+                    description: Thumbprint of the certificate in use. It is set once every data replica has that certificate, and a copy exists outside the cluster.
                     type: string
                   certificateUse:
-                    description: |-
-                      Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
-                      Complete if all that is encrypted uses the certificate, and Partial until then.
+                    description: Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation. Complete if all that is encrypted uses the certificate, and Partial until then.
                     type: string
                   declared:
-                    description: Digest of what the spec declared as encrypted at
-                      that time. Other changes of the spec leave the time as it is.
+                    description: Digest of what the spec declared as encrypted at that time. Other changes of the spec leave the time as it is.
                     type: string
                   expires:
-                    description: When that certificate expires. Only new encrypted
-                      backups need a valid one.
+                    description: When that certificate expires. Only new encrypted backups need a valid one.
                     format: date-time
                     type: string
                   secretCertificate:
                     description: Thumbprint of the certificate in certificateSecretRef.
                     type: string
                   since:
-                    description: Since when all is encrypted as declared. Earlier
-                      backups can be unencrypted.
+                    description: Since when all is encrypted as declared. Earlier backups can be unencrypted.
                     format: date-time
                     type: string
                 type: object
@@ -3428,17 +2979,18 @@ spec:
               hibernation:
                 description: The latest hibernation. Empty if there was none.
                 properties:
+                  awaitsWrites:
+                    description: Whether no server has accepted writes since then. Meanwhile automaticFailover.allowDataLoss has no effect, because the replicas that have every commit may only be waiting for their nodes.
+                    type: boolean
                   backedUpAt:
-                    description: When the last log backups were requested, if they
-                      have succeeded. Later commits can be on the volumes only.
+                    description: When the last log backups were requested, if they have succeeded. Later commits can be on the volumes only.
                     format: date-time
                     type: string
                   backupSkipped:
                     description: Why no last log backups were taken.
                     type: string
                   by:
-                    description: 'Who has asked for the hibernation: the user that
-                      the plugin has noted, or the program that has set the annotation.'
+                    description: 'Who has asked for the hibernation: the user that the plugin has noted, or the program that has set the annotation.'
                     type: string
                   message:
                     description: What the step is doing or waiting for.
@@ -3450,8 +3002,7 @@ spec:
                     description: Why, in that person's words.
                     type: string
                   retries:
-                    description: How often the servers were started again because
-                      the operator had not seen one of them stop.
+                    description: How often the servers were started again because the operator had not seen one of them stop.
                     format: int32
                     type: integer
                   since:
@@ -3459,8 +3010,7 @@ spec:
                     format: date-time
                     type: string
                   step:
-                    description: Waiting, BackingUp, Stopping, Confirming, Asleep,
-                      Waking or Awake.
+                    description: Waiting, BackingUp, Stopping, Confirming, Asleep, Waking or Awake.
                     type: string
                   wokenAt:
                     description: When the servers were last woken.
@@ -3474,23 +3024,19 @@ spec:
                 description: Result of the check of spec.image.
                 properties:
                   accepted:
-                    description: Image that new pods get. It becomes spec.image when
-                      that has passed the check.
+                    description: Image that new pods get. It becomes spec.image when that has passed the check.
                     type: string
                   previous:
-                    description: Image of the primary while the accepted one has a
-                      newer major version.
+                    description: Image of the primary while the accepted one has a newer major version.
                     type: string
                   refused:
                     description: Image that was refused because of its content.
                     type: string
                   refusedVersion:
-                    description: Version of SQL Server in the refused image. Empty
-                      if it has no SQL Server.
+                    description: Version of SQL Server in the refused image. Empty if it has no SQL Server.
                     type: string
                   version:
-                    description: Version of SQL Server in that image, if the check
-                      has read it.
+                    description: Version of SQL Server in that image, if the check has read it.
                     type: string
                 type: object
               integrity:
@@ -3508,8 +3054,7 @@ spec:
                     format: int32
                     type: integer
                   unknown:
-                    description: Whether the primary has reported no database or not
-                      all, so that more databases can be unchecked.
+                    description: Whether the primary has reported no database or not all, so that more databases can be unchecked.
                     type: boolean
                 required:
                 - uncheckedCount
@@ -3525,36 +3070,30 @@ spec:
                     description: Identifier of the request.
                     type: string
                   kind:
-                    description: 'Kind of the request: failover, restart, backup or
-                      rebootstrap for a server, join or restore for a database, rotate
-                      for a login.'
+                    description: 'Kind of the request: failover, restart, backup or rebootstrap for a server, join or restore for a database, rotate for a login.'
                     type: string
                   message:
                     description: Details for people.
                     type: string
                   reason:
-                    description: Why the request was refused or failed, as a code
-                      for kubectl mssql explain.
+                    description: Why the request was refused or failed, as a code for kubectl mssql explain.
                     type: string
                   result:
                     description: 'Result: Running, Done, Refused, Failed or Cancelled.'
                     type: string
                   target:
-                    description: Replica that the request names. For a backup, the
-                      database.
+                    description: Replica that the request names. For a backup, the database.
                     type: string
                 required:
                 - id
                 - result
                 type: object
               observedGeneration:
-                description: Generation of the spec to which this status belongs.
-                  It is -1 until the operator has seen the resource.
+                description: Generation of the spec to which this status belongs. It is -1 until the operator has seen the resource.
                 format: int64
                 type: integer
               passwordRotation:
-                description: Progress of a rotation of the operator's password. It
-                  is absent when none is in progress.
+                description: Progress of a rotation of the operator's password. It is absent when none is in progress.
                 properties:
                   since:
                     description: When the new password was written to the Secret.
@@ -3570,9 +3109,7 @@ spec:
                 - since
                 type: object
               phase:
-                description: |-
-                  State in one word: Pending, Starting, Restoring, Running, Failed, Paused, Hibernating, Hibernated or
-                  Waking.
+                description: 'State in one word: Pending, Starting, Restoring, Running, Failed, Paused, Hibernating, Hibernated or Waking.'
                 type: string
               reason:
                 description: Why the instance is in this phase, in one sentence.
@@ -3597,8 +3134,7 @@ spec:
                       description: One database of a server that is restored.
                       properties:
                         message:
-                          description: Step that is in progress, or why the database
-                            is not restored.
+                          description: Step that is in progress, or why the database is not restored.
                           type: string
                         name:
                           description: Name of the database.
@@ -3608,8 +3144,7 @@ spec:
                           format: int32
                           type: integer
                         restoredTo:
-                          description: Moment whose data the database has, in RFC
-                            3339.
+                          description: Moment whose data the database has, in RFC 3339.
                           type: string
                         state:
                           description: Waiting, Restoring, Restored or Failed.
@@ -3622,48 +3157,39 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   message:
-                    description: What is being done, or what is in the way and what
-                      to do.
+                    description: What is being done, or what is in the way and what to do.
                     type: string
                   notes:
-                    description: What differs from the server that the backups were
-                      taken of.
+                    description: What differs from the server that the backups were taken of.
                     items:
                       type: string
                     maxItems: 20
                     type: array
                     x-kubernetes-list-type: atomic
                   obstacle:
-                    description: Kind of what is in the way while the reason is ServerRestoreBlocked,
-                      such as Store, Archive or Key.
+                    description: Kind of what is in the way while the reason is ServerRestoreBlocked, such as Store, Archive or Key.
                     type: string
                   phase:
-                    description: Pending, Running, Joining, Done or Skipped. Clients
-                      can connect from Joining on.
+                    description: Pending, Running, Joining, Done or Skipped. Clients can connect from Joining on.
                     type: string
                   reason:
-                    description: Short code of the state, which kubectl mssql explain
-                      REASON explains.
+                    description: Short code of the state, which kubectl mssql explain REASON explains.
                     type: string
                   restoredDatabases:
                     description: Number of databases that are restored so far.
                     format: int32
                     type: integer
                   restoredTo:
-                    description: Moment whose data the databases have, in RFC 3339.
-                      A database whose backups end earlier has its own.
+                    description: Moment whose data the databases have, in RFC 3339. A database whose backups end earlier has its own.
                     type: string
                   standby:
                     description: Set for restoreFrom.follow.
                     properties:
                       closure:
-                        description: ID of the closing of the source whose last backups
-                          the opened databases have. Empty after a cutover with data
-                          loss.
+                        description: ID of the closing of the source whose last backups the opened databases have. Empty after a cutover with data loss.
                         type: string
                       leftBehind:
-                        description: Databases of the source that a planned cutover
-                          would have to give up. At most 50.
+                        description: Databases of the source that a planned cutover would have to give up. At most 50.
                         items:
                           type: string
                         type: array
@@ -3673,19 +3199,16 @@ spec:
                         format: int32
                         type: integer
                       opened:
-                        description: Whether the cutover has begun to open the databases.
-                          That cannot be undone.
+                        description: Whether the cutover has begun to open the databases. That cannot be undone.
                         type: boolean
                       request:
-                        description: ID of the cutover request that the instance manager
-                          is working on.
+                        description: ID of the cutover request that the instance manager is working on.
                         type: string
                       source:
                         description: Server that writes the archive, as NAMESPACE/NAME.
                         type: string
                       waiting:
-                        description: What that request waits for. Empty if all databases
-                          can be opened.
+                        description: What that request waits for. Empty if all databases can be opened.
                         type: string
                     type: object
                   startedAt:
@@ -3725,8 +3248,7 @@ spec:
                               description: Whether its backups need a certificate.
                               type: boolean
                             marked:
-                              description: Whether the restored copy must have the
-                                marker.
+                              description: Whether the restored copy must have the marker.
                               type: boolean
                             name:
                               description: Name of the database.
@@ -3738,8 +3260,7 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       id:
-                        description: Random identifier of the test. It is also the
-                          marker that the test writes into the databases.
+                        description: Random identifier of the test. It is also the marker that the test writes into the databases.
                         type: string
                       message:
                         description: What is being done.
@@ -3760,13 +3281,11 @@ spec:
                         format: date-time
                         type: string
                       totalDatabases:
-                        description: Number of databases of the server, tested or
-                          not.
+                        description: Number of databases of the server, tested or not.
                         format: int32
                         type: integer
                       troubleSince:
-                        description: When this phase first met an error. The test
-                          fails if that lasts.
+                        description: When this phase first met an error. The test fails if that lasts.
                         format: date-time
                         type: string
                     required:
@@ -3775,9 +3294,7 @@ spec:
                     - startedAt
                     type: object
                   databases:
-                    description: When each database was last proven, those with problems
-                      first. At most 200. One that is not in moreDatabases either
-                      counts as never proven.
+                    description: When each database was last proven, those with problems first. At most 200. One that is not in moreDatabases either counts as never proven.
                     items:
                       description: What the restore tests have shown about one database.
                       properties:
@@ -3789,8 +3306,7 @@ spec:
                           description: Why its newest test has failed.
                           type: string
                         foundAt:
-                          description: When a test first found it. Not set once it
-                            is proven.
+                          description: When a test first found it. Not set once it is proven.
                           format: date-time
                           type: string
                         name:
@@ -3800,8 +3316,7 @@ spec:
                           description: Why the tests leave it out.
                           type: string
                         provenAt:
-                          description: When a restored copy last passed the checks.
-                            Not set if none has.
+                          description: When a restored copy last passed the checks. Not set if none has.
                           format: date-time
                           type: string
                       required:
@@ -3818,8 +3333,7 @@ spec:
                         format: date-time
                         type: string
                       message:
-                        description: What was proven, what has failed at which step,
-                          or why the test was skipped.
+                        description: What was proven, what has failed at which step, or why the test was skipped.
                         type: string
                       result:
                         description: Succeeded, Failed or Skipped.
@@ -3841,8 +3355,7 @@ spec:
                         format: date-time
                         type: string
                       message:
-                        description: What was proven, what has failed at which step,
-                          or why the test was skipped.
+                        description: What was proven, what has failed at which step, or why the test was skipped.
                         type: string
                       result:
                         description: Succeeded, Failed or Skipped.
@@ -3864,8 +3377,7 @@ spec:
                         format: date-time
                         type: string
                       message:
-                        description: What was proven, what has failed at which step,
-                          or why the test was skipped.
+                        description: What was proven, what has failed at which step, or why the test was skipped.
                         type: string
                       result:
                         description: Succeeded, Failed or Skipped.
@@ -3892,8 +3404,7 @@ spec:
                           description: Why its newest test has failed.
                           type: string
                         foundAt:
-                          description: When a test first found it. Not set once it
-                            is proven.
+                          description: When a test first found it. Not set once it is proven.
                           format: date-time
                           type: string
                         name:
@@ -3903,8 +3414,7 @@ spec:
                           description: Why the tests leave it out.
                           type: string
                         provenAt:
-                          description: When a restored copy last passed the checks.
-                            Not set if none has.
+                          description: When a restored copy last passed the checks. Not set if none has.
                           format: date-time
                           type: string
                       required:
@@ -3914,8 +3424,7 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   rate:
-                    description: Speed of the restore in the newest test that has
-                      succeeded.
+                    description: Speed of the restore in the newest test that has succeeded.
                     properties:
                       bytes:
                         description: Size of the restored databases' files.
@@ -3930,16 +3439,14 @@ spec:
                     - seconds
                     type: object
                   request:
-                    description: Value of the annotation kubectl-mssql.io/restore-test
-                      when the newest test began.
+                    description: Value of the annotation kubectl-mssql.io/restore-test when the newest test began.
                     type: string
                   scheduledSince:
                     description: Time from which the schedule counts.
                     format: date-time
                     type: string
                   unproven:
-                    description: Why the backups count as unproven. It makes the condition
-                      BackupsHealthy false.
+                    description: Why the backups count as unproven. It makes the condition BackupsHealthy false.
                     type: string
                   waiting:
                     description: Why a test that is due has not begun.
@@ -3956,18 +3463,15 @@ spec:
                     description: UID of the deleted pod.
                     type: string
                   replica:
-                    description: Replica whose pod the rollout has deleted, until
-                      it is back. A pause waits for that.
+                    description: Replica whose pod the rollout has deleted, until it is back. A pause waits for that.
                     type: string
                   waitingSince:
-                    description: Since when the next pod is kept for running work,
-                      such as a backup.
+                    description: Since when the next pod is kept for running work, such as a backup.
                     format: date-time
                     type: string
                 type: object
               unavailableDatabases:
-                description: Databases that clients cannot open, the worst first,
-                  at most 50.
+                description: Databases that clients cannot open, the worst first, at most 50.
                 items:
                   description: Database that clients cannot open.
                   properties:
@@ -3981,8 +3485,7 @@ spec:
                       description: Replica that has reported it.
                       type: string
                     state:
-                      description: SUSPECT, RECOVERY_PENDING, EMERGENCY, RECOVERING
-                        or OFFLINE.
+                      description: SUSPECT, RECOVERY_PENDING, EMERGENCY, RECOVERING or OFFLINE.
                       type: string
                   required:
                   - name
@@ -4002,24 +3505,20 @@ spec:
                     description: Size that the volume has.
                     type: string
                   fullAt:
-                    description: When the volume is full at the current rate. Set
-                      only while it is almost full and fills steadily.
+                    description: When the volume is full at the current rate. Set only while it is almost full and fills steadily.
                     format: date-time
                     type: string
                   message:
-                    description: Why the volume does not grow, or what it is waiting
-                      for.
+                    description: Why the volume does not grow, or what it is waiting for.
                     type: string
                   outdatedClass:
-                    description: StorageClass of the PVC. Set only if the spec names
-                      another one.
+                    description: StorageClass of the PVC. Set only if the spec names another one.
                     type: string
                   requested:
                     description: Size that the PVC requests, for example 20Gi.
                     type: string
                   usedPercent:
-                    description: Used part of the file system at the last measurement,
-                      in steps of 5 percent. Absent if it is unknown.
+                    description: Used part of the file system at the last measurement, in steps of 5 percent. Absent if it is unknown.
                     format: int32
                     type: integer
                 type: object
@@ -4032,27 +3531,23 @@ spec:
                       description: Size that the volume has.
                       type: string
                     fullAt:
-                      description: When the volume is full at the current rate. Set
-                        only while it is almost full and fills steadily.
+                      description: When the volume is full at the current rate. Set only while it is almost full and fills steadily.
                       format: date-time
                       type: string
                     message:
-                      description: Why the volume does not grow, or what it is waiting
-                        for.
+                      description: Why the volume does not grow, or what it is waiting for.
                       type: string
                     name:
                       description: 'What the volume holds: log, tempdb or backup.'
                       type: string
                     outdatedClass:
-                      description: StorageClass of the PVC. Set only if the spec names
-                        another one.
+                      description: StorageClass of the PVC. Set only if the spec names another one.
                       type: string
                     requested:
                       description: Size that the PVC requests, for example 20Gi.
                       type: string
                     usedPercent:
-                      description: Used part of the file system at the last measurement,
-                        in steps of 5 percent. Absent if it is unknown.
+                      description: Used part of the file system at the last measurement, in steps of 5 percent. Absent if it is unknown.
                       format: int32
                       type: integer
                   required:
@@ -4067,23 +3562,14 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'the name can have at most 50 characters: the names of its Service
-            and other objects are longer, and Kubernetes allows 63'
+        - message: 'the name can have at most 50 characters: the names of its Service and other objects are longer, and Kubernetes allows 63'
           rule: self.metadata.name.size() <= 50
-        - message: the name must start with a letter and contain only a-z, 0-9 and
-            -
+        - message: the name must start with a letter and contain only a-z, 0-9 and -
           rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
-        - message: additionalServices must have other names than the instance and
-            its service
-          rule: '!has(self.spec.additionalServices) || self.spec.additionalServices.all(s,
-            s.name != self.metadata.name && s.name != (has(self.spec.service.name)
-            ? self.spec.service.name : self.metadata.name + ''-client''))'
-        - message: 'restoreFrom cannot be removed from a standby: open it with kubectl
-            mssql cutover first, or delete the resource'
-          rule: '!has(oldSelf.spec.restoreFrom) || !has(oldSelf.spec.restoreFrom.follow)
-            || !oldSelf.spec.restoreFrom.follow || has(self.spec.restoreFrom) || has(oldSelf.status)
-            && has(oldSelf.status.restore) && (oldSelf.status.restore.phase == ''Skipped''
-            || has(oldSelf.status.restore.standby) && has(oldSelf.status.restore.standby.opened))'
+        - message: additionalServices must have other names than the instance and its service
+          rule: '!has(self.spec.additionalServices) || self.spec.additionalServices.all(s, s.name != self.metadata.name && s.name != (has(self.spec.service.name) ? self.spec.service.name : self.metadata.name + ''-client''))'
+        - message: 'restoreFrom cannot be removed from a standby: open it with kubectl mssql cutover first, or delete the resource'
+          rule: '!has(oldSelf.spec.restoreFrom) || !has(oldSelf.spec.restoreFrom.follow) || !oldSelf.spec.restoreFrom.follow || has(self.spec.restoreFrom) || has(oldSelf.status) && has(oldSelf.status.restore) && (oldSelf.status.restore.phase == ''Skipped'' || has(oldSelf.status.restore.standby) && has(oldSelf.status.restore.standby.opened))'
     served: true
     storage: true
     subresources:

@@ -46,12 +46,10 @@ spec:
           files there. A ServiceBinding must therefore be named like the Secret.
         properties:
           apiVersion:
-            description: APIVersion defines the versioned schema of this representation
-              of an object.
+            description: APIVersion defines the versioned schema of this representation of an object.
             type: string
           kind:
-            description: Kind is a string value representing the REST resource this
-              object represents.
+            description: Kind is a string value representing the REST resource this object represents.
             type: string
           metadata:
             type: object
@@ -65,55 +63,43 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: |-
-                      Annotations of the Secret, for example for a tool that copies it to the application's namespace. The same rules apply
-                      as for labels.
+                    description: Annotations of the Secret, for example for a tool that copies it to the application's namespace. The same rules apply as for labels.
                     maxProperties: 32
                     type: object
                   database:
-                    description: 'Database that the connection strings name. Default:
-                      the first one in spec.databases.'
+                    description: 'Database that the connection strings name. Default: the first one in spec.databases.'
                     maxLength: 128
                     type: string
                   labels:
                     additionalProperties:
                       type: string
-                    description: |-
-                      Additional labels of the Secret. One that you remove here is removed there. With passwordSecretRef, that Secret needs
-                      the label kubectl-mssql.io/usable=true.
+                    description: Additional labels of the Secret. One that you remove here is removed there. With passwordSecretRef, that Secret needs the label kubectl-mssql.io/usable=true.
                     maxProperties: 32
                     type: object
                   secretName:
-                    description: |-
-                      Name of the Secret with everything that an application needs to connect. Default: <object>-connection.
-                      Immutable. The operator overwrites no Secret that it did not create.
+                    description: 'Name of the Secret with everything that an application needs to connect. Default: <object>-connection. Immutable. The operator overwrites no Secret that it did not create.'
                     maxLength: 253
                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: 'connection.secretName is immutable: applications use the
-                    Secret'
-                  rule: has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName)
-                    || self.secretName == oldSelf.secretName)
+                - message: 'connection.secretName is immutable: applications use the Secret'
+                  rule: has(self.secretName) == has(oldSelf.secretName) && (!has(self.secretName) || self.secretName == oldSelf.secretName)
               databases:
                 description: Databases that the login may use, with its roles there.
                 items:
                   description: LoginDatabase is one database that a login may use.
                   properties:
                     name:
-                      description: Name of the database. If it does not exist yet,
-                        the login waits for it.
+                      description: Name of the database. If it does not exist yet, the login waits for it.
                       maxLength: 128
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: 'system databases belong to the server: grant rights
-                          in them with T-SQL'
+                      - message: 'system databases belong to the server: grant rights in them with T-SQL'
                         rule: '!(self.lowerAscii() in [''master'',''model'',''msdb'',''tempdb''])'
                     roles:
-                      description: Roles of the login's user in this database, for
-                        example db_datareader and db_datawriter.
+                      description: Roles of the login's user in this database, for example db_datareader and db_datawriter.
                       items:
                         maxLength: 128
                         minLength: 1
@@ -130,31 +116,24 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               deletionPolicy:
-                description: |-
-                  What happens to the login when this object is deleted. Retain: it stays, and so do its Secrets. Delete: the
-                  operator drops it on every replica, and its users in the databases. Default Retain.
+                description: 'What happens to the login when this object is deleted. Retain: it stays, and so do its Secrets. Delete: the operator drops it on every replica, and its users in the databases. Default Retain.'
                 enum:
                 - Retain
                 - Delete
                 type: string
               name:
-                description: 'Name of the login in SQL Server. Default: the name of
-                  the object.'
+                description: 'Name of the login in SQL Server. Default: the name of the object.'
                 maxLength: 128
                 minLength: 1
                 pattern: ^[^\x00-\x1f\x7f]+$
                 type: string
                 x-kubernetes-validations:
-                - message: 'sa, ##... and kubectl_mssql... belong to the server and
-                    to the operator'
-                  rule: '!(self.lowerAscii() == ''sa'' || self.startsWith(''##'')
-                    || self.lowerAscii().startsWith(''kubectl_mssql''))'
+                - message: 'sa, ##... and kubectl_mssql... belong to the server and to the operator'
+                  rule: '!(self.lowerAscii() == ''sa'' || self.startsWith(''##'') || self.lowerAscii().startsWith(''kubectl_mssql''))'
                 - message: the name must not begin or end with a blank
                   rule: self.trim() == self
               passwordSecretRef:
-                description: |-
-                  Secret and key with the login's password. If it is not set, the operator creates the Secret <object>-password
-                  with a random password. The operator's other Secrets, keys that a server uses, and recovery keys are refused.
+                description: Secret and key with the login's password. If it is not set, the operator creates the Secret <object>-password with a random password. The operator's other Secrets, keys that a server uses, and recovery keys are refused.
                 properties:
                   key:
                     description: The key of the secret to select from.
@@ -172,12 +151,9 @@ spec:
                 x-kubernetes-map-type: atomic
                 x-kubernetes-validations:
                 - message: passwordSecretRef needs both name and key
-                  rule: has(self.name) && size(self.name) > 0 && size(self.key) >
-                    0
+                  rule: has(self.name) && size(self.name) > 0 && size(self.key) > 0
               rights:
-                description: |-
-                  What happens to a role or database that is removed from databases. Additive: the login keeps it. Exact: the
-                  operator revokes what it has granted itself, and never what a person has granted. Default Additive.
+                description: 'What happens to a role or database that is removed from databases. Additive: the login keeps it. Exact: the operator revokes what it has granted itself, and never what a person has granted. Default Additive.'
                 enum:
                 - Additive
                 - Exact
@@ -194,9 +170,7 @@ spec:
                 - name
                 type: object
               type:
-                description: |-
-                  SQL: the login has a password. Windows (preview): name is an account or group of the server's activeDirectory, as
-                  DOMAIN\name. Default SQL. Immutable.
+                description: 'SQL: the login has a password. Windows (preview): name is an account or group of the server''s activeDirectory, as DOMAIN\name. Default SQL. Immutable.'
                 enum:
                 - SQL
                 - Windows
@@ -205,36 +179,27 @@ spec:
             - serverRef
             type: object
             x-kubernetes-validations:
-            - message: 'serverRef is immutable: create another object for a login
-                on another server'
+            - message: 'serverRef is immutable: create another object for a login on another server'
               rule: self.serverRef.name == oldSelf.serverRef.name
             - message: 'name is immutable: create another object for another login'
-              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name
-                == oldSelf.name)
-            - message: with type Windows, spec.name has the form DOMAIN\name; neither
-                can change later
-              rule: '!has(self.type) || self.type != ''Windows'' || has(self.name)
-                && self.name.matches(r''^[^\\]+\\[^\\]+$'')'
-            - message: only with type Windows, spec.name has the form DOMAIN\name;
-                neither can change later
-              rule: '!has(self.name) || !self.name.contains(''\\'') || has(self.type)
-                && self.type == ''Windows'''
+              rule: has(self.name) == has(oldSelf.name) && (!has(self.name) || self.name == oldSelf.name)
+            - message: with type Windows, spec.name has the form DOMAIN\name; neither can change later
+              rule: '!has(self.type) || self.type != ''Windows'' || has(self.name) && self.name.matches(r''^[^\\]+\\[^\\]+$'')'
+            - message: only with type Windows, spec.name has the form DOMAIN\name; neither can change later
+              rule: '!has(self.name) || !self.name.contains(''\\'') || has(self.type) && self.type == ''Windows'''
             - message: 'a login of type Windows has no password: remove passwordSecretRef'
               rule: '!has(self.type) || self.type != ''Windows'' || !has(self.passwordSecretRef)'
           status:
             default:
               observedGeneration: -1
-            description: SQLServerLoginStatus is what the operator sees. At rest it
-              is not written.
+            description: SQLServerLoginStatus is what the operator sees. At rest it is not written.
             properties:
               appliedGeneration:
-                description: Generation of the spec whose roles were put in force
-                  last. What people change on the server later stays.
+                description: Generation of the spec whose roles were put in force last. What people change on the server later stays.
                 format: int64
                 type: integer
               binding:
-                description: Secret that applications mount. The name follows the
-                  Service Binding specification.
+                description: Secret that applications mount. The name follows the Service Binding specification.
                 properties:
                   name:
                     description: Name of the Secret.
@@ -243,31 +208,25 @@ spec:
                 - name
                 type: object
               conditions:
-                description: State of the login in detail. Ready is the one to wait
-                  for.
+                description: State of the login in detail. Ready is the one to wait for.
                 items:
-                  description: Condition contains details for one aspect of the current
-                    state of this API Resource.
+                  description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
                     lastTransitionTime:
-                      description: lastTransitionTime is the last time the condition
-                        transitioned from one status to another.
+                      description: lastTransitionTime is the last time the condition transitioned from one status to another.
                       format: date-time
                       type: string
                     message:
-                      description: message is a human readable message indicating
-                        details about the transition.
+                      description: message is a human readable message indicating details about the transition.
                       maxLength: 32768
                       type: string
                     observedGeneration:
-                      description: observedGeneration represents the .metadata.generation
-                        that the condition was set based upon.
+                      description: observedGeneration represents the .metadata.generation that the condition was set based upon.
                       format: int64
                       minimum: 0
                       type: integer
                     reason:
-                      description: reason contains a programmatic identifier indicating
-                        the reason for the condition's last transition.
+                      description: reason contains a programmatic identifier indicating the reason for the condition's last transition.
                       maxLength: 1024
                       minLength: 1
                       pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
@@ -296,8 +255,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               differences:
-                description: What differs between the object and the server, at most
-                  50 entries.
+                description: What differs between the object and the server, at most 50 entries.
                 items:
                   type: string
                 maxItems: 50
@@ -313,44 +271,35 @@ spec:
                     description: Identifier of the request.
                     type: string
                   kind:
-                    description: 'Kind of the request: failover, restart, backup or
-                      rebootstrap for a server, join or restore for a database, rotate
-                      for a login.'
+                    description: 'Kind of the request: failover, restart, backup or rebootstrap for a server, join or restore for a database, rotate for a login.'
                     type: string
                   message:
                     description: Details for people.
                     type: string
                   reason:
-                    description: Why the request was refused or failed, as a code
-                      for kubectl mssql explain.
+                    description: Why the request was refused or failed, as a code for kubectl mssql explain.
                     type: string
                   result:
                     description: 'Result: Running, Done, Refused, Failed or Cancelled.'
                     type: string
                   target:
-                    description: Replica that the request names. For a backup, the
-                      database.
+                    description: Replica that the request names. For a backup, the database.
                     type: string
                 required:
                 - id
                 - result
                 type: object
               observedGeneration:
-                description: Generation of the spec to which this status belongs.
-                  It is -1 until the operator has seen the resource.
+                description: Generation of the spec to which this status belongs. It is -1 until the operator has seen the resource.
                 format: int64
                 type: integer
               rights:
-                description: What the login has in its databases, and what of it the
-                  operator has granted.
+                description: What the login has in its databases, and what of it the operator has granted.
                 properties:
                   databases:
-                    description: |-
-                      Databases in which the login has a user, with the roles of that user. The operator reads the databases that
-                      the spec names and those in granted.
+                    description: Databases in which the login has a user, with the roles of that user. The operator reads the databases that the spec names and those in granted.
                     items:
-                      description: DatabaseRoles are the roles of a login's user in
-                        one database.
+                      description: DatabaseRoles are the roles of a login's user in one database.
                       properties:
                         name:
                           description: Name of the database.
@@ -365,11 +314,9 @@ spec:
                       type: object
                     type: array
                   granted:
-                    description: What the operator itself has granted. With rights
-                      Exact it revokes what the spec no longer names of this.
+                    description: What the operator itself has granted. With rights Exact it revokes what the spec no longer names of this.
                     items:
-                      description: LoginGrant is what the operator has granted a login
-                        in one database.
+                      description: LoginGrant is what the operator has granted a login in one database.
                       properties:
                         database:
                           description: Name of the database.
@@ -387,15 +334,11 @@ spec:
                       type: object
                     type: array
                   known:
-                    description: |-
-                      True if databases was read from the server. It is false while a database cannot be read, and under an instance
-                      manager of release 0.2.0.
+                    description: True if databases was read from the server. It is false while a database cannot be read, and under an instance manager of release 0.2.0.
                     type: boolean
                 type: object
               sid:
-                description: |-
-                  SID of the login in SQL Server, in hexadecimal digits. If the login disappears, a person dropped it, and the
-                  operator does not create it again. Another login of its name is not touched.
+                description: SID of the login in SQL Server, in hexadecimal digits. If the login disappears, a person dropped it, and the operator does not create it again. Another login of its name is not touched.
                 type: string
               step:
                 description: Step in progress.
@@ -407,10 +350,8 @@ spec:
         x-kubernetes-validations:
         - message: 'sa belongs to the server: name another login in spec.name'
           rule: has(self.spec.name) || self.metadata.name != 'sa'
-        - message: 'connection.secretName is the name of the Secret with the password:
-            choose another one'
-          rule: '!has(self.spec.connection) || !has(self.spec.connection.secretName)
-            || self.spec.connection.secretName != self.metadata.name + ''-password'''
+        - message: 'connection.secretName is the name of the Secret with the password: choose another one'
+          rule: '!has(self.spec.connection) || !has(self.spec.connection.secretName) || self.spec.connection.secretName != self.metadata.name + ''-password'''
     served: true
     storage: true
     subresources:
