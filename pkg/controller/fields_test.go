@@ -35,7 +35,10 @@ func shownElsewhere() map[string][2]string {
 	decide := func(scenario string) [2]string { return [2]string{"../sql/decide", "TestScenarios/" + scenario} }
 
 	return map[string][2]string{
-		"storage.dataVolumeSize":                                             {".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt"},
+		"storage.dataVolumeSize": {
+			".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt",
+		},
+
 		"SQLServerAvailabilityGroup storage.storageClassName":                newClaims,
 		"SQLServerAvailabilityGroup storage.volumes.log.storageClassName":    newClaims,
 		"SQLServerAvailabilityGroup storage.volumes.tempdb.storageClassName": newClaims,
@@ -44,6 +47,7 @@ func shownElsewhere() map[string][2]string {
 		"SQLServerInstance storage.volumes.log.storageClassName":             immutable,
 		"SQLServerInstance storage.volumes.tempdb.storageClassName":          immutable,
 		"SQLServerInstance storage.volumes.backup.storageClassName":          immutable,
+
 		"storage.growth.maxSize": {
 			".", "TestAVolumeThatFillsGrowsUpToItsLimitAndWaitsForAQuota",
 		},

@@ -80,7 +80,7 @@ func (f *Flags) Parse() ([]VolumeRequest, error) {
 		}
 
 		if values.class != "" && len(validation.IsDNS1123Subdomain(values.class)) > 0 {
-			return nil, exit.Errorf(exit.Usage, "kubectl get storageclass lists them",
+			return nil, exit.Errorf(exit.Usage, "write it as --"+kind.SizeFlag()+"-class fast",
 				"--%s-class must be the name of a StorageClass, got %q", kind.SizeFlag(), values.class)
 		}
 

@@ -178,7 +178,8 @@ var refusals = []refusal{
 		verb:   "resize",
 		sample: "demo",
 		unless: "memory cpu storage log-storage tempdb-storage backup-storage max-storage max-log-storage " +
-			"max-tempdb-storage max-backup-storage",
+			"max-tempdb-storage max-backup-storage rebuild storage-class log-storage-class tempdb-storage-class " +
+			"backup-storage-class",
 	},
 	{verb: "restore", sample: "demo", unless: "database"},
 	{verb: "restore", sample: "demo --database=orders --replace --new-name=a", unless: ""},
