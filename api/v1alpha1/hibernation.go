@@ -75,6 +75,8 @@ type HibernationStatus struct {
 	BackupSkipped string `json:"backupSkipped,omitempty"`
 	// How often the servers were started again because the operator had not seen one of them stop.
 	Retries int32 `json:"retries,omitempty"`
+	// When the operator last began to stop the servers.
+	StoppedAt *metav1.Time `json:"stoppedAt,omitempty"`
 	// When the servers were last woken.
 	WokenAt *metav1.Time `json:"wokenAt,omitempty"`
 	// Whether no server has accepted writes since then. Meanwhile automaticFailover.allowDataLoss has no effect, because

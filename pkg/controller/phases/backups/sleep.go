@@ -1,6 +1,7 @@
 package backups
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -29,18 +30,14 @@ func sleepToExcuse(status server.Status, deliveredPolicy *backup.Policy, now tim
 }
 
 // latestSleep returns the latest hibernation that has ended, or the zero value. It begins with the last log backups. If
-// those were not taken, it begins with the last full backups, which is too early and so only keeps backups longer.
+// those were not taken, it begins with the stop of the servers.
 func latestSleep(status server.Status) backup.Sleep {
 	hibernation := status.Hibernation
 	if hibernation == nil || hibernation.WokenAt == nil {
 		return backup.Sleep{}
 	}
 
-	from := hibernation.BackedUpAt
-	if from == nil && status.Backup != nil {
-		from = status.Backup.LastFullTime
-	}
-
+	from := cmp.Or(hibernation.BackedUpAt, hibernation.StoppedAt)
 	if from == nil || !from.Before(hibernation.WokenAt) {
 		return backup.Sleep{}
 	}

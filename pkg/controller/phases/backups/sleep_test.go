@@ -25,9 +25,12 @@ func TestSleepToExcuse(t *testing.T) {
 		hibernation     *v1alpha1.HibernationStatus
 		delivered, want backup.Sleep
 	}{
-		"never hibernated":          {},
-		"woken":                     {hibernation: lastNight, want: slept(1, 0)},
-		"without last log backups":  {hibernation: &v1alpha1.HibernationStatus{WokenAt: ago(0)}, want: slept(5, 0)},
+		"never hibernated": {},
+		"woken":            {hibernation: lastNight, want: slept(1, 0)},
+		"without last log backups": {
+			hibernation: &v1alpha1.HibernationStatus{StoppedAt: ago(5), WokenAt: ago(0)},
+			want:        slept(5, 0),
+		},
 		"a longer one still counts": {hibernation: lastNight, delivered: slept(400, 29), want: slept(400, 29)},
 		"a longer one has expired":  {hibernation: lastNight, delivered: slept(400, 30), want: slept(1, 0)},
 		"the next one has begun": {
@@ -36,7 +39,7 @@ func TestSleepToExcuse(t *testing.T) {
 			want:        slept(9, 2),
 		},
 	} {
-		status := server.Status{Hibernation: c.hibernation, Backup: &v1alpha1.BackupStatus{LastFullTime: ago(5)}}
+		status := server.Status{Hibernation: c.hibernation}
 
 		got := sleepToExcuse(status, &backup.Policy{RetentionDays: 30, Sleep: c.delivered}, now)
 		if diff := cmp.Diff(c.want, got); diff != "" {

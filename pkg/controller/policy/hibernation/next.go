@@ -170,6 +170,7 @@ func (f Facts) awaitBackup() Plan {
 
 	plan := f.at(v1alpha1.HibernationStopping, "stopping "+f.Primary)
 	plan.Status.Primary = f.Primary
+	plan.Status.StoppedAt = plan.Status.Since.DeepCopy()
 
 	switch {
 	case f.Backup.Succeeded:
