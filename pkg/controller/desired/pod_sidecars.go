@@ -44,11 +44,18 @@ func (s Server) addSidecars(pod *corev1.Pod) {
 	}
 
 	// The webhooks of EKS and AKS would give every container a token for the pod's cloud identity, and so the backups.
-	withoutCloudIdentity := map[string]string{
-		"eks.amazonaws.com/skip-containers":       strings.Join(names, ","),
-		"azure.workload.identity/skip-containers": strings.Join(names, ";"),
+	for annotation, separator := range map[string]string{
+		"eks.amazonaws.com/skip-containers":       ",",
+		"azure.workload.identity/skip-containers": ";",
+	} {
+		skipped := strings.Join(names, separator)
+		if usersOwn := pod.Annotations[annotation]; usersOwn != "" {
+			skipped = usersOwn + separator + skipped
+		}
+
+		pod.Annotations = mergeMaps(pod.Annotations, map[string]string{annotation: skipped})
 	}
-	pod.Annotations = mergeMaps(withoutCloudIdentity, pod.Annotations)
+
 	pod.Annotations[v1alpha1.AnnotationSidecars] = strings.Join(names, ",")
 
 	if s.SharesLogs() {

@@ -37,12 +37,15 @@ func (r *Reconciler) applyDisruptionBudget(
 	r.memory.updateState(group.UID, func(state *groupState) { chosen = state.budgetTimers.Budget(facts, now) })
 
 	sc.EvictionsBlocked = chosen.WhyBlocked
-	if chosen.Keep && !sidecarsMisleadBudget(sc) { // the existing budget stays as it is
+
+	// With sidecars, the existing budget may leave a pod out, so it must not stay while the state is unknown.
+	namesEvictablePods := sidecarsMisleadBudget(sc) || (chosen.Keep && len(group.Spec.Sidecars) > 0)
+	if chosen.Keep && !namesEvictablePods { // the existing budget stays as it is
 		return nil
 	}
 
 	budget.Spec.MinAvailable = ptr.To(intstr.FromInt(chosen.MinAvailable))
-	if sidecarsMisleadBudget(sc) {
+	if namesEvictablePods {
 		allowOnlyEvictionsOf(budget, evictableReplicas(sc, facts, chosen), facts.Replicas)
 	}
 

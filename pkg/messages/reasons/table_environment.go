@@ -459,7 +459,7 @@ func environmentEntries() []Entry {
 			Do: []string{
 				"Remove these settings, or change the one that leaves them without effect. The group works either way.",
 				"If the message names deletionProtection, keep that field. A cluster administrator restores its " +
-					"admission policy with kubectl mssql upgrade, or with the tool that has installed the operator.",
+					"admission policy with the tool that has installed the operator, such as: kubectl mssql upgrade",
 			},
 		},
 	}

@@ -34,11 +34,36 @@ func checkSidecars(server desired.Server) *scope.Problem {
 		}
 	}
 
-	if !server.SharesLogs() {
-		return nil
+	if problem := checkSharedVolumes(server.Spec); problem != nil || !server.SharesLogs() {
+		return problem
 	}
 
 	return checkLogFolder(server.Spec)
+}
+
+// privateLocations returns the places of files that a sidecar must not read.
+func privateLocations() []config.Location {
+	return append(config.Locations(), config.Location{
+		Setting:  desired.SettingDumpDir,
+		Variable: desired.VariableDumpDir,
+	})
+}
+
+// checkSharedVolumes returns why a volume that both SQL Server and a sidecar mount would hold data, backups, keys or
+// memory dumps, or nil.
+func checkSharedVolumes(spec *v1alpha1.ServerSpec) *scope.Problem {
+	for _, mount := range spec.AdditionalVolumeMounts {
+		for _, location := range privateLocations() {
+			field, place := placeInSpec(spec, location)
+			if isInFolder(place, mount.MountPath) && isMountedInSidecar(spec, mount.Name) {
+				return newProblem(v1alpha1.ReasonInvalidSpec,
+					"%s puts files that a sidecar must not read on the volume %s. Remove its mount from spec.sidecars",
+					field, mount.Name)
+			}
+		}
+	}
+
+	return nil
 }
 
 func isMountedInSidecar(spec *v1alpha1.ServerSpec, volume string) bool {
@@ -60,15 +85,22 @@ func projectsIdentity(volume v1alpha1.AdditionalVolume) bool {
 // or memory dumps. It returns nil if neither is so.
 func checkLogFolder(spec *v1alpha1.ServerSpec) *scope.Problem {
 	errorLog := config.Location{Setting: "filelocation.errorlogfile", Variable: "MSSQL_ERROR_LOG_FILE"}
-	if field, place := placeInSpec(spec, errorLog); place != "" && !isInLogFolder(place) {
+	if field, place := placeInSpec(spec, errorLog); place != "" && !isInFolder(place, desired.DirLogs) {
 		return newProblem(v1alpha1.ReasonInvalidSpec,
 			"%s moves the error log out of %s, which logsMountPath shows to a sidecar. Remove one of them",
 			field, desired.DirLogs)
 	}
 
-	dumps := config.Location{Setting: desired.SettingDumpDir, Variable: desired.VariableDumpDir}
-	for _, location := range append(config.Locations(), dumps) {
-		if field, place := placeInSpec(spec, location); isInLogFolder(place) {
+	for _, location := range privateLocations() {
+		hidesPlace := func(env corev1.EnvVar) bool { return env.Name == location.Variable && env.Value == "" }
+		if slices.ContainsFunc(spec.AdditionalEnvVars, hidesPlace) {
+			return newProblem(v1alpha1.ReasonInvalidSpec,
+				"%s in spec.additionalEnvVars has no value of its own, so its files may be in %s, "+
+					"which a sidecar sees. "+
+					"Give it a value, or remove logsMountPath", location.Variable, desired.DirLogs)
+		}
+
+		if field, place := placeInSpec(spec, location); isInFolder(place, desired.DirLogs) {
 			return newProblem(v1alpha1.ReasonInvalidSpec,
 				"%s puts files that a sidecar must not read into %s. Name another folder, or remove logsMountPath",
 				field, desired.DirLogs)
@@ -90,13 +122,13 @@ func placeInSpec(spec *v1alpha1.ServerSpec, location config.Location) (field, pl
 	return location.Setting + " in spec.mssqlConf", spec.MSSQLConf[location.Setting]
 }
 
-// isInLogFolder reports whether a path is the folder of error logs, or lies in it. SQL Server ignores the case of
+// isInFolder reports whether a path is the folder, or lies in it. SQL Server ignores the case of
 // paths, and also accepts them in the form of Windows.
-func isInLogFolder(place string) bool {
+func isInFolder(place, folder string) bool {
 	place = strings.TrimPrefix(strings.ToLower(strings.TrimSpace(place)), "c:")
 	place = path.Clean(strings.ReplaceAll(place, `\`, "/"))
 
-	return strings.HasPrefix(place+"/", desired.DirLogs+"/")
+	return strings.HasPrefix(place+"/", strings.ToLower(folder)+"/")
 }
 
 // listSidecarReferences lists the Secrets and ConfigMaps that the variables of sidecars name.

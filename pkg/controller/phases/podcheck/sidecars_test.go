@@ -27,6 +27,7 @@ func TestSpec_RefusesWhatASidecarMustNotGet(t *testing.T) {
 	readsMine := variable("secretKeyRef: {name: mine, key: a}")
 	mounts := sidecar("volumeMounts: [{name: v, mountPath: /v}]")
 	readsLogs := sidecar("logsMountPath: /logs")
+	sharedWithServer := volume("emptyDir: {}") + "additionalVolumeMounts: [{name: v, mountPath: /x}]\n"
 	token := volume("projected: {sources: [{serviceAccountToken: {path: t, audience: a}}]}")
 
 	const (
@@ -51,8 +52,11 @@ func TestSpec_RefusesWhatASidecarMustNotGet(t *testing.T) {
 		variable("configMapKeyRef: {name: gone, key: a}"):                      "does not exist",
 		variable("fileKeyRef: {volumeName: tmp, path: a, key: a}"):             "fileKeyRef",
 		mounts + volume("persistentVolumeClaim: {claimName: data-shop-0}"):     "reserved",
-		mounts + token:    "token",
-		readsLogs + token: "",
+		mounts + token:            "token",
+		readsLogs + token:         "",
+		mounts + sharedWithServer: "",
+		mounts + sharedWithServer + "mssqlConf: {filelocation.defaultdatadir: /x/data}":        "must not read",
+		readsLogs + "additionalEnvVars: [{name: MSSQL_DUMP_DIR}]":                              "no value of its own",
 		readsLogs + "mssqlConf: {filelocation.errorlogfile: /tmp/errorlog}":                    "moves the error log",
 		readsLogs + "mssqlConf: {filelocation.errorlogfile: /var/opt/mssql/log/e}":             "",
 		readsLogs + "mssqlConf: {filelocation.defaultlogdir: /var/opt/mssql/log/}":             "must not read",
