@@ -920,6 +920,10 @@ func (in *HibernationStatus) DeepCopyInto(out *HibernationStatus) {
 		in, out := &in.BackedUpAt, &out.BackedUpAt
 		*out = (*in).DeepCopy()
 	}
+	if in.StoppedAt != nil {
+		in, out := &in.StoppedAt, &out.StoppedAt
+		*out = (*in).DeepCopy()
+	}
 	if in.WokenAt != nil {
 		in, out := &in.WokenAt, &out.WokenAt
 		*out = (*in).DeepCopy()

@@ -4235,6 +4235,10 @@ spec:
                     description: Waiting, BackingUp, Stopping, Confirming, Asleep,
                       Waking or Awake.
                     type: string
+                  stoppedAt:
+                    description: When the operator last began to stop the servers.
+                    format: date-time
+                    type: string
                   wokenAt:
                     description: When the servers were last woken.
                     format: date-time
