@@ -59,6 +59,7 @@ func salesOnSlowDisks(t *testing.T, edits ...groupEdit) *clitest.API {
 	for _, name := range group.ReplicaNames() {
 		addVolumesAndPod(t, a, group, name, "old")
 		reportVolumes(a, name, `{"kind":"data","totalBytes":10000000000,"usedBytes":3221225472},{"kind":"tempdb"}`)
+		reportDifferences(a, name, 0, 0)
 	}
 
 	for _, class := range []string{"slow", "fast"} {
@@ -76,6 +77,14 @@ func salesOnSlowDisks(t *testing.T, edits ...groupEdit) *clitest.API {
 
 func reportVolumes(a *clitest.API, pod, volumes string) {
 	a.Page(pod, v1alpha1.PortProbes, managerapi.PathReport, fmt.Sprintf(`{"replica":%q,"volumes":[%s]}`, pod, volumes))
+}
+
+// reportDifferences serves the metrics of a replica that has compared its logins and jobs with those of the primary.
+func reportDifferences(a *clitest.API, pod string, logins, jobs int) {
+	a.Page(pod, v1alpha1.PortProbes, "/metrics", fmt.Sprintf(`# TYPE mssql_server_objects_differences gauge
+mssql_server_objects_differences{type="job"} %d
+mssql_server_objects_differences{type="login"} %d
+`, jobs, logins))
 }
 
 // afterEachWrite lets edit change the group whenever it is written.

@@ -54,8 +54,8 @@ type rebuilder struct {
 	// lossAccepted is true if the plan has asked for consent to data loss, because no other copy is complete or the
 	// target may have commits that the others lack.
 	lossAccepted bool
-	// lostBackups describes the backups that are lost with the volume, or is empty.
-	lostBackups string
+	// lostBackups is about the backups that are lost with the volume.
+	lostBackups backupLoss
 	// restoredDatabases are the databases that were restored on the replica alone.
 	restoredDatabases []string
 	// acceptedCertificateLoss is what the plan has said about the last copy of a certificate, or is empty.
@@ -102,7 +102,7 @@ func (r *rebuilder) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	r.lostBackups = r.describeLostBackups(ctx)
+	r.lostBackups = r.findLostBackups(ctx)
 	r.restoredDatabases = r.InspectionCopiesOn(ctx, r.Target)
 
 	if fence == nil {
@@ -136,11 +136,7 @@ func (r *rebuilder) resumeReinit(
 	fmt.Fprintf(r.Streams.ErrOut, "%s already in progress: %s\n",
 		r.Streams.Mark(iostreams.MarkOK), change.FenceText(*fence))
 
-	oldClaimUID, _ := claimUIDOfFence(fence)
-	oldVolumesDeleted := !r.oldVolumes.hasUID(oldClaimUID) ||
-		!slices.ContainsFunc(r.oldVolumes, func(c *corev1.PersistentVolumeClaim) bool {
-			return c.DeletionTimestamp == nil
-		})
+	oldVolumesDeleted := r.oldVolumes.areDeletedUnder(fence)
 	if r.Dry() {
 		if !oldVolumesDeleted {
 			r.ShowDryRun(r.buildPlan(impact, alreadyFenced), result, "")
@@ -295,8 +291,8 @@ func (r *rebuilder) buildPlan(impact change.StopEffect, fenced bool) *change.Pla
 			r.Target, strings.Join(names, ", "))
 	}
 
-	if r.lostBackups != "" {
-		plan.Add("backups", "%s", r.lostBackups)
+	if r.lostBackups.description != "" {
+		plan.Add("backups", "%s", r.lostBackups.description)
 	}
 
 	if !fenced {
@@ -364,12 +360,13 @@ func (r *rebuilder) recheckBeforeDeletion(doneSoFar string) error {
 		return nil
 	}
 
-	return exit.With(
-		exit.Refused,
-		fmt.Sprintf("%s; %s stays fenced; to unfence it: %s",
-			doneSoFar, r.Target, r.Command("fence off", r.Name, r.Target)),
-		err,
-	)
+	return exit.With(exit.Refused, r.hintToUnfence(doneSoFar), err)
+}
+
+// hintToUnfence returns the hint for a rebuild that stops with its fence in place.
+func (r *rebuilder) hintToUnfence(doneSoFar string) string {
+	return fmt.Sprintf("%s; %s stays fenced; to unfence it: %s",
+		doneSoFar, r.Target, r.Command("fence off", r.Name, r.Target))
 }
 
 // confirmAndFence checks the user's permissions, asks for confirmation and fences the target. done is true if the
@@ -445,6 +442,10 @@ func (r *rebuilder) followReinit(ctx context.Context, result *change.Result) err
 		replica := cluster.StatusOf(group, r.Target)
 		if fence == nil {
 			r.fenceHeld = false
+			if err := r.checkSeriesNotPaused(); err != nil {
+				return false, err
+			}
+
 			return r.reportSeeding(progress, result, replica), nil
 		}
 

@@ -2,6 +2,7 @@ package rebuild
 
 import (
 	"context"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -18,6 +19,10 @@ type Series struct {
 	Replaces func(*corev1.PersistentVolumeClaim) bool
 	// AcceptsNoSuccessor is true if the user has accepted that no replica can take over during a rebuild.
 	AcceptsNoSuccessor bool
+	// CheckStillWanted returns an error if the loaded group has changed so that a rebuild would be in vain.
+	CheckStillWanted func() error
+	// acceptsUnknownBackupsOn is the replica of which the plan has said that it may have backups, or "".
+	acceptsUnknownBackupsOn string
 }
 
 // Rebuild rebuilds one replica of the loaded group, or continues its rebuild, and waits until it is synchronized.
@@ -37,14 +42,49 @@ func (s *Series) CheckCertificates(target string) error {
 
 // MayLoseBackups reports whether backups may still wait for their upload on a volume that the rebuild would delete.
 func (s *Series) MayLoseBackups(ctx context.Context, target string) (bool, error) {
-	r := s.rebuilderOf(target)
+	loss, err := s.findLostBackups(ctx, target)
 
-	var err error
-	if r.oldVolumes, err = r.readVolumes(ctx); err != nil {
-		return false, err
+	return loss.description != "", err
+}
+
+// CheckAndPlanBackups is for a replica whose rebuild has begun, so that no upload can be awaited. It refuses the loss
+// of backups that are not in the store. If it is unknown whether there are any, it adds that risk to the plan.
+func (s *Series) CheckAndPlanBackups(ctx context.Context, plan *change.Plan, target string) error {
+	loss, err := s.findLostBackups(ctx, target)
+	switch {
+	case err != nil || loss.description == "":
+		return err
+	case loss.isCertain:
+		return exit.Errorf(exit.Refused, s.rebuilderOf(target).hintToUnfence("nothing was deleted"),
+			"cannot rebuild %s: %s", target, loss.description)
 	}
 
-	return r.describeLostBackups(ctx) != "", nil
+	plan.Add("risk", "%s", loss.description)
+	plan.Raise(change.Copy)
+
+	s.acceptsUnknownBackupsOn = target
+
+	return nil
+}
+
+// findLostBackups returns the backups that are lost with the volumes which the target's rebuild has yet to delete.
+func (s *Series) findLostBackups(ctx context.Context, target string) (backupLoss, error) {
+	r := s.rebuilderOf(target)
+
+	fence, err := r.findFence(r.Group)
+	if err != nil {
+		return backupLoss{}, err
+	}
+
+	if r.oldVolumes, err = r.readVolumes(ctx); err != nil {
+		return backupLoss{}, err
+	}
+
+	if fence != nil && r.oldVolumes.areDeletedUnder(fence) {
+		return backupLoss{}, nil
+	}
+
+	return r.findLostBackups(ctx), nil
 }
 
 func (s *Series) rebuilderOf(target string) *rebuilder {
@@ -69,6 +109,26 @@ func LeavesNoSuccessor(group *v1alpha1.SQLServerAvailabilityGroup, target string
 		len(change.SuccessorsBesides(group, target)) == 0
 }
 
+// checkSeriesStillWanted returns an error if the rebuild is one of a series that has lost its purpose. Once a PVC is
+// being deleted it returns nil, because only the rest of the rebuild brings the replica back.
+func (r *rebuilder) checkSeriesStillWanted(claims volumes) error {
+	isBeingDeleted := func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp != nil }
+	if r.series == nil || slices.ContainsFunc(claims, isBeingDeleted) {
+		return nil
+	}
+
+	return r.series.CheckStillWanted()
+}
+
+// checkSeriesNotPaused returns an error if the rebuild is one of a series, and the group is paused or hibernated.
+func (r *rebuilder) checkSeriesNotPaused() error {
+	if r.series == nil {
+		return nil
+	}
+
+	return r.CheckNotPaused()
+}
+
 // confirm asks the user to confirm the plan of one rebuild. In a series it asks nothing, and refuses a loss that the
 // plan of the series has not named.
 func (r *rebuilder) confirm(plan *change.Plan) error {
@@ -76,12 +136,16 @@ func (r *rebuilder) confirm(plan *change.Plan) error {
 		return r.Ask(plan)
 	}
 
+	isBackupRiskAccepted := !r.lostBackups.isCertain && r.series.acceptsUnknownBackupsOn == r.Target
+
 	var why string
 	switch {
 	case r.whyMayHaveUniqueCommits() != "":
 		why = "it may hold commits that no other replica has"
 	case r.acceptedCertificateLoss != "":
 		why = r.acceptedCertificateLoss
+	case r.lostBackups.description != "" && !isBackupRiskAccepted:
+		why = r.lostBackups.description
 	case plan.Level == change.Loss && !r.series.AcceptsNoSuccessor:
 		why = "no replica could take over meanwhile"
 	default:

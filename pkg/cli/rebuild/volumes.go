@@ -61,6 +61,14 @@ func (v volumes) hasUID(uid string) bool {
 	return slices.ContainsFunc(v, func(c *corev1.PersistentVolumeClaim) bool { return string(c.UID) == uid })
 }
 
+// areDeletedUnder reports whether the rebuild that has written this fence has deleted all of its old PVCs.
+func (v volumes) areDeletedUnder(fence *v1alpha1.FencedReplica) bool {
+	oldClaimUID, _ := claimUIDOfFence(fence)
+	isIntact := func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp == nil }
+
+	return !v.hasUID(oldClaimUID) || !slices.ContainsFunc(v, isIntact)
+}
+
 // hasName reports whether one of the PVCs has this name.
 func (v volumes) hasName(name string) bool {
 	return slices.ContainsFunc(v, func(c *corev1.PersistentVolumeClaim) bool { return c.Name == name })
@@ -106,6 +114,10 @@ func (r *rebuilder) refuseIfRunningOnDeletedNode(claims volumes) error {
 // PVC is deleted last, because a later call recognizes an unfinished deletion by its UID.
 func (r *rebuilder) deleteVolumes(ctx context.Context, progress *change.Progress, claims volumes) error {
 	doneSoFar := "nothing was deleted"
+	if err := r.checkSeriesStillWanted(claims); err != nil {
+		return exit.With(exit.Of(err), r.hintToUnfence(doneSoFar), err)
+	}
+
 	for _, claim := range slices.Backward(claims) {
 		if claim.DeletionTimestamp != nil {
 			continue

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -27,8 +28,14 @@ type move struct {
 	series rebuild.Series
 	// storage is the group's spec.storage with the requested changes.
 	storage v1alpha1.StorageSpec
-	// hasSwitchedOver is true once this call has moved the primary.
-	hasSwitchedOver bool
+	// hasRequestedSwitchover is true once this call has asked the operator to move the primary.
+	hasRequestedSwitchover bool
+	// rebuilt names the replicas that this call has rebuilt.
+	rebuilt []string
+	// acceptsLossOfLogins is true if the plan has said that logins are not copied.
+	acceptsLossOfLogins bool
+	// waitsForObjectsSince is when the present wait for logins and jobs began, or zero.
+	waitsForObjectsSince time.Time
 }
 
 // rebuildsReplicas reports whether the flags ask for new volumes instead of an expansion.
@@ -43,7 +50,7 @@ func (o *Options) moveToNewVolumes(ctx context.Context, result *change.Result) e
 	}
 
 	m := &move{Options: o, result: result, storage: o.resizedSpec(o.View).Storage}
-	m.series = rebuild.Series{Call: &o.Call, Replaces: m.isOutdatedClaim}
+	m.series = rebuild.Series{Call: &o.Call, Replaces: m.isOutdatedClaim, CheckStillWanted: m.checkStillInSpec}
 	result.From = o.Group.Status.PrimaryReplica
 
 	claims, err := m.listClaims(ctx)
@@ -77,6 +84,18 @@ func (o *Options) moveToNewVolumes(ctx context.Context, result *change.Result) e
 // isInSpec reports whether the group's spec has the requested storage.
 func (m *move) isInSpec() bool {
 	return equality.Semantic.DeepEqual(m.Group.Spec.Storage.AllVolumes(), m.storage.AllVolumes())
+}
+
+// checkStillInSpec returns an error if the spec no longer has the requested storage, so that a new PVC
+// would not get it.
+func (m *move) checkStillInSpec() error {
+	if m.isInSpec() {
+		return nil
+	}
+
+	return exit.Errorf(exit.Conflict,
+		"if Argo CD, Flux or Helm manages it, make the change in Git; then run the same command again",
+		"spec.storage of %s was changed by someone else; no other replica is rebuilt", m.Name)
 }
 
 // reportNothingLeft ends a call that finds all PVCs as requested. The last replica of an earlier call may still be
@@ -128,19 +147,28 @@ func (m *move) confirmAndPatchSpec(ctx context.Context, claims []replicaClaim) (
 // markOversized lists in the group's annotation the PVCs that are larger than requested. Otherwise the operator would
 // make each new PVC as large as they are.
 func markOversized(group *v1alpha1.SQLServerAvailabilityGroup, claims []replicaClaim) {
+	if uids := oversizedUIDs(group, claims); uids != "" {
+		metav1.SetMetaDataAnnotation(&group.ObjectMeta, server.AnnotationOversized, uids)
+	} else {
+		delete(group.Annotations, server.AnnotationOversized)
+	}
+}
+
+// oversizedUIDs returns the value for the annotation of [markOversized]. A PVC that an earlier call has listed stays
+// only while it is larger than the requested size.
+func oversizedUIDs(group *v1alpha1.SQLServerAvailabilityGroup, claims []replicaClaim) string {
 	var uids []string
 	for _, claim := range claims {
-		if claim.isOversized() || server.IsOversized(group, claim.PersistentVolumeClaim) {
+		isListed := server.IsOversized(group, claim.PersistentVolumeClaim)
+		if claim.isOversized() || (isListed && claim.isLargerThanWanted()) {
 			uids = append(uids, string(claim.UID))
 		}
 	}
 
-	if len(uids) > 0 {
-		metav1.SetMetaDataAnnotation(&group.ObjectMeta, server.AnnotationOversized, strings.Join(uids, ","))
-	}
+	return strings.Join(uids, ",")
 }
 
-// forgetOversizedClaims removes the annotation of [markOversized], once none of its PVCs is left.
+// forgetOversizedClaims removes from the annotation of [markOversized] the PVCs that are gone, or no longer too large.
 func (m *move) forgetOversizedClaims(ctx context.Context) error {
 	if m.Group.Annotations[server.AnnotationOversized] == "" {
 		return nil
@@ -152,13 +180,12 @@ func (m *move) forgetOversizedClaims(ctx context.Context) error {
 			return err
 		}
 
-		isListed := func(claim replicaClaim) bool { return server.IsOversized(m.Group, claim.PersistentVolumeClaim) }
-		if slices.ContainsFunc(claims, isListed) {
+		if oversizedUIDs(m.Group, claims) == m.Group.Annotations[server.AnnotationOversized] {
 			return nil
 		}
 
 		return m.Patch(ctx, "resize", func(group *v1alpha1.SQLServerAvailabilityGroup) error {
-			delete(group.Annotations, server.AnnotationOversized)
+			markOversized(group, claims)
 			return nil
 		})
 	})

@@ -62,7 +62,9 @@ func (o *Options) refuseUnmovableServer() error {
 }
 
 // whyUnsettled returns why no replica may be rebuilt now, or "". It leaves out a replica whose rebuild has begun.
-func whyUnsettled(group *v1alpha1.SQLServerAvailabilityGroup) string {
+func (m *move) whyUnsettled(claims []replicaClaim) string {
+	group := m.Group
+
 	switch {
 	case group.Status.ObservedGeneration != group.Generation:
 		return "the operator has not seen the spec yet"
@@ -72,7 +74,7 @@ func whyUnsettled(group *v1alpha1.SQLServerAvailabilityGroup) string {
 		return "the primary is changing"
 	}
 
-	begun := rebuild.InProgress(group)
+	begun := m.begunReplica(claims)
 	for _, name := range group.ReplicaNames() {
 		replica := cluster.StatusOf(group, name)
 		switch {
@@ -89,13 +91,20 @@ func whyUnsettled(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	return ""
 }
 
+// refuseFencedPrimary refuses to go on if the replica whose rebuild has begun has become the primary.
+func (m *move) refuseFencedPrimary() error {
+	primary := m.Group.Status.PrimaryReplica
+	if primary == "" || rebuild.InProgress(m.Group) != primary {
+		return nil
+	}
+
+	return exit.Errorf(exit.Refused, "unfence it: "+m.Command("fence off", m.Name, primary),
+		"%s is fenced for a rebuild, but has become the primary", primary)
+}
+
 // refuseLossOnReplicas refuses to rebuild a replica that has anything which the others lack.
 func (m *move) refuseLossOnReplicas(ctx context.Context, claims []replicaClaim) error {
-	for _, replica := range m.Group.ReplicaNames() {
-		if outdatedClaimOf(replica, claims) == nil {
-			continue
-		}
-
+	for _, replica := range m.replicasLeft(claims) {
 		if authority := m.Group.Status.Authority; authority != nil && slices.Contains(authority.MayHoldMore, replica) {
 			return exit.Errorf(exit.Refused, m.Command("status", m.Name)+" says how to save or give up those commits",
 				"cannot rebuild %s: it may hold commits that no other replica has", replica)
@@ -118,11 +127,12 @@ func (m *move) refuseLossOnReplicas(ctx context.Context, claims []replicaClaim) 
 
 // refuseOutages refuses a move that would stop writes for the time of a rebuild, or that needs a switchover which no
 // replica can take. During a rebuild the status says little about later steps, so each of those is checked in its turn.
-func (m *move) refuseOutages(replicas []string) error {
-	if rebuild.InProgress(m.Group) != "" {
+func (m *move) refuseOutages(claims []replicaClaim) error {
+	if m.begunReplica(claims) != "" {
 		return nil
 	}
 
+	replicas := m.replicasLeft(claims)
 	primary := m.Group.Status.PrimaryReplica
 	if slices.Contains(replicas, primary) && m.Group.SynchronousReplica(primary) == "" {
 		return exit.Errorf(exit.Refused, "set availabilityMode: SynchronousCommit on a secondary for the move",
@@ -164,7 +174,9 @@ func (m *move) refuseMissingClasses(ctx context.Context) error {
 // checkDataFits refuses a new volume that is too small for what the primary has on its volume of that kind, since
 // every replica can become the primary. It returns a phrase for each kind of volume that it has checked.
 func (m *move) checkDataFits(ctx context.Context, claims []replicaClaim) (findings []string, err error) {
-	replaced := replacedClaims(claims)
+	replaced := slices.DeleteFunc(replacedClaims(claims), func(claim replicaClaim) bool {
+		return m.isProvenByPrimary(claim, claims)
+	})
 	if len(replaced) == 0 {
 		return nil, nil
 	}
@@ -204,6 +216,17 @@ func (m *move) checkDataFits(ctx context.Context, claims []replicaClaim) (findin
 	}
 
 	return findings, nil
+}
+
+// isProvenByPrimary reports whether the primary already runs on a PVC as requested, and no larger than the one that
+// replaces old. Its measurement could then only mislead, as it does on a shared file system.
+func (m *move) isProvenByPrimary(old replicaClaim, claims []replicaClaim) bool {
+	name := old.wanted.Kind.ClaimName(m.Group.Status.PrimaryReplica)
+	newSize := m.newSize(old, claims)
+
+	return slices.ContainsFunc(claims, func(claim replicaClaim) bool {
+		return claim.Name == name && !claim.isOutdated() && newSize.Cmp(claim.size()) >= 0
+	})
 }
 
 // explainMisfit returns the refusal for a volume of the primary that holds too much for a new volume of this size.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rebuild"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/volumeflags"
@@ -29,7 +30,9 @@ type replicaClaim struct {
 
 func (c replicaClaim) size() resource.Quantity { return *c.Spec.Resources.Requests.Storage() }
 
-func (c replicaClaim) isOversized() bool { return c.isSizeRequested && c.wanted.Size.Cmp(c.size()) < 0 }
+func (c replicaClaim) isLargerThanWanted() bool { return c.wanted.Size.Cmp(c.size()) < 0 }
+
+func (c replicaClaim) isOversized() bool { return c.isSizeRequested && c.isLargerThanWanted() }
 
 // isUndersized reports whether the volume is smaller than requested. An expansion that has not ended may never do so.
 func (c replicaClaim) isUndersized() bool {
@@ -103,7 +106,7 @@ func (m *move) isOutdatedClaim(pvc *corev1.PersistentVolumeClaim) bool {
 func (m *move) replicasLeft(claims []replicaClaim) []string {
 	var left []string
 
-	begun := rebuild.InProgress(m.Group)
+	begun := m.begunReplica(claims)
 	if begun != "" {
 		left = append(left, begun)
 	}
@@ -115,6 +118,27 @@ func (m *move) replicasLeft(claims []replicaClaim) []string {
 	}
 
 	return left
+}
+
+// begunReplica returns the replica whose rebuild has begun, or "". It still has the fence of the rebuild, or it is down
+// because an outdated PVC has got no volume, as with a StorageClass that cannot provision.
+func (m *move) begunReplica(claims []replicaClaim) string {
+	if fenced := rebuild.InProgress(m.Group); fenced != "" {
+		return fenced
+	}
+
+	for _, claim := range claims {
+		isUnbound := claim.Status.Phase == corev1.ClaimPending
+		if !isUnbound || !claim.isOutdated() || claim.replica == m.Group.Status.PrimaryReplica {
+			continue
+		}
+
+		if replica := cluster.StatusOf(m.Group, claim.replica); replica != nil && !replica.Connected {
+			return claim.replica
+		}
+	}
+
+	return ""
 }
 
 // outdatedClaimOf returns one outdated PVC of a replica, or nil.

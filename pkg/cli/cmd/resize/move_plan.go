@@ -44,16 +44,20 @@ func (m *move) checkAndPlanRebuilds(ctx context.Context, plan *change.Plan, clai
 	replicas := m.replicasLeft(claims)
 	replaced := replacedClaims(claims)
 
+	if err := m.refuseFencedPrimary(); err != nil {
+		return err
+	}
+
 	if err := m.refuseLossOnReplicas(ctx, claims); err != nil {
 		return err
 	}
 
-	if why := whyUnsettled(m.Group); why != "" {
+	if why := m.whyUnsettled(claims); why != "" {
 		return exit.Errorf(exit.Refused, "wait until the group is healthy: "+m.Command("status", m.Name, "-w"),
 			"cannot rebuild the replicas of %s: %s", m.Name, why)
 	}
 
-	if err := m.refuseOutages(replicas); err != nil {
+	if err := m.refuseOutages(claims); err != nil {
 		return err
 	}
 
@@ -70,7 +74,12 @@ func (m *move) checkAndPlanRebuilds(ctx context.Context, plan *change.Plan, clai
 
 	m.addSteps(ctx, plan, replicas)
 	m.addOldVolumes(plan, replaced)
-	m.addRisks(plan, replicas)
+	m.addRisks(plan, claims)
+	m.addUncopiedObjects(plan)
+
+	if err := m.checkAndPlanFirstRebuild(ctx, plan, claims); err != nil {
+		return err
+	}
 
 	if len(fits) > 0 {
 		plan.Add("checks", "the data fits: %s", strings.Join(fits, ", "))
@@ -79,6 +88,24 @@ func (m *move) checkAndPlanRebuilds(ctx context.Context, plan *change.Plan, clai
 	plan.Add("after", "this command does the work; if it is interrupted, run it again to continue")
 
 	return m.checkQuota(ctx, plan, m.storageDemand(claims))
+}
+
+// checkAndPlanFirstRebuild checks what the first rebuild could lose, where the move would not wait for it: the backups
+// of a replica whose rebuild has begun, and the logins and jobs of a group whose spec has not changed yet.
+func (m *move) checkAndPlanFirstRebuild(ctx context.Context, plan *change.Plan, claims []replicaClaim) error {
+	if begun := m.begunReplica(claims); begun != "" {
+		return m.series.CheckAndPlanBackups(ctx, plan, begun)
+	}
+
+	if m.isInSpec() {
+		return nil
+	}
+
+	if why := m.whyObjectsMayBeLost(ctx); why != "" {
+		return m.explainObjectsAtRisk(why)
+	}
+
+	return nil
 }
 
 // addSteps adds to the plan in which order the replicas are rebuilt, and what that does to writes.
@@ -138,7 +165,7 @@ func (m *move) addOldVolumes(plan *change.Plan, replaced []replicaClaim) {
 	}
 
 	plan.Add("missing", "the new volumes lack what the operator does not copy between replicas, such as linked "+
-		"servers, objects in master, and files of your own")
+		"servers, objects in master, and files of your own; the command stops while status names a difference")
 
 	if slices.ContainsFunc(replaced, replicaClaim.isUndersized) {
 		plan.Add("storage", "the operator also tries to expand the old volumes; one that has grown by its turn "+
@@ -151,13 +178,13 @@ func (m *move) retainsVolumes() bool {
 }
 
 // addRisks adds to the plan when the data depends on fewer copies than usual. Each risk makes the user type the name.
-func (m *move) addRisks(plan *change.Plan, replicas []string) {
+func (m *move) addRisks(plan *change.Plan, claims []replicaClaim) {
 	if !hasRestorableBackup(m.Group) {
 		plan.Add("risk", "%s has no backup that is known to be restorable: the replicas are the only copies", m.Name)
 		plan.Raise(change.Copy)
 	}
 
-	if m.leavesNoSuccessor(replicas) {
+	if m.leavesNoSuccessor(claims) {
 		plan.Add("risk", "during a rebuild, no replica may be able to take over; if the primary is lost then, "+
 			"the data is lost")
 		plan.Raise(change.Loss)
@@ -174,8 +201,8 @@ func hasRestorableBackup(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 		change.Condition(group, v1alpha1.ConditionBackupsHealthy).Status == metav1.ConditionTrue
 }
 
-// leavesNoSuccessor reports whether the rebuild of one of these replicas can leave none that could take over.
-func (m *move) leavesNoSuccessor(replicas []string) bool {
+// leavesNoSuccessor reports whether the rebuild of one of the replicas can leave none that could take over.
+func (m *move) leavesNoSuccessor(claims []replicaClaim) bool {
 	group := m.Group
 
 	const primaryTargetAndSuccessor = 3
@@ -191,8 +218,10 @@ func (m *move) leavesNoSuccessor(replicas []string) bool {
 		return true
 	}
 
+	replicas := m.replicasLeft(claims)
+
 	// While a rebuild is in progress, the status would count that replica as down in every later step too.
-	if begun := rebuild.InProgress(group); begun != "" {
+	if begun := m.begunReplica(claims); begun != "" {
 		replicas = []string{begun}
 	}
 

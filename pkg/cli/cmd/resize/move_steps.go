@@ -32,7 +32,8 @@ func (m *move) rebuildAll(ctx context.Context) error {
 }
 
 // retryIfReconfigured calls step on the group as it is now. It tries again if step was refused while the configuration
-// of the availability group changed, as it does when a rebuilt replica begins to count for commits.
+// of the availability group changed, as it does when a rebuilt replica begins to count for commits. A step
+// that has requested a switchover is never repeated, because each attempt can stop writes.
 func (m *move) retryIfReconfigured(ctx context.Context, step func() error) error {
 	const maxAttempts = 3
 
@@ -42,9 +43,12 @@ func (m *move) retryIfReconfigured(ctx context.Context, step func() error) error
 
 	for attempt := 1; ; attempt++ {
 		sequence := change.Sequence(m.Group)
+		hadRequestedSwitchover := m.hasRequestedSwitchover
 
 		err := step()
-		if exit.Of(err) != exit.Refused || attempt == maxAttempts {
+		hasWrittenRequest := m.hasRequestedSwitchover && !hadRequestedSwitchover
+
+		if exit.Of(err) != exit.Refused || hasWrittenRequest || attempt == maxAttempts {
 			return err
 		}
 
@@ -65,6 +69,10 @@ func (m *move) takeNextStep(ctx context.Context) (isDone bool, err error) {
 	left := m.replicasLeft(claims)
 	if len(left) == 0 {
 		return true, nil
+	}
+
+	if err := m.checkRebuiltClaims(claims); err != nil {
+		return false, err
 	}
 
 	if err := m.refuseMissingClasses(ctx); err != nil {
@@ -99,17 +107,25 @@ func (m *move) awaitGroup(
 	ctx context.Context,
 	whyWait func(context.Context, []replicaClaim) (string, error),
 ) (claims []replicaClaim, err error) {
+	if claims, err = m.listClaims(ctx); err != nil {
+		return nil, err
+	}
+
 	progress := m.StartProgress(m.result)
 	defer progress.Stop()
 
-	err = m.Follow(ctx, progress, func(polled *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		why := whyUnsettled(polled)
+	err = m.Follow(ctx, progress, func(*v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
+		if err := m.checkMayGoOn(); err != nil {
+			return false, err
+		}
+
+		why := m.whyUnsettled(claims)
 		if why == "" {
 			if claims, err = m.reload(ctx); err != nil {
 				return false, err
 			}
 
-			if why = whyUnsettled(m.Group); why == "" {
+			if why = m.whyUnsettled(claims); why == "" {
 				why, err = whyWait(ctx, claims)
 			}
 		}
@@ -124,21 +140,27 @@ func (m *move) awaitGroup(
 	return claims, err
 }
 
-// reload reads the group and its PVCs again. It returns an error if the move must not go on, because the group is
-// paused, or its spec no longer has the requested storage, so that a new PVC would not get it.
+// checkMayGoOn returns an error if the loaded group is in a state that no wait ends.
+func (m *move) checkMayGoOn() error {
+	if err := m.CheckNotPaused(); err != nil {
+		return err
+	}
+
+	if err := m.checkStillInSpec(); err != nil {
+		return err
+	}
+
+	return m.refuseFencedPrimary()
+}
+
+// reload reads the group and its PVCs again. It returns an error if the move must not go on.
 func (m *move) reload(ctx context.Context) ([]replicaClaim, error) {
 	if err := m.Load(ctx); err != nil {
 		return nil, err
 	}
 
-	if err := m.CheckNotPaused(); err != nil {
+	if err := m.checkMayGoOn(); err != nil {
 		return nil, err
-	}
-
-	if !m.isInSpec() {
-		return nil, exit.Errorf(exit.Conflict,
-			"if Argo CD, Flux or Helm manages it, make the change in Git; then run the same command again",
-			"spec.storage of %s was changed by someone else; no other replica is rebuilt", m.Name)
 	}
 
 	return m.listClaims(ctx)
@@ -150,8 +172,12 @@ func (m *move) whyNextStepWaits(ctx context.Context, claims []replicaClaim) (str
 	group := m.Group
 
 	left := m.replicasLeft(claims)
-	if len(left) == 0 || rebuild.InProgress(group) != "" {
+	if len(left) == 0 || m.begunReplica(claims) != "" {
 		return "", nil
+	}
+
+	if why, err := m.whyWaitForObjects(ctx); why != "" || err != nil {
+		return why, err
 	}
 
 	next := left[0]
@@ -177,7 +203,7 @@ func (m *move) whyNextStepWaits(ctx context.Context, claims []replicaClaim) (str
 }
 
 // rebuildReplica gives a secondary new volumes, and waits until it is synchronized. It returns an error if the new PVCs
-// are not as requested, because another rebuild would end the same way.
+// are not as requested.
 func (m *move) rebuildReplica(ctx context.Context, replica string, oldClaims []replicaClaim) error {
 	var rebuilt change.Result
 
@@ -188,6 +214,7 @@ func (m *move) rebuildReplica(ctx context.Context, replica string, oldClaims []r
 		return err
 	}
 
+	m.rebuilt = append(m.rebuilt, replica)
 	m.reportRetainedVolumes(replica, oldClaims)
 
 	claims, err := m.listClaims(ctx)
@@ -195,7 +222,18 @@ func (m *move) rebuildReplica(ctx context.Context, replica string, oldClaims []r
 		return err
 	}
 
-	if claim := outdatedClaimOf(replica, claims); claim != nil {
+	return m.checkRebuiltClaims(claims)
+}
+
+// checkRebuiltClaims returns an error if a replica that this call has rebuilt has an outdated PVC, because another
+// rebuild would end the same way.
+func (m *move) checkRebuiltClaims(claims []replicaClaim) error {
+	for _, replica := range m.rebuilt {
+		claim := outdatedClaimOf(replica, claims)
+		if claim == nil {
+			continue
+		}
+
 		return exit.Errorf(exit.Unexpected,
 			"it may have grown automatically, or the operator is older than this plugin: "+m.Command("check", m.Name),
 			"PVC %s has %s and StorageClass %q after the rebuild; no other replica is rebuilt",
@@ -249,7 +287,7 @@ func switchoverTarget(group *v1alpha1.SQLServerAvailabilityGroup) string {
 // switchOver asks the operator to move the primary to a replica that has its new volumes, and waits for the answer.
 func (m *move) switchOver(ctx context.Context) error {
 	primary := m.Group.Status.PrimaryReplica
-	if m.hasSwitchedOver {
+	if m.hasRequestedSwitchover {
 		return exit.Errorf(exit.Conflict,
 			"if the spec prefers it as the primary, remove that for now; then run the same command again",
 			"%s became the primary again before it was rebuilt", primary)
@@ -269,6 +307,8 @@ func (m *move) switchOver(ctx context.Context) error {
 		return err
 	}
 
+	m.hasRequestedSwitchover = true
+
 	progress := m.StartProgress(m.result)
 	defer progress.Stop()
 
@@ -286,7 +326,6 @@ func (m *move) switchOver(ctx context.Context) error {
 			return false, nil // The answer can be written a moment before the status names the new primary.
 		}
 
-		m.hasSwitchedOver = true
 		progress.Done("%s promoted", request.Target)
 
 		return true, nil
