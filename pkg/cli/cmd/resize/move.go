@@ -132,6 +132,15 @@ func (m *move) confirmAndPatchSpec(ctx context.Context, claims []replicaClaim) (
 
 	m.result.Request = m.mergePatch(m.ServerSpec())
 	confirmed, err = m.Apply(m.result, plan, m.patchText(m.ServerSpec()), func() error {
+		// A call that continues an earlier one has nothing to write. A patch would be refused as outdated whenever the
+		// replica that is being rebuilt has just joined or left.
+		isUnmarked := func(claim replicaClaim) bool {
+			return claim.isOversized() && !server.IsOversized(m.Group, claim.PersistentVolumeClaim)
+		}
+		if m.isInSpec() && !slices.ContainsFunc(claims, isUnmarked) {
+			return nil
+		}
+
 		return m.Patch(ctx, "resize", func(group *v1alpha1.SQLServerAvailabilityGroup) error {
 			m.applyToSpec(&group.Spec.ServerSpec)
 			markOversized(group, claims)
