@@ -838,12 +838,13 @@ func TestAnInstanceComesUp(t *testing.T) {
 		families, err := registry.Gather()
 		families = slices.DeleteFunc(families, ofAllGroups)
 		if err != nil ||
-			len(families) != 2 ||
-			!strings.HasSuffix(families[0].GetName(), "_certificate_expiry_timestamp_seconds") {
-			t.Fatalf("%v, want the metrics of certificates and of conditions: %v", err, families)
+			len(families) != 3 ||
+			!strings.HasSuffix(families[0].GetName(), "_certificate_expiry_timestamp_seconds") ||
+			!strings.HasSuffix(families[1].GetName(), "_hibernated") {
+			t.Fatalf("%v, want the metrics of certificates, of hibernation and of conditions: %v", err, families)
 		}
 
-		for _, one := range families[1].GetMetric() {
+		for _, one := range families[2].GetMetric() {
 			if one.GetLabel()[0].GetValue() == v1alpha1.ConditionAvailable && one.GetGauge().GetValue() == available {
 				return
 			}

@@ -40,7 +40,7 @@ func TestMarkdown_ShowsEachKindOfField(t *testing.T) {
 		"| `affinity` | Kubernetes `v1.Affinity` |  | ",
 		"| `endpointPort` | integer, 1 to 65535 | `5022` | ",
 		"| `storage.dataVolumeSize` | quantity | `10Gi` | ",
-		"- storageClassName is immutable\n", "| `conditions` | list of Kubernetes `v1.Condition` | ",
+		"- accessModes is immutable\n", "| `conditions` | list of Kubernetes `v1.Condition` | ",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)

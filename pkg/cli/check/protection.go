@@ -17,6 +17,6 @@ func judgeDeletionProtection(s *section, resource client.Object, program cmdline
 		return
 	}
 
-	s.addAdvice(CodeNoDeletionProtection, name, "off: kubectl delete, or a prune from Git, stops the servers",
+	s.addAdvice(CodeNoDeletionProtection, name, "off: a deletion, or a prune from Git, stops the servers",
 		"set spec.deletionProtection to true; "+program.Name+" explain "+CodeNoDeletionProtection)
 }

@@ -91,7 +91,7 @@ func (m Metrics) Lacks(q Query) []string {
 	for _, s := range selector.FindAllStringSubmatch(grouping.ReplaceAllString(bare, "()"), -1) {
 		name := s[1]
 		matchers := s[2]
-		if strings.HasSuffix(matchers, "(") || slices.Contains([]string{"and", "or", "unless"}, name) {
+		if strings.HasSuffix(matchers, "(") || slices.Contains([]string{"and", "or", "unless", "offset"}, name) {
 			continue
 		}
 
