@@ -26,6 +26,7 @@ jobs:
         - e2e-import
         - e2e-nodeloss
         - e2e-options
+        - e2e-platform
         - e2e-pairs
         - e2e-rest
         - e2e-see

@@ -14,6 +14,7 @@ var ofKubernetes = map[string]bool{
 	"tolerations":               true,
 	"topologySpreadConstraints": true,
 	"additionalEnvVars":         true,
+	"env":                       true,
 	"resources":                 true,
 	"imagePullSecrets":          true, "saPasswordSecretRef": true, "conditions": true,
 	"dnsConfig": true, "hostAliases": true, "envFrom": true, "podSecurityContext": true, "securityContext": true,

@@ -10,6 +10,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -99,6 +100,7 @@ func (e *env) checkNamespaceCanBeDeleted(t *testing.T) {
 	instance := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: doomed.Name, Name: "doomed"}}
 	instance.Spec.AcceptEula = "Y"
 	instance.Spec.DeletionProtection = true
+	instance.Spec.Storage.DataVolumeSize = resource.MustParse("1Gi")
 
 	if err := e.client.Create(t.Context(), instance); err != nil {
 		t.Fatal(err)

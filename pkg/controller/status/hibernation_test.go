@@ -37,7 +37,7 @@ func TestHibernation_IsNoFaultAndNoOutage_UnlessTheServersStayDown(t *testing.T)
 		}
 	}
 
-	w.pass(hasNoPodsAt(v1alpha1.HibernationAwake))
+	w.pass(cutOffFromSecondaries, func(f *GroupFacts) { f.Group.Status.Hibernation.Step = v1alpha1.HibernationAwake })
 
 	if !w.is(v1alpha1.ConditionDegraded) || w.status.OngoingOutage() == nil {
 		t.Errorf("after a failed waking: phase %s, outages %v", w.status.Phase, w.status.Outages)

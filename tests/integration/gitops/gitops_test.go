@@ -46,9 +46,16 @@ func toolsSay(t *testing.T, kind string, o metav1.Object) string {
 	must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &stored))
 	must(t, metavalidation.ValidateConditions(stored.Status.Conditions, nil).ToAggregate())
 
+	// Flux would wait for a Ready that is False, and True would be untrue. So a hibernated server has none.
+	isHibernated := meta.IsStatusConditionTrue(stored.Status.Conditions, v1alpha1.ConditionHibernated)
+
 	var met []string
 	for _, name := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded} {
 		switch c := meta.FindStatusCondition(stored.Status.Conditions, name); {
+		case name == v1alpha1.ConditionReady && isHibernated:
+			if c != nil {
+				t.Errorf("a hibernated server has %+v", c)
+			}
 		case c == nil && len(stored.Status.Conditions) > 0:
 			t.Errorf("%s is missing, so kubectl wait cannot wait for False", name)
 		case c == nil, c.Status != metav1.ConditionTrue, c.ObservedGeneration < o.GetGeneration():

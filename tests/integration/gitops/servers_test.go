@@ -298,7 +298,7 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 			change: func(f *facts) {
 				f.Group.Status.Hibernation = &v1alpha1.HibernationStatus{Step: v1alpha1.HibernationAsleep}
 			},
-			want: "| | Current | Suspended",
+			want: "|  | Current | Suspended",
 		},
 		"paused with a change": {
 			change: func(f *facts) {

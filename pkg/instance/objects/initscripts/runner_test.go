@@ -275,6 +275,8 @@ func TestCrash_AtAnyBatchIsNeverTakenForAnotherDatabase(t *testing.T) {
 			}
 
 			_, _ = b.try(name, first, table+"\nGO\n"+trigger, "INSERT dbo.t VALUES (1)")
+			synctest.Wait() // The server notices that the sessions have closed.
+
 			b.before = func(string) error { return nil }
 			if err := b.Sweep(t.Context()); err != nil {
 				t.Fatalf("batch %d: %v", at, err)
