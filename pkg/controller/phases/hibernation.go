@@ -238,7 +238,7 @@ func managerOfHibernation(resource client.Object) string {
 	field := []byte(`"f:` + v1alpha1.AnnotationHibernated + `"`)
 
 	for _, entry := range resource.GetManagedFields() {
-		if entry.FieldsV1 != nil && bytes.Contains(entry.FieldsV1.Raw, field) {
+		if entry.FieldsV1 != nil && bytes.Contains(entry.FieldsV1.GetRawBytes(), field) {
 			return entry.Manager
 		}
 	}

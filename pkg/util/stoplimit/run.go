@@ -55,7 +55,7 @@ func stopWhenDone(ctx context.Context, group int, stopTimeout time.Duration, exi
 
 	select {
 	case <-exited:
-	case <-time.After(stopTimeout):
+	case <-time.After(stopTimeout): //nolint:forbidigo // the timeout of a real process
 		_ = syscall.Kill(-group, syscall.SIGKILL)
 	}
 }

@@ -45,7 +45,7 @@ func (o *options) checkOperatorKnowsLongNames(ctx context.Context, kube client.R
 
 	operators, err := installation.Find(ctx, kube)
 	if err != nil {
-		return nil //nolint:nilerr // the CRD of an older operator refuses the name too
+		return nil // The CRD of an older operator refuses the name too.
 	}
 
 	for _, operator := range operators {
