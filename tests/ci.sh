@@ -53,7 +53,7 @@ beside "Longer schedules and checks of decisions" \
 # These tests are not compiled with the race detector, which makes them many times slower.
 beside "Pairs of features" plain_tests -exec 'chrt --idle 0' -run '^TestCI_.*Features' ./pkg/instance
 beside "Race detector: tests in virtual time" \
-  race_tests -exec 'chrt --idle 0' -p 1 $(matching "$in_virtual_time" <<<"$concurrent")
+  race_tests -exec "chrt --idle 0 '$PWD/tests/race.sh'" -p 1 $(matching "$in_virtual_time" <<<"$concurrent")
 stage "Race detector: other code with goroutines, browser, stores and clients" race_tests -p 3 \
   $(except "$in_virtual_time" <<<"$concurrent") $(matching "$with_other_programs" <<<"$packages") || status=$?
 stage "Chart with Helm, and the manual's commands" \

@@ -29,7 +29,9 @@ go_test() {
 plain_tests() { CGO_ENABLED=0 GOGC=${GOGC:-400} go_test plain "$@"; }
 
 # Without atexit_sleep_ms, each program sleeps for a second before it exits.
-race_tests() { GORACE="atexit_sleep_ms=0 ${GORACE:-}" GOGC=${GOGC:-400} go_test race -race "$@"; }
+race_tests() {
+  GORACE="atexit_sleep_ms=0 ${GORACE:-}" GOGC=${GOGC:-400} go_test race -race -exec "'$PWD/tests/race.sh'" "$@"
+}
 
 # tested_packages prints each package that has tests, such as ./pkg/cli. The slowest come first.
 tested_packages() {
