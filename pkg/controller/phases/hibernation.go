@@ -159,7 +159,7 @@ func (r *Runner) readPodAndEnd(ctx context.Context, sc *scope.Scope, name string
 // steps, because the new pods are up to date anyway. An upgrade to a new major version does.
 func workBeforeHibernation(sc *scope.Scope, databases []v1alpha1.SQLServerDatabase) string {
 	for _, work := range running.Now(running.Facts{Server: sc.Server.View, Databases: databases}) {
-		if !work.Idle && work.Kind != running.Rollout {
+		if running.Guard(work, running.Change{Kind: running.Hibernation}).Outcome == running.Follows {
 			return work.Message
 		}
 	}
