@@ -7,7 +7,7 @@ metadata:
   name: shop
   namespace: default
 spec:
-  image: mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04
+  image: mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04
   edition: Developer
   acceptEula: "Y"    # keep the quotes: without them, YAML reads Y as true
   replicas:

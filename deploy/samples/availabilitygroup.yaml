@@ -7,7 +7,7 @@ metadata:
   namespace: default
 spec:
   agName: "AG1"
-  image: mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04    # a fixed cumulative update: a new pod runs the same build
+  image: mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04    # a fixed cumulative update: a new pod runs the same build
   edition: Developer
   acceptEula: "Y"    # keep the quotes: without them, YAML reads Y as true
   saPasswordSecretRef:

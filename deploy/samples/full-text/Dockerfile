@@ -1,6 +1,6 @@
 # Microsoft's image with full-text search: docs/tasks/configure-sql-server.md#full-text-search
 # This project has not tried it.
-ARG BASE=mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04
+ARG BASE=mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04
 FROM ${BASE}
 
 # Change these two with BASE. BUILD is its label com.microsoft.version: the package must be of the same build as the server.

@@ -11,7 +11,7 @@ func TestImage_AMovingTagIsNotForProduction(t *testing.T) {
 		"mcr.microsoft.com/mssql/server":                        1,
 		"registry.example:5000/mssql":                           1,
 		"registry.example:5000/mssql:2022-latest-fts":           1,
-		"mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04": 0,
+		"mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04": 0,
 		"mcr.microsoft.com/mssql/server:2025-latest@sha256:0a":  0,
 		"registry.example:5000/latest/mssql:1.4":                0,
 	} {

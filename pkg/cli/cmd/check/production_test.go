@@ -28,7 +28,7 @@ status:
 apiVersion: kubectl-mssql.io/v1alpha1
 kind: SQLServerInstance
 metadata: {name: one, namespace: default}
-spec: {acceptEula: "Y", deletionProtection: true, image: "mssql/server:2025-CU10-ubuntu-24.04", edition: Evaluation}
+spec: {acceptEula: "Y", deletionProtection: true, image: "mssql/server:2025-CU11-ubuntu-24.04", edition: Evaluation}
 status: {phase: Running}
 `
 

@@ -113,7 +113,7 @@ func (o groupOptions) ReplicaList() []replica {
 
 // ServerImage is the image that create writes without --image. Its tag is fixed: with a moving tag, the replicas of one
 // group could run different builds, and a recreated pod could upgrade its databases unasked.
-const ServerImage = "mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04"
+const ServerImage = "mcr.microsoft.com/mssql/server:2025-CU11-ubuntu-24.04"
 
 const serverTemplate = `{{define "server"}}  # You accept Microsoft's license terms for SQL Server.
   acceptEula: "Y"
