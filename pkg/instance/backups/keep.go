@@ -27,6 +27,10 @@ type keepState struct {
 	namingErr        error
 	// lostKeptBackups is from the last search or retention.
 	lostKeptBackups []archive.LostBackup
+	// lostSearchErr is why the last search ended early, until a search or a retention has run to its end.
+	lostSearchErr error
+	// releasedDuringSearch has the names that a running search or retention may still report as lost.
+	releasedDuringSearch []string
 	// isLostSearchOver is true once this term has had a search with a result, or a retention, which takes over from it.
 	isLostSearchOver bool
 }
@@ -177,7 +181,8 @@ func (a *archiver) searchForLostBackupsIfDue() {
 		lost, err := arch.FindLostBackups(ctx, now)
 
 		return func() {
-			a.LogOnce("backups: "+reasonKeptBackupLost, err)
+			a.LogOnce("backups: "+reasonKeptBackupsUnchecked, err)
+			a.lostSearchErr = err
 			a.recordLostBackups(lost, err)
 
 			// The pause begins now, so that the retention gets its turn between searches that fail slowly.
@@ -195,15 +200,30 @@ func (a *archiver) recordLostBackups(lost []archive.LostBackup, err error) {
 		a.lostKeptBackups = lost
 		a.isLostSearchOver = true
 	}
+
+	if err == nil {
+		a.lostSearchErr = nil
+	}
+
+	a.dropLostBackups(a.releasedDuringSearch...)
+	a.releasedDuringSearch = nil
+}
+
+func (a *archiver) dropLostBackups(names ...string) {
+	a.lostKeptBackups = slices.DeleteFunc(a.lostKeptBackups, func(lost archive.LostBackup) bool {
+		return slices.Contains(names, lost.Name)
+	})
 }
 
 // forgetLostBackup ends the problem of a lost backup that a person has released.
 func (s *Scheduler) forgetLostBackup(name string) {
 	s.postToLoop(func() {
 		a := s.archiver
-		a.lostKeptBackups = slices.DeleteFunc(a.lostKeptBackups, func(lost archive.LostBackup) bool {
-			return lost.Name == name
-		})
+		a.dropLostBackups(name)
 		a.needsReplan = true
+
+		if a.lostKeptJob.isRunning || a.retentionJob.isRunning {
+			a.releasedDuringSearch = append(a.releasedDuringSearch, name)
+		}
 	})
 }

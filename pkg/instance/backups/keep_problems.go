@@ -16,8 +16,9 @@ import (
 )
 
 const (
-	reasonBackupNotKept  = "BackupNotKept"
-	reasonKeptBackupLost = "KeptBackupLost"
+	reasonBackupNotKept        = "BackupNotKept"
+	reasonKeptBackupLost       = "KeptBackupLost"
+	reasonKeptBackupsUnchecked = "KeptBackupsUnchecked"
 )
 
 // keepProblems returns the problems of the weekly, monthly and yearly backups.
@@ -31,7 +32,7 @@ func (a *archiver) keepProblems() []backup.Problem {
 	}
 
 	// Backups stay when spec.backup.keep is removed, so their loss is still a problem.
-	problems := a.problemsOfLostBackups()
+	problems := append(a.problemsOfLostBackups(), a.problemsOfLostSearch()...)
 	if !a.keepsBackups() {
 		return problems
 	}
@@ -109,6 +110,23 @@ func (a *archiver) problemsOfLostBackups() []backup.Problem {
 	}
 
 	return problems
+}
+
+// problemsOfLostSearch returns a note while it is not known whether kept backups are lost.
+func (a *archiver) problemsOfLostSearch() []backup.Problem {
+	note := backup.Problem{Severity: backup.SeverityNote, Reason: reasonKeptBackupsUnchecked}
+
+	switch {
+	case a.lostSearchErr != nil:
+		note.Message = "cannot check whether the kept backups are complete: " + a.lostSearchErr.Error()
+		note.Remedy = store.RemedyOf(a.lostSearchErr)
+	case a.lostKeptJob.isRunning && a.keepsBackups():
+		note.Message = "the kept backups are not checked yet"
+	default:
+		return nil
+	}
+
+	return []backup.Problem{note}
 }
 
 // problemsOfUnkeptDatabases returns a note for each database that a secondary backs up, because only the primary's

@@ -4,9 +4,11 @@ package backups
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -155,6 +157,85 @@ func TestKeep_ALostBackupIsReportedAtOnceAfterThePolicyIsRemoved(t *testing.T) {
 
 		n.start()
 		w.problem(30*time.Second, backup.SeverityFailing, reasonKeptBackupLost, "monthly-2000-01")
+	})
+}
+
+func TestKeep_ASearchForLostBackupsThatFailsIsShownUntilItWorks(t *testing.T) {
+	inWorld(t, setup{}, func(w *world) {
+		n := w.keepMonthly("orders")
+
+		w.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
+			if op == storetest.OpStat && strings.HasSuffix(key, ".bak") {
+				return errors.New("the disk of the store is gone")
+			}
+
+			return nil
+		}})
+		n.start()
+		w.problem(30*time.Second, backup.SeverityNote, reasonKeptBackupsUnchecked, "the disk of the store is gone")
+
+		w.store.SetFaults(storetest.Faults{})
+		time.Sleep(2 * time.Minute)
+		w.noProblem()
+	})
+}
+
+// holdSearch restarts the instance manager, and returns once its search for lost backups waits for the file of the
+// first full backup. The search goes on when resume is called.
+func (w *world) holdSearch(n *node) (resume func()) {
+	var isHeld atomic.Bool
+
+	resumed := make(chan struct{})
+	file := w.ofKind(chain.Full)[0].Files[0].Key
+
+	w.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
+		if op == storetest.OpStat && strings.HasSuffix(key, file) {
+			isHeld.Store(true)
+			<-resumed
+		}
+
+		return nil
+	}})
+	n.start()
+	w.until("the search", 30*time.Second, isHeld.Load)
+
+	return sync.OnceFunc(func() { close(resumed) })
+}
+
+func TestKeep_TheStatusSaysThatKeptBackupsAreUncheckedDuringTheSearch(t *testing.T) {
+	inWorld(t, setup{}, func(w *world) {
+		n := w.keepMonthly("orders")
+		w.ends(n.task(ag.BackupTask{}), "")
+
+		resume := w.holdSearch(n)
+		defer resume()
+
+		w.problem(5*time.Second, backup.SeverityNote, reasonKeptBackupsUnchecked, "not checked yet")
+
+		resume()
+		time.Sleep(5 * time.Second)
+		w.noProblem()
+	})
+}
+
+func TestKeep_ALostBackupThatIsReleasedDuringTheSearchIsNotReported(t *testing.T) {
+	inWorld(t, setup{}, func(w *world) {
+		n := w.keepMonthly("orders")
+		w.ends(n.task(ag.BackupTask{}), "")
+		w.store.Remove(archiveID + "/" + w.ofKind(chain.Full)[0].Files[0].Key)
+
+		resume := w.holdSearch(n)
+		defer resume()
+
+		w.ends(n.task(ag.BackupTask{Named: &ag.NamedBackupTask{Name: "monthly-2000-01", Release: true}}), "")
+		resume()
+		time.Sleep(5 * time.Second)
+
+		for _, problem := range n.summary().Problems {
+			if problem.Reason == reasonKeptBackupLost {
+				w.t.Errorf("the problem outlasts the release: %+v", problem)
+			}
+		}
 	})
 }
 
