@@ -28,8 +28,8 @@ func newAddCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &addOptions{Call: change.Call{Factory: f, Streams: s, Verb: "database add"}}
 	cmd := &cobra.Command{
 		Use:   "add NAME DATABASE",
-		Short: "Add a database to a group, and create it when there is none",
-		Long: `Add a database to an availability group, so that every replica has a copy. A database that does not exist is created.
+		Short: "Add a database to a group or instance, and create it when there is none",
+		Long: `Add a database to a group or instance. In a group, every replica gets a copy. A database that does not exist is created.
 
 The database gets an object of the kind SQLServerDatabase, unless it has one. When adding it has a price, such as a large
 database without which the group cannot fail over while it is copied, the price is shown and you are asked.

@@ -92,9 +92,10 @@ func (o *Options) validateFlags() error {
 	}
 
 	switch {
-	case o.Until != "" && (o.Until != "healthy" || !o.Watch):
-		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until needs -w and the value healthy, got %q",
-			o.Until)
+	case o.Until != "" && o.Until != "healthy":
+		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until takes only the value healthy, got %q", o.Until)
+	case o.Until != "" && !o.Watch:
+		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until needs -w")
 	case o.Timeout < 0 || (o.Timeout > 0 && !o.Watch):
 		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative",
 			o.Timeout)
