@@ -215,6 +215,22 @@ func TestHibernation_KeepsThePodThatWaitsForTheNodeOfItsPredecessor(t *testing.T
 	}
 }
 
+func TestHibernation_WakingEndsWhenTheNodeOfAPodIsDown(t *testing.T) {
+	t.Parallel()
+
+	i := newStartedInstance(t)
+	i.annotateHibernated(t, `"true"`)
+	i.expectStep(t, v1alpha1.HibernationStopping)
+	i.annotateHibernated(t, "null")
+	i.expectStep(t, v1alpha1.HibernationWaking)
+
+	i.nodeStatus(t, i.host.Name, i.host.Status.NodeInfo.BootID, false)
+
+	if reason := i.expectStep(t, v1alpha1.HibernationAwake).Status.Reason; !strings.Contains(reason, i.host.Name) {
+		t.Errorf("the status does not name the node: %s", reason)
+	}
+}
+
 func TestHibernation_WakingEndsAtOnceIfNoPodCanBeCreated(t *testing.T) {
 	t.Parallel()
 

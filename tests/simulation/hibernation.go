@@ -5,6 +5,7 @@ package simulation
 import (
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -80,11 +81,13 @@ func (c *cluster) hibernationFacts(r agops.Report) hibernation.Facts {
 			}
 
 			hasEnded := n.endedPodUID == n.podUID
+			isNodeReady := c.api.nodes[n.name].Status.Conditions[0].Status == corev1.ConditionTrue
 			facts.Replicas = append(facts.Replicas, hibernation.Replica{
 				Name:       n.name,
 				HasPod:     !hasEnded,
 				IsStopping: n.terminating && !hasEnded,
 				HasEnded:   hasEnded,
+				IsNodeDown: !hasEnded && !isNodeReady,
 			})
 		}
 	}

@@ -59,6 +59,8 @@ type Replica struct {
 	HasPod, IsStopping bool
 	// HasEnded is true if the data PVC records that its last server has stopped, or if there is no PVC.
 	HasEnded bool
+	// IsNodeDown is true if the pod's node is not Ready.
+	IsNodeDown bool
 }
 
 // Backup is the state of the last log backups. The zero value means that they are running.
@@ -292,8 +294,8 @@ func (f Facts) startServers(message string) Plan {
 // finishWaking returns the servers to the usual judgment once they are back, or something keeps them from it.
 func (f Facts) finishWaking() Plan {
 	isOverdue := f.Now.Sub(f.Stored.Since.Time) >= WakeLimit
-
-	isUnderway := !f.AreServersBack && !f.HasFault && !isOverdue
+	hasFault := f.HasFault || slices.ContainsFunc(f.Replicas, func(r Replica) bool { return r.IsNodeDown })
+	isUnderway := !f.AreServersBack && !hasFault && !isOverdue
 
 	switch {
 	case isUnderway && !f.Requested && f.Delay != "":

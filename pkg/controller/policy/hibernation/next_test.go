@@ -171,8 +171,9 @@ func TestWakingExcusesNoFault_AndNotForLong(t *testing.T) {
 	t.Parallel()
 
 	for name, change := range map[string]func(*Facts){
-		"a fault":  func(f *Facts) { f.HasFault = true },
-		"too late": func(f *Facts) { f.Now = f.Now.Add(WakeLimit) },
+		"a fault":     func(f *Facts) { f.HasFault = true },
+		"a lost node": func(f *Facts) { f.Replicas[1].IsNodeDown = true },
+		"too late":    func(f *Facts) { f.Now = f.Now.Add(WakeLimit) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
