@@ -524,6 +524,7 @@ func (w *endpointWatch) finish(t *testing.T) {
 
 	if len(w.bad) > 0 {
 		t.Errorf("the write Service had two primaries in %d of %d samples: %v", len(w.bad), w.n, w.bad[0])
+		return
 	}
 
 	t.Logf("endpoints sampled %d times, never two", w.n)
