@@ -75,7 +75,9 @@ func (g *databaseGroup) restore(source, name string, outcome ag.RestoreOutcome) 
 		return a.State != ag.TaskRunning
 	})
 
-	if a.State != ag.TaskDone || len(a.Restore.Notes) > 0 {
+	// A restore that ends with a full backup has a note on that.
+	isUnexpected := func(note string) bool { return !chain.IsUnprovenNote(note) }
+	if a.State != ag.TaskDone || slices.ContainsFunc(a.Restore.Notes, isUnexpected) {
 		g.t.Fatalf("%s: %s, %v, %+v", name, a.State, a.Error, a.Restore)
 	}
 

@@ -3,6 +3,7 @@ package chain
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -27,8 +28,8 @@ type Restore struct {
 	// Loss is set if the moment lies in the time whose commits a forced failover can have lost, and no later one has
 	// brought them back.
 	Loss *Loss `json:"loss,omitempty"`
-	// UnprovenAfter is set if the requested moment is the finish of a backup that is restored whole, and no log backup
-	// shows what was committed until then. It is the start of that backup: the restore can lack later commits.
+	// UnprovenAfter is set if Until is the finish of a backup that is restored whole, and no log backup shows what was
+	// committed until then. It is the start of that backup: the restore can lack later commits.
 	UnprovenAfter time.Time `json:"unprovenAfter,omitzero"`
 	// Notes say in sentences what differs from a plain restore to the requested moment.
 	Notes []string `json:"notes,omitempty"`
@@ -88,7 +89,7 @@ func (h *history) planRestore(database string, at time.Time) (Restore, error) {
 	}
 
 	// SQL Server does not record at which moment between a backup's start and its finish the content ends.
-	if restore.Until.Equal(at) && found.head.End.Before(at) {
+	if found.head.End.Before(restore.Until) {
 		restore.UnprovenAfter = found.head.End
 	}
 
@@ -278,6 +279,11 @@ func (l *line) lastSurvivingMoment(epoch int64, start termStart, database string
 	return survived
 }
 
+const unprovenNoteEnd = "which were made while its last backup ran"
+
+// IsUnprovenNote reports whether a note is the one for [Restore.UnprovenAfter].
+func IsUnprovenNote(note string) bool { return strings.HasSuffix(note, unprovenNoteEnd) }
+
 // restoreNotes returns the sentences that say how a restore differs from a plain restore to the requested moment.
 func restoreNotes(restore Restore, database string, at time.Time, failoverNotes []string) []string {
 	var notes []string
@@ -288,7 +294,7 @@ func restoreNotes(restore Restore, database string, at time.Time, failoverNotes 
 
 	if !restore.UnprovenAfter.IsZero() {
 		notes = append(notes, fmt.Sprintf(
-			"this restore of %s can lack commits between %s and %s, which were made while its last backup ran",
+			"this restore of %s can lack commits between %s and %s, "+unprovenNoteEnd,
 			database, humanize.Exact(restore.UnprovenAfter), humanize.Exact(restore.Until)))
 	}
 

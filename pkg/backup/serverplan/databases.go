@@ -339,6 +339,9 @@ func (c *candidate) applyPlan(plan archive.Plan, targetTime time.Time) {
 		c.lastSet = step.Set
 	}
 
+	// An earlier plan can have ended with another backup.
+	c.notes = slices.DeleteFunc(c.notes, chain.IsUnprovenNote)
+
 	for _, note := range plan.Notes {
 		if !slices.Contains(c.notes, note) {
 			c.notes = append(c.notes, note)

@@ -411,3 +411,18 @@ func TestMake_HasNoMisleadingNotes(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestApplyPlan_ForgetsWhatTheLastBackupOfAnEarlierPlanCouldLack(t *testing.T) {
+	t.Parallel()
+
+	const other = "a backup is missing"
+	notes := []string{"orders can lack commits, which were made while its last backup ran", other}
+
+	var c candidate
+	c.applyPlan(archive.Plan{Restore: chain.Restore{Notes: notes}}, time.Time{})
+	c.applyPlan(archive.Plan{}, at("12:00:00"))
+
+	if !slices.Equal(c.notes, []string{other}) {
+		t.Errorf("the notes are %q", c.notes)
+	}
+}

@@ -267,10 +267,7 @@ func (a *assessment) chooseSteps(ctx context.Context, source backup.Source) {
 		// start is the plan that such a backup would continue. LogFirst asks for that backup.
 		start, ok := a.planBeforeNextLog(ctx, failure)
 		if ok && a.canLogBackupExtend(start) && start.Until.Before(at) {
-			a.usePlan(start)
-			a.LogFirst = true
-			a.Until = at
-
+			a.usePlanWithNewBackup(start, at)
 			return
 		}
 	}

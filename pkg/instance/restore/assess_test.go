@@ -3,6 +3,7 @@
 package restore
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -75,6 +76,36 @@ func TestChoose_TakesALogBackupIfThatMakesTheEndOfAFullBackupExact(t *testing.T)
 
 		if a.LogFirst != c.logFirst {
 			t.Errorf("%s: a log backup is taken first: %t", name, a.LogFirst)
+		}
+	}
+}
+
+func TestChoose_WarnsOfCommitsDuringTheLastBackupUnlessALogBackupWillAddThem(t *testing.T) {
+	t.Parallel()
+
+	backups, full := archiveWithOneFull(t)
+	running := &database{name: full.Database, family: full.Family, state: ag.DatabaseOnline}
+
+	for name, c := range map[string]struct {
+		live  *database
+		at    time.Time
+		warns bool
+	}{
+		"the latest moment of a database that is gone": {warns: true},
+		"the present":                {live: running},
+		"a moment after the archive": {live: running, at: full.Finish.Add(time.Minute)},
+	} {
+		source := backup.Source{Database: full.Database, At: c.at}
+		a := &assessment{
+			RestorePlan:  backup.RestorePlan{Now: full.Finish.Add(time.Hour)},
+			backups:      &archivedBackups{source: source, archive: backups, policy: &backup.Policy{}},
+			liveDatabase: c.live,
+		}
+
+		a.chooseSteps(t.Context(), source)
+
+		if len(a.Obstacles) > 0 || slices.ContainsFunc(a.Notes, chain.IsUnprovenNote) != c.warns {
+			t.Errorf("%s: the notes are %q, and the obstacles %+v", name, a.Notes, a.Obstacles)
 		}
 	}
 }

@@ -110,7 +110,10 @@ func (a *assessment) needsLogBackupToBeExact(plan archive.Plan, source backup.So
 		return false
 	}
 
-	return a.canBackUpLive(source) && a.canLogBackupExtend(plan)
+	// A plan ends early if the database was in SIMPLE recovery, and no log backup covers that time.
+	endsEarly := plan.Until.Before(source.At.Truncate(time.Millisecond))
+
+	return !endsEarly && a.canBackUpLive(source) && a.canLogBackupExtend(plan)
 }
 
 // usePlanToPresent plans a restore to the present state of the live database. latestPlan ends at the archive's newest
@@ -123,16 +126,24 @@ func (a *assessment) usePlanToPresent(latestPlan archive.Plan) {
 		a.refuseBackupsEndEarly(latestPlan.Until,
 			"its present state: it is "+string(a.liveDatabase.state)+", and its log does not continue its backups")
 	default:
-		a.usePlan(latestPlan)
-		// LogFirst asks for the new backup. FullFirst says that it has to be a full one.
-		a.LogFirst = true
+		a.usePlanWithNewBackup(latestPlan, a.Now)
 
+		// FullFirst says that the new backup has to be a full one.
 		a.FullFirst = !logCanExtend
-		a.Until = a.Now
 		if a.FullFirst {
 			a.Notes = nil // they are about backups that will not be used
 		}
 	}
+}
+
+// usePlanWithNewBackup uses a plan that a new backup of the live database will extend to a later moment.
+func (a *assessment) usePlanWithNewBackup(plan archive.Plan, until time.Time) {
+	a.usePlan(plan)
+	a.LogFirst = true
+	a.Until = until
+
+	// The new backup has the commits that the plan's last one can lack.
+	a.Notes = slices.DeleteFunc(a.Notes, chain.IsUnprovenNote)
 }
 
 // refuseBackupsEndEarly adds the obstacle that the backups end too early, at backupsEnd. goal describes what the user

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -88,10 +89,25 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 		return a.Until.Compare(b.Until) // the plan of a cutover names the oldest
 	})
 	report.Databases = slices.Clone(report.Databases[:min(len(report.Databases), maxDatabases)])
-	report.Notes = withoutRepeats(report.Notes)
+	report.Notes = withUnprovenLast(withoutRepeats(report.Notes))
 	report.Notes = report.Notes[:min(len(report.Notes), maxNotes)]
 
 	return report
+}
+
+// withUnprovenLast moves the notes on commits during a last backup to the end. Each database in SIMPLE recovery has
+// one, and they must not push the others out of a report.
+func withUnprovenLast(notes []string) []string {
+	var others, unproven []string
+	for _, note := range notes {
+		if chain.IsUnprovenNote(note) {
+			unproven = append(unproven, note)
+		} else {
+			others = append(others, note)
+		}
+	}
+
+	return append(others, unproven...)
 }
 
 // withoutRepeats keeps the first of equal notes. The restore of a database repeats what the plan says about it.

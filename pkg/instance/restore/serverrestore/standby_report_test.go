@@ -3,6 +3,7 @@
 package serverrestore
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -115,6 +116,24 @@ func TestRecovery_ReportsANoteOnce(t *testing.T) {
 	})
 
 	if reported := r.buildReport().Notes; len(reported) != 1 {
+		t.Errorf("the notes are %q", reported)
+	}
+}
+
+func TestRecovery_KeepsOtherNotesIfManyDatabasesEndWithAFullBackup(t *testing.T) {
+	t.Parallel()
+
+	const loss = "a forced failover may have lost commits"
+
+	var notes []string
+	for i := range maxNotes {
+		notes = append(notes, fmt.Sprintf("db%d can lack commits, which were made while its last backup ran", i))
+	}
+
+	r := &Recoverer{}
+	r.record.Store(&record{Plan: serverplan.Plan{Notes: append(notes, loss)}})
+
+	if reported := r.buildReport().Notes; reported[0] != loss {
 		t.Errorf("the notes are %q", reported)
 	}
 }
