@@ -202,7 +202,8 @@ func (d *Database) needsFirstLogBackupAsPrimary(situation Situation) bool {
 		return true // The archive has not been read yet, so assume that there was an earlier primary.
 	}
 
-	newestEpoch := d.History.Log.Epoch
+	// The history lacks the newest log backup if a full or differential backup came after it.
+	newestEpoch := cmp.Or(d.History.Log.Epoch, d.History.Full.Epoch)
 
 	return newestEpoch != 0 && newestEpoch < situation.Epoch
 }

@@ -25,6 +25,11 @@ func TestNextLogBackup_FirstOfATermDoesNotWaitForACopy(t *testing.T) {
 		}
 	}
 
+	// A history has no log backup if a full or differential backup is newer.
+	withFullOf := func(epoch int64) *rules.History {
+		return &rules.History{Full: rules.SetSummary{Start: earlier, Epoch: epoch}}
+	}
+
 	for name, c := range map[string]struct {
 		history *rules.History
 		lastLog time.Time
@@ -35,6 +40,8 @@ func TestNextLogBackup_FirstOfATermDoesNotWaitForACopy(t *testing.T) {
 		"the first log is still in the spool":  {history: withLogOf(4), lastLog: earlier},
 		"the first log is in the store":        {history: withLogOf(5)},
 		"the database is new in the group":     {history: withLogOf(0)},
+		"the term before ended with a full":    {history: withFullOf(4), isDue: true},
+		"the first full is of this term":       {history: withFullOf(5)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			db := rules.Database{History: c.history, LastLog: rules.TakenLog{At: c.lastLog}}
