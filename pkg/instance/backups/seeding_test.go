@@ -3,6 +3,7 @@
 package backups
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -55,5 +56,34 @@ func TestSeeding_ThatStallsDoesNotStopLogBackups(t *testing.T) {
 		w.writeFor(11*time.Minute, "orders")
 		n.fault("'seedstall'")
 		w.caughtUp(7 * time.Minute)
+	})
+}
+
+func TestSeeding_ThatHasNotBegunHoldsBackTheFirstLogBackup(t *testing.T) {
+	inWorld(t, setup{replicas: 2}, func(w *world) {
+		var taskHasEnded atomic.Bool
+
+		n := w.nodes[0]
+		n.prepare = func(s *Scheduler) {
+			s.deps.BusyDatabases = func() []string {
+				if taskHasEnded.Load() {
+					return nil
+				}
+
+				return []string{"orders"}
+			}
+		}
+
+		// The server shows no seeding, as just after ADD DATABASE.
+		w.create("orders")
+		w.begin()
+		w.writeFor(20*time.Second, "orders")
+
+		if logs := n.sent("BACKUP LOG ["); logs > 0 {
+			w.t.Errorf("%d log backups while a task adds the database", logs)
+		}
+
+		taskHasEnded.Store(true)
+		w.caughtUp(90 * time.Second)
 	})
 }

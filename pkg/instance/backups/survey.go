@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -208,6 +209,7 @@ func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
 			db.Renamed = hadBackupsBefore(previousByID[found.id], found.Family)
 		}
 
+		found.SeedingEnds = found.SeedingEnds || a.expectsShortSeeding(db, found, busyDatabases)
 		a.updateDatabase(db, found, result.at)
 		a.databases = append(a.databases, db)
 		a.databasesByName[found.Name] = db
@@ -240,6 +242,15 @@ func hadBackupsBefore(previous *database, family string) bool {
 	}
 
 	return previous.Renamed || !previous.History.Empty()
+}
+
+// expectsShortSeeding reports whether a task has just added a small database to the group. Its seeding can begin and
+// end before the next survey shows it, and a log backup in that time can keep the copies from joining (Msg 1412).
+func (a *archiver) expectsShortSeeding(db *database, found surveyedDatabase, busyNames []string) bool {
+	isNewInGroup := found.InGroup && db.LastLog.At.IsZero()
+	isSmall := found.DataBytes <= agops.MaxSizeWithoutConsent
+
+	return isNewInGroup && isSmall && a.containsName(busyNames, found.Name)
 }
 
 // updateDatabase updates the state of a database with the facts that a survey has just read from SQL Server.
