@@ -79,7 +79,7 @@ func (b *backups) holesOfTerms() (holes []hole) {
 		case i == 0:
 		case short && (behavior.FailoverForks || term.forced):
 			holes = append(holes, hole{database: "", at: term.since, cause: twoForks})
-		case behavior.ForkNeedsDataBackup && term.forced:
+		case behavior.ForkNeedsDataBackup && (term.forced || term.forcedInPlace):
 			holes = append(holes, hole{database: "", at: term.since, cause: refusedFork})
 		case term.of030 &&
 			(!behavior.RecoveryLSNShown ||

@@ -35,6 +35,9 @@ type ledgerTerm struct {
 	since  time.Time
 	epoch  int64
 	forced bool
+	// forcedInPlace is true if the last primary was promoted again with the forced statement. That loses no commit, but
+	// begins a recovery fork as a forced failover does.
+	forcedInPlace bool
 	// of030 is true under an instance manager of 0.3.0.
 	of030 bool
 	// holds are the values on the primary's volume at its promotion.
@@ -45,12 +48,16 @@ type ledgerTerm struct {
 func (b *backups) recordPromotion(n *node) {
 	if b != nil {
 		op := b.c.operation()
+		forced := op != nil && op.Kind == ag.OperationForced
+		wasLastPrimary := b.c.check.healing.record.LastPrimary == n.name
+
 		b.ledger.terms = append(b.ledger.terms, ledgerTerm{
-			since:  time.Now(),
-			epoch:  b.c.check.healing.record.Epoch,
-			forced: op != nil && op.Kind == ag.OperationForced,
-			of030:  n.of030,
-			holds:  hardenedValues(n.disk),
+			since:         time.Now(),
+			epoch:         b.c.check.healing.record.Epoch,
+			forced:        forced,
+			forcedInPlace: !forced && wasLastPrimary && n.disk.Forced(database),
+			of030:         n.of030,
+			holds:         hardenedValues(n.disk),
 		})
 	}
 }
