@@ -368,6 +368,7 @@ func (e *exam) checkRetention() error {
 
 	e.results.expired += pruned.Sets
 	e.extendForkHoles(oldest)
+	e.excuseExpiredLogs(oldest)
 
 	for _, name := range e.c.topology.databases() {
 		for at := oldest; at.Before(e.until); at = at.Add(time.Second) {

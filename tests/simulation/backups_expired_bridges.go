@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
@@ -39,4 +40,49 @@ func (e *exam) extendForkHoles(oldest time.Time) {
 			}
 		}
 	}
+}
+
+// excuseExpiredLogs follows a retention that has deleted the old primary's last log backups before a forced failover.
+// If the new primary has backed up the same log again, their time stays in the timeline, but now needs the log backup
+// that crosses the fork.
+func (e *exam) excuseExpiredLogs(oldest time.Time) {
+	for _, database := range e.c.topology.databases() {
+		kept := e.listSets(e.archive.Info().ID, database)
+
+		for _, x := range e.excused[database] {
+			if x.cause != refusedFork {
+				continue
+			}
+
+			if window, ok := windowBeforeForkHole(x.From, oldest, kept); ok {
+				e.excused[database] = append(e.excused[database], excuse{Window: window, cause: refusedFork})
+			}
+		}
+	}
+}
+
+// windowBeforeForkHole returns the time before a hole into which the log backup that crosses its fork reaches back, and
+// reports whether there is any. It begins with the first kept backup that this log backup continues. It never reaches
+// oldest, the first moment that the retention must keep.
+func windowBeforeForkHole(holeFrom, oldest time.Time, kept []chain.Set) (backup.Window, bool) {
+	crossing := slices.IndexFunc(kept, func(s chain.Set) bool {
+		return s.Kind == chain.Log && s.FirstFork != s.LastFork && s.End.After(holeFrom)
+	})
+	if crossing < 0 {
+		return backup.Window{}, false
+	}
+
+	continued := slices.IndexFunc(kept, func(s chain.Set) bool {
+		return s.LastFork == kept[crossing].FirstFork && !s.LastLSN.Less(kept[crossing].FirstLSN)
+	})
+	if continued < 0 {
+		return backup.Window{}, false
+	}
+
+	window := backup.Window{From: kept[continued].RestorableUntil(), Until: holeFrom}
+	if !holeFrom.Before(oldest) {
+		window.Until = oldest.Add(-time.Millisecond)
+	}
+
+	return window, window.From.Before(window.Until)
 }
