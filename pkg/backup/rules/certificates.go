@@ -9,7 +9,7 @@ import (
 type Certificates struct {
 	// UsableFrom is the moment from which restores need only certificates that the server and the archive both have.
 	UsableFrom time.Time
-	// NewestUnusable is true if there is no such moment, because the newest backups need another certificate.
+	// NewestUnusable is true if there is no such moment, because the newest backups may need another certificate.
 	NewestUnusable bool
 	// NeedsFullBackup is true if a full backup would end the need for a certificate that was replaced or dropped.
 	NeedsFullBackup bool

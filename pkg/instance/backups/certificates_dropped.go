@@ -218,9 +218,13 @@ func (a *archiver) isCertificateUsable(thumbprint string) bool {
 // because a certificate was replaced or dropped.
 func (a *archiver) updateCertificateVerdicts() {
 	for _, db := range a.databases {
-		verdict := rules.Certificates{NeedsFullBackup: a.wasRotated(db)}
+		needed := db.neededCertificates()
 
-		for _, thumbprint := range db.neededCertificates() {
+		// Even the latest moment needs the log backups before the newest, and those can have other certificates.
+		mayNeedUnknownCertificate := len(needed) > 0 && !db.hasReadCertificateUses
+		verdict := rules.Certificates{NeedsFullBackup: a.wasRotated(db), NewestUnusable: mayNeedUnknownCertificate}
+
+		for _, thumbprint := range needed {
 			if a.isCertificateUsable(thumbprint) {
 				continue
 			}
@@ -375,6 +379,7 @@ func (a *archiver) readCertificateUsesWork(db *database) func(context.Context) (
 		return func() {
 			a.archivedCertificates = archived
 			db.certificateUses = uses
+			db.hasReadCertificateUses = true
 		}, nil
 	}
 }

@@ -129,6 +129,50 @@ func TestRotation_TakesOneFullBackup_AndADropShortensTheRestorableTime(t *testin
 	}
 }
 
+// Only a log backup in the middle of the chain needs the dropped certificate, so the newest backups do not show it.
+func TestDroppedCertificate_NoTimeIsRestorableWhileTheOlderBackupsAreUnread(t *testing.T) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
+		w.encryptOrders(true, false)
+
+		refuseFulls := func(op storetest.Op, key string) error {
+			if op != storetest.OpDelete && strings.HasSuffix(key, ".bak") && !slices.Contains(w.store.Keys(), key) {
+				return &store.Error{Reason: store.ReasonDenied, Message: "403"}
+			}
+
+			return nil
+		}
+		w.store.SetFaults(storetest.Faults{Before: refuseFulls})
+
+		middle := w.rotate()
+		w.writeFor(time.Minute, "orders")
+		w.rotate()
+		w.writeFor(time.Minute, "orders")
+		w.dropCertificate(middle)
+		w.wantData("orders", "FF")
+
+		// The reading of a whole history begins with the listing of this folder.
+		w.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
+			if op == storetest.OpList && key == archiveID+"/catalog/" {
+				return &store.Error{Reason: store.ReasonUnavailable, Message: "503"}
+			}
+
+			return refuseFulls(op, key)
+		}})
+		w.primary().start()
+
+		for range 60 {
+			time.Sleep(time.Second)
+
+			if s := w.primary().summary(); !s.Until.IsZero() && !s.From.After(s.Until) {
+				w.t.Fatalf("%s to %s is called restorable", s.From, s.Until)
+			}
+		}
+
+		w.store.SetFaults(storetest.Faults{Before: refuseFulls})
+		w.problem(5*time.Minute, backup.SeverityFailing, rules.ReasonCertificateDropped, "the newest backups")
+	})
+}
+
 // Turning encryption off takes no full backup, so the newest chain still needs the certificate.
 func TestDroppedCertificate_OfTheNewestChainLeavesNoRestorableTimeUntilAFullBackup(t *testing.T) {
 	inEncryptingWorld(t, 0, func(w *encryptingWorld) {

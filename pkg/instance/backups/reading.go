@@ -32,6 +32,8 @@ type archiveReading struct {
 	storedDuringRead []chain.Set
 	span             spanReading
 	certificateUses  archive.CertificateUses
+	// hasReadCertificateUses is false while certificateUses knows only the tail and this run's uploads.
+	hasReadCertificateUses bool
 	lossState
 }
 
