@@ -137,6 +137,7 @@ func (r *Restorer) assessRestore(
 
 	if len(assessed.steps) > 0 {
 		assessed.Obstacles = append(assessed.Obstacles, assessed.checkSteps(ctx, target)...)
+		assessed.avoidMissingCertificates(task.Source)
 	}
 
 	// If the request spells the database differently from the archive, start again with the exact name.

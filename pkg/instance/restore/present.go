@@ -146,6 +146,21 @@ func (a *assessment) usePlanWithNewBackup(plan archive.Plan, until time.Time) {
 	a.Notes = slices.DeleteFunc(a.Notes, chain.IsUnprovenNote)
 }
 
+// avoidMissingCertificates lets a restore to the present count on a new full backup, if the server lacks a certificate
+// of the existing backups.
+func (a *assessment) avoidMissingCertificates(source backup.Source) {
+	fullCanHelp := a.LogFirst && source.At.IsZero() && a.liveDatabase.state == ag.DatabaseOnline
+	if !fullCanHelp || !a.hasObstacle(backup.ObstacleCertificate) {
+		return
+	}
+
+	a.FullFirst = true
+	a.Notes = nil // They are about backups that will not be used.
+	a.Obstacles = slices.DeleteFunc(a.Obstacles, func(o backup.Obstacle) bool {
+		return o.Reason == backup.ObstacleCertificate
+	})
+}
+
 // refuseBackupsEndEarly adds the obstacle that the backups end too early, at backupsEnd. goal describes what the user
 // has asked for, such as "its present state".
 func (a *assessment) refuseBackupsEndEarly(backupsEnd time.Time, goal string) {
@@ -194,9 +209,14 @@ func (j *job) backUpAndReassess(
 			return err
 		})
 
-		// A full backup is pointless if there is a plan now, or if the store cannot be read.
-		if err != nil || len(reassessed.steps) > 0 || reassessed.hasObstacle(backup.ObstacleStore) {
+		if err != nil {
 			return reassessed, err
+		}
+
+		// A full backup is pointless if there is a usable plan now, or if the store cannot be read.
+		hasUsablePlan := len(reassessed.steps) > 0 && !reassessed.hasObstacle(backup.ObstacleCertificate)
+		if hasUsablePlan || reassessed.hasObstacle(backup.ObstacleStore) {
+			return reassessed, nil
 		}
 	}
 

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
 func latest(database string) ag.RestoreTask {
@@ -24,6 +25,16 @@ func (w *world) rename() {
 	w.Run("ALTER DATABASE orders MODIFY NAME = orders_old")
 	w.Create("other")
 	w.Run("ALTER DATABASE other MODIFY NAME = orders")
+}
+
+// backUpWithDroppedCertificate takes a log backup that this server cannot restore.
+func (w *world) backUpWithDroppedCertificate() {
+	w.Certificate = "dropped"
+	w.Run("%s", tsql.CreateMasterKey("Fir5t-Passw0rd"))
+	w.Run("%s", tsql.CreateEncryptionCertificate(w.Certificate))
+	w.play("L")
+	w.Run("DROP CERTIFICATE %s", w.Certificate)
+	w.Certificate = ""
 }
 
 func TestNow_HasAllCommitsOfTheRunningDatabase(t *testing.T) {
@@ -49,7 +60,8 @@ func TestNow_HasAllCommitsOfTheRunningDatabase(t *testing.T) {
 			},
 			last: chain.Full,
 		},
-		"another database": {event: (*world).rename, last: chain.Full},
+		"a dropped certificate": {event: (*world).backUpWithDroppedCertificate, last: chain.Full},
+		"another database":      {event: (*world).rename, last: chain.Full},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
