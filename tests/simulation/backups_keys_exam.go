@@ -232,6 +232,10 @@ func (e *exam) recoverEach(moments []time.Time) error {
 				continue
 			}
 
+			if e.lostWithDeletedFile(database, at) {
+				continue
+			}
+
 			if err := e.recoverAndCount(database, at); err != nil {
 				return err
 			}
@@ -243,6 +247,25 @@ func (e *exam) recoverEach(moments []time.Time) error {
 	}
 
 	return e.keys.installCertificates(e.spare)
+}
+
+// lostWithDeletedFile reports whether a moment is in the hole of a deleted file, and the older backups that bridge the
+// hole need a certificate that the store lacks. The product must show that hole, as backup list does.
+func (e *exam) lostWithDeletedFile(database string, at time.Time) bool {
+	isInHole := slices.ContainsFunc(e.excused[database], func(x excuse) bool {
+		return x.cause == deletedFile && windowsCover([]backup.Window{x.Window}, at)
+	})
+	lacksCertificate := slices.ContainsFunc(e.keys.neededCertificates(database, at), func(c *personalCertificate) bool {
+		return !c.droppedAt.IsZero() && !e.keys.storeHas(c.Thumbprint)
+	})
+
+	if database != e.deleted.Database || !isInHole || !lacksCertificate {
+		return false
+	}
+
+	listing, _, err := e.archive.Listing(context.Background(), database)
+
+	return err == nil && !windowsCover(listing.Databases[0].Windows, at)
 }
 
 func (e *exam) replaceSpare() (err error) {
