@@ -93,7 +93,8 @@ func (o *Options) validateFlags() error {
 
 	switch {
 	case o.Until != "" && o.Until != "healthy":
-		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until takes only the value healthy, got %q", o.Until)
+		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until takes only the value healthy, got %q",
+			o.Until)
 	case o.Until != "" && !o.Watch:
 		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until needs -w")
 	case o.Timeout < 0 || (o.Timeout > 0 && !o.Watch):
