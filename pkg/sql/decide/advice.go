@@ -185,8 +185,8 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 }
 
 // looksMoreComplete reports whether the replica probably has more commits than the other replica. The first difference
-// decides: more transaction log of the same primary, having been primary, counting in an election, a higher sequence
-// number, fewer suspended copies, and more transaction log.
+// decides: more transaction log of the same primary, having been primary or followed a later one, counting in an
+// election, a higher sequence number, fewer suspended copies, and more transaction log.
 func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
 	// An asynchronous replica counts in no election, but can have received more than a synchronous one.
 	isAsynchronous := replica.Mode == ag.ModeAsynchronous || other.Mode == ag.ModeAsynchronous
@@ -196,7 +196,7 @@ func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
 		return other.IsBehind(replica)
 	}
 
-	if leads := v.leadsAsFormerPrimary(replica, other); leads || v.leadsAsFormerPrimary(other, replica) {
+	if leads := v.leadsEvenIfStale(replica, other); leads || v.leadsEvenIfStale(other, replica) {
 		return leads
 	}
 

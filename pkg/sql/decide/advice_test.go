@@ -86,3 +86,49 @@ func TestAFormerPrimaryIsForcedUnlessAnotherReplicaHasFollowedALaterOne(t *testi
 		}
 	}
 }
+
+// The Lease names only the last primary. The one before it is just a stale replica.
+func TestAStaleReplicaIsForcedIfTheOtherHasMissedAWholeTerm(t *testing.T) {
+	t.Parallel()
+
+	const onePromotion = 1 << 32
+
+	cases := map[string]struct {
+		lead         int64 // of the sequence number of mssql-1 over that of mssql-2
+		hasMoreLog   bool
+		wasAbandoned bool
+		want         string
+	}{
+		"the other has missed a term":         {onePromotion, true, false, "mssql-1"},
+		"a promotion adds only one":           {1, true, false, "mssql-1"},
+		"its log may never have been shared":  {0, true, false, "mssql-2"},
+		"it has no more log":                  {onePromotion, false, false, "mssql-2"},
+		"an abandoned promotion explains all": {onePromotion, true, true, "mssql-2"},
+	}
+
+	for name, c := range cases {
+		in := orphanedInput(t)
+		in.Authority.LastPrimary, in.Authority.MaybePrimary = "mssql-0", nil
+		in.Authority.StaleReplicas = []string{"mssql-1"}
+
+		stale, other := in.Snapshot.Find("mssql-1"), in.Snapshot.Find("mssql-2")
+		stale.Local.Sequence = other.Local.Sequence + c.lead
+
+		if c.hasMoreLog {
+			stale.Local.Databases[0].HardenedLSN = other.Local.Databases[0].HardenedLSN + "0"
+		}
+
+		if c.wasAbandoned {
+			in.Authority.AbandonedPromotions = []ag.AbandonedPromotion{{SequenceAfter: stale.Local.Sequence}}
+		}
+
+		v := newView(in)
+		if suggested := v.mostCompleteReplica().Name; suggested != c.want {
+			t.Errorf("%s: the advice names %s, want %s", name, suggested, c.want)
+		}
+
+		if forced := v.chooseReplicaToForce(&draft{}).Name; forced != c.want {
+			t.Errorf("%s: the policy forces %s, want %s", name, forced, c.want)
+		}
+	}
+}

@@ -344,8 +344,8 @@ func (v *view) whyHolderMayStillWrite() string {
 }
 
 // losesLess reports whether forcing the replica probably loses fewer commits than forcing the other replica. The first
-// difference decides: being synchronous, having been primary, not being stale, a higher sequence number, and more
-// transaction log.
+// difference decides: being synchronous, having been primary or followed a later one, not being stale, a higher
+// sequence number, and more transaction log.
 func (v *view) losesLess(replica, other *ag.Replica) bool {
 	isSynchronous := replica.Mode == ag.ModeSynchronous
 	otherIsSynchronous := other.Mode == ag.ModeSynchronous
@@ -354,7 +354,7 @@ func (v *view) losesLess(replica, other *ag.Replica) bool {
 		return isSynchronous
 	}
 
-	if leads := v.leadsAsFormerPrimary(replica, other); leads || v.leadsAsFormerPrimary(other, replica) {
+	if leads := v.leadsEvenIfStale(replica, other); leads || v.leadsEvenIfStale(other, replica) {
 		return leads
 	}
 

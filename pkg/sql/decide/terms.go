@@ -28,6 +28,21 @@ func (v *view) isOnlyPossiblePrimary(name string) bool {
 	return name == v.authority.LastPrimary && len(v.authority.MaybePrimary) == 0
 }
 
+// leadsEvenIfStale reports whether the replica has all commits that the other replica has, even if it is stale.
+func (v *view) leadsEvenIfStale(replica, other *ag.Replica) bool {
+	return v.leadsAsFormerPrimary(replica, other) || v.leadsByLaterTerm(replica, other)
+}
+
+// leadsByLaterTerm reports whether the other replica has fallen behind first: it lacks both a configuration and log
+// that the replica has. An abandoned or manual promotion raises the sequence number without proving that.
+func (v *view) leadsByLaterTerm(replica, other *ag.Replica) bool {
+	hasLaterConfiguration := replica.Local.Sequence > other.Local.Sequence
+	wasRegular := len(v.authority.ManualPromotions) == 0 && !v.sequenceFitsAbandonedPromotion(replica)
+	hasMoreLog := v.respondsOnOwnVolume(replica) && isStrictlyBehind(other, replica)
+
+	return hasLaterConfiguration && wasRegular && hasMoreLog
+}
+
 // leadsAsFormerPrimary reports whether the replica was or may have been primary, and nothing shows that the other
 // replica has commits of a later one. It then has all that the other has, even if it is stale, because the operator
 // promotes a replica only with every commit. A forced or manual promotion proves nothing.
