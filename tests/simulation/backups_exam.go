@@ -167,7 +167,10 @@ func (b *backups) newExam(until time.Time) (e *exam, err error) {
 	return e, err
 }
 
+// windowsCover reports whether a moment is in a window. Windows and restores count whole milliseconds.
 func windowsCover(windows []backup.Window, at time.Time) bool {
+	at = at.Truncate(time.Millisecond)
+
 	return slices.ContainsFunc(windows, func(w backup.Window) bool { return !at.Before(w.From) && !at.After(w.Until) })
 }
 
@@ -214,7 +217,12 @@ func (e *exam) checkWindows() error {
 	for _, name := range e.c.topology.databases() {
 		for at := e.from; at.Before(e.until); at = at.Add(time.Second) {
 			if !windowsCover(e.windows[name], at) && !e.countIfInHole(name, at) {
-				_, err := e.planOf(e.archive.Info().ID, name, at)
+				plan, err := e.planOf(e.archive.Info().ID, name, at)
+				if err == nil {
+					return fmt.Errorf("gap: the timeline of %s lacks %s, although a plan reaches %s with the notes %q",
+						name, timeOfDay(at), timeOfDay(plan.Until), plan.Notes)
+				}
+
 				return fmt.Errorf("gap: no log of that time was lost: %w", err)
 			}
 		}
