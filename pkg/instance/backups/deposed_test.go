@@ -3,10 +3,14 @@
 package backups
 
 import (
+	"context"
+	"errors"
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
 func TestStoppedPrimary_ReportsTheGroupsDatabasesUntilItIsFencedOrDeposed(t *testing.T) {
@@ -39,4 +43,19 @@ func TestStoppedPrimary_ReportsTheGroupsDatabasesUntilItIsFencedOrDeposed(t *tes
 			})
 		})
 	}
+}
+
+func TestFormerPrimary_DoesNotReportWorkThatHasPassedToTheNewOne(t *testing.T) {
+	inWorld(t, setup{replicas: 2}, func(w *world) {
+		w.nodes[0].hook = func(context.Context, spool.OwnStore) error { return errors.New("the store is away") }
+		former := w.ready("orders")
+		w.problem(time.Minute, backup.SeverityNote, "HookFailed")
+
+		w.failOver(w.nodes[1], 1, false)
+
+		w.until("the former primary has no problem", time.Minute, func() bool {
+			summary := former.summary()
+			return summary.Known && len(summary.Problems) == 0
+		})
+	})
 }

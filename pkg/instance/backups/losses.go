@@ -16,6 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+const reasonObjectsLost = "ObjectsLost"
+
 // fileCheckInterval is the pause between two checks of the files of a database's newest chain. A loss is to be found
 // within 15 minutes, and this leaves three of them for the work.
 const fileCheckInterval = 12 * time.Minute
@@ -119,7 +121,7 @@ func (a *archiver) detectLoss(db *database, tail *archive.CheckedTail) {
 // retention has next listed the whole archive, and calls this with a nil error if nothing is lost.
 func (a *archiver) recordLostObject(lossErr error) {
 	a.timeline.discardListing()
-	a.recordProblem("ObjectsLost", backup.SeverityNote, "the archive has holes",
+	a.recordProblem(reasonObjectsLost, backup.SeverityNote, "the archive has holes",
 		"check the bucket for a rule that deletes or archives objects; "+
 			advice.For(a.Config.Namespace, a.Config.Name).ListBackups()+" shows what can be restored", lossErr)
 }

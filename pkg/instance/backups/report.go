@@ -234,6 +234,10 @@ func (a *archiver) generalProblems(situation rules.Situation) (problems []backup
 
 	for _, reason := range slices.Sorted(maps.Keys(a.problemsByReason)) {
 		problem := a.problemsByReason[reason]
+		if a.isLeftToPrimary(problem, situation.Now) {
+			continue
+		}
+
 		if reason == reasonSurvey && a.isManaged() && situation.Now.Sub(problem.Since) > a.policy.Tolerance() {
 			problem.Severity = backup.SeverityFailing
 		}
@@ -242,6 +246,24 @@ func (a *archiver) generalProblems(situation rules.Situation) (problems []backup
 	}
 
 	return problems
+}
+
+// isLeftToPrimary reports whether a problem is one that only the primary can end. A replica that no longer does that
+// work would otherwise report it until its pod is replaced.
+func (a *archiver) isLeftToPrimary(problem backup.Problem, now time.Time) bool {
+	if a.ownsArchive() {
+		return false
+	}
+
+	switch problem.Reason {
+	case reasonRetentionFailed, reasonRetentionHeld, reasonUnrestored, reasonTermUnknown:
+		return true
+	case reasonObjectsLost:
+		// A secondary can notice a loss first. The primary's retention finds it within a day.
+		return now.Sub(problem.Since) > oneDay
+	}
+
+	return slices.ContainsFunc(a.deps.Hooks, func(hook Hook) bool { return hook.Reason == problem.Reason })
 }
 
 // dataBackupProgress returns the progress of the full or differential backup that is being taken or uploaded, or nil if

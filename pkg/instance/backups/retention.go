@@ -14,6 +14,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+const (
+	reasonRetentionFailed = "RetentionFailed"
+	reasonRetentionHeld   = "RetentionHeld"
+)
+
 // expireIfDue deletes expired backups from the archive, once a day and in a worker. It deletes only those that are
 // proven to be unneeded for the retention period (B10), and only while this server can prove that it is in charge of
 // the archive.
@@ -135,8 +140,8 @@ func (a *archiver) recordRetentionResult(pruned archive.Pruned, err error) {
 		lost = pruned.Problems[len(pruned.Problems)-1]
 	}
 
-	a.recordProblem("RetentionFailed", backup.SeverityNote, "cannot delete expired backups", "", err)
-	a.recordProblem("RetentionHeld", backup.SeverityNote, "not all expired backups were deleted", "", note)
+	a.recordProblem(reasonRetentionFailed, backup.SeverityNote, "cannot delete expired backups", "", err)
+	a.recordProblem(reasonRetentionHeld, backup.SeverityNote, "not all expired backups were deleted", "", note)
 	a.recordLostObject(lost)
 
 	for _, db := range a.databases {

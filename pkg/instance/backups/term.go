@@ -18,6 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
+const reasonTermUnknown = "TermUnknown"
+
 // openTimeout is how long a new term waits for its databases to open. A database that opens later has no start in the
 // term document, so only its manifests connect it to the previous term.
 const openTimeout = 30 * time.Second
@@ -58,7 +60,7 @@ func (a *archiver) recordTermResult(term chain.Term, err error) {
 		return
 	}
 
-	a.recordProblem("TermUnknown", backup.SeverityNote, "cannot read where the databases stood at the promotion",
+	a.recordProblem(reasonTermUnknown, backup.SeverityNote, "cannot read where the databases stood at the promotion",
 		"", err)
 
 	if err != nil {
