@@ -104,6 +104,15 @@ func (u *CertificateUses) addFull(set setWithCertificates) {
 // Thumbprints returns the sorted thumbprints of all certificates that some backup needs.
 func (u *CertificateUses) Thumbprints() []string { return slices.Sorted(maps.Keys(u.byThumbprint)) }
 
+// FullNeeds reports whether the full backup with a GUID is known to need a certificate.
+func (u *CertificateUses) FullNeeds(guid, thumbprint string) bool {
+	tag := hashTagOf(guid)
+
+	return slices.ContainsFunc(u.fulls, func(full setWithCertificates) bool {
+		return full.guid == tag && slices.Contains(full.certificates, thumbprint)
+	})
+}
+
 // UnneededFrom returns the moment from which no restore needs a certificate: the finish of the first full backup that
 // replaces all backups which need it. It returns false if a restore to the latest moment still needs the certificate.
 // The thumbprint must be that of a certificate which some backup needs.

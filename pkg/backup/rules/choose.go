@@ -294,9 +294,10 @@ func (d *Database) FullBackup(situation Situation, why Why) Choice {
 }
 
 // smallestDataBackup chooses a differential backup if that is possible, and otherwise a full backup. A differential
-// needs its base in the archive, and is not taken while other software takes differentials.
+// needs a usable base in the archive, and is not taken while other software takes differentials.
 func (d *Database) smallestDataBackup(situation Situation, why Why) Choice {
-	if d.DifferentialBase == "" || !d.History.HasBase(d.DifferentialBase) || d.hasForeignDifferentials(situation) {
+	hasUsableBase := d.DifferentialBase != "" && d.History.HasBase(d.DifferentialBase) && !d.Certificates.BaseIsUnusable
+	if !hasUsableBase || d.hasForeignDifferentials(situation) {
 		return d.FullBackup(situation, why)
 	}
 

@@ -229,10 +229,14 @@ func (a *archiver) updateCertificateVerdicts() {
 				continue
 			}
 
+			if a.isCertificateDropped(thumbprint) && db.certificateUses.FullNeeds(db.DifferentialBase, thumbprint) {
+				verdict.BaseIsUnusable = true
+			}
+
 			switch unneededFrom, onlyOlderBackupsNeedIt := db.certificateUses.UnneededFrom(thumbprint); {
 			case !onlyOlderBackupsNeedIt:
 				verdict.NewestUnusable = true
-				verdict.NeedsFullBackup = verdict.NeedsFullBackup || a.wasDroppedSinceFull(db, thumbprint)
+				verdict.NeedsFullBackup = verdict.NeedsFullBackup || a.wouldFullBackupHelp(db, thumbprint)
 			case unneededFrom.After(verdict.UsableFrom):
 				verdict.UsableFrom = unneededFrom
 			}
@@ -260,15 +264,20 @@ func (a *archiver) wasRotated(db *database) bool {
 	return current.Replaces(rules.Protection{Encryptor: full.Encryptor, TDE: full.TDE})
 }
 
-// wasDroppedSinceFull reports whether the server has dropped a certificate since the database's newest full backup
-// began, so that a new full backup would help. It is false for the certificate that encrypts new backups, because no
-// new backup can be taken without that one.
-func (a *archiver) wasDroppedSinceFull(db *database, thumbprint string) bool {
+// wouldFullBackupHelp reports whether a new full backup would end the need of a database's newest backups for a dropped
+// certificate. It is false for the certificate that encrypts new backups, because none can be taken without that one.
+func (a *archiver) wouldFullBackupHelp(db *database, thumbprint string) bool {
 	encryptor, _ := a.currentEncryptor()
+	full, differential := db.tail.Full, db.tail.Differential
+	if full == nil || thumbprint == encryptor || !a.isCertificateDropped(thumbprint) {
+		return false
+	}
 
-	return db.tail.Full != nil &&
-		db.tail.Full.Start.Before(a.certificateDroppedAt[thumbprint]) &&
-		thumbprint != encryptor
+	wasDroppedSinceFull := full.Start.Before(a.certificateDroppedAt[thumbprint])
+	// After a copy-only full backup, a differential brings back the need for the certificates of an older base.
+	hasLaterDifferential := differential != nil && differential.Start.After(full.Start)
+
+	return wasDroppedSinceFull || hasLaterDifferential
 }
 
 // droppedCertificateProblems returns a problem for each certificate that backups need and the server

@@ -205,6 +205,53 @@ func TestDroppedCertificate_OfTheNewestChainLeavesNoRestorableTimeUntilAFullBack
 	})
 }
 
+func TestDroppedCertificate_OfTheBaseMakesTheNextDifferentialAFullBackup(t *testing.T) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
+		w.policy.Differential = "30 0 * * *"
+		old := w.encryptOrders(true, false)
+
+		// A requested backup is copy-only. Here it takes the place of the full backup that follows a rotation, because
+		// that one waits for the store.
+		w.store.SetFaults(storetest.Faults{Before: func(storetest.Op, string) error {
+			return &store.Error{Reason: store.ReasonUnavailable, Message: "503"}
+		}})
+		w.writeFor(time.Minute, "orders")
+		w.rotate()
+		w.writeFor(10*time.Second, "orders")
+		w.store.SetFaults(storetest.Faults{})
+		w.ends(w.primary().task(ag.BackupTask{}), "")
+		w.writeFor(time.Minute, "orders")
+		w.wantData("orders", "FFC")
+
+		w.dropCertificate(old)
+		w.problem(time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped, "older backups")
+		w.ends(w.primary().task(ag.BackupTask{}), "")
+		w.wantData("orders", "FFCC")
+
+		w.writeFor(30*time.Minute, "orders")
+		w.wantData("orders", "FFCCF")
+	})
+}
+
+func TestDroppedCertificate_NeedsOneFullBackupAfterADifferentialOnAnOlderBase(t *testing.T) {
+	const thumbprint = "aa"
+
+	droppedAt := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+	a := &archiver{}
+	a.certificateDroppedAt = map[string]time.Time{thumbprint: droppedAt}
+
+	differential := &chain.Set{Start: droppedAt.Add(2 * time.Hour)}
+	for fullAfterDrop, want := range map[time.Duration]bool{time.Hour: true, 3 * time.Hour: false} {
+		full := &chain.Set{Start: droppedAt.Add(fullAfterDrop)}
+		db := &database{}
+		db.tail = &archive.CheckedTail{Tail: &archive.Tail{Full: full, Differential: differential}}
+
+		if got := a.wouldFullBackupHelp(db, thumbprint); got != want {
+			t.Errorf("with a full backup %s after the drop, another one helps: %t, want %t", fullAfterDrop, got, want)
+		}
+	}
+}
+
 func TestDroppedCertificate_ThatWasNeverSavedIsNotSaidToBeInTheArchive(t *testing.T) {
 	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
 		w.refuseServerObjects()
