@@ -191,7 +191,7 @@ func (c changedGroup) watchForDegraded(t *testing.T) func() []string {
 			object := &unstructured.Unstructured{Object: fields}
 			object.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 
-			health, message, err := gitops.Argo(object)
+			health, message, err := gitops.Argo(t, object)
 			if err != nil {
 				t.Fatal(err)
 			}

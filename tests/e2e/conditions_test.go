@@ -104,7 +104,7 @@ func toolsOn(t *testing.T, u *unstructured.Unstructured) string {
 	t.Helper()
 
 	flux, err := gitops.Flux(u)
-	argo, _, argoErr := gitops.Argo(u)
+	argo, _, argoErr := gitops.Argo(t, u)
 	if err != nil || argoErr != nil {
 		t.Fatal(err, argoErr)
 	}
@@ -134,7 +134,7 @@ func (e *env) followToCurrent(t *testing.T, waiting ...*unstructured.Unstructure
 
 			tools := toolsOn(t, u)
 			done := tools == "Current | Healthy" && (phase == "" || phase == v1alpha1.PhaseHealthy)
-			if _, message, _ := gitops.Argo(u); !told[tools+message] {
+			if _, message, _ := gitops.Argo(t, u); !told[tools+message] {
 				told[tools+message] = true
 				t.Logf("%s %s: %s: %s", u.GetKind(), phase, tools, message)
 

@@ -4,17 +4,19 @@ package gitops
 
 import (
 	"fmt"
-	"os"
+	"testing"
 
 	lua "github.com/yuin/gopher-lua"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 	"sigs.k8s.io/yaml"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
 )
 
-// Patch is the file with the health checks, from a directory below tests.
-const Patch = "../../../deploy/argocd/health.yaml"
+// Patch is the file with the health checks, by its path from the top of the checkout.
+const Patch = "deploy/argocd/health.yaml"
 
 // Flux returns Current, InProgress, Failed or Terminating.
 func Flux(u *unstructured.Unstructured) (string, error) {
@@ -27,8 +29,10 @@ func Flux(u *unstructured.Unstructured) (string, error) {
 }
 
 // Argo returns the health and the message that the script for the resource's kind gives.
-func Argo(u *unstructured.Unstructured) (health, message string, err error) {
-	script, err := scriptFor(u)
+func Argo(t testing.TB, u *unstructured.Unstructured) (health, message string, err error) {
+	t.Helper()
+
+	script, err := scriptFor(u, printed.Read(t, Patch))
 	if err != nil {
 		return "", "", err
 	}
@@ -51,14 +55,9 @@ func Argo(u *unstructured.Unstructured) (health, message string, err error) {
 	return lua.LVAsString(result.RawGetString("status")), lua.LVAsString(result.RawGetString("message")), nil
 }
 
-func scriptFor(u *unstructured.Unstructured) (string, error) {
-	text, err := os.ReadFile(Patch)
-	if err != nil {
-		return "", fmt.Errorf("read the health checks: %w", err)
-	}
-
+func scriptFor(u *unstructured.Unstructured, patchText string) (string, error) {
 	var patch corev1.ConfigMap
-	if err := yaml.UnmarshalStrict(text, &patch); err != nil {
+	if err := yaml.UnmarshalStrict([]byte(patchText), &patch); err != nil {
 		return "", fmt.Errorf("read %s: %w", Patch, err)
 	}
 

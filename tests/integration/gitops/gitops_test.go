@@ -21,6 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/gitops"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
 )
 
 func must(t *testing.T, err error) {
@@ -68,7 +69,7 @@ func toolsSay(t *testing.T, kind string, o metav1.Object) string {
 
 	flux, err := gitops.Flux(u)
 	must(t, err)
-	argo, message, err := gitops.Argo(u)
+	argo, message, err := gitops.Argo(t, u)
 	must(t, err)
 
 	if message == "" {
@@ -167,12 +168,10 @@ func TestToolsFollowDatabasesAndLogins(t *testing.T) {
 // Most installations of Argo CD are kustomizations, and the patch has YAML aliases.
 func TestThePatchWorksWithKustomize(t *testing.T) {
 	t.Parallel()
-	patch, err := os.ReadFile(gitops.Patch)
-	must(t, err)
 
 	fs := filesys.MakeFsInMemory()
 	for name, text := range map[string]string{
-		"health.yaml":        string(patch),
+		"health.yaml":        printed.Read(t, gitops.Patch),
 		"argo.yaml":          "{apiVersion: v1, kind: ConfigMap, metadata: {name: argocd-cm}, data: {url: mine}}",
 		"kustomization.yaml": "{namespace: argocd, resources: [argo.yaml], patches: [{path: health.yaml}]}",
 	} {
@@ -223,7 +222,7 @@ func TestArgoCDReportsAFaultDuringPlannedWork(t *testing.T) {
 		group := &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{}, "status": status}}
 		group.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 
-		if health, _, err := gitops.Argo(group); err != nil || health != c.want {
+		if health, _, err := gitops.Argo(t, group); err != nil || health != c.want {
 			t.Errorf("%s: %s (%v), want %s", name, health, err, c.want)
 		}
 	}

@@ -56,7 +56,7 @@ func TestArgoCallsAHibernatedServerSuspendedUnlessItHasAFault(t *testing.T) {
 			u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
 			u.SetGeneration(1)
 
-			got, _, err := gitops.Argo(u)
+			got, _, err := gitops.Argo(t, u)
 			must(t, err)
 
 			if got != want {

@@ -497,7 +497,7 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 			u := &unstructured.Unstructured{Object: fields}
 			u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerInstance"))
 
-			if _, message, err := gitops.Argo(u); message != pending ||
+			if _, message, err := gitops.Argo(t, u); message != pending ||
 				meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionProgressing).Message != pending {
 				t.Errorf("the change looks applied: %s, %v, %+v", message, err, i.Status.Conditions)
 			}
