@@ -119,6 +119,13 @@ func TestOptionsSettings(t *testing.T) {
 		s.waitTold(t, v1alpha1.ConditionConfigured, stray+": these files", "/tmp/stray.mdf")
 		e.query(t, s.group, "master", "DROP DATABASE stray", "--replica", stray)
 
+		// Until the next survey has seen that, a restart needs the confirmation for data loss.
+		e.waitGroup(t, s.group, "no file is outside the volumes", 150*time.Second,
+			func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				configured := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionConfigured)
+				return configured != nil && configured.Reason != v1alpha1.ReasonFilesOutsideVolumes
+			})
+
 		if after := containers(); !slices.Equal(before, after) {
 			t.Errorf("the containers were %v, and are %v", before, after)
 		}
