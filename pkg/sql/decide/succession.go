@@ -104,13 +104,23 @@ func (v *view) epochHadNoPrimary() bool {
 	holder := v.leaseHolder()
 	phase := phaseOf(v.authority)
 
+	// A person may have run FAILOVER, or the operator may have sent one before the Lease was lost, which leaves an
+	// unknown holder.
+	mayHaveOtherPromotion := len(v.authority.ManualPromotions) > 0 || v.hasUnknownHolder()
+
 	if phase == ag.PhaseFencing {
-		// The operator has not sent FAILOVER in this epoch yet. But a person may have run one, or the operator may have
-		// sent one before the Lease was lost, which leaves an unknown holder.
-		return !isPrimary(holder) && len(v.authority.ManualPromotions) == 0 && !v.hasUnknownHolder()
+		// The operator has not sent FAILOVER in this epoch yet.
+		return !isPrimary(holder) && !mayHaveOtherPromotion
 	}
 
 	beforePromotion, hasEntry := succession.Start(succession.Epoch)
+
+	wasCanceledBeforePromotion := v.authority.Operation == nil && isRecorded && !hasEntry &&
+		!slices.Contains(v.possiblePrimaries(), v.authority.Holder.Replica)
+	if wasCanceledBeforePromotion {
+		return respondsAsNonPrimary(holder) && !mayHaveOtherPromotion
+	}
+
 	if !hasEntry || phase != ag.PhasePromoting {
 		return false
 	}

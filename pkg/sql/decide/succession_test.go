@@ -149,6 +149,32 @@ func TestMsg41142SkipsAnEpochOnlyIfNoEarlierFailoverTookEffect(t *testing.T) {
 	}
 }
 
+func TestACanceledFailoverSkipsItsEpochOnlyIfItsTargetWasNeverPrimary(t *testing.T) {
+	t.Parallel()
+
+	const neverPromoted = "it was never promoted"
+
+	for name, change := range map[string]func(*ag.Authority, *ag.Replica){
+		neverPromoted:              func(*ag.Authority, *ag.Replica) {},
+		"it was seen as primary":   func(a *ag.Authority, to *ag.Replica) { a.LastPrimary = to.Name },
+		"it was sent FAILOVER":     func(a *ag.Authority, to *ag.Replica) { a.MaybePrimary = []string{to.Name} },
+		"it is PRIMARY":            func(_ *ag.Authority, to *ag.Replica) { to.Local.Role = ag.RolePrimary },
+		"it does not respond":      func(_ *ag.Authority, to *ag.Replica) { *to = ag.Replica{Name: to.Name} },
+		"an older release granted": func(a *ag.Authority, _ *ag.Replica) { a.Epoch++ },
+		"a person has promoted a replica": func(a *ag.Authority, _ *ag.Replica) {
+			a.ManualPromotions = []ag.ManualPromotion{{Replica: "mssql-2"}}
+		},
+	} {
+		in, to := inputWithNominee(t)
+		in.Authority.Operation = nil
+		change(&in.Authority, to)
+
+		if got := newView(in).epochHadNoPrimary(); got != (name == neverPromoted) {
+			t.Errorf("%s: skipped is %t", name, got)
+		}
+	}
+}
+
 func TestTheLeaseStaysSmallWith800Databases(t *testing.T) {
 	t.Parallel()
 
