@@ -26,6 +26,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/scheduler"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // startController runs a whole controller, with caches and watches, until the test
@@ -119,28 +121,31 @@ func TestTwoControllersAtOnceDoNotDisturbEachOtherAndComeToRest(t *testing.T) {
 	a := needAPIServer(t)
 
 	ns := a.namespace(t)
-	engine := &fakeEngine{}
+	healthy := func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil }
+
+	var engines []*restingEngine
 	for range 2 {
+		engine := &restingEngine{fakeEngine: fakeEngine{answer: healthy}, refusesRest: true}
+		engines = append(engines, engine)
 		startController(t, a.cfg, Options{Namespaces: []string{ns}}, engine)
 	}
 
 	a.createGroup(t, ns, "shop", goodPassword)
 	a.runAll(t, ns, a.node(t, "boot-1", true))
-	eventually(t, "all replicas ready", func(context.Context) (bool, string) {
-		s := a.group(t, ns, "shop").Status
-		return s.ReadyReplicas == "3/3", s.ReadyReplicas + " " + s.Reason
-	})
-	// At rest: many passes of both, and not one write.
-	passes := func(n int) {
-		from := engine.count(ns, "shop")
-		eventually(t, "more passes", func(context.Context) (bool, string) {
-			now := engine.count(ns, "shop")
-			return now >= from+n, fmt.Sprintf("%d passes", now-from)
+	a.publish(t, ns, "shop-0")
+
+	// Only complete passes count, because the engine's steps do not wait for the work on the group's objects.
+	awaitCompletePasses := func(count int32) {
+		first, second := engines[0].rests.Load(), engines[1].rests.Load()
+		eventually(t, "complete passes of both controllers", func(context.Context) (bool, string) {
+			fewest := min(engines[0].rests.Load()-first, engines[1].rests.Load()-second)
+			return fewest >= count, fmt.Sprintf("%d passes, status %+v", fewest, a.group(t, ns, "shop").Status)
 		})
 	}
-	passes(10)
+
+	awaitCompletePasses(5)
 	before := a.versions(t, ns)
-	passes(20)
+	awaitCompletePasses(10)
 
 	if diff := cmp.Diff(before, a.versions(t, ns)); diff != "" {
 		t.Errorf("written at rest (-before +after):\n%s", diff)

@@ -22,16 +22,23 @@ import (
 // ofAllGroups reports whether a metric describes no single resource.
 func ofAllGroups(f *dto.MetricFamily) bool { return len(f.GetMetric()[0].GetLabel()) == 0 }
 
-// restingEngine lets a group rest for an hour.
+// restingEngine lets a group rest for an hour, unless it refuses rest.
 type restingEngine struct {
 	fakeEngine
-	pacer    *scheduler.Scheduler
-	glancing atomic.Bool
-	rests    atomic.Int32
+	refusesRest bool
+	pacer       *scheduler.Scheduler
+	glancing    atomic.Bool
+	// rests counts the passes that have finished the work on the group's objects and found its status current.
+	rests atomic.Int32
 }
 
 func (e *restingEngine) AfterPass(*agops.Report) idle.Verdict {
 	e.rests.Add(1)
+
+	if e.refusesRest {
+		return idle.Verdict{Why: "the test counts passes"}
+	}
+
 	e.glancing.Store(true)
 
 	return idle.Verdict{IdleFor: time.Hour}
