@@ -3,12 +3,11 @@
 package simulation
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 
-	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
@@ -23,13 +22,35 @@ type command struct {
 	args  []string
 	flags *pflag.FlagSet
 
-	// plugin is the plugin's real command, and output is what that prints. Both are nil for kubectl's own verbs.
-	plugin *cobra.Command
-	output *bytes.Buffer
+	// printRunbook runs a command with the verb explain, which needs no cluster, and returns what it prints. It is nil
+	// for kubectl's own verbs.
+	printRunbook func() (string, error)
 }
 
-// parseCommand parses a line that begins with "kubectl ".
+// parsedCommands has a command for each line that any schedule has parsed. Cobra never frees a command tree whose
+// flags have completions, so a new tree for each line on each screen would fill the memory of a long run.
+var parsedCommands sync.Map
+
+// parseCommand parses a line that begins with "kubectl ". Schedules share the result, and must not change it.
 func parseCommand(line string) (command, error) {
+	stored, _ := parsedCommands.Load(line)
+	if known, isKnown := stored.(command); isKnown {
+		return known, nil
+	}
+
+	parsed, err := parseNewCommand(line)
+	if err != nil {
+		return command{}, err
+	}
+
+	// The first visit sorts the flags, which must not happen in two schedules at once.
+	parsed.flags.Visit(func(*pflag.Flag) {})
+	parsedCommands.Store(line, parsed)
+
+	return parsed, nil
+}
+
+func parseNewCommand(line string) (command, error) {
 	words, err := splitWords(line)
 	if err != nil {
 		return command{}, err
@@ -81,12 +102,14 @@ func parsePluginCommand(line string, words []string) (command, error) {
 	}
 
 	parsed := command{
-		line:   line,
-		verb:   strings.TrimPrefix(found.CommandPath(), root.CommandPath()+" "),
-		args:   found.Flags().Args(),
-		flags:  found.Flags(),
-		plugin: found,
-		output: output,
+		line:  line,
+		verb:  strings.TrimPrefix(found.CommandPath(), root.CommandPath()+" "),
+		args:  found.Flags().Args(),
+		flags: found.Flags(),
+		printRunbook: sync.OnceValues(func() (string, error) {
+			err := found.RunE(found, found.Flags().Args())
+			return output.String(), err
+		}),
 	}
 
 	isForGroup := found.Flags().Arg(0) == groupName && parsed.flag("namespace") == namespace
@@ -185,10 +208,4 @@ func (c command) meaning() string {
 	c.flags.Visit(func(f *pflag.Flag) { text += " --" + f.Name + "=" + f.Value.String() })
 
 	return text
-}
-
-// printRunbook runs a command with the verb explain, which needs no cluster, and returns what it prints.
-func (c command) printRunbook() (string, error) {
-	err := c.plugin.RunE(c.plugin, c.args)
-	return c.output.String(), err
 }

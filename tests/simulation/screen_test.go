@@ -102,6 +102,19 @@ func TestThePersonRunsWhatTheScreenPrints(t *testing.T) {
 	}
 }
 
+func TestALineIsParsedOnlyOnce(t *testing.T) {
+	t.Parallel()
+
+	const line = "kubectl mssql explain failover"
+
+	first, firstErr := parseCommand(line)
+	second, secondErr := parseCommand(line)
+
+	if firstErr != nil || secondErr != nil || first.flags != second.flags {
+		t.Errorf("got the errors %v and %v, and the flags at %p and %p", firstErr, secondErr, first.flags, second.flags)
+	}
+}
+
 func TestWordsAreSplitAsByAShell(t *testing.T) {
 	t.Parallel()
 
