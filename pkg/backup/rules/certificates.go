@@ -13,9 +13,9 @@ type Certificates struct {
 	NewestUnusable bool
 	// NeedsFullBackup is true if a full backup would end the need for a certificate that was replaced or dropped.
 	NeedsFullBackup bool
-	// BaseIsUnusable is true if the base of the next differential needs a certificate that was dropped. The newest full
-	// backup does not show that if it is copy-only.
-	BaseIsUnusable bool
+	// BaseIsOutdated is true if the base of the next differential needs a certificate that was replaced or dropped. The
+	// newest full backup does not show that if it is copy-only.
+	BaseIsOutdated bool
 }
 
 // Protection has the thumbprints of the certificates that encrypt a backup, and its database with TDE. Each can be

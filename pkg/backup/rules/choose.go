@@ -296,7 +296,7 @@ func (d *Database) FullBackup(situation Situation, why Why) Choice {
 // smallestDataBackup chooses a differential backup if that is possible, and otherwise a full backup. A differential
 // needs a usable base in the archive, and is not taken while other software takes differentials.
 func (d *Database) smallestDataBackup(situation Situation, why Why) Choice {
-	hasUsableBase := d.DifferentialBase != "" && d.History.HasBase(d.DifferentialBase) && !d.Certificates.BaseIsUnusable
+	hasUsableBase := d.DifferentialBase != "" && d.History.HasBase(d.DifferentialBase) && !d.Certificates.BaseIsOutdated
 	if !hasUsableBase || d.hasForeignDifferentials(situation) {
 		return d.FullBackup(situation, why)
 	}

@@ -225,12 +225,12 @@ func (a *archiver) updateCertificateVerdicts() {
 		verdict := rules.Certificates{NeedsFullBackup: a.wasRotated(db), NewestUnusable: mayNeedUnknownCertificate}
 
 		for _, thumbprint := range needed {
-			if a.isCertificateUsable(thumbprint) {
-				continue
+			if db.certificateUses.FullNeeds(db.DifferentialBase, thumbprint) && a.isRetired(db, thumbprint) {
+				verdict.BaseIsOutdated = true
 			}
 
-			if a.isCertificateDropped(thumbprint) && db.certificateUses.FullNeeds(db.DifferentialBase, thumbprint) {
-				verdict.BaseIsUnusable = true
+			if a.isCertificateUsable(thumbprint) {
+				continue
 			}
 
 			switch unneededFrom, onlyOlderBackupsNeedIt := db.certificateUses.UnneededFrom(thumbprint); {
@@ -244,6 +244,14 @@ func (a *archiver) updateCertificateVerdicts() {
 
 		db.Certificates = verdict
 	}
+}
+
+// isRetired reports whether new backups of a database should not depend on a certificate, because it was dropped or
+// the newest full backup does without it.
+func (a *archiver) isRetired(db *database, thumbprint string) bool {
+	wasReplaced := db.tail.Full != nil && !slices.Contains(db.tail.Full.Certificates(), thumbprint)
+
+	return wasReplaced || a.isCertificateDropped(thumbprint)
 }
 
 // wasRotated reports whether the database's newest full backup depends on a certificate that has since been replaced.

@@ -205,23 +205,38 @@ func TestDroppedCertificate_OfTheNewestChainLeavesNoRestorableTimeUntilAFullBack
 	})
 }
 
+// rotateWithOnlyACopy rotates the certificate of orders, and returns the old one. A requested backup, which is
+// copy-only, takes the place of the full backup that follows a rotation, because that one waits for the store.
+func (w *encryptingWorld) rotateWithOnlyACopy() string {
+	w.policy.Differential = "30 0 * * *"
+	old := w.encryptOrders(true, false)
+
+	w.store.SetFaults(storetest.Faults{Before: func(storetest.Op, string) error {
+		return &store.Error{Reason: store.ReasonUnavailable, Message: "503"}
+	}})
+	w.writeFor(time.Minute, "orders")
+	w.rotate()
+	w.writeFor(10*time.Second, "orders")
+	w.store.SetFaults(storetest.Faults{})
+	w.ends(w.primary().task(ag.BackupTask{}), "")
+	w.writeFor(time.Minute, "orders")
+	w.wantData("orders", "FFC")
+
+	return old
+}
+
+func TestReplacedCertificate_OfTheBaseMakesTheNextDifferentialAFullBackup(t *testing.T) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
+		w.rotateWithOnlyACopy()
+
+		w.writeFor(30*time.Minute, "orders")
+		w.wantData("orders", "FFCF")
+	})
+}
+
 func TestDroppedCertificate_OfTheBaseMakesTheNextDifferentialAFullBackup(t *testing.T) {
 	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
-		w.policy.Differential = "30 0 * * *"
-		old := w.encryptOrders(true, false)
-
-		// A requested backup is copy-only. Here it takes the place of the full backup that follows a rotation, because
-		// that one waits for the store.
-		w.store.SetFaults(storetest.Faults{Before: func(storetest.Op, string) error {
-			return &store.Error{Reason: store.ReasonUnavailable, Message: "503"}
-		}})
-		w.writeFor(time.Minute, "orders")
-		w.rotate()
-		w.writeFor(10*time.Second, "orders")
-		w.store.SetFaults(storetest.Faults{})
-		w.ends(w.primary().task(ag.BackupTask{}), "")
-		w.writeFor(time.Minute, "orders")
-		w.wantData("orders", "FFC")
+		old := w.rotateWithOnlyACopy()
 
 		w.dropCertificate(old)
 		w.problem(time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped, "older backups")
