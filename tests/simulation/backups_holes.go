@@ -54,7 +54,7 @@ type excuse struct {
 
 // findExcuse returns the index of the first excuse that covers a moment, or -1.
 func findExcuse(excuses []excuse, at time.Time) int {
-	return slices.IndexFunc(excuses, func(x excuse) bool { return !at.Before(x.From) && !at.After(x.Until) })
+	return slices.IndexFunc(excuses, func(x excuse) bool { return windowsCover([]backup.Window{x.Window}, at) })
 }
 
 // shortTerm is the time within which a primary can end before it has backed up a log.
