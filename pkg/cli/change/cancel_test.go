@@ -77,6 +77,14 @@ func TestAnOrderIsTakenBackWhereItCanStillBeStopped(t *testing.T) {
 			says:  "has just started the failover",
 			gone:  true,
 		},
+		"a move that finishes in the moment": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){move},
+			reply: map[string]any{"id": "r1", "kind": "failover", "result": v1alpha1.RequestDone},
+			args:  "cancel r1",
+			code:  exit.Conflict,
+			says:  "too late: r1 has finished",
+			gone:  true,
+		},
 		"a move under way": {
 			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
 				move,
@@ -147,6 +155,10 @@ func TestAnOrderIsTakenBackWhereItCanStillBeStopped(t *testing.T) {
 			got := quiet(t, a, strings.Fields(c.args)...)
 			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.errOut), " "), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
+			}
+
+			if got.code != exit.OK && strings.Contains(got.errOut, "r1 canceled") {
+				t.Errorf("it claims a cancellation that did not happen\n%s", got)
 			}
 
 			if gone := had && annotations(a)[v1alpha1.AnnotationRequest] == ""; gone != c.gone {

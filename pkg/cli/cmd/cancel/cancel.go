@@ -268,11 +268,10 @@ func (o *Options) removeRequest(ctx context.Context) error {
 
 // followCancellation waits for the operator's reaction after the request has been removed. If the operator had not
 // started the request, no answer ever comes, so the wait ends after answerGracePeriod. It returns an error if the
-// operator started a failover just before the removal.
+// operator started a failover just before the removal, or has finished the request.
 func (o *Options) followCancellation(ctx context.Context, result *change.Result) error {
 	progress := o.StartProgress(result)
 	defer progress.Stop()
-	progress.Done("%s canceled", o.ID)
 	removedAt := o.Factory.Clock().Now()
 
 	return o.FollowServer(ctx, progress, func(view server.View) (bool, error) {
@@ -285,15 +284,25 @@ func (o *Options) followCancellation(ctx context.Context, result *change.Result)
 		case isRunning:
 			progress.Step("waiting for the operator to stop")
 			return false, nil
+		case answer != nil && answer.Result == v1alpha1.RequestDone:
+			return true, exit.Errorf(exit.Conflict, "see the result: "+o.Command("status", o.Name),
+				"too late: %s has finished: %s", o.ID, answerText(answer))
 		case answer != nil:
 			result.Result = change.ResultDone
 			result.Reason = answer.Reason
 			result.Message = answer.Message
-			progress.Done("the operator answered: %s", answerText(answer))
+			progress.Done("%s has ended; the operator answered: %s", o.ID, answerText(answer))
 
 			return true, nil
-		case !o.Wait || o.Factory.Clock().Since(removedAt) >= answerGracePeriod:
+		case !o.Wait:
 			result.Result = change.ResultDone
+			progress.Done("%s canceled, unless the operator has just started it", o.ID)
+
+			return true, nil
+		case o.Factory.Clock().Since(removedAt) >= answerGracePeriod:
+			result.Result = change.ResultDone
+			progress.Done("%s canceled", o.ID)
+
 			return true, nil
 		}
 
