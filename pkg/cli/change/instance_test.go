@@ -130,7 +130,7 @@ func TestAnInstanceIsResizedAndRestartedToo(t *testing.T) {
 		"fence": {
 			args: "fence on reports reports-0 --yes",
 			code: exit.OK,
-			says: "reports-0 fenced: SQL Server is stopped",
+			says: "reports-0 fenced: SQL Server no longer responds",
 		},
 		"fence of another server": {
 			args: "fence on reports reports-1 --yes",

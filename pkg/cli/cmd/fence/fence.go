@@ -342,7 +342,7 @@ func (o *Options) waitUntilFenced(ctx context.Context, result *change.Result) er
 
 			return true, nil
 		case replica.State == ag.StateFenced && !replica.Ready && group.Status.PrimaryReplica != o.Target:
-			progress.Done("%s fenced: SQL Server is stopped", o.Target)
+			progress.Done("%s fenced: SQL Server no longer responds", o.Target)
 
 			// Keep the result "already so" of a fence that existed before.
 			if result.Result == "" {

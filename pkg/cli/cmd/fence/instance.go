@@ -107,7 +107,7 @@ func (o *Options) waitForInstance(ctx context.Context, result *change.Result, wa
 	progress := o.StartProgress(result)
 	defer progress.Stop()
 
-	doneFormat := "%s fenced: SQL Server is stopped"
+	doneFormat := "%s fenced: SQL Server no longer responds"
 	activity := "stopping"
 	if wantAvailable {
 		doneFormat = "%s is back: it accepts logins"
