@@ -215,6 +215,21 @@ func TestHibernation_KeepsThePodThatWaitsForTheNodeOfItsPredecessor(t *testing.T
 	}
 }
 
+func TestHibernation_NamesTheNodeThatKeepsAPodFromStopping(t *testing.T) {
+	t.Parallel()
+
+	i := newStartedInstance(t)
+	i.annotateHibernated(t, `"true"`)
+	i.expectStep(t, v1alpha1.HibernationStopping)
+
+	i.nodeStatus(t, i.host.Name, i.host.Status.NodeInfo.BootID, false)
+
+	reason := i.expectStep(t, v1alpha1.HibernationStopping).Status.Reason
+	if !strings.Contains(reason, "kubectl taint node "+i.host.Name) {
+		t.Errorf("the status does not say how to confirm that the node is off: %s", reason)
+	}
+}
+
 func TestHibernation_WakingEndsWhenTheNodeOfAPodIsDown(t *testing.T) {
 	t.Parallel()
 

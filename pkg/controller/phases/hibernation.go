@@ -160,6 +160,7 @@ func (r *Runner) readPodAndEnd(ctx context.Context, sc *scope.Scope, name string
 		sc.Pods[name] = pod
 		replica.HasPod = true
 		replica.IsStopping = pod.DeletionTimestamp != nil
+		replica.Node = pod.Spec.NodeName
 		replica.IsNodeDown = slices.Contains(sc.NodesDown, pod.Spec.NodeName)
 
 		return replica, nil

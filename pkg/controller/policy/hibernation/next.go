@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 const (
@@ -16,6 +17,9 @@ const (
 	BackupLimit = 5 * time.Minute
 	// WakeLimit is how long waking excuses servers that are not back.
 	WakeLimit = 5 * time.Minute
+	// startLimit takes the place of WakeLimit while a node is down. Until the other servers have started, the usual
+	// judgment would advise a forced failover.
+	startLimit = time.Minute
 	// proofLimit is how long after the last pod has gone a proof of its end can still arrive.
 	proofLimit = 15 * time.Second
 	// maxRetries limits how often the servers are started again for want of a proof.
@@ -59,7 +63,8 @@ type Replica struct {
 	HasPod, IsStopping bool
 	// HasEnded is true if the data PVC records that its last server has stopped, or if there is no PVC.
 	HasEnded bool
-	// IsNodeDown is true if the pod's node is not Ready.
+	// Node is the pod's node, and IsNodeDown is true if that is not Ready.
+	Node       string
 	IsNodeDown bool
 }
 
@@ -156,7 +161,19 @@ func (f Facts) whyNotNow() string {
 		return f.Replicas[i].Name + " has no pod, and no node has reported the end of its last one"
 	}
 
-	return f.Obstacle
+	return cmp.Or(f.describeLostNode(), f.Obstacle)
+}
+
+// describeLostNode names the first replica whose pod can neither stop nor start, because its node is down. It returns
+// "" if there is none.
+func (f Facts) describeLostNode() string {
+	i := slices.IndexFunc(f.Replicas, func(r Replica) bool { return r.IsNodeDown })
+	if i < 0 {
+		return ""
+	}
+
+	return "the node of " + f.Replicas[i].Name + " is not Ready. Bring it back, or if the machine is certainly " +
+		"powered off, confirm it: " + advice.TaintOutOfService(f.Replicas[i].Node)
 }
 
 func (f Facts) awaitSafeMoment() Plan {
@@ -221,7 +238,12 @@ func (f Facts) stopServers() Plan {
 		return f.at(v1alpha1.HibernationStopping, "the resource is paused, so no more servers are stopped")
 	}
 
-	plan := f.at(v1alpha1.HibernationStopping, "stopping "+namesOf(running))
+	message := "stopping " + namesOf(running)
+	if lostNode := f.describeLostNode(); lostNode != "" {
+		message += ": " + lostNode
+	}
+
+	plan := f.at(v1alpha1.HibernationStopping, message)
 	for _, replica := range running {
 		if !replica.IsStopping {
 			plan.Stop = append(plan.Stop, replica.Name)
@@ -294,12 +316,12 @@ func (f Facts) startServers(message string) Plan {
 // finishWaking returns the servers to the usual judgment once they are back, or something keeps them from it.
 func (f Facts) finishWaking() Plan {
 	isOverdue := f.Now.Sub(f.Stored.Since.Time) >= WakeLimit
-	hasFault := f.HasFault || slices.ContainsFunc(f.Replicas, func(r Replica) bool { return r.IsNodeDown })
-	isUnderway := !f.AreServersBack && !hasFault && !isOverdue
+	isUnderway := !f.AreServersBack && !f.HasFault && !f.waitsOnlyForLostNodes() && !isOverdue
+	delay := cmp.Or(f.Delay, f.describeLostNode())
 
 	switch {
-	case isUnderway && !f.Requested && f.Delay != "":
-		return f.at(v1alpha1.HibernationWaking, startingMessage+": "+f.Delay)
+	case isUnderway && !f.Requested && delay != "":
+		return f.at(v1alpha1.HibernationWaking, startingMessage+": "+delay)
 	case isUnderway && !f.Requested:
 		return f.at(v1alpha1.HibernationWaking, startingMessage)
 	case isUnderway && !f.NoneCanStart: // A new request does not wait for servers that cannot start.
@@ -311,6 +333,15 @@ func (f Facts) finishWaking() Plan {
 	}
 
 	return f.at(v1alpha1.HibernationAwake, "the servers were started, but were not all back when waking ended")
+}
+
+// waitsOnlyForLostNodes reports whether a node is down, and the servers on the other nodes have had time to start.
+func (f Facts) waitsOnlyForLostNodes() bool {
+	hasLostNode := slices.ContainsFunc(f.Replicas, func(r Replica) bool { return r.IsNodeDown })
+	hasOtherServers := slices.ContainsFunc(f.Replicas, func(r Replica) bool { return !r.IsNodeDown })
+	othersMayBeStarting := hasOtherServers && !f.AcceptsWrites && f.Now.Sub(f.Stored.Since.Time) < startLimit
+
+	return hasLostNode && !othersMayBeStarting
 }
 
 func (f Facts) replicasWithPods() []Replica {

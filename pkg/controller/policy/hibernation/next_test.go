@@ -171,9 +171,12 @@ func TestWakingExcusesNoFault_AndNotForLong(t *testing.T) {
 	t.Parallel()
 
 	for name, change := range map[string]func(*Facts){
-		"a fault":     func(f *Facts) { f.HasFault = true },
-		"a lost node": func(f *Facts) { f.Replicas[1].IsNodeDown = true },
-		"too late":    func(f *Facts) { f.Now = f.Now.Add(WakeLimit) },
+		"a fault":  func(f *Facts) { f.HasFault = true },
+		"too late": func(f *Facts) { f.Now = f.Now.Add(WakeLimit) },
+		"a lost node": func(f *Facts) {
+			f.Replicas[1].IsNodeDown = true
+			f.Now = f.Now.Add(time.Minute)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -192,6 +195,49 @@ func TestWakingExcusesNoFault_AndNotForLong(t *testing.T) {
 			f.expect(t, v1alpha1.HibernationAwake)
 		})
 	}
+}
+
+func TestWakingWithALostNodeGivesTheOtherServersTimeToStart(t *testing.T) {
+	t.Parallel()
+
+	f := awakeGroup()
+	f.Stored = &v1alpha1.HibernationStatus{Step: v1alpha1.HibernationAsleep}
+	f.Requested = false
+	f.Replicas[0].IsNodeDown = true
+	f.expect(t, v1alpha1.HibernationWaking)
+
+	if f.expect(t, v1alpha1.HibernationWaking); !strings.Contains(f.Stored.Message, "the node of a is not Ready") {
+		t.Errorf("the message is %q", f.Stored.Message)
+	}
+
+	f.AcceptsWrites = true
+	f.expect(t, v1alpha1.HibernationAwake)
+}
+
+func TestALostNodeIsNamed_AndNoServerStopsInVain(t *testing.T) {
+	t.Parallel()
+
+	expectNodeNamed := func(f *Facts) {
+		t.Helper()
+
+		if !strings.Contains(f.Stored.Message, "the node of c is not Ready") {
+			t.Errorf("the message of the step %s is %q", f.Stored.Step, f.Stored.Message)
+		}
+	}
+
+	f := awakeGroup()
+	f.Replicas[2].IsNodeDown = true
+	f.expect(t, v1alpha1.HibernationWaiting)
+	expectNodeNamed(f)
+
+	f.Replicas[2].IsNodeDown = false
+	f.hold(t)
+	f.expect(t, v1alpha1.HibernationStopping, "b")
+	f.endPods(true)
+
+	f.Replicas[2].IsNodeDown = true
+	f.expect(t, v1alpha1.HibernationStopping, "a", "c")
+	expectNodeNamed(f)
 }
 
 func TestNoLossIsAcceptedUntilAWokenGroupHasAcceptedWrites(t *testing.T) {
