@@ -197,6 +197,11 @@ func (h *healing) whyNotSynchronized() (lacks string, required int) {
 			return fmt.Sprintf("%s is not connected to the primary %s", replica.name, primary.name), 0
 		}
 
+		// Until the session timeout, the primary can still show the connection of a server that has restarted.
+		if replica.server == nil || replica.server.role != "SECONDARY" {
+			return fmt.Sprintf("%s is not a SECONDARY", replica.name), 0
+		}
+
 		behind := func(state string) bool {
 			if state == "SYNCHRONIZED" {
 				return false
