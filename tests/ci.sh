@@ -39,6 +39,9 @@ with_ci_tests=$(grep -Fvx "$concurrent" <<<"$quick" | containing '^func TestCI_'
 # The local cluster runs with the garbage collection that users have.
 end_to_end() { KUBECTL_MSSQL_E2E=1 GOGC=100 plain_tests -shuffle=off -v ./tests/e2e; }
 
+# In a long run, `make test` has already run the tests named TestCI_ without the race detector.
+unless_long() { [ "${KUBECTL_MSSQL_LONG:-}" = 1 ] || "$@"; }
+
 # Stages that run side by side would each compile what is missing.
 compile_with_race() { GOGC=400 go list -race -trimpath -export -test "$@" >/dev/null; }
 
@@ -52,14 +55,14 @@ stage "Race detector: other code with goroutines, browser, stores and clients" r
   $(except "$in_virtual_time" <<<"$concurrent") $(matching "$with_other_programs" <<<"$packages") || status=$?
 
 # The stage above leaves no processor time, so these start after it. Their time limit would run while they wait.
-beside "Longer schedules and checks of decisions" \
+unless_long beside "Longer schedules and checks of decisions" \
   plain_tests -exec 'chrt --idle 0' -p 1 -run '^TestCI_' $(matching "$only_computing" <<<"$with_ci_tests")
 # These tests are not compiled with the race detector, which makes them many times slower.
-beside "Pairs of features" plain_tests -exec 'chrt --idle 0' -run '^TestCI_.*Features' ./pkg/instance
+unless_long beside "Pairs of features" plain_tests -exec 'chrt --idle 0' -run '^TestCI_.*Features' ./pkg/instance
 beside "Race detector: tests in virtual time" \
   race_tests -exec "chrt --idle 0 '$PWD/tests/race.sh'" -p 1 $(matching "$in_virtual_time" <<<"$concurrent")
 
-stage "Chart with Helm, and the manual's commands" \
+unless_long stage "Chart with Helm, and the manual's commands" \
   plain_tests -p 3 -run '^TestCI_' $(except "$only_computing" <<<"$with_ci_tests") || status=$?
 stage "Instance managers and claims about SQL Server, in real time" \
   race_tests -p 1 $(matching "$with_real_deadlines" <<<"$packages") || status=$?
