@@ -83,7 +83,7 @@ func (v *view) forcedRecoveryAdvice() string {
 	// The list has the newest primary last.
 	for _, name := range slices.Backward(v.possiblePrimaries()) {
 		replica := v.snapshot.Find(name)
-		if v.canBeForced(replica) && v.isAsynchronousOrOnOwnVolume(replica) {
+		if v.canBeForced(replica) && v.isAsynchronousOrOnOwnVolume(replica) && !v.trailsAfterUnfinishedForce(replica) {
 			return forceIntro + v.forceAdvice(name) + v.otherHistoryAdvice("; ", name)
 		}
 	}
@@ -94,6 +94,17 @@ func (v *view) forcedRecoveryAdvice() string {
 
 	// No replica can be forced, but one may still have the databases outside the group.
 	return v.ungroupedCopyAdvice(prefix)
+}
+
+// trailsAfterUnfinishedForce reports whether the replica's forced promotion seems never to have happened, and the last
+// primary is a better choice: it can be forced, has more transaction log, and its configuration is not older.
+func (v *view) trailsAfterUnfinishedForce(replica *ag.Replica) bool {
+	last := v.snapshot.Find(v.authority.LastPrimary)
+	if !v.isForceUnfinished(replica.Name) || !v.canBeForced(last) || !v.isAsynchronousOrOnOwnVolume(last) {
+		return false
+	}
+
+	return isStrictlyBehind(replica, last) && replica.Local.Sequence <= last.Local.Sequence
 }
 
 // lastResortAdvice tells a person what to do if the missing replicas are gone for good. Usually that is a forced
@@ -248,7 +259,7 @@ func (v *view) forceAdvice(name string) string {
 	cost := "what it lacks is lost"
 
 	switch {
-	case v.isOnlyPossiblePrimary(name) && !v.hasUnknownLaterPromotion(replica.Local.Sequence):
+	case v.isOnlyPossiblePrimary(name) && v.wasNewestPrimary(replica):
 		cost = "it is the last primary itself, and lacks nothing"
 	case replica != nil && v.hasAbandonedHistory(replica):
 		cost = abandonedHistoryCost

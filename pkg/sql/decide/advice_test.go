@@ -132,3 +132,84 @@ func TestAStaleReplicaIsForcedIfTheOtherHasMissedAWholeTerm(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLastPrimaryLacksNothingOnlyOnItsOwnVolume(t *testing.T) {
+	t.Parallel()
+
+	for _, wasRestored := range []bool{false, true} {
+		in := orphanedInput(t)
+		in.Authority.LastPrimary, in.Authority.MaybePrimary = "mssql-1", nil
+
+		last := in.Snapshot.Find("mssql-1")
+		in.Authority.Sequences = []ag.ReplicaSequence{{Replica: last.Name, Sequence: last.Local.Sequence}}
+
+		if wasRestored {
+			last.Local.Sequence--
+		}
+
+		if text := newView(in).forceAdvice(last.Name); strings.Contains(text, "lacks nothing") == wasRestored {
+			t.Errorf("restored volume %v: the advice is %q", wasRestored, text)
+		}
+	}
+}
+
+func TestTheTargetOfAnUnfinishedForceIsNotSuggestedIfTheLastPrimaryHasMore(t *testing.T) {
+	t.Parallel()
+
+	cases := map[string]struct {
+		lastHasMoreLog    bool
+		targetWasPromoted bool
+		want              string
+	}{
+		"the last primary has more log": {true, false, "mssql-1"},
+		"both have the same log":        {false, false, "mssql-2"},
+		"the target was promoted":       {true, true, "mssql-2"},
+	}
+
+	for name, c := range cases {
+		in := orphanedInput(t)
+		in.Authority.LastPrimary, in.Authority.MaybePrimary = "mssql-1", []string{"mssql-2"}
+		in.Authority.Holder = ag.Run{Replica: "mssql-2"}
+		in.Authority.Notes = &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: in.Authority.Epoch, Forced: true}}
+
+		last, target := in.Snapshot.Find("mssql-1"), in.Snapshot.Find("mssql-2")
+		if c.lastHasMoreLog {
+			last.Local.Databases[0].HardenedLSN = target.Local.Databases[0].HardenedLSN + "0"
+		}
+
+		if c.targetWasPromoted {
+			target.Local.Sequence++
+		}
+
+		if text := newView(in).forcedRecoveryAdvice(); !strings.Contains(text, "--to "+c.want) {
+			t.Errorf("%s: the advice is %q, want %s", name, text, c.want)
+		}
+	}
+}
+
+// The operator tries a refused promotion again each minute. A person's request can arrive at just that moment.
+func TestConsentToALossStandsWhenARefusedPromotionIsDueAgain(t *testing.T) {
+	t.Parallel()
+
+	for _, configurationHasChanged := range []bool{false, true} {
+		in := orphanedInput(t)
+		in.Memory.Blocks = []ag.Block{{Reason: ag.ReasonAllCandidatesRefused}}
+
+		for _, name := range []string{"mssql-1", "mssql-2"} {
+			refusal := ag.Refusal{
+				Replica:  name,
+				Sequence: in.Snapshot.Find(name).Local.Sequence,
+				At:       in.Now.Add(-serverRefusalTimeout),
+			}
+			if configurationHasChanged {
+				refusal.Sequence--
+			}
+
+			in.Memory.Refusals = append(in.Memory.Refusals, refusal)
+		}
+
+		if why := newView(in).whyConsentIsOutdated(nil); (why != "") != configurationHasChanged {
+			t.Errorf("changed configuration %v: the reason to refuse is %q", configurationHasChanged, why)
+		}
+	}
+}

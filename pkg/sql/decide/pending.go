@@ -164,11 +164,19 @@ func (v *view) losslessWinner() string {
 
 	winner := v.holdElection(electionOptions{onlyLastPrimary: !v.policy.AutoFailover}).winner
 	// The target of an unfinished forced failover can win an election although it lacks commits.
-	if winner == "" || v.isForceUnfinished(winner) {
+	if winner == "" || v.isForceUnfinished(winner) || v.isRetriedAfterRefusal(v.snapshot.Find(winner)) {
 		return ""
 	}
 
 	return winner
+}
+
+// isRetriedAfterRefusal reports whether SQL Server has refused to promote the replica (Msg 41142), and only time has
+// passed since. The operator then tries again, but that does not show that the promotion can succeed.
+func (v *view) isRetriedAfterRefusal(replica *ag.Replica) bool {
+	return slices.ContainsFunc(v.previousMemory.Refusals, func(refused ag.Refusal) bool {
+		return refused.Replica == replica.Name && refused.Sequence == replica.Local.Sequence
+	})
 }
 
 // statusShowedNoSafeCandidate reports whether the group's stored status says that no replica can be promoted without
