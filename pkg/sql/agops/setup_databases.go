@@ -229,7 +229,8 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 		hasFailed := slices.Contains(replica.SeenByPrimary.SeedingFailed, name) && !replica.SeenByPrimary.Seeding
 		mustStop := stoppedDatabase == name && (replica.SeenByPrimary.Seeding || !replica.IsRestoringFromStore())
 		maySeed := stoppedDatabase == "" && !replica.IsRestoringFromStore()
-		mustRestart := maySeed && (hasFailed || isStalled)
+		// A restart changes the group's configuration. Behind another change it would time out, and use up an attempt.
+		mustRestart := maySeed && (hasFailed || isStalled) && primary.Local.CommitPendingFor == 0
 
 		if mustStop || mustRestart {
 			// The same step stops a seeding and restarts one: see [Setup.restartSeeding].
