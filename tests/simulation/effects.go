@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -167,11 +168,14 @@ func (k *checker) countLackingCommits(replica *node) int {
 	return lacking
 }
 
-// findCompleteReplica returns a running replica that has all databases in the group, with every acknowledged commit.
-// It returns nil if there is none.
+// findCompleteReplica returns a replica that the operator could promote, and that has all databases in the group, with
+// every acknowledged commit. It returns nil if there is none.
 func (k *checker) findCompleteReplica() *node {
 	for _, replica := range k.c.nodes {
-		if replica.alive() && k.isCandidate(replica) && k.countLackingCommits(replica) == 0 {
+		reachesIt := func(c *controller) bool { return k.c.w.reaches(c.host, replica.host, kindSQL) }
+		isAvailable := replica.alive() && slices.ContainsFunc(k.c.controllers, reachesIt)
+
+		if isAvailable && k.isCandidate(replica) && k.countLackingCommits(replica) == 0 {
 			return replica
 		}
 	}
