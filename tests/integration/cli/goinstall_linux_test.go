@@ -76,8 +76,16 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 					t.Fatal(err)
 				}
 
-				run(root, "git", nil, "archive", "--format=zip", "--prefix="+module+"@v"+release+"/", "-o",
-					filepath.Join(at, "v"+release+".zip"), "HEAD")
+				archive := []string{
+					"archive", "--format=zip", "--prefix=" + module + "@v" + release + "/",
+					"-o", filepath.Join(at, "v"+release+".zip"), "HEAD", ".",
+				}
+				// A proxy leaves out the directories that are modules of their own.
+				for nested := range strings.FieldsSeq(run(root, "git", nil, "ls-files", "*/go.mod")) {
+					archive = append(archive, ":(exclude)"+filepath.Dir(nested))
+				}
+
+				run(root, "git", nil, archive...)
 
 				for name, text := range map[string]string{
 					"v" + release + ".mod":  run(root, "git", nil, "show", "HEAD:go.mod"),
