@@ -110,3 +110,23 @@ func TestCI_SlowViews_AddLittleToARoleChange(t *testing.T) {
 		})
 	}
 }
+
+// When a secondary is back, the controller and the primary write the Lease at about the same moment. A primary that
+// loses this race must not wait for another slow reading, because no failover is possible until it has recorded k.
+func TestSlowViews_TheCommitRuleIsRecordedAfterALostSwap(t *testing.T) {
+	t.Parallel()
+
+	eviction := roleChangeCase{
+		topology: twoSync,
+		event:    fault{what: "evict", who: "secondary:0", length: 20 * time.Second},
+	}
+
+	for seed := range uint64(9) {
+		p := eviction.planWithViewsOf(3550*time.Millisecond, seed+1)
+		p.class = classOrdinary
+
+		if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
+			t.Error(r.text())
+		}
+	}
+}

@@ -40,14 +40,10 @@ func (g *Guard) RecordIfNoOperation(ctx context.Context) (*ag.Authority, error) 
 	record := g.State().Record
 	if record != nil && record.Operation != nil {
 		// The operation may have ended since. Clients are waiting, so read the Lease now, ahead of LeaseLoop.
-		sentAt := g.Clock.Now().Mono
-
-		leaseObject, err := g.ReadLease(ctx)
-		if err != nil {
+		if err := g.RefreshRecord(ctx); err != nil {
 			return nil, err
 		}
 
-		g.applyLease(leaseObject, sentAt, notRenewed)
 		record = g.State().Record
 	}
 
@@ -56,6 +52,20 @@ func (g *Guard) RecordIfNoOperation(ctx context.Context) (*ag.Authority, error) 
 	}
 
 	return record, nil
+}
+
+// RefreshRecord reads the Lease and takes its content into the state, without renewing it.
+func (g *Guard) RefreshRecord(ctx context.Context) error {
+	sentAt := g.Clock.Now().Mono
+
+	leaseObject, err := g.ReadLease(ctx)
+	if err != nil {
+		return err
+	}
+
+	g.applyLease(leaseObject, sentAt, notRenewed)
+
+	return nil
 }
 
 // RecordRule writes a new commit rule into the Lease. The write is a compare-and-swap: it fails unless the Lease still

@@ -21,6 +21,7 @@ type Authority interface {
 	IsBeingPromoted() bool
 	ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
 	RecordIfNoOperation(ctx context.Context) (*ag.Authority, error)
+	RefreshRecord(ctx context.Context) error
 	RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error
 	HandlePendingConfigChange(ctx context.Context, s *local.Session, reading local.State) error
 }

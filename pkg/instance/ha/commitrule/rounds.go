@@ -4,12 +4,14 @@ package commitrule
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -181,7 +183,22 @@ func (l *ruleLoop) runRound(ctx context.Context) error {
 		return nil
 	}
 
-	record, err := r.authority.RecordIfNoOperation(ctx)
+	err = l.adjustRule(ctx, reading, aside, leaving)
+	if !errors.Is(err, kubestore.ErrSwapLost) {
+		return err
+	}
+
+	// The controller has just changed the Lease. Plan once more at once, because a new reading can take seconds.
+	if err := r.authority.RefreshRecord(ctx); err != nil {
+		return err
+	}
+
+	return l.adjustRule(ctx, reading, aside, leaving)
+}
+
+// adjustRule plans the changes of the commit rule from the reading and the Lease as last read, and applies them.
+func (l *ruleLoop) adjustRule(ctx context.Context, reading local.State, aside, leaving []string) error {
+	record, err := l.reconciler.authority.RecordIfNoOperation(ctx)
 	if record == nil || err != nil {
 		return err // During a switchover or failover, that operation sets the rule.
 	}
