@@ -4,6 +4,8 @@ package simulation
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -81,5 +83,42 @@ func TestAForcedFailoverEndsTheOldPrimaryWithoutTheAPIServer(t *testing.T) {
 	}
 	if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
 		t.Errorf("%s", r.text())
+	}
+}
+
+// A switchover's target acknowledges commits, and is cut off before its promotion is recorded. A person then forces the
+// old primary, which its instance manager takes offline again before the operator sees it.
+func TestAnUnseenForceBesideAnUnconfirmedTargetLosesNothing(t *testing.T) {
+	t.Parallel()
+
+	const s = time.Second
+
+	p := plan{
+		seed:      1,
+		topology:  topologies()[fourSync],
+		timings:   engine.DefaultTimings(),
+		hold:      300,
+		threshold: 30,
+		heal:      240 * s,
+		end:       260 * s,
+		limit:     900 * s,
+		faults: []fault{
+			// With this length, the plugin falls asleep just after it has sent FAILOVER.
+			{at: 60 * s, what: "direct", who: "secondary:2", length: 93 * s},
+			{at: 86 * s, what: "island", who: "primary", other: "secondary:2", length: 100 * s},
+			{at: 110 * s, what: "freeze-controller", length: 6 * s},
+			{at: 111 * s, what: "hand-force", who: "outside"},
+		},
+	}
+
+	// Only a RESOLVING secondary connects to the forced replica, and has its copies suspended.
+	for _, secondaryResolves := range []bool{false, true} {
+		p.readings.SecondaryResolvesOnPrimaryLoss = secondaryResolves
+		r := simulate(t, p, passwords(t), true)
+
+		operatorChose := slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, "nominated") })
+		if r.failed() || operatorChose {
+			t.Errorf("secondaries resolve: %t, the operator chose: %t\n%s", secondaryResolves, operatorChose, r.text())
+		}
 	}
 }

@@ -182,13 +182,19 @@ func (e *elector) replicasWithAllCommitsOf(countedReplicas []*ag.Replica, lastPr
 		case !e.options.primaryIsLive && e.view.isLeftOut(replica, []*ag.Replica{lastPrimary}):
 			// The replica is not marked as synchronized, so the last primary may have committed without it.
 			e.result.addRefusal(replica.Name, refuseNotFailoverReady(replica))
-		case replica.Name == lastPrimary.Name ||
-			(replica.Local.Sequence == lastPrimary.Local.Sequence && !replica.IsBehind(lastPrimary)):
+		case replica.Name == lastPrimary.Name || isLevelWith(replica, lastPrimary):
 			candidates = append(candidates, replica)
 		}
 	}
 
 	return candidates
+}
+
+// isLevelWith reports whether the replica has the last primary's configuration, and all of its transaction log.
+func isLevelWith(replica, lastPrimary *ag.Replica) bool {
+	return replica.Local.Sequence == lastPrimary.Local.Sequence &&
+		!replica.IsBehind(lastPrimary) &&
+		!seemsForcedAwayFrom(replica, lastPrimary)
 }
 
 // addRefusal records why a replica does not win. Only the first refusal of each replica is kept.

@@ -110,6 +110,72 @@ func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 	}
 }
 
+// The target of a switchover, mssql-1, is cut off before its promotion is confirmed. The two other replicas have raised
+// sequence numbers: from following it, or because a person has forced mssql-0 unseen.
+func TestAnUnseenForceBesideAnUnconfirmedTargetIsNotElected(t *testing.T) {
+	t.Parallel()
+
+	suspended := ag.Database{Suspended: true, SuspendReason: ag.SuspendedByPartner}
+	restarted := ag.Database{Suspended: true, SuspendReason: ag.SuspendedBeforeRestart}
+
+	cases := map[string]struct {
+		ownFork   string
+		otherCopy ag.Database
+		isForced  bool
+	}{
+		"both have followed the target":        {"old", ag.Database{RecoveryFork: "old"}, false},
+		"the forks differ":                     {"new", ag.Database{RecoveryFork: "old"}, true},
+		"no fork shows":                        {"", ag.Database{}, false},
+		"no fork shows, a copy is suspended":   {"", suspended, true},
+		"a restart hides why it was suspended": {"", restarted, true},
+	}
+
+	for name, c := range cases {
+		in := settledInput(t)
+		in.Authority.MaybePrimary = []string{"mssql-1"}
+		in.Snapshot.Find("mssql-1").Local = ag.Local{Reach: ag.ReachTimeout}
+
+		oldPrimary, other := in.Snapshot.Find("mssql-0"), in.Snapshot.Find("mssql-2")
+		for _, replica := range []*ag.Replica{oldPrimary, other} {
+			replica.Local.Role, replica.Local.PrimaryName = ag.RoleResolving, ""
+			replica.Local.Sequence += 1 << 32
+		}
+
+		oldPrimary.Local.Databases[0].RecoveryFork = c.ownFork
+		otherCopy := &other.Local.Databases[0]
+		otherCopy.RecoveryFork = c.otherCopy.RecoveryFork
+		otherCopy.Suspended, otherCopy.SuspendReason = c.otherCopy.Suspended, c.otherCopy.SuspendReason
+
+		elected := newView(in).holdElection(electionOptions{})
+		if personChooses := elected.reason == ag.ReasonTwoPrimaries; personChooses != c.isForced {
+			t.Errorf("%s: elected %q: %s", name, elected.winner, elected.why)
+		}
+	}
+}
+
+// The target is back, and the election relies on it. A replica that was forced meanwhile can have the same number.
+func TestAReplicaOnAnotherForkIsNotLevelWithTheLastPrimary(t *testing.T) {
+	t.Parallel()
+
+	for fork, want := range map[string]string{"old": "mssql-0", "new": "mssql-1"} {
+		in := settledInput(t)
+		in.Authority.MaybePrimary, in.Authority.StaleReplicas = []string{"mssql-1"}, []string{"mssql-1"}
+		in.Snapshot.Find("mssql-2").Local = ag.Local{Reach: ag.ReachTimeout}
+
+		oldPrimary, target := in.Snapshot.Find("mssql-0"), in.Snapshot.Find("mssql-1")
+		for _, replica := range []*ag.Replica{oldPrimary, target} {
+			replica.Local.Role = ag.RoleResolving
+			replica.Local.Sequence += 1 << 32
+		}
+
+		oldPrimary.Local.Databases[0].RecoveryFork, target.Local.Databases[0].RecoveryFork = fork, "old"
+
+		if elected := newView(in).holdElection(electionOptions{avoid: target.Name}); elected.winner != want {
+			t.Errorf("on the %s fork: elected %q, want %s: %s", fork, elected.winner, want, elected.why)
+		}
+	}
+}
+
 func TestSwappedVolumesStillTellOfAManualPromotion(t *testing.T) {
 	t.Parallel()
 

@@ -47,6 +47,10 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 		return v.refuseIfForcedUnrecorded()
 	}
 
+	if refused := v.refuseIfForcedBesideTarget(); refused.applies() {
+		return refused
+	}
+
 	highestKnown, isKnown := v.highestSequenceOfRecordedPrimaries()
 	if !isKnown {
 		return refusal{} // Any higher number may come from a promotion that the Lease does record.
@@ -80,6 +84,67 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 	}
 
 	return refusal{}
+}
+
+// refuseIfForcedBesideTarget returns a refusal if a person has forced a replica unseen, while a promotion by the
+// operator was unconfirmed. The operator's target may have acknowledged commits that the forced replica lacks.
+//
+// Both promotions raise the sequence number alike, so the numbers do not tell the forced replica from one that has
+// followed the target. The sign is that two replicas with raised numbers no longer share one transaction log.
+func (v *view) refuseIfForcedBesideTarget() refusal {
+	// A forced failover by the operator explains such signs.
+	if len(v.authority.MaybePrimary) == 0 || v.wasForcedInThisEpoch() {
+		return refusal{}
+	}
+
+	target := v.authority.MaybePrimary[len(v.authority.MaybePrimary)-1]
+	bystanders := v.bystandersWithUnrecordedConfiguration()
+
+	for _, suspect := range bystanders {
+		wasLeftBehind := func(other *ag.Replica) bool { return seemsForcedAwayFrom(suspect, other) }
+		if slices.ContainsFunc(bystanders, wasLeftBehind) {
+			return v.refuseUntilChosen(suspect.Name, target,
+				"a replica was forced manually while %s was being promoted; if it was %s, it may lack commits of %s",
+				target, suspect.Name, target)
+		}
+	}
+
+	return refusal{}
+}
+
+// bystandersWithUnrecordedConfiguration returns the replicas that count in an election and have a higher sequence
+// number than the Lease records for them, although the operator has not sent them FAILOVER.
+func (v *view) bystandersWithUnrecordedConfiguration() []*ag.Replica {
+	var bystanders []*ag.Replica
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		wasTarget := slices.Contains(v.authority.MaybePrimary, replica.Name)
+
+		if !wasTarget && v.countsInElection(replica) && replica.Local.Sequence > v.recordedSequence(replica.Name) {
+			bystanders = append(bystanders, replica)
+		}
+	}
+
+	return bystanders
+}
+
+// seemsForcedAwayFrom reports whether a forced failover to the suspect has separated it from the other replica. That
+// begins a new recovery fork on the suspect, and suspends the copies of the replicas that connect to it (FG 4.9).
+func seemsForcedAwayFrom(suspect, other *ag.Replica) bool {
+	return slices.ContainsFunc(other.Local.Databases, func(otherCopy ag.Database) bool {
+		ownCopy := findDatabase(suspect.Local.Databases, otherCopy.Name)
+		if ownCopy == nil || ownCopy.Suspended {
+			return false
+		}
+
+		if ownCopy.RecoveryFork != "" && otherCopy.RecoveryFork != "" {
+			return ownCopy.RecoveryFork != otherCopy.RecoveryFork
+		}
+
+		// A database that has not started shows no fork.
+		return (otherCopy.Suspended && isSuspendedByFork(otherCopy)) || suspendReasonIsHidden(other, otherCopy)
+	})
 }
 
 // highestSequenceOfRecordedPrimaries returns the highest sequence number of the last primary and of the replicas that
