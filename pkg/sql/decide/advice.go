@@ -96,17 +96,6 @@ func (v *view) forcedRecoveryAdvice() string {
 	return v.ungroupedCopyAdvice(prefix)
 }
 
-// trailsAfterUnfinishedForce reports whether the replica's forced promotion seems never to have happened, and the last
-// primary is a better choice: it can be forced, has more transaction log, and its configuration is not older.
-func (v *view) trailsAfterUnfinishedForce(replica *ag.Replica) bool {
-	last := v.snapshot.Find(v.authority.LastPrimary)
-	if !v.isForceUnfinished(replica.Name) || !v.canBeForced(last) || !v.isAsynchronousOrOnOwnVolume(last) {
-		return false
-	}
-
-	return isStrictlyBehind(replica, last) && replica.Local.Sequence <= last.Local.Sequence
-}
-
 // lastResortAdvice tells a person what to do if the missing replicas are gone for good. Usually that is a forced
 // failover to the replica that lacks the fewest commits. The text is appended to a message.
 func (v *view) lastResortAdvice() string {

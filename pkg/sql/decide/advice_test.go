@@ -184,6 +184,27 @@ func TestTheTargetOfAnUnfinishedForceIsNotSuggestedIfTheLastPrimaryHasMore(t *te
 		if text := newView(in).forcedRecoveryAdvice(); !strings.Contains(text, "--to "+c.want) {
 			t.Errorf("%s: the advice is %q, want %s", name, text, c.want)
 		}
+
+		if chosen := newView(in).chooseReplicaToForce(&draft{}); chosen.Name != c.want {
+			t.Errorf("%s: allowDataLoss chooses %s, want %s", name, chosen.Name, c.want)
+		}
+	}
+}
+
+// The last primary is gone, and the Lease's notes are lost, so only the target's mode shows that it was to be forced.
+func TestAnAsynchronousTargetIsNotSuggestedIfASecondaryHasMore(t *testing.T) {
+	t.Parallel()
+
+	in := orphanedInput(t)
+	in.Authority.MaybePrimary = []string{"mssql-2"}
+	in.Authority.Notes = nil
+
+	secondary, target := in.Snapshot.Find("mssql-1"), in.Snapshot.Find("mssql-2")
+	target.Mode = ag.ModeAsynchronous
+	secondary.Local.Databases[0].HardenedLSN = target.Local.Databases[0].HardenedLSN + "0"
+
+	if text := newView(in).forcedRecoveryAdvice(); !strings.Contains(text, "--to mssql-1") {
+		t.Errorf("the advice is %q, want mssql-1", text)
 	}
 }
 

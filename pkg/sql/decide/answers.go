@@ -228,13 +228,17 @@ const serverRefusalTimeout = time.Minute
 // applies. It applies until serverRefusalTimeout has passed or the replica's configuration changes.
 func (v *view) currentServerRefusal(replica *ag.Replica) (ag.Refusal, bool) {
 	for _, refused := range v.previousMemory.Refusals {
-		isForThisConfiguration := refused.Replica == replica.Name && refused.Sequence == replica.Local.Sequence
-		if isForThisConfiguration && timeBetween(refused.At, v.now) < serverRefusalTimeout {
+		if isForPresentConfiguration(refused, replica) && timeBetween(refused.At, v.now) < serverRefusalTimeout {
 			return refused, true
 		}
 	}
 
 	return ag.Refusal{}, false
+}
+
+// isForPresentConfiguration reports whether SQL Server has refused this replica with the configuration that it has now.
+func isForPresentConfiguration(refused ag.Refusal, replica *ag.Replica) bool {
+	return refused.Replica == replica.Name && refused.Sequence == replica.Local.Sequence
 }
 
 // checkWitness returns the witness, and why it does not count in an election. The refusal is zero if it counts. The

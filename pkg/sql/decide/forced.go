@@ -241,7 +241,22 @@ func (v *view) wasNewestPrimary(replica *ag.Replica) bool {
 		return false
 	}
 
-	return v.isAsynchronousOrOnOwnVolume(replica)
+	return v.isAsynchronousOrOnOwnVolume(replica) && !v.trailsAfterUnfinishedForce(replica)
+}
+
+// trailsAfterUnfinishedForce reports whether the replica's forced promotion seems never to have happened, and another
+// replica is a better choice: it can be forced, has more transaction log, and its configuration is not older.
+func (v *view) trailsAfterUnfinishedForce(target *ag.Replica) bool {
+	// Only a forced failover promotes an asynchronous replica. That still holds when the Lease's notes are lost.
+	isUnconfirmedAsynchronous := target.Mode == ag.ModeAsynchronous && target.Name != v.authority.LastPrimary
+	if !isUnconfirmedAsynchronous && !v.isForceUnfinished(target.Name) {
+		return false
+	}
+
+	return slices.ContainsFunc(v.snapshot.Replicas, func(other ag.Replica) bool {
+		isCandidate := v.canBeForced(&other) && v.isAsynchronousOrOnOwnVolume(&other)
+		return isCandidate && isStrictlyBehind(target, &other) && target.Local.Sequence <= other.Local.Sequence
+	})
 }
 
 // isAsynchronousOrOnOwnVolume reports whether the replica can be assumed to still have its data. A synchronous replica

@@ -175,7 +175,7 @@ func (v *view) losslessWinner() string {
 // passed since. The operator then tries again, but that does not show that the promotion can succeed.
 func (v *view) isRetriedAfterRefusal(replica *ag.Replica) bool {
 	return slices.ContainsFunc(v.previousMemory.Refusals, func(refused ag.Refusal) bool {
-		return refused.Replica == replica.Name && refused.Sequence == replica.Local.Sequence
+		return isForPresentConfiguration(refused, replica)
 	})
 }
 
