@@ -229,10 +229,11 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 		hasFailed := slices.Contains(replica.SeenByPrimary.SeedingFailed, name) && !replica.SeenByPrimary.Seeding
 		mustStop := stoppedDatabase == name && (replica.SeenByPrimary.Seeding || !replica.IsRestoringFromStore())
 		maySeed := stoppedDatabase == "" && !replica.IsRestoringFromStore()
+		needsRestart := maySeed && (hasFailed || isStalled)
 		// A restart changes the group's configuration. Behind another change it would time out, and use up an attempt.
-		mustRestart := maySeed && (hasFailed || isStalled) && primary.Local.CommitPendingFor == 0
+		canRestart := primary.Local.CommitPendingFor == 0
 
-		if mustStop || mustRestart {
+		if mustStop || (needsRestart && canRestart) {
 			// The same step stops a seeding and restarts one: see [Setup.restartSeeding].
 			draft.addStep(SetupStep{kind: stepRestartSeeding, replica: replica.Name, database: name})
 			continue
@@ -240,6 +241,13 @@ func planCopies(draft *draftPlan, snapshot ag.Snapshot, primary *ag.Replica, nam
 
 		if !slices.Contains(draft.report.Seeding, replica.Name) {
 			draft.report.Seeding = append(draft.report.Seeding, replica.Name)
+		}
+
+		if needsRestart {
+			draft.addWait("seeding %s to %s starts again when the pending change of the group's configuration is done",
+				name, replica.Name)
+
+			continue
 		}
 
 		draft.addWait("database %s is on its way to %s", name, replica.Name)

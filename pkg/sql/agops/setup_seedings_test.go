@@ -1,6 +1,7 @@
 package agops
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -40,6 +41,27 @@ func TestSeedingsThatKeepFailingAreOneBlockForEachReplica(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, report.Blocks); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestAFailedSeedingIsRestartedOnlyWhenNoOtherChangeWaits(t *testing.T) {
+	t.Parallel()
+
+	for _, pendingFor := range []time.Duration{0, time.Second} {
+		snapshot := ag.Snapshot{Replicas: []ag.Replica{
+			{Name: "ag-0", Local: ag.Local{Role: ag.RolePrimary, CommitPendingFor: pendingFor}},
+			{Name: "ag-1", SeenByPrimary: &ag.Remote{SeedingFailed: []string{"app"}}},
+		}}
+
+		var draft draftPlan
+		planCopies(&draft, snapshot, &snapshot.Replicas[0], "app", nil)
+
+		isRestarted := len(draft.steps) == 1 && draft.steps[0].kind == stepRestartSeeding
+		explainsWait := strings.Contains(strings.Join(draft.report.Waiting, "; "), "pending change")
+
+		if mustWait := pendingFor > 0; isRestarted == mustWait || explainsWait != mustWait {
+			t.Errorf("a change waits for %s: steps %v, waiting for %q", pendingFor, draft.steps, draft.report.Waiting)
+		}
 	}
 }
 
