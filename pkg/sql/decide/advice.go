@@ -250,6 +250,9 @@ func (v *view) forceAdvice(name string) string {
 	switch {
 	case v.isOnlyPossiblePrimary(name) && v.wasNewestPrimary(replica):
 		cost = "it is the last primary itself, and lacks nothing"
+		if replica.Mode == ag.ModeAsynchronous {
+			cost += " unless its volume was replaced" // The Lease records no volume for it.
+		}
 	case replica != nil && v.hasAbandonedHistory(replica):
 		cost = abandonedHistoryCost
 	}

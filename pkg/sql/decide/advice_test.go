@@ -153,6 +153,18 @@ func TestTheLastPrimaryLacksNothingOnlyOnItsOwnVolume(t *testing.T) {
 	}
 }
 
+func TestTheAdviceDoesNotVouchForTheVolumeOfAnAsynchronousLastPrimary(t *testing.T) {
+	t.Parallel()
+
+	in := orphanedInput(t)
+	in.Authority.LastPrimary = "mssql-1"
+	in.Snapshot.Find("mssql-1").Mode = ag.ModeAsynchronous
+
+	if text := newView(in).forceAdvice("mssql-1"); !strings.Contains(text, "unless its volume was replaced") {
+		t.Errorf("the advice is %q", text)
+	}
+}
+
 func TestTheTargetOfAnUnfinishedForceIsNotSuggestedIfTheLastPrimaryHasMore(t *testing.T) {
 	t.Parallel()
 
