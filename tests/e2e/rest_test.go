@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	registrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -140,6 +141,7 @@ func TestRest_NothingIsWrittenButLeaseRenewals(t *testing.T) {
 		t.Logf("not at rest yet: %v", writes)
 	}
 
+	statusBefore := e.group(t, three.group).Status
 	writes, renewals := e.writesDuring(t, d)
 	t.Logf("in %s at rest: %d renewals of Leases, other writes: %v", d, renewals, writes)
 
@@ -148,7 +150,8 @@ func TestRest_NothingIsWrittenButLeaseRenewals(t *testing.T) {
 	}
 
 	if len(writes) > 0 {
-		t.Errorf("written at rest: %v", writes)
+		t.Errorf("written at rest: %v. The group's status (-before +after):\n%s",
+			writes, cmp.Diff(statusBefore, e.group(t, three.group).Status))
 	}
 
 	if g := e.group(t, three.group); !healthy(g) {
