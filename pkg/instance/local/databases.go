@@ -65,6 +65,8 @@ type DatabaseReader struct {
 	session *Session
 	// pending receives the result of the reading in progress. It is nil if there is none.
 	pending chan databasesResult
+	// ended gets one signal when the reading in progress ends. It is nil if there is none.
+	ended chan struct{}
 	// timeout limits a reading. It starts at the statement timeout, and grows after each reading that exceeds it.
 	timeout time.Duration
 }
@@ -93,7 +95,8 @@ func (r *DatabaseReader) startReading(ctx context.Context, state State) {
 
 	srv := r.session.srv
 	result := make(chan databasesResult, 1)
-	r.pending = result
+	ended := make(chan struct{}, 1)
+	r.pending, r.ended = result, ended
 
 	srv.databasesAskedAt.Store(int64(srv.Clock.Now().Mono))
 
@@ -117,6 +120,8 @@ func (r *DatabaseReader) startReading(ctx context.Context, state State) {
 		}
 
 		result <- databasesResult{state: state, err: err}
+
+		ended <- struct{}{}
 	}()
 }
 
@@ -167,7 +172,7 @@ func (r *DatabaseReader) RefreshInBackground(ctx context.Context, state State) e
 	var collected databasesResult
 	select {
 	case collected = <-r.pending:
-		r.pending = nil
+		r.pending, r.ended = nil, nil
 	default:
 	}
 
@@ -196,7 +201,7 @@ func (r *DatabaseReader) Await(ctx context.Context, state *State) (bool, error) 
 
 	select {
 	case result := <-r.pending:
-		r.pending = nil
+		r.pending, r.ended = nil, nil
 
 		if result.err != nil {
 			return false, result.err
@@ -223,6 +228,9 @@ func (r *DatabaseReader) Await(ctx context.Context, state *State) (bool, error) 
 // Busy reports whether a reading has begun whose result has not been collected yet.
 func (r *DatabaseReader) Busy() bool { return r.pending != nil }
 
+// Ended returns a channel that signals once when the reading in progress ends. Without such a reading it never signals.
+func (r *DatabaseReader) Ended() <-chan struct{} { return r.ended }
+
 // CloseIfIdle closes the session, unless a reading is in progress.
 func (r *DatabaseReader) CloseIfIdle() {
 	if r.pending == nil {
@@ -234,7 +242,7 @@ func (r *DatabaseReader) CloseIfIdle() {
 func (r *DatabaseReader) Close() {
 	if r.pending != nil {
 		<-r.pending
-		r.pending = nil
+		r.pending, r.ended = nil, nil
 	}
 
 	r.session.Close()

@@ -77,14 +77,16 @@ func (l *ruleLoop) forgetPrimaryState() {
 	l.reconciler.View.Update(func(v *local.View) { v.CommitPending = false })
 }
 
-// waitForNextRound blocks until the next round is due or a secondary asks to step aside. It returns false if ctx ends
-// first.
+// waitForNextRound blocks until the next round is due, a slow reading of the databases has ended, or a secondary asks
+// to step aside. It returns false if ctx ends first.
 func (l *ruleLoop) waitForNextRound(ctx context.Context) bool {
 	timer := time.NewTimer(l.timeUntilNextRound())
 	defer timer.Stop()
 
 	select {
 	case <-timer.C:
+		return true
+	case <-l.databases.Ended():
 		return true
 	case <-l.reconciler.asideRequests.newRequest:
 		return true
