@@ -185,15 +185,13 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 }
 
 // looksMoreComplete reports whether the replica probably has more commits than the other replica. The first difference
-// decides: more transaction log of the same primary, having been primary or followed a later one, counting in an
-// election, a higher sequence number, fewer suspended copies, and more transaction log.
+// decides: more transaction log of the same or a later primary, having been primary or followed a later one, counting
+// in an election, a higher sequence number, fewer suspended copies, more transaction log, and calling itself primary.
 func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
 	// An asynchronous replica counts in no election, but can have received more than a synchronous one.
 	isAsynchronous := replica.Mode == ag.ModeAsynchronous || other.Mode == ag.ModeAsynchronous
-	oneIsAhead := replica.IsBehind(other) != other.IsBehind(replica)
-
-	if isAsynchronous && oneIsAhead && promotionCount(replica.Local.Sequence) == promotionCount(other.Local.Sequence) {
-		return other.IsBehind(replica)
+	if leads := hasReceivedMore(replica, other); isAsynchronous && (leads || hasReceivedMore(other, replica)) {
+		return leads
 	}
 
 	if leads := v.leadsEvenIfStale(replica, other); leads || v.leadsEvenIfStale(other, replica) {
@@ -213,7 +211,19 @@ func (v *view) looksMoreComplete(replica, other *ag.Replica) bool {
 		return countSuspendedCopies(replica) < countSuspendedCopies(other)
 	}
 
-	return other.IsBehind(replica)
+	if replica.IsBehind(other) || other.IsBehind(replica) {
+		return other.IsBehind(replica)
+	}
+
+	// The logs are level, or lie on different recovery forks.
+	return replica.IsPrimaryInOwnConfiguration() && !other.IsPrimaryInOwnConfiguration()
+}
+
+// hasReceivedMore reports whether the replica has more transaction log than the other, from the same primary or a later
+// one.
+func hasReceivedMore(replica, other *ag.Replica) bool {
+	followedNoEarlierPrimary := promotionCount(replica.Local.Sequence) >= promotionCount(other.Local.Sequence)
+	return followedNoEarlierPrimary && isStrictlyBehind(other, replica)
 }
 
 // countSuspendedCopies returns how many databases on the replica have their data movement suspended.

@@ -246,3 +246,66 @@ func TestConsentToALossStandsWhenARefusedPromotionIsDueAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestTheReplicaWithTheMostCommitsIsSuggested(t *testing.T) {
+	t.Parallel()
+
+	cases := map[string]func(best, other *ag.Replica){
+		"an asynchronous replica has followed a later primary": func(best, other *ag.Replica) {
+			best.Mode = ag.ModeAsynchronous
+			best.Local.Sequence += 1 << 32
+			best.Local.Databases[0].HardenedLSN = other.Local.Databases[0].HardenedLSN + "0"
+		},
+		"a forced primary has given its configuration to a replica on the old fork": func(best, other *ag.Replica) {
+			best.Local.PrimaryName, other.Local.PrimaryName = best.Name, ""
+			best.Local.Databases[0].RecoveryFork, other.Local.Databases[0].RecoveryFork = "new", "old"
+		},
+	}
+
+	for name, arrange := range cases {
+		in := orphanedInput(t)
+		arrange(in.Snapshot.Find("mssql-2"), in.Snapshot.Find("mssql-1"))
+
+		if got := newView(in).mostCompleteReplica().Name; got != "mssql-2" {
+			t.Errorf("%s: %s is suggested, want mssql-2", name, got)
+		}
+	}
+}
+
+func TestTheLastPrimaryIsOfferedBeforeAStaleReplicaThatAPersonHasPromoted(t *testing.T) {
+	t.Parallel()
+
+	in := settledInput(t)
+	in.Authority.StaleReplicas = []string{"mssql-1"}
+	in.Snapshot.Find("mssql-0").Local.Role = ag.RoleResolving
+	in.Snapshot.Find("mssql-1").Local.Role = ag.RolePrimary
+
+	var d draft
+
+	v := newView(in)
+	promoted := v.snapshot.Find("mssql-1")
+	v.reportRefusedManualPrimary(&d, promoted, v.whyNotAccepted(promoted))
+
+	if text := d.result.Blocks[0].Message; !strings.Contains(text, "--to mssql-0") {
+		t.Errorf("the advice is %q, want mssql-0", text)
+	}
+}
+
+func TestAReplicaIsNotOfferedByNameWithoutAQuorum(t *testing.T) {
+	t.Parallel()
+
+	for _, hasQuorum := range []bool{true, false} {
+		in := orphanedInput(t)
+		if !hasQuorum {
+			in.Snapshot.Find("mssql-2").Local = ag.Local{Reach: ag.ReachTimeout}
+		}
+
+		v := newView(in)
+		v.policyOf("mssql-1").AutoFailover = false
+
+		readiness := v.readinessOf(v.snapshot.Find("mssql-1"), nil, v.holdElection(electionOptions{}))
+		if readiness.OnlyByName != hasQuorum {
+			t.Errorf("quorum %t: %+v", hasQuorum, readiness)
+		}
+	}
+}

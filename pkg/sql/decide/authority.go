@@ -112,7 +112,7 @@ func (v *view) lostRecordAdvice(missingReplica string) string {
 	if v.canFenceByWaiting() {
 		if best := recreated.mostCompleteReplica(); best != nil {
 			return text + "; if it cannot come back, make sure that it is stopped and force a failover" +
-				recreated.forceAdvice(best.Name)
+				recreated.forceAdvice(best.Name) + recreated.otherHistoryAdvice("; ", best.Name)
 		}
 	}
 

@@ -67,7 +67,10 @@ func (v *view) readinessOf(replica, primary *ag.Replica, elected election) ag.Re
 	}
 
 	refused := v.whyReplicaIsNotReady(replica, primary, elected)
-	if refused.isNone() {
+
+	// "Only by name" would send a person to a failover that cannot succeed without a primary or a quorum.
+	requestWouldFail := refused.onlyByName && primary == nil && !elected.hasQuorum
+	if refused.isNone() || requestWouldFail {
 		refused = v.whyGroupWouldNotPromote(replica, primary, elected)
 	}
 

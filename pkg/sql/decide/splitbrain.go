@@ -210,6 +210,14 @@ func (v *view) reportRefusedManualPrimary(d *draft, promoted *ag.Replica, refuse
 	hint := ""
 	if !promoted.Fenced && !slices.Contains(refused.forceTargets, promoted.Name) {
 		hint = "; to follow it all the same" + v.forceAdvice(promoted.Name)
+
+		// A stale replica probably lacks commits, so the way back to the last primary comes first.
+		last := v.snapshot.Find(v.authority.LastPrimary)
+		isStale := slices.Contains(v.authority.StaleReplicas, promoted.Name)
+
+		if isStale && last != promoted && v.respondsOnOwnVolume(last) && v.canBeForced(last) {
+			hint = "; " + v.chooseHistoryAdvice(last.Name, promoted.Name)
+		}
 	}
 
 	d.addBlock(ag.ReasonPrimaryNotFollowed, refused.rule, promoted.Name,
