@@ -131,6 +131,14 @@ func TestRest_NothingIsWrittenButLeaseRenewals(t *testing.T) {
 	e.plugin(t, 2*time.Minute, "login", "add", three.group, "resting", "-n", namespace, "--yes", "--database",
 		"resting", "--role", "db_datareader").must(t, 0)
 	e.waitGroup(t, three.group, "healthy", 3*time.Minute, healthy)
+
+	// A new database takes up to two minutes to reach this part of the status: the instance manager reads the backup
+	// history once a minute, and the operator checks an idle group once a minute.
+	e.waitGroup(t, three.group, "reporting its new database", 3*time.Minute,
+		func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return g.Status.Integrity != nil && slices.Contains(g.Status.Integrity.Unchecked, database.Name)
+		})
+
 	// The rest begins when the last effects of all that have passed.
 	for range 8 {
 		writes, _ := e.writesDuring(t, 20*time.Second)
