@@ -163,16 +163,12 @@ func copiesOutsideGroup(replica *ag.Replica) []string {
 func (v *view) mostCompleteReplica() *ag.Replica {
 	var best *ag.Replica
 
-	for i := range v.snapshot.Replicas {
-		replica := &v.snapshot.Replicas[i]
-
-		mayBeSuggested := v.canBeForced(replica) && !v.mayHaveOutdatedVolume(replica)
-		if !mayBeSuggested {
-			continue
-		}
-
-		// A replica with neither trusted data nor any database has nothing to save.
-		if !v.countsInElection(replica) && len(replica.Local.Databases) == 0 {
+	candidates := v.replicasWorthForcing()
+	for _, replica := range candidates {
+		// Only its log speaks for an asynchronous replica. It must not win over a former primary that reports too low a
+		// position, while a third replica has received more.
+		isAhead := func(other *ag.Replica) bool { return hasReceivedMore(other, replica) }
+		if replica.Mode == ag.ModeAsynchronous && slices.ContainsFunc(candidates, isAhead) {
 			continue
 		}
 
@@ -182,6 +178,22 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 	}
 
 	return best
+}
+
+// replicasWorthForcing returns the replicas that can be forced, and have data that is not known to be outdated.
+func (v *view) replicasWorthForcing() []*ag.Replica {
+	var replicas []*ag.Replica
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		hasData := v.countsInElection(replica) || len(replica.Local.Databases) > 0
+
+		if hasData && v.canBeForced(replica) && !v.mayHaveOutdatedVolume(replica) {
+			replicas = append(replicas, replica)
+		}
+	}
+
+	return replicas
 }
 
 // looksMoreComplete reports whether the replica probably has more commits than the other replica. The first difference

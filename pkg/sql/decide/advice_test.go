@@ -272,6 +272,25 @@ func TestTheReplicaWithTheMostCommitsIsSuggested(t *testing.T) {
 	}
 }
 
+// A former primary can report a position that is far behind its log. Its higher sequence number still shows what it is.
+func TestAnAsynchronousReplicaIsNotSuggestedWhileAnotherHasMoreLog(t *testing.T) {
+	t.Parallel()
+
+	in := settledInput(t)
+	in.Authority.LastPrimary = ""
+	in.Snapshot.Find("mssql-0").Local.Sequence++
+	in.Snapshot.Find("mssql-2").Mode = ag.ModeAsynchronous
+
+	for name, position := range map[string]string{"mssql-0": "100", "mssql-1": "300", "mssql-2": "200"} {
+		replica := in.Snapshot.Find(name)
+		replica.Local.Role, replica.Local.Databases[0].HardenedLSN = ag.RoleResolving, position
+	}
+
+	if got := newView(in).mostCompleteReplica().Name; got != "mssql-0" {
+		t.Errorf("%s is suggested, want mssql-0", got)
+	}
+}
+
 func TestTheLastPrimaryIsOfferedBeforeAStaleReplicaThatAPersonHasPromoted(t *testing.T) {
 	t.Parallel()
 
