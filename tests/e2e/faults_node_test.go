@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -235,8 +236,14 @@ func (s *scene) dropReplication(t *testing.T, replicas ...string) {
 // ten minutes ago.
 func (s *scene) forgetIsolation(t *testing.T) {
 	t.Helper()
+	s.forget(t, "isolatedAt")
+}
 
-	forget := client.RawPatch(types.MergePatchType, []byte(`{"status":{"memory":{"isolatedAt":null}}}`))
+// forget removes a field from what the operator remembers in the group's status.
+func (s *scene) forget(t *testing.T, field string) {
+	t.Helper()
+
+	forget := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"status":{"memory":{%q:null}}}`, field))
 	if err := s.e.client.Status().Patch(t.Context(), s.e.group(t, s.group), forget); err != nil {
 		t.Fatal(err)
 	}

@@ -175,6 +175,12 @@ func (e *env) runFault(t *testing.T, c faultCase) string {
 	}
 
 	s := e.scene(t, c.topology, c.local, c.beside)
+
+	// Soon after an earlier case's failover, the operator waits before it fences, and the fence then takes no time.
+	if slices.Contains(c.told, fenced) {
+		s.forget(t, "lastRoleChangeAt")
+	}
+
 	ep := e.watchEndpoints(t, e.group(t, s.group).ListenerName())
 	o := s.watch(t)
 	done := c.fault(t, s)
