@@ -142,7 +142,7 @@ dashboard-picture: test-deps build image ## Take the README's picture of the das
 
 REST ?= 10m
 .PHONY: e2e-rest
-e2e-rest: deps image ## The writes that the API server counts during REST (10m) at rest, and a failover while an admission webhook hangs
+e2e-rest: deps image ## The writes that the API server counts during REST (10m) at rest (fill no disk meanwhile), and a failover while an admission webhook hangs
 	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_REST=$(REST) $(GOTEST) -count=1 -timeout 60m -v -run TestRest ./tests/e2e
 
 OUTAGE_RUNS ?= 9
