@@ -61,11 +61,13 @@ func (v *view) bringBackAdvice(missingNames string) string {
 		"; the forced failover to %s was interrupted, and continues with data loss when you bring back %s",
 		holder, missingNames,
 	)
-	if v.canBeForced(v.snapshot.Find(holder)) {
-		text += "; to continue now" + v.forceAdvice(holder)
+
+	target := v.snapshot.Find(holder)
+	if !v.canBeForced(target) || v.trailsAfterUnfinishedForce(target) {
+		return text + v.lastResortAdvice()
 	}
 
-	return text
+	return text + "; to continue now" + v.forceAdvice(holder)
 }
 
 // forcedRecoveryAdvice tells a person which replica to force when an election cannot succeed. It suggests the newest

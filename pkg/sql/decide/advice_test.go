@@ -328,3 +328,44 @@ func TestAReplicaIsNotOfferedByNameWithoutAQuorum(t *testing.T) {
 		}
 	}
 }
+
+// The last primary, mssql-0, is gone, and the forced failover to mssql-2 was interrupted.
+func TestAnInterruptedForceAlwaysLeavesACommand(t *testing.T) {
+	t.Parallel()
+
+	cases := map[string]struct {
+		arrange func(target, other *ag.Replica)
+		want    string
+	}{
+		"the target responds": {
+			arrange: func(_, _ *ag.Replica) {},
+			want:    "mssql-2",
+		},
+		"the target is gone": {
+			arrange: func(target, _ *ag.Replica) { target.Local = ag.Local{Reach: ag.ReachTimeout} },
+			want:    "mssql-1",
+		},
+		"the target is fenced": {
+			arrange: func(target, _ *ag.Replica) { target.Fenced = true },
+			want:    "mssql-1",
+		},
+		"the other replica has more log": {
+			arrange: func(target, other *ag.Replica) {
+				other.Local.Databases[0].HardenedLSN = target.Local.Databases[0].HardenedLSN + "0"
+			},
+			want: "mssql-1",
+		},
+	}
+
+	for name, c := range cases {
+		in := orphanedInput(t)
+		in.Authority.MaybePrimary = []string{"mssql-2"}
+		in.Authority.Holder = ag.Run{Replica: "mssql-2"}
+		in.Authority.Notes = &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: in.Authority.Epoch, Forced: true}}
+		c.arrange(in.Snapshot.Find("mssql-2"), in.Snapshot.Find("mssql-1"))
+
+		if text := newView(in).recoveryAdvice(electionOptions{}); !strings.Contains(text, "--to "+c.want) {
+			t.Errorf("%s: the advice is %q, want %s", name, text, c.want)
+		}
+	}
+}
