@@ -310,10 +310,11 @@ func (v *view) awaitFailsafeHoldOff(d *draft, failure *ag.Failure) bool {
 // unreachable primary may still be writing. It reports whether the failover must wait.
 func (v *view) awaitMinTimeBetweenFailovers(d *draft) bool {
 	lastChange := d.nextMemory.LastRoleChangeAt
-	remaining := v.policy.MinTimeBetweenFailovers - timeBetween(lastChange, v.now)
-	mayStillWrite := v.timeSince(v.watchSoFar.RenewalSeenAt) < v.maxWriteTimeAfterRenewal()
+	pauseLeft := v.policy.MinTimeBetweenFailovers - timeBetween(lastChange, v.now)
+	writeTimeLeft := v.maxWriteTimeAfterRenewal() - v.timeSince(v.watchSoFar.RenewalSeenAt)
+	remaining := min(pauseLeft, writeTimeLeft)
 
-	if remaining <= 0 || lastChange.IsZero() || !mayStillWrite {
+	if remaining <= 0 || lastChange.IsZero() {
 		return false
 	}
 
