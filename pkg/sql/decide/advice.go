@@ -174,6 +174,11 @@ func (v *view) mostCompleteReplica() *ag.Replica {
 			continue
 		}
 
+		// A forced failover makes all other replicas stale, which must not count for a target that it never promoted.
+		if v.trailsAfterUnfinishedForce(replica) {
+			continue
+		}
+
 		if best == nil || v.looksMoreComplete(replica, best) {
 			best = replica
 		}

@@ -369,3 +369,19 @@ func TestAnInterruptedForceAlwaysLeavesACommand(t *testing.T) {
 		}
 	}
 }
+
+// A forced failover makes all replicas but its target stale, even if it never takes effect.
+func TestStalenessDoesNotSpeakForTheTargetOfAnUnfinishedForce(t *testing.T) {
+	t.Parallel()
+
+	in := orphanedInput(t)
+	in.Authority.MaybePrimary = []string{"mssql-2"}
+	in.Authority.StaleReplicas = []string{"mssql-0", "mssql-1"}
+	in.Authority.Holder = ag.Run{Replica: "mssql-2"}
+	in.Authority.Notes = &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: in.Authority.Epoch, Forced: true}}
+	in.Snapshot.Find("mssql-1").Local.Databases[0].HardenedLSN += "0"
+
+	if got := newView(in).mostCompleteReplica().Name; got != "mssql-1" {
+		t.Errorf("%s is suggested, want mssql-1", got)
+	}
+}

@@ -253,9 +253,9 @@ func (v *view) trailsAfterUnfinishedForce(target *ag.Replica) bool {
 		return false
 	}
 
-	return slices.ContainsFunc(v.snapshot.Replicas, func(other ag.Replica) bool {
-		isCandidate := v.canBeForced(&other) && v.isAsynchronousOrOnOwnVolume(&other)
-		return isCandidate && isStrictlyBehind(target, &other) && target.Local.Sequence <= other.Local.Sequence
+	return slices.ContainsFunc(v.replicasWorthForcing(), func(other *ag.Replica) bool {
+		isAhead := isStrictlyBehind(target, other) && target.Local.Sequence <= other.Local.Sequence
+		return isAhead && v.isAsynchronousOrOnOwnVolume(other)
 	})
 }
 
