@@ -274,6 +274,11 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 				newest.Name, replica.Name)
 		}
 
+		if len(v.authority.MaybePrimary) == 0 && v.mayHaveCommittedAlone(replica, newest) {
+			return v.refuseUntilChosen(replica.Name, newest.Name,
+				"%s could commit without a secondary, and may have commits that %s lacks", replica.Name, newest.Name)
+		}
+
 		// Only a forced failover can promote an asynchronous replica.
 		if isAsynchronous && v.wasPromotedLaterThan(replica, newest) {
 			return v.refuseUntilChosen(replica.Name, newest.Name,
@@ -282,6 +287,21 @@ func (v *view) refuseIfForcedUnrecorded() refusal {
 	}
 
 	return refusal{}
+}
+
+// mayHaveCommittedAlone reports whether the replica may have been primary after the one with the newest configuration.
+//
+// In a group of two, a promotion needs no vote, so the sequence numbers do not always order the primaries. Say db-0 is
+// promoted twice while db-1 is down, and commits nothing. Then db-1 is promoted once, and commits alone with the lower
+// number. The sign is that only the configuration of db-1 requires no secondary, and marks db-1 as synchronized.
+func (v *view) mayHaveCommittedAlone(replica, newest *ag.Replica) bool {
+	if len(v.authority.CommitRule.Members) != 2 || !v.respondsOnOwnVolume(replica) {
+		return false
+	}
+
+	onlyItNeedsNoSecondary := replica.Local.RequiredToCommit == 0 && newest.Local.RequiredToCommit > 0
+
+	return onlyItNeedsNoSecondary && notFailoverReadyDatabase(replica) == ""
 }
 
 // wasPromotedLaterThan reports whether the replica's sequence number shows a later promotion than the other replica's.
