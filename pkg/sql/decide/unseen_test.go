@@ -54,7 +54,8 @@ func TestWithoutALeaseAHigherNumberDoesNotOutrankAReplicaThatCommittedAlone(t *t
 			t.Errorf("%s: the winner is %q, want %q", name, winner, c.wantWinner)
 		}
 
-		if offered := v.whyPersonMustChoose(nil).forceTargets; c.wantWinner == "" && !slices.Contains(offered, "mssql-2") {
+		offered := v.whyPersonMustChoose(nil).forceTargets
+		if c.wantWinner == "" && !slices.Contains(offered, "mssql-2") {
 			t.Errorf("%s: a person is offered %v, want mssql-2", name, offered)
 		}
 	}
