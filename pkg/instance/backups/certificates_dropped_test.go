@@ -217,7 +217,9 @@ func (w *encryptingWorld) rotateWithOnlyACopy() string {
 	w.writeFor(time.Minute, "orders")
 	w.rotate()
 	w.writeFor(10*time.Second, "orders")
-	w.store.SetFaults(storetest.Faults{})
+
+	// The request starts both a survey and a retry of the store. It comes first only if the survey ends first.
+	w.store.SetFaults(storetest.Faults{Latency: 100 * time.Millisecond})
 	w.ends(w.primary().task(ag.BackupTask{}), "")
 	w.writeFor(time.Minute, "orders")
 	w.wantData("orders", "FFC")
