@@ -13,8 +13,15 @@ import (
 // has accepted to lose, so allowDataLoss never chooses between the two histories.
 
 // abandonedHistoryCost warns a person who is about to promote a replica with the abandoned history.
-const abandonedHistoryCost = "a forced failover has left it behind: all commits since then are lost, " +
-	"and those that were given up return"
+func (v *view) abandonedHistoryCost() string {
+	const cost = "all commits since then are lost, and those that were given up return"
+
+	if v.isForceUnfinished(v.authority.Holder.Replica) {
+		return "what it lacks is lost, and a forced failover may have left it behind: if so, " + cost
+	}
+
+	return "a forced failover has left it behind: " + cost
+}
 
 // hasAbandonedHistory reports whether the replica still has the data from before a forced failover to another replica.
 // Promoting it would lose every commit since that failover. This lasts until the replica has caught up with the new

@@ -88,7 +88,7 @@ func TestAReplicaThatWasLeftBehindSaysWhatItsPromotionLoses(t *testing.T) {
 	}
 
 	for _, r := range Decide(in).Readiness {
-		if got, want := strings.Contains(r.Message, abandonedHistoryCost), r.Replica == "mssql-1"; got != want {
+		if got, want := strings.Contains(r.Message, "left it behind"), r.Replica == "mssql-1"; got != want {
 			t.Errorf("%s: %s", r.Replica, r.Message)
 		}
 	}

@@ -63,8 +63,13 @@ func (v *view) bringBackAdvice(missingNames string) string {
 	)
 
 	target := v.snapshot.Find(holder)
-	if !v.canBeForced(target) || v.trailsAfterUnfinishedForce(target) {
+	if !v.canBeForced(target) {
 		return text + v.lastResortAdvice()
+	}
+
+	if best := v.mostCompleteReplica(); best != nil && v.trailsAfterUnfinishedForce(target) {
+		return fmt.Sprintf("%s; %s lacks log that another replica has, so force %s instead%s%s",
+			text, holder, best.Name, v.forceAdvice(best.Name), v.otherHistoryAdvice("; ", best.Name))
 	}
 
 	return text + "; to continue now" + v.forceAdvice(holder)
@@ -283,7 +288,7 @@ func (v *view) forceAdvice(name string) string {
 			cost += " unless its volume was replaced" // The Lease records no volume for it.
 		}
 	case replica != nil && v.hasAbandonedHistory(replica):
-		cost = abandonedHistoryCost
+		cost = v.abandonedHistoryCost()
 	}
 
 	return fmt.Sprintf(": %s (%s)", v.commands().ForceFailover(name), cost)

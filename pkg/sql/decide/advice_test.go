@@ -385,3 +385,80 @@ func TestStalenessDoesNotSpeakForTheTargetOfAnUnfinishedForce(t *testing.T) {
 		t.Errorf("%s is suggested, want mssql-1", got)
 	}
 }
+
+// The last primary, mssql-1, is stale and reports the log position of its slowest secondary. mssql-0 is gone.
+func TestAManualPromotionOfAThirdReplicaDoesNotCountAgainstTheLastPrimary(t *testing.T) {
+	t.Parallel()
+
+	cases := map[string]struct {
+		promoted string
+		lead     int64 // of the sequence number of mssql-1 over that of mssql-2
+		want     bool
+	}{
+		"the secondary had fallen behind":           {"mssql-0", 2, true},
+		"the secondary may have followed the third": {"mssql-0", -1, false},
+		"the last primary has followed the third":   {"mssql-0", 1 << 32, false},
+		"the secondary was promoted":                {"mssql-2", 2, false},
+		"the last primary was promoted again":       {"mssql-1", 2, false},
+	}
+
+	for name, c := range cases {
+		in := orphanedInput(t)
+		in.Authority.LastPrimary = "mssql-1"
+		in.Authority.StaleReplicas = []string{"mssql-1"}
+		in.Authority.ManualPromotions = []ag.ManualPromotion{{Replica: c.promoted}}
+
+		last, secondary := in.Snapshot.Find("mssql-1"), in.Snapshot.Find("mssql-2")
+		secondary.Local.Sequence++
+		last.Local.Sequence = secondary.Local.Sequence + c.lead
+
+		if got := newView(in).leadsAsFormerPrimary(last, secondary); got != c.want {
+			t.Errorf("%s: the last primary leads: %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+// interruptedForceInput has a group whose last primary is gone, and whose forced failover to mssql-2 was interrupted.
+func interruptedForceInput(t *testing.T) Input {
+	t.Helper()
+
+	in := orphanedInput(t)
+	in.Authority.Holder = ag.Run{Replica: "mssql-2"}
+	in.Authority = newView(in).recordWithForcedPrimary(in.Snapshot.Find("mssql-2"))
+
+	return in
+}
+
+func TestAnInterruptedForceThatCannotContinueOffersAnotherReplica(t *testing.T) {
+	t.Parallel()
+
+	in := interruptedForceInput(t)
+	target := in.Snapshot.Find("mssql-2")
+	target.Local.Databases[0].Sync = ag.SyncReverting
+
+	var d draft
+
+	newView(in).restartInterruptedForce(&d, target, nil)
+
+	if text := d.result.Blocks[0].Message; !strings.Contains(text, "--to mssql-1") {
+		t.Errorf("the advice is %q, want mssql-1", text)
+	}
+}
+
+func TestAPersonDecidesAboutTheTrailingTargetOfAnInterruptedForce(t *testing.T) {
+	t.Parallel()
+
+	in := interruptedForceInput(t)
+	in.Snapshot.Find("mssql-1").Local.Databases[0].HardenedLSN += "0"
+
+	if !newView(in).awaitChoiceOfHistory(&draft{}) {
+		t.Error("allowDataLoss may force a replica")
+	}
+
+	text := newView(in).recoveryAdvice(electionOptions{})
+	for _, want := range []string{"mssql-2 lacks log that another replica has", "--to mssql-1", "may have left it"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the advice is %q, want %q in it", text, want)
+		}
+	}
+}

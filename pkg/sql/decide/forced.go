@@ -109,7 +109,8 @@ func (v *view) restartInterruptedForce(d *draft, target *ag.Replica, request *ag
 
 	if refused := v.whyCannotForce(target); refused.applies() {
 		d.addBlock(ag.ReasonNoSafeCandidate, refused.rule, target.Name,
-			"%s, and cannot be finished: %s", cause, refused.why)
+			"%s, and cannot be finished: %s; it continues when %s can be forced%s",
+			cause, refused.why, target.Name, v.lastResortAdvice())
 
 		return claimPass
 	}

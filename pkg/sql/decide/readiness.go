@@ -96,7 +96,7 @@ func (v *view) whyReplicaIsNotReady(replica, primary *ag.Replica, elected electi
 	if refused := v.whyNotCounted(replica); refused.applies() {
 		// Warn a person who considers forcing this replica.
 		if isReachable(replica) && v.hasAbandonedHistory(replica) {
-			refused.why += ". If it is forced, mind that " + abandonedHistoryCost
+			refused.why += ". If it is forced, mind that " + v.abandonedHistoryCost()
 		}
 
 		return refused

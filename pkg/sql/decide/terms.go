@@ -57,11 +57,26 @@ func (v *view) leadsAsFormerPrimary(replica, other *ag.Replica) bool {
 		return false
 	}
 
-	wasComplete := len(v.authority.ManualPromotions) == 0 && !v.isForceUnfinished(replica.Name)
+	wasComplete := v.areUnaffectedByManualPromotions(replica, other) && !v.isForceUnfinished(replica.Name)
 	hasItsLog := v.respondsOnOwnVolume(replica) && !isStrictlyBehind(replica, other)
 	otherFollowedLater := promotionCount(other.Local.Sequence) > promotionCount(replica.Local.Sequence)
 
 	return wasComplete && hasItsLog && !otherFollowedLater
+}
+
+// areUnaffectedByManualPromotions reports whether neither a former primary nor the other replica was promoted by a
+// person, or has followed such a primary. If a third replica was promoted, the sign is that both are in the same term,
+// and the former primary still has the newer configuration.
+func (v *view) areUnaffectedByManualPromotions(formerPrimary, other *ag.Replica) bool {
+	if len(v.authority.ManualPromotions) == 0 {
+		return true
+	}
+
+	_, wasPromoted := v.recordedManualPromotion(formerPrimary.Name)
+	_, otherWasPromoted := v.recordedManualPromotion(other.Name)
+	areInSameTerm := promotionCount(formerPrimary.Local.Sequence) == promotionCount(other.Local.Sequence)
+
+	return !wasPromoted && !otherWasPromoted && areInSameTerm && formerPrimary.Local.Sequence > other.Local.Sequence
 }
 
 // isNewestPossiblePrimary reports whether the replica is the newest one that was or may have been primary.

@@ -44,7 +44,7 @@ func (v *view) refuseAfterUnseenPromotion(seenPrimary *ag.Replica) refusal {
 
 	lastPrimaryName := v.authority.LastPrimary
 	if lastPrimaryName == "" {
-		return v.refuseIfForcedUnrecorded()
+		return v.refuseIfLastPrimaryIsUnclear()
 	}
 
 	if refused := v.refuseIfForcedBesideTarget(); refused.applies() {
@@ -235,10 +235,10 @@ func (v *view) hadFallenBehind(replica *ag.Replica, finalSequence int64) bool {
 	return recorded < finalSequence
 }
 
-// refuseIfForcedUnrecorded returns a refusal if a forced failover may have happened while the Lease names no last
-// primary, as after the Lease was lost. The forced replica would lack older commits, and the other replicas would lack
-// its newer ones. No election can settle that, so a person must choose.
-func (v *view) refuseIfForcedUnrecorded() refusal {
+// refuseIfLastPrimaryIsUnclear returns a refusal if the Lease names no last primary, as after it was lost, and the
+// sequence numbers may not show which replica has all commits. After a forced failover, for example, each side lacks
+// commits of the other. No election can settle that, so a person must choose.
+func (v *view) refuseIfLastPrimaryIsUnclear() refusal {
 	if refused := v.refuseIfForked(); refused.applies() {
 		return refused
 	}

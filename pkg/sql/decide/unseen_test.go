@@ -58,5 +58,9 @@ func TestWithoutALeaseAHigherNumberDoesNotOutrankAReplicaThatCommittedAlone(t *t
 		if c.wantWinner == "" && !slices.Contains(offered, "mssql-2") {
 			t.Errorf("%s: a person is offered %v, want mssql-2", name, offered)
 		}
+
+		if c.wantWinner == "" && !v.awaitChoiceOfHistory(&draft{}) {
+			t.Errorf("%s: allowDataLoss may force a replica", name)
+		}
 	}
 }
