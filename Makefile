@@ -196,10 +196,10 @@ bench-fleet: build ## What many groups cost the operator, in about an hour (GROU
 
 .PHONY: fuzz
 fuzz: ## Every fuzz target for FUZZ_TIME (20s)
-	@for pkg in $$(go list ./pkg/... ./tests/mssqlsim/... ./api/...); do \
-	  for f in $$($(GOTEST) -list '^Fuzz' $$pkg 2>/dev/null | grep '^Fuzz' || true); do \
-	    echo "== $$pkg $$f"; $(GOTEST) -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZ_TIME) $$pkg; \
-	  done; done
+	@status=0; while IFS=': ' read -r file _ target; do \
+	  echo "== $$file $$target"; \
+	  $(GOTEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZ_TIME) "./$$(dirname "$$file")" </dev/null || status=1; \
+	done < <(grep -rEo --include='*_test.go' '^func Fuzz[[:alnum:]_]*' api cmd pkg tests | sort); exit $$status
 
 ##@ Code
 .PHONY: generate
