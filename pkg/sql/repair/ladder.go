@@ -66,8 +66,8 @@ const (
 const (
 	refusedReseatPause   = 3 * time.Second
 	refusedReseatTimeout = 90 * time.Second
-	// refusedReseatTimeoutWhileBlocked applies while commits are blocked, when there is no healthy primary to spare.
-	refusedReseatTimeoutWhileBlocked = refusedReseatTimeout / 2
+	// shortRefusedReseatTimeout applies if the later steps disturb nothing that works.
+	shortRefusedReseatTimeout = refusedReseatTimeout / 2
 )
 
 // stepAfterRefusedReseat returns the extra step for a replica that has refused its first re-seat with Msg 41104, or
@@ -80,7 +80,10 @@ func (p *pass) stepAfterRefusedReseat(recovery *ag.Recovery) (step, bool) {
 		return step{}, false
 	}
 
-	if elapsed >= refusedReseatTimeoutWhileBlocked && p.areCommitsBlocked() {
+	isFollowing := func(replica Replica) bool { return isConnectedSecondary(replica.Replica) }
+	nothingToDisturb := p.areCommitsBlocked() || !slices.ContainsFunc(p.Replicas, isFollowing)
+
+	if elapsed >= shortRefusedReseatTimeout && nothingToDisturb {
 		return step{}, false
 	}
 

@@ -131,3 +131,31 @@ func TestAPersonIsAskedSoonWhereOnlyTheRejoinIsLeft(t *testing.T) {
 		t.Errorf("got %q", text(p))
 	}
 }
+
+func TestRefusedReseatsEndSoonerIfNoSecondaryIsConnected(t *testing.T) {
+	t.Parallel()
+
+	for _, isOtherConnected := range []bool{true, false} {
+		g := group(func(sick *Replica) {
+			sick.Local.Role = ag.RoleResolving
+			sick.Synchronized = false
+		})
+		g.Primary.Local.RequiredToCommit = 0
+
+		if !isOtherConnected {
+			g.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout}
+			g.Replicas[2].SeenByPrimary = nil
+			g.Replicas[2].Synchronized = false
+		}
+
+		g.Memory = ill(ag.SymptomResolving, 1, 0)
+		recovery := &g.Memory.Recoveries[0]
+		recovery.Since = now.Add(-time.Minute)
+		recovery.Rung = ag.RungReseatAgain
+		recovery.LastMsg = ag.MsgResourcePreviousError
+
+		if got := text(Next(g)); strings.Contains(got, "re-seat mssql-1") != isOtherConnected {
+			t.Errorf("another secondary is connected %t: %q", isOtherConnected, got)
+		}
+	}
+}
