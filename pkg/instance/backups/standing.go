@@ -22,6 +22,8 @@ type serverState struct {
 	// hasAuthority is true if the server can also prove that it is the primary, and so may begin backups of the group's
 	// databases.
 	hasAuthority bool
+	// lastAuthorityAt is when hasAuthority was last true.
+	lastAuthorityAt time.Time
 	// primaryTerm is this server's term as the primary, without its databases. Its epoch is zero if there is none.
 	primaryTerm       chain.Term
 	primaryTermSeenAt time.Duration
@@ -85,6 +87,10 @@ func (s *Scheduler) updateServerState() {
 		now.Mono-proof.Sent <= leaseState.Timing.ProofValidity
 	isKnownPrimary := server.primaryTerm.Epoch != 0 && facts.LocalKnown
 	server.hasAuthority = isKnownPrimary && (hasFreshProof || !s.HasLease())
+
+	if server.hasAuthority {
+		server.lastAuthorityAt = now.Wall
+	}
 }
 
 // updateTermFromRole begins or continues the server's term while it is the primary, and ends the term otherwise. It
@@ -155,7 +161,7 @@ func (s *Scheduler) updatePrimaryTerm(leaseState lease.State, now lease.Instant)
 
 		// The time is unknown if the role has not changed since the last grant, or was not seen before this grant.
 		if newTerm.Since.IsZero() {
-			newTerm.Since = now.Wall.Add(leaseState.GrantedAt - now.Mono - leaseState.Timing.ProofValidity)
+			newTerm.Since = server.earliestStartOfGrant(leaseState, now)
 		}
 	}
 
@@ -167,6 +173,19 @@ func (s *Scheduler) updatePrimaryTerm(leaseState lease.State, now lease.Instant)
 	server.primaryTerm = newTerm
 	server.primaryTermSeenAt = now.Mono
 	server.lastNotPrimaryAt = time.Time{}
+}
+
+// earliestStartOfGrant returns the start of a term for which no change of the role was seen. It never lies in this
+// server's own previous term: restores distrust a term's backups from the start of the next one.
+func (s *serverState) earliestStartOfGrant(leaseState lease.State, now lease.Instant) time.Time {
+	start := now.Wall.Add(leaseState.GrantedAt - now.Mono - leaseState.Timing.ProofValidity)
+
+	// The second condition fails if the clock was set back.
+	if s.lastAuthorityAt.After(start) && s.lastAuthorityAt.Before(now.Wall) {
+		return s.lastAuthorityAt.Add(time.Millisecond)
+	}
+
+	return start
 }
 
 // isForcedGrant reports whether the Lease shows that this server got its grant in a forced failover.

@@ -52,3 +52,21 @@ func TestPrimary_ThatIsPromotedAgainNeedsNoPositions(t *testing.T) {
 		w.restorable("orders", moments...)
 	})
 }
+
+// A recreated Lease is granted to the running primary, and does not say how the new term continues the old one.
+func TestPrimary_WithARecreatedLeaseKeepsItsLastBackupRestorable(t *testing.T) {
+	inWorld(t, setup{replicas: 1}, func(w *world) {
+		n := w.ready("orders")
+		w.writeFor(time.Minute, "orders")
+		w.ends(n.task(ag.BackupTask{}), "")
+		offered := n.summary().Until
+
+		w.change(func() {
+			w.record.Epoch += 10
+			w.record.Notes = &ag.Notes{}
+		})
+		w.writeFor(3*time.Minute, "orders")
+
+		w.restorable("orders", offered)
+	})
+}
