@@ -84,6 +84,9 @@ func (e Encryption) KnownPlain() int { return e.Plain - e.Unread }
 // ReasonAwaitsEncryption is the problem of an archive that gets no backups until they can be encrypted.
 const ReasonAwaitsEncryption = "AwaitsEncryption"
 
+// ReasonHole is the problem of a database whose newest log backups cannot be restored.
+const ReasonHole = "Hole"
+
 // Access is the result of the primary's check of its credentials, which lists, writes, reads and
 // deletes one object.
 type Access struct {

@@ -16,7 +16,7 @@ const (
 	ReasonNoFullBackup   = "NoFullBackup"
 	ReasonLate           = "NotRestorable"
 	ReasonOverdue        = "FullBackupOverdue"
-	ReasonHole           = "Hole"
+	ReasonHole           = backup.ReasonHole
 	ReasonForeignLogs    = "ForeignLogBackups"
 	ReasonForeignDiffs   = "ForeignDifferentials"
 	ReasonSimple         = "SimpleRecovery"

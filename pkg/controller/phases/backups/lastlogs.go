@@ -3,8 +3,10 @@ package backups
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/hibernation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
@@ -50,5 +52,13 @@ func (r *Reconciler) BackUpLogs(
 		return hibernation.Backup{WhySkipped: "the log backups have failed: " + failureCause(answer)}
 	}
 
-	return hibernation.Backup{Succeeded: err == nil && answer.State == ag.TaskDone}
+	return hibernation.Backup{Succeeded: err == nil && answer.State == ag.TaskDone && !hasOpenHole(primary)}
+}
+
+// hasOpenHole reports whether a server's newest log backups are useless until it has taken a data backup.
+func hasOpenHole(server *ag.Replica) bool {
+	summary := server.Manager.Archive
+	isHole := func(problem backup.Problem) bool { return problem.Reason == backup.ReasonHole }
+
+	return summary != nil && slices.ContainsFunc(summary.Problems, isHole)
 }

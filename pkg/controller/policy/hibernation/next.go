@@ -203,7 +203,7 @@ func (f Facts) awaitBackup() Plan {
 	case f.Backup.WhySkipped != "":
 		plan.Status.BackupSkipped = f.Backup.WhySkipped
 	case f.Now.Sub(f.Stored.Since.Time) >= BackupLimit:
-		plan.Status.BackupSkipped = "the log backups did not finish within five minutes"
+		plan.Status.BackupSkipped = "the log backups did not finish within five minutes, or follow a hole"
 	default:
 		return Plan{Status: f.Stored}
 	}
