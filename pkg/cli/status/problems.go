@@ -327,7 +327,8 @@ func (d *Document) setAdvice(in Input) {
 		return
 	}
 
-	anyReplicaMissing := d.adviseBringingBackReplicas()
+	loss := d.lossWhenUnblocked(in)
+	anyReplicaMissing := d.adviseBringingBackReplicas(loss)
 
 	if d.BlockedReason == ag.ReasonCommitPending || d.commitsWaitForSecondaries() {
 		isDisconnected := func(r ReplicaRow) bool { return r.State == "disconnected" }
@@ -343,7 +344,7 @@ func (d *Document) setAdvice(in Input) {
 	}
 
 	if d.BlockedReason == ag.ReasonPromotionRefused {
-		d.addAdvice("Remove the cause that SQL Server names in its log; the operator keeps trying. No data is lost.",
+		d.addAdvice("Remove the cause that SQL Server names in its log; the operator keeps trying. "+loss,
 			nil, in.Self.Command("logs", in.Group.Name))
 
 		if d.suggestedForceTarget() == nil {
@@ -358,6 +359,33 @@ func (d *Document) setAdvice(in Input) {
 	}
 }
 
+// lossWhenUnblocked returns a sentence that says whether data is lost once the cause of the block is removed.
+func (d *Document) lossWhenUnblocked(in Input) string {
+	const noLoss = "No data is lost."
+
+	primaryRuns := d.BlockedReason == ag.ReasonCommitPending || d.commitsWaitForSecondaries()
+	// The operator forces nothing by itself without a Lease.
+	if primaryRuns || d.BlockedReason == ag.ReasonAuthorityLost {
+		return noLoss
+	}
+
+	if in.Lease == nil || in.Lease.Problem != "" {
+		return "The Lease cannot be read, so it is unknown whether a forced failover then continues."
+	}
+
+	record := in.Lease.Authority
+	isBeingForced := record.Operation != nil && record.Operation.Kind == ag.OperationForced
+
+	switch {
+	case isBeingForced || record.IsForceUnfinished():
+		return "The forced failover to " + record.Holder.Replica + " then continues, and what it lacks is lost."
+	case in.Group.Spec.AutomaticFailover.AllowDataLoss:
+		return "Until enough replicas are back, allowDataLoss can force one that lacks commits."
+	}
+
+	return noLoss
+}
+
 // addAdvice appends one piece of advice. Its lists are empty instead of null in the JSON.
 func (d *Document) addAdvice(text string, details []string, commands ...string) {
 	if details == nil {
@@ -370,7 +398,7 @@ func (d *Document) addAdvice(text string, details []string, commands ...string) 
 // adviseBringingBackReplicas adds advice for two kinds of missing replicas. A replica that is down should be started
 // again. A replica that runs without the availability group needs its old data volume back. The result reports whether
 // any replica is missing.
-func (d *Document) adviseBringingBackReplicas() bool {
+func (d *Document) adviseBringingBackReplicas(loss string) bool {
 	var down, withoutGroup, causes []string
 
 	replicasByCause := map[string][]string{}
@@ -404,12 +432,12 @@ func (d *Document) adviseBringingBackReplicas() bool {
 	}
 
 	if len(down) > 0 {
-		d.addAdvice("Bring "+strings.Join(down, " or ")+" back. No data is lost.", details)
+		d.addAdvice("Bring "+strings.Join(down, " or ")+" back. "+loss, details)
 	}
 
 	if len(withoutGroup) > 0 {
 		names := strings.Join(withoutGroup, " or ")
-		d.addAdvice("Bring back the old data volume of "+names+", if it was replaced. No data is lost.",
+		d.addAdvice("Bring back the old data volume of "+names+", if it was replaced. "+loss,
 			[]string{"The present volume lacks the availability group, but may have databases: keep it."})
 	}
 

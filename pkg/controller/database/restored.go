@@ -27,8 +27,9 @@ func outcomeIfHeldByRestore(
 		result.ready = storedReadyCondition(db)
 	case isCopyOnFormerPrimary(db, server):
 		result.ready = declared.NotReady(v1alpha1.ReasonOnAnotherReplica,
-			fmt.Sprintf("database %s was restored on %s, which is no longer the primary. It stays there, and is not "+
-				"restored again. To query it: %s; to add it to the group, first run: %s",
+			fmt.Sprintf("database %s was restored on %s, which is no longer the primary. It stays there, unless "+
+				"that replica is rebuilt, and is not restored again. To query it: %s; "+
+				"to add it to the group, first run: %s",
 				db.DatabaseName(), restore.Replica,
 				advice.For(server.Key.Namespace, server.Key.Name).SQL(restore.Replica),
 				advice.For(server.Key.Namespace, server.Key.Name).FailoverTo(restore.Replica)))

@@ -83,7 +83,7 @@ func budgetFacts(facts status.GroupFacts) placement.BudgetFacts {
 	}
 
 	if op := facts.Operation(); op != nil {
-		result.Operation = status.OperationName(op.Kind)
+		result.Operation = op.Kind.DisplayName()
 	}
 
 	result.Rebuild = rebuildProgress(facts.Scope, replicas)

@@ -236,7 +236,7 @@ func withStartFailure(whyUnhealthy string, sc *scope.Scope) string {
 // stopping or unchecked, or the engine has just executed an action.
 func whyRolloutMustWait(facts status.GroupFacts) string {
 	if op := facts.Operation(); op != nil {
-		return fmt.Sprintf("a %s to %s is in progress", status.OperationName(op.Kind), cmp.Or(op.Target, "unknown"))
+		return fmt.Sprintf("a %s to %s is in progress", op.Kind.DisplayName(), cmp.Or(op.Target, "unknown"))
 	}
 
 	report := facts.Report

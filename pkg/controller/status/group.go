@@ -237,7 +237,7 @@ func phaseWithoutReport(f GroupFacts, healthy metav1.Condition) v1alpha1.Phase {
 func phaseFromReport(f GroupFacts, failoverBlocked, healthy metav1.Condition) (v1alpha1.Phase, string) {
 	// An operation whose promotion was refused shows as Blocked, not as in progress.
 	if op := f.Operation(); op != nil && failoverBlocked.Reason != ag.ReasonPromotionRefused {
-		text := fmt.Sprintf("%s to %s: %s", OperationName(op.Kind), cmp.Or(op.Target, "unknown"), op.Phase)
+		text := fmt.Sprintf("%s to %s: %s", op.Kind.DisplayName(), cmp.Or(op.Target, "unknown"), op.Phase)
 		switch op.Kind {
 		case ag.OperationSwitchover, ag.OperationHandover:
 			return v1alpha1.PhaseSwitchingOver, text
@@ -422,18 +422,4 @@ func restoreCondition(stored []metav1.Condition, list *[]metav1.Condition, condi
 	default:
 		*current = *previous
 	}
-}
-
-// OperationName returns the name of a kind of operation as messages show it. A handover, which a stopping pod causes,
-// is shown as a switchover.
-func OperationName(kind ag.OperationKind) string {
-	switch kind {
-	case ag.OperationHandover:
-		return string(ag.OperationSwitchover)
-	case ag.OperationForced:
-		return "forced failover"
-	case ag.OperationBootstrap, ag.OperationSwitchover, ag.OperationFailover:
-	}
-
-	return string(kind)
 }

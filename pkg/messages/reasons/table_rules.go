@@ -194,7 +194,11 @@ func pluginEntries() []Entry {
 				"kubectl mssql version",
 				"kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql",
 			},
-			Do: []string{"Bring the operator back. Until then the servers keep running."},
+			Do: []string{
+				"Bring the operator back. Until then the servers keep running.",
+				"If its pods show Running on nodes that are down, delete them. Kubernetes waits five minutes.",
+				"If the primary has failed: kubectl mssql failover NAME --direct",
+			},
 		},
 	}
 }

@@ -126,7 +126,8 @@ func workOfServer(view server.View) (all []Work) {
 		all = append(all, Work{
 			Kind: RoleChange,
 			Message: fmt.Sprintf("a %s from %s to %s is in progress (%s)",
-				operation.Kind, cmp.Or(operation.From, "none"), cmp.Or(operation.Target, "none"), operation.ID),
+				ag.OperationKind(operation.Kind).DisplayName(),
+				cmp.Or(operation.From, "none"), cmp.Or(operation.Target, "none"), operation.ID),
 		})
 	}
 

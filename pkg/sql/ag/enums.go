@@ -86,6 +86,19 @@ const (
 	OperationHandover OperationKind = "handover"
 )
 
+// DisplayName returns the kind as messages show it. A handover, which a stopping pod causes, is shown as a switchover.
+func (k OperationKind) DisplayName() string {
+	switch k {
+	case OperationHandover:
+		return string(OperationSwitchover)
+	case OperationForced:
+		return "forced failover"
+	case OperationBootstrap, OperationSwitchover, OperationFailover:
+	}
+
+	return string(k)
+}
+
 // OperationPhase is the phase of an [Operation]. An operation only moves forward through its phases.
 type OperationPhase string
 

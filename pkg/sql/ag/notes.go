@@ -36,6 +36,11 @@ func (a Authority) HasCurrentNotes() bool {
 	return a.Notes != nil && a.Notes.UpdatedInEpoch.Epoch == a.Epoch
 }
 
+// IsForceUnfinished reports whether the holder of the Lease was sent a forced FAILOVER, and has not been seen PRIMARY.
+func (a Authority) IsForceUnfinished() bool {
+	return a.HasCurrentNotes() && a.Notes.UpdatedInEpoch.Forced && a.Holder.Replica != a.LastPrimary
+}
+
 // MayHoldLostCommits reports whether the replica may have commits that a forced failover lost: it is marked so, or has
 // not been checked yet. It is false for nil notes.
 func (n *Notes) MayHoldLostCommits(replica string) bool {

@@ -216,8 +216,8 @@ func (v *view) mustForce(op *ag.Operation, target *ag.Replica) bool {
 // not been seen as PRIMARY yet. Callers must not take it for complete: the Lease lists it as the newest
 // possible primary, but it may lack commits.
 func (v *view) isForceUnfinished(name string) bool {
-	isUnconfirmedHolder := v.authority.Holder.Replica == name && v.authority.LastPrimary != name
-	return v.wasForcedInThisEpoch() && isUnconfirmedHolder && !v.testOmits(ag.RuleInterruptedForceStaysForced)
+	isHolder := v.authority.Holder.Replica == name
+	return isHolder && v.authority.IsForceUnfinished() && !v.testOmits(ag.RuleInterruptedForceStaysForced)
 }
 
 // promotionStatement returns the action that sends FAILOVER to the target. If the statement is the forced form, it also

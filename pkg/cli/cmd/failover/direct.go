@@ -328,7 +328,7 @@ func hasFinalResult(report agops.Report, requestID string) bool {
 func (o *Options) finishOperation(ctx context.Context, result *change.Result) (blocked bool, err error) {
 	op := change.Operation(o.Group)
 	o.progress.Done("finishing the %s from %s to %s from here",
-		op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
+		ag.OperationKind(op.Kind).DisplayName(), cmp.Or(op.From, "none"), cmp.Or(op.Target, "-"))
 	driveCtx, cancel := o.withTimeout(ctx)
 	defer cancel()
 

@@ -382,6 +382,10 @@ func (o *Options) reportOutcome(
 			hint = hintForUnboundedLoss
 		}
 
+		if o.Direct {
+			hint += "; while no operator runs, add --direct to each failover command"
+		}
+
 		return exit.Errorf(exit.Refused, hint, "the operator refused the request: %s",
 			o.CiteRulesIfVerbose(answer.Message))
 	}

@@ -101,6 +101,10 @@ func (o *Options) addOutcome(plan *change.Plan) {
 
 // describeChance says whether the operator would promote a replica against which the status has nothing.
 func (o *Options) describeChance(name string) string {
+	if o.LacksOperator {
+		return name + " could be promoted when the operator last reported, which may be out of date"
+	}
+
 	answer := o.state().Request(ag.Request{Target: name})
 	if !answer.IsElectionOpen {
 		return name + " has every commit and can be promoted"

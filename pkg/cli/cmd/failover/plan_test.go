@@ -22,3 +22,15 @@ func TestPlan_WithoutAPrimaryHasNoPlaceholderForIt(t *testing.T) {
 		}
 	}
 }
+
+func TestPlan_DoesNotVouchForACandidateWithoutAnOperator(t *testing.T) {
+	t.Parallel()
+
+	o := &Options{}
+	o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
+	o.LacksOperator = true
+
+	if text := o.describeChance("a-1"); !strings.Contains(text, "out of date") {
+		t.Errorf("the plan says %q", text)
+	}
+}

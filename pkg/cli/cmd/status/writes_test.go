@@ -15,6 +15,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+// changed returns the input of a screen after an edit.
+func changed(in status.Input, edit func(*status.Input)) status.Input {
+	edit(&in)
+	return in
+}
+
 // cutOffPrimary is a primary whose secondaries run and have not been connected to it for 104 s.
 func cutOffPrimary() status.Input {
 	g, in := group()
@@ -55,10 +61,6 @@ func cutOffPrimary() status.Input {
 func TestScreens_SayNothingFalse(t *testing.T) {
 	t.Parallel()
 
-	changed := func(in status.Input, change func(*status.Input)) status.Input {
-		change(&in)
-		return in
-	}
 	for name, c := range map[string]struct {
 		in          status.Input
 		says, never string

@@ -1,0 +1,71 @@
+package status
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+func TestAdvice_PromisesOnlyWhatIsKnown(t *testing.T) {
+	t.Parallel()
+
+	const noLoss = "No data is lost"
+
+	cases := map[string]struct {
+		in          status.Input
+		says, never string
+	}{
+		"nothing was forced": {in: blockedScreen(), says: "Bring sales-0 back. " + noLoss, never: "continues"},
+		"a forced failover was interrupted": {
+			in: changed(blockedScreen(), func(in *status.Input) {
+				record := &in.Lease.Authority
+				record.LastPrimary = "sales-1"
+				record.Notes = &ag.Notes{UpdatedInEpoch: ag.EpochInfo{Epoch: record.Epoch, Forced: true}}
+			}),
+			says:  "The forced failover to sales-0 then continues",
+			never: noLoss,
+		},
+		"a forced failover waits": {
+			in: changed(blockedScreen(), func(in *status.Input) {
+				in.Lease.Authority.LastPrimary = "sales-1"
+				in.Lease.Authority.Operation = &ag.Operation{Kind: ag.OperationForced, Target: "sales-0"}
+			}),
+			says:  "The forced failover to sales-0 then continues",
+			never: noLoss,
+		},
+		"the Lease cannot be read": {
+			in:    changed(blockedScreen(), func(in *status.Input) { in.Lease = nil }),
+			says:  "Bring sales-0 back.",
+			never: noLoss,
+		},
+		"the operator may force a replica": {
+			in: changed(blockedScreen(), func(in *status.Input) {
+				in.Group.Spec.AutomaticFailover.AllowDataLoss = true
+			}),
+			says:  "allowDataLoss",
+			never: noLoss,
+		},
+		"a failover is overdue": {
+			in:    changed(failingOverScreen(), func(in *status.Input) { in.Now = now.Add(time.Hour) }),
+			says:  "longer than",
+			never: "Nothing to do",
+		},
+	}
+
+	for name, c := range cases {
+		streams, _, out, _ := iostreams.Test()
+
+		options := textOptions{Now: c.in.Now, Self: program}
+		if err := writeGroupText(out, streams, status.Build(c.in), options); err != nil {
+			t.Fatal(err)
+		}
+
+		if text := out.String(); !strings.Contains(text, c.says) || strings.Contains(text, c.never) {
+			t.Errorf("%s: want %q and never %q:\n%s", name, c.says, c.never, text)
+		}
+	}
+}
