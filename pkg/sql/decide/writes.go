@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
 const (
@@ -276,7 +277,11 @@ func (p Pass) commitsAreSlow(primary *ag.Replica) bool {
 	// count only if another replica has been promoted since.
 	canceledCommitMayWait := primary.Local.LockWait >= slowCommitThreshold && isSuperseded(primary, p.Snapshot)
 
-	return commitWaits || configurationWaits || canceledCommitMayWait
+	// A wait for a secondary that has lost its role lasts until the session times out, however short it is so far.
+	anySessionWaits := primary.Local.CommitWait > 0 || primary.Local.LockWait > 0
+	waitsInVain := anySessionWaits && slices.ContainsFunc(p.Snapshot.Replicas, repair.HasLeftUnnoticed)
+
+	return commitWaits || configurationWaits || canceledCommitMayWait || waitsInVain
 }
 
 // countSynchronized counts the secondaries on which the database is synchronized.

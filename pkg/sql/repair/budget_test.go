@@ -17,6 +17,7 @@ func TestTheLadderStartsOverAfterARestart(t *testing.T) {
 	} {
 		g := group(func(r *Replica) {
 			r.Local.Role = ag.RoleResolving
+			r.SeenByPrimary.Connected = false
 			r.Manager = ag.ManagerStatus{Reach: ag.ReachOK, StartedAgo: startedAgo}
 		})
 

@@ -234,6 +234,10 @@ func (p *pass) remainingWaitBeforeFirstStep(replica *Replica, recovery *ag.Recov
 		wait = 0
 	}
 
+	if HasLeftUnnoticed(*replica.Replica) {
+		wait = max(wait, oldSessionWait)
+	}
+
 	// The wait counts from the first symptom or from the last role change, whichever is later.
 	left := wait - p.timeSince(recovery.Since)
 	if wait > 0 && !roleChangedAt.IsZero() {

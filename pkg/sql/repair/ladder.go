@@ -56,6 +56,9 @@ const (
 	// formerPrimaryWait delays the first re-seat. If a former primary gets SET (ROLE = SECONDARY) while the new
 	// primary is only seconds old, it fails with Msg 41104, and keeps failing so (FG 4.7).
 	formerPrimaryWait = 10 * time.Second
+	// oldSessionWait delays the first re-seat of a replica whose restart the primary has not noticed. Commits wait
+	// then, and a re-seat can hold up its pass for seconds, so an earlier pass must report them.
+	oldSessionWait = 3 * time.Second
 	// oldPrimaryRetryWindow is how long after a role change a disconnected secondary is assumed to be still trying to
 	// connect to the old primary, which a re-seat corrects. Later, the network is the likely cause.
 	oldPrimaryRetryWindow = time.Minute
@@ -183,6 +186,15 @@ func IsCopyDropped(replica *ag.Replica, database string) bool {
 	})
 
 	return listedByPrimary && !inGroup && !hasUserDatabase(replica, database)
+}
+
+// HasLeftUnnoticed reports whether a replica is RESOLVING, as after a restart, while the primary still counts on it.
+func HasLeftUnnoticed(replica ag.Replica) bool {
+	isSynchronized := func(db ag.Database) bool { return db.Sync == ag.SyncSynchronized }
+
+	return replica.Local.Role == ag.RoleResolving &&
+		isConnected(&replica) &&
+		slices.ContainsFunc(replica.SeenByPrimary.Databases, isSynchronized)
 }
 
 // hasStuckCopy reports whether a connected secondary has a copy that is neither synchronizing nor suspended.

@@ -159,3 +159,30 @@ func TestRefusedReseatsEndSoonerIfNoSecondaryIsConnected(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFirstReseatWaitsBrieflyWhileThePrimaryKeepsTheOldSession(t *testing.T) {
+	t.Parallel()
+
+	cases := map[string]struct {
+		keepsSession bool
+		resolvingFor time.Duration
+		wantReseat   bool
+	}{
+		"the session is kept":          {true, 0, false},
+		"the session is kept for long": {true, 3 * time.Second, true},
+		"the session has ended":        {false, 0, true},
+	}
+
+	for name, c := range cases {
+		g := group(func(sick *Replica) {
+			sick.Local.Role = ag.RoleResolving
+			sick.SeenByPrimary.Connected = c.keepsSession
+		})
+		g.Memory = ill(ag.SymptomResolving, 0, 0)
+		g.Memory.Recoveries[0].Since = now.Add(-c.resolvingFor)
+
+		if got := text(Next(g)); strings.Contains(got, "re-seat mssql-1") != c.wantReseat {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
