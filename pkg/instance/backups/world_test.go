@@ -238,8 +238,13 @@ func (w *world) change(f func()) {
 	f()
 }
 
+// begin starts the instance managers one after the other. At the same instant, each could create the archive.
 func (w *world) begin() {
-	for _, n := range w.nodes {
+	for i, n := range w.nodes {
+		if i > 0 {
+			synctest.Wait()
+		}
+
 		n.start()
 	}
 }
