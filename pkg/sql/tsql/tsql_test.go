@@ -512,6 +512,9 @@ func unquote(text string, closing byte) (value, rest string, ok bool) {
 	return "", "", false
 }
 
+// lineContinuations removes what SQL Server removes from a string literal: a backslash with the following line break.
+var lineContinuations = strings.NewReplacer("\\\n", "", "\\\r\n", "")
+
 func FuzzQuoting(f *testing.F) {
 	for _, s := range []string{
 		"",
@@ -524,13 +527,15 @@ func FuzzQuoting(f *testing.F) {
 		"ü]’'",
 		"\x00",
 		"N'",
+		"a\\\nb",
+		"a\\\\\r\n'",
 	} {
 		f.Add(s)
 	}
 
 	f.Fuzz(func(t *testing.T, s string) {
 		checkReadsBack(t, s, tsql.Ident(s), "[", ']')
-		checkReadsBack(t, s, tsql.Literal(s), "N'", '\'')
+		checkReadsBack(t, s, lineContinuations.Replace(tsql.Literal(s)), "N'", '\'')
 	})
 }
 
