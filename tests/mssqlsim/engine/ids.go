@@ -23,10 +23,12 @@ func (g GUID) MarshalText() ([]byte, error) { return []byte(g.String()), nil }
 
 // UnmarshalText reads the text form.
 func (g *GUID) UnmarshalText(b []byte) error {
-	n, err := hex.Decode(g[:], []byte(strings.ReplaceAll(string(b), "-", "")))
-	if err != nil || n != len(g) {
+	decoded, err := hex.DecodeString(strings.ReplaceAll(string(b), "-", ""))
+	if err != nil || len(decoded) != len(g) {
 		return fmt.Errorf("read GUID %q: want 32 hex digits", b)
 	}
+
+	copy(g[:], decoded)
 
 	return nil
 }
