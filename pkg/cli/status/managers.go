@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	utilversion "k8s.io/apimachinery/pkg/util/version"
+
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
@@ -20,7 +22,12 @@ type OtherManagers struct {
 // managersOfOtherVersions lists the instance managers that run another version than the operator. That happens after an
 // upgrade, until the pods restart. It returns nil if there is none, or if the operator's version is unknown.
 func managersOfOtherVersions(operator *Operator, reports map[string]managerapi.Report) *OtherManagers {
-	if operator == nil || operator.Version == "" {
+	if operator == nil {
+		return nil
+	}
+
+	// The operator's version is the tag of its image, which users can choose freely.
+	if _, err := utilversion.ParseSemantic(operator.Version); err != nil {
 		return nil
 	}
 

@@ -65,6 +65,13 @@ func TestNodesAndManagersOnTheScreen(t *testing.T) {
 			want: "MSSQL0042  sales-1 stays\n               kubectl uncordon node-b",
 			not:  "  Drain ",
 		},
+		"the tag of the operator's image is no version": {
+			change: func(_ *v1alpha1.SQLServerAvailabilityGroupStatus, in *status.Input) {
+				in.Operator.Version = "approved"
+			},
+			want: "operator approved",
+			not:  "updated at the next restart",
+		},
 		"older managers": {
 			change: func(_ *v1alpha1.SQLServerAvailabilityGroupStatus, in *status.Input) {
 				in.Operator.Version = "1.6.0"
