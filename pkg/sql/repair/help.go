@@ -135,7 +135,8 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 	}
 
 	if int(nextIndex) >= len(steps) {
-		p.blockRepair(recovery, "reseed it manually, or fence it")
+		p.blockRepair(recovery, "fence it, or rebuild it if you need nothing on it: "+
+			p.Policy.Commands().Reinit(replica.Name))
 		return false
 	}
 

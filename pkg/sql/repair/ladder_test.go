@@ -186,3 +186,14 @@ func TestTheFirstReseatWaitsBrieflyWhileThePrimaryKeepsTheOldSession(t *testing.
 		}
 	}
 }
+
+func TestAfterTheLastStepAPersonGetsACommand(t *testing.T) {
+	t.Parallel()
+
+	g := group(func(sick *Replica) { sick.Local.Role = ag.RoleResolving })
+	g.Memory = ill(ag.SymptomResolving, reseedStepIndex+2, 0)
+
+	if got := text(Next(g)); !strings.Contains(got, g.Policy.Commands().Reinit("mssql-1")) {
+		t.Errorf("got %q", got)
+	}
+}
