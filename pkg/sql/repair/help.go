@@ -137,6 +137,7 @@ func (p *pass) takeNextStepIfDue(replica *Replica, recovery *ag.Recovery) bool {
 	if int(nextIndex) >= len(steps) {
 		p.blockRepair(recovery, "fence it, or rebuild it if you need nothing on it: "+
 			p.Policy.Commands().Reinit(replica.Name))
+
 		return false
 	}
 
