@@ -254,7 +254,7 @@ func (c *container) start(loops []func(context.Context)) (stop func()) {
 
 func (c *container) serveManager(l net.Listener) {
 	s := &managerapi.Server{
-		Handler:     onVolume{c.loops.Handler()},
+		Handler:     punctualPolls{onVolume{c.loops.Handler()}},
 		Credentials: c.options.Credentials(),
 		Replicas:    c.config.ReplicaNames(),
 		Log:         c.pod.log,

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -33,6 +34,16 @@ func (c *stoppableClock) now() lease.Instant {
 }
 
 func (c *stoppableClock) isStopped() bool { return c.stopped.Load() != nil }
+
+// punctualPolls ends change polls by the real clock. By the stopped clock of a stand-in, none would ever be due.
+type punctualPolls struct{ managerapi.Handler }
+
+func (h punctualPolls) PollChanges(ctx context.Context, change int64) ag.ChangePoll {
+	ctx, cancel := context.WithTimeout(ctx, ag.ChangePollHold)
+	defer cancel()
+
+	return h.Handler.PollChanges(ctx, change)
+}
 
 // standIn makes the container nearly free for the machine, and leaves it the same for the controller. The clock and the
 // loops of the instance manager stop, so it answers forever as it does now, and still carries out tasks.
