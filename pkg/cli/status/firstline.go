@@ -215,12 +215,7 @@ func (d *Document) addRoleChange(line *FirstLine, now time.Time, wide bool) {
 
 	elapsed := humanize.Age(now.Sub(*op.Started))
 
-	// The deadline is shown only while it applies. It does not limit the recovery after the promotion. The operator
-	// also waits beyond it while SQL Server is still working on the promotion.
-	hasDeadline := op.Deadline != nil && op.Phase != string(ag.PhasePublishing)
-	awaitedBeyondDeadline := hasDeadline && d.BlockedReason == ag.ReasonPromotionPending && now.After(*op.Deadline)
-
-	if wide && hasDeadline && !awaitedBeyondDeadline {
+	if wide && d.DeadlineApplies(now) {
 		relation := " of at most "
 		if now.After(*op.Deadline) {
 			relation = ", past its limit of "
@@ -230,6 +225,16 @@ func (d *Document) addRoleChange(line *FirstLine, now time.Time, wide bool) {
 	}
 
 	line.addPart("%s", elapsed)
+}
+
+// DeadlineApplies reports whether a role change is in progress and limited by its deadline. That does not limit the
+// recovery after the promotion. The operator also waits beyond it while SQL Server is still working on the promotion.
+func (d *Document) DeadlineApplies(now time.Time) bool {
+	op := d.Operation
+	hasDeadline := op != nil && op.Deadline != nil && op.Phase != string(ag.PhasePublishing)
+	awaitedBeyondDeadline := hasDeadline && d.BlockedReason == ag.ReasonPromotionPending && now.After(*op.Deadline)
+
+	return hasDeadline && !awaitedBeyondDeadline
 }
 
 // blockedText says in a few words why failover is blocked. A wide terminal gets the title of the reason, and a narrow

@@ -10,6 +10,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+func TestNext_DoesNotCallARunningPromotionOverdue(t *testing.T) {
+	t.Parallel()
+
+	doc := status.Build(failingOverScreen())
+	doc.BlockedReason = ag.ReasonPromotionPending
+	streams, _, out, _ := iostreams.Test()
+
+	if err := writeGroupText(out, streams, doc, textOptions{Now: now.Add(time.Hour), Self: program}); err != nil {
+		t.Fatal(err)
+	}
+
+	if text := out.String(); strings.Contains(text, "its limit") {
+		t.Errorf("the screen names a limit that does not apply:\n%s", text)
+	}
+}
+
 func TestAdvice_PromisesOnlyWhatIsKnown(t *testing.T) {
 	t.Parallel()
 

@@ -9,7 +9,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // printProblems prints one problem for each cause, with its commands. Those that only a person can end come first.
@@ -93,18 +92,9 @@ func (t *textPrinter) whatToDoNext() string {
 	case t.doc.Hibernation.ExpectsNoServers() && len(t.doc.Problems) > 0:
 		// The usual waits of a hibernation are not listed as problems.
 		return `See "Problems".`
-	case t.isRoleChangeOverdue():
+	case t.doc.DeadlineApplies(t.options.Now) && t.options.Now.After(*t.doc.Operation.Deadline):
 		return "This takes longer than its limit. Check that the target runs."
 	}
 
 	return "Nothing to do."
-}
-
-// isRoleChangeOverdue reports whether a role change is past its deadline, which does not limit the recovery of
-// databases after the promotion.
-func (t *textPrinter) isRoleChangeOverdue() bool {
-	op := t.doc.Operation
-	hasDeadline := op != nil && op.Deadline != nil && op.Phase != string(ag.PhasePublishing)
-
-	return hasDeadline && t.options.Now.After(*op.Deadline)
 }
