@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/ports"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/programs"
 )
@@ -210,8 +212,24 @@ func (s *process) Stop(ctx context.Context) error {
 	return s.end(ctx, syscall.SIGCONT, syscall.SIGTERM)
 }
 func (s *process) Kill(ctx context.Context) error { return s.end(ctx, syscall.SIGKILL) }
-func (s *process) Freeze(context.Context) error   { return s.signal(syscall.SIGSTOP) }
 func (s *process) Thaw(context.Context) error     { return s.signal(syscall.SIGCONT) }
+
+// Freeze returns when all threads have stopped. Until the one that gets the signal has been scheduled, the others
+// still answer.
+func (s *process) Freeze(ctx context.Context) error {
+	s.mu.Lock()
+	cmd := s.cmd
+	s.mu.Unlock()
+
+	if err := s.signal(syscall.SIGSTOP); err != nil {
+		return err
+	}
+
+	return wait.PollUntilContextTimeout(ctx, time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+		changed, err := syscall.Wait4(cmd.Process.Pid, nil, syscall.WUNTRACED|syscall.WNOHANG, nil)
+		return changed == cmd.Process.Pid, err
+	})
+}
 
 func (s *process) Files(_ context.Context, dir string) ([]string, error) {
 	entries, err := os.ReadDir(s.path(dir))
