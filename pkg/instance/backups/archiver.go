@@ -109,7 +109,7 @@ func (a *archiver) startDueWork() time.Duration {
 	}
 
 	a.cancelJobsThatMustYield()
-	a.closeStalledRequests()
+	a.reviewRequests()
 	a.surveyIfDue()
 	a.forgetGroupIfDeposed()
 	a.scanSpoolIfDue()

@@ -35,6 +35,8 @@ type request struct {
 	isFinal bool
 	// onlySurveys is true if the request takes no backup, and ends when the report shows a new survey.
 	onlySurveys bool
+	// awaitsRestorable keeps the request open after its last backup, until all of them can be restored.
+	awaitsRestorable bool
 	// isNamed is true if the backups get a name.
 	isNamed bool
 	// forGroup files the backup of a database outside the group with those of the group, in the current term.
@@ -50,7 +52,9 @@ type request struct {
 	backupCount, endedCount int
 	// lastUnblockedAt is the last time at which the request's next backup was allowed to begin.
 	lastUnblockedAt time.Duration
-	// lastSet is the last backup that has ended. sets has all of them, but only for a final or a named request.
+	// lastEndedAt is when the request's latest backup ended.
+	lastEndedAt time.Duration
+	// lastSet is the last backup that has ended. sets has all of them, if the request needs them.
 	lastSet  chain.Set
 	sets     []chain.Set
 	failures []error
@@ -112,6 +116,7 @@ func (s *Scheduler) TaskLoop(ctx context.Context) {
 			onlyScheduledDatabases: true,
 			kind:                   chain.Full,
 			copyOnly:               true,
+			awaitsRestorable:       asked.AwaitRestorable,
 			progress:               progress,
 		}
 		if asked.Named != nil {
@@ -191,14 +196,14 @@ func (a *archiver) failRequests(err error) {
 	}
 }
 
-// recordRequestResult records the outcome of one backup of a request, and closes the request after its last backup. It
-// does nothing if the request is nil or closed.
+// recordRequestResult records the outcome of one backup of a request, and finishes the request after its last backup.
+// It does nothing if the request is nil or closed.
 func (a *archiver) recordRequestResult(req *request, set chain.Set, err error) {
 	if !slices.Contains(a.requests, req) {
 		return
 	}
 
-	if req.isFinal || req.isNamed {
+	if req.isFinal || req.isNamed || req.awaitsRestorable {
 		req.sets = append(req.sets, set)
 	}
 
@@ -208,22 +213,29 @@ func (a *archiver) recordRequestResult(req *request, set chain.Set, err error) {
 	}
 
 	req.endedCount++
-	if req.endedCount == req.backupCount {
-		a.publishReport() // The caller then finds its backups in the status.
-		a.closeRequest(req, nil)
+	req.lastEndedAt = a.monotonicNow()
+
+	if req.haveAllBackupsEnded() {
+		a.finishRequest(req)
 	}
+}
+
+func (r *request) haveAllBackupsEnded() bool {
+	return r.backupCount > 0 && r.endedCount == r.backupCount
 }
 
 // requestTimeout is how long a request waits while no backup may begin.
 const requestTimeout = 2 * time.Minute
 
-// closeStalledRequests closes the requests whose caller has left, and those that could not begin a backup for
-// requestTimeout.
-func (a *archiver) closeStalledRequests() {
+// reviewRequests closes the requests whose caller has left, those that have nothing more to wait for, and those that
+// could not begin a backup for requestTimeout.
+func (a *archiver) reviewRequests() {
 	for _, req := range slices.Clone(a.requests) {
 		switch {
 		case req.ctx.Err() != nil:
 			a.closeRequest(req, req.ctx.Err())
+		case req.haveAllBackupsEnded():
+			a.finishRequest(req)
 		case a.canAdvance(req):
 			req.lastUnblockedAt = a.monotonicNow()
 		case a.monotonicNow()-req.lastUnblockedAt > requestTimeout:

@@ -74,6 +74,8 @@ type BackupTask struct {
 	Database string `json:"database,omitempty"`
 	// Log asks for a log backup instead of a copy-only full backup.
 	Log bool `json:"log,omitempty"`
+	// AwaitRestorable lets the task succeed only once its backups can be restored. Up to release 0.4.0 it is ignored.
+	AwaitRestorable bool `json:"awaitRestorable,omitempty"`
 	// Named must be sent only to a manager of [LevelNamedBackups].
 	Named *NamedBackupTask `json:"named,omitempty"`
 }

@@ -42,7 +42,7 @@ func (r *Reconciler) BackUpLogs(
 		Kind:   ag.TaskBackup,
 		AGUID:  string(sc.Server.UID),
 		Epoch:  view.Epoch,
-		Backup: &ag.BackupTask{Log: true},
+		Backup: &ag.BackupTask{Log: true, AwaitRestorable: true},
 	})
 
 	switch {
@@ -55,7 +55,8 @@ func (r *Reconciler) BackUpLogs(
 	return hibernation.Backup{Succeeded: err == nil && answer.State == ag.TaskDone && !hasOpenHole(primary)}
 }
 
-// hasOpenHole reports whether a server's newest log backups are useless until it has taken a data backup.
+// hasOpenHole reports whether a server says that its newest log backups are useless until it has taken a data backup.
+// That is the only sign from an instance manager that ignores AwaitRestorable.
 func hasOpenHole(server *ag.Replica) bool {
 	summary := server.Manager.Archive
 	isHole := func(problem backup.Problem) bool { return problem.Reason == backup.ReasonHole }

@@ -1,0 +1,49 @@
+//go:build linux
+
+package backups
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
+)
+
+// restorableTimeout is how long a request waits for its backups to become restorable. It leaves time for the data
+// backup with which the schedule closes a hole.
+const restorableTimeout = rules.HoleGracePeriod + 150*time.Second
+
+// finishRequest closes a request whose backups have all ended, unless it still waits for them to become restorable.
+func (a *archiver) finishRequest(req *request) {
+	var err error
+	if req.awaitsRestorable && len(req.failures) == 0 {
+		err = a.checkRestorable(req.sets)
+	}
+
+	if err != nil && a.monotonicNow()-req.lastEndedAt < restorableTimeout {
+		return
+	}
+
+	a.publishReport() // The caller then finds its backups in the status.
+	a.closeRequest(req, err)
+}
+
+// checkRestorable returns nil if the store can restore the user database of each of these backups up to its newest one.
+func (a *archiver) checkRestorable(sets []chain.Set) error {
+	for _, set := range sets {
+		switch db := a.databaseOf(set); {
+		case db == nil:
+			return fmt.Errorf("%s was dropped or renamed, or the primary has changed", set.Database)
+		case db.System:
+		case db.History == nil:
+			return fmt.Errorf("the earlier backups of %s could not be read", db.Name)
+		case db.History.Empty():
+			return fmt.Errorf("%s has no full backup in the store", db.Name)
+		case db.History.Hole != nil:
+			return fmt.Errorf("the newest backup of %s cannot be restored: %s", db.Name, db.History.Hole.Reason.Cause())
+		}
+	}
+
+	return nil
+}
