@@ -4643,7 +4643,8 @@ spec:
                       format: date-time
                       type: string
                     startedAt:
-                      description: When commits began to fail.
+                      description: When commits began to fail. It can be too late
+                        if no operator ran then.
                       format: date-time
                       type: string
                   required:

@@ -14,7 +14,7 @@ const (
 
 // A period in which applications could not commit through the write Service.
 type Outage struct {
-	// When commits began to fail.
+	// When commits began to fail. It can be too late if no operator ran then.
 	StartedAt metav1.Time `json:"startedAt" keep:"id"`
 	// When commits were possible again. Not set while the outage lasts.
 	EndedAt *metav1.Time `json:"endedAt,omitempty"`
