@@ -247,7 +247,8 @@ func drawPausedPrimary(p *plan, r *rand.Rand) {
 
 // drawEqualSequenceNumbers forces a replica that has missed a switchover, and restarts it before the others learn of
 // the FORCE. Another replica may then have the same sequence number and be marked as synchronized, yet
-// lack the forced one's commits.
+// lack the forced one's commits. It counts only where the forced replica cannot lower k to 0, because an election
+// would otherwise need the stale old primary too.
 func drawEqualSequenceNumbers(p *plan, r *rand.Rand) {
 	p.readings.ThreeReplicasCommitAlone = true
 	p.readings.FlatSequence = r.IntN(2) == 0

@@ -353,7 +353,7 @@ func removals() []removal {
 			rule:  "FORCE, stale",
 			what:  "after a forced failover all others are stale",
 			omit:  []string{ag.RuleForceMakesOthersStale},
-			shape: among(drawEqualSequenceNumbers, threeSync),
+			shape: among(drawEqualSequenceNumbers, threeSyncRequired, fourSync, fiveSync),
 		},
 		{
 			rule:  "FORCE, left out",
