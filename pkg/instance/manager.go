@@ -148,7 +148,7 @@ func assembleManager(server *local.Server, file *volume.StateFile, initial lease
 	m.guard = authority.NewGuard(server, deps.api, initial, file, m.requestKill)
 	m.commitRule = commitrule.NewReconciler(server, m.guard)
 	m.prober = endpointprobe.NewProber(server, m.guard.State, deps.connect)
-	m.keys = keys.New(server)
+	m.keys = keys.New(server, func() []string { return m.backups.NeededCertificates() })
 	m.databases = m.newMaintainer()
 	m.assembleBackups()
 	m.assembleRestores(deps)

@@ -38,6 +38,22 @@ type serverCertificates struct {
 	tdeCertificateOf map[string]string
 }
 
+// NeededCertificates returns, from memory and in upper case, the thumbprints of the certificates that this server's
+// backups in the archive need. On a primary, those include the backups of the group.
+func (s *Scheduler) NeededCertificates() []string {
+	published := s.publishedReport.Load()
+	if published == nil {
+		return nil
+	}
+
+	var thumbprints []string
+	for _, thumbprint := range published.neededCertificates {
+		thumbprints = append(thumbprints, strings.ToUpper(thumbprint))
+	}
+
+	return thumbprints
+}
+
 // neededCertificates returns the sorted thumbprints of the certificates that the backups of all databases need.
 func (a *archiver) neededCertificates() []string {
 	var needed []string

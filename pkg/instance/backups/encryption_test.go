@@ -75,7 +75,7 @@ func (w *encryptingWorld) connect(n *node, k *Scheduler) {
 		LoginResourceOf: func(string) string { return "" },
 		Restores:        func() (none ag.Restores) { return none },
 	})
-	s := &encryptionLoops{keys: keys.New(k.Server)}
+	s := &encryptionLoops{keys: keys.New(k.Server, k.NeededCertificates)}
 	s.Encryptor = encryption.New(k.Server, encryption.Deps{
 		Certificates:    s.keys.ReadCertificateNames,
 		NeedsFullBackup: k.OwesFullWithTDE,

@@ -25,6 +25,8 @@ type report struct {
 	lastBackups *backup.LastBackups
 	// userDatabaseCount counts the user databases, with or without backups.
 	userDatabaseCount int
+	// neededCertificates has the thumbprints that the backups in the archive need.
+	neededCertificates []string
 }
 
 // databaseReport has the values of one database's metrics.
@@ -142,6 +144,7 @@ func (a *archiver) addStoreDetails(newReport *report, situation rules.Situation)
 	newReport.Running = a.dataBackupProgress()
 	newReport.Access = new(a.access)
 	newReport.NeededSizes = a.neededSizes(situation)
+	newReport.neededCertificates = a.neededCertificates()
 	newReport.Encryption = a.encryptionReport(situation)
 	newReport.tolerance = max(a.slots.Tolerance(), a.policy.Tolerance())
 

@@ -32,14 +32,16 @@ const (
 // Reader reads the keys of the local server. It is safe for concurrent use.
 type Reader struct {
 	*local.Server
+	neededByArchive func() []string
 	// readLock is held during a reading, so that an older one never replaces a newer one.
 	readLock    chan struct{}
 	lastReading atomic.Pointer[ag.Keys]
 }
 
-// New returns a Reader whose loop the caller starts.
-func New(server *local.Server) *Reader {
-	return &Reader{Server: server, readLock: make(chan struct{}, 1)}
+// New returns a Reader whose loop the caller starts. neededByArchive returns the thumbprints that stored backups need,
+// which a replica may never have seen in use.
+func New(server *local.Server, neededByArchive func() []string) *Reader {
+	return &Reader{Server: server, neededByArchive: neededByArchive, readLock: make(chan struct{}, 1)}
 }
 
 // Status returns the last reading, or nil before the first. It outlives a restart of the server, as master does.
@@ -70,7 +72,7 @@ func (r *Reader) Loop(ctx context.Context) {
 
 		conn, err := session.Open(ctx)
 		if err == nil {
-			_, err = r.refreshKeys(ctx, conn)
+			_, err = r.refreshKeys(ctx, conn, r.neededByArchive()...)
 		}
 
 		now := r.Clock.Now().Mono
