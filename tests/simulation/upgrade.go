@@ -220,7 +220,7 @@ func (c *cluster) replaceNext(r agops.Report, facts workload.RolloutFacts) {
 	if next, _ := workload.NextRollout(facts); next != "" && !r.Snapshot.Find(next).Recovering() {
 		if to := r.Snapshot.Find(facts.Successor); next == facts.Holder &&
 			to != nil &&
-			c.moveWait.WhyWait(r.Authority.Epoch, r.Snapshot.Find(next), to, r.Now) != "" {
+			c.moveWait.WhyWait(r.Policy, r.Authority, r.Snapshot.Find(next), to, r.Now) != "" {
 			return
 		}
 

@@ -20,7 +20,8 @@ func (r *Reconciler) whyPrimaryWaits(facts status.GroupFacts, nextReplica, resta
 
 	var why string
 	r.memory.updateState(facts.Group.UID, func(state *groupState) {
-		why = state.switchoverWait.WhyWait(facts.Report.Authority.Epoch, primary, successor, facts.Report.Now)
+		report := facts.Report
+		why = state.switchoverWait.WhyWait(report.Policy, report.Authority, primary, successor, report.Now)
 	})
 
 	return why

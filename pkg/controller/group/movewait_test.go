@@ -39,3 +39,27 @@ func TestARolloutWaitsForAShortRedoQueue(t *testing.T) {
 		t.Errorf("after the limit: %s", why)
 	}
 }
+
+func TestARolloutWaitsUntilCommitsRequireASecondaryAgain(t *testing.T) {
+	t.Parallel()
+
+	const notInSpec = -1
+
+	for name, c := range map[string]struct {
+		inSpec, recorded int32
+		waits            bool
+	}{
+		"lowered for a restart": {inSpec: notInSpec, recorded: 0, waits: true},
+		"raised again":          {inSpec: notInSpec, recorded: 1},
+		"zero in the spec":      {inSpec: 0, recorded: 0},
+	} {
+		f := threeInStep()
+		f.Report.Decision.Successor = "shop-1"
+		f.Report.Policy.ExplicitRequiredSecondaries = c.inSpec
+		f.Report.Authority.CommitRule.RequiredSecondaries = c.recorded
+
+		if why := (&Reconciler{}).whyPrimaryWaits(f, "shop-0", ""); (why != "") != c.waits {
+			t.Errorf("%s: the reason to wait is %q", name, why)
+		}
+	}
+}

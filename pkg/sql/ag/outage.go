@@ -132,15 +132,15 @@ type MoveWait struct {
 
 // WhyWait returns why a switchover to the target should wait for a shorter outage, or "". It also starts or continues
 // the wait, which ends after [MoveWaitLimit]. An outage of unknown length is no reason to wait.
-func (w *MoveWait) WhyWait(epoch int64, primary, target *Replica, now time.Time) string {
-	outage := EstimateOutage(target.Name, target.Local.Databases, primary.Manager.Backlog)
-	if !outage.Long() {
+func (w *MoveWait) WhyWait(policy Policy, record Authority, primary, target *Replica, now time.Time) string {
+	awaited := awaitedBeforeMove(policy, record, primary, target)
+	if awaited == "" {
 		return ""
 	}
 
 	// The wait starts again under a new primary, after a long pause in the calls, or if the clock was set back.
-	if w.Epoch != epoch || now.Sub(w.Last) > moveWaitResetAfter || now.Before(w.Since) {
-		w.Epoch = epoch
+	if w.Epoch != record.Epoch || now.Sub(w.Last) > moveWaitResetAfter || now.Before(w.Since) {
+		w.Epoch = record.Epoch
 		w.Since = now
 	}
 
@@ -149,11 +149,24 @@ func (w *MoveWait) WhyWait(epoch int64, primary, target *Replica, now time.Time)
 		return ""
 	}
 
-	// The text has no measured value, because it is written to the status.
-	awaited := "the redo queue of " + target.Name + " is short"
-	if isLong(outage.RollbackSeconds) {
-		awaited = "a large transaction in database " + outage.Open.Database + " has ended"
+	return fmt.Sprintf("the switchover waits until %s, for at most %s", awaited, humanize.Duration(MoveWaitLimit))
+}
+
+// awaitedBeforeMove completes "the switchover waits until", or returns "" if waiting would not shorten the outage. The
+// text has no measured value, because it is written to the status.
+func awaitedBeforeMove(policy Policy, record Authority, primary, target *Replica) string {
+	outage := EstimateOutage(target.Name, target.Local.Databases, primary.Manager.Backlog)
+	// With k = 0, nothing proves that log in flight was never acknowledged, so the switchover can be aborted (R20).
+	isLoweredToZero := record.CommitRule.RequiredSecondaries == 0 && policy.ExplicitRequiredSecondaries != 0
+
+	switch {
+	case isLong(outage.RollbackSeconds):
+		return "a large transaction in database " + outage.Open.Database + " has ended"
+	case isLong(outage.RedoSeconds):
+		return "the redo queue of " + target.Name + " is short"
+	case isLoweredToZero:
+		return "commits require a secondary again"
 	}
 
-	return fmt.Sprintf("the switchover waits until %s, for at most %s", awaited, humanize.Duration(MoveWaitLimit))
+	return ""
 }

@@ -87,8 +87,8 @@ func (v *view) switchOverAfterDrainPause(d *draft, primary *ag.Replica, target s
 		return tryNextRule
 	}
 
-	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
-	d.result.PrimaryStays = d.nextWatch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now)
+	// The switchover waits while something would prolong the outage, such as a long redo queue.
+	d.result.PrimaryStays = d.nextWatch.Move.WhyWait(v.policy, v.authority, primary, v.snapshot.Find(target), v.now)
 	if d.result.PrimaryStays != "" {
 		return tryNextRule
 	}

@@ -35,7 +35,7 @@ func ruleFailback(v *view, d *draft) verdict {
 	}
 
 	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
-	if why := d.nextWatch.Move.WhyWait(v.authority.Epoch, primary, v.snapshot.Find(target), v.now); why != "" {
+	if why := d.nextWatch.Move.WhyWait(v.policy, v.authority, primary, v.snapshot.Find(target), v.now); why != "" {
 		d.reportFinding(target, ag.SymptomNone, "it is the preferred primary; %s", why)
 		return tryNextRule
 	}
