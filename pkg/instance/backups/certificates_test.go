@@ -13,6 +13,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
@@ -131,5 +132,26 @@ func TestCertificate_ThatIsNotSavedFailsTheConditionAndNoBackup(t *testing.T) {
 		w.noProblem()
 		encrypt("kubectl_mssql_tde") // no set has such a name, and saving reports no error
 		w.problem(0, backup.SeverityFailing, "CertificateNotSaved", "its name")
+	})
+}
+
+func TestManifest_NamesTheCertificateOfTDEThatIsNewerThanTheSurvey(t *testing.T) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
+		primary := w.ready("orders")
+		primary.sql("CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Mast3r;Key'",
+			"CREATE CERTIFICATE manual WITH SUBJECT = 'manual'")
+
+		// Only the survey reads this column.
+		primary.once("is_encrypted", func(err error) error {
+			primary.sql("USE orders; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 " +
+				"ENCRYPTION BY SERVER CERTIFICATE manual; ALTER DATABASE orders SET ENCRYPTION ON; USE master")
+
+			return err
+		})
+		w.ends(primary.task(ag.BackupTask{Database: "orders"}), "")
+
+		if fulls := w.ofKind(chain.Full); len(fulls) != 2 || fulls[1].TDE == "" {
+			w.t.Errorf("the second full backup names no certificate: %+v", fulls)
+		}
 	})
 }

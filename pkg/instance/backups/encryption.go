@@ -145,7 +145,8 @@ func (s *Scheduler) HasFullWithoutTDE(database string) bool {
 // database's TDE certificate goes into the manifest. The name of the certificate that encrypts the backup file is
 // needed for the BACKUP statement, so it is an error if the server lacks that one.
 func (a *archiver) readEncryption(ctx context.Context, conn mssql.Conn, job *job) error {
-	if job.facts.Encrypted || (job.mayHaveNewKey && !job.facts.System) {
+	// Any user database may have received a key since the survey.
+	if job.facts.Encrypted || !job.facts.System {
 		keys, err := queryRows(ctx, conn, tsql.EncryptorOf(job.facts.Name))
 		a.LogOnce("backups: certificates of TDE", err)
 

@@ -39,8 +39,6 @@ type job struct {
 	// set is the manifest as far as it is known before the statement.
 	set   chain.Set
 	epoch int64
-	// mayHaveNewKey is true if the database may have received an encryption key since the survey.
-	mayHaveNewKey bool
 	// certificate is the name of the certificate that encrypts the backup.
 	certificate string
 	spaceBudget
@@ -280,8 +278,6 @@ func (a *archiver) newJob(db *database, choice rules.Choice, req *request, encry
 		set:     a.draftManifest(db, choice),
 	}
 	job.set.Encryptor = encryptor
-	// With a certificate for spec.encryption, the database may have received a TDE key since the last survey.
-	job.mayHaveNewKey = a.newestCertificate() != ""
 
 	if a.Omit.Has(ag.FeatureRecordQuietLog) {
 		job.facts.Quiet = chain.Quiet{}
