@@ -1,7 +1,6 @@
 package controller
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -33,12 +32,7 @@ func (a apiServer) running(t *testing.T, ns, spec string) (*group.Reconciler, *r
 		answer: func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil },
 	})
 	pass(t, r, ns, "shop", 1)
-
-	node := a.node(t, "boot-1", true)
-	for i := range 3 {
-		a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
-	}
-
+	a.runOnOwnNodes(t, ns)
 	a.publish(t, ns, "shop-0")
 
 	if err := a.cli.Status().Patch(t.Context(), a.group(t, ns, "shop"),

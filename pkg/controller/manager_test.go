@@ -106,14 +106,30 @@ func startControllerThen(
 // runAll plays scheduler and kubelet for the pods of a group until all are ready.
 func (a apiServer) runAll(t *testing.T, ns, node string) {
 	t.Helper()
-	eventually(t, "three pods", func(context.Context) (bool, string) {
-		n := len(a.pods(t, ns))
-		return n == 3, fmt.Sprintf("%d pods", n)
-	})
+	a.awaitThreePods(t, ns)
 
 	for _, p := range a.pods(t, ns) {
 		a.run(t, ns, p.Name, node)
 	}
+}
+
+// runOnOwnNodes gives each pod a new node. The status of replicas that share a node says whether another one is free,
+// and so changes with the nodes of other tests.
+func (a apiServer) runOnOwnNodes(t *testing.T, ns string) {
+	t.Helper()
+	a.awaitThreePods(t, ns)
+
+	for _, p := range a.pods(t, ns) {
+		a.run(t, ns, p.Name, a.node(t, "boot-1", true))
+	}
+}
+
+func (a apiServer) awaitThreePods(t *testing.T, ns string) {
+	t.Helper()
+	eventually(t, "three pods", func(context.Context) (bool, string) {
+		n := len(a.pods(t, ns))
+		return n == 3, fmt.Sprintf("%d pods", n)
+	})
 }
 
 func TestTwoControllersAtOnceDoNotDisturbEachOtherAndComeToRest(t *testing.T) {
@@ -131,7 +147,7 @@ func TestTwoControllersAtOnceDoNotDisturbEachOtherAndComeToRest(t *testing.T) {
 	}
 
 	a.createGroup(t, ns, "shop", goodPassword)
-	a.runAll(t, ns, a.node(t, "boot-1", true))
+	a.runOnOwnNodes(t, ns)
 	a.publish(t, ns, "shop-0")
 
 	// Only complete passes count, because the engine's steps do not wait for the work on the group's objects.

@@ -104,12 +104,7 @@ func TestAGroupGetsItsObjectsAndAtRestNothingIsWritten(t *testing.T) {
 	a.createGroup(t, ns, "shop", goodPassword)
 	r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
-
-	node := a.node(t, "boot-1", true)
-	for i := range 3 {
-		a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
-	}
-
+	a.runOnOwnNodes(t, ns)
 	pass(t, r, ns, "shop", 3)
 
 	want := []string{
