@@ -176,13 +176,7 @@ func TestDroppedCertificate_NoTimeIsRestorableWhileTheOlderBackupsAreUnread(t *t
 // Turning encryption off takes no full backup, so the newest chain still needs the certificate.
 func TestDroppedCertificate_OfTheNewestChainLeavesNoRestorableTimeUntilAFullBackup(t *testing.T) {
 	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
-		old := w.encryptOrders(true, false)
-		w.declare(func(*ag.EncryptionPolicy) {
-			w.policy.Encrypt = false
-			w.policy.Encryptor = ""
-		})
-		w.writeFor(time.Minute, "orders")
-		w.wantData("orders", "FF")
+		old := w.stopEncryptingOrders()
 
 		w.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
 			if op != storetest.OpDelete && strings.HasSuffix(key, ".bak") && !slices.Contains(w.store.Keys(), key) {

@@ -215,9 +215,15 @@ func (a *archiver) recordRequestResult(req *request, set chain.Set, err error) {
 	req.endedCount++
 	req.lastEndedAt = a.monotonicNow()
 
-	if req.haveAllBackupsEnded() {
-		a.finishRequest(req)
+	if !req.haveAllBackupsEnded() {
+		return
 	}
+
+	if req.awaitsRestorable {
+		a.inspectJob.dueAt = 0 // A certificate may have been dropped since the last check.
+	}
+
+	a.finishRequest(req)
 }
 
 func (r *request) haveAllBackupsEnded() bool {

@@ -18,6 +18,7 @@ const restorableTimeout = rules.HoleGracePeriod + 150*time.Second
 func (a *archiver) finishRequest(req *request) {
 	var err error
 	if req.awaitsRestorable && len(req.failures) == 0 {
+		a.updateCertificateVerdicts()
 		err = a.checkRestorable(req.sets)
 	}
 
@@ -42,6 +43,10 @@ func (a *archiver) checkRestorable(sets []chain.Set) error {
 			return fmt.Errorf("%s has no full backup in the store", db.Name)
 		case db.History.Hole != nil:
 			return fmt.Errorf("the newest backup of %s cannot be restored: %s", db.Name, db.History.Hole.Reason.Cause())
+		case len(db.neededCertificates()) > 0 && a.certificatesOnServer.readAt.Before(set.Start):
+			return fmt.Errorf("the certificates that the backups of %s need could not be checked", db.Name)
+		case db.Certificates.NewestUnusable:
+			return fmt.Errorf("the newest backup of %s may need a certificate that was dropped or is not saved", db.Name)
 		}
 	}
 

@@ -57,3 +57,54 @@ func TestAwaitRestorable_FailsIfAHoleStaysOpen(t *testing.T) {
 		w.ends(primary.task(restorableLogBackup), "the newest backup of orders cannot be restored")
 	})
 }
+
+// stopEncryptingOrders leaves a chain whose newest full backup needs a certificate that is no longer in use.
+func (w *encryptingWorld) stopEncryptingOrders() (thumbprint string) {
+	thumbprint = w.encryptOrders(true, false)
+	w.declare(func(*ag.EncryptionPolicy) {
+		w.policy.Encrypt = false
+		w.policy.Encryptor = ""
+	})
+	w.writeFor(time.Minute, "orders")
+	w.wantData("orders", "FF")
+
+	return thumbprint
+}
+
+func TestAwaitRestorable_DoesNotWaitIfTheCertificatesAreSafe(t *testing.T) {
+	inEncryptingWorld(t, 2, func(w *encryptingWorld) {
+		w.encryptOrders(true, true)
+		askedAt := time.Now()
+
+		w.ends(w.primary().task(restorableLogBackup), "")
+
+		if waited := time.Since(askedAt); waited > 10*time.Second {
+			w.t.Errorf("the task took %s of virtual time", waited)
+		}
+	})
+}
+
+func TestAwaitRestorable_WaitsForTheFullBackupAfterADroppedCertificate(t *testing.T) {
+	inEncryptingWorld(t, 0, func(w *encryptingWorld) {
+		w.dropCertificate(w.stopEncryptingOrders())
+
+		w.ends(w.primary().task(restorableLogBackup), "")
+		w.wantData("orders", "FFF")
+	})
+}
+
+func TestAwaitRestorable_FailsIfACertificateIsNotSaved(t *testing.T) {
+	inWorld(t, setup{}, func(w *world) {
+		primary, encrypt := w.withSaver()
+		w.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
+			if op == storetest.OpPut && strings.Contains(key, "/server/") {
+				return &store.Error{Reason: store.ReasonDenied, Message: "403"}
+			}
+
+			return nil
+		}})
+		encrypt("tde")
+
+		w.ends(primary.task(restorableLogBackup), "a certificate that was dropped or is not saved")
+	})
+}

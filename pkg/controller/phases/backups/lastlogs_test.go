@@ -11,16 +11,19 @@ import (
 )
 
 // finishedTasks stands for instance managers that have finished every task.
-type finishedTasks struct{}
+type finishedTasks struct{ last ag.Task }
 
-func (finishedTasks) Task(context.Context, ag.Key, string, ag.Pod, ag.Task) (ag.TaskAnswer, error) {
+func (f *finishedTasks) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, task ag.Task) (ag.TaskAnswer, error) {
+	f.last = task
+
 	return ag.TaskAnswer{State: ag.TaskDone}, nil
 }
 
 func TestLastLogBackups_DoNotCountWhileAHoleIsOpen(t *testing.T) {
 	t.Parallel()
 
-	reconciler := &Reconciler{Tasks: finishedTasks{}}
+	managers := &finishedTasks{}
+	reconciler := &Reconciler{Tasks: managers}
 	sc := &scope.Scope{Backup: &scope.Backup{Policy: &backup.Policy{Mode: backup.ModeManaged}}}
 
 	for reason, want := range map[string]bool{backup.ReasonHole: false, backup.ReasonDeleteRefused: true} {
@@ -31,5 +34,9 @@ func TestLastLogBackups_DoNotCountWhileAHoleIsOpen(t *testing.T) {
 		if got := reconciler.BackUpLogs(t.Context(), sc, view, time.Time{}); got.Succeeded != want {
 			t.Errorf("with the problem %s: %+v", reason, got)
 		}
+	}
+
+	if asked := managers.last.Backup; !asked.AwaitRestorable {
+		t.Errorf("the instance manager is not asked to check its backups: %+v", asked)
 	}
 }
