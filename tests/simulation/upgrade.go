@@ -217,7 +217,7 @@ func (c *cluster) rolloutFacts(r agops.Report, outdated []string) workload.Rollo
 }
 
 func (c *cluster) replaceNext(r agops.Report, facts workload.RolloutFacts) {
-	if next, _ := workload.NextRollout(facts); next != "" && !r.Snapshot.Find(next).Recovering() {
+	if next, _ := workload.NextRollout(facts); next != "" && !r.Snapshot.Find(next).RecoversOrRollsBack() {
 		if to := r.Snapshot.Find(facts.Successor); next == facts.Holder &&
 			to != nil &&
 			c.moveWait.WhyWait(r.Policy, r.Authority, r.Snapshot.Find(next), to, r.Now) != "" {

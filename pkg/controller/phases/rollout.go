@@ -125,7 +125,7 @@ func runningWorkFacts(sc *scope.Scope, replica string, serverState *ag.Replica) 
 		facts.Unreachable = replica
 	}
 
-	if serverState.Recovering() {
+	if serverState.RecoversOrRollsBack() {
 		facts.Recovering = replica
 	}
 

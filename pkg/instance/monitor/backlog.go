@@ -25,9 +25,17 @@ func (m *Monitor) refreshBacklog(
 	copies []managerapi.Copy,
 	isPrimary bool,
 ) {
-	busy := slices.DeleteFunc(slices.Clone(copies), func(c managerapi.Copy) bool {
-		return c.Replica != m.Identity.Pod || !mayBeBusy(c)
-	})
+	var busy, usable []managerapi.Copy
+
+	for _, dbCopy := range copies {
+		switch {
+		case dbCopy.Replica != m.Identity.Pod:
+		case mayBeBusy(dbCopy):
+			busy = append(busy, dbCopy)
+		case isPrimary:
+			usable = append(usable, dbCopy)
+		}
+	}
 
 	var rows backlogRows
 
@@ -48,7 +56,7 @@ func (m *Monitor) refreshBacklog(
 			m.View.Update(func(v *local.View) {
 				// The known work counts until it expires. Otherwise one failed reading would let a repair interrupt it.
 				if v.Backlog != nil {
-					v.Backlog = &ag.Backlog{Work: v.Backlog.Work}
+					v.Backlog = &ag.Backlog{Work: v.Backlog.Work, RollsBackOnline: v.Backlog.RollsBackOnline}
 				}
 			})
 
@@ -58,7 +66,7 @@ func (m *Monitor) refreshBacklog(
 
 	now := m.Clock.Now().Mono
 
-	backlog := &ag.Backlog{Work: m.progressTracker.recordReadings(rows.positionsOf(busy), now)}
+	backlog := m.progressTracker.recordBacklog(rows.positionsOf(busy), rows.positionsOf(usable), now)
 	if isPrimary {
 		backlog.Open = rows.openTransactions()
 	}

@@ -4,6 +4,7 @@ package monitor
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"k8s.io/utils/ptr"
@@ -13,8 +14,7 @@ import (
 
 const unknownShare = -1
 
-// position is one reading of how far a database copy that cannot be used yet has come in its recovery,
-// rollback or revert.
+// position is one reading of how far a database copy has come in its recovery, rollback or revert.
 type position struct {
 	database string
 	// kind is empty if the server names no work. A rollback may show in nothing but a falling undoLSN.
@@ -82,6 +82,29 @@ func (h workHistory) describeWork(now time.Duration) ag.Work {
 
 // progressTracker derives the speed of work from consecutive readings, by database.
 type progressTracker map[string]workHistory
+
+// recordBacklog records the readings of the copies that cannot be used yet and of those that can, and returns their
+// work. Both share one history, so a recovery still counts as advancing when it opens its database for the rollback.
+func (t *progressTracker) recordBacklog(busy, usable []position, now time.Duration) *ag.Backlog {
+	// In a usable database, the undo LSN also falls when transactions end. Only the share that the server names counts.
+	usable = slices.DeleteFunc(usable, func(p position) bool { return p.doneShare == unknownShare })
+	for i := range usable {
+		usable[i].undoLSN = ""
+	}
+
+	var backlog ag.Backlog
+
+	for _, work := range t.recordReadings(slices.Concat(busy, usable), now) {
+		switch isUsable := slices.ContainsFunc(usable, func(p position) bool { return p.database == work.Database }); {
+		case !isUsable:
+			backlog.Work = append(backlog.Work, work)
+		case work.Advancing:
+			backlog.RollsBackOnline = true
+		}
+	}
+
+	return &backlog
+}
 
 // recordReadings adds the newest reading to the history of each database, and returns the recoveries, rollbacks and
 // reverts in progress. It forgets the databases that have no reading.

@@ -4,6 +4,7 @@ package monitor
 
 import (
 	"fmt"
+	"strconv"
 	"testing"
 	"time"
 
@@ -83,5 +84,33 @@ func TestProgress_TheRedoQueueCountsWhileThePercentageStands(t *testing.T) {
 
 	if w := all.recordReadings(read(300), time.Minute); !w[0].Advancing {
 		t.Errorf("%+v", w)
+	}
+}
+
+func TestProgress_OfARollbackInAnOnlineDatabase(t *testing.T) {
+	t.Parallel()
+
+	for name, tt := range map[string]struct {
+		shares []float64
+		want   bool
+	}{
+		"seen once":    {shares: []float64{.1}, want: false},
+		"advances":     {shares: []float64{.1, .2}, want: true},
+		"stands still": {shares: []float64{.1, .2, .2, .2}, want: false},
+		"has ended":    {shares: []float64{.1, .2, unknownShare}, want: false},
+	} {
+		var (
+			tracker progressTracker
+			backlog *ag.Backlog
+		)
+
+		for i, share := range tt.shares {
+			reading := position{kind: ag.WorkRollingBack, doneShare: share, undoLSN: strconv.Itoa(9 - i)}
+			backlog = tracker.recordBacklog(nil, []position{reading}, time.Duration(i)*3*time.Minute)
+		}
+
+		if backlog.RollsBackOnline != tt.want || len(backlog.Work) > 0 {
+			t.Errorf("%s: the backlog is %+v", name, backlog)
+		}
 	}
 }

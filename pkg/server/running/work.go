@@ -245,7 +245,7 @@ func workOfReplica(facts Facts, name, state string) (all []Work) {
 		all = append(all, Work{
 			Kind:    Recovery,
 			Replica: name,
-			Message: "SQL Server on " + name + " is recovering a database",
+			Message: "SQL Server on " + name + " is recovering a database or rolling back a transaction",
 		})
 	}
 

@@ -11,6 +11,9 @@ type Backlog struct {
 	// Open is nil unless the server is the primary.
 	Open *OpenTransactions `json:"open,omitempty"`
 	Work []Work            `json:"work,omitempty"`
+	// RollsBackOnline is true while a rollback advances in a database that the primary already serves, as in the last
+	// phase of a recovery. It is no part of Work, because it does not explain why a database is unavailable.
+	RollsBackOnline bool `json:"rollsBackOnline,omitempty"`
 }
 
 // OpenTransactions describes the transactions that have written to the group's databases and have not ended.
@@ -50,6 +53,11 @@ func (b *Backlog) Advancing() bool {
 	return b != nil && slices.ContainsFunc(b.Work, func(w Work) bool { return w.Advancing })
 }
 
+// HasProgressToLose reports whether a stop of the server would interrupt a recovery or a rollback that advances.
+func (b *Backlog) HasProgressToLose() bool {
+	return b != nil && (b.RollsBackOnline || b.Advancing())
+}
+
 // Recovering reports whether the replica is recovering a database, or working off another backlog. A restart of the
 // server would throw that progress away.
 func (r *Replica) Recovering() bool {
@@ -63,6 +71,11 @@ func (r *Replica) Recovering() bool {
 
 	return r.Local.Role == RolePrimary &&
 		slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.State == DatabaseRecovering })
+}
+
+// RecoversOrRollsBack is like [Replica.Recovering], but also counts a rollback in a database that is online.
+func (r *Replica) RecoversOrRollsBack() bool {
+	return r.Recovering() || r.Manager.Backlog.HasProgressToLose()
 }
 
 // Reverting reports whether the replica undoes log with pages from the primary. An interruption can damage the copy.

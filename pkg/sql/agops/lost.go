@@ -192,6 +192,10 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 		}
 	}
 
+	if primary.Manager.Backlog.HasProgressToLose() {
+		return Hold{Why: "it is finishing a recovery or a rollback, which a switchover would interrupt"}
+	}
+
 	if r.Decision.Successor == "" {
 		return Hold{
 			Why:         "it is the primary, and no replica takes over automatically",

@@ -34,7 +34,7 @@ func ruleFailback(v *view, d *draft) verdict {
 		}
 	}
 
-	// A long redo queue or a large open transaction would prolong the outage, so the switchover waits for them.
+	// A fail-back is not urgent, so it waits for a moment at which the outage is short.
 	if why := d.nextWatch.Move.WhyWait(v.policy, v.authority, primary, v.snapshot.Find(target), v.now); why != "" {
 		d.reportFinding(target, ag.SymptomNone, "it is the preferred primary; %s", why)
 		return tryNextRule
