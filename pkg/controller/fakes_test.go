@@ -251,9 +251,13 @@ func (a apiServer) run(t *testing.T, ns, name, node string) {
 
 	pod := &corev1.Pod{}
 	key := types.NamespacedName{Namespace: ns, Name: name}
-	if err := a.cli.Get(t.Context(), key, pod); err != nil {
-		t.Fatal(err)
-	}
+	eventually(t, "a pod that can be scheduled", func(ctx context.Context) (bool, string) {
+		if err := a.cli.Get(ctx, key, pod); err != nil {
+			return false, err.Error()
+		}
+
+		return len(pod.Spec.SchedulingGates) == 0, name + " has a scheduling gate"
+	})
 
 	if pod.Spec.NodeName == "" {
 		b := &corev1.Binding{
