@@ -63,7 +63,8 @@ type request struct {
 // kindFor returns the kind of backup that the request takes of a database. The last backups of a server must save
 // everything, so there a database without a log chain gets a full backup.
 func (r *request) kindFor(db *database) chain.Kind {
-	if r.isFinal && db.LastBackupIsFull() {
+	mustSaveIt := r.isFinal || (r.awaitsRestorable && db.HasLogs())
+	if mustSaveIt && db.LastBackupIsFull() {
 		return chain.Full
 	}
 
@@ -203,7 +204,7 @@ func (a *archiver) recordRequestResult(req *request, set chain.Set, err error) {
 		return
 	}
 
-	if req.isFinal || req.isNamed || req.awaitsRestorable {
+	if req.isFinal || req.isNamed || (req.awaitsRestorable && err == nil) {
 		req.sets = append(req.sets, set)
 	}
 

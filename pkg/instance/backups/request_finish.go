@@ -17,7 +17,7 @@ const restorableTimeout = rules.HoleGracePeriod + 150*time.Second
 // finishRequest closes a request whose backups have all ended, unless it still waits for them to become restorable.
 func (a *archiver) finishRequest(req *request) {
 	var err error
-	if req.awaitsRestorable && len(req.failures) == 0 {
+	if req.awaitsRestorable {
 		a.updateCertificateVerdicts()
 		err = a.checkRestorable(req.sets)
 	}

@@ -3,6 +3,7 @@
 package backups
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -106,5 +107,46 @@ func TestAwaitRestorable_FailsIfACertificateIsNotSaved(t *testing.T) {
 		encrypt("tde")
 
 		w.ends(primary.task(restorableLogBackup), "a certificate that was dropped or is not saved")
+	})
+}
+
+func TestAwaitRestorable_TakesAFullBackupOfADatabaseWithoutALogChain(t *testing.T) {
+	const create = "CREATE DATABASE fresh"
+
+	for name, tt := range map[string]struct {
+		replicas  int
+		statement string
+	}{
+		"new on an instance": {statement: create},
+		"new beside a group": {replicas: 2, statement: create},
+		"back from SIMPLE": {
+			statement: "ALTER DATABASE orders SET RECOVERY SIMPLE; ALTER DATABASE orders SET RECOVERY FULL",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, setup{replicas: tt.replicas}, func(w *world) {
+				primary := w.ready("orders")
+				primary.sql(tt.statement)
+				askedAt := time.Now()
+
+				w.ends(primary.task(restorableLogBackup), "")
+
+				if waited := time.Since(askedAt); waited > time.Minute {
+					w.t.Errorf("the task took %s of virtual time", waited)
+				}
+			})
+		})
+	}
+}
+
+func TestAwaitRestorable_WaitsForTheOthersIfOneBackupFails(t *testing.T) {
+	inWorld(t, setup{}, func(w *world) {
+		primary := w.ready("orders", "stock")
+		w.write("orders")
+		w.theirLog(primary)
+		primary.once("BACKUP LOG [stock]", func(error) error { return errors.New("device error") })
+
+		w.ends(primary.task(restorableLogBackup), "device error")
+		w.wantData("orders", "FD")
 	})
 }

@@ -87,8 +87,9 @@ func reportLastBackup(progress *change.Progress, hibernation *v1alpha1.Hibernati
 	switch {
 	case !hibernation.HoldsServers():
 	case hibernation.BackedUpAt != nil:
-		progress.Done("the primary's databases that get log backups are backed up to %s",
-			humanize.RFC3339(hibernation.BackedUpAt.Time))
+		// That time itself can lie in a hole, which a later data backup has closed.
+		progress.Done("the primary's databases that get log backups are backed up; "+
+			"a restore without --at has at least their commits until %s", humanize.RFC3339(hibernation.BackedUpAt.Time))
 	case hibernation.BackupSkipped != "":
 		progress.Warn("no last log backup: %s", hibernation.BackupSkipped)
 	}
