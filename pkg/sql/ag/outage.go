@@ -164,6 +164,8 @@ func awaitedBeforeMove(policy Policy, record Authority, primary, target *Replica
 		return "a large transaction in database " + outage.Open.Database + " has ended"
 	case isLong(outage.RedoSeconds):
 		return "the redo queue of " + target.Name + " is short"
+	case primary.Manager.Backlog != nil && primary.Manager.Backlog.RollsBackOnline:
+		return primary.Name + " has finished a rollback"
 	case isLoweredToZero:
 		return "commits require a secondary again"
 	}

@@ -76,6 +76,17 @@ func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 	}
 }
 
+func TestACordonWaitsForARollbackThatAdvances(t *testing.T) {
+	t.Parallel()
+
+	in := overdueDrain(t)
+	in.Snapshot.Replicas[0].Manager.Backlog = &ag.Backlog{RollsBackOnline: true}
+
+	if after, _ := firstMove(in); after != ag.MoveWaitLimit {
+		t.Errorf("the primary moves after %s", after)
+	}
+}
+
 func TestClearlyLessRedoWinsAmongEquals(t *testing.T) {
 	t.Parallel()
 
