@@ -17,8 +17,8 @@ const (
 	BackupLimit = 5 * time.Minute
 	// WakeLimit is how long waking excuses servers that are not back.
 	WakeLimit = 5 * time.Minute
-	// startLimit takes the place of WakeLimit while a node is down. Until the other servers have started, the usual
-	// judgment would advise a forced failover.
+	// startLimit takes the place of WakeLimit while a node is down, and once writes work. Until the other servers have
+	// started, the usual judgment would advise a forced failover or report a fault.
 	startLimit = time.Minute
 	// proofLimit is how long after the last pod has gone a proof of its end can still arrive.
 	proofLimit = 15 * time.Second
@@ -203,7 +203,7 @@ func (f Facts) awaitBackup() Plan {
 	case f.Backup.WhySkipped != "":
 		plan.Status.BackupSkipped = f.Backup.WhySkipped
 	case f.Now.Sub(f.Stored.Since.Time) >= BackupLimit:
-		plan.Status.BackupSkipped = "the log backups did not finish within five minutes, or follow a hole"
+		plan.Status.BackupSkipped = "the log backups did not become restorable within five minutes"
 	default:
 		return Plan{Status: f.Stored}
 	}
@@ -315,7 +315,8 @@ func (f Facts) startServers(message string) Plan {
 
 // finishWaking returns the servers to the usual judgment once they are back, or something keeps them from it.
 func (f Facts) finishWaking() Plan {
-	isOverdue := f.Now.Sub(f.Stored.Since.Time) >= WakeLimit
+	waited := f.Now.Sub(f.Stored.Since.Time)
+	isOverdue := waited >= WakeLimit || (f.AcceptsWrites && waited >= startLimit)
 	isUnderway := !f.AreServersBack && !f.HasFault && !f.waitsOnlyForLostNodes() && !isOverdue
 	delay := cmp.Or(f.Delay, f.describeLostNode())
 

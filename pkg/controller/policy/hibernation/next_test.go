@@ -214,6 +214,21 @@ func TestWakingWithALostNodeGivesTheOtherServersTimeToStart(t *testing.T) {
 	f.expect(t, v1alpha1.HibernationAwake)
 }
 
+func TestWakingEndsSoonOnceWritesWork(t *testing.T) {
+	t.Parallel()
+
+	f := awakeGroup()
+	f.Stored = &v1alpha1.HibernationStatus{Step: v1alpha1.HibernationAsleep}
+	f.Requested = false
+	f.expect(t, v1alpha1.HibernationWaking)
+
+	f.AcceptsWrites = true
+	f.expect(t, v1alpha1.HibernationWaking)
+
+	f.Now = f.Now.Add(startLimit)
+	f.expect(t, v1alpha1.HibernationAwake)
+}
+
 func TestALostNodeIsNamed_AndNoServerStopsInVain(t *testing.T) {
 	t.Parallel()
 
