@@ -1,6 +1,7 @@
 package change
 
 import (
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -9,6 +10,21 @@ import (
 
 // CheckAwake returns a Refused error if the loaded group or instance is hibernated.
 func (c *Call) CheckAwake() error { return RefuseIfHibernated(c.View, c.Factory.Program()) }
+
+// CheckMayStopReplicas is CheckNotPaused for a verb whose plan depends on the state of the replicas. It also refuses a
+// waking group that accepts writes, because the status does not show yet which replicas those writes need.
+func (c *Call) CheckMayStopReplicas() error {
+	if err := c.CheckNotPaused(); err != nil {
+		return err
+	}
+
+	if c.Group == nil || c.Group.Status.Phase != v1alpha1.PhaseWaking || c.Group.Status.PrimaryReplica == "" {
+		return nil
+	}
+
+	return exit.Errorf(exit.Refused, "wait for that, a minute at most: "+c.Command("wake", c.Name),
+		"%s is still waking, so the state of its replicas is not known yet", c.Name)
+}
 
 // RefuseIfHibernated returns a Refused error if a hibernation is stopping the servers or has stopped them. A
 // hibernation that still waits refuses nothing, because a verb may be what removes its obstacle.

@@ -410,6 +410,14 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 			code: exit.NotConfirmed,
 			says: "no synchronized secondary remains; writes pause for up to 15s",
 		},
+		"a restart while the status of a waking group shows no replicas": {
+			group: []func(*v1alpha1.SQLServerAvailabilityGroup){
+				func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Phase = v1alpha1.PhaseWaking },
+			},
+			args: "restart sales sales-2",
+			code: exit.Refused,
+			says: "is still waking",
+		},
 		"a fence of a spare secondary": {
 			group: nil,
 			term:  terminal{},

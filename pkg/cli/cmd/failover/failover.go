@@ -138,7 +138,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		}
 	}
 
-	if err := o.CheckNotPaused(); err != nil {
+	if err := o.CheckMayStopReplicas(); err != nil {
 		return err
 	}
 

@@ -60,7 +60,7 @@ func (o *Options) loadAndDispatch(ctx context.Context, result *change.Result, on
 		}
 	}
 
-	if err := o.CheckNotPaused(); err != nil {
+	if err := o.CheckMayStopReplicas(); err != nil {
 		return err
 	}
 
@@ -128,6 +128,8 @@ func (o *Options) fenceReplica(ctx context.Context, result *change.Result) error
 	}
 
 	plan := o.buildPlan(ctx, impact)
+	o.AddRevertWarning(ctx, plan, o.Target)
+
 	if applied, err := o.applyFence(ctx, result, plan, "fence a replica of"); !applied {
 		return err
 	}

@@ -96,7 +96,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if err := o.CheckNotPaused(); err != nil {
+	if err := o.CheckMayStopReplicas(); err != nil {
 		return err
 	}
 

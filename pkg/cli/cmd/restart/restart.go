@@ -83,7 +83,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if err := o.CheckNotPaused(); err != nil {
+	if err := o.CheckMayStopReplicas(); err != nil {
 		return err
 	}
 
@@ -203,6 +203,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 	}
 
 	change.AddFailoverGap(plan, group, o.restartOrder())
+	o.AddRevertWarning(ctx, plan, o.Target)
 
 	if restartsPrimary {
 		if err := o.addPrimaryUpgrade(plan); err != nil {
