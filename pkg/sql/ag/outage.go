@@ -156,8 +156,6 @@ func (w *MoveWait) WhyWait(policy Policy, record Authority, primary, target *Rep
 // text has no measured value, because it is written to the status.
 func awaitedBeforeMove(policy Policy, record Authority, primary, target *Replica) string {
 	outage := EstimateOutage(target.Name, target.Local.Databases, primary.Manager.Backlog)
-	// With k = 0, nothing proves that log in flight was never acknowledged, so the switchover can be aborted (R20).
-	isLoweredToZero := record.CommitRule.RequiredSecondaries == 0 && policy.ExplicitRequiredSecondaries != 0
 
 	switch {
 	case isLong(outage.RollbackSeconds):
@@ -166,9 +164,15 @@ func awaitedBeforeMove(policy Policy, record Authority, primary, target *Replica
 		return "the redo queue of " + target.Name + " is short"
 	case primary.Manager.Backlog != nil && primary.Manager.Backlog.RollsBackOnline:
 		return primary.Name + " has finished a rollback"
-	case isLoweredToZero:
+	case record.CommitRule.IsLoweredToZero(policy):
 		return "commits require a secondary again"
 	}
 
 	return ""
+}
+
+// IsLoweredToZero reports whether commits require no secondary for now, although the spec does not ask for that. Then
+// nothing proves that log in flight was never acknowledged, so a switchover can be aborted (R20).
+func (c CommitRule) IsLoweredToZero(policy Policy) bool {
+	return c.RequiredSecondaries == 0 && policy.ExplicitRequiredSecondaries != 0
 }

@@ -203,6 +203,10 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 		}
 	}
 
+	if r.Authority.CommitRule.IsLoweredToZero(r.Policy) {
+		return Hold{Why: "it is the primary, and the switchover waits until commits require a secondary again"}
+	}
+
 	return Hold{}
 }
 
