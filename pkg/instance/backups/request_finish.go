@@ -46,7 +46,7 @@ func (a *archiver) checkRestorable(sets []chain.Set) error {
 		case len(db.neededCertificates()) > 0 && a.certificatesOnServer.readAt.Before(set.Start):
 			return fmt.Errorf("the certificates that the backups of %s need could not be checked", db.Name)
 		case db.Certificates.NewestUnusable:
-			return fmt.Errorf("the newest backup of %s may need a certificate that was dropped or is not saved", db.Name)
+			return fmt.Errorf("the backups of %s may need a certificate that was dropped or is not saved", db.Name)
 		}
 	}
 
