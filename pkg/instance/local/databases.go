@@ -31,6 +31,8 @@ type Databases struct {
 	Sick []string
 	// Starting lists local databases that are RECOVERY_PENDING or OFFLINE, which can be temporary on a new primary.
 	Starting []string
+	// IsRecovering is true if a local database is RECOVERING.
+	IsRecovering bool
 	// LocalDatabaseCount is the number of the group's databases on this server.
 	LocalDatabaseCount int
 	// Following lists local databases that are SYNCHRONIZED or SYNCHRONIZING.
@@ -327,7 +329,9 @@ func (s *State) addLocalCopy(database string, syncState ag.SyncState, state ag.D
 		s.Sick = append(s.Sick, database+": "+string(state))
 	case ag.DatabaseRecoveryPending, ag.DatabaseOffline:
 		s.Starting = append(s.Starting, database+": "+string(state))
-	case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering: // These need no list.
+	case ag.DatabaseRecovering:
+		s.IsRecovering = true
+	case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring: // These need no list.
 	}
 }
 

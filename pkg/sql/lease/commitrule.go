@@ -68,6 +68,8 @@ type RuleObservation struct {
 	Disconnected, Stale []string
 	// IsConfigurationChangePending is true while a change of the group's configuration waits for its quorum.
 	IsConfigurationChangePending bool
+	// IsRecovering is true while this server recovers a database of the group.
+	IsRecovering bool
 	// SteppingAside are the secondaries that are about to stop or leave, so commits must not depend on them. Leaving
 	// are those among them that will no longer be synchronous.
 	SteppingAside, Leaving []string
@@ -78,7 +80,7 @@ type RuleObservation struct {
 
 // CommitRuleMemory is what [CommitRuleMemory.Plan] remembers from one call to the next.
 type CommitRuleMemory struct {
-	// HasShortage is true while fewer secondaries are SYNCHRONIZED than k requires, and Short is when that began.
+	// HasShortage is true while fewer secondaries are SYNCHRONIZED than k requires, which began at ShortageSince.
 	HasShortage   bool
 	ShortageSince time.Duration
 	// WasMetSincePromotion is true if enough secondaries were SYNCHRONIZED at some time since the
@@ -95,6 +97,9 @@ const (
 	// secondariesGracePeriod is how long a new primary waits for its secondaries before it continues without them. They
 	// may take minutes to return (FG 4.6), and until k is met no client can read or write (Msg 988).
 	secondariesGracePeriod = 500 * time.Millisecond
+	// votersGracePeriod is how long a recovering new primary waits for the voters that it needs. A former primary can
+	// refuse the role SECONDARY for this long (Msg 41104).
+	votersGracePeriod = 90 * time.Second
 	// joinGracePeriod is how long a replica that is recorded, but not listed by the server, counts as joining, because
 	// the controller records a replica before it adds it (R16). After that time it counts as having left.
 	joinGracePeriod = 60 * time.Second
@@ -286,10 +291,9 @@ func (m CommitRuleMemory) hasWaitedLongEnoughToLowerK(spec RuleSpec, observed Ru
 	// PromotedKnown is false if the server became primary before this instance manager started.
 	isUnmetSincePromotion := observed.PromotedKnown && !m.WasMetSincePromotion
 	if isUnmetSincePromotion && !spec.Omit.Has(ag.RuleNewPrimaryLowersKPromptly) {
-		return now-observed.PromotedAt >= secondariesGracePeriod
+		return now-observed.PromotedAt >= observed.gracePeriodAfterPromotion()
 	}
 
-	// Counting is true during a shortage of synchronized secondaries, and Short is when that shortage began.
 	return m.HasShortage && now-m.ShortageSince >= spec.RelaxAfter
 }
 
@@ -315,34 +319,62 @@ func newRecordStep(currentRule ag.CommitRule, k int32, members []ag.Member, why 
 //
 // Stale replicas cannot replace it. So the result is false after a forced failover, which makes the others stale.
 func (s RuleObservation) isStuckInMinority() bool {
-	voters := 0
-	connected := 1      // this server
-	eligibleOthers := 0 // the other voters that are not stale
+	voters := s.countVoters()
+	othersCanElect := voters.isMajority(voters.eligibleOthers)
+
+	return s.IsConfigurationChangePending && !voters.isMajority(voters.connected) && othersCanElect
+}
+
+// gracePeriodAfterPromotion returns how long this new primary waits for its secondaries before it lowers k.
+//
+// Without a majority, the ALTER can hang until the write lease expires, and a running recovery then starts over. So a
+// recovering primary waits longer for voters that are expected. A stale one is not: it has just failed.
+func (s RuleObservation) gracePeriodAfterPromotion() time.Duration {
+	voters := s.countVoters()
+
+	expectsMajority := !voters.isMajority(voters.connected) && voters.isMajority(voters.eligibleOthers+1)
+	if s.IsRecovering && expectsMajority {
+		return votersGracePeriod
+	}
+
+	return secondariesGracePeriod
+}
+
+// voterCounts counts the replicas that vote on a change of the group's configuration.
+type voterCounts struct {
+	// all and connected include this server.
+	all, connected int
+	// eligibleOthers counts the other voters that are not stale.
+	eligibleOthers int
+}
+
+func (c voterCounts) isMajority(count int) bool { return count > c.all/2 }
+
+// countVoters counts the voters in the server's configuration.
+func (s RuleObservation) countVoters() voterCounts {
+	voters := voterCounts{connected: 1}
 
 	for _, replica := range s.Configured {
 		if replica.Mode == ag.ModeAsynchronous {
 			continue
 		}
 
-		voters++
+		voters.all++
 
 		if strings.EqualFold(replica.Server, s.Self) {
 			continue
 		}
 
 		if !containsServer(s.Disconnected, replica.Server) {
-			connected++
+			voters.connected++
 		}
 
 		if !containsServer(s.Stale, replica.Server) {
-			eligibleOthers++
+			voters.eligibleOthers++
 		}
 	}
 
-	isInMinority := connected <= voters/2
-	othersCanElect := eligibleOthers > voters/2
-
-	return s.IsConfigurationChangePending && isInMinority && othersCanElect
+	return voters
 }
 
 // containsServer reports whether the list has this server. It ignores case, because SQL Server shows names in either
@@ -351,7 +383,7 @@ func containsServer(list []string, server string) bool {
 	return slices.ContainsFunc(list, func(name string) bool { return strings.EqualFold(name, server) })
 }
 
-// countStayingSynchronized counts the secondaries that are SYNCHRONIZED and are not about to stop (s.Aside).
+// countStayingSynchronized counts the secondaries that are SYNCHRONIZED and are not about to stop.
 func (s RuleObservation) countStayingSynchronized() int32 {
 	n := int32(0)
 	for _, name := range s.synchronizedAmong(s.synchronousReplicas()) {

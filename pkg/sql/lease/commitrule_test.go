@@ -339,6 +339,43 @@ func TestPlan(t *testing.T) {
 	}
 }
 
+func TestPlan_ARecoveringNewPrimaryWaitsForExpectedVoters(t *testing.T) {
+	t.Parallel()
+
+	partner := all3[1:2]
+	tests := map[string]struct {
+		isOnline            bool
+		disconnected, stale []string
+		wantWait            time.Duration
+	}{
+		"the partner is expected":  {disconnected: partner, wantWait: 90 * time.Second},
+		"the partner has failed":   {disconnected: partner, stale: partner, wantWait: 500 * time.Millisecond},
+		"the partner is connected": {wantWait: 500 * time.Millisecond},
+		"the recovery has ended":   {isOnline: true, disconnected: partner, wantWait: 500 * time.Millisecond},
+	}
+
+	for name, tt := range tests {
+		observed := RuleObservation{
+			Self:          all3[0],
+			Record:        rule(1, all3[:2]...),
+			ServerK:       1,
+			Configured:    three()[:2],
+			PromotedKnown: true,
+			IsRecovering:  !tt.isOnline,
+			Disconnected:  tt.disconnected,
+			Stale:         tt.stale,
+		}
+		lowersAt := func(now time.Duration) bool {
+			_, steps := CommitRuleMemory{}.Plan(RuleSpec{ExplicitK: -1}, observed, now)
+			return len(steps) > 0
+		}
+
+		if lowersAt(tt.wantWait-time.Millisecond) || !lowersAt(tt.wantWait) {
+			t.Errorf("%s: k is not first lowered after %s", name, tt.wantWait)
+		}
+	}
+}
+
 func TestPlan_AShortageIsForgottenWhenItEnds(t *testing.T) {
 	t.Parallel()
 	want := RuleSpec{ExplicitK: -1, RelaxAfter: 15 * time.Second}

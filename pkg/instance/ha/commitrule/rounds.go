@@ -263,6 +263,7 @@ func (l *ruleLoop) planSteps(
 		Disconnected:                 reading.Disconnected,
 		Stale:                        record.StaleReplicas,
 		IsConfigurationChangePending: reading.ConfigChangePendingFor > 0,
+		IsRecovering:                 reading.IsRecovering,
 	}
 	spec := lease.RuleSpec{
 		DurabilityIsRequired: r.Config.Commit.Required,
