@@ -22,7 +22,7 @@ func (c *Call) CheckMayStopReplicas() error {
 		return nil
 	}
 
-	return exit.Errorf(exit.Refused, "wait for that, a minute at most: "+c.Command("wake", c.Name),
+	return exit.Errorf(exit.Refused, "wait for that, usually under a minute: "+c.Command("wake", c.Name),
 		"%s is still waking, so the state of its replicas is not known yet", c.Name)
 }
 

@@ -15,12 +15,16 @@ func (c *Call) AddRevertWarning(ctx context.Context, plan *Plan, replica string)
 		return
 	}
 
-	backlog := c.fetchManagerReport(ctx, replica).Backlog
-	if backlog == nil {
+	report := c.fetchManagerReport(ctx, replica)
+	if report.Replica == "" {
+		plan.Add("risk", "could not check whether %s is reverting a database; a stop can damage such a copy", replica)
+	}
+
+	if report.Backlog == nil {
 		return
 	}
 
-	for _, work := range backlog.Work {
+	for _, work := range report.Backlog.Work {
 		if work.Kind == ag.WorkReverting {
 			plan.Add("risk", "%s is reverting %s; a stop can damage that copy", replica, work.Database)
 			plan.Raise(Outage)

@@ -29,4 +29,9 @@ func TestStoppingAReplicaThatRevertsNeedsAConfirmation(t *testing.T) {
 		got := quiet(t, a, strings.Fields(verb+" sales sales-2 --timeout 20s")...)
 		expectOutput(t, got, exit.NotConfirmed, "sales-2 is reverting orders")
 	}
+
+	a.Page("sales-2", v1alpha1.PortProbes, managerapi.PathReport, "no report")
+
+	got := quiet(t, a, "restart", "sales", "sales-2", "--dry-run")
+	expectOutput(t, got, exit.OK, "could not check whether sales-2 is reverting")
 }

@@ -60,8 +60,8 @@ type request struct {
 	failures []error
 }
 
-// kindFor returns the kind of backup that the request takes of a database. The last backups of a server must save
-// everything, so there a database without a log chain gets a full backup.
+// kindFor returns the kind of backup that the request takes of a database. The last backups before a deletion or a
+// hibernation must save everything, so there a database without a log chain gets a full backup.
 func (r *request) kindFor(db *database) chain.Kind {
 	mustSaveIt := r.isFinal || (r.awaitsRestorable && db.HasLogs())
 	if mustSaveIt && db.LastBackupIsFull() {
