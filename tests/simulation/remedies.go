@@ -38,6 +38,7 @@ func remedies() []remedy {
 		{fits: shouldDropCopy, runsAll: true},
 		{fits: shouldAllowReseed},
 		{fits: shouldLowerDurability, runsAll: true},
+		{fits: shouldTakeLastCopyOutOfGroup},
 		{fits: shouldOpenLastCopy},
 	}
 }
@@ -277,6 +278,18 @@ func (k *checker) countRequiredAndLeftSecondaries() (required, left int) {
 	}
 
 	return required, left
+}
+
+// shouldTakeLastCopyOutOfGroup holds for a copy that is still in a group that has no replica left to promote.
+func shouldTakeLastCopyOutOfGroup(k *checker, _ ag.Block, o offer) bool {
+	replica := k.livingReplicaOf(o)
+	if replica == nil || k.opened != nil || !k.hasNoCandidateLeft() {
+		return false
+	}
+
+	return slices.ContainsFunc(k.c.topology.databases(), func(name string) bool {
+		return o.runsStatement("["+name+"] SET HADR OFF") && replica.disk.InGroup(name)
+	})
 }
 
 // shouldOpenLastCopy holds for a group that has no replica left to promote.

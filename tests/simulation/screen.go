@@ -103,9 +103,9 @@ func (o offer) says(phrases ...string) bool {
 }
 
 var (
-	copyOutsideGroup = regexp.MustCompile(`no replica can be forced now, but (\S+) has a copy of (\w+)`)
-	runbookCommand   = regexp.MustCompile(`(?:^ *|: )(kubectl .*)`)
-	placeholder      = regexp.MustCompile(`\b(NAME|NEW|NODE|REPLICA|PRIMARY|SIZE|DB)\b`)
+	remainingCopy  = regexp.MustCompile(`no replica can be forced now, but (\S+) has a copy of (\w+)`)
+	runbookCommand = regexp.MustCompile(`(?:^ *|: )(kubectl .*)`)
+	placeholder    = regexp.MustCompile(`\b(NAME|NEW|NODE|REPLICA|PRIMARY|SIZE|DB)\b`)
 )
 
 // readRunbook runs an offer of explain, and returns the commands of the runbook. It fills in the placeholders whose
@@ -119,7 +119,7 @@ func readRunbook(explain offer) ([]offer, error) {
 	background := explain.intro + explain.background
 
 	values := []string{" NAME", " " + groupName + " -n " + namespace}
-	if found := copyOutsideGroup.FindStringSubmatch(background); found != nil {
+	if found := remainingCopy.FindStringSubmatch(background); found != nil {
 		values = append(values, "--replica REPLICA", "--replica "+found[1], "[DB]", "["+found[2]+"]")
 	}
 

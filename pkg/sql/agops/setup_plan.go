@@ -96,7 +96,7 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 		draft.addBlock(reasonNoPrimary, "",
 			"group %s exists on %s without its databases, and no replica is PRIMARY; it is adopted when all "+
 				"answer, but %s. Bring that replica back, or restore from backups%s",
-			policy.GroupName, joinNames(members), obstacle, decide.UngroupedCopyAdvice("; ", snapshot.Replicas))
+			policy.GroupName, joinNames(members), obstacle, decide.RemainingCopyAdvice("; ", snapshot.Replicas))
 
 		return
 	}

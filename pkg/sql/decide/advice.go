@@ -100,7 +100,7 @@ func (v *view) forcedRecoveryAdvice() string {
 	}
 
 	// No replica can be forced, but one may still have the databases outside the group.
-	return v.ungroupedCopyAdvice(prefix)
+	return v.remainingCopyAdvice(prefix)
 }
 
 // lastResortAdvice tells a person what to do if the missing replicas are gone for good. Usually that is a forced
@@ -111,22 +111,22 @@ func (v *view) lastResortAdvice() string {
 			v.otherHistoryAdvice("; ", best.Name)
 	}
 
-	return v.ungroupedCopyAdvice("; if that is not possible, ")
+	return v.remainingCopyAdvice("; if that is not possible, ")
 }
 
-// ungroupedCopyAdvice is [UngroupedCopyAdvice] for the replicas whose volumes are not outdated.
-func (v *view) ungroupedCopyAdvice(prefix string) string {
+// remainingCopyAdvice is [RemainingCopyAdvice] for the replicas whose volumes are not outdated.
+func (v *view) remainingCopyAdvice(prefix string) string {
 	isOutdated := func(replica ag.Replica) bool { return v.mayHaveOutdatedVolume(&replica) }
 
-	return UngroupedCopyAdvice(prefix, slices.DeleteFunc(slices.Clone(v.snapshot.Replicas), isOutdated))
+	return RemainingCopyAdvice(prefix, slices.DeleteFunc(slices.Clone(v.snapshot.Replicas), isOutdated))
 }
 
-// UngroupedCopyAdvice tells a person how to save the data when no replica can be forced. A replica may still have
-// copies of the databases outside the group, as in the middle of a rejoin. They cannot join without a primary, so the
-// advice is to move them to a new group.
+// RemainingCopyAdvice tells a person how to save the data when no replica can be forced. A replica may still have
+// copies of the databases outside the group, as in the middle of a rejoin, or only some of the databases. It cannot be
+// completed without a primary, so the advice is to move its copies to a new group.
 //
 // The text begins with prefix. It is "" if there are no such copies.
-func UngroupedCopyAdvice(prefix string, replicas []ag.Replica) string {
+func RemainingCopyAdvice(prefix string, replicas []ag.Replica) string {
 	const maxNamedDatabases = 3
 
 	var descriptions []string
@@ -134,7 +134,8 @@ func UngroupedCopyAdvice(prefix string, replicas []ag.Replica) string {
 	for i := range replicas {
 		replica := &replicas[i]
 
-		if databaseNames := copiesOutsideGroup(replica); len(databaseNames) > 0 {
+		databaseNames := slices.Concat(copiesOutsideGroup(replica), joinedCopiesOfIncompleteSecondary(replica))
+		if len(databaseNames) > 0 {
 			descriptions = append(descriptions,
 				replica.Name+" has a copy of "+humanize.Some(databaseNames, maxNamedDatabases))
 		}
@@ -144,7 +145,7 @@ func UngroupedCopyAdvice(prefix string, replicas []ag.Replica) string {
 		return ""
 	}
 
-	return fmt.Sprintf("%sno replica can be forced now, but %s outside the group, which may lack commits. "+
+	return fmt.Sprintf("%sno replica can be forced now, but %s, which may lack commits. "+
 		"To move the data to a new group: %s",
 		prefix, strings.Join(descriptions, " and "), advice.Explain(ag.ReasonNoSafeCandidate))
 }
@@ -163,6 +164,24 @@ func copiesOutsideGroup(replica *ag.Replica) []string {
 	}
 
 	return databaseNames
+}
+
+// joinedCopiesOfIncompleteSecondary returns the names of the databases that have joined the group on a secondary on
+// which others have not, as during a seeding.
+func joinedCopiesOfIncompleteSecondary(replica *ag.Replica) []string {
+	var joined []string
+
+	for _, db := range replica.Local.Databases {
+		if isInGroup(replica, db.Name) {
+			joined = append(joined, db.Name)
+		}
+	}
+
+	if replica.Local.Role == ag.RolePrimary || len(joined) == len(replica.Local.Databases) {
+		return nil
+	}
+
+	return joined
 }
 
 // mostCompleteReplica returns the replica to suggest for a forced failover, or nil if none can be forced. It picks the

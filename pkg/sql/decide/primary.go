@@ -134,7 +134,7 @@ func (v *view) promoteOtherAdvice() string {
 	}
 
 	// No replica can be forced. The last resort is a copy of the databases outside the group.
-	return v.ungroupedCopyAdvice("; ")
+	return v.remainingCopyAdvice("; ")
 }
 
 // updateNoPrimarySince remembers since when the group has certainly had no primary. An earlier time

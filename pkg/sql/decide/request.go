@@ -284,7 +284,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 		// No other replica can be forced either, so point to the last resort: copies of the databases that a replica
 		// still has outside the group.
 		if primary == nil && v.mostCompleteReplica() == nil {
-			refused.why += v.ungroupedCopyAdvice("; bring back another replica; if that is not possible, ")
+			refused.why += v.remainingCopyAdvice("; bring back another replica; if that is not possible, ")
 		}
 
 		return d.answerRequest(request, ResultRefused, ag.ReasonNoSafeCandidate, "%s: %s: %s",

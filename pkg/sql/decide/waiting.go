@@ -97,7 +97,7 @@ func (v *view) whyDatabaseNeverOpens(primary *ag.Replica) string {
 		}
 
 		remedy := "bring back a replica that has it, and force a failover to that one" +
-			v.ungroupedCopyAdvice("; if that is not possible, ")
+			v.remainingCopyAdvice("; if that is not possible, ")
 		if replica := v.mostCompleteReplica(); replica != nil {
 			remedy = "force a failover to a replica that has it" + v.forceAdvice(replica.Name)
 		}
