@@ -40,6 +40,8 @@ type rebuildProgress struct {
 	// at lastPassLSN.
 	lastPass, lastPassEndedAt, shortestPass time.Duration
 	lastPassLSN                             chain.LSN
+	// needsLogBackup is true if that pass ended with a full or differential backup.
+	needsLogBackup bool
 	// reached and percent are those of the last reading that showed progress.
 	reached chain.LSN
 	percent int
@@ -76,6 +78,7 @@ func (p *rebuildProgress) observe(now time.Duration, state facts, answer ag.Task
 
 	if state.restoreState == ag.TaskDone && state.restoredLSN != p.lastPassLSN {
 		p.recordPass(now, state.restoredLSN)
+		p.needsLogBackup = state.endsWithDataBackup
 	}
 
 	return progressed
@@ -104,6 +107,11 @@ func (p *rebuildProgress) recordPass(now time.Duration, restoredLSN chain.LSN) {
 // isAboutToJoin reports whether a rebuilt copy has nearly caught up: its last pass over the new backups was short, and
 // ended recently. It can then join if the primary takes no further log backup.
 func (p *rebuildProgress) isAboutToJoin(now time.Duration) bool {
+	// SQL Server refuses such a copy until it has the next log backup (Msg 1478), so that one must not be postponed.
+	if p.needsLogBackup {
+		return false
+	}
+
 	return p.lastPassEndedAt > 0 && p.lastPass <= maxFinalPass && now-p.lastPassEndedAt <= maxFinalPass
 }
 

@@ -51,6 +51,26 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 	}
 }
 
+func TestPace_PostponesNoLogBackupThatTheCopyNeeds(t *testing.T) {
+	t.Parallel()
+
+	var p rebuildProgress
+
+	afterFullBackup := facts{restoreState: ag.TaskDone, restoredLSN: early, endsWithDataBackup: true}
+	p.observe(time.Second, afterFullBackup, ag.TaskAnswer{})
+	p.observe(2*time.Second, facts{restoreState: ag.TaskRunning, restoredLSN: early}, ag.TaskAnswer{})
+
+	if p.isAboutToJoin(2 * time.Second) {
+		t.Error("log backups wait for a copy that has only a full backup")
+	}
+
+	p.observe(time.Minute, facts{restoreState: ag.TaskDone, restoredLSN: late}, ag.TaskAnswer{})
+
+	if !p.isAboutToJoin(time.Minute) {
+		t.Error("log backups do not wait for a copy that has caught up")
+	}
+}
+
 // timeUntilSeeding follows a copy that SQL Server always refuses, while the store gets a backup at an interval.
 func timeUntilSeeding(interval time.Duration) time.Duration {
 	var p rebuildProgress

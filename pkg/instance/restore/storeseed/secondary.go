@@ -271,6 +271,7 @@ func (j *job) readFacts(ctx context.Context, conn mssql.Conn) (observed facts, r
 			observed.restoreState = ag.TaskRunning
 		default:
 			observed.restoreState = ag.TaskDone
+			observed.endsWithDataBackup = note.Steps == note.DataSteps
 			j.finishedOnce = true
 		}
 	}

@@ -31,6 +31,8 @@ type facts struct {
 	// copyExists, hasJoined and receivesLog describe the local copy. restoredLSN is the LSN up to which it is restored.
 	copyExists, hasJoined, receivesLog bool
 	restoredLSN                        chain.LSN
+	// endsWithDataBackup is true if the restore has finished without any log backup.
+	endsWithDataBackup bool
 	// noMoreLogs is true if the last attempt to apply more log backups has found none.
 	noMoreLogs bool
 	// joinRefused is true if SQL Server has refused to join the copy because it lacks transaction log.
