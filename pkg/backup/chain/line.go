@@ -334,29 +334,69 @@ func (h *history) termLimitsOf(epoch int64, forkLimits map[string]LSN) map[int64
 			continue
 		}
 
-		current := h.terms[epoch]
-
-		hasPredecessor := current != nil && current.previousEpoch > 0 && current.previousEpoch < epoch
-		if !hasPredecessor {
+		earlierEpoch, lastSharedBlock := h.findSharedLog(epoch, forkLimits)
+		if lastSharedBlock.IsZero() {
 			return limits
 		}
 
-		startBlock := unlimitedLSN
-		for _, start := range current.starts {
-			// A start on a fork that has left the line counts too. A forced failover can go back beyond the start of
-			// the term before it, and that start still bounds the older terms.
-			if h.descendsFromAny(start.fork, forkLimits) {
-				startBlock = minLSN(startBlock, start.lsn.Block())
-			}
-		}
-
-		if startBlock == unlimitedLSN {
-			return limits
-		}
-
-		limits[current.previousEpoch] = minLSN(limits[epoch], startBlock)
-		epoch = current.previousEpoch
+		limits[earlierEpoch] = minLSN(limits[epoch], lastSharedBlock)
+		epoch = earlierEpoch
 	}
+}
+
+// findSharedLog returns an earlier term whose log the primary of an epoch is known to have had, and up to which block.
+// The block is zero if there is no such term.
+func (h *history) findSharedLog(epoch int64, forkLimits map[string]LSN) (earlierEpoch int64, lastBlock LSN) {
+	current := h.terms[epoch]
+
+	switch {
+	case current == nil:
+	case current.previousEpoch > 0 && current.previousEpoch < epoch:
+		return current.previousEpoch, h.startBlockOf(current, forkLimits)
+	case current.previousEpoch == 0 && current.forced:
+		return h.findSharedLogOfFormerPrimary(epoch, forkLimits)
+	}
+
+	return 0, LSN{}
+}
+
+// findSharedLogOfFormerPrimary is findSharedLog for a forced failover to a former primary, which may or may not have
+// followed the primaries since its last term. Either way, it has the log of that term up to where the first of them
+// branched off. That needs every term in between to be known.
+func (h *history) findSharedLogOfFormerPrimary(epoch int64, forkLimits map[string]LSN) (ownEpoch int64, lastBlock LSN) {
+	lastBlock = h.startBlockOf(h.terms[epoch], forkLimits)
+
+	for earlier := epoch - 1; ; earlier-- {
+		missed := h.terms[earlier]
+		if missed == nil || missed.previousEpoch != earlier-1 {
+			return 0, LSN{}
+		}
+
+		lastBlock = minLSN(lastBlock, h.startBlockOf(missed, forkLimits))
+
+		if h.haveSamePrimary(missed.previousEpoch, epoch) {
+			return missed.previousEpoch, lastBlock
+		}
+	}
+}
+
+// startBlockOf returns the lowest log block at which a term is said to have started, or zero if that is unknown.
+func (h *history) startBlockOf(t *term, forkLimits map[string]LSN) LSN {
+	var blocks []LSN
+
+	for _, start := range t.starts {
+		// A start on a fork that has left the line counts too. A forced failover can go back beyond the start of the
+		// term before it, and that start still bounds the older terms.
+		if h.descendsFromAny(start.fork, forkLimits) {
+			blocks = append(blocks, start.lsn.Block())
+		}
+	}
+
+	if len(blocks) == 0 {
+		return LSN{}
+	}
+
+	return slices.MinFunc(blocks, LSN.Compare)
 }
 
 // descendsFromAny reports whether a recovery fork is one of the given forks, or descends from one. Only the keys of the
