@@ -32,6 +32,16 @@ func missedTerm(replica string, epoch int64, firstBlock uint32) chain.Archive {
 func TestForcedFailoverToAFormerPrimaryContinuesOnlySharedLog(t *testing.T) {
 	t.Parallel()
 
+	lateBackup := without(missedTerm("A", 3, 3), "lAtail", "lB")
+	lateBackup.Sets = append(lateBackup.Sets, set("lAlate", 27, 2, 3, inTerm(lateBackup.Terms[0])))
+
+	lateCommit := missedTerm("A", 3, 2)
+	lateCommit.Terms[2].Databases[0].LastCommit = minute(45)
+
+	// A volume from an old snapshot need not have the log of this differential.
+	differential := missedTerm("A", 3, 2)
+	differential.Sets = append(differential.Sets, set("dA", 15, 3, 3, inTerm(differential.Terms[0])))
+
 	for name, tt := range map[string]struct {
 		archive chain.Archive
 		at      int
@@ -41,6 +51,10 @@ func TestForcedFailoverToAFormerPrimaryContinuesOnlySharedLog(t *testing.T) {
 		"what B has backed up":         {archive: missedTerm("A", 3, 2), at: 28, want: "f1 lA lB (abandoned 10-55)"},
 		"what B has not backed up":     {archive: missedTerm("A", 3, 2), at: 40, want: "f1 lA lC (may lack 10-55)"},
 		"it can continue A or B":       {archive: missedTerm("A", 3, 4), at: 58, want: "refused"},
+		"nothing is called abandoned":  {archive: missedTerm("A", 3, 4), at: 15, want: "f1 lA lAtail"},
+		"A backed up during B's term":  {archive: lateBackup, at: 26, want: "refused"},
+		"only its own log leads on":    {archive: differential, at: 58, want: "f1 lA lC"},
+		"A committed during B's term":  {archive: lateCommit, at: 40, want: "refused"},
 		"it never was the primary":     {archive: missedTerm("C", 3, 2), at: 58, want: "refused"},
 		"a term in between is unknown": {archive: missedTerm("A", 4, 2), at: 58, want: "refused"},
 	} {

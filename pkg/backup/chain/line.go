@@ -360,26 +360,6 @@ func (h *history) findSharedLog(epoch int64, forkLimits map[string]LSN) (earlier
 	return 0, LSN{}
 }
 
-// findSharedLogOfFormerPrimary is findSharedLog for a forced failover to a former primary, which may or may not have
-// followed the primaries since its last term. Either way, it has the log of that term up to where the first of them
-// branched off. That needs every term in between to be known.
-func (h *history) findSharedLogOfFormerPrimary(epoch int64, forkLimits map[string]LSN) (ownEpoch int64, lastBlock LSN) {
-	lastBlock = h.startBlockOf(h.terms[epoch], forkLimits)
-
-	for earlier := epoch - 1; ; earlier-- {
-		missed := h.terms[earlier]
-		if missed == nil || missed.previousEpoch != earlier-1 {
-			return 0, LSN{}
-		}
-
-		lastBlock = minLSN(lastBlock, h.startBlockOf(missed, forkLimits))
-
-		if h.haveSamePrimary(missed.previousEpoch, epoch) {
-			return missed.previousEpoch, lastBlock
-		}
-	}
-}
-
 // startBlockOf returns the lowest log block at which a term is said to have started, or zero if that is unknown.
 func (h *history) startBlockOf(t *term, forkLimits map[string]LSN) LSN {
 	var blocks []LSN
