@@ -166,13 +166,14 @@ func copiesOutsideGroup(replica *ag.Replica) []string {
 	return databaseNames
 }
 
-// joinedCopiesOfIncompleteSecondary returns the names of the databases that have joined the group on a secondary on
-// which others have not, as during a seeding.
+// joinedCopiesOfIncompleteSecondary returns the names of the databases that are intact in the group on a secondary on
+// which others are not, as during a seeding.
 func joinedCopiesOfIncompleteSecondary(replica *ag.Replica) []string {
 	var joined []string
 
 	for _, db := range replica.Local.Databases {
-		if isInGroup(replica, db.Name) {
+		mayNotOpen := db.Sync == ag.SyncReverting || db.Sync == ag.SyncInitializing
+		if isInGroup(replica, db.Name) && !mayNotOpen {
 			joined = append(joined, db.Name)
 		}
 	}

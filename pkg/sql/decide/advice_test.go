@@ -462,3 +462,17 @@ func TestAPersonDecidesAboutTheTrailingTargetOfAnInterruptedForce(t *testing.T) 
 		}
 	}
 }
+
+func TestRemainingCopyAdvice_NamesOnlyCopiesThatCanBeOpened(t *testing.T) {
+	t.Parallel()
+
+	replica := ag.Replica{Name: "mssql-1"}
+	replica.Local.Role = ag.RoleSecondary
+	replica.Local.Databases = []ag.Database{{Name: "audit"}, {Name: "orders", Sync: ag.SyncReverting}, {Name: "stock"}}
+	replica.Local.UserDatabases = []ag.UserDatabase{{Name: "audit", InGroup: true}, {Name: "orders", InGroup: true}}
+
+	const want = "mssql-1 has a copy of audit, which"
+	if got := RemainingCopyAdvice("", []ag.Replica{replica}); !strings.Contains(got, want) {
+		t.Errorf("got %q, want %q in it", got, want)
+	}
+}

@@ -223,7 +223,10 @@ func (w *world) local(s *server) ag.Local {
 		}
 
 		l.Databases = []ag.Database{db}
+		l.UserDatabases = []ag.UserDatabase{{Name: db.Name, State: db.State, InGroup: !s.leftBehind}}
+
 		if s.audit != "" {
+			l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{Name: "audit", State: s.audit, InGroup: true})
 			l.Databases = append(l.Databases, ag.Database{
 				Name:          "audit",
 				State:         s.audit,
@@ -231,8 +234,6 @@ func (w *world) local(s *server) ag.Local {
 				FailoverReady: db.FailoverReady,
 			})
 		}
-
-		l.UserDatabases = []ag.UserDatabase{{Name: db.Name, State: db.State, InGroup: !s.leftBehind}}
 	}
 
 	if w.hidden {

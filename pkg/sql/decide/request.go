@@ -282,7 +282,7 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 	target := v.snapshot.Find(request.Target)
 	if refused := v.whyCannotForce(target); refused.applies() {
 		// No other replica can be forced either, so point to the last resort: copies of the databases that a replica
-		// still has outside the group.
+		// still has.
 		if primary == nil && v.mostCompleteReplica() == nil {
 			refused.why += v.remainingCopyAdvice("; bring back another replica; if that is not possible, ")
 		}
