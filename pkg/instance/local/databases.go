@@ -31,7 +31,7 @@ type Databases struct {
 	Sick []string
 	// Starting lists local databases that are RECOVERY_PENDING or OFFLINE, which can be temporary on a new primary.
 	Starting []string
-	// IsRecovering is true if a local database is RECOVERING.
+	// IsRecovering is true if a local database is RECOVERING. A new primary can show that as RECOVERY_PENDING.
 	IsRecovering bool
 	// LocalDatabaseCount is the number of the group's databases on this server.
 	LocalDatabaseCount int
@@ -329,9 +329,11 @@ func (s *State) addLocalCopy(database string, syncState ag.SyncState, state ag.D
 		s.Sick = append(s.Sick, database+": "+string(state))
 	case ag.DatabaseRecoveryPending, ag.DatabaseOffline:
 		s.Starting = append(s.Starting, database+": "+string(state))
-	case ag.DatabaseRecovering:
+	case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering: // These need no list.
+	}
+
+	if state == ag.DatabaseRecovering || state == ag.DatabaseRecoveryPending {
 		s.IsRecovering = true
-	case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring: // These need no list.
 	}
 }
 
