@@ -107,7 +107,7 @@ func (p *rebuildProgress) recordPass(now time.Duration, restoredLSN chain.LSN) {
 // isAboutToJoin reports whether a rebuilt copy has nearly caught up: its last pass over the new backups was short, and
 // ended recently. It can then join if the primary takes no further log backup.
 func (p *rebuildProgress) isAboutToJoin(now time.Duration) bool {
-	// SQL Server refuses such a copy until it has the next log backup (Msg 1478), so that one must not be postponed.
+	// After a full or differential backup, a copy needs the next log backup to join (Msg 1478). Do not postpone it.
 	if p.needsLogBackup {
 		return false
 	}
