@@ -7,6 +7,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+// maxAbortedHandovers limits the attempts at one handover, because each disconnects all clients.
+const maxAbortedHandovers = 2
+
 // ruleHandover switches over before the primary stops, because its pod is terminating or a person has fenced it. If no
 // replica can take over without data loss, the rule only reports that. The primary then stops, and a failover follows.
 func ruleHandover(v *view, d *draft) verdict {
@@ -20,6 +23,14 @@ func ruleHandover(v *view, d *draft) verdict {
 		return tryNextRule
 	}
 
+	if aborted := v.countAbortedHandovers(primary, timeLimit); aborted >= maxAbortedHandovers {
+		d.reportFinding(primary.Name, ag.SymptomNone, "%s, and %d switchovers were aborted; the events say why",
+			why, aborted)
+		d.checkAgainSoon("%s to stop", primary.Name)
+
+		return tryNextRule
+	}
+
 	target := v.switchoverTarget()
 	if target == "" {
 		d.reportFinding(primary.Name, ag.SymptomNone, "%s and no replica can take over without data loss now: %s",
@@ -30,6 +41,23 @@ func ruleHandover(v *view, d *draft) verdict {
 	}
 
 	return v.startSwitchover(d, ag.OperationHandover, target, why, timeLimit, nil /* no request */)
+}
+
+// countAbortedHandovers returns how many switchovers away from this primary the operator has begun by itself and
+// aborted within the given period.
+func (v *view) countAbortedHandovers(primary *ag.Replica, period time.Duration) int {
+	count := 0
+
+	for _, change := range v.previousMemory.History {
+		isOwnAttempt := change.Kind == ag.ChangePlanned && change.From == primary.Name && change.RequestID == ""
+		isRecent := v.now.Sub(change.CompletedAt).Abs() <= period
+
+		if isOwnAttempt && isRecent && change.Result == ag.ChangeAborted {
+			count++
+		}
+	}
+
+	return count
 }
 
 // whyPrimaryIsStopping returns why the primary is about to stop and should hand over its role, or "". It also returns
