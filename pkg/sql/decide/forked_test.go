@@ -118,3 +118,24 @@ func TestCopiesTellOfAForceThatNoNoteKnows(t *testing.T) {
 		})
 	}
 }
+
+// The primary keeps showing the suspension that an upgrade has caused, also after the replica was rejoined.
+func TestAnOldSuspensionOfARejoinedCopyIsNoSignOfAForce(t *testing.T) {
+	t.Parallel()
+
+	in := settledInput(t)
+	replica := &in.Snapshot.Replicas[1]
+	replica.Local.Databases[0].RecoveryFork = ""
+	replica.SeenByPrimary.Databases[0].Suspended = true
+	replica.SeenByPrimary.Databases[0].SuspendReason = ag.SuspendedByPartner
+
+	if !newView(in).mayHoldLostCommits(replica) {
+		t.Error("a suspended copy in the group is not kept for a person")
+	}
+
+	replica.Local.UserDatabases[0].InGroup = false
+
+	if newView(in).mayHoldLostCommits(replica) {
+		t.Error("a copy that has left the group since counts as suspended by a forced failover")
+	}
+}

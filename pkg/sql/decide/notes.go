@@ -117,6 +117,11 @@ func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
 			return false
 		}
 
+		// A rejoin takes the copy out of the group. The primary may still show an earlier suspension of it.
+		if !db.Suspended && !isInGroup(replica, db.Name) {
+			return false
+		}
+
 		// A forced failover starts a new branch of the log (a recovery fork). So equal forks rule it out.
 		isOnSameFork := onPrimary.RecoveryFork != "" && onPrimary.RecoveryFork == db.RecoveryFork
 		if isSuspendedByForce(replica, db) && !isOnSameFork {
