@@ -20,7 +20,8 @@ const (
 	// cannot be promoted until it has a copy of every database (Msg 41142), so a larger database would keep
 	// the whole group from failing over for too long.
 	MaxSizeWithoutConsent = 1 << 30
-	// firstCopyTimeout is how long a group may be without failover for databases that join.
+	// firstCopyTimeout is how long a group may be without failover for databases that join, unless their seeding is
+	// half done.
 	firstCopyTimeout = 30 * time.Second
 	// windowEntryPeriod is how long after the first joining database another one may still be added.
 	windowEntryPeriod = 10 * time.Second

@@ -14,8 +14,8 @@ import (
 )
 
 // JoinWindow limits the time for which joining databases keep a group from failing over. Databases that join together
-// share one period of firstCopyTimeout: by its end, a replica that can be promoted has them all, or they are taken out
-// again. The zero value is ready for use.
+// count their time limits from one moment. A database that no replica has by its limit is taken out again. The zero
+// value is ready for use.
 type JoinWindow struct {
 	mu sync.Mutex
 	// joiningCount counts the databases that are joining, and began is when the first of them entered.
@@ -109,8 +109,8 @@ func (j *Joining) consentError(db *database) error {
 // awaitFirstCopy waits until a replica that can be promoted has a synchronized copy of the database. The group cannot
 // fail over before that.
 //
-// After firstCopyTimeout, counted from timerStart, it takes the database out of the group again. A join that a person
-// has agreed to has no such limit.
+// After [seedingProgress.timeLimit], counted from timerStart, it takes the database out of the group again. A join that
+// a person has agreed to has no such limit.
 func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, timerStart time.Time) error {
 	progress := seedingProgress{changedAt: j.Clock.Now()}
 
@@ -141,8 +141,8 @@ func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, timerStart t
 			j.ReportProgress(step, progress.percent)
 		}
 
-		if j.Clock.Since(timerStart) >= firstCopyTimeout && !j.Task.PersonAgreed {
-			return j.undoJoin(ctx, db)
+		if j.Clock.Since(timerStart) >= progress.timeLimit() && !j.Task.PersonAgreed {
+			return j.undoJoin(ctx, db, progress.timeLimit())
 		}
 
 		if !sleepWithinDeadline(ctx, j.Clock, copyPollInterval) {
@@ -150,14 +150,14 @@ func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, timerStart t
 				return ctx.Err() // A person wants the database in the group, however long that takes.
 			}
 
-			return j.undoJoin(ctx, db)
+			return j.undoJoin(ctx, db, progress.timeLimit())
 		}
 	}
 }
 
 // undoJoin takes a database that got no copy in time out of the group. It always returns an error, which says what
 // happened.
-func (j *Joining) undoJoin(ctx context.Context, db *database) error {
+func (j *Joining) undoJoin(ctx context.Context, db *database, timeLimit time.Duration) error {
 	// This runs even if the task was canceled: the group must be able to fail over.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), statementTimeout)
 	defer cancel()
@@ -180,7 +180,7 @@ func (j *Joining) undoJoin(ctx context.Context, db *database) error {
 	return &ag.Error{
 		Kind: ag.ErrTimeout,
 		Message: fmt.Sprintf("no replica had a copy of database %s %s after it was added: it was taken out again, "+
-			"so that the group can fail over", db.name, humanize.Duration(firstCopyTimeout)),
+			"so that the group can fail over", db.name, humanize.Duration(timeLimit)),
 	}
 }
 
@@ -189,6 +189,17 @@ type seedingProgress struct {
 	copied, total int64
 	percent       int
 	changedAt     time.Time
+}
+
+// timeLimit returns how long a joining database may be without a synchronized copy. A seeding that is half done gets
+// twice the time: a new attempt would suspend failover for longer, and a copy that is completed just before the removal
+// must be dropped by a person.
+func (p *seedingProgress) timeLimit() time.Duration {
+	if p.percent >= 50 {
+		return 2 * firstCopyTimeout
+	}
+
+	return firstCopyTimeout
 }
 
 // recordReading notes how much of a database is seeded, and returns a progress message. The message says "stalled" if

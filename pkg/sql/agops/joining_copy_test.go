@@ -142,6 +142,54 @@ func TestFirstCopy_ALargeDatabaseStaysWhileItsQueueShrinks(t *testing.T) {
 	}
 }
 
+// steadySeeding is a primary that seeds a database at a steady rate, and has a synchronized copy at readyAfter.
+type steadySeeding struct {
+	began                   time.Time
+	seededAfter, readyAfter time.Duration
+}
+
+func (s steadySeeding) Query(context.Context, string) ([]mssql.Result, error) {
+	elapsed := time.Since(s.began)
+	copied := min(elapsed, s.seededAfter)
+
+	return []mssql.Result{{
+		Columns: []string{
+			tsql.DatabaseGrouped, tsql.CopySecondaries, tsql.CopySynchronized, tsql.CopyCopied, tsql.CopyTotal,
+		},
+		Rows: [][]any{{int64(1), int64(1), int64(elapsed / s.readyAfter), int64(copied), int64(s.seededAfter)}},
+	}}, nil
+}
+
+func (steadySeeding) Exec(context.Context, string) error { return nil }
+func (steadySeeding) Close() error                       { return nil }
+
+func TestFirstCopy_ASeedingThatIsHalfDoneGetsMoreTime(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range []struct {
+		seededAfter, readyAfter, wantWait time.Duration
+		wantRemoved                       bool
+	}{
+		{seededAfter: 33 * time.Second, readyAfter: 35 * time.Second, wantWait: 35 * time.Second},
+		{seededAfter: 33 * time.Second, readyAfter: time.Hour, wantWait: time.Minute, wantRemoved: true},
+		{seededAfter: 70 * time.Second, readyAfter: 70 * time.Second, wantWait: 30 * time.Second, wantRemoved: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			primary := steadySeeding{began: time.Now(), seededAfter: c.seededAfter, readyAfter: c.readyAfter}
+			j := Joining{
+				Clock:          clock.RealClock{},
+				ReportProgress: func(string, int) {},
+				Dial:           func(context.Context) (mssql.Conn, error) { return primary, nil },
+			}
+
+			err := j.awaitFirstCopy(t.Context(), &database{name: "orders"}, primary.began)
+			if waited := time.Since(primary.began); waited != c.wantWait || (err != nil) != c.wantRemoved {
+				t.Errorf("%+v: it ended after %s with %v", c, waited, err)
+			}
+		})
+	}
+}
+
 type restoringCopies struct{}
 
 func (restoringCopies) Usable(context.Context, string) bool           { return true }
