@@ -78,6 +78,12 @@ func (r *Replica) RecoversOrRollsBack() bool {
 	return r.Recovering() || r.Manager.Backlog.HasProgressToLose()
 }
 
+// IsUndoing reports whether the copy is in either phase of undoing log that the primary lacks. If it is opened or
+// promoted now, it may be unable to start (FG 4.9).
+func (d Database) IsUndoing() bool {
+	return d.Sync == SyncReverting || d.Sync == SyncInitializing
+}
+
 // Reverting reports whether the replica undoes log with pages from the primary. An interruption can damage the copy.
 func (r *Replica) Reverting() bool {
 	return r.SeenByPrimary != nil &&

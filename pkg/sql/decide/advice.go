@@ -172,8 +172,7 @@ func joinedCopiesOfIncompleteSecondary(replica *ag.Replica) []string {
 	var joined []string
 
 	for _, db := range replica.Local.Databases {
-		mayNotOpen := db.Sync == ag.SyncReverting || db.Sync == ag.SyncInitializing
-		if isInGroup(replica, db.Name) && !mayNotOpen {
+		if isInGroup(replica, db.Name) && !db.IsUndoing() {
 			joined = append(joined, db.Name)
 		}
 	}

@@ -32,7 +32,7 @@ func (v *view) whyCannotForce(target *ag.Replica) refusal {
 	}
 
 	for _, db := range target.Local.Databases {
-		if db.Sync == ag.SyncReverting || db.Sync == ag.SyncInitializing {
+		if db.IsUndoing() {
 			return newRefusal("R12", "database %s is %s: forcing it now can leave it unable to start (FG 4.9)",
 				db.Name, db.Sync)
 		}

@@ -62,7 +62,7 @@ func describeRecoveringCopies(replica *ag.Replica) string {
 
 	var copies []string
 	for _, db := range replica.Local.Databases {
-		if db.State == ag.DatabaseRecovering || db.Sync == ag.SyncReverting || db.Sync == ag.SyncInitializing {
+		if db.State == ag.DatabaseRecovering || db.IsUndoing() {
 			copies = append(copies, fmt.Sprintf("%s %s %s %d", db.Name, db.State, db.Sync, db.RedoQueueKB))
 		}
 	}
