@@ -25,9 +25,12 @@ func failoverEntries() []Entry {
 					"which may be newer:",
 				"The message may name only some databases. Look up all of them in sys.databases: " +
 					"kubectl mssql sql NAME --replica REPLICA",
-				"One with a replica_id is still in the group. Take it out: " +
+				"Leave alone a copy that is REVERTING or INITIALIZING in sys.dm_hadr_database_replica_states. " +
+					"It may not open, so use the backups or another replica's copy.",
+				"A database with a replica_id is still in the group. Take it out: " +
 					`kubectl mssql sql NAME --replica REPLICA -Q "ALTER DATABASE [DB] SET HADR OFF"`,
-				"If SQL Server refuses that, drop the availability group there with T-SQL, which keeps the databases.",
+				"If SQL Server refuses that, drop the availability group there, which keeps the databases: " +
+					`kubectl mssql sql NAME --replica REPLICA -Q "DROP AVAILABILITY GROUP [GROUP]"`,
 				`Open each one. It then never joins this group again, and one whose seeding had not ended does not open: kubectl mssql sql NAME --replica REPLICA -Q "RESTORE DATABASE [DB] WITH RECOVERY"`,
 				"If several replicas have a copy, open each, and continue with the one that has the newest rows.",
 				`Back it up: kubectl mssql sql NAME --replica REPLICA -Q "BACKUP DATABASE [DB] TO DISK = '/var/opt/mssql/data/DB.bak' WITH COPY_ONLY, CHECKSUM"`,
