@@ -11,6 +11,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
@@ -195,7 +196,7 @@ func (r *Reconciler) runDatabaseTask(
 	answer, err := server.SendTask(ctx, r.Tasks, db, idSuffix, ag.Task{Kind: ag.TaskDatabase, Database: &task})
 
 	// Every check starts as a running task, even if nothing has changed, so keep the condition until there is a result.
-	isRoutineCheck := err == nil && answer.State == ag.TaskRunning && joinRequest == nil
+	isRoutineCheck := err == nil && answer.State == ag.TaskRunning && !isNewRequest(db, joinRequest)
 	if isRoutineCheck && isStoredConditionValid(db, server, answer.Step) {
 		return outcome{ready: storedReadyCondition(db), requeueAfter: taskPollInterval}
 	}
@@ -222,9 +223,14 @@ func (r *Reconciler) runDatabaseTask(
 	return result
 }
 
+// isNewRequest reports whether there is a request that the status does not mention yet.
+func isNewRequest(db *v1alpha1.SQLServerDatabase, request *v1alpha1.Request) bool {
+	return request != nil && (db.Status.LastRequest == nil || db.Status.LastRequest.ID != request.ID)
+}
+
 // isStoredConditionValid reports whether the stored condition Ready can stay while a routine check of the database is
 // running, so that the status does not flicker. The condition must be of the current generation. True stays while every
-// replica has the database. A problem that needs a person stays until the check gets past its first step.
+// replica has the database. A failure stays until the check gets past its first step.
 func isStoredConditionValid(db *v1alpha1.SQLServerDatabase, server declared.Server, step string) bool {
 	ready := storedReadyCondition(db)
 	if ready.ObservedGeneration != db.Generation {
@@ -235,7 +241,9 @@ func isStoredConditionValid(db *v1alpha1.SQLServerDatabase, server declared.Serv
 		return !isMissingOnSomeReplica(server, db.DatabaseName())
 	}
 
-	return needsPerson(ready) && step == ag.StepBeginning
+	hasFailed := needsPerson(ready) || meta.IsStatusConditionTrue(db.Status.Conditions, v1alpha1.ConditionDegraded)
+
+	return hasFailed && step == ag.StepBeginning
 }
 
 // finalizeDatabase cleans up for a deleted object: it cancels a running restore or replacement, or drops the database.

@@ -384,6 +384,30 @@ func TestReconcile_AConditionForAPersonDoesNotFlicker(t *testing.T) {
 	w.wants(w.pass("orders"), "False", "Joining", "")
 }
 
+// During the pause after a failed join, each check begins as a running task and ends with the same error.
+func TestReconcile_AFailedJoinStaysInTheStatusUntilTheNextAttempt(t *testing.T) {
+	t.Parallel()
+
+	for name, annotations := range map[string]map[string]string{
+		"declared":  nil,
+		"requested": {v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String()},
+	} {
+		w := newDatabaseFixture(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
+			d.Annotations = annotations
+		}))
+		w.m.Answer = ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrTimeout, Message: "no copy"}}
+		failed := w.pass("orders")
+
+		w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning}
+		if d := w.pass("orders"); d.ResourceVersion != failed.ResourceVersion {
+			t.Errorf("%s: the failure was replaced by %+v", name, storedReadyCondition(d))
+		}
+
+		w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "copying"}
+		w.wants(w.pass("orders"), "False", "Joining", "")
+	}
+}
+
 // The group's own passes look after copies: what keeps one from coming is said of the database too.
 func TestReconcile_TellsWhatKeepsACopyFromAReplica(t *testing.T) {
 	t.Parallel()
