@@ -472,8 +472,8 @@ func (i *injector) freeze(d time.Duration, procs []*proc, h *host) {
 			p.freeze()
 		}
 	}, func() {
-		// A machine that has restarted a process was running, and that process must not see its clock go back.
-		hasRun := slices.ContainsFunc(procs, func(p *proc) bool { return p.dead })
+		// A machine that has restarted or thawed a process was running, and no process may see its clock go back.
+		hasRun := slices.ContainsFunc(procs, func(p *proc) bool { return p.dead || p.thawedAt > began })
 		if h != nil && !hasRun {
 			h.stood.Add(int64(i.c.w.now() - began))
 		}

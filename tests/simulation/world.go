@@ -259,11 +259,13 @@ type proc struct {
 	station int // stays the same over restarts; for draws
 	host    *host
 	frozen  bool
-	dead    bool
-	ctx     context.Context
-	cancel  context.CancelFunc
-	waiting []chan struct{}
-	backlog []func()
+	// thawedAt is when its last freeze ended.
+	thawedAt time.Duration
+	dead     bool
+	ctx      context.Context
+	cancel   context.CancelFunc
+	waiting  []chan struct{}
+	backlog  []func()
 }
 
 func (w *world) newProc(name string, station int, h *host) *proc {
@@ -315,6 +317,7 @@ func (p *proc) thaw() {
 	}
 
 	p.frozen = false
+	p.thawedAt = p.w.now()
 	backlog := p.backlog
 	waiting := p.waiting
 	p.backlog = nil
