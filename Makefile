@@ -196,10 +196,7 @@ bench-fleet: build ## What many groups cost the operator, in about an hour (GROU
 
 .PHONY: fuzz
 fuzz: ## Every fuzz target for FUZZ_TIME (20s)
-	@status=0; while IFS=': ' read -r file _ target; do \
-	  echo "== $$file $$target"; \
-	  $(GOTEST) -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZ_TIME) "./$$(dirname "$$file")" </dev/null || status=1; \
-	done < <(grep -rEo --include='*_test.go' '^func Fuzz[[:alnum:]_]*' api cmd pkg tests | sort); exit $$status
+	@tests/fuzz.sh '$(FUZZ_TIME)'
 
 ##@ Code
 .PHONY: generate
