@@ -21,7 +21,7 @@ func Holes(windows []backup.Window, lastLogEnd time.Time) []backup.Window {
 			continue
 		}
 
-		followsGap := !previous.Until.IsZero() && window.From.After(previous.Until)
+		followsGap := !previous.Until.IsZero() && hasMomentBetween(previous.Until, window.From)
 		// A single moment is a full or differential backup that no log backup extends.
 		// The gap before a single moment is a hole only if log backups were taken before it and have resumed since.
 		// Otherwise the next log backup covers the gap, or the database has no log backups (SIMPLE recovery).
@@ -54,17 +54,21 @@ func subtractWindow(holes []backup.Window, window backup.Window) (rest []backup.
 			continue
 		}
 
-		if hole.From.Before(window.From) {
+		if hasMomentBetween(hole.From, window.From) {
 			rest = append(rest, backup.Window{From: hole.From, Until: window.From})
 		}
 
-		if hole.Until.After(window.Until) {
+		if hasMomentBetween(window.Until, hole.Until) {
 			rest = append(rest, backup.Window{From: window.Until, Until: hole.Until})
 		}
 	}
 
 	return rest
 }
+
+// hasMomentBetween reports whether a restore can be asked for a time between the end of one window and the start of
+// another. Windows include both ends, and restores count in milliseconds.
+func hasMomentBetween(end, start time.Time) bool { return start.Sub(end) > time.Millisecond }
 
 func isSingleMoment(w backup.Window) bool { return w.From.Equal(w.Until) }
 
@@ -118,7 +122,7 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 		if window.Abandoned {
 			lines = append(lines, line{
 				at:   window.From,
-				text: "abandoned   " + WindowText(window, zone) + " (lost in a forced failover)",
+				text: "abandoned   " + WindowText(window, zone) + " (may be lost in a forced failover)",
 			})
 
 			continue

@@ -31,7 +31,7 @@ func TestWindows_ShowHolesAndBranches_AndOnlyTimesThatCanBeRestored(t *testing.T
 	now := midnight.Add(10 * time.Hour).In(time.FixedZone("CET", 3600))
 	want := []string{
 		"restorable  2026-12-17T03:00:01+01:00 to 2026-12-17T06:00:00+01:00",
-		"abandoned   2026-12-17T06:00:00+01:00 to 2026-12-17T06:00:40+01:00 (lost in a forced failover)",
+		"abandoned   2026-12-17T06:00:00+01:00 to 2026-12-17T06:00:40+01:00 (may be lost in a forced failover)",
 		"HOLE        2026-12-17T06:00:40+01:00 to 2026-12-17T06:01:00+01:00 (20s)",
 		"restorable  2026-12-17T06:01:00+01:00 to 2026-12-17T10:00:00+01:00 (59m ago)",
 	}
@@ -53,17 +53,23 @@ func TestWindows_ShowHolesAndBranches_AndOnlyTimesThatCanBeRestored(t *testing.T
 func TestHoles_LeaveOutWhatAnAbandonedWindowCanRestore(t *testing.T) {
 	t.Parallel()
 
+	span := func(from, until int) backup.Window {
+		return window(time.Duration(from)*time.Millisecond, time.Duration(until)*time.Millisecond)
+	}
+
 	for name, c := range map[string]struct {
 		abandoned backup.Window
 		want      []backup.Window
 	}{
-		"all of the gap":  {abandoned: window(20, 50)},
-		"more than it":    {abandoned: window(15, 55)},
-		"its middle":      {abandoned: window(30, 40), want: []backup.Window{window(20, 30), window(40, 50)}},
-		"an earlier time": {abandoned: window(12, 15), want: []backup.Window{window(20, 50)}},
+		"all of the gap":  {abandoned: span(20, 50)},
+		"each moment":     {abandoned: span(21, 49)},
+		"all but one":     {abandoned: span(22, 49), want: []backup.Window{span(20, 22)}},
+		"more than it":    {abandoned: span(15, 55)},
+		"its middle":      {abandoned: span(30, 40), want: []backup.Window{span(20, 30), span(40, 50)}},
+		"an earlier time": {abandoned: span(12, 15), want: []backup.Window{span(20, 50)}},
 	} {
 		c.abandoned.Abandoned = true
-		windows := []backup.Window{window(10, 20), c.abandoned, window(50, 60)}
+		windows := []backup.Window{span(10, 20), c.abandoned, span(50, 60)}
 
 		if diff := cmp.Diff(c.want, backups.Holes(windows, time.Time{})); diff != "" {
 			t.Errorf("%s: %s", name, diff)
