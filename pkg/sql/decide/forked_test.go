@@ -135,6 +135,12 @@ func TestAnOldSuspensionOfARejoinedCopyIsNoSignOfAForce(t *testing.T) {
 
 	replica.Local.UserDatabases[0].InGroup = false
 
+	if !newView(in).mayHoldLostCommits(replica) {
+		t.Error("what the primary shows of a connected replica is ignored")
+	}
+
+	replica.SeenByPrimary.Connected = false
+
 	if newView(in).mayHoldLostCommits(replica) {
 		t.Error("a copy that has left the group since counts as suspended by a forced failover")
 	}

@@ -117,8 +117,9 @@ func (v *view) wasSuspendedByUnseenForce(replica *ag.Replica) bool {
 			return false
 		}
 
-		// A rejoin takes the copy out of the group. The primary may still show an earlier suspension of it.
-		if !db.Suspended && !isInGroup(replica, db.Name) {
+		// A rejoin takes the copy out of the group. Until the replica connects, the primary may show an old suspension.
+		isDisconnected := replica.SeenByPrimary != nil && !replica.SeenByPrimary.Connected
+		if isDisconnected && !db.Suspended && !isInGroup(replica, db.Name) {
 			return false
 		}
 
