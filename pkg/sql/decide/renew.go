@@ -119,6 +119,10 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 	// Second cause: commits wait for secondaries that respond, but do not connect.
 	if unfollowingMajority != "" && v.noSecondaryIsConnected(primary) {
 		cause = fmt.Sprintf("no secondary follows, and commits wait (k=%d)", primary.Local.RequiredToCommit)
+		if primary.Local.RequiredToCommit == 0 {
+			cause = "no secondary follows, and one may have told it of a later promotion, which can block commits"
+		}
+
 		return cause, unfollowingMajority
 	}
 
