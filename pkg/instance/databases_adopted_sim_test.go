@@ -88,6 +88,22 @@ func TestDatabases_NoSpellingReachesASystemDatabase(t *testing.T) {
 	})
 }
 
+func TestDatabases_OneThatIsGoneNamesTheReplicaThatHasIt(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		g := startDatabaseGroup(t, 2, true)
+		task := ag.DatabaseTask{Name: "t", StaysOutsideGroup: true}
+
+		if a := g.declare(0, task); a.State != ag.TaskDone {
+			t.Fatalf("create it: %+v", a.Error)
+		}
+
+		g.run(0, "DROP DATABASE t")
+		g.run(1, "CREATE DATABASE t")
+		g.waits(0, task, ag.ReasonDropped, "--to ag1-1")
+	})
+}
+
 func TestDatabases_OneThatIsGoneSaysWhy(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

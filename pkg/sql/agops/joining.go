@@ -167,8 +167,29 @@ func (j *Joining) addCommand() string {
 	return j.serverCommands().AddDatabase(j.Task.Name)
 }
 
-// restoreAdvice returns the sentence that says how to restore a missing database, or "" if the operator has no backups.
-func (j *Joining) restoreAdvice() string {
+// findUsableElsewhere returns another replica that has a database of this name which can be opened, or nil.
+func (j *Joining) findUsableElsewhere(ctx context.Context, name string) *objectsync.PeerReport {
+	if j.AskOtherReplicas == nil {
+		return nil
+	}
+
+	for _, other := range j.AskOtherReplicas(ctx, name) {
+		if other.IsUsable {
+			return &other
+		}
+	}
+
+	return nil
+}
+
+// recoveryAdvice says how to get a missing database back, from another replica or else from the operator's backups. It
+// returns "" if there is neither.
+func (j *Joining) recoveryAdvice(ctx context.Context) string {
+	if other := j.findUsableElsewhere(ctx, j.Task.Name); other != nil && !other.Empty {
+		return other.Replica + " has a database of that name. To use it, make that replica the primary: " +
+			j.serverCommands().FailoverTo(other.Replica) + ". "
+	}
+
 	if !j.Restorable {
 		return ""
 	}
@@ -232,7 +253,7 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 			"database %s existed and is not on this server: it was dropped, or was outside the group when the "+
 				"primary moved. "+
 				"%sNo empty one takes its place until a person asks for it: %s",
-			j.Task.Name, j.restoreAdvice(), j.addCommand())
+			j.Task.Name, j.recoveryAdvice(ctx), j.addCommand())
 	case objectsync.StepWait:
 		return "", ag.NewPersonError(ag.ReasonHistoryUnknown,
 			"whether a person has dropped database %s is not known until every replica has answered. "+
@@ -276,7 +297,10 @@ func (j *Joining) addNewDatabase(ctx context.Context, protectFailover bool) (bac
 		return "", nil
 	}
 
-	return j.addToGroup(ctx, db, protectFailover)
+	backup, err = j.addToGroup(ctx, db, protectFailover)
+	j.recordAttempt(db, err)
+
+	return backup, err
 }
 
 // addExistingDatabase checks and prepares a database that is outside the group, and adds it. It returns the backups
@@ -366,17 +390,13 @@ func (j *Joining) refuseUnopenable(ctx context.Context, name string) error {
 		return nil // The following statements report any other problem.
 	}
 
-	if j.AskOtherReplicas != nil {
-		for _, other := range j.AskOtherReplicas(ctx, name) {
-			if other.IsUsable {
-				return ag.NewPersonError(ag.ReasonCopyInTheWay,
-					"database %s on the primary cannot be opened: it is being restored, "+
-						"or was left when it was taken out of a group. "+
-						"%s has a database %s that opens, and may have newer data. "+
-						"To use that one, make its replica the primary: %s && %s",
-					name, other.Replica, other.Name, j.serverCommands().FailoverTo(other.Replica), j.addCommand())
-			}
-		}
+	if other := j.findUsableElsewhere(ctx, name); other != nil {
+		return ag.NewPersonError(ag.ReasonCopyInTheWay,
+			"database %s on the primary cannot be opened: it is being restored, "+
+				"or was left when it was taken out of a group. "+
+				"%s has a database %s that opens, and may have newer data. "+
+				"To use that one, make its replica the primary: %s && %s",
+			name, other.Replica, other.Name, j.serverCommands().FailoverTo(other.Replica), j.addCommand())
 	}
 
 	return ag.NewPersonError(ag.ReasonCopyInTheWay,

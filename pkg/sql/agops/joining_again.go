@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // attempt identifies what is tried with a database: adding it to the group, or deleting it.
@@ -61,7 +62,10 @@ func (j *Joining) refuseDuringBackoff(db *database) error {
 	}
 
 	if j.Clock.Since(last.at) < pause {
-		return last.err
+		refusal := *mssql.AsError(last.err)
+		refusal.Message += "; the next attempt is after " + humanize.Exact(last.at.Add(pause))
+
+		return &refusal
 	}
 
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // refused is the task of a database of 8 MiB, on a primary that answers a statement with an error.
@@ -107,5 +108,19 @@ func TestJoining_ABackupWithoutRoomIsNotRepeatedBeforeThereIsSome(t *testing.T) 
 
 	if _, err := j.Run(t.Context()); err == nil || tries() != 2 {
 		t.Errorf("once the volume has grown: %v, tried %d times", err, tries())
+	}
+}
+
+func TestJoining_DuringAPauseTheErrorNamesTheNextAttempt(t *testing.T) {
+	t.Parallel()
+
+	j, _, _ := refused("ADD DATABASE", 1466, true)
+	_, _ = j.Run(t.Context())
+	want := "the next attempt is after " + humanize.Exact(hereNow.Add(5*time.Second))
+
+	for range 2 {
+		if _, err := j.Run(t.Context()); err == nil || strings.Count(err.Error(), want) != 1 {
+			t.Errorf("got %v, want it to say %q once", err, want)
+		}
 	}
 }
