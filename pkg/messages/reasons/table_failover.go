@@ -35,7 +35,7 @@ func failoverEntries() []Entry {
 				"If several replicas have a copy, open each, and continue with the one that has the newest rows.",
 				`Back it up: kubectl mssql sql NAME --replica REPLICA -Q "BACKUP DATABASE [DB] TO DISK = '/var/opt/mssql/data/DB.bak' WITH COPY_ONLY, CHECKSUM"`,
 				"Fetch the file: kubectl cp -c mssql --retries 10 REPLICA:/var/opt/mssql/data/DB.bak DB.bak",
-				"Create a new group with the options of the old one, and import the file: " +
+				"Create a new group with the options of the old one, but without its databases, and import the file: " +
 					"kubectl mssql database import NEW ./DB.bak",
 				"With TDE, also run BACKUP CERTIFICATE with the private key there, " +
 					"and import with --certificate-secret. The file has no logins and jobs: " +
