@@ -177,8 +177,12 @@ func (o *Options) refuseUnsafeFence(ctx context.Context, impact change.StopEffec
 
 	isPrimary := group.Status.PrimaryReplica == o.Target
 	if isPrimary && len(o.listSuccessors()) == 0 {
-		return exit.Errorf(exit.Refused,
-			o.Command("failover", o.Name, "--dry-run")+" shows why each replica is refused",
+		hint := o.Command("failover", o.Name, "--dry-run") + " shows why each replica is refused"
+		if !o.isPrimarySilent() && len(o.withoutRestarting(change.SwitchoverTargets(group))) > 0 {
+			hint = "a switchover could work, but no failover could follow if it failed: " + o.Command("status", o.Name)
+		}
+
+		return exit.Errorf(exit.Refused, hint,
 			"cannot fence %s: it is the primary and no other replica can take over without data loss", o.Target)
 	}
 
