@@ -245,3 +245,15 @@ func TestAVerbForGroupsSaysThatTheNameIsAnInstance(t *testing.T) {
 	quiet(t, api, "scale", "reports", "--replicas", "2").want(t, exit.NotFound, "reports is an instance")
 	quiet(t, api, "failover", "other").want(t, exit.NotFound, "there is no availability group other")
 }
+
+func TestARefusedFenceSaysThatOnlyTheFallbackIsMissing(t *testing.T) {
+	t.Parallel()
+
+	withoutFailover := func(group *v1alpha1.SQLServerAvailabilityGroup) {
+		replica(1, refused("R13: too few replicas respond"))(group)
+		replica(2, refused("R13: too few replicas respond"))(group)
+	}
+
+	runOnSales(t, "fence on sales sales-0 --dry-run", withoutFailover).
+		want(t, exit.Refused, "a switchover could work, but no failover could follow")
+}
