@@ -29,8 +29,7 @@ func failoverEntries() []Entry {
 					"It may not open, so use the backups or another replica's copy.",
 				"A database with a replica_id is still in the group. Take it out: " +
 					`kubectl mssql sql NAME --replica REPLICA -Q "ALTER DATABASE [DB] SET HADR OFF"`,
-				"If SQL Server refuses that, drop the availability group there, which keeps the databases: " +
-					`kubectl mssql sql NAME --replica REPLICA -Q "DROP AVAILABILITY GROUP [GROUP]"`,
+				"If SQL Server refuses that, drop the availability group there with T-SQL, which keeps the databases.",
 				`Open each one. It then never joins this group again, and one whose seeding had not ended does not open: kubectl mssql sql NAME --replica REPLICA -Q "RESTORE DATABASE [DB] WITH RECOVERY"`,
 				"If several replicas have a copy, open each, and continue with the one that has the newest rows.",
 				`Back it up: kubectl mssql sql NAME --replica REPLICA -Q "BACKUP DATABASE [DB] TO DISK = '/var/opt/mssql/data/DB.bak' WITH COPY_ONLY, CHECKSUM"`,
