@@ -416,6 +416,15 @@ func TestOnServersACopyThatWasInTheGroupIsNotDropped(t *testing.T) {
 				}
 
 				b.asSA(1, "ALTER DATABASE [app] SET HADR OFF")
+				// The primary must hear of that first. A copy that it shows as synchronized holds no lost commits.
+				synctest.Wait()
+
+				const synchronizedCopies = "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_states " +
+					"WHERE is_local = 0 AND synchronization_state = 2"
+				if n := b.ask(0, synchronizedCopies); n != "0" {
+					t.Fatalf("the primary still shows %s synchronized copies", n)
+				}
+
 				b.until("a person to be asked", e, 60*time.Second, waits(ag.ReasonCopyInTheWay))
 
 				if now := b.created(1); now != id {
