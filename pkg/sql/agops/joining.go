@@ -167,14 +167,14 @@ func (j *Joining) addCommand() string {
 	return j.serverCommands().AddDatabase(j.Task.Name)
 }
 
-// findUsableElsewhere returns another replica that has a database of this name which can be opened, or nil.
+// findUsableElsewhere returns another replica whose database of this name can be opened and may hold data, or nil.
 func (j *Joining) findUsableElsewhere(ctx context.Context, name string) *objectsync.PeerReport {
 	if j.AskOtherReplicas == nil {
 		return nil
 	}
 
 	for _, other := range j.AskOtherReplicas(ctx, name) {
-		if other.IsUsable {
+		if other.IsUsable && !other.Empty {
 			return &other
 		}
 	}
@@ -185,7 +185,7 @@ func (j *Joining) findUsableElsewhere(ctx context.Context, name string) *objects
 // recoveryAdvice says how to get a missing database back, from another replica or else from the operator's backups. It
 // returns "" if there is neither.
 func (j *Joining) recoveryAdvice(ctx context.Context) string {
-	if other := j.findUsableElsewhere(ctx, j.Task.Name); other != nil && !other.Empty {
+	if other := j.findUsableElsewhere(ctx, j.Task.Name); other != nil {
 		return other.Replica + " has a database of that name. To use it, make that replica the primary: " +
 			j.serverCommands().FailoverTo(other.Replica) + ". "
 	}

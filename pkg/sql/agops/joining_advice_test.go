@@ -1,0 +1,25 @@
+package agops
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+)
+
+func TestRecoveryAdvice_PassesOverAnEmptyDatabase(t *testing.T) {
+	t.Parallel()
+
+	j := Joining{AskOtherReplicas: func(context.Context, string) []objectsync.PeerReport {
+		return []objectsync.PeerReport{
+			{Replica: "ag1-1", PeerDatabase: ag.PeerDatabase{IsUsable: true, Empty: true}},
+			{Replica: "ag1-2", PeerDatabase: ag.PeerDatabase{IsUsable: true}},
+		}
+	}}
+
+	if got := j.recoveryAdvice(t.Context()); !strings.Contains(got, "--to ag1-2") {
+		t.Errorf("got %q, want a switchover to ag1-2", got)
+	}
+}
