@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 )
@@ -74,6 +75,11 @@ func (s *session) importImages(ctx context.Context, name string, holder int) err
 		return err
 	}
 
+	ctrImport, err := importCommand(ctx, snapshotter)
+	if err != nil {
+		return err
+	}
+
 	for _, a := range archives {
 		sum, err := os.ReadFile(a + ".sum")
 		if err != nil {
@@ -85,8 +91,7 @@ func (s *session) importImages(ctx context.Context, name string, holder int) err
 			continue
 		}
 
-		argv := append(enterNamespaces(holder), "ctr", "--namespace", "k8s.io", "images", "import", "--snapshotter",
-			snapshotter, a)
+		argv := slices.Concat(enterNamespaces(holder), ctrImport, []string{a})
 		if _, err := run(ctx, "", argv...); err != nil {
 			return fmt.Errorf("load %s into %s: %w", filepath.Base(a), name, err)
 		}
@@ -97,6 +102,22 @@ func (s *session) importImages(ctx context.Context, name string, holder int) err
 	}
 
 	return nil
+}
+
+// importCommand returns the command that imports an archive. Without --local, containerd 2 unpacks only for its
+// default snapshotter (https://github.com/containerd/containerd/issues/11606). Version 1.6 lacks that flag.
+func importCommand(ctx context.Context, snapshotter string) ([]string, error) {
+	help, err := run(ctx, "", "ctr", "images", "import", "--help")
+	if err != nil {
+		return nil, err
+	}
+
+	argv := []string{"ctr", "--namespace", "k8s.io", "images", "import", "--snapshotter", snapshotter}
+	if slices.Contains(strings.Fields(help), "--local") {
+		argv = append(argv, "--local")
+	}
+
+	return argv, nil
 }
 
 // inspectArchive returns the tags and the checksum of a docker-archive.
