@@ -13,7 +13,7 @@ stage() {
   local name=$1 status=0 result=ok times line TIMEFORMAT='%0R %0U %0S'
   shift
   printf '\n== %s\n' "$name"
-  times=$(mktemp -p "$STAGES_DIR")
+  times=$(mktemp "$STAGES_DIR/times.XXXXXX")
   { time "$@" 2>&3 3>&-; } 3>&2 2>"$times" || { status=$? result=FAILED; }
   line=$(tail -n 1 "$times" | awk -v name="$name" -v result="$result" '
     function clock(s) { return sprintf("%d:%02d", s / 60, s % 60) }

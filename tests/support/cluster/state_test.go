@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -82,8 +83,17 @@ func TestState_KeepsOneProcessOfAName(t *testing.T) {
 	}
 }
 
+func skipWithoutProc(t *testing.T) {
+	t.Helper()
+
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux has /proc, where the start time of a process is read")
+	}
+}
+
 func TestProcess_IsNotTakenForAnotherWithItsPID(t *testing.T) {
 	t.Parallel()
+	skipWithoutProc(t)
 
 	cmd := exec.Command("sleep", "60")
 	if err := cmd.Start(); err != nil {
@@ -241,6 +251,8 @@ func TestAllocate_GivesTwoClustersDifferentNetworksAndPorts(t *testing.T) {
 
 // csi-provisioner prefers KUBECONFIG to its own flag, and containerd pulls through HTTPS_PROXY.
 func TestSpawn_PassesNoKubeconfigProxyOrCloudCredentialsOn(t *testing.T) {
+	skipWithoutProc(t)
+
 	for _, name := range []string{"KUBECONFIG", "https_proxy", "AWS_SECRET_ACCESS_KEY"} {
 		t.Setenv(name, "the-users-own")
 	}
