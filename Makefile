@@ -76,13 +76,21 @@ test: ## Unit, golden and envtest tests, released formats and schedules; needs o
 	@tests/quick.sh
 
 .PHONY: test-ci
-test-ci: test-deps ## What CI runs after make test, as root: race detector, browser, stores, local cluster
+test-ci: test-deps ## What CI runs after make test, as root: local cluster, browser, and the race detector on a few packages
 	@tests/ci.sh
+
+.PHONY: test-slow
+test-slow: test-deps ## What CI has no time for: race detector everywhere, more schedules, stores, Helm, other clients
+	@tests/slow.sh
 
 LONG_SUITES ?= e2e-pairs e2e-nodeloss
 .PHONY: test-long
-test-long: test-deps ## Both of these, with the tests that are slow and seldom fail
-	@KUBECTL_MSSQL_LONG=1 $(MAKE) --no-print-directory --keep-going --jobs=1 test test-ci $(LONG_SUITES)
+test-long: test-deps ## These three, with the tests that are slow and seldom fail
+	@KUBECTL_MSSQL_LONG=1 $(MAKE) --no-print-directory --keep-going --jobs=1 test test-ci test-slow $(LONG_SUITES)
+
+.PHONY: test-release
+test-release: ## What a release must pass besides CI, in two hours, with one table; run it again to resume (ONLY=PATTERN)
+	@tests/all.sh release 100
 
 .PHONY: test-all
 test-all: ## Every suite and class, for hours, with one table; run it again to resume (ONLY=PATTERN, SEEDS=1..1000)
@@ -143,14 +151,14 @@ dashboard-picture: test-deps build image ## Take the README's picture of the das
 REST ?= 10m
 .PHONY: e2e-rest
 e2e-rest: deps image ## The writes that the API server counts during REST (10m) at rest (fill no disk meanwhile), and a failover while an admission webhook hangs
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_REST=$(REST) $(GOTEST) -count=1 -timeout 60m -v -run TestRest ./tests/e2e
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_REST=$(REST) $(GOTEST) -count=1 -timeout 60m -v -run 'TestRest$(PART)' ./tests/e2e
 
 OUTAGE_RUNS ?= 9
 OUTAGE_TURNS ?= 3
-OUTAGE_BESIDE ?= 0.4.0
+OUTAGE_BESIDE ?= 0.5.0
 OUTAGE_FROM_REST ?= true
 .PHONY: bench-outage
-bench-outage: deps image ## What clients notice of each kind of loss, beside a bare FAILOVER and 0.4.0 (PART=Handovers OUTAGE_RUNS=9 OUTAGE_ROWS=…): docs/contributing/benchmarks.md#outages
+bench-outage: deps image ## What clients notice of each kind of loss, beside a bare FAILOVER and 0.5.0 (PART=Handovers OUTAGE_RUNS=9 OUTAGE_ROWS=…): docs/contributing/benchmarks.md#outages
 	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_OUTAGES=$(OUTAGE_RUNS) KUBECTL_MSSQL_OUTAGE_ROWS='$(OUTAGE_ROWS)' KUBECTL_MSSQL_OUTAGE_TURNS=$(OUTAGE_TURNS) \
 		KUBECTL_MSSQL_OUTAGE_BESIDE=$(OUTAGE_BESIDE) KUBECTL_MSSQL_OUTAGE_FROM_REST=$(OUTAGE_FROM_REST) \
 		$(GOTEST) -count=1 -timeout 6h -v -run '^Test($(or $(PART),Handovers|Outages|RepeatedCrashes))$$' ./tests/e2e
@@ -216,9 +224,13 @@ verify-generated: generate
 	@git diff --exit-code -- api pkg/manifests deploy docs && test -z "$$(git ls-files --others --exclude-standard -- api pkg/manifests deploy docs)" || \
 	  { git ls-files --others --exclude-standard -- api pkg/manifests deploy docs; echo "run make generate and commit the result"; exit 1; }
 
+.PHONY: apidiff
+apidiff: ## Fail when api/v1alpha1 would break a Go program that uses the last release (or BASE=COMMIT)
+	@tests/apidiff.sh $(BASE)
+
 .PHONY: chart-test
 chart-test: ## The chart with Helm 3 and 4 from conda-forge (or with KUBECTL_MSSQL_HELM), also on a real API server
-	CI=true KUBECTL_MSSQL_LEVEL=ci KUBEBUILDER_ASSETS=$$($(GORUN) ./tests/support/cluster/cmd/cluster assets) $(GOTEST) -count=1 -v ./cmd/generate/chart
+	CI=true KUBECTL_MSSQL_LEVEL=slow KUBEBUILDER_ASSETS=$$($(GORUN) ./tests/support/cluster/cmd/cluster assets) $(GOTEST) -count=1 -v ./cmd/generate/chart
 
 .PHONY: golden
 golden: ## Rewrite golden files; read the diff
@@ -230,6 +242,10 @@ golden: ## Rewrite golden files; read the diff
 .PHONY: lint
 lint: lint-scripts $(CACHE)/golangci-lint-$(GOLANGCI_VERSION) ## golangci-lint with the reasons in .golangci.yml, and lint-scripts
 	GOFLAGS="$$(go env GOFLAGS) $(LINT_GOFLAGS)" $(CACHE)/golangci-lint-$(GOLANGCI_VERSION) run ./...
+
+.PHONY: lint-shell
+lint-shell: ## ShellCheck on every shell script; make test-deps installs it
+	git grep -lzE '^#(!.*sh$$| shellcheck shell=)' -- ':!*.go' ':!*.md' ':!*.txtar' | xargs -0 shellcheck
 
 FMT ?= ./...
 .PHONY: fmt

@@ -1,31 +1,39 @@
 #!/usr/bin/env bash
-# `make test-all`: every suite, one after the other, and then one table.
+# `make test-all` and `make test-release`: suites one after the other, and then one table.
+# Usage: tests/all.sh [SECTION [SEEDS_PER_CLASS]]
 #
-# A suite is a line of tests/suites.txt, and is run by make. A failure does not end the run. Results and logs stay in
-# bin/test-all/COMMIT, so that a second run on the same commit runs only what has not passed.
-set -euo pipefail
+# A suite is a line in a section of tests/suites.txt, and is run by make. A failure does not end the run. Results and
+# logs stay in bin/test-SECTION/COMMIT, so that a second run on the same commit runs only what has not passed.
+set -euo pipefail -o noglob
 cd "$(dirname "$0")/.."
 
+section=${1:-all}
+seeds_per_class=${2:-1000}
+
 commit=$(git rev-parse --short HEAD)
-results=bin/test-all/$commit
+results=bin/test-$section/$commit
 
 # A result counts for a commit. One with changes on top of it is not used again. A suite writes the excluded page.
 if [ -n "$(git status --porcelain -- . ':!docs/contributing/safety-rules.md')" ]; then
   commit="$commit with uncommitted changes"
-  results=bin/test-all/uncommitted
+  results=bin/test-$section/uncommitted
 fi
 
 # Each commit has seeds of its own, above all ranges that ordinary tests use, so a resumed run has the same ones.
-first_seed=$((20000001 + 0x$(git rev-parse HEAD | cut -c1-6) * 1000))
-seeds=${SEEDS:-$first_seed..$((first_seed + 999))}
+first_seed=$((20000000001 + 0x$(git rev-parse HEAD | cut -c1-6) * 1000))
+seeds=${SEEDS:-$first_seed..$((first_seed + seeds_per_class - 1))}
 
 if ! [[ $seeds =~ ^[0-9]+(\.\.[0-9]+)?(,[0-9]+(\.\.[0-9]+)?)*$ ]]; then
   echo "error: SEEDS=$seeds is no list of seeds; write it as 1..1000 or 7,9" >&2
   exit 2
 fi
 
-suites=$(sed -E '/^(#|$)/d' tests/suites.txt | sed "s/@SEEDS@/$seeds/" | grep -E -- "${ONLY:-.}") || {
-  echo "error: no line of tests/suites.txt matches ONLY=${ONLY:-}" >&2
+lines_of_section() {
+  awk -v wanted="[$section]" '/^\[/ { heading = $0; next } heading == wanted && !/^(#|$)/' tests/suites.txt
+}
+
+suites=$(lines_of_section | sed "s/@SEEDS@/$seeds/" | grep -E -- "${ONLY:-.}") || {
+  echo "error: no line under [$section] in tests/suites.txt matches ONLY=${ONLY:-}" >&2
   exit 2
 }
 
@@ -43,6 +51,9 @@ run() {
   echo "== make $suite: running since $(date +%H:%M), with its output in $log"
   # shellcheck disable=SC2086 # a target and its variables
   make $suite </dev/null >"$log" 2>&1 || result=FAILED
+
+  # Go reports success if PART matches no test, as after a test was renamed.
+  if [[ $suite == *PART=* ]] && grep -q 'no tests to run' "$log"; then result=FAILED; fi
 
   echo "$result $((SECONDS - start))" >>"$attempts"
   [ "$result" = ok ] || tail -n 20 "$log"
@@ -68,7 +79,7 @@ print_table() {
 # A suite counts only in full, so these variables of the Makefile must not narrow it.
 unset MAKEFLAGS PART CLUSTER SQLSERVER_IMAGE REST KEEP RULES TRIES FIRST
 
-[ "$results" != bin/test-all/uncommitted ] || rm -rf "$results"
+[ "$results" != "bin/test-$section/uncommitted" ] || rm -rf "$results"
 mkdir -p "$results"
 trap print_table EXIT
 # An interrupted suite has no result.

@@ -1,72 +1,23 @@
 #!/usr/bin/env bash
-# `make test-ci`: the tests that CI runs in addition to `make test`.
-# Stages that wait for real deadlines run one after the other, because they miss them on a crowded machine.
-# shellcheck disable=SC2046,SC2086 # lists of packages
+# `make test-ci`: the tests that CI runs in addition to `make test`. All others are in tests/slow.sh.
+# shellcheck disable=SC2086 # lists of packages
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . tests/stages.sh
 . tests/packages.sh
 
-export KUBECTL_MSSQL_LEVEL=ci
-
-# The simulation runs one goroutine at a time. The others mostly parse YAML, which takes many times as long with the
-# race detector, so only the long run uses it for them.
-without_race='tests/simulation|pkg/manifests|cmd/generate(/.*)?'
-[ "${KUBECTL_MSSQL_LONG:-}" != 1 ] || without_race='tests/simulation'
-
-# These have no deadline in real time, so they can wait for the processor time that the other stages leave.
-in_virtual_time='pkg/sql/agops|pkg/instance/(backups|objects/serverobjects)|pkg/backup/archive|tests/mssqlsim/engine'
-
-# The same holds for the tests named TestCI_ in these packages.
-only_computing='tests/simulation|pkg/sql/decide'
-
-# containing PATTERN passes the packages on in whose Go files the pattern occurs.
-containing() {
-  local package
-  while read -r package; do
-    if grep -Eq "$1" "$package"/*.go; then echo "$package"; fi
-  done
-}
-
-# Code has goroutines if it starts one, or guards its data against them.
-goroutines='^[[:space:]]*go (func|[[:alnum:]_.]+\()|\.Go\(|AfterFunc\(|sync\.(RW)?Mutex|atomic\.'
-
-packages=$(tested_packages)
-quick=$(except "$only_in_ci" <<<"$packages")
-concurrent=$(except "$without_race" <<<"$quick" | containing "$goroutines")
-with_ci_tests=$(grep -Fvx "$concurrent" <<<"$quick" | containing '^func TestCI_')
+# The race detector has found races in the first two. In the others, goroutines share the most.
+most_shared='./pkg/sql/adapters/observe ./tests/mssqlsim/server
+  ./pkg/instance/ha/... ./pkg/instance/local ./pkg/managerapi ./pkg/sql/mssql ./pkg/controller/infra/scheduler'
 
 # The local cluster runs with the garbage collection that users have.
 end_to_end() { KUBECTL_MSSQL_E2E=1 GOGC=100 plain_tests -shuffle=off -v ./tests/e2e; }
 
-# In a long run, `make test` has already run the tests named TestCI_ without the race detector.
-unless_long() { [ "${KUBECTL_MSSQL_LONG:-}" = 1 ] || "$@"; }
-
-# Stages that run side by side would each compile what is missing.
-compile_with_race() { GOGC=400 go list -race -trimpath -export -test "$@" >/dev/null; }
-
 stage "Programs and images" tests/images.sh bin
-stage "API server for envtest" find_api_server
-stage "Compiling with the race detector" \
-  compile_with_race $concurrent $(matching "$with_real_deadlines|$with_other_programs" <<<"$packages")
 
 status=0
-stage "Race detector: other code with goroutines, browser, stores and clients" race_tests -p 3 \
-  $(except "$in_virtual_time" <<<"$concurrent") $(matching "$with_other_programs" <<<"$packages") || status=$?
-
-# The stage above leaves no processor time, so these start after it. Their time limit would run while they wait.
-unless_long beside "Longer schedules and checks of decisions" \
-  plain_tests -exec 'chrt --idle 0' -p 1 -run '^TestCI_' $(matching "$only_computing" <<<"$with_ci_tests")
-# These tests are not compiled with the race detector, which makes them many times slower.
-unless_long beside "Pairs of features" plain_tests -exec 'chrt --idle 0' -run '^TestCI_.*Features' ./pkg/instance
-beside "Race detector: tests in virtual time" \
-  race_tests -exec "chrt --idle 0 '$PWD/tests/race.sh'" -p 1 $(matching "$in_virtual_time" <<<"$concurrent")
-
-unless_long stage "Chart with Helm, and the manual's commands" \
-  plain_tests -p 3 -run '^TestCI_' $(except "$only_computing" <<<"$with_ci_tests") || status=$?
-stage "Instance managers and claims about SQL Server, in real time" \
-  race_tests -p 1 $(matching "$with_real_deadlines" <<<"$packages") || status=$?
 stage "End-to-end tests on the local cluster" end_to_end || status=$?
-gather || status=$?
+stage "Dashboard in a browser" plain_tests ./tests/integration/dashboard || status=$?
+stage "Race detector: code whose goroutines share the most" race_tests -p 3 $most_shared || status=$?
 
 exit "$status"

@@ -2,7 +2,7 @@
 # Installs the Debian packages that this machine lacks, and says so. None of their services is left running or enabled.
 #   tests/deps.sh --cluster     what the local cluster needs, and so the demo and the smoke test
 #   tests/deps.sh               also the clients, shells and servers of the tests
-#   tests/deps.sh --browser     also what the tests of the dashboard, of the alerts and of RESTORE.txt need
+#   tests/deps.sh --browser     also ShellCheck, and what the tests of the dashboard, of the alerts and of RESTORE.txt need
 #   tests/deps.sh --directory   the tests' packages, a domain controller and Kerberos clients
 #   tests/deps.sh --installed   changes nothing, and prints the packages that earlier runs have added
 set -euo pipefail
@@ -77,6 +77,7 @@ need_for_browser() {
   need prometheus has prometheus promtool
   need age has age
   need jq has jq
+  need shellcheck has shellcheck
   need openssl has openssl
 
   # Only the screenshots look different without the font.

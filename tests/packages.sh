@@ -3,11 +3,12 @@
 # docs/contributing/tests.md describes the levels.
 
 # These need root, a browser or other projects' programs, or start whole programs and wait for them in real time.
-# `make test` leaves them to CI.
+# `make test` leaves them to tests/ci.sh and tests/slow.sh.
 on_the_cluster='tests/e2e'
 with_real_deadlines='tests/(contract|integration/instance)'
 with_other_programs='tests/(integration/(applications|dashboard)|support/stores|mssqlsim/foreign|mssqlsim/cmd/sqlservr)'
-only_in_ci="$on_the_cluster|$with_real_deadlines|$with_other_programs"
+# shellcheck disable=SC2034 # for the scripts that source this one
+needs_more_than_go="$on_the_cluster|$with_real_deadlines|$with_other_programs"
 
 # These take longest, so they start first.
 slowest='pkg/controller|pkg/instance|pkg/sql/agops|tests/simulation'

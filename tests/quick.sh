@@ -15,7 +15,7 @@ fi
 export KUBECTL_MSSQL_LEFT_OUT=$STAGES_DIR/left-out
 
 list_left_out() {
-  printf '\nLeft to .ci/run: the race detector, the local cluster, the browser, the stores, and tests with other programs.\n'
+  printf '\nLeft to make test-ci and make test-slow: the race detector, the local cluster, and tests with other programs.\n'
   [ -s "$KUBECTL_MSSQL_LEFT_OUT" ] || return 0
 
   echo "Left out for want of a program:"
@@ -24,7 +24,7 @@ list_left_out() {
     { print "    " $2 }'
 }
 
-packages=$(tested_packages | except "$only_in_ci")
+packages=$(tested_packages | except "$needs_more_than_go")
 status=0
 
 stage "API server for envtest" find_api_server || status=$?

@@ -11,12 +11,15 @@ jobs:
     timeout-minutes: 120
     steps:
     - uses: actions/checkout@v6
+      with: {fetch-depth: 0} # apidiff reads the last release
     - uses: ./.github/actions/setup
       with: {local-cluster: true}
     - run: make verify-generated
+    - run: make apidiff
     - run: make lint
     - run: make workflows
     - run: sudo --preserve-env env "PATH=$PATH" make test-deps
+    - run: make lint-shell
     - run: go run ./tests/support/isolate/cmd/trap make test
     - run: sudo --preserve-env env "PATH=$PATH" go run ./tests/support/isolate/cmd/trap make test-ci
     - run: sudo mkdir -p bin && sudo chown -R "$USER" bin
@@ -24,3 +27,10 @@ jobs:
     - uses: actions/upload-artifact@v7
       if: ${{ failure() }}
       with: {name: reports, path: bin/e2e-reports, if-no-files-found: ignore}
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 60
+    steps:
+    - uses: actions/checkout@v6
+    - uses: ./.github/actions/setup
+    - run: CI='' make test # as on a laptop, where a test is skipped if it lacks a program

@@ -93,8 +93,8 @@ func TestFeatures_EachPairIsListed(t *testing.T) {
 }
 
 // Each pair is turned on in both orders, in a group of two whose instance managers do the work.
-func TestCI_EachPairOfFeaturesWorks(t *testing.T) {
-	long.OnlyCI(t, "it starts two groups for each pair")
+func TestSlow_EachPairOfFeaturesWorks(t *testing.T) {
+	long.OnlySlow(t, "it starts two groups for each pair")
 	t.Parallel()
 
 	for i, f := range features {
@@ -122,8 +122,8 @@ func tryPair(t *testing.T, above, below feature) {
 	}
 }
 
-func TestCI_AllFeaturesWorkTogether(t *testing.T) {
-	long.OnlyCI(t, "it starts two groups")
+func TestSlow_AllFeaturesWorkTogether(t *testing.T) {
+	long.OnlySlow(t, "it starts two groups")
 	t.Parallel()
 
 	synctest.Test(t, func(t *testing.T) { beginStory(t, features[0]).proveTogether(features...) })

@@ -113,9 +113,9 @@ func TestCutover_TakesTheLastBackupsAfterARestartOfTheClosedSource(t *testing.T)
 	})
 }
 
-func TestCI_Cutover_OpensTheStandbyOrLeavesTheSourceOpen(t *testing.T) {
+func TestSlow_Cutover_OpensTheStandbyOrLeavesTheSourceOpen(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, "starts two servers for each state")
+	long.OnlySlow(t, "starts two servers for each state")
 
 	const set = "ALTER DATABASE retired SET "
 

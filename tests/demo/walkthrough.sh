@@ -61,6 +61,7 @@ EOF
 say "Recorded with $(kubectl mssql version --client --short); later versions word some messages differently."
 
 say "## Install"
+# shellcheck disable=SC2016 # the backticks are Markdown
 say 'The nodes of this cluster already have the image of the operator. On yours, run [`make deploy`](installation.md) instead.'
 run kubectl mssql install
 

@@ -79,9 +79,9 @@ func (c *cluster) leavesArchive(limit time.Duration) bool {
 }
 
 // The clone's first promotion gives it the higher epoch, so it keeps the archive and the original leaves.
-func TestCI_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
+func TestSlow_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const cloned = firstBackups + 20*time.Second
 	failover := []fault{{at: cloned + 90*time.Second, what: "kill", who: "primary"}}

@@ -28,9 +28,9 @@ func TestForgery_AnUnchangedStoreRebuildsAReplica(t *testing.T) {
 	}
 }
 
-func TestCI_Forgery_AChangedBackupLeavesTheReplicaToSeeding(t *testing.T) {
+func TestSlow_Forgery_AChangedBackupLeavesTheReplicaToSeeding(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	says := map[forgery]string{
 		manifestUnchanged: "is not the file that its manifest describes",
@@ -54,9 +54,9 @@ func TestCI_Forgery_AChangedBackupLeavesTheReplicaToSeeding(t *testing.T) {
 	}
 }
 
-func TestCI_Forgery_WithoutTheCheckAChangedFileReachesAReplica(t *testing.T) {
+func TestSlow_Forgery_WithoutTheCheckAChangedFileReachesAReplica(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	p := rebuildAmid(macKept, chain.Full)
 	p.without = []string{ag.FeatureCheckMAC}
@@ -66,9 +66,9 @@ func TestCI_Forgery_WithoutTheCheckAChangedFileReachesAReplica(t *testing.T) {
 	}
 }
 
-func TestCI_Forgery_BackupsOfAnOlderPrimaryAreNotProven(t *testing.T) {
+func TestSlow_Forgery_BackupsOfAnOlderPrimaryAreNotProven(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	p := rebuildAmid(noForgery, chain.Full)
 	p.of040 = []int{0, 1}
@@ -79,9 +79,9 @@ func TestCI_Forgery_BackupsOfAnOlderPrimaryAreNotProven(t *testing.T) {
 }
 
 // The files of 64 GiB take 32 minutes to fill, which is longer than a rebuild may otherwise show no progress.
-func TestCI_ARebuildWaitsWhileTheFilesOfAnEncryptedDatabaseAreFilled(t *testing.T) {
+func TestSlow_ARebuildWaitsWhileTheFilesOfAnEncryptedDatabaseAreFilled(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const grow = "ALTER DATABASE app MODIFY FILE (NAME = app, SIZE = 64 GB)"
 

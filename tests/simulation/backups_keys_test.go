@@ -41,9 +41,9 @@ func (b *backups) copyArchive(to string) {
 }
 
 // The standby sees nothing of the time in which the second certificate is created, used and dropped.
-func TestCI_AStandbyAndARecoveryFindDroppedCertificates(t *testing.T) {
+func TestSlow_AStandbyAndARecoveryFindDroppedCertificates(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const copied = "ag1-copy01"
 

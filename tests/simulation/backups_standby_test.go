@@ -43,9 +43,9 @@ func (b *backups) follow(key string, length time.Duration) (report backup.Recove
 	return report, b.dataRestores, err
 }
 
-func TestCI_AStandbyFollowsThroughTenSwitchovers(t *testing.T) {
+func TestSlow_AStandbyFollowsThroughTenSwitchovers(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const every = 70 * time.Second
 	for i, lastBlock := range []bool{false, true} {

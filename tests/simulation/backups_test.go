@@ -41,9 +41,9 @@ func duringFullBackup(f fault, backup bool) plan {
 
 // The simulated server ends a running backup at OFFLINE without delay, so this shows only that the
 // product does not wait for one.
-func TestCI_AFullBackupMakesNoOutageLonger(t *testing.T) {
+func TestSlow_AFullBackupMakesNoOutageLonger(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	for i, f := range []fault{
 		{what: "move", who: "secondary:0"},
@@ -64,9 +64,9 @@ func TestCI_AFullBackupMakesNoOutageLonger(t *testing.T) {
 	}
 }
 
-func TestCI_Msg41142LeavesNoHole(t *testing.T) {
+func TestSlow_Msg41142LeavesNoHole(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	for i, f := range []fault{{what: "move", who: "secondary:0"}, {what: "kill", who: "primary"}} {
 		t.Run(f.what, func(t *testing.T) {
@@ -82,9 +82,9 @@ func TestCI_Msg41142LeavesNoHole(t *testing.T) {
 	}
 }
 
-func TestCI_TheStatusDoesNotSpanAHealedHole(t *testing.T) {
+func TestSlow_TheStatusDoesNotSpanAHealedHole(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	r := passes(t, backupsWith(2, fault{at: firstBackups + 10*time.Second, what: "foreign-log", who: "primary"},
 		fault{at: firstBackups + 4*time.Minute, what: "backup-log", who: "primary"}))
@@ -93,9 +93,9 @@ func TestCI_TheStatusDoesNotSpanAHealedHole(t *testing.T) {
 	}
 }
 
-func TestCI_ASwitchoverUnderManagersOf030LeavesAHole(t *testing.T) {
+func TestSlow_ASwitchoverUnderManagersOf030LeavesAHole(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	p := backupsWith(2, fault{at: firstBackups + 45*time.Second, what: "move", who: "secondary:0"})
 	p.of030 = []int{0, 1, 2}
@@ -113,9 +113,9 @@ func withoutStore(d time.Duration) plan {
 }
 
 // The simulated log never fills, so the pause between log backups stands for its size.
-func TestCI_WithoutTheStoreNoWriteFailsAndTheChainStaysWhole(t *testing.T) {
+func TestSlow_WithoutTheStoreNoWriteFailsAndTheChainStaysWhole(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	away := 4 * time.Minute
 	if long.Run() {
@@ -131,9 +131,9 @@ func TestCI_WithoutTheStoreNoWriteFailsAndTheChainStaysWhole(t *testing.T) {
 }
 
 // Each plan passes with its rule. docs/contributing/backup-rules.md has the tests of the other rules.
-func TestCI_WithoutARuleForBackups(t *testing.T) {
+func TestSlow_WithoutARuleForBackups(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const s = time.Second
 

@@ -242,9 +242,9 @@ func blockCases() map[string]blockCase {
 }
 
 // The advice of each block makes the group writable, and loses nothing that it does not say.
-func TestCI_TheAdviceOfEachBlockWorks(t *testing.T) {
+func TestSlow_TheAdviceOfEachBlockWorks(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	o := passwords(t)
 	for name, c := range blockCases() {

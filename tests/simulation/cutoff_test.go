@@ -33,9 +33,9 @@ func brief(topology int, f fault) plan {
 }
 
 // Only the primary's replication traffic is dropped. Another replica takes over long before the network is repaired.
-func TestCI_APrimaryThatIsCutOffFromItsSecondariesIsReplaced(t *testing.T) {
+func TestSlow_APrimaryThatIsCutOffFromItsSecondariesIsReplaced(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	for _, topology := range []int{threeSync, withWitness, fiveSync} {
 		for name, readings := range cutReadings() {
@@ -59,9 +59,9 @@ func TestCI_APrimaryThatIsCutOffFromItsSecondariesIsReplaced(t *testing.T) {
 
 // No replica has a majority, so a failover would help nobody. The repair steps must not use up their
 // attempts meanwhile.
-func TestCI_ReplicasThatAreAllCutOffFromEachOtherWaitForTheNetwork(t *testing.T) {
+func TestSlow_ReplicasThatAreAllCutOffFromEachOtherWaitForTheNetwork(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	for _, length := range []time.Duration{40 * time.Second, 200 * time.Second} {
 		for name, readings := range cutReadings() {

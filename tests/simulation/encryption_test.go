@@ -65,9 +65,9 @@ func (c encryptionCase) plan() plan {
 	return p
 }
 
-func TestCI_Encryption(t *testing.T) {
+func TestSlow_Encryption(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const s, m = time.Second, time.Minute
 	rotate := onServer(0, "primary", rotateApp)

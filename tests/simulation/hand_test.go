@@ -15,9 +15,9 @@ import (
 
 // A person's FAILOVER beside a primary that does not notice it: what the new primary has
 // acknowledged is kept, whoever is primary in the end, and the group can be written again.
-func TestCI_AFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
+func TestSlow_AFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	o := passwords(t)
 	for i, topology := range topologies() {

@@ -12,9 +12,9 @@ import (
 )
 
 // The only copy of some commits is put back to an earlier state, and the Lease that could tell is deleted.
-func TestCI_ALossAfterARestoredVolumeIsCountedApart(t *testing.T) {
+func TestSlow_ALossAfterARestoredVolumeIsCountedApart(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	p := newPlan(731726)
 	if r := simulate(t, p, passwords(t), false); !r.failed() || !strings.HasPrefix(r.violations[0], "I2:") {
@@ -52,9 +52,9 @@ func TestTheKnownLimitCoversOnlyWhatAPersonHasPutAtRisk(t *testing.T) {
 // An expected failure: the open hole of docs/adr/0022-holes-that-are-known.md. A primary that was paused
 // with its clocks wakes up after a failover, and its secondary's manager is of 0.1.0. Seed 55456 first
 // showed it; this schedule aims at it.
-func TestCI_APausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
+func TestSlow_APausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const first = 55456
 	for seed := uint64(first); seed < first+replays; seed++ {

@@ -12,9 +12,9 @@ import (
 
 // A primary whose pod is deleted hands over before it stops: nothing is lost, and writes pause
 // for a planned move, not for a failover.
-func TestCI_APrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
+func TestSlow_APrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	o := passwords(t)
 	for _, topology := range topologies() {
@@ -54,9 +54,9 @@ func TestCI_APrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
 
 // Volumes that came to the wrong pods: each server calls itself by its old name, and none of the two
 // is promoted under the other's, also where the primary that is left ends.
-func TestCI_ServersOnSwappedVolumesAreNotPromoted(t *testing.T) {
+func TestSlow_ServersOnSwappedVolumesAreNotPromoted(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	o := passwords(t)
 	for i, topology := range topologies() {

@@ -124,9 +124,9 @@ func TestPromotion_OneRecoveringDatabaseHoldsUpNoOther(t *testing.T) {
 	}
 }
 
-func TestCI_Promotion_WithSlowViews(t *testing.T) {
+func TestSlow_Promotion_WithSlowViews(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const s = time.Second
 	all := []string{"node:0", "node:1", "node:2"}

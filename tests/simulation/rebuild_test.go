@@ -34,9 +34,9 @@ type rebuildCase struct {
 	seed uint64
 }
 
-func TestCI_Rebuild(t *testing.T) {
+func TestSlow_Rebuild(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const s, m = time.Second, time.Minute
 

@@ -17,9 +17,9 @@ import (
 // A later release records a fact; then the only secondary is away for long enough that the primary's
 // manager rewrites the record. One of 0.1.0 forgets the fact by that, one of this release keeps it.
 // Neither touches the notes, and whoever is primary afterwards has all that was acknowledged.
-func TestCI_AManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
+func TestSlow_AManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	o := passwords(t)
 	for name, tt := range map[string]struct {
@@ -128,9 +128,9 @@ func TestASilentNodeIsReplacedUnderManagersOfEitherRelease(t *testing.T) {
 }
 
 // The paused virtual machine of docs/adr/0022-holes-that-are-known.md, with managers of this release.
-func TestCI_APausedPrimaryFindsNoFollower(t *testing.T) {
+func TestSlow_APausedPrimaryFindsNoFollower(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	// A change of the product may move one schedule by the instant that matters, so the next ones of the
 	// kind are tried too.

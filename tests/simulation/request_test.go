@@ -14,9 +14,9 @@ import (
 
 // A person accepts a loss while the primary is gone. When it is back before the FORCE is sent, nothing has to be lost,
 // and nothing is forced.
-func TestCI_ConsentToALossLapses(t *testing.T) {
+func TestSlow_ConsentToALossLapses(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const at = settledAt
 	// it acknowledges alone after a while

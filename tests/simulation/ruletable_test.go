@@ -120,9 +120,9 @@ func TestTheRulesPageIsComplete(t *testing.T) {
 const replays = 8
 
 // What the page says is still so: without the rule its schedule breaks a promise, with it none.
-func TestCI_EveryRuleOnThePageIsNeeded(t *testing.T) {
+func TestSlow_EveryRuleOnThePageIsNeeded(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	if testing.Short() {
 		t.Skip("half a minute of schedules")

@@ -315,9 +315,9 @@ func TestScalingScenarios(t *testing.T) {
 }
 
 // A replica that stays goes away when the one that leaves is asynchronous already.
-func TestCI_ARemovalThatMustWaitMakesItsReplicaSynchronousAgain(t *testing.T) {
+func TestSlow_ARemovalThatMustWaitMakesItsReplicaSynchronousAgain(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const s = time.Second
 	for name, c := range map[string]scalingCase{

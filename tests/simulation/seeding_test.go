@@ -15,9 +15,9 @@ import (
 
 // A primary dies while it seeds a replica with an empty volume, and that seeding hangs under the next
 // one. The replica gets its copy all the same: the group can move there.
-func TestCI_AReplicaWhoseSeedingHungGetsItsCopy(t *testing.T) {
+func TestSlow_AReplicaWhoseSeedingHungGetsItsCopy(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	timings := engine.DefaultTimings()
 	timings.SeedStep = 2500 * time.Millisecond
@@ -48,9 +48,9 @@ func TestCI_AReplicaWhoseSeedingHungGetsItsCopy(t *testing.T) {
 // A replica comes back with a volume of earlier, and log backups have freed the log that its copy needs from the
 // primary. With automaticReseed it gets a new copy, whether the old one is refused or merely does not follow: the group
 // can move there.
-func TestCI_ACopyWithoutItsLogIsReplaced(t *testing.T) {
+func TestSlow_ACopyWithoutItsLogIsReplaced(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const moved = 12 * time.Minute
 	for _, refused := range []bool{false, true} {
@@ -152,9 +152,9 @@ func TestAReseededReplicaCountsAtOnce(t *testing.T) {
 }
 
 // Faults strike while the databases of four or five replicas are seeded for the first time.
-func TestCI_FaultsDuringTheFirstSeeding(t *testing.T) {
+func TestSlow_FaultsDuringTheFirstSeeding(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	for i := range 60 {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {

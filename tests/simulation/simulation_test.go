@@ -46,7 +46,7 @@ func seedsOf(text string) ([]uint64, error) {
 	return seeds, nil
 }
 
-// takesSeconds is why a test is left to CI.
+// takesSeconds is why a test is left to `make test-slow`.
 const takesSeconds = "its schedules take seconds of processor time"
 
 // sample skips all but every nth case of a test, unless the long tests run.
@@ -60,7 +60,7 @@ func sample(t *testing.T, place, n int) {
 
 // usualSeeds are, by class, the seeds that the tests run.
 var usualSeeds = map[string]struct {
-	// always is the part of found and sample that runs in `make test`. CI runs the others.
+	// always is the part of found and sample that runs in `make test`. `make test-slow` runs the others.
 	always string
 	// found once showed a fault; sample has some of each range and topology; rest runs only in the long tests.
 	found, sample, rest string
@@ -121,7 +121,7 @@ func TestMain(m *testing.M) {
 
 	// A run passes control between its goroutines all the time, which costs less on one core. `make test` has other
 	// work for the remaining cores, while the longer runs use all of them.
-	isLongerRun := long.CI() || os.Getenv("SIM_SEEDS") != "" || os.Getenv("SIM_RULES") != ""
+	isLongerRun := long.Slow() || os.Getenv("SIM_SEEDS") != "" || os.Getenv("SIM_RULES") != ""
 	if !isLongerRun {
 		runtime.GOMAXPROCS(1)
 	}
@@ -177,9 +177,9 @@ func TestSeeds(t *testing.T) {
 	}
 }
 
-// TestCI_Seeds runs the usual seeds of every class that TestSeeds leaves out.
-func TestCI_Seeds(t *testing.T) {
-	long.OnlyCI(t, takesSeconds)
+// TestSlow_Seeds runs the usual seeds of every class that TestSeeds leaves out.
+func TestSlow_Seeds(t *testing.T) {
+	long.OnlySlow(t, takesSeconds)
 
 	for _, c := range classes() {
 		usual := usualSeeds[c.name]
@@ -386,9 +386,9 @@ func (b batch) replayHint(seed uint64, kept []int) string {
 }
 
 // A seed replays exactly: the same trace, to the nanosecond. In 30162 a request to step aside times out.
-func TestCI_ASeedReplaysExactly(t *testing.T) {
+func TestSlow_ASeedReplaysExactly(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	o := passwords(t)
 	for _, p := range []plan{newPlan(3), newPlan(11), newPlan(14), newPlan(30162), ordinaryPlan(2)} {

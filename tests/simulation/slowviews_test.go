@@ -79,9 +79,9 @@ func (c roleChangeCase) medianAddedDowntime(t *testing.T, delay time.Duration) t
 	return added[len(added)/2]
 }
 
-func TestCI_SlowViews_AddLittleToARoleChange(t *testing.T) {
+func TestSlow_SlowViews_AddLittleToARoleChange(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	crash := fault{what: "kill", who: "primary"}
 	switchover := fault{what: "move", who: "node:1"}

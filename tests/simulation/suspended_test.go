@@ -29,9 +29,9 @@ func scripted(topology int, faults ...fault) plan {
 
 // A restart replaces the reason of a suspension with SUSPEND_FROM_RESTART. Only a copy that its own instance
 // manager suspended for the stop is resumed afterwards.
-func TestCI_ARestartResumesOnlyWhatWasSuspendedForIt(t *testing.T) {
+func TestSlow_ARestartResumesOnlyWhatWasSuspendedForIt(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	const at = settledAt
 

@@ -13,9 +13,9 @@ import (
 
 // On every version a group is made although first starts take minutes and servers find each other
 // late, and whether or not only sysadmin may make it. Then it is moved, broken twice, and heals.
-func TestCI_AGroupOfEachVersionIsMadeMovedAndHealed(t *testing.T) {
+func TestSlow_AGroupOfEachVersionIsMadeMovedAndHealed(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	o := passwords(t)
 	for major, year := range map[int]int{15: 2019, 16: 2022, 17: 2025} {

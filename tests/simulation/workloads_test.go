@@ -90,9 +90,9 @@ func (c workloadCase) with(name string, change func(p *plan), more ...fault) wor
 	return c
 }
 
-func TestCI_Workload_OneLargeDatabase(t *testing.T) {
+func TestSlow_Workload_OneLargeDatabase(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, takesSeconds)
+	long.OnlySlow(t, takesSeconds)
 
 	cases := workloadCases(200 * time.Second) // beside the steady load
 	crash := cases[0]

@@ -8,7 +8,7 @@ runs:
   using: composite
   steps:
   - name: Free disk space # GitHub promises only 14 GB
-    if: ${{ runner.environment == 'github-hosted' }}
+    if: ${{ runner.environment == 'github-hosted' && runner.os == 'Linux' }}
     shell: bash
     run: |
       sudo rm -rf /usr/local/lib/android /usr/share/dotnet /usr/share/swift /usr/local/.ghcup /opt/hostedtoolcache/CodeQL

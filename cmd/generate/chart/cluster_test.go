@@ -124,7 +124,7 @@ func TestReadme_ShowsTheCommandsOfTheInstallationPage(t *testing.T) {
 
 // The commands of the installation page: an installation with Helm; then, from the start, one with install, its move to
 // Helm, and the move back.
-func TestCI_Helm_InstallsAndMovesAsDocumented(t *testing.T) {
+func TestSlow_Helm_InstallsAndMovesAsDocumented(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		c := printed.Start(t)
 		a := administrator{Cluster: c, Shell: printed.NewShell(t, c.Kubeconfig)}

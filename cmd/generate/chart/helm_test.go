@@ -33,7 +33,7 @@ type helm struct {
 func eachHelm(t *testing.T, test func(t *testing.T, h helm)) {
 	t.Helper()
 	t.Parallel()
-	long.OnlyCI(t, "it downloads and runs Helm")
+	long.OnlySlow(t, "it downloads and runs Helm")
 
 	versions := []string{"3.19.0", "4.2.0"}
 	own := os.Getenv(helmEnv)
@@ -104,7 +104,7 @@ func packed(t *testing.T) string {
 	return path
 }
 
-func TestCI_Helm_RendersTheReleasedChartAsTheTestsDo(t *testing.T) {
+func TestSlow_Helm_RendersTheReleasedChartAsTheTestsDo(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		archive := packed(t)
 		for name, c := range cases {
@@ -142,7 +142,7 @@ func TestCI_Helm_RendersTheReleasedChartAsTheTestsDo(t *testing.T) {
 	})
 }
 
-func TestCI_Helm_RefusesValuesThatInstallWouldRefuse(t *testing.T) {
+func TestSlow_Helm_RefusesValuesThatInstallWouldRefuse(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		archive := packed(t)
 		for values, complaint := range map[string]string{
@@ -175,7 +175,7 @@ func TestCI_Helm_RefusesValuesThatInstallWouldRefuse(t *testing.T) {
 	})
 }
 
-func TestCI_Helm_RefusesAClusterThatCheckRefuses(t *testing.T) {
+func TestSlow_Helm_RefusesAClusterThatCheckRefuses(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		archive := packed(t)
 		if _, errOut, err := h.template(t, archive, "any", "1.29.9", ""); err == nil ||
@@ -189,7 +189,7 @@ func TestCI_Helm_RefusesAClusterThatCheckRefuses(t *testing.T) {
 	})
 }
 
-func TestCI_Helm_LintFindsNothing(t *testing.T) {
+func TestSlow_Helm_LintFindsNothing(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		out, errOut, err := h.run(t, "", "lint", "--strict", packed(t))
 		if err != nil {
@@ -199,7 +199,7 @@ func TestCI_Helm_LintFindsNothing(t *testing.T) {
 }
 
 // A parent chart switches its dependencies with a value that Helm also shows to the dependency's schema.
-func TestCI_Helm_TakesTheChartAsADependency(t *testing.T) {
+func TestSlow_Helm_TakesTheChartAsADependency(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		m := regexp.MustCompile(
 			"(?s)```yaml\n(dependencies:.*?)```",

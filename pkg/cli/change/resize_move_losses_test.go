@@ -154,8 +154,8 @@ func TestResizeSaysHowToKeepAgentJobs(t *testing.T) {
 	}
 }
 
-func TestCI_ResizeWaitsForTheJobsOfARebuiltReplica(t *testing.T) {
-	long.OnlyCI(t, "it polls in real time")
+func TestSlow_ResizeWaitsForTheJobsOfARebuiltReplica(t *testing.T) {
+	long.OnlySlow(t, "it polls in real time")
 	t.Parallel()
 
 	a := salesBeforeSwitchover(t)
@@ -168,8 +168,8 @@ func TestCI_ResizeWaitsForTheJobsOfARebuiltReplica(t *testing.T) {
 	wantExitAndText(t, resizeSales(t, a, "--rebuild --timeout 2s"), exit.Timeout, "switchover to sales-1 requested")
 }
 
-func TestCI_ResizeDoesNotSwitchOverToAReplicaWithoutLogins(t *testing.T) {
-	long.OnlyCI(t, "it polls in real time")
+func TestSlow_ResizeDoesNotSwitchOverToAReplicaWithoutLogins(t *testing.T) {
+	long.OnlySlow(t, "it polls in real time")
 	t.Parallel()
 
 	a := salesBeforeSwitchover(t)
@@ -256,8 +256,8 @@ func TestResizeRefusesAPrimaryThatIsFencedForARebuild(t *testing.T) {
 	wantNoRequest(t, a)
 }
 
-func TestCI_ResizeReturnsFromAClassThatCannotProvision(t *testing.T) {
-	long.OnlyCI(t, "it polls in real time")
+func TestSlow_ResizeReturnsFromAClassThatCannotProvision(t *testing.T) {
+	long.OnlySlow(t, "it polls in real time")
 	t.Parallel()
 
 	a := salesOnSlowDisks(t, specNamesFast, replica(2, func(r *v1alpha1.ReplicaStatus) {
@@ -330,8 +330,8 @@ func TestResizeNoticesAPauseWhileItWaits(t *testing.T) {
 	wantExitAndText(t, resizeSales(t, a, "--storage-class fast --timeout 2s"), exit.Refused, "resume it first")
 }
 
-func TestCI_ResizeStopsIfARebuiltReplicaGrowsAgain(t *testing.T) {
-	long.OnlyCI(t, "it polls in real time")
+func TestSlow_ResizeStopsIfARebuiltReplicaGrowsAgain(t *testing.T) {
+	long.OnlySlow(t, "it polls in real time")
 	t.Parallel()
 
 	a := salesOnSlowDisks(t)

@@ -334,8 +334,8 @@ func TestResizePlansNewVolumes(t *testing.T) {
 	}
 }
 
-func TestCI_ResizeRebuildsEachReplicaWithOneSwitchover(t *testing.T) {
-	long.OnlyCI(t, "it polls in real time")
+func TestSlow_ResizeRebuildsEachReplicaWithOneSwitchover(t *testing.T) {
+	long.OnlySlow(t, "it polls in real time")
 	t.Parallel()
 
 	for flags, deleted := range map[string]string{
@@ -381,8 +381,8 @@ func TestCI_ResizeRebuildsEachReplicaWithOneSwitchover(t *testing.T) {
 	}
 }
 
-func TestCI_ResizeContinuesAnInterruptedRebuild(t *testing.T) {
-	long.OnlyCI(t, "it polls in real time")
+func TestSlow_ResizeContinuesAnInterruptedRebuild(t *testing.T) {
+	long.OnlySlow(t, "it polls in real time")
 	t.Parallel()
 
 	a := salesOnSlowDisks(t, specNamesFast, func(g *v1alpha1.SQLServerAvailabilityGroup) {
@@ -397,8 +397,8 @@ func TestCI_ResizeContinuesAnInterruptedRebuild(t *testing.T) {
 	wantDeletedClaims(t, a, "tempdb-sales-1 data-sales-1 tempdb-sales-2 data-sales-2 tempdb-sales-0 data-sales-0")
 }
 
-func TestCI_ResizeStopsAfterOneReplica(t *testing.T) {
-	long.OnlyCI(t, "it polls in real time")
+func TestSlow_ResizeStopsAfterOneReplica(t *testing.T) {
+	long.OnlySlow(t, "it polls in real time")
 	t.Parallel()
 
 	// onceFenced applies an edit from the moment at which the first replica is fenced.

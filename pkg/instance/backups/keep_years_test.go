@@ -37,8 +37,8 @@ type yearsWorld struct {
 	fulls map[string]chain.Set
 }
 
-func TestCI_Keep_ThreeYears(t *testing.T) {
-	long.OnlyCI(t, "it simulates three years")
+func TestSlow_Keep_ThreeYears(t *testing.T) {
+	long.OnlySlow(t, "it simulates three years")
 
 	inEncryptingWorld(t, 3, func(encrypting *encryptingWorld) {
 		w := &yearsWorld{

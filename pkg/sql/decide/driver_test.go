@@ -419,7 +419,7 @@ func (w *world) invariants(in Input, d ag.Decision) {
 }
 
 // checksEveryPass is false in make test, which checks the costly invariants in only some passes without an action.
-var checksEveryPass = long.CI()
+var checksEveryPass = long.Slow()
 
 // idleSampleBeats is a prime, so that the sample does not keep step with the timers of the decision.
 const idleSampleBeats = 47

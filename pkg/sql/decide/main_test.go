@@ -36,16 +36,16 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// CI selects tests by name, so this one runs all the others at its level, where they check every pass.
-func TestCI_TheCostlyInvariantsHoldInEveryPass(t *testing.T) {
+// `make test-slow` selects tests by name, so this one runs all the others at its level, where they check every pass.
+func TestSlow_TheCostlyInvariantsHoldInEveryPass(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, "it decides every pass five times")
+	long.OnlySlow(t, "it decides every pass five times")
 
 	if flag.Lookup("test.run").Value.String() == "" {
 		t.Skip("this run includes the other tests")
 	}
 
-	if out, err := exec.CommandContext(t.Context(), os.Args[0], "-test.skip=^TestCI_").CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), os.Args[0], "-test.skip=^TestSlow_").CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -73,9 +73,9 @@ func errorLine(errOut string) string {
 	return line
 }
 
-func TestCI_Tree_ADryRunAndTheCommandRefuseAlikeBeforeAnyQuestion(t *testing.T) {
+func TestSlow_Tree_ADryRunAndTheCommandRefuseAlikeBeforeAnyQuestion(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, "it runs each verb in many states, and some wait for an operator")
+	long.OnlySlow(t, "it runs each verb in many states, and some wait for an operator")
 
 	for path, cmd := range verbs(t) {
 		// Every verb that changes a server has --confirm. Some first need a source or a store outside the cluster.

@@ -143,9 +143,9 @@ var parityCases = []parityCase{
 
 // The server gets the same batches from both programs, and their exit codes are the same, unless the
 // manual says otherwise.
-func TestCI_SQL_DoesWhatSqlcmdDoes(t *testing.T) {
+func TestSlow_SQL_DoesWhatSqlcmdDoes(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, "it downloads and runs sqlcmd")
+	long.OnlySlow(t, "it downloads and runs sqlcmd")
 
 	sqlcmd := filepath.Join(clients.Conda(t, clients.Sqlcmd), "sqlcmd")
 

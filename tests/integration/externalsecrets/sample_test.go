@@ -17,8 +17,8 @@ const (
 	apiTypes = "github.com/external-secrets/external-secrets/apis/externalsecrets/v1"
 )
 
-func TestCI_TheSampleFitsTheSchemaAndReadsOneSecret(t *testing.T) {
-	long.OnlyCI(t, "it downloads the API types of External Secrets")
+func TestSlow_TheSampleFitsTheSchemaAndReadsOneSecret(t *testing.T) {
+	long.OnlySlow(t, "it downloads the API types of External Secrets")
 	t.Parallel()
 
 	shell := printed.NewShell(t, printed.Start(t).Kubeconfig)

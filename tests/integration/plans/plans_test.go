@@ -185,9 +185,9 @@ func TestPlan_SaysWhatTheStatusSaysAfterTheChange(t *testing.T) {
 	checkSeeds(t, 0, 5)
 }
 
-func TestCI_Plan_SaysWhatTheStatusSaysInManyGroups(t *testing.T) {
+func TestSlow_Plan_SaysWhatTheStatusSaysInManyGroups(t *testing.T) {
 	t.Parallel()
-	long.OnlyCI(t, "it runs thousands of commands")
+	long.OnlySlow(t, "it runs thousands of commands")
 	checkSeeds(t, 5, 150)
 }
 

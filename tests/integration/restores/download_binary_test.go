@@ -62,8 +62,8 @@ func (r meteredResponse) Write(p []byte) (written int, err error) {
 	return written, nil
 }
 
-func TestCI_Download_SurvivesTwoCutsInLittleMemory(t *testing.T) {
-	long.OnlyCI(t, "builds the plugin, and downloads 400 MiB")
+func TestSlow_Download_SurvivesTwoCutsInLittleMemory(t *testing.T) {
+	long.OnlySlow(t, "builds the plugin, and downloads 400 MiB")
 
 	plugin := filepath.Join(t.TempDir(), "kubectl-mssql")
 	if err := programs.Build(t.Context(), "cmd/kubectl-mssql", plugin); err != nil {

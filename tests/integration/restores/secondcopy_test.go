@@ -31,8 +31,8 @@ type secondCopy struct {
 	stops   int
 }
 
-func TestCI_SecondCopy(t *testing.T) {
-	long.OnlyCI(t, "runs rclone between two stores")
+func TestSlow_SecondCopy(t *testing.T) {
+	long.OnlySlow(t, "runs rclone between two stores")
 
 	// The stores start first, because they are slow to take writes for a while.
 	c := secondCopy{

@@ -43,7 +43,7 @@ func newSmallProject(t *testing.T) smallProject {
 	writeFiles(t, p.dir, map[string]string{
 		".gitignore":       "/bin/\n",
 		"tests/all.sh":     printed.Read(t, "tests/all.sh"),
-		"tests/suites.txt": "# A comment.\nfirst\n\nsecond\nthird SEEDS=@SEEDS@\n",
+		"tests/suites.txt": "[release]\nthird PART=(a|b) SEEDS=@SEEDS@\n[all]\n# A comment.\nfirst\n\nsecond\nthird SEEDS=@SEEDS@\n",
 		"Makefile":         "first third:\n\techo $@ >>bin/ran\nsecond:\n\techo $@ >>bin/ran; test -e bin/mended\n",
 	})
 	p.mustRun("git init -q")
@@ -154,11 +154,38 @@ func TestAll_HasEverySuiteAndEveryClassOfSchedules(t *testing.T) {
 		want = append(want, "simulate CLASS="+class[1]+" SEEDS=@SEEDS@")
 	}
 
-	suites := strings.Split(printed.Read(t, "tests/suites.txt"), "\n")
+	release, all, _ := strings.Cut(printed.Read(t, "tests/suites.txt"), "[all]")
+	onlyInAll := []string{"test-long LONG_SUITES=", "safety-rules", "e2e-demo"}
+
 	for _, suite := range want {
-		if !slices.Contains(suites, suite) {
-			t.Errorf("tests/suites.txt lacks the line %q", suite)
+		if !strings.Contains(all, "\n"+suite+"\n") {
+			t.Errorf("tests/suites.txt lacks the line %q under [all]", suite)
 		}
+
+		if !slices.Contains(onlyInAll, suite) && !strings.Contains(release, "\n"+suite) {
+			t.Errorf("tests/suites.txt has no part of %q under [release]", suite)
+		}
+	}
+}
+
+func TestAll_RunsOneSectionWithItsNumberOfSeeds(t *testing.T) {
+	t.Parallel()
+	p := newSmallProject(t)
+	writeFiles(t, p.dir, map[string]string{"Makefile": "first second third:\n\techo $@ '$(PART)' $(SEEDS) >>bin/ran\n"})
+
+	ran := p.mustRun("SEEDS= tests/all.sh release 100 >/dev/null; cat bin/ran")
+	if !regexp.MustCompile(`^third \(a\|b\) \d+001\.\.\d+100\n$`).MatchString(ran) {
+		t.Errorf("ran %q, want only the part of the third suite, with 100 seeds", ran)
+	}
+}
+
+func TestAll_FailsAPartThatMatchesNoTest(t *testing.T) {
+	t.Parallel()
+	p := newSmallProject(t)
+	writeFiles(t, p.dir, map[string]string{"Makefile": "third:\n\techo 'ok  e2e 1s [no tests to run]'\n"})
+
+	if out, err := p.run("tests/all.sh release"); err == nil || !strings.Contains(out, "FAILED") {
+		t.Errorf("%v\n%s", err, out)
 	}
 }
 

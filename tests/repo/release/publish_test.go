@@ -84,8 +84,8 @@ func TestRelease_MakesADraftOnlyAfterItsImage(t *testing.T) {
 	}
 }
 
-func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
-	long.OnlyCI(t, "it links the product with the flags of a release")
+func TestSlow_ReleaseNamesTheImageThatItPushed(t *testing.T) {
+	long.OnlySlow(t, "it links the product with the flags of a release")
 	const repository = "ghcr.io/some-corp/kubectl-mssql"
 	v := version.Get().Version + "-rc.1"
 

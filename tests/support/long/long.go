@@ -1,5 +1,5 @@
-// Package long tells tests how much time they have. There are three levels: `make test`, CI, and the long run of
-// `make test-all`. Each level runs all that the levels below it run.
+// Package long tells tests how much time they have. There are three levels: `make test`, `make test-slow`, and
+// `make test-long`. Each level runs all that the levels below it run.
 package long
 
 import (
@@ -10,8 +10,8 @@ import (
 // Run reports whether this is a long run.
 func Run() bool { return os.Getenv("KUBECTL_MSSQL_LONG") == "1" }
 
-// CI reports whether this run has at least the time that CI has.
-func CI() bool { return os.Getenv("KUBECTL_MSSQL_LEVEL") == "ci" || Run() }
+// Slow reports whether this run includes the slow tests.
+func Slow() bool { return os.Getenv("KUBECTL_MSSQL_LEVEL") == "slow" || Run() }
 
 // Only skips the test unless this is a long run.
 func Only(t testing.TB, why string) {
@@ -22,12 +22,13 @@ func Only(t testing.TB, why string) {
 	}
 }
 
-// OnlyCI skips the test in `make test`. The name of the top-level test must begin with TestCI_, by which CI selects it.
-func OnlyCI(t testing.TB, why string) {
+// OnlySlow skips the test in `make test`. The name of the top-level test must begin with TestSlow_, by which
+// `make test-slow` selects it.
+func OnlySlow(t testing.TB, why string) {
 	t.Helper()
 
-	if !CI() {
-		t.Skipf("%s: .ci/run runs it, or KUBECTL_MSSQL_LEVEL=ci", why)
+	if !Slow() {
+		t.Skipf("%s: make test-slow runs it, or KUBECTL_MSSQL_LEVEL=slow", why)
 	}
 }
 

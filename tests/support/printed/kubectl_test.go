@@ -28,8 +28,8 @@ type user struct {
 	*printed.Shell
 }
 
-func TestCI_Kubectl(t *testing.T) {
-	long.OnlyCI(t, "it runs the manual's commands with kubectl")
+func TestSlow_Kubectl(t *testing.T) {
+	long.OnlySlow(t, "it runs the manual's commands with kubectl")
 	t.Parallel()
 	c := printed.Start(t)
 	u := user{Cluster: c, Shell: printed.NewShell(t, c.Kubeconfig)}

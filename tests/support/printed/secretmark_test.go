@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/savedtext"
 )
 
-func TestCI_TheCommandForAMarkRemovesOnlyTheMark(t *testing.T) {
-	long.OnlyCI(t, "it runs commands with kubectl")
+func TestSlow_TheCommandForAMarkRemovesOnlyTheMark(t *testing.T) {
+	long.OnlySlow(t, "it runs commands with kubectl")
 	t.Parallel()
 
 	const (

@@ -155,8 +155,8 @@ func (u *user) unchanged(t *testing.T) func() {
 	}
 }
 
-func TestCI_OnTheUsersCluster(t *testing.T) {
-	long.OnlyCI(t, "it builds and pushes the demo's images")
+func TestSlow_OnTheUsersCluster(t *testing.T) {
+	long.OnlySlow(t, "it builds and pushes the demo's images")
 
 	u := newUser(t)
 	t.Run("nothing changes without consent, or with a wrong variable", func(t *testing.T) {

@@ -170,7 +170,7 @@ func TestVerdict_NoPartContradictsAnother(t *testing.T) {
 	counts := map[string]int{}
 
 	stateCount := uint64(200)
-	if long.CI() {
+	if long.Slow() {
 		stateCount = 3000
 	}
 
