@@ -73,7 +73,7 @@ func TestAvailabilityGroup(t *testing.T) {
 
 	step("a planned failover moves the primary and loses nothing", func(t *testing.T) {
 		w := e.startWriter(t, "demo", "planned", "")
-		ep := e.watchEndpoints(t, "demo-rw")
+		ep := e.watchEndpoints(t, "demo")
 		w.reset(t)
 		e.plugin(t, 3*time.Minute, "failover", "demo", "-n", namespace, "--to", "demo-1", "--yes").must(t, 0)
 		w.waitCount(t, 50, time.Minute)
@@ -108,7 +108,7 @@ func TestAvailabilityGroup(t *testing.T) {
 
 	step("a deleted primary hands over and comes back by itself", func(t *testing.T) {
 		w := e.startWriter(t, "demo", "primary", "")
-		ep := e.watchEndpoints(t, "demo-rw")
+		ep := e.watchEndpoints(t, "demo")
 		w.reset(t)
 		old := e.group(t, "demo").Status.PrimaryReplica
 		uid := e.deletePod(t, old, nil)

@@ -302,7 +302,7 @@ func (e *env) runChange(t *testing.T, c changeCase) string {
 	}
 
 	t.Cleanup(func() { s.scaleOperator(t, 2) })
-	ep := e.watchEndpoints(t, e.group(t, s.group).ListenerName())
+	ep := e.watchEndpoints(t, s.group)
 	s.client.reset(t)
 	before := s.client.waitCount(t, 1, 20*time.Second)
 	c.change(t, s)

@@ -169,7 +169,10 @@ func (s *scene) stopAPI(t *testing.T) {
 	t.Helper()
 	f := s.e.cluster.Faults()
 	s.breakNode(t, apiDown, func(_ cluster.Faults, ctx context.Context, _ string) error { return f.StopAPI(ctx) },
-		func(_ cluster.Faults, ctx context.Context, _ string) error { return f.StartAPI(ctx) })
+		func(_ cluster.Faults, ctx context.Context, _ string) error {
+			apiRestartedAt.Store(time.Now().Unix())
+			return f.StartAPI(ctx)
+		})
 }
 
 func (s *scene) startAPI(t *testing.T) {

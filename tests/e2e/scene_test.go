@@ -181,7 +181,7 @@ func (e *env) runFault(t *testing.T, c faultCase) string {
 		s.forget(t, "lastRoleChangeAt")
 	}
 
-	ep := e.watchEndpoints(t, e.group(t, s.group).ListenerName())
+	ep := e.watchEndpoints(t, s.group)
 	o := s.watch(t)
 	done := c.fault(t, s)
 	e.waitGroup(t, s.group, "healthy by itself", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -30,6 +31,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/isolate"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/writeservice"
 )
 
 // local tells whether nodes and containers are processes of this machine.
@@ -458,18 +460,23 @@ func (w *writer) check(t *testing.T) report {
 
 // endpointWatch samples the listener's endpoints at 10 Hz.
 type endpointWatch struct {
-	stop context.CancelFunc
-	done sync.WaitGroup
-	mu   sync.Mutex
-	bad  []string
-	n    int
+	e     *env
+	group string
+	stop  context.CancelFunc
+	done  sync.WaitGroup
+	mu    sync.Mutex
+	bad   []error
+	n     int
+	// lagging counts the samples with a second endpoint that was allowed.
+	lagging int
 }
 
-// watchEndpoints fails the test when the read-write Service ever had two ready endpoints.
-func (e *env) watchEndpoints(t *testing.T, service string) *endpointWatch {
+// watchEndpoints fails the test if the group's write Service ever breaks the rule of [writeservice.CheckEndpoints].
+func (e *env) watchEndpoints(t *testing.T, group string) *endpointWatch {
 	t.Helper()
+	service := e.group(t, group).ListenerName()
 	ctx, stop := context.WithCancel(t.Context())
-	w := &endpointWatch{stop: stop}
+	w := &endpointWatch{e: e, group: group, stop: stop}
 	w.done.Go(func() {
 		tick := time.NewTicker(100 * time.Millisecond)
 		defer tick.Stop()
@@ -489,11 +496,17 @@ func (e *env) watchEndpoints(t *testing.T, service string) *endpointWatch {
 			}
 
 			ready := readyEndpoints(slices.Items)
+			err := writeservice.CheckEndpoints(ready, sinceAPIOutage(), func(pod string) bool {
+				return w.tryCommit(t, pod) == nil
+			})
+
 			w.mu.Lock()
 
 			w.n++
-			if len(ready) > 1 {
-				w.bad = append(w.bad, strings.Join(ready, "+"))
+			if err != nil {
+				w.bad = append(w.bad, err)
+			} else if len(ready) > 1 {
+				w.lagging++
 			}
 
 			w.mu.Unlock()
@@ -501,6 +514,33 @@ func (e *env) watchEndpoints(t *testing.T, service string) *endpointWatch {
 	})
 
 	return w
+}
+
+// apiRestartedAt is in Unix seconds. All tests share it, because an outage still affects the next one.
+var apiRestartedAt atomic.Int64
+
+// sinceAPIOutage returns the time since a fault last restarted the API server. Without such a fault, that is decades.
+func sinceAPIOutage() time.Duration {
+	return time.Since(time.Unix(apiRestartedAt.Load(), 0))
+}
+
+// tryCommit writes one row on the pod's server, bypassing the Service.
+func (w *endpointWatch) tryCommit(t *testing.T, pod string) error {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	defer cancel()
+
+	insert := fmt.Sprintf("INSERT dbo.written (client, n) VALUES (N'endpoint watch', %d)", time.Now().UnixMilli())
+	cmd := exec.CommandContext(ctx, filepath.Join(w.e.bin, "kubectl-mssql"),
+		"sql", w.group, "-n", namespace, "--replica", pod, "-d", "orders", "-Q", insert)
+	cmd.Env = w.e.environ()
+
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Logf("%s does not commit: %v: %s", pod, err, out)
+	}
+
+	return err
 }
 
 // readyEndpoints are the pods to which a Service sends clients.
@@ -527,5 +567,12 @@ func (w *endpointWatch) finish(t *testing.T) {
 		return
 	}
 
-	t.Logf("endpoints sampled %d times, never two", w.n)
+	// A write that fails everywhere would excuse every second endpoint.
+	if w.lagging > 0 || sinceAPIOutage() <= writeservice.MayLagFor {
+		eventually(t, "committing the watch's own write on the primary", time.Second, time.Minute, func() bool {
+			return w.tryCommit(t, w.e.group(t, w.group).Status.PrimaryReplica) == nil
+		})
+	}
+
+	t.Logf("endpoints sampled %d times, %d times with a second one that could not commit", w.n, w.lagging)
 }
