@@ -33,6 +33,8 @@ type healing struct {
 	record ag.Authority
 	// faultsEndAt is when the faults that have struck so far are over.
 	faultsEndAt time.Duration
+	// lateCrashAt is when a crash last fired after the schedule's faults had ended, or 0.
+	lateCrashAt time.Duration
 	// unrecordedSince is since when only the record has been missing; 0 while more is missing, or nothing.
 	unrecordedSince time.Duration
 	// writes has, by database, the newest stretch of commits without a pause.
@@ -43,6 +45,18 @@ type stretch struct{ from, to time.Duration }
 
 // recordFault records when the fault will end.
 func (h *healing) recordFault(f fault) { h.faultsEndAt = max(h.faultsEndAt, h.k.c.w.now()+f.length) }
+
+// recordExit restarts the time for healing if a server crashes after the schedule's faults have ended. The fault
+// crash-at only arms a crash, which fires when the server next reaches that point, perhaps minutes later.
+func (h *healing) recordExit(exit engine.Exit) {
+	faults := h.k.c.faults
+	if exit.Code == 0 || !faults.healed {
+		return
+	}
+
+	h.lateCrashAt = h.k.c.w.now()
+	faults.plan.limit = max(faults.plan.limit, h.lateCrashAt+healWithin)
+}
 
 // recordCommit extends the database's period of uninterrupted commits, or begins a new one after a pause.
 func (h *healing) recordCommit(database string) {
@@ -108,7 +122,8 @@ func (h *healing) checkLoop() {
 		k.checkWritable() // a machine that never returns may leave a block, which has to be a true one
 	default:
 		k.traceLastReport()
-		k.violation("I3, healing: %s after all faults ended, %s", schedule.limit-schedule.heal, lacks)
+		k.violation("I3, healing: %s after all faults ended, %s",
+			schedule.limit-max(schedule.heal, h.lateCrashAt), lacks)
 	}
 }
 

@@ -142,6 +142,7 @@ func (s *server) apply() {
 			case engine.Exit:
 				w.fact(s.name, "exits: %s", e.Reason)
 				s.node.c.check.work.struck(fault{what: "crash-at"})
+				s.node.c.check.healing.recordExit(e)
 				s.end(true)
 				s.node.containerEnded("Error", int32(e.Code)) //nolint:gosec // an exit code
 

@@ -1,0 +1,72 @@
+//go:build linux
+
+package simulation
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
+)
+
+// expectViolation lets a test feed a check by hand, in a cluster where nothing runs. The check must report one
+// violation with this prefix, or none if the prefix is empty.
+func expectViolation(t *testing.T, p plan, prefix string, feed func(*cluster)) {
+	t.Helper()
+
+	options := passwords(t)
+
+	var violations []string
+
+	report := runInBubble(t, p, false, func(w *world) {
+		c := newCluster(w, p, options)
+
+		w.mu.Lock()
+		feed(c)
+		violations = c.check.violations
+		c.kill()
+		w.mu.Unlock()
+
+		w.stop()
+	})
+	if report != nil {
+		t.Fatal(report)
+	}
+
+	if got := strings.Join(violations, "; "); !strings.HasPrefix(got, prefix) || (prefix == "" && got != "") {
+		t.Errorf("got the violations %q, want %q", got, prefix)
+	}
+}
+
+// skipTime advances the time of a world in which nothing runs.
+func (w *world) skipTime(d time.Duration) { w.start = w.start.Add(-d) }
+
+func TestHealingTimeCountsFromTheLastCrashThatFired(t *testing.T) {
+	t.Parallel()
+
+	crash := engine.Exit{Code: 137}
+
+	for name, test := range map[string]struct {
+		exit  engine.Exit
+		after time.Duration
+		want  string
+	}{
+		"time is left":           {crash, healWithin - time.Second, ""},
+		"time is up":             {crash, healWithin, "I3, healing"},
+		"a shutdown is no fault": {engine.Exit{}, healWithin - time.Second, "I3, healing"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			expectViolation(t, ordinaryWith(2), test.want, func(c *cluster) {
+				c.faults.healed = true
+				c.w.skipTime(c.faults.plan.heal + time.Minute)
+				c.check.healing.recordExit(test.exit)
+
+				c.w.skipTime(test.after)
+				c.check.healing.checkLoop()
+			})
+		})
+	}
+}
