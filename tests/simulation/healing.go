@@ -146,7 +146,24 @@ func (h *healing) targetK() int {
 		return min(max(1, len(h.record.CommitRule.Members)/2), living-1)
 	}
 
-	return min(max(1, c.topology.synchronousReplicas()/2), living-1)
+	return min(max(1, h.countSynchronousMembers()/2), living-1)
+}
+
+// countSynchronousMembers returns the number of replicas from which the target of k follows. A replica that loses its
+// volume leaves the commit rule until it is seeded again, which is for good if its machine never returns.
+func (h *healing) countSynchronousMembers() int {
+	c := h.k.c
+
+	members := 0
+	for _, n := range c.nodes {
+		hasLostVolume := n.doomed || n.volumes > 0
+		hasLeftForGood := n.gone && hasLostVolume && !h.record.CommitRule.Has(n.name)
+		if c.topology.modes[n.index] == synchronous && !hasLeftForGood {
+			members++
+		}
+	}
+
+	return members
 }
 
 // hasAsynchronousPrimary reports whether a person has forced an asynchronous replica. No copy becomes SYNCHRONIZED

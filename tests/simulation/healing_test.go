@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
@@ -67,6 +68,35 @@ func TestHealingTimeCountsFromTheLastCrashThatFired(t *testing.T) {
 				c.w.skipTime(test.after)
 				c.check.healing.checkLoop()
 			})
+		})
+	}
+}
+
+func TestTheTargetOfKFallsOnlyWhenAReplicaHasLeftTheRuleForGood(t *testing.T) {
+	t.Parallel()
+
+	fourSynchronous := ordinaryPlan(922753575)
+
+	for name, test := range map[string]struct {
+		gone, doomed, inRule bool
+		want                 int
+	}{
+		"it has left for good":    {gone: true, doomed: true, want: 1},
+		"it is still in the rule": {gone: true, doomed: true, inRule: true, want: 2},
+		"it has kept its volume":  {gone: true, want: 2},
+		"it can be seeded again":  {doomed: true, want: 2},
+	} {
+		expectViolation(t, fourSynchronous, "", func(c *cluster) {
+			replica := c.nodes[0]
+			replica.gone, replica.doomed = test.gone, test.doomed
+
+			if test.inRule {
+				c.check.healing.record.CommitRule.Members = []ag.Member{{Replica: replica.name}}
+			}
+
+			if got := c.check.healing.targetK(); got != test.want {
+				t.Errorf("%s: the target is %d, want %d", name, got, test.want)
+			}
 		})
 	}
 }
