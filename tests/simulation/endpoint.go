@@ -151,6 +151,9 @@ func (s *server) dialEndpoint(e engine.Dial) {
 			return
 		}
 
+		s.node.linksOpened++
+		n.linksOpened++
+
 		n.c.nextLink += 2
 		l := &link{w: w, ends: [2]*server{s, to}, ids: [2]engine.LinkID{e.Link, n.c.nextLink}, open: true}
 		s.links[l.ids[0]], to.links[l.ids[1]] = l, l

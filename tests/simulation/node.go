@@ -51,6 +51,8 @@ type node struct {
 	of030    bool // its manager is of 0.3.0
 	of040    bool // its manager is of 0.4.0
 	glances  glanceFaults
+	// linksOpened counts the connections that its mirroring endpoint has had.
+	linksOpened int
 	// firstTakes is how much longer the server takes on a blank volume.
 	firstTakes time.Duration
 

@@ -92,6 +92,8 @@ type numberExam struct {
 	since, seen time.Time
 	settled     *observe.StableState
 	number      ag.ChangePoll
+	// linksOpened is the node's count at the last reading.
+	linksOpened int
 }
 
 const (
@@ -120,7 +122,12 @@ func (c *cluster) examineNumber(snapshot ag.Snapshot, replica *ag.Replica) {
 		c.resting.numbers[replica.Name] = tracked
 	}
 
-	if !tracked.now.Equal(state) || snapshot.ObservedAt.Sub(tracked.seen) > longestUnseen {
+	// A connection that comes and goes can look the same in each pass, and otherwise in each reading of the manager.
+	linksOpened := c.node(replica.Name).linksOpened
+	hasReconnected := linksOpened != tracked.linksOpened
+	tracked.linksOpened = linksOpened
+
+	if !tracked.now.Equal(state) || hasReconnected || snapshot.ObservedAt.Sub(tracked.seen) > longestUnseen {
 		tracked.now = state
 		tracked.since = snapshot.ObservedAt
 	}
