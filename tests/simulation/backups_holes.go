@@ -181,13 +181,27 @@ func (b *backups) windowOfHole(gap hole, sets []chain.Set, terms []chain.Term) b
 	// A term is dated back, and only its own first log backup confirms the seconds since that date.
 	for _, term := range terms {
 		lostItsFirstLog := (gap.cause == lostLog || gap.cause == foreignLog) && lastLog.Epoch < term.Epoch
-		isDatedJustBefore := term.Since.Before(window.From) && window.From.Sub(term.Since) <= maxTermBackdating
+		date := earliestDateOfTerm(term, sets)
+		isDatedJustBefore := date.Before(window.From) && window.From.Sub(date) <= maxTermBackdating
 		if (gap.cause == deletedFile || lostItsFirstLog) && isDatedJustBefore {
-			window.From = term.Since
+			window.From = date
 		}
 	}
 
 	return window
+}
+
+// earliestDateOfTerm returns the date from which a restore needs a term's log. A term document that was lost with its
+// spool is written again with the date in the Lease, while the term's manifests still have the earlier, original one.
+func earliestDateOfTerm(term chain.Term, sets []chain.Set) time.Time {
+	date := term.Since
+	for _, set := range sets {
+		if set.Epoch == term.Epoch && !set.TermSince.IsZero() && set.TermSince.Before(date) {
+			date = set.TermSince
+		}
+	}
+
+	return date
 }
 
 // finishOfBackupDuring returns the finish of a data backup that ran while other software took a log backup, or the zero
