@@ -67,7 +67,7 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 	c.check.commands = commandTally{}
 	c.check.limit = knownLimit{atRisk: map[int64]bool{}, manuallyPromoted: map[*node]bool{}}
 	c.check.healing = healing{k: &c.check, writes: map[string]stretch{}}
-	c.check.work = workExam{k: &c.check, wasted: map[string]time.Duration{}}
+	c.check.work = workExam{k: &c.check, wasted: map[string]time.Duration{}, restartedAt: map[string]time.Duration{}}
 	c.check.outages = outages{k: &c.check, since: map[string]time.Duration{}}
 	c.omit = ag.OmitRules(p.without...)
 	c.faults = &injector{c: c, plan: p}

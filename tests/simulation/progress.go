@@ -33,6 +33,8 @@ type workExam struct {
 	// disturbed is when the newest fault or order is over.
 	disturbed time.Duration
 	wasted    map[string]time.Duration
+	// restartedAt has the seedings that have started over to unblock commits.
+	restartedAt map[string]time.Duration
 	// added is the time by which the work has put off the limit for healing.
 	added time.Duration
 }
@@ -136,6 +138,7 @@ func (e *workExam) ended(p piece) {
 	if p.to <= now {
 		e.finished = append(e.finished, p)
 		w.fact("WORK", "%s took %s", p.name(), (p.to - p.from).Round(time.Millisecond))
+		e.checkRestartHasHelped(p)
 
 		return
 	}
@@ -146,10 +149,39 @@ func (e *workExam) ended(p piece) {
 		return
 	}
 
+	if e.mayRestartToUnblockCommits(p) {
+		e.restartedAt[p.name()] = now
+		return
+	}
+
 	e.wasted[p.name()] += now - p.from
 	if e.wasted[p.name()] > wasteAllowed {
 		e.k.violation("progress: %s was interrupted after %s with %s to go, without a fault or an order",
 			p.name(), (now - p.from).Round(time.Second), (p.to - now).Round(time.Second))
+	}
+}
+
+// mayRestartToUnblockCommits reports whether this is a seeding whose primary cannot commit and is being promoted again.
+// Each seeding may start over once for that reason.
+func (e *workExam) mayRestartToUnblockCommits(p piece) bool {
+	if _, hasRestarted := e.restartedAt[p.name()]; hasRestarted || p.Kind != engine.WorkSeeding {
+		return false
+	}
+
+	op := e.k.healing.record.Operation
+	isPromotedAgain := op != nil && op.From == p.node.name && op.Target == p.node.name
+
+	return isPromotedAgain && !e.k.acceptsWrites()
+}
+
+// checkRestartHasHelped fails the run if a seeding has started over to unblock commits, and has now finished without
+// any commit since. A short seeding can end before the clients try again, and a new fault can block them.
+func (e *workExam) checkRestartHasHelped(p piece) {
+	at, hasRestarted := e.restartedAt[p.name()]
+	hadTimeToCommit := p.to-p.from > wasteAllowed && e.disturbed < at
+
+	if hasRestarted && hadTimeToCommit && e.k.lastAck < at {
+		e.k.violation("progress: %s has started over, and that has not unblocked commits", p.name())
 	}
 }
 
