@@ -109,7 +109,7 @@ func backupsPlan(seed uint64) plan {
 	drawPolicy(p.dice("policy"), &p)
 	drawBackupReadings(p.dice("readings"), &p.readings)
 
-	return withRebuilds(withKeys(with040(with030(withRest(withMishaps(p))))))
+	return withRebuilds(withKeys(with050(with040(with030(withRest(withMishaps(p)))))))
 }
 
 // failover draws the faults of one failover that loses no acknowledged commit, and the time that the group gets for it.

@@ -97,6 +97,7 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 		n.firstTakes = p.firstStart
 		n.of030 = slices.Contains(p.of030, i)
 		n.of040 = slices.Contains(p.of040, i)
+		n.of050 = slices.Contains(p.of050, i)
 		n.podUID = "pod-" + n.name
 
 		n.pvc = "pvc-" + n.name + "-0"

@@ -193,7 +193,7 @@ func (k *checker) rebuildReplica(o offer) error {
 	replica.lost = false // it gets its copies again
 
 	// A reinit replaces the pod, and a new pod has the present instance manager.
-	replica.released, replica.of020, replica.of030, replica.of040 = false, false, false, false
+	replica.released, replica.of020, replica.of030, replica.of040, replica.of050 = false, false, false, false, false
 
 	return nil
 }

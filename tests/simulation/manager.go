@@ -25,6 +25,22 @@ type manager struct {
 	handler managerapi.Handler
 }
 
+// laterDuties returns what managers have learned to do since the release of this node's manager.
+func (n *node) laterDuties() []string {
+	switch {
+	case n.released, n.of020:
+		return dutiesSince020()
+	case n.of030:
+		return dutiesSince030()
+	case n.of040:
+		return dutiesSince040()
+	case n.of050:
+		return dutiesSince050()
+	}
+
+	return nil
+}
+
 // startManager starts the rounds; mu is held.
 func (n *node) startManager() (*manager, error) {
 	w := n.c.w
@@ -33,22 +49,8 @@ func (n *node) startManager() (*manager, error) {
 
 	api := &kube{p: m.proc, a: n.c.api}
 	omit := n.c.omit
-	if n.released || n.of020 {
-		for _, duty := range dutiesSince020() {
-			omit = omit.And(duty)
-		}
-	}
-
-	if n.of030 {
-		for _, duty := range dutiesSince030() {
-			omit = omit.And(duty)
-		}
-	}
-
-	if n.of040 {
-		for _, duty := range dutiesSince040() {
-			omit = omit.And(duty)
-		}
+	for _, duty := range n.laterDuties() {
+		omit = omit.And(duty)
 	}
 
 	if n.released {
@@ -88,11 +90,13 @@ func (n *node) startManager() (*manager, error) {
 	case n.released:
 		m.handler = releasedHandler{m.handler}
 	case n.of020:
-		m.handler = handler020{m.handler}
+		m.handler = handler020(m.handler)
 	case n.of030:
-		m.handler = handler030{m.handler}
+		m.handler = handler030(m.handler)
 	case n.of040:
-		m.handler = handler040{m.handler}
+		m.handler = handler040(m.handler)
+	case n.of050:
+		m.handler = handler050(m.handler)
 	}
 
 	n.manager = m

@@ -50,6 +50,7 @@ type node struct {
 	of020    bool // its manager is of 0.2.0
 	of030    bool // its manager is of 0.3.0
 	of040    bool // its manager is of 0.4.0
+	of050    bool // its manager is of 0.5.0
 	glances  glanceFaults
 	// linksOpened counts the connections that its mirroring endpoint has had.
 	linksOpened int

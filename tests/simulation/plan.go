@@ -31,6 +31,7 @@ type plan struct {
 	of020     []int    // replicas whose managers are of 0.2.0: released020.go
 	of030     []int    // and of 0.3.0: released030.go
 	of040     []int    // and of 0.4.0: released040.go
+	of050     []int    // and of 0.5.0: released050.go
 	major     int      // version of SQL Server, 16 when 0
 	people    people   // what people have set: people.go
 	// backOff is nil unless the kubelets back off as real ones do: crashes.go.
@@ -167,7 +168,7 @@ func newPlan(seed uint64) plan {
 	// Managers that measure the unit act the same in each; those of 0.1.0 take it for milliseconds.
 	p.readings.LeaseIn100ns = seed%3 == 0 && len(p.released) == 0
 
-	return withTwoHistories(with040(with030(withRest(p))))
+	return withTwoHistories(with050(with040(with030(withRest(p)))))
 }
 
 func drawPlan(seed uint64) plan {

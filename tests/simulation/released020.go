@@ -54,34 +54,41 @@ type unsavedLog020 struct {
 }
 
 // handler020 answers as a manager of 0.2.0.
-type handler020 struct{ managerapi.Handler }
+func handler020(h managerapi.Handler) olderHandler {
+	tasks := []ag.TaskKind{"member", "database", "step-aside", "objects", "login"}
+
+	return olderHandler{Handler: h, status: status020, tasks: tasks}
+}
+
+// olderHandler answers as a manager of a release from 0.2.0 on.
+type olderHandler struct {
+	managerapi.Handler
+	// status reduces today's status to that of the release.
+	status func(ag.ManagerStatus) ag.ManagerStatus
+	tasks  []ag.TaskKind
+}
 
 // Status implements managerapi.Handler.
-func (h handler020) Status(ctx context.Context) ag.ManagerStatus {
-	return status020(h.Handler.Status(ctx))
+func (h olderHandler) Status(ctx context.Context) ag.ManagerStatus {
+	return h.status(h.Handler.Status(ctx))
 }
 
 // Seal implements managerapi.Handler.
-func (h handler020) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
-	a, err := h.Handler.Seal(ctx, r)
-	a.Manager = status020(a.Manager)
+func (h olderHandler) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
+	answer, err := h.Handler.Seal(ctx, r)
+	answer.Manager = h.status(answer.Manager)
 
-	return a, err
+	return answer, err
 }
 
-// Task implements managerapi.Handler: it refuses the kinds that came later.
-func (h handler020) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) {
-	return taskAmong(ctx, h.Handler, t, "member", "database", "step-aside", "objects", "login")
-}
-
-// taskAmong answers as a manager that knows only these kinds.
-func taskAmong(ctx context.Context, h managerapi.Handler, t ag.Task, known ...ag.TaskKind) (ag.TaskAnswer, error) {
-	if !slices.Contains(known, t.Kind) {
+// Task implements managerapi.Handler. It refuses the kinds that came later.
+func (h olderHandler) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) {
+	if !slices.Contains(h.tasks, t.Kind) {
 		why := fmt.Sprintf("the instance manager is too old for the task %q; restart the replica to update it", t.Kind)
 		return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: why}}, nil
 	}
 
-	return h.Task(ctx, t)
+	return h.Handler.Task(ctx, t)
 }
 
 func status020(m ag.ManagerStatus) ag.ManagerStatus {

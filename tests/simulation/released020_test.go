@@ -56,7 +56,7 @@ func TestAManagerOf020AnswersAsThatRelease(t *testing.T) {
 		t.Errorf("status %+v, want %+v", got, want)
 	}
 
-	if a, err := (handler020{}).Task(t.Context(), ag.Task{Kind: "later"}); err != nil || a.State != ag.TaskRefused {
+	if a, err := handler020(nil).Task(t.Context(), ag.Task{Kind: "later"}); err != nil || a.State != ag.TaskRefused {
 		t.Errorf("a later kind of task: %+v, %v", a, err)
 	}
 }

@@ -3,7 +3,6 @@
 package simulation
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 
@@ -48,25 +47,11 @@ type manager030 struct {
 }
 
 // handler030 answers as a manager of 0.3.0.
-type handler030 struct{ managerapi.Handler }
-
-// Status implements managerapi.Handler.
-func (h handler030) Status(ctx context.Context) ag.ManagerStatus {
-	return status030(h.Handler.Status(ctx))
-}
-
-// Seal implements managerapi.Handler.
-func (h handler030) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
-	a, err := h.Handler.Seal(ctx, r)
-	a.Manager = status030(a.Manager)
-
-	return a, err
-}
-
-// Task implements managerapi.Handler: it refuses the kinds that came later.
-func (h handler030) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) {
-	return taskAmong(ctx, h.Handler, t, "member", "database", "step-aside", "objects", "login",
+func handler030(h managerapi.Handler) olderHandler {
+	tasks := append(handler020(h).tasks,
 		"backup", "restore", "replace", "recover", "proof", "init", "certificate", "reconnect")
+
+	return olderHandler{Handler: h, status: status030, tasks: tasks}
 }
 
 func status030(m ag.ManagerStatus) ag.ManagerStatus {

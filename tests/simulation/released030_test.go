@@ -61,7 +61,7 @@ func TestAManagerOf030AnswersAsThatRelease(t *testing.T) {
 		t.Errorf("status %+v, want %+v", got, want)
 	}
 
-	if a, err := (handler030{}).Task(t.Context(), ag.Task{Kind: "later"}); err != nil || a.State != ag.TaskRefused {
+	if a, err := handler030(nil).Task(t.Context(), ag.Task{Kind: "later"}); err != nil || a.State != ag.TaskRefused {
 		t.Errorf("a later kind of task: %+v, %v", a, err)
 	}
 }

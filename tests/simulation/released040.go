@@ -3,7 +3,6 @@
 package simulation
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 
@@ -14,16 +13,15 @@ import (
 // A manager of 0.4.0 keeps the members of the Lease that it does not know. It differs from today's only in what it
 // answers and in the duties that came later.
 
-// dutiesSince040 names what managers have learned to do since 0.4.0. A new duty asks ag.Omit for its name and is
-// entered here. Managers of all earlier releases then run without it.
+// dutiesSince040 names what managers have learned to do since 0.4.0. Managers of 0.4.0 run without it.
 func dutiesSince040() []string {
-	return []string{
+	return append(dutiesSince050(),
 		ag.FeatureEndWaitingFailover,
 		ag.FeatureAwaitLateGrant,
 		ag.FeatureWriteMAC,
 		ag.FeatureCheckMAC,
 		ag.FeatureWaitForFill,
-	}
+	)
 }
 
 // manager040 has the members of /v1/status in that release, and is never changed. Their values are passed on as
@@ -41,26 +39,11 @@ type manager040 struct {
 }
 
 // handler040 answers as a manager of 0.4.0.
-type handler040 struct{ managerapi.Handler }
-
-// Status implements managerapi.Handler.
-func (h handler040) Status(ctx context.Context) ag.ManagerStatus {
-	return status040(h.Handler.Status(ctx))
-}
-
-// Seal implements managerapi.Handler.
-func (h handler040) Seal(ctx context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
-	answer, err := h.Handler.Seal(ctx, r)
-	answer.Manager = status040(answer.Manager)
-
-	return answer, err
-}
-
-// Task implements managerapi.Handler. It refuses the kinds that came later.
-func (h handler040) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) {
-	return taskAmong(ctx, h.Handler, t, "member", "database", "step-aside", "objects", "login",
-		"backup", "restore", "replace", "recover", "proof", "init", "certificate", "reconnect",
+func handler040(h managerapi.Handler) olderHandler {
+	tasks := append(handler030(h).tasks,
 		"export-certificate", "windows-login", "monitoring-login", "master-key", "init-with-master-key")
+
+	return olderHandler{Handler: h, status: status040, tasks: tasks}
 }
 
 func status040(m ag.ManagerStatus) ag.ManagerStatus {
@@ -74,33 +57,39 @@ func status040(m ag.ManagerStatus) ag.ManagerStatus {
 // seedsBefore040 is the last seed without managers of 0.4.0.
 const seedsBefore040 = 10_000_000
 
-// with040 gives all replicas managers of 0.4.0 in one schedule of three. In another, about half of those that have
-// today's get one, so that the releases meet.
 func with040(p plan) plan {
-	if p.seed <= seedsBefore040 {
-		return p
+	if p.seed > seedsBefore040 {
+		p.of040 = drawManagersOf("0.4.0", &p)
 	}
 
-	dice := p.dice("0.4.0")
+	return p
+}
+
+// drawManagersOf returns the replicas that get managers of a release. In one schedule of three those are all, and it
+// removes the earlier releases from the plan. In another, they are about half of those that have today's, so that the
+// releases meet.
+func drawManagersOf(release string, p *plan) (replicas []int) {
+	dice := p.dice(release)
 
 	switch dice.IntN(3) {
 	case 0:
 		p.released = nil
 		p.of020 = nil
 		p.of030 = nil
+		p.of040 = nil
 
 		for i := range p.topology.modes {
-			p.of040 = append(p.of040, i)
+			replicas = append(replicas, i)
 		}
 	case 1:
-		older := slices.Concat(p.released, p.of020, p.of030)
+		older := slices.Concat(p.released, p.of020, p.of030, p.of040)
 
 		for i := range p.topology.modes {
 			if dice.IntN(2) == 0 && !slices.Contains(older, i) {
-				p.of040 = append(p.of040, i)
+				replicas = append(replicas, i)
 			}
 		}
 	}
 
-	return p
+	return replicas
 }

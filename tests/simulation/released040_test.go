@@ -14,22 +14,31 @@ import (
 func TestManagersOf040AreDrawnOnlyAboveTheirThreshold(t *testing.T) {
 	t.Parallel()
 
+	expectDrawnOnlyAbove(t, seedsBefore040, func(p plan) []int { return p.of040 })
+}
+
+// expectDrawnOnlyAbove checks which replicas get managers of one release in the seeds around its threshold.
+func expectDrawnOnlyAbove(t *testing.T, threshold uint64, ofRelease func(plan) []int) {
+	t.Helper()
+
 	for _, draw := range []func(uint64) plan{newPlan, backupsPlan} {
 		var none, some, all int
 
-		for n := range uint64(100) {
-			if p := draw(seedsBefore040 - n); p.of040 != nil {
-				t.Fatalf("%s has managers of 0.4.0: %v", p.name(), p.of040)
+		for n := range uint64(300) {
+			if p := draw(threshold - n); ofRelease(p) != nil {
+				t.Fatalf("%s has managers of the release: %v", p.name(), ofRelease(p))
 			}
 
-			p := draw(seedsBefore040 + 1 + n)
-			for _, replica := range slices.Concat(p.released, p.of020, p.of030) {
-				if slices.Contains(p.of040, replica) {
+			p := draw(threshold + 1 + n)
+
+			older := slices.Concat(p.released, p.of020, p.of030, p.of040, p.of050)
+			for i, replica := range older {
+				if slices.Contains(older[:i], replica) {
 					t.Errorf("in %s, replica %d has a manager of two releases", p.name(), replica)
 				}
 			}
 
-			switch len(p.of040) {
+			switch len(ofRelease(p)) {
 			case 0:
 				none++
 			case len(p.topology.modes):
@@ -40,7 +49,7 @@ func TestManagersOf040AreDrawnOnlyAboveTheirThreshold(t *testing.T) {
 		}
 
 		if min(none, some, all) < 5 {
-			t.Errorf("schedules in which no manager is of 0.4.0: %d, some: %d, all: %d", none, some, all)
+			t.Errorf("schedules in which no manager is of the release: %d, some: %d, all: %d", none, some, all)
 		}
 	}
 }
@@ -64,20 +73,21 @@ func TestAManagerOf040AnswersAsThatRelease(t *testing.T) {
 		t.Errorf("status (-want +got):\n%s", diff)
 	}
 
-	answer, err := handler040{}.Task(t.Context(), ag.Task{Kind: "later"})
+	answer, err := handler040(nil).Task(t.Context(), ag.Task{Kind: "later"})
 	if err != nil || answer.State != ag.TaskRefused {
 		t.Errorf("a later kind of task: %+v, %v", answer, err)
 	}
 }
 
-func TestOnlyTheChosenReplicasGetManagersOf040(t *testing.T) {
+func TestOnlyTheChosenReplicasGetOlderManagers(t *testing.T) {
 	t.Parallel()
 
 	p := ordinaryWith(2)
 	p.of040 = []int{1}
+	p.of050 = []int{2}
 	options := passwords(t)
 
-	var of040 []int
+	versions := map[int]string{}
 
 	report := runInBubble(t, p, false, func(w *world) {
 		c := newCluster(w, p, options)
@@ -86,8 +96,8 @@ func TestOnlyTheChosenReplicasGetManagersOf040(t *testing.T) {
 		for _, n := range c.nodes {
 			n.startContainer()
 
-			if _, ok := n.manager.handler.(handler040); ok {
-				of040 = append(of040, n.index)
+			if h, ok := n.manager.handler.(olderHandler); ok {
+				versions[n.index] = h.status(ag.ManagerStatus{}).Version
 			}
 		}
 
@@ -100,7 +110,7 @@ func TestOnlyTheChosenReplicasGetManagersOf040(t *testing.T) {
 		t.Fatal(report)
 	}
 
-	if !slices.Equal(of040, p.of040) {
-		t.Errorf("replicas %v answer as 0.4.0, want %v", of040, p.of040)
+	if diff := cmp.Diff(map[int]string{1: "0.4.0", 2: "0.5.0"}, versions); diff != "" {
+		t.Errorf("versions by replica (-want +got):\n%s", diff)
 	}
 }

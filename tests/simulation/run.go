@@ -191,6 +191,10 @@ func (r result) text() string {
 		fmt.Fprintf(&b, "  managers of 0.4.0: %v\n", r.plan.of040)
 	}
 
+	if len(r.plan.of050) > 0 {
+		fmt.Fprintf(&b, "  managers of 0.5.0: %v\n", r.plan.of050)
+	}
+
 	if s := r.plan.size; s != nil {
 		fmt.Fprintf(&b, "  %d databases, %d GB, %d MiB/s, promotions of %s, %+v\n",
 			len(r.plan.topology.databases()), s.gigabytes, s.rate, r.plan.timings.PromotionMax, r.plan.timings.Costs)
