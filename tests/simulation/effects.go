@@ -125,6 +125,7 @@ func (k *checker) requestFailover(o offer) error {
 		return fmt.Errorf("the simulation knows no limit such as %s", limit)
 	}
 
+	k.work.struck(fault{what: "move"})
 	k.c.api.annotate(v1alpha1.AnnotationRequest, request.String())
 
 	return nil

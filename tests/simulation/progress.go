@@ -177,6 +177,14 @@ func (e *workExam) mayRestartToUnblockCommits(p piece) bool {
 // checkRestartHasHelped fails the run if a seeding has started over to unblock commits, and has now finished without
 // any commit since. A short seeding can end before the clients try again, and a new fault can block them.
 func (e *workExam) checkRestartHasHelped(p piece) {
+	// On such a server, one of two replicas cannot lower k alone. The operator learns that only by trying.
+	behavior := e.k.c.readings
+	needsBothReplicas := behavior.TwoReplicasNeedMajority || behavior.ConfigurationJudgedByOldQuorum
+
+	if needsBothReplicas && len(e.k.healing.record.CommitRule.Members) == 2 {
+		return
+	}
+
 	at, hasRestarted := e.restartedAt[p.name()]
 	hadTimeToCommit := p.to-p.from > wasteAllowed && e.disturbed < at
 
