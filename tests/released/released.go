@@ -80,6 +80,7 @@ var Areas = []string{
 	"restore tests", "help",
 	"active directory", "autoscalers", "avoided nodes", "encryption", "journals", "mounts", "named backups",
 	"storage classes", "test accounts", "windows logins",
+	"hibernation", "long names", "sidecars",
 }
 
 // Release is the folder of one release, in the hands of one check.
