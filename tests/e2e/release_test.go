@@ -20,6 +20,7 @@ var releases = []release{
 	{version: "0.2.0", commit: "bf7aa819ccff47447990df068ab8d3b4a7837b9b"},
 	{version: "0.3.0", commit: programs.Commit030},
 	{version: "0.4.0", commit: "daf2714c8269835d47bd4cf5b41053154acc0203"},
+	{version: "0.5.0", commit: "96332ad4833e18551866f258cbc41d1641e21b57"},
 }
 
 // first reports whether this is release 0.1.0, which has no declared databases and logins, and goes back
@@ -28,6 +29,9 @@ func (r release) first() bool { return r == releases[0] }
 
 // backsUp reports whether the release takes backups and has standbys, as all do since 0.3.0.
 func (r release) backsUp() bool { return slices.Index(releases, r) >= 2 }
+
+// signsManifests reports whether the release has a key for the manifests of its backups, as all do since 0.5.0.
+func (r release) signsManifests() bool { return slices.Index(releases, r) >= 4 }
 
 // release gives the same cluster with the release's plugin in place of the present one, and
 // its nodes the release's image.

@@ -35,6 +35,8 @@ var (
 // write, changes a Secret or shows anything but a healthy group. In between, and afterwards, the primary
 // moves, dies, and a secondary is fenced, with old and new instance managers side by side.
 // Since 0.3.0 the group has backups and a standby.
+//
+// make e2e-upgrade PART=/from_0.5.0 runs the upgrade from one release.
 func TestUpgrade(t *testing.T) {
 	e := shared
 	if !e.local() {
@@ -100,7 +102,7 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 
 		old.makeDeclared(t, group)
 	})
-	s := &upgrade{scene: e.scene(t, group, false, false), old: old}
+	s := &upgrade{scene: e.scene(t, group, false, false), old: old, from: r}
 
 	s.clients = []*writer{s.client}
 	var backups *upgradedBackups
@@ -337,7 +339,7 @@ func (s *upgrade) secrets(t *testing.T) map[string][sha256.Size]byte {
 		if strings.HasPrefix(secret.Name, s.group+"-") ||
 			(strings.HasPrefix(secret.Name, "alone-") && s.group == older.group) {
 			for key, value := range secret.Data {
-				if key == backup.CredentialsFile {
+				if key == backup.CredentialsFile && !s.from.signsManifests() {
 					value = withoutManifestKey(t, value)
 				}
 
@@ -349,7 +351,8 @@ func (s *upgrade) secrets(t *testing.T) map[string][sha256.Size]byte {
 	return all
 }
 
-// withoutManifestKey removes the one member of a store's credentials that an upgrade adds and a step back drops.
+// withoutManifestKey removes the one member of a store's credentials that an upgrade from a release before 0.5.0
+// adds, and that a step back drops.
 func withoutManifestKey(t *testing.T, credentials []byte) []byte {
 	t.Helper()
 
@@ -389,7 +392,8 @@ func (s *upgrade) keepSecrets(t *testing.T, before map[string][sha256.Size]byte)
 // upgrade is the group under the versions' hands.
 type upgrade struct {
 	*scene
-	old *env
+	old  *env
+	from release
 	// clients write to the group and, since 0.3.0, to the instance.
 	clients []*writer
 }
