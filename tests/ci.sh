@@ -10,8 +10,12 @@ cd "$(dirname "$0")/.."
 most_shared='./pkg/sql/adapters/observe ./tests/mssqlsim/server
   ./pkg/instance/ha/... ./pkg/instance/local ./pkg/managerapi ./pkg/sql/mssql ./pkg/controller/infra/scheduler'
 
+# These two faults wait for a minute each, so only the long run and `make test-release` have them.
+skip='TestFaults/(cut_off_from_everything|reached_by_anybody)'
+[ "${KUBECTL_MSSQL_LONG:-}" != 1 ] || skip=''
+
 # The local cluster runs with the garbage collection that users have.
-end_to_end() { KUBECTL_MSSQL_E2E=1 GOGC=100 plain_tests -shuffle=off -v ./tests/e2e; }
+end_to_end() { KUBECTL_MSSQL_E2E=1 GOGC=100 plain_tests -shuffle=off -skip "$skip" -v ./tests/e2e; }
 
 stage "Programs and images" tests/images.sh bin
 

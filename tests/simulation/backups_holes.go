@@ -183,6 +183,7 @@ func (b *backups) windowOfHole(gap hole, sets []chain.Set, terms []chain.Term) b
 		lostItsFirstLog := (gap.cause == lostLog || gap.cause == foreignLog) && lastLog.Epoch < term.Epoch
 		date := earliestDateOfTerm(term, sets)
 		isDatedJustBefore := date.Before(window.From) && window.From.Sub(date) <= maxTermBackdating
+
 		if (gap.cause == deletedFile || lostItsFirstLog) && isDatedJustBefore {
 			window.From = date
 		}
