@@ -320,6 +320,41 @@ func roles() []Claim {
 			},
 		},
 		{
+			ID:      "opens-alone",
+			Says:    "Does a new primary bring its databases ONLINE while all other replicas are RESOLVING, as after a cold start?",
+			Source:  "Microsoft's cluster agent re-seats its secondaries without waiting for that",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "DatabasesAwaitSecondary=false"},
+				{Reading: "not before a secondary follows", Setting: "DatabasesAwaitSecondary=true"},
+			},
+			Try: func(b *Bench) Answer {
+				a := b.Make(Group{Databases: 1})
+				b.Do(0, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, 1))
+
+				for i := range b.Servers {
+					a.Offline(i)
+					a.Becomes(i, "RESOLVING")
+				}
+
+				if r := a.Failover(1, false); !r.OK() {
+					b.Stop("FAILOVER: %v", r)
+				}
+
+				a.Becomes(1, "PRIMARY")
+
+				isOnline := func() bool { return a.Copy(1, 1, "database_state") == "0" }
+				if b.Soon(15*time.Second, isOnline) {
+					return reads("yes", "")
+				}
+
+				a.Seat(2)
+				b.Until("the database is ONLINE", isOnline)
+
+				return reads("not before a secondary follows", "")
+			},
+		},
+		{
 			ID:      "promotion-time",
 			Says:    "How long after FAILOVER does a database take writes, if its old primary was OFFLINE?",
 			Source:  "real servers (e) 5",

@@ -326,6 +326,10 @@ func (v *view) continuePublishing(d *draft, op *ag.Operation) verdict {
 			cmp.Or(recoveringDatabase(target), failedDatabase(target)))
 		d.checkAgainSoon("the databases of %s to be ONLINE", target.Name)
 
+		if v.mayAwaitSecondary() && !v.input.FailoverOnly {
+			ruleRecover(v, d)
+		}
+
 		return claimPass
 	}
 

@@ -50,14 +50,16 @@ func (v *view) groupForRepair(d *draft) repair.Group {
 		Recovering: v.recoveryProgress(),
 		Omit:       v.input.Omit,
 	}
-	if v.authority.Operation == nil {
+
+	group.OnlyReseat = v.mayAwaitSecondary()
+	if v.authority.Operation == nil || group.OnlyReseat {
 		group.Primary = v.confirmedPrimary()
 	}
 
 	// Repair steps are allowed only if the primary serves clients, no former primary awaits fencing, and this pass has
 	// no other disruptive action. Otherwise the replicas are only diagnosed.
 	primaryIsEstablished := group.Primary != nil && v.isServing(group.Primary) && len(v.authority.UnfencedGrants) == 0
-	group.MayRepair = primaryIsEstablished && !d.hasDisruptiveAction
+	group.MayRepair = (primaryIsEstablished || group.OnlyReseat) && !d.hasDisruptiveAction
 
 	for i := range v.snapshot.Replicas {
 		observed := &v.snapshot.Replicas[i]

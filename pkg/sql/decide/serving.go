@@ -33,6 +33,38 @@ func (v *view) isServing(primary *ag.Replica) bool {
 	return anyDatabaseOnline(primary) && len(v.authority.UnfencedGrants) == 0 && v.whyDatabaseNeverOpens(primary) == ""
 }
 
+// reseatWithoutDatabaseAfter is how long a new primary may have no database ONLINE before its secondaries are re-seated
+// all the same.
+const reseatWithoutDatabaseAfter = 10 * second
+
+// mayAwaitSecondary reports whether the primary may be keeping all its databases closed until a secondary connects. It
+// is not known whether SQL Server does that. If it does, waiting for an ONLINE database before a re-seat never ends.
+func (v *view) mayAwaitSecondary() bool {
+	primary := v.confirmedPrimary()
+	if primary == nil || allDatabasesOnline(primary) || anyDatabaseOnline(primary) {
+		return false
+	}
+
+	var connected int32
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if replica.Mode == ag.ModeSynchronous && replica.SeenByPrimary != nil && replica.SeenByPrimary.Connected {
+			connected++
+		}
+	}
+
+	if connected >= max(1, primary.Local.RequiredToCommit) {
+		return false
+	}
+
+	op := v.authority.Operation
+	hasWaited := op == nil || (op.Phase == ag.PhasePublishing && v.timeInPhase() >= reseatWithoutDatabaseAfter)
+	canOpen := databaseNeedingRepair(primary) == "" && v.whyDatabaseNeverOpens(primary) == ""
+
+	return hasWaited && canOpen && len(v.authority.UnfencedGrants) == 0
+}
+
 func anyDatabaseOnline(replica *ag.Replica) bool {
 	return slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
 		return db.State == ag.DatabaseOnline

@@ -44,6 +44,10 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 		return false
 	}
 
+	if p.OnlyReseat && !needsOnlyReseat(replica, symptom) {
+		return false
+	}
+
 	if replica.WhyForeign != "" {
 		// The server is not the expected one, for example because it runs on another volume. Its copies may hold
 		// commits that a forced failover has lost.
@@ -76,6 +80,10 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 		return false
 	}
 
+	if p.OnlyReseat {
+		return p.reseatIfDue(replica, recovery)
+	}
+
 	if p.needsManualReseed(replica) {
 		return false
 	}
@@ -93,6 +101,39 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 	}
 
 	return p.takeNextStepIfDue(replica, recovery)
+}
+
+// needsOnlyReseat reports whether all that is known against the replica is that it does not follow the primary.
+func needsOnlyReseat(replica *Replica, symptom ag.Symptom) bool {
+	return symptom == ag.SymptomResolving || (symptom == ag.SymptomNotSynchronizing && !isConnected(replica.Replica))
+}
+
+// reseatIfDue takes the first repair step, and repeats it in place of the later ones. It reports whether it has taken a
+// step.
+func (p *pass) reseatIfDue(replica *Replica, recovery *ag.Recovery) bool {
+	if recovery.Attempts > 0 && replica.RivalPrimary == "" && IsCutOff(replica.Replica, p.Primary) {
+		p.awaitNetwork(replica, recovery)
+		return false
+	}
+
+	if retry, ok := p.stepAfterRefusedReseat(recovery); ok {
+		return p.timeSince(recovery.LastAttemptAt) >= refusedReseatPause && p.takeStep(replica, recovery, retry)
+	}
+
+	isRecent := recovery.Attempts > 0 && p.timeSince(recovery.LastAttemptAt) < firstReseatPause
+	if isRecent || p.remainingWaitBeforeFirstStep(replica, recovery) > 0 {
+		return false
+	}
+
+	if !p.takeStep(replica, recovery, step{kind: ag.RungReseat, pause: firstReseatPause}) {
+		return false
+	}
+
+	if recovery.Attempts == 0 {
+		p.recordAttempt(recovery, 1)
+	}
+
+	return true
 }
 
 // takeNextStepIfDue takes the replica's next repair step, unless a pause is still running or no permitted step is left.

@@ -34,6 +34,8 @@ type Group struct {
 	Primary *ag.Replica
 	// MayRepair is true if replicas may be repaired in this pass. Otherwise they are only diagnosed.
 	MayRepair bool
+	// OnlyReseat is true while no database of the primary is ONLINE. Primary is then set even during an operation.
+	OnlyReseat bool
 	// Seedings is the result of [TrackSeedings] for this pass.
 	Seedings []ag.SeedingSighting
 	// Recovering is the result of [TrackRecoveries] for this pass.

@@ -85,6 +85,9 @@ type Readings struct {
 	// BystandersStay: a secondary that had no part in a change of the primary goes on calling the
 	// old one until SET (ROLE = SECONDARY). Seen with CLUSTER_TYPE = NONE.
 	BystandersStay bool
+	// DatabasesAwaitSecondary keeps the databases of a new primary RECOVERING until a secondary has connected, if
+	// commits required one at the promotion.
+	DatabasesAwaitSecondary bool
 	// IdleStaysSynchronizing: a copy becomes SYNCHRONIZED only by log that is written after it has
 	// connected. Seen with CLUSTER_TYPE = NONE.
 	IdleStaysSynchronizing bool

@@ -365,7 +365,28 @@ func (g *group) become(forced, restarted bool) {
 	g.checkSeeding()
 	in.crashPoint("promoted")
 	g.startLease()
+	g.openDatabasesLater(in.cfg.Readings.DatabasesAwaitSecondary && cfg.Required > 0)
+	g.judge()
+
+	if g.role != RolePrimary {
+		return
+	}
+
+	g.broadcast()
+	g.connect()
+}
+
+// openDatabasesLater ends the recovery of a new primary's databases when its time is over. With needsSecondary, the
+// recovery lasts until a secondary follows.
+func (g *group) openDatabasesLater(needsSecondary bool) {
+	in := g.in
+
 	g.change = in.after(in.cfg.Timings.Recovery, func() {
+		if needsSecondary && !slices.ContainsFunc(g.peers, func(p *peer) bool { return p.attached }) {
+			g.openDatabasesLater(needsSecondary)
+			return
+		}
+
 		g.change = nil
 		for _, m := range g.members {
 			if m.db != nil && !m.db.recovery.runs() {
@@ -378,14 +399,6 @@ func (g *group) become(forced, restarted bool) {
 		g.startJobs()
 		g.broadcast()
 	})
-	g.judge()
-
-	if g.role != RolePrimary {
-		return
-	}
-
-	g.broadcast()
-	g.connect()
 }
 
 // --- lease ---
