@@ -63,6 +63,9 @@ type SQLServerInstanceStatus struct {
 	// Databases that clients cannot open, the worst first, at most 50.
 	// +listType=atomic
 	UnavailableDatabases []UnavailableDatabase `json:"unavailableDatabases,omitempty"`
+	// Statements of the operator that SQL Server keeps refusing, the essential ones first, at most 30.
+	// +listType=atomic
+	RefusedStatements []RefusedStatement `json:"refusedStatements,omitempty"`
 	// Databases with the option AUTO_CLOSE, at most 50.
 	// +listType=atomic
 	AutoCloseDatabases []string `json:"autoCloseDatabases,omitempty"`

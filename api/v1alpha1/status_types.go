@@ -470,6 +470,9 @@ type SQLServerAvailabilityGroupStatus struct {
 	// Databases that clients cannot open on the primary, the worst first, at most 50.
 	// +listType=atomic
 	UnavailableDatabases []UnavailableDatabase `json:"unavailableDatabases,omitempty"`
+	// Statements of the operator that SQL Server keeps refusing, the essential ones first, at most 30.
+	// +listType=atomic
+	RefusedStatements []RefusedStatement `json:"refusedStatements,omitempty"`
 	// Databases of the group that neither spec.databases nor an SQLServerDatabase declares, at most 50. They stay in the
 	// group. Empty with undeclaredDatabases Join.
 	// +listType=set

@@ -39,7 +39,7 @@ func TestDatabases_TheOwnerIsNotSetWhereATriggerWouldRunAsSysadmin(t *testing.T)
 		}
 		told := func() bool {
 			return slices.ContainsFunc(g.managers[1].buildStatus().Problems, func(p string) bool {
-				return strings.Contains(p, "trigger audit") && strings.Contains(p, give)
+				return strings.Contains(p, "trigger audit") && strings.Contains(p, tsql.WithoutName(give))
 			})
 		}
 		g.until("the new primary has dealt with the settings", func() bool {

@@ -47,6 +47,7 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 	status.ServesUntil = m.CertificateExpiry()
 	status.ServerState = string(view.Phase)
 	status.Problems = view.Problems
+	status.Refused = m.RefusedStatements(&view)
 	status.CutOffFrom = view.CutOffFrom
 	status.ReachablePeers = view.ReachablePeers
 

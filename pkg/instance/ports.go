@@ -87,7 +87,7 @@ func NewLoops(ports Ports) (*Loops, error) {
 		BootID:  ports.BootID,
 	}
 	server.Clock = clockFunc(ports.Clock)
-	server.Dial = ports.Dial
+	server.Dial = server.WatchRefusals(ports.Dial)
 	server.Peers = ports.Peers
 	server.Omit = ports.Omit
 	server.Delay = ports.Delay

@@ -157,8 +157,8 @@ func TestTask_JoinsAsSoonAsThePrimaryIsLinked(t *testing.T) {
 
 		if want := []string{
 			"JOIN WITH",
-			"ALTER AUTHORIZATION",
 			"GRANT CREATE ANY DATABASE",
+			"ALTER AUTHORIZATION",
 		}; !slices.Equal(n.done, want) {
 			b.t.Errorf("did %q, want %q", n.done, want)
 		}

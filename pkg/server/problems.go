@@ -314,7 +314,7 @@ func (v View) Problems() []Problem {
 		problems = append(problems, v.foreignKeytabProblem())
 	}
 
-	return v.withCauses(append(problems, v.findDifferentBuilds()...))
+	return v.withRefusedStatements(v.withCauses(append(problems, v.findDifferentBuilds()...)))
 }
 
 // foreignKeytabProblem returns the problem of a keytab whose service principal names are all for other servers.

@@ -294,7 +294,11 @@ func (b *Bench) Do(i int, batches ...string) {
 }
 
 func firstLine(batch string) string {
-	line, _, _ := strings.Cut(strings.TrimPrefix(batch, "SET NOCOUNT ON;\nSET XACT_ABORT OFF;\n"), "\n")
+	line, _, _ := strings.Cut(
+		strings.TrimPrefix(tsql.WithoutName(batch), "SET NOCOUNT ON;\nSET XACT_ABORT OFF;\n"),
+		"\n",
+	)
+
 	return line
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
@@ -288,7 +289,9 @@ func (c *conn) inOrder(began time.Duration) orderedConn {
 }
 
 func (c orderedConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
-	c.from.sleep(within(c.from.drawFor(batch), 0, 100*time.Microsecond)) // the query finds out if the process has died
+	c.from.sleep(
+		within(c.from.drawFor(tsql.WithoutName(batch)), 0, 100*time.Microsecond),
+	) // the query finds out if the process has died
 
 	return c.conn.Query(ctx, batch)
 }

@@ -93,8 +93,11 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 		return err
 	}
 
+	// A database that was backed up before it joined the group has two histories. The claim is about the latest.
+	isLatest := func(d backup.DatabaseTimeline) bool { return d.Replica == latest.Steps[0].Set.Server }
+
 	at := claim.From
-	for _, w := range timeline.Databases[0].Windows {
+	for _, w := range timeline.Databases[slices.IndexFunc(timeline.Databases, isLatest)].Windows {
 		if windowsCover([]backup.Window{w}, at) {
 			at = w.Until.Add(time.Millisecond)
 		}

@@ -121,6 +121,11 @@ func (c *conn) serve(login engine.LoginRequest, back reply) {
 		s.w.mu.Lock()
 		j.cancel = cancel
 		c.current = j
+
+		if replace := s.node.c.faults.plan.replaceBatch; replace != nil {
+			j.request.SQL = replace(j.request.SQL)
+		}
+
 		s.w.mu.Unlock()
 		j.answer = &answer{known: c.known}
 		what := s.announce(j.request.SQL)

@@ -60,7 +60,9 @@ func (p published) Unpublish(ctx context.Context, key ag.Key, replica string) er
 }
 
 // linksOf gives a process its ways to servers and managers.
-func (c *cluster) linksOf(p *proc) *links { return &links{c: c, p: p, idle: map[string]*conn{}} }
+func (c *cluster) linksOf(p *proc) *links {
+	return &links{c: c, p: p, idle: map[string]*conn{}, refusals: mssql.NewRefusalLog(c.w.now)}
+}
 
 // engine makes the engine of a process, wired as pkg/sql/adapters/wiring does. q is nil for the plugin.
 func (c *cluster) engine(link *links, identity string, q *queue) *agops.Engine {
@@ -90,6 +92,7 @@ func (c *cluster) engine(link *links, identity string, q *queue) *agops.Engine {
 			Clock:    rc,
 			Slow:     &observe.SlowServers{},
 			Overdue:  overdue,
+			Refusals: link.refusals,
 		},
 		Store: pausingStore{
 			Store: kubestore.Store{Reader: cached, Client: cached, Records: &kubestore.RecordCache{}},
@@ -304,13 +307,23 @@ func (k *controller) publish(p *proc, w ag.Writes) {
 
 // links are a process' ways to servers and managers.
 type links struct {
-	c    *cluster
-	p    *proc
-	idle map[string]*conn // guarded by mu
+	c        *cluster
+	p        *proc
+	idle     map[string]*conn // guarded by mu
+	refusals *mssql.RefusalLog
 }
 
 // Connect implements agops.Servers.
 func (l *links) Connect(ctx context.Context, _ ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
+	c, err := l.logIn(ctx, replica)
+	if err != nil {
+		return nil, err
+	}
+
+	return l.refusals.Watch(pod.UID, c), nil
+}
+
+func (l *links) logIn(ctx context.Context, replica string) (*conn, error) {
 	n := l.c.node(replica)
 	if n == nil {
 		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: "no such host"}
@@ -318,12 +331,7 @@ func (l *links) Connect(ctx context.Context, _ ag.Key, replica string, pod ag.Po
 
 	l.c.resting.logins.Add(1)
 
-	c, err := n.connect(ctx, l.p, operatorLogin, operatorPassword)
-	if err != nil {
-		return nil, err
-	}
-
-	return c, nil
+	return n.connect(ctx, l.p, operatorLogin, operatorPassword)
 }
 
 // Status implements observe.Managers.
@@ -373,7 +381,7 @@ func (l *links) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t 
 type pooled struct{ *links }
 
 // Connect implements observe.Servers.
-func (l pooled) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
+func (l pooled) Connect(ctx context.Context, _ ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
 	w := l.c.w
 	w.mu.Lock()
 	c := l.idle[replica]
@@ -381,15 +389,13 @@ func (l pooled) Connect(ctx context.Context, key ag.Key, replica string, pod ag.
 	w.mu.Unlock()
 
 	if c == nil {
-		v, err := l.links.Connect(ctx, key, replica, pod)
-		if err != nil {
+		var err error
+		if c, err = l.logIn(ctx, replica); err != nil {
 			return nil, err
 		}
-
-		c, _ = v.(*conn)
 	}
 
-	return &kept{conn: c, links: l.links, replica: replica}, nil
+	return l.refusals.Watch(pod.UID, &kept{conn: c, links: l.links, replica: replica}), nil
 }
 
 type kept struct {

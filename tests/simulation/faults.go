@@ -48,6 +48,11 @@ type aimed struct {
 }
 
 func (i *injector) arm() {
+	if i.plan.script != nil {
+		i.plan.script(i.c)
+		return
+	}
+
 	if i.plan.size != nil {
 		i.armWhenWhole()
 		return

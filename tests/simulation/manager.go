@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -58,6 +59,12 @@ func (n *node) startManager() (*manager, error) {
 		api.released = &releasedView{}
 	}
 
+	// With a lister, a replica waits for the primary's logins before it joins. Only a whole manager copies them.
+	var lists serverobjects.Lister
+	if n.c.faults.plan.wholeManagers {
+		lists = peers{m}
+	}
+
 	loops, err := instance.NewLoops(instance.Ports{
 		Options:  n.c.options,
 		Config:   n.c.config,
@@ -74,6 +81,7 @@ func (n *node) startManager() (*manager, error) {
 		Spool:         n.c.backups.ports(m.proc, n),
 		API:           api,
 		Peers:         peers{m},
+		Lists:         lists,
 		Reach:         m.reach,
 		Delay:         m.stagger,
 		CountsChanges: n.c.faults.plan.rest > 0 && !n.released && !n.of020,
@@ -102,6 +110,12 @@ func (n *node) startManager() (*manager, error) {
 	n.manager = m
 	for _, round := range loops.SimulatedLoops() {
 		m.spawn(round)
+	}
+
+	if n.c.faults.plan.wholeManagers {
+		for _, loop := range loops.OperatorSupportLoops() {
+			m.spawn(loop)
+		}
 	}
 
 	if n.c.faults.plan.keys && !n.released && !n.of020 && !n.of030 {
@@ -295,6 +309,13 @@ func (p peers) BackupFacts(ctx context.Context, to managerapi.Peer) (managerapi.
 
 	return askServer(ctx, p.m, to, func(ctx context.Context, h managerapi.Handler) (managerapi.BackupFacts, error) {
 		return h.BackupFacts(ctx)
+	})
+}
+
+// Objects asks for its logins and jobs.
+func (p peers) Objects(ctx context.Context, to managerapi.Peer, r managerapi.ObjectsRequest) ([]byte, error) {
+	return askServer(ctx, p.m, to, func(ctx context.Context, h managerapi.Handler) ([]byte, error) {
+		return h.Objects(ctx, p.m.node.name, r)
 	})
 }
 

@@ -152,6 +152,10 @@ func (n *node) startContainer() {
 			}
 
 			s := n.startServer()
+			if n.c.faults.plan.wholeManagers {
+				return
+			}
+
 			s.spawn(func(ctx context.Context) {
 				if fresh {
 					if err := n.firstStart(ctx, s); err != nil {

@@ -57,6 +57,12 @@ type plan struct {
 	wholeGroup bool
 	// spoilScreen changes the text of status before the person reads it. Only the tests of the checker set it.
 	spoilScreen func(string) string
+	// wholeManagers is true if the instance managers also create logins and survey their servers, as in a pod.
+	wholeManagers bool
+	// replaceBatch, if set, returns what a server gets in place of a batch. It runs with mu held.
+	replaceBatch func(batch string) string
+	// script, if set, takes the place of the faults and of the checks at the end. It runs with mu held.
+	script func(*cluster)
 	// heal is when the faults end, end when the run ends, limit when it must be writable (I3).
 	heal, end, limit time.Duration
 }

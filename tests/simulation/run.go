@@ -126,7 +126,9 @@ func runPlan(w *world, p plan, o config.Options) result {
 	case <-time.After(longest):
 	}
 
-	c.backups.examineArchive()
+	if p.script == nil {
+		c.backups.examineArchive()
+	}
 
 	w.mu.Lock()
 	if c.backups != nil {
@@ -161,6 +163,12 @@ func runPlan(w *world, p plan, o config.Options) result {
 	w.mu.Unlock()
 
 	w.stop()
+
+	// Some timers outlive a whole instance manager. This sleep is on the simulated clock.
+	if p.wholeManagers {
+		time.Sleep(time.Hour)
+	}
+
 	r.trace = w.lines
 
 	return r

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	support "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/report"
 )
 
@@ -38,6 +39,8 @@ type report struct {
 	results     []result
 	entries     []entry
 	redact      support.Redactor
+	// refused has the statements that a server was refusing at the end of any step, by name.
+	refused map[string]v1alpha1.RefusedStatement
 }
 
 type entry struct {
@@ -73,7 +76,7 @@ func (r *report) table() string {
 	fmt.Fprintf(&b, "\nSteps: %d passed, %d failed, %d not run, %d skipped.\n",
 		r.count(passed), r.count(failed), r.count(notRun), r.count(skipped))
 
-	return b.String()
+	return b.String() + r.listRefusedStatements()
 }
 
 func (r *report) summary() []byte {

@@ -88,6 +88,7 @@ func (r *run) one(ctx context.Context, res *result, last bool) {
 
 	if r.Client != nil {
 		a.learnSecrets()
+		a.noteRefusedStatements()
 
 		if outcome == failed || last {
 			r.report.add(res.name+"/commands.log", a.log.bytes())

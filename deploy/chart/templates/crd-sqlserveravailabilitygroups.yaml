@@ -4772,6 +4772,52 @@ spec:
               reason:
                 description: Why the group is in this phase, in one sentence.
                 type: string
+              refusedStatements:
+                description: Statements of the operator that SQL Server keeps refusing,
+                  the essential ones first, at most 30.
+                items:
+                  properties:
+                    effect:
+                      description: What does not work meanwhile.
+                      type: string
+                    essential:
+                      description: Whether the setup, writes or role changes need
+                        the statement. Otherwise only its own feature is lost.
+                      type: boolean
+                    message:
+                      description: Text of the error.
+                      type: string
+                    name:
+                      description: Name of the statement, which also stands in a comment
+                        at its start.
+                      type: string
+                    number:
+                      description: SQL Server's error number. Absent if the answer
+                        was late or unreadable.
+                      format: int32
+                      type: integer
+                    replicas:
+                      description: Pods whose servers refuse it.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    step:
+                      description: What the operator was doing.
+                      type: string
+                    text:
+                      description: The T-SQL, with a question mark for each constant.
+                        Absent if the statements are too long together.
+                      type: string
+                  required:
+                  - effect
+                  - message
+                  - name
+                  - replicas
+                  - step
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               replicaStatuses:
                 description: State of each replica.
                 items:

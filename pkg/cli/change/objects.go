@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
 // AddLeftBehind adds to a plan what a switchover leaves behind: databases, logins and jobs that the next primary lacks,
@@ -56,19 +57,7 @@ func (c *Call) AddRolloutEffect(ctx context.Context, plan *Plan, primaryNamed bo
 // DescribeDatabasesLeftBehind names the databases that are on the primary only, so that the next one does
 // not have them.
 func DescribeDatabasesLeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) string {
-	// A database with one of these reasons is being added, or is not a usable database of the primary.
-	ignoredReasons := []string{
-		v1alpha1.ReasonJoining, v1alpha1.ReasonInitFailed, v1alpha1.ReasonStranded, v1alpha1.ReasonDropped,
-		v1alpha1.ReasonHistoryUnknown,
-	}
-
-	var names []string
-	for _, database := range group.Status.OutsideDatabases {
-		if !slices.Contains(ignoredReasons, database.Reason) {
-			names = append(names, database.Name)
-		}
-	}
-
+	names := server.DatabasesLeftBehind(group)
 	if len(names) == 0 {
 		return ""
 	}

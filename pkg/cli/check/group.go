@@ -296,7 +296,8 @@ func judgeFailoverTargets(s *section, group *v1alpha1.SQLServerAvailabilityGroup
 	case len(group.Replicas()) < 2:
 		// There is nothing to fail over to.
 	case len(targets) > 0:
-		s.addOK("failover", strings.Join(targets, ", ")+" can take over without data loss")
+		cost := server.TakeoverCost(server.DatabasesLeftBehind(group))
+		s.addOK("failover", strings.Join(targets, ", ")+" can take over "+cost)
 	default:
 		text := "no replica can take over without data loss"
 		if len(refusals) > 0 {

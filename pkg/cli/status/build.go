@@ -68,6 +68,7 @@ func Build(in Input) Document {
 	d.WritesKnown = true
 	d.Group = group.TSQLName()
 	d.Primary = group.Status.PrimaryReplica
+	d.LeftBehind = server.DatabasesLeftBehind(group)
 	d.Budget = in.Budget
 	d.ReadsLeadTo = in.ReadsLeadTo
 	maps.Copy(d.Settings, group.Spec.MSSQLConf)
@@ -121,6 +122,7 @@ func Build(in Input) Document {
 	d.common().applyHibernation(view, in.CommonInput)
 	d.warnOfFullVolume(in)
 	d.common().warnOfUnavailableDatabase(view, in.Databases)
+	d.common().warnOfRefusedStatement(view)
 	d.common().warnOfRefusedSpec(view)
 	d.common().warnOfFailingSidecar(view)
 

@@ -149,6 +149,13 @@ func (p commonParts) warnOfUnavailableDatabase(view server.View, databases []v1a
 	}
 }
 
+// warnOfRefusedStatement turns a good verdict into a warning while SQL Server refuses an essential statement.
+func (p commonParts) warnOfRefusedStatement(view server.View) {
+	if refused := view.RefusedStatements(); len(refused) > 0 && refused[0].Essential {
+		p.warnIfHealthy(refused[0].Summary())
+	}
+}
+
 // firstDatabaseWithBlockedKey returns a phrase such as "database shop" if the declared password of a master key is
 // wrong or cannot be read, or "".
 func firstDatabaseWithBlockedKey(view server.View, databases []v1alpha1.SQLServerDatabase) string {

@@ -63,6 +63,8 @@ type Document struct {
 	PrimarySince *time.Time `json:"primarySince"`
 	PrimaryBy    string     `json:"primaryBy"`
 	SafeTargets  int        `json:"safeTargets"`
+	// LeftBehind names the primary's databases that even a safe target lacks, because they are not in the group.
+	LeftBehind []string `json:"leftBehind,omitempty"`
 	// Elected is the replica that is being promoted, or that would be if the primary failed now.
 	Elected string `json:"elected"`
 	// Waiting and Findings describe what is in progress; null and empty if the group is healthy.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -190,6 +191,8 @@ func CompareByUsedPercent(a, b Volume) int { return cmp.Compare(a.UsedPercent, b
 // safeTargetsText says how many replicas can take over without data loss.
 func (d *Document) safeTargetsText(wide bool) string {
 	switch {
+	case d.SafeTargets > 0 && len(d.LeftBehind) > 0:
+		return fmt.Sprintf("%d can take over %s", d.SafeTargets, server.TakeoverCost(d.LeftBehind))
 	case wide:
 		return fmt.Sprintf("%d can take over without data loss", d.SafeTargets)
 	case d.SafeTargets == 1:

@@ -79,6 +79,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.common().applyHibernation(view, in.CommonInput)
 	d.warnOfFullVolume(in)
 	d.common().warnOfUnavailableDatabase(view, in.Databases)
+	d.common().warnOfRefusedStatement(view)
 	d.common().warnOfRefusedSpec(view)
 	d.common().warnOfFailingSidecar(view)
 

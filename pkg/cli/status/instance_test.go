@@ -70,3 +70,22 @@ func TestInstance_NamesWhatItsConditionsSay(t *testing.T) {
 		t.Errorf("a healthy instance has problems: %v", d.Problems)
 	}
 }
+
+func TestInstance_OnlyAnEssentialStatementChangesTheExitCode(t *testing.T) {
+	t.Parallel()
+
+	for _, isEssential := range []bool{false, true} {
+		i := &v1alpha1.SQLServerInstance{}
+		i.Name = "single"
+		i.Status.Phase = v1alpha1.PhaseRunning
+		i.Status.RefusedStatements = []v1alpha1.RefusedStatement{{Name: "Some", Essential: isEssential}}
+
+		d := BuildInstance(InstanceInput{Instance: i, PodsRead: true, CommonInput: CommonInput{
+			Pods:    map[string]PodFacts{"single-0": {Ready: true}},
+			Reports: map[string]managerapi.Report{"single-0": {Server: "running"}},
+		}})
+		if !hasReason(d.Problems, v1alpha1.ReasonStatementRefused) || (d.ExitCode == exitDegraded) != isEssential {
+			t.Errorf("essential: %t; exit code %d, problems %v", isEssential, d.ExitCode, d.Problems)
+		}
+	}
+}

@@ -23,6 +23,10 @@ func (t *Tracker) reportObstacles(state server.View, now time.Time) {
 		}
 	}
 
+	for _, statement := range state.RefusedStatements() {
+		t.reportOnce("statement: "+statement.Name, Warning, statement.Sentence())
+	}
+
 	blocks := []metav1.Condition{
 		conditionIfTrue(state, v1alpha1.ConditionBootstrapFailed),
 		conditionIfTrue(state, v1alpha1.ConditionRecoveryBlocked),

@@ -284,3 +284,26 @@ func TestSettlingEndsWhenTheGroupIsAsWellAsBefore(t *testing.T) {
 		}
 	}
 }
+
+func TestTracker_WarnsOnceOfARefusedStatement(t *testing.T) {
+	t.Parallel()
+
+	refused := v1alpha1.RefusedStatement{Name: "Ping", Replicas: []string{"demo-0"}, Number: 207}
+	instance := &v1alpha1.SQLServerInstance{}
+	instance.Status.Phase = v1alpha1.PhaseProgressing
+	instance.Status.RefusedStatements = []v1alpha1.RefusedStatement{refused}
+
+	state := server.Of(instance)
+	tracker := steps.NewTracker(steps.Work{Job: steps.Create}, state)
+
+	for _, want := range []bool{true, false} {
+		if lines := visibleLines(
+			tracker.Observe(state, began),
+		); slices.Contains(
+			lines,
+			"! "+refused.Sentence(),
+		) != want {
+			t.Errorf("got %q, want the warning: %t", lines, want)
+		}
+	}
+}

@@ -353,6 +353,12 @@ func firstLine(s string) string {
 func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	setHibernatedCondition(&status.Conditions, status.Hibernation, f.Group.Generation, f.Now)
 
+	if f.Report != nil {
+		status.RefusedStatements = refusedStatements(f.Scope, f.Report.Snapshot.Replicas...)
+	} else if status.Hibernation.ExcusesDowntime() {
+		status.RefusedStatements = nil
+	}
+
 	if status.Hibernation.ExcusesDowntime() {
 		f.fillDowntime(status)
 		return

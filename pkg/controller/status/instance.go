@@ -37,6 +37,10 @@ type InstanceFacts struct {
 // values carry over.
 func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 	setHibernatedCondition(&status.Conditions, status.Hibernation, f.Instance.Generation, f.Now)
+	status.RefusedStatements = refusedStatements(
+		f.Scope,
+		ag.Replica{Name: f.Instance.ReplicaName(), Manager: f.Manager},
+	)
 
 	if status.Hibernation.ExcusesDowntime() {
 		f.fillDowntime(status)

@@ -43,7 +43,7 @@ func (a *archiver) readServer(
 
 	err = a.withSurveySession(ctx, func(conn mssql.Conn) error {
 		// The first two result sets, of databases and files, are required. SQL Server may refuse the other three.
-		resultSets, err := conn.Query(ctx, tsql.SurveyForBackups(query))
+		resultSets, err := querySurvey(ctx, conn, query)
 		if len(resultSets) < 2 || (err != nil && mssql.AsError(err).Kind != ag.ErrMsg) {
 			return cmp.Or(err, errors.New("the server returned too few result sets"))
 		}
@@ -70,6 +70,22 @@ func (a *archiver) readServer(
 	})
 
 	return result, err
+}
+
+// querySurvey returns the result sets of the largest survey that the server can compile.
+func querySurvey(ctx context.Context, conn mssql.Conn, query tsql.BackupSurvey) ([]mssql.Result, error) {
+	resultSets, err := conn.Query(ctx, tsql.SurveyForBackups(query))
+	if err == nil {
+		return resultSets, nil
+	}
+
+	for _, smaller := range tsql.SmallerSurveys(query) {
+		if len(resultSets) == 0 && mssql.AsError(err).IsAboutStatement() {
+			resultSets, err = conn.Query(ctx, smaller)
+		}
+	}
+
+	return resultSets, err
 }
 
 // withSurveySession calls survey with a sysadmin session. Where a login is costly, it keeps the session open for the

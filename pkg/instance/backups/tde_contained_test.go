@@ -192,7 +192,7 @@ func TestContainedTDE_AnOwnerThatOnlyTheGroupKnowsIsReported(t *testing.T) {
 		}
 
 		w.approve()
-		w.pending("orders", tsql.OwnDatabase("orders", "sa"), true)
+		w.pending("orders", tsql.WithoutName(tsql.OwnDatabase("orders", "sa")), true)
 
 		n.sql(tsql.OwnDatabase("orders", "sa"))
 		w.encrypted(1)

@@ -214,7 +214,7 @@ func TestTDE_ContinuesAfterAStopAtEachStatement(t *testing.T) {
 				inEncryptingWorld(t, replicas, func(w *encryptingWorld) {
 					w.declared.Databases = []string{"orders"}
 					old := w.ready("orders")
-					if w.approve(); strings.HasPrefix(text, "ALTER") {
+					if w.approve(); strings.HasPrefix(tsql.WithoutName(text), "ALTER") {
 						w.encrypted(1)
 						w.rotate()
 					}

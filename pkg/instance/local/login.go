@@ -333,7 +333,10 @@ func (srv *Server) ensureOperatorLogin(ctx context.Context, sysadmin mssql.Conn)
 	}
 
 	for _, batch := range tsql.OperatorLogin(OperatorLogin, password, masterKeyPassword) {
-		if err := sysadmin.Exec(ctx, batch); err != nil {
+		err := sysadmin.Exec(ctx, batch)
+		if !tsql.IsEssential(batch) {
+			srv.LogOnce(tsql.NameOf(batch), err)
+		} else if err != nil {
 			return "", fmt.Errorf("create the login %s: %w", OperatorLogin, err)
 		}
 	}

@@ -114,7 +114,7 @@ func (c *loginConn) Query(_ context.Context, batch string) ([]mssql.Result, erro
 	case strings.Contains(batch, "sp_addserver"):
 		s.registered = "ag1-0"
 	case strings.HasSuffix(batch, " AS token;"):
-		token := strings.TrimSuffix(strings.TrimPrefix(batch, "SELECT N'"), "' AS token;")
+		token := strings.TrimSuffix(strings.TrimPrefix(tsql.WithoutName(batch), "SELECT N'"), "' AS token;")
 		return []mssql.Result{mssqltest.Table([]string{"token"}, []any{token})}, nil
 	}
 

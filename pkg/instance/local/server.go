@@ -59,6 +59,7 @@ type Server struct {
 	pauseOrigin   time.Duration
 	pausesAligned bool
 
+	refusals        *mssql.RefusalLog
 	reloader        config.Reloader
 	restartRequests Wake
 	certificate     certificateCheck
@@ -104,6 +105,7 @@ func NewServer(
 		Login:           files.Login,
 		restartRequests: NewWake(),
 	}
+	srv.refusals = mssql.NewRefusalLog(func() time.Duration { return srv.Clock.Now().Mono })
 	srv.View.Phase = PhasePreparing
 	srv.View.HealthCheckOff = cfg.HealthCheckOff
 	srv.View.Read = NewWake()

@@ -35,7 +35,7 @@ func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 	dialer := &mssql.Dialer{Net: srv.Net, AppName: "kubectl-mssql instance"}
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))
 
-	return func(ctx context.Context, user, password string) (mssql.Conn, error) {
+	return srv.WatchRefusals(func(ctx context.Context, user, password string) (mssql.Conn, error) {
 		conn, err := dialer.Dial(ctx, address, mssql.Login{
 			User:     user,
 			Database: database,
@@ -48,7 +48,7 @@ func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
 		})
 
 		return conn, explainLogonTrigger(err)
-	}
+	})
 }
 
 // State is the local server's state in the availability group, as it reported it in one query.

@@ -49,6 +49,8 @@ type Facts struct {
 	KeptSessionCheckedAt time.Duration
 	// ShutOutAt is when a server that had accepted logins last refused the login check; see IsShutOut.
 	ShutOutAt time.Duration
+	// HealthCheckError is why the last health check has told nothing although the server answered, or nil.
+	HealthCheckError *ag.Error
 	// LoginProblem is why the last login failed.
 	LoginProblem string
 	// OwnLoginProblem tells users why the instance manager cannot use its own login.
@@ -260,6 +262,7 @@ func (v *View) Reset(problems []string) {
 		v.LoginProblem = "the server is starting"
 		v.loginsRefused = false
 		v.OwnLoginProblem = ""
+		v.HealthCheckError = nil
 		v.LocalKnown = false
 		v.LocalProblem = "the server is starting"
 		v.LastRole = ag.RoleUnknown

@@ -220,7 +220,7 @@ func changeOwner(ctx context.Context, conn mssql.Conn, name, login string) error
 
 	if len(triggers) > 0 && !triggers[0].Null(tsql.EnteredTrigger) {
 		return fmt.Errorf("its DDL trigger %s would run as sysadmin; check the trigger, and run: %s",
-			triggers[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(name, login))
+			triggers[0].Text(tsql.EnteredTrigger), tsql.WithoutName(tsql.OwnDatabase(name, login)))
 	}
 
 	return execBatch(ctx, conn, tsql.OwnDatabase(name, login))

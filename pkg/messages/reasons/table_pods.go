@@ -35,6 +35,20 @@ func podEntries() []Entry {
 			Do:   []string{"Follow the message, then run the command again: kubectl mssql rotate password NAME"},
 		},
 		{
+			Code:  "MSSQL1092",
+			Name:  "StatementRefused",
+			Title: "SQL Server keeps refusing a statement",
+			Summary: "A statement of the operator fails again and again, or is not valid on this build of SQL Server. " +
+				"The message says what does not work meanwhile. The problem ends when the statement succeeds, " +
+				"or when it has not been sent for some minutes.",
+			Look: []string{"kubectl mssql status NAME", "kubectl mssql logs NAME --errorlog"},
+			Do: []string{
+				"If the error names a permission, a trigger or a lack of space, remove that cause.",
+				"If it names a column or the syntax, send a bug report. " +
+					"This archive has the statement, without secrets: kubectl mssql report NAME",
+			},
+		},
+		{
 			Code:  "MSSQL1063",
 			Name:  "SidecarFailing",
 			Title: "A sidecar does not run",

@@ -63,6 +63,8 @@ type Replica struct {
 	// FilesNotRead is true if its instance manager was asked to read its stray files again, and has not. The list in
 	// Manager can then be older than a database.
 	FilesNotRead bool `json:"filesNotRead,omitempty"`
+	// Refused are the observer's own statements that the server keeps refusing. Manager has those of the manager.
+	Refused []RefusedStatement `json:"refused,omitempty"`
 }
 
 // Pod is a replica's pod, as the kubelet and the API server see it.
@@ -147,6 +149,8 @@ type ManagerStatus struct {
 	// Problems are faults in the server's settings or its node that a person must solve, each with what to do. The
 	// server runs despite them.
 	Problems []string `json:"problems,omitempty"`
+	// Refused are the statements that its server keeps refusing; absent in releases before 0.6.0.
+	Refused []RefusedStatement `json:"refused,omitempty"`
 	// CutOffFrom is the holder of the Lease, if this pod cannot connect to the holder's mirroring endpoint. That is
 	// tested only while the server follows no primary, and in 0.2.0 only while it is RESOLVING after a failover.
 	CutOffFrom string `json:"cutOffFrom,omitempty"`
@@ -362,6 +366,8 @@ type Remote struct {
 	Seeding     bool  `json:"seeding,omitempty"`
 	SeededBytes int64 `json:"seededBytes,omitempty"`
 	SeedingSize int64 `json:"seedingSize,omitempty"`
+	// SeedingUnknown is true if the primary did not report its seedings. Seeding is then true if one may be running.
+	SeedingUnknown bool `json:"seedingUnknown,omitempty"`
 	// SeedingFailed names the databases whose newest seeding to this replica has failed permanently.
 	SeedingFailed []string   `json:"seedingFailed,omitempty"`
 	Databases     []Database `json:"databases,omitempty"`

@@ -1,6 +1,7 @@
 package agops
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -79,11 +81,11 @@ func (j *Joining) enterWindow(ctx context.Context) (began time.Time, leave func(
 func (j *Joining) consentError(db *database) error {
 	var preparations []string
 	if !db.fullRecovery {
-		preparations = append(preparations, tsql.SetRecoveryFull(db.name))
+		preparations = append(preparations, tsql.WithoutName(tsql.SetRecoveryFull(db.name)))
 	}
 
 	if db.autoClose {
-		preparations = append(preparations, tsql.SetAutoCloseOff(db.name))
+		preparations = append(preparations, tsql.WithoutName(tsql.SetAutoCloseOff(db.name)))
 	}
 
 	if !db.canBackUpLog() {
@@ -110,15 +112,21 @@ func (j *Joining) consentError(db *database) error {
 // fail over before that.
 //
 // After [seedingProgress.timeLimit], counted from timerStart, it takes the database out of the group again. A join that
-// a person has agreed to has no such limit.
+// a person has agreed to has no such limit. Neither has one whose state is unknown, because its copies may be complete.
 func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, timerStart time.Time) error {
 	progress := seedingProgress{changedAt: j.Clock.Now()}
 
 	var shortestQueue int64
+	var mayUndo bool
+
 	for {
-		row, err := j.queryRow(ctx, tsql.JoinProgress(j.Task.Group, db.name))
-		if err == nil && row != nil {
-			if !row.Bool(tsql.DatabaseGrouped) {
+		row, err := j.readJoinProgress(ctx, db.name, &progress)
+		if ctx.Err() == nil {
+			mayUndo = err == nil && !j.Task.PersonAgreed
+		}
+
+		if err == nil {
+			if row == nil || !row.Bool(tsql.DatabaseGrouped) {
 				return j.removedError(db.name)
 			}
 
@@ -141,18 +149,31 @@ func (j *Joining) awaitFirstCopy(ctx context.Context, db *database, timerStart t
 			j.ReportProgress(step, progress.percent)
 		}
 
-		if j.Clock.Since(timerStart) >= progress.timeLimit() && !j.Task.PersonAgreed {
+		if j.Clock.Since(timerStart) >= progress.timeLimit() && mayUndo {
 			return j.undoJoin(ctx, db, progress.timeLimit())
 		}
 
 		if !sleepWithinDeadline(ctx, j.Clock, copyPollInterval) {
-			if j.Task.PersonAgreed {
-				return ctx.Err() // A person wants the database in the group, however long that takes.
+			if !mayUndo {
+				return cmp.Or(ctx.Err(), err, context.DeadlineExceeded)
 			}
 
 			return j.undoJoin(ctx, db, progress.timeLimit())
 		}
 	}
+}
+
+// readJoinProgress returns the state of a joining database, or nil if the database is gone. If the server does not
+// report the progress, the row lacks those columns.
+func (j *Joining) readJoinProgress(ctx context.Context, name string, progress *seedingProgress) (*mssql.Row, error) {
+	row, err := j.queryRow(ctx, tsql.JoinProgress(j.Task.Group, name))
+
+	progress.isUnknown = err != nil
+	if progress.isUnknown {
+		return j.queryRow(ctx, tsql.JoinState(j.Task.Group, name))
+	}
+
+	return row, nil
 }
 
 // undoJoin takes a database that got no copy in time out of the group. It always returns an error, which says what
@@ -189,13 +210,15 @@ type seedingProgress struct {
 	copied, total int64
 	percent       int
 	changedAt     time.Time
+	// isUnknown is true if the last reading had no byte counts.
+	isUnknown bool
 }
 
-// timeLimit returns how long a joining database may be without a synchronized copy. A seeding that is half done gets
-// twice the time: a new attempt would suspend failover for longer, and a copy that is completed just before the removal
-// must be dropped by a person.
+// timeLimit returns how long a joining database may be without a synchronized copy. A seeding that may be half done
+// gets twice the time: a new attempt would suspend failover for longer, and a copy that is completed just before the
+// removal must be dropped by a person.
 func (p *seedingProgress) timeLimit() time.Duration {
-	if p.percent >= 50 {
+	if p.percent >= 50 || p.isUnknown {
 		return 2 * firstCopyTimeout
 	}
 
@@ -209,7 +232,7 @@ func (p *seedingProgress) recordReading(name string, copied, total int64, now ti
 		p.percent = int(100 * copied / total)
 	}
 
-	if copied != p.copied || total != p.total {
+	if copied != p.copied || total != p.total || p.isUnknown {
 		p.copied = copied
 		p.total = total
 		p.changedAt = now

@@ -2,6 +2,7 @@ package agops
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -10,6 +11,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -188,6 +190,34 @@ func TestFirstCopy_ASeedingThatIsHalfDoneGetsMoreTime(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestFirstCopy_ADatabaseWhoseStateIsUnknownStaysInTheGroup(t *testing.T) {
+	t.Parallel()
+
+	synctest.Test(t, func(t *testing.T) {
+		primary := mssqltest.New(mssqltest.Rule{
+			Contains: "AS synchronized",
+			Answer:   mssqltest.Answer{Err: mssqltest.Msg(207, "Invalid column name")},
+		})
+		j := Joining{
+			Clock:          clock.RealClock{},
+			ReportProgress: func(string, int) {},
+			Dial:           func(context.Context) (mssql.Conn, error) { return primary, nil },
+		}
+
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+		defer cancel()
+
+		err := j.awaitFirstCopy(ctx, &database{name: "orders"}, time.Now())
+		if removed := slices.Contains(
+			primary.Sent(),
+			tsql.RemoveDatabase("", "orders"),
+		); removed ||
+			!hasMessage(err, 207) {
+			t.Errorf("removed: %t, %v", removed, err)
+		}
+	})
 }
 
 type restoringCopies struct{}

@@ -18,6 +18,8 @@ const (
 	relinkPause = 2 * time.Second
 	// catalogPause is the pause between two checks for a group that has just been created or joined.
 	catalogPause = 500 * time.Millisecond
+	// optionalAfterJoinTimeout limits all tries of one optional statement that follows CREATE or JOIN.
+	optionalAfterJoinTimeout = 30 * time.Second
 )
 
 // notSysadmin is the owner to pass to [MakeMember] if the session is not that of a sysadmin.
@@ -55,14 +57,27 @@ func MakeMember(
 	}
 
 	isSysadmin := ownerIfSysadmin != notSysadmin
-	if isSysadmin {
-		reportStep("handing group " + task.Group + " to " + ownerIfSysadmin)
-
-		if err := execWhenGroupVisible(ctx, conn, clk, tsql.SetGroupOwner(task.Group, ownerIfSysadmin)); err != nil {
-			return err
-		}
+	if err := setSeedingPermission(ctx, conn, clk, task, isSysadmin, reportStep); err != nil || !isSysadmin {
+		return err
 	}
 
+	reportStep("handing group " + task.Group + " to " + ownerIfSysadmin)
+
+	// The operator's login may alter any group, so it need not be the owner. The session reports a lasting refusal.
+	_ = execOptionalAfterJoin(ctx, conn, clk, tsql.SetGroupOwner(task.Group, ownerIfSysadmin))
+
+	return nil
+}
+
+// setSeedingPermission grants or denies the group the right to create databases, as the task says.
+func setSeedingPermission(
+	ctx context.Context,
+	conn mssql.Conn,
+	clk clock.Clock,
+	task ag.MemberTask,
+	isSysadmin bool,
+	reportStep func(step string),
+) error {
 	if task.Replica.Mode == ag.ModeConfigurationOnly {
 		return nil // A witness never gets a database (Msg 47111).
 	}
@@ -109,19 +124,11 @@ func sendCreateGroup(ctx context.Context, conn mssql.Conn, task ag.MemberTask, l
 // AllowSeeding lets a group create databases on the server behind conn. If the session is that of a sysadmin, it
 // grants that right as sa, so that sa owns the copies.
 func AllowSeeding(ctx context.Context, conn mssql.Conn, clk clock.Clock, group string, sysadmin bool) error {
-	if sysadmin {
-		err := execWhenGroupVisible(ctx, conn, clk, tsql.GrantCreateAnyDatabaseAsSA(group))
-
-		var failure *ag.Error
-
-		refusedByServer := errors.As(err, &failure) && failure.Kind == ag.ErrMsg
-		if !refusedByServer {
-			return err
-		}
-
-		// The login may not act as sa here. Copies with another owner are better than none.
+	if sysadmin && execOptionalAfterJoin(ctx, conn, clk, tsql.GrantCreateAnyDatabaseAsSA(group)) == nil {
+		return nil
 	}
 
+	// The login may not act as sa here. Copies with another owner are better than none.
 	return execWhenGroupVisible(ctx, conn, clk, tsql.GrantCreateAnyDatabase(group))
 }
 
@@ -145,6 +152,22 @@ func retryWhileNotLinked(ctx context.Context, clk clock.Clock, reportStep func(s
 		reportStep(advice.NotLinked + failure.Error())
 
 		if !sleepWithinDeadline(ctx, clk, relinkPause) {
+			return err
+		}
+	}
+}
+
+// execOptionalAfterJoin sends a batch that the setup can do without. A server can refuse it for a moment after JOIN, so
+// it is repeated for up to optionalAfterJoinTimeout.
+func execOptionalAfterJoin(ctx context.Context, conn mssql.Conn, clk clock.Clock, batch string) error {
+	ctx, cancel := context.WithTimeout(ctx, optionalAfterJoinTimeout)
+	defer cancel()
+
+	for {
+		err := execWhenGroupVisible(ctx, conn, clk, batch)
+
+		mayPass := mssql.IsRefusal(err) && !mssql.AsError(err).IsInvalidStatement()
+		if !mayPass || !sleepWithinDeadline(ctx, clk, relinkPause) {
 			return err
 		}
 	}

@@ -455,7 +455,7 @@ func title(batch string) string {
 }
 
 var (
-	lookedUp   = regexp.MustCompile(`^SELECT d\.name[\s\S]*DB_ID\(N'([^']+)'\)`)
+	lookedUp   = regexp.MustCompile(`(?m)^SELECT d\.name[\s\S]*DB_ID\(N'([^']+)'\)`)
 	onServer   = regexp.MustCompile(`REPLICA ON N'([^']+)'`)
 	bracketed  = regexp.MustCompile(`(?:CERTIFICATE|LOGIN|DATABASE|ENDPOINT) \[([^]]+)\]`)
 	authWith   = regexp.MustCompile(`AUTHENTICATION = CERTIFICATE \[([^]]+)\]`)

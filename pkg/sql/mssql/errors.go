@@ -120,6 +120,9 @@ func AsError(err error) *ag.Error {
 	return &ag.Error{Kind: ag.ErrUnknown, Message: err.Error()}
 }
 
+// IsRefusal reports whether SQL Server has answered a statement with an error. The session is then still usable.
+func IsRefusal(err error) bool { return err != nil && AsError(err).Kind == ag.ErrMsg }
+
 // Reach translates the error of a query to a replica into the state that a snapshot records: reachable, timed out,
 // connection refused, login failed, or another error.
 func Reach(err error) ag.Reach {

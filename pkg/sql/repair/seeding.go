@@ -18,6 +18,8 @@ const (
 	// needs to create the database's files. No data flows before the whole log file has been written.
 	streamTimeout          = 30 * time.Minute
 	slowDiskBytesPerSecond = 20e6
+	// unmeasuredTimeout is how long a seeding may take in all if the primary does not report its progress.
+	unmeasuredTimeout = 24 * time.Hour
 )
 
 // SeedingTimeout returns how long a seeding may make no progress before it is restarted. streaming is true if the
@@ -88,6 +90,14 @@ func observeSeeding(replica *ag.Replica, watch ag.Watch, clock ag.Clock) ag.Seed
 	otherStreamEnded := previous.Timeout >= streamTimeout && hasNoPartialCopy(replica)
 	if !replica.SeenByPrimary.Seeding && (neverStarted || otherStreamEnded) {
 		current.Timeout = seedingStartTimeout
+	}
+
+	// Without the primary's figures, only a partial copy on the replica shows that a restart could undo any work.
+	if replica.SeenByPrimary.SeedingUnknown {
+		current.Timeout = unmeasuredTimeout
+		if hasNoPartialCopy(replica) {
+			current.Timeout = seedingTimeout
+		}
 	}
 
 	sameCopies := previous.Copies == current.Copies || previous.Copies == ""

@@ -151,3 +151,26 @@ func TestADroppedCopyThatThePrimaryStillListsIsAwaited(t *testing.T) {
 		}
 	}
 }
+
+func TestTrackSeedings_APartialCopyOfUnknownProgressGetsADay(t *testing.T) {
+	t.Parallel()
+
+	for want, onReplica := range map[time.Duration][]ag.UserDatabase{
+		24 * time.Hour:  {{Name: "orders", State: ag.DatabaseRestoring}},
+		5 * time.Minute: nil,
+	} {
+		snapshot := ag.Snapshot{Replicas: []ag.Replica{{
+			Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, UserDatabases: onReplica},
+			SeenByPrimary: &ag.Remote{
+				Connected:      true,
+				Seeding:        true,
+				SeedingUnknown: true,
+				Databases:      []ag.Database{{Name: "orders"}},
+			},
+		}}}
+
+		if got := TrackSeedings(snapshot, ag.Watch{}, ag.Clock{}); len(got) != 1 || got[0].Timeout != want {
+			t.Errorf("with %v on the replica: got %+v, want %s", onReplica, got, want)
+		}
+	}
+}

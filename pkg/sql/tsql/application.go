@@ -11,7 +11,7 @@ const LoginPowerful = "is_powerful"
 // FindLogin reads one login or server role, and returns no row if there is none. Only a member of sysadmin sees the
 // password hash.
 func FindLogin(name string) string {
-	return batch(`SELECT p.name,
+	return namedBatch("FindLogin", `SELECT p.name,
   p.sid,
   p.type,
   l.password_hash,
@@ -21,7 +21,7 @@ func FindLogin(name string) string {
     THEN 1 ELSE 0 END AS is_powerful
 FROM sys.server_principals AS p
 LEFT JOIN sys.sql_logins AS l ON l.principal_id = p.principal_id
-WHERE p.name = ` + Literal(name))
+WHERE p.name = `+Literal(name))
 }
 
 // CreateApplicationLogin creates a login whose password does not expire, because no service may stop after 90 days. If
@@ -33,7 +33,10 @@ func CreateApplicationLogin(name, password, sid string) Secret {
 		with += ", SID = 0x" + strings.ToUpper(hexOrEmpty(sid))
 	}
 
-	return secretBatch("CREATE LOGIN " + Ident(name) + " WITH " + with + ", CHECK_POLICY = ON, CHECK_EXPIRATION = OFF")
+	return secretBatch(
+		"CreateApplicationLogin",
+		"CREATE LOGIN "+Ident(name)+" WITH "+with+", CHECK_POLICY = ON, CHECK_EXPIRATION = OFF",
+	)
 }
 
 // Columns of [ReadDatabaseAccess].
@@ -45,11 +48,11 @@ const (
 // ReadDatabaseAccess reads whether a user database is online, and whether it is TRUSTWORTHY with a sysadmin as its
 // owner, which extends the rights of its code to the whole server. It returns no row if there is no such database.
 func ReadDatabaseAccess(name string) string {
-	return batch(`SELECT d.name,
+	return namedBatch("ReadDatabaseAccess", `SELECT d.name,
   CASE WHEN d.state = 0 THEN 1 ELSE 0 END AS online,
   CASE WHEN d.is_trustworthy_on = 1 AND IS_SRVROLEMEMBER(N'sysadmin', SUSER_SNAME(d.owner_sid)) = 1 THEN 1 ELSE 0 END AS trusted
 FROM sys.databases AS d
-WHERE d.database_id > 4 AND d.database_id = DB_ID(` + Literal(name) + `)`)
+WHERE d.database_id > 4 AND d.database_id = DB_ID(`+Literal(name)+`)`)
 }
 
 // Columns of [DatabaseUser].
@@ -71,7 +74,7 @@ const DatabaseUserSets = 2
 func DatabaseUser(database, login string, sid []byte) string {
 	catalog := Ident(database) + ".sys."
 
-	return batch("SET NOCOUNT ON",
+	return namedBatch("DatabaseUser", "SET NOCOUNT ON",
 		`SELECT p.name,
   CASE WHEN p.principal_id = 1 THEN 1 ELSE 0 END AS is_owner,
   CASE WHEN p.sid = `+Binary(sid)+` THEN 1 ELSE 0 END AS is_mapped,
@@ -99,7 +102,7 @@ func SpelledRoles(database string, roles []string) string {
 			".sys.database_principals WHERE type = 'R' AND name = " + Literal(role)
 	}
 
-	return batch(queries...)
+	return namedBatch("SpelledRoles", queries...)
 }
 
 // UserStep is one statement about a user, for [ChangeUser].
@@ -135,5 +138,5 @@ func ChangeUser(steps ...UserStep) InDatabase {
 		statements[i] = step.text
 	}
 
-	return InDatabase{batch(inTransaction(statements...))}
+	return InDatabase{namedBatch("ChangeUser", inTransaction(statements...))}
 }

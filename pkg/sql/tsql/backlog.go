@@ -4,7 +4,7 @@ package tsql
 // each database of a group with open transactions that have written. Its column undo_lsn is a sum, which falls while
 // any of them is rolled back. The second has the progress of each recovery or rollback, in millionths.
 func Backlog() string {
-	return batch(
+	return namedBatch("Backlog",
 		"SET NOCOUNT ON",
 		`SELECT d.name,
   MAX(DATEDIFF(second, t.database_transaction_begin_time, GETDATE())) AS oldest_seconds,
@@ -31,7 +31,7 @@ const BacklogSets = 2
 // UndoProgress reads how much transaction log each copy of a database has to undo, and how much of that
 // is left (FG 3.11).
 func UndoProgress() string {
-	return batch(`SELECT instance_name AS name,
+	return namedBatch("UndoProgress", `SELECT instance_name AS name,
   MAX(CASE WHEN counter_name = N'Total Log requiring undo' THEN cntr_value ELSE 0 END) AS total_kb,
   MAX(CASE WHEN counter_name = N'Log remaining for undo' THEN cntr_value ELSE 0 END) AS left_kb
 FROM sys.dm_os_performance_counters

@@ -18,7 +18,7 @@ func FullBackups(ephemeral ...string) string {
 		orInEphemeralDir += "\n      OR CHARINDEX(" + prefix + ", REPLACE(m.physical_device_name, N'//', N'/')) = 1"
 	}
 
-	return batch("SET NOCOUNT ON", `SELECT d.name,
+	return namedBatch("FullBackups", "SET NOCOUNT ON", `SELECT d.name,
   CONVERT(nvarchar(36), b.family_guid) AS family,
   DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), MAX(b.backup_finish_date)) AS backup_finish_date
 FROM sys.databases AS d

@@ -20,6 +20,23 @@ WHERE d.state = 0 AND d.user_access <> 1`
 // their files, and their transaction logs. The logs come third, so that a database whose log cannot be read does not
 // hide the first two sets. Two optional sets follow: unfinished seedings, and the progress of running backups.
 func SurveyForBackups(survey BackupSurvey) string {
+	return namedBatch("SurveyForBackups", surveyStatements(survey)...)
+}
+
+// SmallerSurveys returns the batches to try in turn on a server that cannot compile [SurveyForBackups]: one with the
+// first three result sets, and one with the first two.
+func SmallerSurveys(survey BackupSurvey) []string {
+	const settings = 2 // These statements have no result set.
+
+	statements := surveyStatements(survey)
+
+	return []string{
+		namedBatch("SurveyWithoutProgress", statements[:settings+3]...),
+		namedBatch("SurveyWithoutLogs", statements[:settings+2]...),
+	}
+}
+
+func surveyStatements(survey BackupSurvey) []string {
 	// Leave out tempdb and database snapshots. Databases in a group, and those with AUTO_CLOSE, are included
 	// only on request.
 	databaseFilter := "d.name <> N'tempdb' AND d.source_database_id IS NULL"
@@ -45,25 +62,27 @@ func SurveyForBackups(survey BackupSurvey) string {
 
 	// The state 0 is ONLINE. The query for the logs skips the system databases (IDs up to 4) and the recovery model
 	// SIMPLE (3).
-	return batch("SET NOCOUNT ON", setLockTimeout,
+	return []string{
+		"SET NOCOUNT ON", setLockTimeout,
 		`SELECT d.database_id, d.name, d.state, d.recovery_model, d.is_read_only, d.is_in_standby, d.is_encrypted,
   d.log_reuse_wait_desc,
   DATEDIFF(minute, GETUTCDATE(), GETDATE()) AS utc_offset,
   CASE WHEN N'a' = N'A' THEN 1 ELSE 0 END AS ignores_case,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
-  `+guidText(recoveryStatusColumn("family_guid", "d.state = 0"))+` AS family,
-  `+lsnText(recoveryStatusColumn("last_log_backup_lsn", "d.state = 0"))+` AS next_log
+  ` + guidText(recoveryStatusColumn("family_guid", "d.state = 0")) + ` AS family,
+  ` + lsnText(recoveryStatusColumn("last_log_backup_lsn", "d.state = 0")) + ` AS next_log
 FROM sys.databases AS d
-WHERE `+databaseFilter+`
+WHERE ` + databaseFilter + `
 ORDER BY d.name`, `SELECT m.database_id, m.file_id, m.type, m.size, m.max_size, m.growth,
-  `+guidText("m.differential_base_guid")+` AS base
+  ` + guidText("m.differential_base_guid") + ` AS base
 FROM sys.master_files AS m`, `SELECT d.database_id, l.log_end_lsn,
   CONVERT(bigint, l.active_log_size_mb * 1024) AS used_kb,
   CONVERT(bigint, l.log_since_last_log_backup_mb * 1024) AS unsaved_kb,
   DATEDIFF(minute, l.log_backup_time, GETDATE()) AS backup_minutes
 FROM sys.databases AS d
-`+joinLogStatsWhereReadable+` AND `+databaseFilter+` AND d.database_id > 4 AND d.recovery_model <> 3`,
-		seedings, progress)
+` + joinLogStatsWhereReadable + ` AND ` + databaseFilter + ` AND d.database_id > 4 AND d.recovery_model <> 3`,
+		seedings, progress,
+	}
 }
 
 // unjoinedSeedings returns a query for the seedings from this server whose target copy has not joined the group yet (FG
@@ -87,7 +106,7 @@ WHERE s.is_source = 1 AND s.performed_seeding = 1
 // fork, the branch of its log history. It must run on the primary. It does not read the fork's parent, because
 // first_recovery_fork_guid is not documented to be that parent; the first log backup shows it.
 func PromotionPoints() string {
-	return batch(setLockTimeout, `SELECT d.name,
+	return namedBatch("PromotionPoints", setLockTimeout, `SELECT d.name,
   `+lsnText("s.recovery_lsn")+` AS start_lsn,
   `+lsnText(recoveryStatusColumn("last_log_backup_lsn", "d.state = 0"))+` AS next_log,
   `+guidText(recoveryStatusColumn("family_guid", "d.state = 0"))+` AS family,
@@ -103,7 +122,7 @@ ORDER BY d.name`)
 //
 // It leaves out the operator's own backups, copy-only backups, which break no chain, and the rows that RESTORE adds.
 func ForeignBackups(operatorLogin string) string {
-	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT b.database_name AS name,
+	return namedBatch("ForeignBackups", "SET NOCOUNT ON", setLockTimeout, `SELECT b.database_name AS name,
   `+guidText("b.family_guid")+` AS family,
   b.type, n.backups, b.user_name,
   DATEDIFF(second, n.oldest, GETDATE()) AS oldest,

@@ -6,10 +6,12 @@ const BrokerOn = "broker"
 // EnableBroker turns Service Broker on, keeping its identifier and conversations, and ends the other sessions in the
 // database. SQL Server refuses that for a database in a group (error 1468), and while another database has Service
 // Broker on with the same identifier (error 9772). See section 9.6 of the facts.
-func EnableBroker(name string) string { return batch(switchBroker(name, turnOn)) }
+func EnableBroker(name string) string { return namedBatch("EnableBroker", switchBroker(name, turnOn)) }
 
 // DisableBroker turns Service Broker off, if it is on.
-func DisableBroker(name string) string { return batch(switchBroker(name, turnOff)) }
+func DisableBroker(name string) string {
+	return namedBatch("DisableBroker", switchBroker(name, turnOff))
+}
 
 // These are the values for the parameter on of [switchBroker].
 const (

@@ -13,7 +13,7 @@ const (
 // private key the master key protects. It leaves out the certificate of the mirroring endpoint, which belongs to this
 // server alone.
 func KeyedCertificates() string {
-	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT c.name,
+	return namedBatch("KeyedCertificates", "SET NOCOUNT ON", setLockTimeout, `SELECT c.name,
   c.thumbprint
 FROM sys.certificates AS c
 WHERE c.pvt_key_encryption_type = 'MK'
@@ -26,15 +26,18 @@ ORDER BY c.name`)
 func ExportKeyedCertificate(name string, password ag.Password) Secret {
 	id := "CERT_ID(" + Literal(name) + ")"
 
-	return secretBatch("SELECT CERTENCODED(" + id + ") AS " + ExportedColumn + ", CERTPRIVATEKEY(" + id + ", " +
-		Literal(string(password)) + ") AS " + CertificatePrivateKey)
+	return secretBatch(
+		"ExportKeyedCertificate",
+		"SELECT CERTENCODED("+id+") AS "+ExportedColumn+", CERTPRIVATEKEY("+id+", "+
+			Literal(string(password))+") AS "+CertificatePrivateKey,
+	)
 }
 
 // ImportKeyedCertificate creates a certificate with its private key from the output of [ExportKeyedCertificate]. The
 // master key must exist.
 func ImportKeyedCertificate(name string, public, private []byte, password ag.Password) Secret {
-	return secretBatch("CREATE CERTIFICATE " + Ident(name) + " FROM BINARY = " + Binary(public) +
-		" WITH PRIVATE KEY (BINARY = " + Binary(private) + ", DECRYPTION BY PASSWORD = " + Literal(string(password)) +
+	return secretBatch("ImportKeyedCertificate", "CREATE CERTIFICATE "+Ident(name)+" FROM BINARY = "+Binary(public)+
+		" WITH PRIVATE KEY (BINARY = "+Binary(private)+", DECRYPTION BY PASSWORD = "+Literal(string(password))+
 		")")
 }
 
@@ -42,7 +45,7 @@ func ImportKeyedCertificate(name string, public, private []byte, password ag.Pas
 // and fails if not. It tries the import in tempdb, because master may have the certificate already, and rolls it back.
 // The import must protect the key with something, so it uses temporaryPassword in place of a master key.
 func VerifyKeyedCertificate(public, private []byte, password, temporaryPassword ag.Password) Secret {
-	return secretBatch("USE tempdb", "SET XACT_ABORT ON", "BEGIN TRANSACTION",
+	return secretBatch("VerifyKeyedCertificate", "USE tempdb", "SET XACT_ABORT ON", "BEGIN TRANSACTION",
 		"CREATE CERTIFICATE kubectl_mssql_proof FROM BINARY = "+Binary(public)+
 			" WITH PRIVATE KEY (BINARY = "+Binary(private)+", DECRYPTION BY PASSWORD = "+Literal(string(password))+
 			", ENCRYPTION BY PASSWORD = "+Literal(string(temporaryPassword))+")",

@@ -12,7 +12,7 @@ const (
 // ClientSessions lists the sessions of applications, people and job steps. It leaves out those of the operator, of the
 // instance managers, and of SQL Server's own services.
 func ClientSessions() string {
-	return batch(`SELECT s.session_id, s.original_login_name AS login, s.host_name AS host
+	return namedBatch("ClientSessions", `SELECT s.session_id, s.original_login_name AS login, s.host_name AS host
 FROM sys.dm_exec_sessions AS s
 WHERE s.is_user_process = 1 AND s.session_id <> @@SPID AND (s.program_name IS NULL OR s.program_name LIKE N'SQLAgent - TSQL JobStep%'
   OR s.program_name NOT LIKE N'kubectl-mssql%' AND s.program_name NOT LIKE N'SQLAgent - %' AND s.program_name <> N'SQLServerCEIP')`)
@@ -20,4 +20,4 @@ WHERE s.is_user_process = 1 AND s.session_id <> @@SPID AND (s.program_name IS NU
 
 // EndSession rolls back a session's transaction and closes its connection. The session is listed until
 // the rollback has ended.
-func EndSession(id int64) string { return batch("KILL " + strconv.FormatInt(id, 10)) }
+func EndSession(id int64) string { return namedBatch("EndSession", "KILL "+strconv.FormatInt(id, 10)) }

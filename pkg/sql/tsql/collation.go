@@ -2,5 +2,5 @@ package tsql
 
 // ServerCollation reads the server's collation, in the column collation.
 func ServerCollation() string {
-	return batch("SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Collation')) AS collation")
+	return namedBatch("ServerCollation", "SELECT CONVERT(nvarchar(128), SERVERPROPERTY('Collation')) AS collation")
 }

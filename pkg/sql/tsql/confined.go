@@ -29,7 +29,7 @@ const (
 // row says whether the session is now in that user database, whether the database is TRUSTWORTHY, and who owns it. It
 // also names one enabled DDL trigger, if there is any. The batch runs no code of the database.
 func EnterDatabase(name string) string {
-	return batch("USE "+Ident(name),
+	return namedBatch("EnterDatabase", "USE "+Ident(name),
 		`SELECT CASE WHEN d.database_id > 4 AND d.database_id = DB_ID(`+Literal(name)+`) THEN 1 ELSE 0 END AS entered,
   d.is_trustworthy_on AS trustworthy,
   SUSER_SNAME(d.owner_sid) AS owner_name,
@@ -40,14 +40,16 @@ WHERE d.database_id = DB_ID()`)
 }
 
 // BecomeOwner limits the session, for the rest of its life, to the rights of the owner inside the current database.
-func BecomeOwner() string { return batch("EXECUTE AS USER = N'dbo' WITH NO REVERT") }
+func BecomeOwner() string {
+	return namedBatch("BecomeOwner", "EXECUTE AS USER = N'dbo' WITH NO REVERT")
+}
 
 // OwnerTrigger reads the name of an enabled DDL trigger that would fire if the database's owner were changed, or NULL
 // if there is none. Callers check this first, because the trigger would run with their rights. The query itself runs no
 // code of the database.
 func OwnerTrigger(database string) string {
-	return batch(`SELECT MIN(t.name) AS trigger_name
-FROM ` + Ident(database) + `.sys.triggers AS t
-JOIN ` + Ident(database) + `.sys.trigger_events AS e ON e.object_id = t.object_id
+	return namedBatch("OwnerTrigger", `SELECT MIN(t.name) AS trigger_name
+FROM `+Ident(database)+`.sys.triggers AS t
+JOIN `+Ident(database)+`.sys.trigger_events AS e ON e.object_id = t.object_id
 WHERE t.parent_class = 0 AND t.is_disabled = 0 AND e.type_desc IN (N'ALTER_AUTHORIZATION_DATABASE', N'ALTER_AUTHORIZATION')`)
 }

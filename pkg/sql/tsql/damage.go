@@ -6,7 +6,7 @@ const DamagedPagesColumn = "pages"
 // DamagedPages counts, for each [DatabaseName], the pages that SQL Server could not read. Event types above 3 are pages
 // that have been restored, repaired or deallocated since (docs/contributing/statement-facts.md).
 func DamagedPages() string {
-	return batch("SELECT d.name AS " + DatabaseName + ", COUNT(*) AS " + DamagedPagesColumn +
-		" FROM msdb.dbo.suspect_pages AS p JOIN sys.databases AS d ON d.database_id = p.database_id" +
+	return namedBatch("DamagedPages", "SELECT d.name AS "+DatabaseName+", COUNT(*) AS "+DamagedPagesColumn+
+		" FROM msdb.dbo.suspect_pages AS p JOIN sys.databases AS d ON d.database_id = p.database_id"+
 		" WHERE p.event_type IN (1, 2, 3) GROUP BY d.name ORDER BY d.name")
 }

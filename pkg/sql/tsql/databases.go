@@ -22,7 +22,7 @@ const (
 // UserDatabases lists the user databases with the settings that a copy does not get from the primary: each server has
 // its own owner, TRUSTWORTHY and DB_CHAINING.
 func UserDatabases() string {
-	return batch("SET NOCOUNT ON", `SELECT d.name,
+	return namedBatch("UserDatabases", "SET NOCOUNT ON", `SELECT d.name,
   CONVERT(nvarchar(36), `+recoveryStatusColumn("family_guid", notAutoClose+" AND "+notRestoringOnPrimary)+`) AS family,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
   d.owner_sid,
@@ -39,7 +39,7 @@ const UnsavedColumn = "unsaved"
 // UnsavedLogs lists the databases whose log is truncated only by a log backup, with what was written
 // since the last one.
 func UnsavedLogs() string {
-	return batch("SET NOCOUNT ON", `SELECT d.name,
+	return namedBatch("UnsavedLogs", "SET NOCOUNT ON", `SELECT d.name,
   CONVERT(bigint, l.log_since_last_log_backup_mb) AS unsaved
 FROM sys.databases AS d
 `+joinLogStatsWhereReadable+` AND `+isUserDatabase+
@@ -52,17 +52,17 @@ const LoginColumn = "login"
 
 // LoginName reads the name of the login with a SID, or NULL if there is none.
 func LoginName(sid []byte) string {
-	return batch("SELECT SUSER_SNAME(" + Binary(sid) + ") AS " + LoginColumn)
+	return namedBatch("LoginName", "SELECT SUSER_SNAME("+Binary(sid)+") AS "+LoginColumn)
 }
 
 // SetTrustworthy sets whether the modules of a database can use rights outside of it.
 func SetTrustworthy(name string, on bool) string {
-	return batch("ALTER DATABASE " + Ident(name) + " SET TRUSTWORTHY " + onOff(on))
+	return namedBatch("SetTrustworthy", "ALTER DATABASE "+Ident(name)+" SET TRUSTWORTHY "+onOff(on))
 }
 
 // SetChaining sets whether ownership chains of a database reach into other databases.
 func SetChaining(name string, on bool) string {
-	return batch("ALTER DATABASE " + Ident(name) + " SET DB_CHAINING " + onOff(on))
+	return namedBatch("SetChaining", "ALTER DATABASE "+Ident(name)+" SET DB_CHAINING "+onOff(on))
 }
 
 func onOff(on bool) string {
@@ -81,8 +81,11 @@ const (
 
 // DefaultFolders reads where the server puts the files of new databases.
 func DefaultFolders() string {
-	return batch(`SELECT CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultDataPath')) AS data_folder,
-  CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultLogPath')) AS log_folder`)
+	return namedBatch(
+		"DefaultFolders",
+		`SELECT CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultDataPath')) AS data_folder,
+  CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultLogPath')) AS log_folder`,
+	)
 }
 
 // validFileName matches the database names that can also be file names.
@@ -121,10 +124,13 @@ func CreateDatabase(group, name string, options NewDatabase) string {
 	}
 
 	if options.Owner != "" {
-		return guardIsPrimary(group).Wrap("EXECUTE AS LOGIN = "+Literal(options.Owner), create, "REVERT")
+		return named(
+			"CreateDatabase",
+			guardIsPrimary(group).Wrap("EXECUTE AS LOGIN = "+Literal(options.Owner), create, "REVERT"),
+		)
 	}
 
-	return guardIsPrimary(group).Wrap(create)
+	return named("CreateDatabase", guardIsPrimary(group).Wrap(create))
 }
 
 // guardIsPrimary returns a guard that requires this server to be the primary of the group. If group is empty, the guard
@@ -142,15 +148,21 @@ const UsersColumn = "users"
 
 // DatabaseUsers counts the sessions in a database that are not this program's.
 func DatabaseUsers(name string) string {
-	return batch("SELECT COUNT(*) AS users FROM sys.dm_exec_sessions AS s WHERE s.database_id = DB_ID(" +
-		Literal(name) + ")" +
-		" AND s.is_user_process = 1 AND (s.program_name IS NULL OR s.program_name NOT LIKE N'kubectl-mssql%')")
+	return namedBatch(
+		"DatabaseUsers",
+		"SELECT COUNT(*) AS users FROM sys.dm_exec_sessions AS s WHERE s.database_id = DB_ID("+
+			Literal(name)+")"+
+			" AND s.is_user_process = 1 AND (s.program_name IS NULL OR s.program_name NOT LIKE N'kubectl-mssql%')",
+	)
 }
 
 // DropDatabase drops a database on the group's primary, or on a standalone server if group is empty. It fails with
 // error 3702 while the database is in use.
 func DropDatabase(group, name string) string {
-	return guardIsPrimary(group).Wrap(sqlIf("DB_ID("+Literal(name)+") IS NOT NULL", "DROP DATABASE "+Ident(name)))
+	return named(
+		"DropDatabase",
+		guardIsPrimary(group).Wrap(sqlIf("DB_ID("+Literal(name)+") IS NOT NULL", "DROP DATABASE "+Ident(name))),
+	)
 }
 
 // DropLeftCopy drops the copy that a deleted database has left on a secondary. The batch is refused if there is no such
@@ -159,13 +171,13 @@ func DropDatabase(group, name string) string {
 // A database that a user has restored under that name is never dropped, because it may be the last one with the data.
 // It is recognized because it was created after the deletion, or because it can be opened.
 func DropLeftCopy(group string, deleted ag.RecordedDatabase) string {
-	return dropLeftCopy(Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}, deleted)
+	return named("DropLeftCopy", dropLeftCopy(Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}, deleted))
 }
 
 // DropLeftCopyOnPrimary drops the copy that a deleted database has left on a former secondary, which has become the
 // primary since. The batch is refused if there is no such copy.
 func DropLeftCopyOnPrimary(group string, deleted ag.RecordedDatabase) string {
-	return dropLeftCopy(guardIsPrimary(group), deleted)
+	return named("DropLeftCopyOnPrimary", dropLeftCopy(guardIsPrimary(group), deleted))
 }
 
 // dropLeftCopy returns a batch that drops the leftover copy of a deleted database, if the guard holds. A leftover copy
@@ -180,7 +192,7 @@ func dropLeftCopy(guard Guard, deleted ag.RecordedDatabase) string {
 		Time(deleted.DeletedAt) + "))"
 
 	// A leftover copy cannot be opened: the error is 983 if it was in a group, and 927 if it is RESTORING.
-	markIfUnopenable := "BEGIN TRY\n  EXEC (" + Literal(Open(deleted.Name)) + ");\nEND TRY\n" +
+	markIfUnopenable := "BEGIN TRY\n  EXEC (" + Literal(WithoutName(Open(deleted.Name))) + ");\nEND TRY\n" +
 		"BEGIN CATCH\n  IF ERROR_NUMBER() IN (927, 983) SET @left = 1;\nEND CATCH"
 
 	return guard.Wrap(
@@ -195,7 +207,7 @@ const HeldColumn = "held_kb"
 
 // HeldLogs lists the databases whose log cannot be truncated until other replicas have it, with the size of that log.
 func HeldLogs() string {
-	return batch("SET NOCOUNT ON", `SELECT d.name,
+	return namedBatch("HeldLogs", "SET NOCOUNT ON", `SELECT d.name,
   CONVERT(bigint, l.active_log_size_mb * 1024) AS held_kb
 FROM sys.databases AS d
 `+joinLogStatsWhereReadable+` AND `+isUserDatabase+

@@ -6,6 +6,8 @@
 // (FG 1.3). Identifiers go through [Ident], text through [Literal], and bytes through [Binary]; nothing else may put a
 // caller's text into a statement.
 //
+// Each batch has a name, under which purposes.go says whether it is essential.
+//
 // Begin with quote.go, which has the building blocks, and with guard.go, which makes a batch check its preconditions
 // on the server. Each other file has the statements of one feature. A function whose name ends in Manually returns a
 // statement that a message shows to the user.

@@ -8,8 +8,8 @@ import (
 // CreateEncryptionCertificate creates a certificate for TDE and backups. Its expiry is far in the future, because
 // BACKUP refuses an expired certificate and the default is one year.
 func CreateEncryptionCertificate(name string) string {
-	return CreateCertificate(name, "kubectl-mssql: databases and backups",
-		time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2999, 12, 31, 0, 0, 0, 0, time.UTC))
+	return named("CreateEncryptionCertificate", CreateCertificate(name, "kubectl-mssql: databases and backups",
+		time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2999, 12, 31, 0, 0, 0, 0, time.UTC)))
 }
 
 // Columns of [Keys], [EncryptorOf] and [EncryptionStates].
@@ -25,7 +25,7 @@ const isProtectedByCertificate = "LEFT(k.encryptor_type, 11) = N'CERTIFICATE'"
 
 // EncryptionStates reads the user databases with the state of their encryption. It opens none of them.
 func EncryptionStates() string {
-	return batch(setLockTimeout, `SELECT d.name,
+	return namedBatch("EncryptionStates", setLockTimeout, `SELECT d.name,
   d.state,
   d.is_read_only,
   CASE WHEN d.group_database_id IS NULL THEN 0 ELSE 1 END AS `+DatabaseGrouped+`,
@@ -50,14 +50,17 @@ const EncryptionLogin = "kubectl_mssql_encryption"
 func CreateEncryptionLogin(password, certificate string) Secret {
 	quotedLogin := Ident(EncryptionLogin)
 
-	return secretBatch("CREATE LOGIN "+quotedLogin+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
+	return secretBatch(
+		"CreateEncryptionLogin",
+		"CREATE LOGIN "+quotedLogin+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
 		"CREATE USER "+quotedLogin+" FOR LOGIN "+quotedLogin,
-		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+quotedLogin)
+		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+quotedLogin,
+	)
 }
 
 // DropEncryptionLogin drops [EncryptionLogin] and its user in master. It can be repeated.
 func DropEncryptionLogin() string {
-	return batch(setLockTimeout, dropEncryptionUser(), sqlIf(
+	return namedBatch("DropEncryptionLogin", setLockTimeout, dropEncryptionUser(), sqlIf(
 		"EXISTS (SELECT 1 FROM sys.server_principals WHERE name = "+Literal(EncryptionLogin)+")",
 		"DROP LOGIN "+Ident(EncryptionLogin),
 	))
@@ -79,7 +82,7 @@ func dropEncryptionUser() string {
 // HasEncryptionUser returns a row if a database has a user with the name of [EncryptionLogin]. It runs no code of the
 // database.
 func HasEncryptionUser(database string) string {
-	return batch(setLockTimeout, encryptionUserQuery(Ident(database)+"."))
+	return namedBatch("HasEncryptionUser", setLockTimeout, encryptionUserQuery(Ident(database)+"."))
 }
 
 // AdmitEncryptionLogin creates a user with CONTROL in the current database for the temporary login that manages its
@@ -88,26 +91,35 @@ func AdmitEncryptionLogin() InDatabase {
 	quotedLogin := Ident(EncryptionLogin)
 
 	return InDatabase{
-		batch(setLockTimeout, dropEncryptionUser(), "CREATE USER "+quotedLogin+" FOR LOGIN "+quotedLogin,
-			"GRANT CONTROL TO "+quotedLogin),
+		namedBatch(
+			"AdmitEncryptionLogin",
+			setLockTimeout,
+			dropEncryptionUser(),
+			"CREATE USER "+quotedLogin+" FOR LOGIN "+quotedLogin,
+			"GRANT CONTROL TO "+quotedLogin,
+		),
 	}
 }
 
 // DismissEncryptionLogin drops the user of [EncryptionLogin] from the current database. It can be repeated.
 func DismissEncryptionLogin() InDatabase {
-	return InDatabase{batch(setLockTimeout, dropEncryptionUser())}
+	return InDatabase{namedBatch("DismissEncryptionLogin", setLockTimeout, dropEncryptionUser())}
 }
 
 // CreateEncryptionKey creates the database encryption key of the current database.
 func CreateEncryptionKey(certificate string) string {
-	return batch(setLockTimeout,
+	return namedBatch("CreateEncryptionKey", setLockTimeout,
 		"CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate))
 }
 
 // ChangeEncryptionCertificate protects the encryption key of the current database with another certificate. No page is
 // encrypted again.
 func ChangeEncryptionCertificate(certificate string) string {
-	return batch(setLockTimeout, "ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate))
+	return namedBatch(
+		"ChangeEncryptionCertificate",
+		setLockTimeout,
+		"ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE "+Ident(certificate),
+	)
 }
 
 // ResumeEncryptionManually returns the statement with which a user continues a suspended encryption scan.
@@ -117,5 +129,5 @@ func ResumeEncryptionManually(database string) string {
 
 // TurnEncryptionOn starts the scan that encrypts all pages, and does not wait for it.
 func TurnEncryptionOn(database string) string {
-	return batch(setLockTimeout, setDatabaseOption(database, "ENCRYPTION ON"))
+	return namedBatch("TurnEncryptionOn", setLockTimeout, setDatabaseOption(database, "ENCRYPTION ON"))
 }

@@ -13,7 +13,7 @@ const EncryptionRole = "kubectl_mssql_encryption_guests"
 func CreateEncryptionRole(certificate string) string {
 	role := Ident(EncryptionRole)
 
-	return batch(setLockTimeout,
+	return namedBatch("CreateEncryptionRole", setLockTimeout,
 		"CREATE ROLE "+role,
 		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+role,
 		"ALTER ROLE "+role+" ADD MEMBER [guest]")
@@ -24,17 +24,21 @@ func DropEncryptionRole() string {
 	role := Ident(EncryptionRole)
 	exists := "EXISTS (SELECT 1 FROM sys.database_principals WHERE name = " + Literal(EncryptionRole) + ")"
 
-	return batch(setLockTimeout, sqlIf(exists, "ALTER ROLE "+role+" DROP MEMBER [guest]", "DROP ROLE "+role))
+	return namedBatch(
+		"DropEncryptionRole",
+		setLockTimeout,
+		sqlIf(exists, "ALTER ROLE "+role+" DROP MEMBER [guest]", "DROP ROLE "+role),
+	)
 }
 
 // CreateEncryptionKeyAsOwner creates the encryption key of the current database. The batch is for a session that has
 // only the rights of the database's owner, as is needed in a contained group.
 func CreateEncryptionKeyAsOwner(certificate string) InDatabase {
-	return InDatabase{CreateEncryptionKey(certificate)}
+	return InDatabase{named("CreateEncryptionKeyAsOwner", CreateEncryptionKey(certificate))}
 }
 
 // ChangeEncryptionCertificateAsOwner protects the encryption key of the current database with another certificate. The
 // batch is for a session that has only the rights of the database's owner, as is needed in a contained group.
 func ChangeEncryptionCertificateAsOwner(certificate string) InDatabase {
-	return InDatabase{ChangeEncryptionCertificate(certificate)}
+	return InDatabase{named("ChangeEncryptionCertificateAsOwner", ChangeEncryptionCertificate(certificate))}
 }

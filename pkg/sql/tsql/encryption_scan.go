@@ -8,7 +8,7 @@ const unfinishedScan = "k.encryption_state NOT IN (0, 1, 3)"
 // UnfinishedScan has a row while a database is being encrypted, decrypted or given another key, also if that is
 // suspended. Its columns are [EncryptionScan] and [EncryptionPercent].
 func UnfinishedScan(database string) string {
-	return batch(setLockTimeout,
+	return namedBatch("UnfinishedScan", setLockTimeout,
 		"SELECT k.encryption_scan_state, CONVERT(int, k.percent_complete) AS percent_complete\n"+
 			fromUnfinishedScan(database))
 }

@@ -24,27 +24,30 @@ func CreateEndpoint(endpoint Endpoint) string {
 		role = "WITNESS"
 	}
 
-	return sqlIf("NOT EXISTS (SELECT 1 FROM sys.database_mirroring_endpoints)",
+	return named("CreateEndpoint", sqlIf("NOT EXISTS (SELECT 1 FROM sys.database_mirroring_endpoints)",
 		fmt.Sprintf("CREATE ENDPOINT %s STATE = STARTED AS TCP (LISTENER_PORT = %d)"+
 			" FOR DATABASE_MIRRORING (ROLE = %s, AUTHENTICATION = CERTIFICATE %s, ENCRYPTION = REQUIRED ALGORITHM AES)",
-			Ident(endpoint.Name), endpoint.Port, role, Ident(endpoint.Certificate))) + ";"
+			Ident(endpoint.Name), endpoint.Port, role, Ident(endpoint.Certificate)))+";")
 }
 
 // StartEndpoint starts the mirroring endpoint. The state survives a restart (FG 2.1).
 func StartEndpoint(name string) string {
-	return batch("ALTER ENDPOINT " + Ident(name) + " STATE = STARTED")
+	return namedBatch("StartEndpoint", "ALTER ENDPOINT "+Ident(name)+" STATE = STARTED")
 }
 
 // StopEndpoint stops the mirroring endpoint. The replica keeps its role, and the other replicas lose their connection
 // to it. The state survives a restart (FG 2.1).
 func StopEndpoint(name string) string {
-	return batch("ALTER ENDPOINT " + Ident(name) + " STATE = STOPPED")
+	return namedBatch("StopEndpoint", "ALTER ENDPOINT "+Ident(name)+" STATE = STOPPED")
 }
 
 // SetEndpointCertificate makes the endpoint offer another certificate (FG 2.3 step 3).
 func SetEndpointCertificate(endpoint, certificate string) string {
-	return batch(fmt.Sprintf("ALTER ENDPOINT %s FOR DATABASE_MIRRORING (AUTHENTICATION = CERTIFICATE %s)",
-		Ident(endpoint), Ident(certificate)))
+	return namedBatch(
+		"SetEndpointCertificate",
+		fmt.Sprintf("ALTER ENDPOINT %s FOR DATABASE_MIRRORING (AUTHENTICATION = CERTIFICATE %s)",
+			Ident(endpoint), Ident(certificate)),
+	)
 }
 
 // ReconnectEndpoint restarts the endpoint of a replica that is not the primary, which forces a new handshake. If
@@ -57,10 +60,13 @@ func ReconnectEndpoint(group, endpoint, certificate string) string {
 			strings.TrimSuffix(SetEndpointCertificate(endpoint, certificate), ";"))
 	}
 
-	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary, ag.RoleResolving}}.Wrap(statements...)
+	return named(
+		"ReconnectEndpoint",
+		Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary, ag.RoleResolving}}.Wrap(statements...),
+	)
 }
 
 // GrantConnect lets the login that owns the certificate of another replica connect to the endpoint. It can be repeated.
 func GrantConnect(endpoint, login string) string {
-	return batch(fmt.Sprintf("GRANT CONNECT ON ENDPOINT::%s TO %s", Ident(endpoint), Ident(login)))
+	return namedBatch("GrantConnect", fmt.Sprintf("GRANT CONNECT ON ENDPOINT::%s TO %s", Ident(endpoint), Ident(login)))
 }

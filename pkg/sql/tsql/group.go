@@ -41,29 +41,35 @@ func CreateGroup(group Group, expiry time.Time) string {
 		options = append(options, fmt.Sprintf("WRITE_LEASE_VALIDITY = %d", wholeSeconds(group.Lease)))
 	}
 
-	return Guard{Group: group.Name, Until: expiry, Roles: []ag.Role{ag.RoleNone}}.Wrap(
+	return named("CreateGroup", Guard{Group: group.Name, Until: expiry, Roles: []ag.Role{ag.RoleNone}}.Wrap(
 		fmt.Sprintf("CREATE AVAILABILITY GROUP %s\nWITH (%s)\nFOR REPLICA ON %s",
-			Ident(group.Name), strings.Join(options, ", "), replicaSpec(group.First, group.IsClusterTypeExternal)))
+			Ident(group.Name), strings.Join(options, ", "), replicaSpec(group.First, group.IsClusterTypeExternal))))
 }
 
 // DropGroup removes this server's metadata of the group, if it has any (FG 1.7). It must run on every replica,
 // secondaries first.
 func DropGroup(group string) string {
-	return sqlIf("EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = "+Literal(group)+")", dropGroup(group)) +
-		";"
+	return named(
+		"DropGroup",
+		sqlIf("EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = "+Literal(group)+")", dropGroup(group))+
+			";",
+	)
 }
 
 // Join makes this server a replica of a group whose primary already lists it (FG 1.5). Until there is a connection to
 // the primary, SQL Server refuses it at once; see [ag.NotReadyYet].
 func Join(group string, isClusterTypeExternal bool) string {
-	return Guard{Group: group, Roles: []ag.Role{ag.RoleNone}}.Wrap(joinGroup(group, isClusterTypeExternal))
+	return named(
+		"Join",
+		Guard{Group: group, Roles: []ag.Role{ag.RoleNone}}.Wrap(joinGroup(group, isClusterTypeExternal)),
+	)
 }
 
 // GrantCreateAnyDatabase lets automatic seeding create databases for the group on this server (FG 1.6). The batch is
 // refused until the catalog shows the group, which takes a moment after JOIN. It can be repeated, and fails with error
 // 47111 on a witness.
 func GrantCreateAnyDatabase(group string) string {
-	return guardIsReplica(group).Wrap(grantCreateAnyDatabase(group))
+	return named("GrantCreateAnyDatabase", guardIsReplica(group).Wrap(grantCreateAnyDatabase(group)))
 }
 
 // GrantCreateAnyDatabaseAsSA lets automatic seeding create the group's databases on this server, with sa as their
@@ -71,21 +77,21 @@ func GrantCreateAnyDatabase(group string) string {
 // So the grant runs as sa, which is found by its SID in case it was renamed. Only a member of sysadmin can run the
 // batch.
 func GrantCreateAnyDatabaseAsSA(group string) string {
-	return guardIsReplica(group).Wrap("DECLARE @sa sysname = SUSER_SNAME(0x01)",
-		"EXECUTE AS LOGIN = @sa", grantCreateAnyDatabase(group), "REVERT")
+	return named("GrantCreateAnyDatabaseAsSA", guardIsReplica(group).Wrap("DECLARE @sa sysname = SUSER_SNAME(0x01)",
+		"EXECUTE AS LOGIN = @sa", grantCreateAnyDatabase(group), "REVERT"))
 }
 
 // DenyCreateAnyDatabase keeps automatic seeding from creating databases on this server (FG 1.6).
 func DenyCreateAnyDatabase(group string) string {
-	return guardIsReplica(group).Wrap(alterGroup(group, "DENY CREATE ANY DATABASE"))
+	return named("DenyCreateAnyDatabase", guardIsReplica(group).Wrap(alterGroup(group, "DENY CREATE ANY DATABASE")))
 }
 
 // SetGroupOwner makes another login the owner of the group on this server. That login can then change the group without
 // being a member of sysadmin. It can be repeated.
 func SetGroupOwner(group, login string) string {
-	return guardIsReplica(group).Wrap(
-		"ALTER AUTHORIZATION ON AVAILABILITY GROUP::" + Ident(group) + " TO " + Ident(login),
-	)
+	return named("SetGroupOwner", guardIsReplica(group).Wrap(
+		"ALTER AUTHORIZATION ON AVAILABILITY GROUP::"+Ident(group)+" TO "+Ident(login),
+	))
 }
 
 // guardIsReplica returns a guard that requires this server to have a replica of the group, in any role.
@@ -97,12 +103,12 @@ func guardIsReplica(group string) Guard {
 // role has changed (FG 1.3). It keeps failing with error 41104 on a former primary that has connected too early to the
 // new one (FG 4.7).
 func SetRoleSecondary(guard Guard) string {
-	return guard.Wrap(alterGroup(guard.Group, "SET (ROLE = SECONDARY)"))
+	return named("SetRoleSecondary", guard.Wrap(alterGroup(guard.Group, "SET (ROLE = SECONDARY)")))
 }
 
 // Offline takes the local replica offline, so that it gives up its role and becomes RESOLVING (FG 4.1).
 func Offline(guard Guard) string {
-	return guard.Wrap(alterGroup(guard.Group, "OFFLINE"))
+	return named("Offline", guard.Wrap(alterGroup(guard.Group, "OFFLINE")))
 }
 
 // Failover promotes the local replica. With force, the promotion may lose data. The batch first marks the session as
@@ -117,10 +123,10 @@ func Failover(guard Guard, force bool) string {
 		verb = "FORCE_FAILOVER_ALLOW_DATA_LOSS"
 	}
 
-	return guard.Wrap(
+	return named("Failover", guard.Wrap(
 		setExternalClusterKey,
 		alterGroup(guard.Group, verb),
-	)
+	))
 }
 
 // FailoverManually returns the statements that promote the local replica, in one line for a person to type.
@@ -139,20 +145,20 @@ const setExternalClusterKey = "EXEC sp_set_session_context @key = N'external_clu
 // RenewWriteLease lets the primary acknowledge commits for the given duration from now (FG 5.5). It fails with the
 // harmless error 47119 if the current write lease lasts longer, and with 47116 if the group was created without one.
 func RenewWriteLease(guard Guard, duration time.Duration) string {
-	return guard.Wrap(setWriteLease(guard.Group, duration))
+	return named("RenewWriteLease", guard.Wrap(setWriteLease(guard.Group, duration)))
 }
 
 // SetCommitRule sets the number of required secondaries (FG 5.3). It blocks while there is no quorum for a change of
 // the configuration, and fails with error 41140 unless the server is the primary.
 func SetCommitRule(guard Guard, requiredSecondaries int32) string {
-	return guard.Wrap(alterGroup(guard.Group,
-		fmt.Sprintf("SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = %d)", requiredSecondaries)))
+	return named("SetCommitRule", guard.Wrap(alterGroup(guard.Group,
+		fmt.Sprintf("SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = %d)", requiredSecondaries))))
 }
 
 // Leave takes this server out of the group: it takes the replica offline and drops its local metadata (FG 1.7). The
 // DROP takes effect only after the statement has returned; [RemainingGroupTies] shows when.
 func Leave(guard Guard) string {
-	return guard.Wrap(alterGroup(guard.Group, "OFFLINE"), dropGroup(guard.Group))
+	return named("Leave", guard.Wrap(alterGroup(guard.Group, "OFFLINE"), dropGroup(guard.Group)))
 }
 
 // RemainingTiesColumn names the column of [RemainingGroupTies].
@@ -162,17 +168,20 @@ const RemainingTiesColumn = "remaining"
 // background, and is done when the count is 0. It counts the group itself, and the databases that still point to a
 // replica that no longer exists. Databases of another group do not count.
 func RemainingGroupTies(group string) string {
-	return batch("SELECT (SELECT COUNT(*) FROM sys.availability_groups WHERE name = " + Literal(group) + ")" +
-		" + (SELECT COUNT(*) FROM sys.databases AS d WHERE d.replica_id IS NOT NULL" +
-		" AND NOT EXISTS (SELECT 1 FROM sys.availability_replicas AS r JOIN sys.availability_groups AS g ON " +
-		"g.group_id = r.group_id" +
-		" WHERE r.replica_id = d.replica_id)) AS " + RemainingTiesColumn)
+	return namedBatch(
+		"RemainingGroupTies",
+		"SELECT (SELECT COUNT(*) FROM sys.availability_groups WHERE name = "+Literal(group)+")"+
+			" + (SELECT COUNT(*) FROM sys.databases AS d WHERE d.replica_id IS NOT NULL"+
+			" AND NOT EXISTS (SELECT 1 FROM sys.availability_replicas AS r JOIN sys.availability_groups AS g ON "+
+			"g.group_id = r.group_id"+
+			" WHERE r.replica_id = d.replica_id)) AS "+RemainingTiesColumn,
+	)
 }
 
 // DropCopy drops a database that is RESTORING and in no group, as a copy is after its replica has left the group.
 // Automatic seeding can then use the name again (FG 4.10).
 func DropCopy(database string) string {
-	return batch(sqlIf("EXISTS (SELECT 1 FROM sys.databases WHERE name = "+Literal(database)+
+	return namedBatch("DropCopy", sqlIf("EXISTS (SELECT 1 FROM sys.databases WHERE name = "+Literal(database)+
 		" AND state_desc = N'RESTORING' AND replica_id IS NULL)", "DROP DATABASE "+Ident(database)))
 }
 

@@ -37,7 +37,7 @@ const ServerTimeColumn = "server_time"
 
 // ServerTime reads the server's clock, UTC, as datetime2(7).
 func ServerTime() string {
-	return "SELECT SYSUTCDATETIME() AS " + ServerTimeColumn + ";"
+	return named("ServerTime", "SELECT SYSUTCDATETIME() AS "+ServerTimeColumn+";")
 }
 
 // Wrap returns a batch that runs the statements only if the guard holds. It tests the expiry last, directly before the

@@ -13,17 +13,19 @@ func withFileClause(position int) string {
 }
 
 // MediaLabel reads the label of a backup file, which says which stripe it is and how many stripes there are.
-func MediaLabel(file string) string { return batch("RESTORE LABELONLY FROM DISK = " + Literal(file)) }
+func MediaLabel(file string) string {
+	return namedBatch("MediaLabel", "RESTORE LABELONLY FROM DISK = "+Literal(file))
+}
 
 // MediaHeaders reads the header of the backup set at a position in a file, or the headers of all sets for position 0.
 func MediaHeaders(file string, position int) string {
-	return batch("RESTORE HEADERONLY FROM DISK = " + Literal(file) + withFileClause(position))
+	return namedBatch("MediaHeaders", "RESTORE HEADERONLY FROM DISK = "+Literal(file)+withFileClause(position))
 }
 
 // VerifyBackup fails unless a backup is complete and readable. It also checks the checksums, if the backup has any.
 // devices are the files over which the backup is striped, and position is its number in them, or 0 to select none.
 func VerifyBackup(devices []string, position int) string {
-	return batch("RESTORE VERIFYONLY FROM " + diskList(devices) + withFileClause(position))
+	return namedBatch("VerifyBackup", "RESTORE VERIFYONLY FROM "+diskList(devices)+withFileClause(position))
 }
 
 // Columns of [ImportTarget] and [ImportedDatabase].
@@ -44,8 +46,8 @@ const fullTextInstalled = "CONVERT(int, SERVERPROPERTY('IsFullTextInstalled')) A
 // ImportTarget reads, in one row, whether this server has the features that an imported database may need: full-text
 // search and contained databases.
 func ImportTarget() string {
-	return batch("SELECT " + fullTextInstalled + `,
-  (SELECT COUNT(*) FROM sys.configurations AS c WHERE c.name = ` + containedAuthentication +
+	return namedBatch("ImportTarget", "SELECT "+fullTextInstalled+`,
+  (SELECT COUNT(*) FROM sys.configurations AS c WHERE c.name = `+containedAuthentication+
 		` AND CONVERT(bigint, c.value_in_use) = 1) AS contained`)
 }
 
@@ -54,7 +56,11 @@ func ImportTarget() string {
 func ImportedDatabase(name string) string {
 	database := Ident(name)
 
-	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT CONVERT(int, d.compatibility_level) AS compatibility,
+	return namedBatch(
+		"ImportedDatabase",
+		"SET NOCOUNT ON",
+		setLockTimeout,
+		`SELECT CONVERT(int, d.compatibility_level) AS compatibility,
   10 * CONVERT(int, SERVERPROPERTY('ProductMajorVersion')) AS newest_level,
   d.collation_name AS own_collation,
   CONVERT(nvarchar(128), SERVERPROPERTY('Collation')) AS server_collation,
@@ -62,9 +68,10 @@ func ImportedDatabase(name string) string {
   (SELECT COUNT(*) FROM `+database+`.sys.filegroups AS g WHERE g.type = 'FD') AS filestream_groups,
   (SELECT COUNT(*) FROM `+database+`.sys.fulltext_catalogs) AS fulltext_catalogs,
   (SELECT COUNT(*) FROM `+database+
-		`.sys.database_principals AS p WHERE p.principal_id > 4 AND p.type IN ('U', 'G')) AS windows_principals
+			`.sys.database_principals AS p WHERE p.principal_id > 4 AND p.type IN ('U', 'G')) AS windows_principals
 FROM sys.databases AS d
-WHERE d.database_id = DB_ID(`+Literal(name)+`)`)
+WHERE d.database_id = DB_ID(`+Literal(name)+`)`,
+	)
 }
 
 // OpenImported takes an imported database out of single-user or restricted mode and, if writable is true, out of
@@ -79,7 +86,7 @@ func OpenImported(name string, writable bool) string {
 		statements = append(statements, setIf("d.is_read_only = 1", "READ_WRITE"))
 	}
 
-	return batch(statements...)
+	return namedBatch("OpenImported", statements...)
 }
 
 // SetCompatibilityManually is what a person runs to change the compatibility level of a database.

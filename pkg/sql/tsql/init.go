@@ -12,19 +12,22 @@ const initProperty = "kubectl-mssql.init"
 // CreateInitLogin creates the temporary login under which a database's init scripts run. It may create databases, until
 // [RevokeCreateDatabase] takes that right away.
 func CreateInitLogin(login, password string) Secret {
-	return secretBatch("CREATE LOGIN "+Ident(login)+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
-		"GRANT CREATE ANY DATABASE TO "+Ident(login))
+	return secretBatch(
+		"CreateInitLogin",
+		"CREATE LOGIN "+Ident(login)+" WITH PASSWORD = "+Literal(password)+", CHECK_POLICY = OFF",
+		"GRANT CREATE ANY DATABASE TO "+Ident(login),
+	)
 }
 
 // RevokeCreateDatabase takes the right to create databases away from the temporary login of init scripts. That was the
 // only right on the server that it was granted.
 func RevokeCreateDatabase(login string) string {
-	return batch("REVOKE CREATE ANY DATABASE FROM " + Ident(login))
+	return namedBatch("RevokeCreateDatabase", "REVOKE CREATE ANY DATABASE FROM "+Ident(login))
 }
 
 // InitLogins lists the temporary logins under which init scripts run. They are recognized by the prefix of their names.
 func InitLogins() string {
-	return batch(setLockTimeout, fmt.Sprintf(
+	return namedBatch("InitLogins", setLockTimeout, fmt.Sprintf(
 		"SELECT p.name AS %s FROM sys.server_principals AS p WHERE LEFT(p.name, %d) = %s",
 		LoginColumn, len(InitLoginPrefix), Literal(InitLoginPrefix),
 	))
@@ -46,7 +49,7 @@ func InitDatabases(name string) string {
 		nameFilter = " AND d.database_id = DB_ID(" + Literal(name) + ")"
 	}
 
-	return batch(setLockTimeout, `SELECT d.name,
+	return namedBatch("InitDatabases", setLockTimeout, `SELECT d.name,
   d.state,
   SUSER_SNAME(d.owner_sid) AS owner_name,
   SUSER_SNAME(0x01) AS sa,
@@ -59,13 +62,17 @@ WHERE d.database_id > 4`+nameFilter)
 // InitRecord reads the record that a database keeps of its init scripts, and returns no row if there is none. It runs
 // no code of the database.
 func InitRecord(database string) string {
-	return batch(setLockTimeout, "SELECT CONVERT(nvarchar(4000), p.value) AS record FROM "+Ident(database)+
-		".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(initProperty))
+	return namedBatch(
+		"InitRecord",
+		setLockTimeout,
+		"SELECT CONVERT(nvarchar(4000), p.value) AS record FROM "+Ident(database)+
+			".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(initProperty),
+	)
 }
 
 // AnyUserObject returns a row if a user has created an object in the database. It runs no code of the database.
 func AnyUserObject(database string) string {
-	return batch(setLockTimeout,
+	return namedBatch("AnyUserObject", setLockTimeout,
 		"SELECT TOP (1) o.name FROM "+Ident(database)+".sys.objects AS o WHERE o.is_ms_shipped = 0")
 }
 
@@ -77,7 +84,7 @@ func SetInitRecord(record string) InDatabase {
 		Literal(initProperty) + ")"
 
 	return InDatabase{
-		batch(
+		namedBatch("SetInitRecord",
 			setLockTimeout,
 			sqlIf(exists, "EXEC sys.sp_updateextendedproperty"+arguments),
 			sqlIf("NOT "+exists, "EXEC sys.sp_addextendedproperty"+arguments),
@@ -87,11 +94,11 @@ func SetInitRecord(record string) InDatabase {
 
 // InitSession checks the state in which an init script has left its session. It returns the number of open
 // transactions. If the script has left SET NOEXEC ON, it returns no row.
-func InitSession() string { return batch("SELECT @@TRANCOUNT AS transactions") }
+func InitSession() string { return namedBatch("InitSession", "SELECT @@TRANCOUNT AS transactions") }
 
 // EnabledTriggers lists the names of the enabled DDL triggers of a database. It runs no code of the database.
 func EnabledTriggers(database string) string {
-	return batch(setLockTimeout,
+	return namedBatch("EnabledTriggers", setLockTimeout,
 		"SELECT t.name AS trigger_name FROM "+Ident(database)+
 			".sys.triggers AS t WHERE t.parent_class = 0 AND t.is_disabled = 0")
 }
@@ -105,8 +112,8 @@ func EnabledTriggers(database string) string {
 func GiveDatabase(database, login string) []string {
 	return []string{
 		Open(database),
-		batch(setDatabaseOption(database, "SINGLE_USER"+withRollbackImmediate)),
-		batch("DISABLE TRIGGER ALL ON DATABASE"),
+		namedBatch("GiveDatabase", setDatabaseOption(database, "SINGLE_USER"+withRollbackImmediate)),
+		namedBatch("GiveDatabase", "DISABLE TRIGGER ALL ON DATABASE"),
 		OwnDatabase(database, login),
 	}
 }
@@ -114,7 +121,7 @@ func GiveDatabase(database, login string) []string {
 // EnableTrigger enables a DDL trigger of the current database, if it exists.
 func EnableTrigger(name string) InDatabase {
 	return InDatabase{
-		batch(setLockTimeout,
+		namedBatch("EnableTrigger", setLockTimeout,
 			sqlIf("EXISTS (SELECT 1 FROM sys.triggers AS t WHERE t.parent_class = 0 AND t.name = "+Literal(name)+")",
 				"ENABLE TRIGGER "+Ident(name)+" ON DATABASE")),
 	}
@@ -122,5 +129,5 @@ func EnableTrigger(name string) InDatabase {
 
 // SetMultiUser lets all users connect to a database again, after it was in single-user mode.
 func SetMultiUser(database string) string {
-	return batch(setDatabaseOption(database, "MULTI_USER"+withRollbackImmediate))
+	return namedBatch("SetMultiUser", setDatabaseOption(database, "MULTI_USER"+withRollbackImmediate))
 }

@@ -20,7 +20,7 @@ import (
 //  8. procedures, functions and tables that people have made in master
 //  9. jobs of change data capture with their settings, only if the table msdb.dbo.cdc_jobs exists
 func ServerJobs() string {
-	return batch(
+	return namedBatch("ServerJobs",
 		"SET NOCOUNT ON", setLockTimeout,
 		`SELECT j.job_id,
   j.name,
@@ -207,7 +207,7 @@ func WriteJob(job ag.Job, owner string, existing *ag.Job) Secret {
 			execInMsdb("sp_add_jobserver", "job_name", quotedJob, "server_name", "N'(LOCAL)'"))
 	}
 
-	return secretBatch(inTransaction(statements...))
+	return secretBatch("WriteJob", inTransaction(statements...))
 }
 
 // ensureCategoryAndOperator returns the statements that create a job's category and its SQL Server Agent operator (the
@@ -336,12 +336,15 @@ END`
 
 // EnableJob enables or disables a job.
 func EnableJob(name string, enabled bool) string {
-	return batch(execInMsdb("sp_update_job", "job_name", Literal(name), "enabled", bitLiteral(enabled)))
+	return namedBatch(
+		"EnableJob",
+		execInMsdb("sp_update_job", "job_name", Literal(name), "enabled", bitLiteral(enabled)),
+	)
 }
 
 // DropJob drops a job.
 func DropJob(name string) string {
-	return batch(execInMsdb("sp_delete_job", "job_name", Literal(name)))
+	return namedBatch("DropJob", execInMsdb("sp_delete_job", "job_name", Literal(name)))
 }
 
 // AddMessage creates a user-defined error message, or replaces it.
@@ -351,21 +354,24 @@ func AddMessage(message ag.UserMessage) string {
 		withLog = "'TRUE'"
 	}
 
-	return batch(fmt.Sprintf("EXEC sys.sp_addmessage @msgnum = %d, @severity = %d, @msgtext = %s, @lang = %s, "+
-		"@with_log = %s, @replace = 'replace'",
-		message.Number, message.Severity, Literal(message.Text), Literal(message.Language), withLog))
+	return namedBatch(
+		"AddMessage",
+		fmt.Sprintf("EXEC sys.sp_addmessage @msgnum = %d, @severity = %d, @msgtext = %s, @lang = %s, "+
+			"@with_log = %s, @replace = 'replace'",
+			message.Number, message.Severity, Literal(message.Text), Literal(message.Language), withLog),
+	)
 }
 
 // DropMessage drops a message in one language. The us_english version must be dropped last, because the others cannot
 // exist without it.
 func DropMessage(message ag.UserMessage) string {
-	return batch(fmt.Sprintf("EXEC sys.sp_dropmessage @msgnum = %d, @lang = %s",
+	return namedBatch("DropMessage", fmt.Sprintf("EXEC sys.sp_dropmessage @msgnum = %d, @lang = %s",
 		message.Number, Literal(message.Language)))
 }
 
 // StartJob starts a job. It fails with error 22022 if the job is running or SQL Server Agent is off.
 func StartJob(name string) string {
-	return batch(execInMsdb("sp_start_job", "job_name", Literal(name)))
+	return namedBatch("StartJob", execInMsdb("sp_start_job", "job_name", Literal(name)))
 }
 
 // PreferPrimaryForBackups makes the primary the preferred replica for backups. Jobs are enabled only on the primary, so

@@ -10,11 +10,13 @@ const (
 
 // AddCaptureJob creates a job of change data capture, and starts it if it is a capture job. A setting that is 0 gets
 // SQL Server's default.
-func AddCaptureJob(job ag.CaptureJob) string { return execCaptureProcedure("sp_cdc_add_job", job) }
+func AddCaptureJob(job ag.CaptureJob) string {
+	return named("AddCaptureJob", execCaptureProcedure("sp_cdc_add_job", job))
+}
 
 // ChangeCaptureJob changes the settings of a job of change data capture. A running job uses them after its next start.
 func ChangeCaptureJob(job ag.CaptureJob) string {
-	return execCaptureProcedure("sp_cdc_change_job", job)
+	return named("ChangeCaptureJob", execCaptureProcedure("sp_cdc_change_job", job))
 }
 
 // execCaptureProcedure returns the batch that calls a procedure of change data capture in the database of the job. It

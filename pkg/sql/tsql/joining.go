@@ -28,45 +28,48 @@ const (
 // DatabaseFacts reads what must be known about a database before it joins a group, and returns no row if the database
 // does not exist. It finds sa by its SID 1, because sa may have been renamed.
 func DatabaseFacts(name string) string {
-	return batch(`SELECT d.name,
+	return namedBatch("DatabaseFacts", `SELECT d.name,
   d.state,
   d.recovery_model,
   d.is_auto_close_on AS auto_close,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
-  CASE WHEN ` + recoveryStatusColumn("last_log_backup_lsn", notRestoringOnPrimary) +
+  CASE WHEN `+recoveryStatusColumn("last_log_backup_lsn", notRestoringOnPrimary)+
 		` IS NULL THEN 0 ELSE 1 END AS log_chain,
-  ` + dataPages + ` AS pages,
-  CONVERT(nvarchar(36), ` + recoveryStatusColumn("family_guid", notRestoringOnPrimary) + `) AS family,
+  `+dataPages+` AS pages,
+  CONVERT(nvarchar(36), `+recoveryStatusColumn("family_guid", notRestoringOnPrimary)+`) AS family,
   CASE WHEN d.owner_sid = 0x01 THEN 1 ELSE 0 END AS of_sa,
   SUSER_SNAME(0x01) AS sa,
   CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultBackupPath')) AS backup_folder,
   DATEDIFF(minute, d.create_date, GETDATE()) AS age_minutes,
   d.collation_name AS collation
 FROM sys.databases AS d
-WHERE d.database_id > 4 AND d.database_id = DB_ID(` + Literal(name) + `)`)
+WHERE d.database_id > 4 AND d.database_id = DB_ID(`+Literal(name)+`)`)
 }
 
 // SpelledName reads how the server spells the name of a user database, and returns no row if there is none. It excludes
 // system databases, because under the server's collation a name that the CRD accepts may equal one of theirs.
 func SpelledName(name string) string {
-	return batch("SELECT d.name FROM sys.databases AS d WHERE d.database_id > 4 AND d.database_id = DB_ID(" +
-		Literal(name) + ")")
+	return namedBatch(
+		"SpelledName",
+		"SELECT d.name FROM sys.databases AS d WHERE d.database_id > 4 AND d.database_id = DB_ID("+
+			Literal(name)+")",
+	)
 }
 
 // OwnDatabase makes a login the owner of a database. The copies in a group must belong to sa on every replica;
 // otherwise module signing, EXECUTE AS OWNER and Service Broker fail after a failover (errors 33009 and 15517).
 func OwnDatabase(name, login string) string {
-	return batch("ALTER AUTHORIZATION ON DATABASE::" + Ident(name) + " TO " + Ident(login))
+	return namedBatch("OwnDatabase", "ALTER AUTHORIZATION ON DATABASE::"+Ident(name)+" TO "+Ident(login))
 }
 
 // SetRecoveryFull sets the full recovery model, without which a database cannot join a group (error 1465).
 func SetRecoveryFull(name string) string {
-	return batch("ALTER DATABASE " + Ident(name) + " SET RECOVERY FULL")
+	return namedBatch("SetRecoveryFull", "ALTER DATABASE "+Ident(name)+" SET RECOVERY FULL")
 }
 
 // SetAutoCloseOff turns AUTO_CLOSE off, with which a database cannot join a group (error 1469).
 func SetAutoCloseOff(name string) string {
-	return batch("ALTER DATABASE " + Ident(name) + " SET AUTO_CLOSE OFF")
+	return namedBatch("SetAutoCloseOff", "ALTER DATABASE "+Ident(name)+" SET AUTO_CLOSE OFF")
 }
 
 // firstBackupName is the name of the backup that [BackupToNull] takes. In msdb, it proves that the operator created the
@@ -77,31 +80,43 @@ const firstBackupName = "kubectl-mssql: new database"
 // device. It must not be used on a database with a history: the backup would become the base of later differentials,
 // which then could not be restored.
 func BackupToNull(name string) string {
-	return batch("BACKUP DATABASE " + Ident(name) + " TO DISK = N'NUL' WITH NAME = " + Literal(firstBackupName))
+	return namedBatch(
+		"BackupToNull",
+		"BACKUP DATABASE "+Ident(name)+" TO DISK = N'NUL' WITH NAME = "+Literal(firstBackupName),
+	)
 }
 
 // BackupDifferential starts a database's log chain, which it needs to join a group, with a differential backup. A full
 // backup would do that too, but would replace another program's full backup as the base of later differentials. It
 // fails with error 3035 if the database has no full backup.
 func BackupDifferential(name, file string) string {
-	return batch("BACKUP DATABASE " + Ident(name) + " TO DISK = " + Literal(file) + " WITH DIFFERENTIAL, CHECKSUM")
+	return namedBatch(
+		"BackupDifferential",
+		"BACKUP DATABASE "+Ident(name)+" TO DISK = "+Literal(file)+" WITH DIFFERENTIAL, CHECKSUM",
+	)
 }
 
 // BackupFull takes the first full backup of a database that has none.
 func BackupFull(name, file string) string {
-	return batch("BACKUP DATABASE " + Ident(name) + " TO DISK = " + Literal(file) + " WITH CHECKSUM, COMPRESSION")
+	return namedBatch(
+		"BackupFull",
+		"BACKUP DATABASE "+Ident(name)+" TO DISK = "+Literal(file)+" WITH CHECKSUM, COMPRESSION",
+	)
 }
 
 // BackupLog backs up the transaction log. SQL Server refuses ADD DATABASE until minimally logged changes are backed up
 // (error 1475).
 func BackupLog(name, file string) string {
-	return batch("BACKUP LOG " + Ident(name) + " TO DISK = " + Literal(file) + " WITH CHECKSUM")
+	return namedBatch("BackupLog", "BACKUP LOG "+Ident(name)+" TO DISK = "+Literal(file)+" WITH CHECKSUM")
 }
 
 // AddDatabase adds a database to the group, unless the group has it. It must run on the primary.
 func AddDatabase(group, name string) string {
-	return sqlIf("NOT EXISTS ("+groupDatabaseQuery(group, name)+")", alterGroup(group, "ADD DATABASE "+Ident(name))) +
-		";"
+	return named(
+		"AddDatabase",
+		sqlIf("NOT EXISTS ("+groupDatabaseQuery(group, name)+")", alterGroup(group, "ADD DATABASE "+Ident(name)))+
+			";",
+	)
 }
 
 // AddDatabaseManually is what a person runs to let a database join.
@@ -113,8 +128,11 @@ func AddDatabaseManually(group, name string) string {
 // stays online. Each secondary keeps a copy that should be RESTORING (FG 4.10), but real servers were seen to report it
 // as ONLINE and to refuse access with error 983.
 func RemoveDatabase(group, name string) string {
-	return sqlIf("EXISTS ("+groupDatabaseQuery(group, name)+")", alterGroup(group, "REMOVE DATABASE "+Ident(name))) +
-		";"
+	return named(
+		"RemoveDatabase",
+		sqlIf("EXISTS ("+groupDatabaseQuery(group, name)+")", alterGroup(group, "REMOVE DATABASE "+Ident(name)))+
+			";",
+	)
 }
 
 // Columns of [JoinProgress].
@@ -140,7 +158,22 @@ func JoinProgress(group, name string) string {
 			inServerCollation("p.local_database_name") + " = d.name)"
 	}
 
-	return batch(`SELECT (SELECT COUNT(*) FROM sys.availability_groups AS g
+	return namedBatch("JoinProgress", joinStateQuery(group, name, `
+  `+maxOfSeedings("transferred_size_bytes")+` AS copied_bytes,
+  `+maxOfSeedings("database_size_bytes")+` AS total_bytes,
+  (SELECT MIN(s.log_send_queue_size) FROM sys.dm_hadr_database_replica_states AS s
+    JOIN sys.availability_replicas AS r ON r.replica_id = s.replica_id
+    WHERE s.group_database_id = d.group_database_id AND s.is_local = 0 AND s.synchronization_state = 1 AND r.availability_mode = 1) AS queue_kb,`))
+}
+
+// JoinState is [JoinProgress] without the byte counts and the queue, for a server that refuses those.
+func JoinState(group, name string) string {
+	return namedBatch("JoinState", joinStateQuery(group, name, ""))
+}
+
+// joinStateQuery returns the query of [JoinState]. Each of the further columns must end with a comma.
+func joinStateQuery(group, name, furtherColumns string) string {
+	return `SELECT (SELECT COUNT(*) FROM sys.availability_groups AS g
     JOIN sys.availability_replicas AS r ON r.group_id = g.group_id
     JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.replica_id = r.replica_id
     WHERE g.name = ` + Literal(group) + ` AND rs.is_local = 0 AND r.availability_mode = 1) AS secondaries,
@@ -149,23 +182,19 @@ func JoinProgress(group, name string) string {
       AND NOT EXISTS (SELECT 1 FROM sys.dm_hadr_database_replica_states AS o
         WHERE o.group_id = s.group_id AND o.is_local = 0 AND o.synchronization_state = 2
           AND NOT EXISTS (SELECT 1 FROM sys.dm_hadr_database_replica_states AS own
-            WHERE own.replica_id = s.replica_id AND own.group_database_id = o.group_database_id AND own.synchronization_state = 2))) AS synchronized,
-  ` + maxOfSeedings("transferred_size_bytes") + ` AS copied_bytes,
-  ` + maxOfSeedings("database_size_bytes") + ` AS total_bytes,
-  (SELECT MIN(s.log_send_queue_size) FROM sys.dm_hadr_database_replica_states AS s
-    JOIN sys.availability_replicas AS r ON r.replica_id = s.replica_id
-    WHERE s.group_database_id = d.group_database_id AND s.is_local = 0 AND s.synchronization_state = 1 AND r.availability_mode = 1) AS queue_kb,
+            WHERE own.replica_id = s.replica_id AND own.group_database_id = o.group_database_id AND own.synchronization_state = 2))) AS synchronized,` +
+		furtherColumns + `
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped
 FROM sys.databases AS d
-WHERE d.database_id = DB_ID(` + Literal(name) + `)`)
+WHERE d.database_id = DB_ID(` + Literal(name) + `)`
 }
 
 // JoinCopy joins a RESTORING copy on a secondary to the group, which loses no data. It fails with one of the errors
 // 1408 to 1412 or 1478 if transaction log is missing between the copy and the primary.
 func JoinCopy(group, name string) string {
-	return Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}.Wrap(
-		"ALTER DATABASE " + Ident(name) + " SET HADR AVAILABILITY GROUP = " + Ident(group),
-	)
+	return named("JoinCopy", Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}.Wrap(
+		"ALTER DATABASE "+Ident(name)+" SET HADR AVAILABILITY GROUP = "+Ident(group),
+	))
 }
 
 // maxAutomaticReseeds is the number of seedings of a database up to which [DropSeededCopy] drops a failed copy.
@@ -188,7 +217,7 @@ func DropSeededCopy(group, name string) string {
 		" AND g.name = " + Literal(group) + " AND " + createdByFailedSeeding + " AND " + hasAttemptsLeft + ")"
 	onSecondary := Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}
 
-	return onSecondary.Wrap(sqlIf(canDrop, "DROP DATABASE "+Ident(name)))
+	return named("DropSeededCopy", onSecondary.Wrap(sqlIf(canDrop, "DROP DATABASE "+Ident(name))))
 }
 
 // DropOwnCopy drops an empty database that the operator has created on a replica that is now a secondary. The batch
@@ -196,7 +225,7 @@ func DropSeededCopy(group, name string) string {
 func DropOwnCopy(group, name string) string {
 	onSecondary := Guard{Group: group, Roles: []ag.Role{ag.RoleSecondary}}
 
-	return onSecondary.Wrap(sqlIf(isOwnAndEmpty(name), "DROP DATABASE "+Ident(name)))
+	return named("DropOwnCopy", onSecondary.Wrap(sqlIf(isOwnAndEmpty(name), "DROP DATABASE "+Ident(name))))
 }
 
 // isOwnAndEmpty returns the T-SQL condition that the operator has created a database on this server, and that it is in
@@ -217,7 +246,7 @@ const EmptyColumn = "own_and_empty"
 // OwnAndEmpty reads whether a database was created by the operator on this server, is in no group, and holds no object
 // of a user. Such a database can be dropped without data loss. The database must be online.
 func OwnAndEmpty(name string) string {
-	return batch("SELECT CASE WHEN " + isOwnAndEmpty(name) + " THEN 1 ELSE 0 END AS " + EmptyColumn)
+	return namedBatch("OwnAndEmpty", "SELECT CASE WHEN "+isOwnAndEmpty(name)+" THEN 1 ELSE 0 END AS "+EmptyColumn)
 }
 
 // Columns of [LastLogBackup].
@@ -229,8 +258,8 @@ const (
 // LastLogBackup reads who took the newest log backup of a database on this server, and when, in the server's local
 // time.
 func LastLogBackup(name string) string {
-	return batch("SELECT TOP (1) b.user_name, b.backup_finish_date FROM msdb.dbo.backupset AS b" +
-		" WHERE b.database_name = " + Literal(name) + " AND b.type = 'L' ORDER BY b.backup_finish_date DESC")
+	return namedBatch("LastLogBackup", "SELECT TOP (1) b.user_name, b.backup_finish_date FROM msdb.dbo.backupset AS b"+
+		" WHERE b.database_name = "+Literal(name)+" AND b.type = 'L' ORDER BY b.backup_finish_date DESC")
 }
 
 // groupDatabaseQuery returns a query that has a row if the group lists the database.

@@ -6,7 +6,7 @@ const OrphanUser = "user_name"
 // OrphanedUsers lists the users of a database that were mapped to a SQL login which this server does not have, each
 // with the login of the same name, if there is one. It reads the catalog only, so that no code of the database runs.
 func OrphanedUsers(database string) string {
-	return batch("SET NOCOUNT ON", `SELECT p.name AS user_name,
+	return namedBatch("OrphanedUsers", "SET NOCOUNT ON", `SELECT p.name AS user_name,
   (SELECT MIN(l.name) FROM sys.server_principals AS l WHERE l.type = 'S' AND l.name = `+inServerCollation("p.name")+
 		`) AS login
 FROM `+Ident(database)+`.sys.database_principals AS p
@@ -26,7 +26,7 @@ func DropUserManually(user string) string { return "DROP USER " + Ident(user) }
 // DatabasesNotOnline lists the name and the state of each database that is neither ONLINE nor RESTORING. It leaves out
 // database snapshots, and opens no database.
 func DatabasesNotOnline() string {
-	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT d.name, d.state
+	return namedBatch("DatabasesNotOnline", "SET NOCOUNT ON", setLockTimeout, `SELECT d.name, d.state
 FROM sys.databases AS d
 WHERE d.state > 1 AND d.source_database_id IS NULL
 ORDER BY d.name`)
@@ -36,7 +36,7 @@ ORDER BY d.name`)
 // open a database with AUTO_CLOSE, and take the only connection of one with SINGLE_USER. The batch also sets a short
 // lock timeout for the rest of the session.
 func ReadableDatabases() string {
-	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT d.name
+	return namedBatch("ReadableDatabases", "SET NOCOUNT ON", setLockTimeout, `SELECT d.name
 FROM sys.databases AS d
 WHERE `+isUserDatabase+` AND d.state = 0 AND d.user_access = 0 AND `+notAutoClose+`
 ORDER BY d.name`)

@@ -16,7 +16,7 @@ const (
 func Keys() string {
 	const hasKey = "d.is_master_key_encrypted_by_server = 1 AND d.group_database_id IS NOT NULL"
 
-	return batch("SET NOCOUNT ON", setLockTimeout, `SELECT c.name,
+	return namedBatch("Keys", "SET NOCOUNT ON", setLockTimeout, `SELECT c.name,
   c.thumbprint,
   c.expiry_date
 FROM sys.certificates AS c
@@ -38,7 +38,7 @@ ORDER BY d.name`, "SELECT DISTINCT "+guidText("p.family_guid")+" AS family FROM 
 // BackupEncryptors lists, as [CertificateThumbprint], the certificates and keys that have encrypted the backups in the
 // history of msdb.
 func BackupEncryptors() string {
-	return batch(setLockTimeout,
+	return namedBatch("BackupEncryptors", setLockTimeout,
 		"SELECT DISTINCT b.encryptor_thumbprint AS thumbprint FROM msdb.dbo.backupset AS b WHERE "+
 			"b.encryptor_thumbprint IS NOT NULL")
 }

@@ -16,7 +16,7 @@ import (
 //  3. permissions on the server, its logins and its roles
 //  4. names of the databases, the collation by which the server compares names, and whether the session sees all logins
 func ServerLogins() string {
-	return batch(
+	return namedBatch("ServerLogins",
 		"SET NOCOUNT ON", setLockTimeout,
 		`SELECT p.principal_id,
   p.name,
@@ -74,7 +74,8 @@ func LoginsDigest() string {
 	members := digestOf(`role_principal_id, N'|', member_principal_id`, `sys.server_role_members`)
 	permissions := digestOf(permissionColumns, `sys.server_permissions`)
 
-	return batch(
+	return namedBatch(
+		"LoginsDigest",
 		"SET NOCOUNT ON",
 		setLockTimeout,
 		`SELECT p.n AS principals, p.a AS p1, p.b AS p2, m.n AS members, m.a AS m1, m.b AS m2, g.n AS permissions, g.a AS g1, g.b AS g2
@@ -133,7 +134,7 @@ func CreateLogin(login ag.Login) Secret {
 
 	statements = append(statements, loginChanges(created, login)...)
 
-	return loginBatch(statements, membershipChanges(created, login))
+	return loginBatch("CreateLogin", statements, membershipChanges(created, login))
 }
 
 // throwUnlessSameSID returns the statement that fails unless a new login from a directory has the expected SID. CREATE
@@ -151,18 +152,18 @@ func throwUnlessSameSID(login ag.Login) string {
 
 // ChangeLogin changes an existing login from its current state to the wanted one. Both must have the same SID.
 func ChangeLogin(current, wanted ag.Login) Secret {
-	return loginBatch(loginChanges(current, wanted), membershipChanges(current, wanted))
+	return loginBatch("ChangeLogin", loginChanges(current, wanted), membershipChanges(current, wanted))
 }
 
 // loginBatch runs the statements in one transaction, and the changes of role memberships after it. It is not documented
 // whether a transaction can change memberships, and the older procedures for that refuse to run in one (error 15002).
-func loginBatch(statements, memberships []string) Secret {
+func loginBatch(name string, statements, memberships []string) Secret {
 	var transaction string
 	if len(statements) > 0 {
 		transaction = inTransaction(statements...)
 	}
 
-	return secretBatch(append([]string{transaction}, memberships...)...)
+	return secretBatch(name, append([]string{transaction}, memberships...)...)
 }
 
 // hexOrEmpty returns text if it consists of pairs of hexadecimal digits, and otherwise "". The result is safe to put
@@ -315,15 +316,19 @@ func renamePrincipal(login ag.Login, newName string) string {
 
 // RenameLogin renames a login or server role, which frees its old name.
 func RenameLogin(login ag.Login, newName string) string {
-	return batch(renamePrincipal(login, newName))
+	return namedBatch("RenameLogin", renamePrincipal(login, newName))
 }
 
 // DropLogin drops a login or server role. It fails with error 15434 while the login has a session, and with 15174 if it
 // owns a database.
-func DropLogin(login ag.Login) string { return batch("DROP " + principalWithKind(login)) }
+func DropLogin(login ag.Login) string {
+	return namedBatch("DropLogin", "DROP "+principalWithKind(login))
+}
 
 // DisableLogin keeps a login from logging in again.
-func DisableLogin(name string) string { return batch("ALTER LOGIN " + Ident(name) + " DISABLE") }
+func DisableLogin(name string) string {
+	return namedBatch("DisableLogin", "ALTER LOGIN "+Ident(name)+" DISABLE")
+}
 
 // EnableSAManually is for a person to run. The operator never enables sa.
 const EnableSAManually = "ALTER LOGIN sa ENABLE"

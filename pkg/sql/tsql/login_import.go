@@ -7,7 +7,7 @@ package tsql
 //  3. permissions on the server and its principals
 //  4. names of the databases, with the server's version and collation
 func PortableLogins() string {
-	return batch("SET NOCOUNT ON", setLockTimeout,
+	return namedBatch("PortableLogins", "SET NOCOUNT ON", setLockTimeout,
 		`SELECT p.principal_id, p.name, p.sid, p.type, p.is_disabled, p.default_database_name, p.default_language_name,
   l.is_policy_checked, l.is_expiration_checked, l.password_hash
 FROM sys.server_principals AS p

@@ -14,7 +14,7 @@ import "strconv"
 func ManagerState(group string) string {
 	quotedGroup := Literal(group)
 
-	return batch(
+	return namedBatch("ManagerState",
 		"SET NOCOUNT ON",
 		"SELECT SYSUTCDATETIME() AS "+ServerTimeColumn,
 		`SELECT CONVERT(nvarchar(36), g.group_id) AS group_id,
@@ -47,7 +47,7 @@ const oldestAlterColumn = "(SELECT MAX(total_elapsed_time) FROM sys.dm_exec_requ
 	"AVAIL%') AS alter_ms"
 
 // OldestAlter reads how long the oldest ALTER AVAILABILITY GROUP has been running: one row, with NULL if none runs.
-func OldestAlter() string { return "SELECT " + oldestAlterColumn }
+func OldestAlter() string { return named("OldestAlter", "SELECT "+oldestAlterColumn) }
 
 // ManagerDatabases reads the state of the group's databases, which the instance manager needs for the commit rule, the
 // reports of lag and the probes. With dozens of databases, it may take minutes. There are two result sets:
@@ -59,7 +59,7 @@ func OldestAlter() string { return "SELECT " + oldestAlterColumn }
 func ManagerDatabases(group string) string {
 	quotedGroup := Literal(group)
 
-	return batch(
+	return namedBatch("ManagerDatabases",
 		"SET NOCOUNT ON",
 		`SELECT r.replica_server_name,
   rs.connected_state
@@ -96,7 +96,7 @@ const ManagerDatabasesSets = 2
 func ManagerCopies(group string) string {
 	quotedGroup := Literal(group)
 
-	return batch(
+	return namedBatch("ManagerCopies",
 		"SET NOCOUNT ON",
 		`SELECT r.replica_server_name,
   a.database_name,
@@ -151,14 +151,17 @@ const ManagerCopiesSets = 4
 // ServerNames reads the server's current name, the name that is registered for its next start, and the number of its
 // availability groups (FG 7.4).
 func ServerNames() string {
-	return `SELECT CONVERT(nvarchar(128), @@SERVERNAME) AS server_name,
+	return named("ServerNames", `SELECT CONVERT(nvarchar(128), @@SERVERNAME) AS server_name,
   (SELECT s.name FROM sys.servers AS s WHERE s.server_id = 0) AS registered_name,
-  (SELECT COUNT(*) FROM sys.availability_groups) AS group_count;`
+  (SELECT COUNT(*) FROM sys.availability_groups) AS group_count;`)
 }
 
 // ProductVersion reads the server's version, as in "16.0.4195.2" (FG 3.10).
 func ProductVersion() string {
-	return "SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS product_version;"
+	return named(
+		"ProductVersion",
+		"SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS product_version;",
+	)
 }
 
 // MaxServerMemoryColumn is the column of [MaxServerMemory], in megabytes.
@@ -166,14 +169,14 @@ const MaxServerMemoryColumn = "max_server_memory"
 
 // MaxServerMemory reads how much memory the server's own memory manager may take.
 func MaxServerMemory() string {
-	return "SELECT CONVERT(bigint, value_in_use) AS " + MaxServerMemoryColumn +
-		" FROM sys.configurations WHERE configuration_id = 1544;"
+	return named("MaxServerMemory", "SELECT CONVERT(bigint, value_in_use) AS "+MaxServerMemoryColumn+
+		" FROM sys.configurations WHERE configuration_id = 1544;")
 }
 
 // SetMaxServerMemory sets the option "max server memory". That needs "show advanced options", which it restores
 // afterwards.
 func SetMaxServerMemory(megabytes int64) string {
-	return batch(
+	return namedBatch("SetMaxServerMemory",
 		"DECLARE @shown int = (SELECT CONVERT(int, value_in_use) FROM sys.configurations WHERE configuration_id = 518)",
 		"EXEC sp_configure N'show advanced options', 1", "RECONFIGURE",
 		"EXEC sp_configure N'max server memory (MB)', "+strconv.FormatInt(megabytes, 10), "RECONFIGURE",
@@ -189,5 +192,5 @@ func RenameServer(oldName, newName string) string {
 		drop = "EXEC sp_dropserver " + Literal(oldName)
 	}
 
-	return batch(drop, "EXEC sp_addserver "+Literal(newName)+", N'local'")
+	return namedBatch("RenameServer", drop, "EXEC sp_addserver "+Literal(newName)+", N'local'")
 }

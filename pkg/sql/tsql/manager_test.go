@@ -20,7 +20,7 @@ func TestServerName_IsRegisteredAnew(t *testing.T) {
 		},
 		{name: "without one", registered: "", want: "EXEC sp_addserver N'ag1-0', N'local';"},
 	} {
-		if diff := cmp.Diff(tt.want, tsql.RenameServer(tt.registered, "ag1-0")); diff != "" {
+		if diff := cmp.Diff(tt.want, tsql.WithoutName(tsql.RenameServer(tt.registered, "ag1-0"))); diff != "" {
 			t.Errorf("%s:\n%s", tt.name, diff)
 		}
 	}

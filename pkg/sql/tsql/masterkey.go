@@ -18,13 +18,17 @@ const isMasterKey = "k.name = N'##MS_DatabaseMasterKey##'"
 // the database's family, and whether it is in a group. The query runs no code of the database. The source is
 // Microsoft's page for sys.symmetric_keys.
 func DatabaseMasterKey(database string) string {
-	return batch(setLockTimeout, "SELECT "+guidText(recoveryStatusColumn("family_guid", notRestoring))+` AS family,
+	return namedBatch(
+		"DatabaseMasterKey",
+		setLockTimeout,
+		"SELECT "+guidText(recoveryStatusColumn("family_guid", notRestoring))+` AS family,
   CONVERT(bit, CASE WHEN d.group_database_id IS NULL THEN 0 ELSE 1 END) AS `+DatabaseGrouped+`,
   (SELECT CONVERT(nvarchar(30), k.modify_date, 126) FROM `+Ident(database)+".sys.symmetric_keys AS k WHERE "+
-		isMasterKey+
-		`) AS modified
+			isMasterKey+
+			`) AS modified
 FROM sys.databases AS d
-WHERE d.database_id = DB_ID(`+Literal(database)+")")
+WHERE d.database_id = DB_ID(`+Literal(database)+")",
+	)
 }
 
 // CreateDatabaseMasterKey creates the master key of the current database, unless it has one (Microsoft, CREATE MASTER
@@ -35,10 +39,14 @@ func CreateDatabaseMasterKey(password ag.Password) InDatabase {
   WHERE t.parent_class = 0 AND t.is_disabled = 0 AND e.type_desc = N'CREATE_MASTER_KEY')`
 
 	return InDatabase{
-		batch(setLockTimeout, sqlIf("NOT EXISTS (SELECT 1 FROM sys.symmetric_keys AS k WHERE "+isMasterKey+")",
-			sqlIf(triggered,
-				fmt.Sprintf("THROW %d, N'The database has a trigger for CREATE_MASTER_KEY.', 1", MsgKeyTrigger)),
-			"CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+Literal(string(password)))),
+		namedBatch(
+			"CreateDatabaseMasterKey",
+			setLockTimeout,
+			sqlIf("NOT EXISTS (SELECT 1 FROM sys.symmetric_keys AS k WHERE "+isMasterKey+")",
+				sqlIf(triggered,
+					fmt.Sprintf("THROW %d, N'The database has a trigger for CREATE_MASTER_KEY.', 1", MsgKeyTrigger)),
+				"CREATE MASTER KEY ENCRYPTION BY PASSWORD = "+Literal(string(password))),
+		),
 	}
 }
 
@@ -46,14 +54,14 @@ func CreateDatabaseMasterKey(password ag.Password) InDatabase {
 // statement fires no trigger, so it needs no least-privilege session. That matters because a new primary cannot open
 // such a session until the database has its owner again.
 func ProveMasterKeyPassword(database string, password ag.Password) Secret {
-	return secretBatch(setLockTimeout, "USE "+Ident(database),
+	return secretBatch("ProveMasterKeyPassword", setLockTimeout, "USE "+Ident(database),
 		"OPEN MASTER KEY DECRYPTION BY PASSWORD = "+Literal(string(password)), "CLOSE MASTER KEY")
 }
 
 // StoreMasterKeyPassword lets this server open the master key of a database. It does not check the password, and fails
 // for one that is stored already (Microsoft, sp_control_dbmasterkey_password).
 func StoreMasterKeyPassword(database string, password ag.Password) Secret {
-	return secretBatch(setLockTimeout,
+	return secretBatch("StoreMasterKeyPassword", setLockTimeout,
 		"EXEC sys.sp_control_dbmasterkey_password @db_name = "+Literal(database)+", @password = "+
 			Literal(string(password))+", @action = N'add'")
 }

@@ -9,11 +9,27 @@ import "slices"
 // The queries use only catalog views and DMVs, with the columns of SQL Server 2019 and later (FG 3). They convert
 // values to text, integer or bit, so that no driver type depends on the server's version. They read states as numbers,
 // because the descriptions come in upper or lower case; lists such as ag.Roles translate them.
-func Observe(group string) string { return batch(observeStatements(group)...) }
+func Observe(group string) string { return ObserveWithout(group, nil) }
+
+// ObserveWithout is [Observe] without the columns of some details.
+func ObserveWithout(group string, omitted Details) string {
+	return observeBatch(omitted, observeStatements(group, omitted))
+}
+
+// observeBatch names an observation. One that has a detail is optional, because it can be repeated without it.
+func observeBatch(omitted Details, statements []string) string {
+	if len(omitted) == len(AllDetails()) {
+		return namedBatch("ObserveEssentials", statements...)
+	}
+
+	return namedBatch("Observe", statements...)
+}
 
 // ObserveRole reads only the server and its role in the group, the first two result sets of [Observe]. These do not
 // grow with the number of databases (FG 3.6). The 1 in the index is for SET NOCOUNT ON, which has no result set.
-func ObserveRole(group string) string { return batch(observeStatements(group)[:1+ObserveRoleSets]...) }
+func ObserveRole(group string) string {
+	return namedBatch("ObserveRole", observeStatements(group, AllDetails())[:1+ObserveRoleSets]...)
+}
 
 // ObserveRoleSets is the number of result sets of [ObserveRole].
 const ObserveRoleSets = 2
@@ -21,7 +37,7 @@ const ObserveRoleSets = 2
 // PromotionProgress returns one row with the role of the local replica, the number of its databases, and how many of
 // them are online. It reads no view that is slow with many databases (FG 3.6).
 func PromotionProgress(group string) string {
-	return batch("SET NOCOUNT ON", `SELECT rs.role,
+	return namedBatch("PromotionProgress", "SET NOCOUNT ON", `SELECT rs.role,
   (SELECT COUNT(*) FROM sys.databases AS d WHERE d.replica_id = rs.replica_id) AS database_count,
   (SELECT COUNT(*) FROM sys.databases AS d WHERE d.replica_id = rs.replica_id AND d.state = 0) AS online_count
 FROM sys.availability_groups AS g
@@ -31,12 +47,12 @@ WHERE g.name = `+Literal(group))
 
 // ObserveInHalves returns [Observe] as two batches, each with one of the two queries that open every database. Where
 // those are slow, the batches can run at the same time. Their result sets, one after the other, are those of [Observe].
-func ObserveInHalves(group string) (first, second string) {
-	statements := observeStatements(group)
+func ObserveInHalves(group string, omitted Details) (first, second string) {
+	statements := observeStatements(group, omitted)
 	noCount := statements[:1]
 	split := 1 + ObserveFirstHalfSets
 
-	return batch(statements[:split]...), batch(slices.Concat(noCount, statements[split:])...)
+	return observeBatch(omitted, statements[:split]), observeBatch(omitted, slices.Concat(noCount, statements[split:]))
 }
 
 // ObserveFirstHalfSets is the number of result sets of the first batch of [ObserveInHalves].
@@ -45,16 +61,29 @@ const ObserveFirstHalfSets = 4
 // GroupDatabaseStates has a row for each database of a group, with its state in sys.databases (FG 3.9). The state is
 // NULL if this server has no copy in the group. The query opens no database.
 func GroupDatabaseStates(group string) string {
-	return batch(`SELECT d.state
+	return namedBatch("GroupDatabaseStates", `SELECT d.state
 FROM sys.availability_groups AS g
 JOIN sys.availability_databases_cluster AS a ON a.group_id = g.group_id
 LEFT JOIN sys.databases AS d ON d.group_database_id = a.group_database_id
-WHERE g.name = ` + Literal(group))
+WHERE g.name = `+Literal(group))
 }
 
 // observeStatements returns SET NOCOUNT ON, followed by one query for each result set of [Observe].
-func observeStatements(group string) []string {
+func observeStatements(group string, omitted Details) []string {
 	quotedGroup := Literal(group)
+
+	columnsOf := func(detail Detail) string {
+		if slices.Contains(omitted, detail) {
+			return ""
+		}
+
+		return ",\n  " + detail.columns
+	}
+
+	seedings := seedingsQuery(quotedGroup)
+	if slices.Contains(omitted, seedingDetail) {
+		seedings = "SELECT 1 AS " + SeedingsUnreadColumn
+	}
 
 	return []string{
 		"SET NOCOUNT ON",
@@ -71,8 +100,8 @@ func observeStatements(group string) []string {
     LEFT JOIN sys.availability_groups AS g ON g.group_id = rs.group_id
     WHERE rs.is_local = 1 AND g.group_id IS NULL) AS hidden,
   ` + oldestAlterColumn + `,
-  (SELECT MAX(wait_time) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT') AS commit_wait_ms,
-  (SELECT MAX(wait_time) FROM sys.dm_exec_requests WHERE wait_type LIKE N'LCK%') AS lock_wait_ms`,
+  (SELECT MAX(wait_time) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT') AS commit_wait_ms` +
+			columnsOf(lockWaitDetail),
 		// Set 2 is the group and its local replica. It has no row if the server does not have the group.
 		`SELECT CONVERT(nvarchar(36), g.group_id) AS group_id,
   g.cluster_type,
@@ -96,9 +125,7 @@ WHERE g.name = ` + quotedGroup,
   rs.is_local,
   rs.role,
   rs.connected_state,
-  rs.synchronization_health,
-  rs.last_connect_error_number,
-  rs.last_connect_error_description
+  rs.synchronization_health` + columnsOf(connectErrorDetail) + `
 FROM sys.availability_groups AS g
 JOIN sys.availability_replicas AS r ON r.group_id = g.group_id
 LEFT JOIN sys.dm_hadr_availability_replica_states AS rs ON rs.replica_id = r.replica_id
@@ -116,8 +143,7 @@ ORDER BY r.replica_server_name`,
   s.suspend_reason,
   CONVERT(nvarchar(40), s.last_hardened_lsn) AS hardened_lsn,
   s.log_send_queue_size,
-  s.redo_queue_size,
-  s.redo_rate,
+  s.redo_queue_size` + columnsOf(redoRateDetail) + `,
   s.secondary_lag_seconds
 ` + fromGroupCopies +
 			`LEFT JOIN sys.dm_hadr_database_replica_cluster_states AS c ON c.replica_id = r.replica_id AND c.group_database_id = a.group_database_id
@@ -132,23 +158,19 @@ ORDER BY r.replica_server_name, a.database_name`,
 			`) AS recovery_fork,
   ` + lsnText(recoveryStatusColumn("last_log_backup_lsn", notAutoClose+" AND "+notRestoring)) + ` AS next_log,
   d.user_access,
-  d.is_read_only,
-  DATEDIFF(minute, d.create_date, GETDATE()) AS age_minutes
+  d.is_read_only` + columnsOf(ageDetail) + `
 FROM sys.databases AS d
 WHERE ` + isUserDatabase + `
 ORDER BY d.name`,
 		// Set 6 is the mirroring endpoint. It has no row if there is none.
 		`SELECT e.name,
   e.state,
-  t.port,
-  c.name AS certificate,
-  c.expiry_date
+  c.name AS certificate` + columnsOf(expiryDetail) + `
 FROM sys.database_mirroring_endpoints AS e
-LEFT JOIN sys.tcp_endpoints AS t ON t.endpoint_id = e.endpoint_id
 LEFT JOIN sys.certificates AS c ON c.certificate_id = e.certificate_id`,
 		// Set 7 has the running and failed seedings from and to this server, newest first (FG 3.8). A failover leaves
 		// rows that never get a completion time, so only a row with a stream (copied_bytes) is really running.
-		seedingsQuery(quotedGroup),
+		seedings,
 	}
 }
 
@@ -191,7 +213,7 @@ const ObserveSets = 7
 // EndpointTrust reads what a server has for authenticating endpoints (FG 2), in three result sets: the master key, the
 // certificates, and the logins created from certificates.
 func EndpointTrust() string {
-	return batch(
+	return namedBatch("EndpointTrust",
 		"SET NOCOUNT ON",
 		`SELECT COUNT(*) AS master_keys FROM sys.symmetric_keys WHERE name = N'##MS_DatabaseMasterKey##'`,
 		`SELECT name, thumbprint, start_date, expiry_date, pvt_key_encryption_type AS private_key
@@ -205,7 +227,7 @@ ORDER BY name`,
 const EndpointTrustSets = 3
 
 // Ping returns the given token in one row, for probes (FG 7.7).
-func Ping(token string) string { return "SELECT " + Literal(token) + " AS token;" }
+func Ping(token string) string { return named("Ping", "SELECT "+Literal(token)+" AS token;") }
 
 // Diagnostics runs sp_server_diagnostics once, which takes about 5 seconds on a healthy server (FG 6).
-func Diagnostics() string { return "EXEC sp_server_diagnostics;" }
+func Diagnostics() string { return named("Diagnostics", "EXEC sp_server_diagnostics;") }

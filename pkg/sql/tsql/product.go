@@ -6,7 +6,7 @@ const CompatibilityLevel = "compatibility_level"
 // Product reads two result sets. The first has the server's version and edition. The second has the name, compatibility
 // level, AUTO_CLOSE setting and size of each user database. It opens no database.
 func Product() string {
-	return batch(`SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS `+TargetVersion+`,
+	return namedBatch("Product", `SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS `+TargetVersion+`,
   CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS `+TargetEdition,
 		`SELECT d.name, CONVERT(int, d.compatibility_level) AS `+CompatibilityLevel+`, d.is_auto_close_on AS `+
 			DatabaseAutoClose+`,

@@ -8,7 +8,7 @@ const Marker = "kubectl-mssql.marker"
 func SetMarker(value string) InDatabase {
 	const name = "@name = N'" + Marker + "'"
 
-	return InDatabase{batch(setLockTimeout,
+	return InDatabase{namedBatch("SetMarker", setLockTimeout,
 		sqlIf("EXISTS (SELECT 1 FROM sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker)+")",
 			"EXEC sys.sp_dropextendedproperty "+name),
 		"EXEC sys.sp_addextendedproperty "+name+", @value = "+Literal(value))}
@@ -17,8 +17,12 @@ func SetMarker(value string) InDatabase {
 // ReadMarker reads the extended property by which a restore test recognizes the newest commits. It returns no row if
 // the database has none, and runs no code of the database.
 func ReadMarker(database string) string {
-	return batch(setLockTimeout, "SELECT CONVERT(nvarchar(128), p.value) AS marker FROM "+Ident(database)+
-		".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker))
+	return namedBatch(
+		"ReadMarker",
+		setLockTimeout,
+		"SELECT CONVERT(nvarchar(128), p.value) AS marker FROM "+Ident(database)+
+			".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+Literal(Marker),
+	)
 }
 
 // CheckDatabase checks all pages and structures of a database. It prints nothing if they are intact (FG2 18.6).
@@ -28,13 +32,13 @@ func CheckDatabase(name string, physicalOnly bool) string {
 		options += ", PHYSICAL_ONLY"
 	}
 
-	return batch("DBCC CHECKDB (" + Literal(name) + ") WITH " + options)
+	return namedBatch("CheckDatabase", "DBCC CHECKDB ("+Literal(name)+") WITH "+options)
 }
 
 // CheckProgress returns in the column done how far the running DBCC statement is, in millionths (page
 // sys.dm_exec_requests).
 func CheckProgress() string {
-	return batch("SET NOCOUNT ON",
+	return namedBatch("CheckProgress", "SET NOCOUNT ON",
 		"SELECT CONVERT(int, r.percent_complete * 10000) AS done FROM sys.dm_exec_requests AS r WHERE "+
 			"r.command LIKE N'DBCC%'")
 }
@@ -42,7 +46,7 @@ func CheckProgress() string {
 // LastChecks returns in the column checked when each user database last passed DBCC CHECKDB, in UTC. That is about 1900
 // if it never has (FG2 18.6, page DATABASEPROPERTYEX). Databases with AUTO_CLOSE are left closed.
 func LastChecks() string {
-	return batch("SET NOCOUNT ON", `SELECT d.name,
+	return namedBatch("LastChecks", "SET NOCOUNT ON", `SELECT d.name,
   DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), CONVERT(datetime, DATABASEPROPERTYEX(d.name, 'LastGoodCheckDbTime'))) AS checked
 FROM sys.databases AS d
 WHERE `+isUserDatabase+` AND d.state = 0 AND `+notAutoClose)

@@ -71,7 +71,8 @@ func dateLiteral(t time.Time) string {
 	return "'" + t.UTC().Format("20060102") + "'"
 }
 
-// batch joins statements into one batch, each on its own line and with a semicolon. It skips empty statements.
+// batch joins statements into one batch, each on its own line and with a semicolon. It skips empty statements, and
+// drops the name of one that is a batch itself.
 func batch(statements ...string) string {
 	size := 0
 	for _, statement := range statements {
@@ -86,7 +87,7 @@ func batch(statements ...string) string {
 			continue
 		}
 
-		b.WriteString(statement)
+		b.WriteString(WithoutName(statement))
 		b.WriteString(";\n")
 	}
 

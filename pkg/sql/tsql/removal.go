@@ -12,5 +12,8 @@ func DropFormerGroup(group string, expiry time.Time) string {
 	exists := "EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = " + Literal(group) + ")"
 	isPrimary := Guard{Group: group, Roles: []ag.Role{ag.RolePrimary}}.sqlCondition()
 
-	return Guard{Group: group, Until: expiry}.Wrap(sqlIf(exists+" AND NOT ("+isPrimary+")", dropGroup(group)))
+	return named(
+		"DropFormerGroup",
+		Guard{Group: group, Until: expiry}.Wrap(sqlIf(exists+" AND NOT ("+isPrimary+")", dropGroup(group))),
+	)
 }

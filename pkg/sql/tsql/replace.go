@@ -34,10 +34,13 @@ func DatabaseIdentities(names ...string) string {
 
 	const online = "d.state = 0"
 
-	return batch(setLockTimeout, `SELECT CASE`+whenClauses+` END AS asked, d.name, d.recovery_model, d.owner_sid,
+	return namedBatch(
+		"DatabaseIdentities",
+		setLockTimeout,
+		`SELECT CASE`+whenClauses+` END AS asked, d.name, d.recovery_model, d.owner_sid,
   CONVERT(nvarchar(36), `+recoveryStatusColumn("database_guid", online)+`) AS guid,
   CONVERT(nvarchar(36), COALESCE(d.group_database_id, `+recoveryStatusColumn("database_guid", online)+
-		`)) AS shared_guid,
+			`)) AS shared_guid,
   CONVERT(nvarchar(36), `+recoveryStatusColumn("family_guid", online)+`) AS family,
   CASE WHEN `+recoveryStatusColumn("last_log_backup_lsn", online)+` IS NULL THEN 0 ELSE 1 END AS log_chain,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
@@ -47,7 +50,9 @@ func DatabaseIdentities(names ...string) string {
   d.is_trustworthy_on AS trustworthy,
   d.is_db_chaining_on AS chaining
 FROM sys.databases AS d
-WHERE `+isUserDatabase+` AND d.database_id IN (`+strings.Join(ids, ", ")+`)`, "SET LOCK_TIMEOUT -1")
+WHERE `+isUserDatabase+` AND d.database_id IN (`+strings.Join(ids, ", ")+`)`,
+		"SET LOCK_TIMEOUT -1",
+	)
 }
 
 // Replacement builds the statements that replace a database with a restored one by renaming both.
@@ -76,7 +81,10 @@ func (r Replacement) Prepare() string {
 		statements = append(statements, SetAutoCloseOff(r.StagedName), SetRecoveryFull(r.StagedName))
 	}
 
-	return runOrRefuse(isOutsideGroup(r.StagedName, r.NewGUID), stopAtFirstError(statements...))
+	return named(
+		"ReplacementPrepare",
+		runOrRefuse(isOutsideGroup(r.StagedName, r.NewGUID), stopAtFirstError(statements...)),
+	)
 }
 
 // Swap replaces a database with a restored one by renaming both. The old database leaves the group, gets the name
@@ -105,7 +113,7 @@ func (r Replacement) Swap(expiry time.Time) string {
 
 	statements = append(statements, sqlIf(isNameFree(r.Name), r.renameNewDatabase(r.StagedName)))
 
-	return r.primaryGuard(expiry).Wrap(refuseUnless(allowed), stopAtFirstError(statements...))
+	return named("ReplacementSwap", r.primaryGuard(expiry).Wrap(refuseUnless(allowed), stopAtFirstError(statements...)))
 }
 
 // renameNewDatabase returns the statement that gives the restored database the name that applications use. A database
@@ -121,7 +129,9 @@ func (r Replacement) renameNewDatabase(currentName string) string {
 
 // SetAside moves the database that is being replaced out of the way: it gets the name r.Kept and becomes read-only. The
 // batch does nothing while the database is in the group, or if that name is taken.
-func (r Replacement) SetAside() string { return Guard{}.Wrap(stopAtFirstError(r.setAsideStatement())) }
+func (r Replacement) SetAside() string {
+	return named("ReplacementSetAside", Guard{}.Wrap(stopAtFirstError(r.setAsideStatement())))
+}
 
 // setAsideStatement returns the statement that renames the database that is being replaced to r.Kept, and makes it
 // read-only. It does nothing unless the database has the expected GUID (r.Old) and is outside the group, and r.Kept is
@@ -142,14 +152,20 @@ func (r Replacement) renameOldDatabase(currentName string) string {
 // that follow the rename: the database becomes read-only and leaves single-user mode. The batch is refused unless the
 // database has the expected GUID (r.Old).
 func (r Replacement) FinishOld() string {
-	return runOrRefuse(isOutsideGroup(r.KeptName, r.OldGUID), stopAtFirstError(r.renameOldDatabase(r.KeptName)))
+	return named(
+		"ReplacementFinishOld",
+		runOrRefuse(isOutsideGroup(r.KeptName, r.OldGUID), stopAtFirstError(r.renameOldDatabase(r.KeptName))),
+	)
 }
 
 // FinishNew finishes a swap that was interrupted just after it renamed the new database to r.Name. It repeats the steps
 // that follow the rename: the database leaves single-user mode, and becomes read-only if it belongs in a group. The
 // batch is refused unless the database has the expected GUID (r.New).
 func (r Replacement) FinishNew() string {
-	return runOrRefuse(isOutsideGroup(r.Name, r.NewGUID), stopAtFirstError(r.renameNewDatabase(r.Name)))
+	return named(
+		"ReplacementFinishNew",
+		runOrRefuse(isOutsideGroup(r.Name, r.NewGUID), stopAtFirstError(r.renameNewDatabase(r.Name))),
+	)
 }
 
 // Join adds the new database to the group. A read-only database cannot join (error 1466), so the database accepts
@@ -163,7 +179,7 @@ func (r Replacement) Join(expiry time.Time) string {
 	)
 	undo := sqlIf(hasNotJoined, setDatabaseOption(r.Name, "READ_ONLY"+withRollbackImmediate))
 
-	return r.primaryGuard(expiry).Wrap(refuseUnless(hasNotJoined), tryAndRethrow(join, undo))
+	return named("ReplacementJoin", r.primaryGuard(expiry).Wrap(refuseUnless(hasNotJoined), tryAndRethrow(join, undo)))
 }
 
 // DropNew drops the restored database of a replacement, after it has ended the sessions in it. The batch is refused
@@ -172,8 +188,8 @@ func (r Replacement) Join(expiry time.Time) string {
 func (r Replacement) DropNew(currentName string) string {
 	endSessions := setDatabaseOption(currentName, "RESTRICTED_USER"+withRollbackImmediate)
 
-	return runOrRefuse(isOutsideGroup(currentName, r.NewGUID),
-		stopAtFirstError(endSessions, "DROP DATABASE "+Ident(currentName)))
+	return named("ReplacementDropNew", runOrRefuse(isOutsideGroup(currentName, r.NewGUID),
+		stopAtFirstError(endSessions, "DROP DATABASE "+Ident(currentName))))
 }
 
 // primaryGuard returns a guard that refuses a batch after the expiry. If the database is in a group, the guard also

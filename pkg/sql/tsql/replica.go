@@ -23,34 +23,34 @@ type Replica struct {
 // AddReplica adds a replica to the group's configuration, on the primary. It does nothing if the replica is listed
 // already, which avoids error 35282.
 func AddReplica(guard Guard, isClusterTypeExternal bool, replica Replica) string {
-	return guard.Wrap(sqlIf("NOT EXISTS ("+configuredReplicaQuery(guard.Group, replica.Server)+")",
-		alterGroup(guard.Group, "ADD REPLICA ON "+replicaSpec(replica, isClusterTypeExternal))))
+	return named("AddReplica", guard.Wrap(sqlIf("NOT EXISTS ("+configuredReplicaQuery(guard.Group, replica.Server)+")",
+		alterGroup(guard.Group, "ADD REPLICA ON "+replicaSpec(replica, isClusterTypeExternal)))))
 }
 
 // RemoveReplica removes a replica from the group's configuration, on the primary. It does nothing if the replica is not
 // listed, which avoids error 35283. The copies on the removed replica become RESTORING (FG 1.3).
 func RemoveReplica(group, server string) string {
-	return sqlIf("EXISTS ("+configuredReplicaQuery(group, server)+")",
-		alterGroup(group, "REMOVE REPLICA ON "+Literal(server))) + ";"
+	return named("RemoveReplica", sqlIf("EXISTS ("+configuredReplicaQuery(group, server)+")",
+		alterGroup(group, "REMOVE REPLICA ON "+Literal(server)))+";")
 }
 
 // Each MODIFY REPLICA statement sets one option, as the grammar requires (FG 1.3). All must run on the primary.
 
 // ModifyReplicaURL moves a replica to another endpoint address.
 func ModifyReplicaURL(group, server, url string) string {
-	return modifyReplica(group, server, "ENDPOINT_URL = "+Literal(url))
+	return named("ModifyReplicaURL", modifyReplica(group, server, "ENDPOINT_URL = "+Literal(url)))
 }
 
 // ModifyReplicaMode changes the availability mode of a replica. SQL Server refuses a change from or to
 // CONFIGURATION_ONLY (error 47112).
 func ModifyReplicaMode(guard Guard, server string, mode ag.Mode) string {
-	return guard.Wrap(alterGroup(guard.Group,
-		"MODIFY REPLICA ON "+Literal(server)+" WITH (AVAILABILITY_MODE = "+string(mode)+")"))
+	return named("ModifyReplicaMode", guard.Wrap(alterGroup(guard.Group,
+		"MODIFY REPLICA ON "+Literal(server)+" WITH (AVAILABILITY_MODE = "+string(mode)+")")))
 }
 
 // ModifyReplicaReadable opens or closes a secondary for readers.
 func ModifyReplicaReadable(group string, replica Replica) string {
-	return modifyReplica(group, replica.Server, secondaryRoleOption(replica))
+	return named("ModifyReplicaReadable", modifyReplica(group, replica.Server, secondaryRoleOption(replica)))
 }
 
 // RetrySeeding returns the batches that restart automatic seeding to a replica, after a seeding has failed for good or
@@ -58,8 +58,8 @@ func ModifyReplicaReadable(group string, replica Replica) string {
 // cancels all running seedings to the replica.
 func RetrySeeding(group, server string) []string {
 	return []string{
-		modifyReplica(group, server, "SEEDING_MODE = MANUAL"),
-		modifyReplica(group, server, "SEEDING_MODE = AUTOMATIC"),
+		named("RetrySeeding", modifyReplica(group, server, "SEEDING_MODE = MANUAL")),
+		named("RetrySeeding", modifyReplica(group, server, "SEEDING_MODE = AUTOMATIC")),
 	}
 }
 

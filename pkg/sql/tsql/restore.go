@@ -60,8 +60,8 @@ func Restore(step RestoreStep) string {
 		allowed = "DB_ID(" + Literal(step.Database) + ") IS NULL"
 	}
 
-	return runOrRefuse(allowed,
-		"RESTORE "+kind+" "+Ident(step.Database)+" FROM "+diskList(step.Devices)+" WITH "+strings.Join(options, ", "))
+	return named("Restore", runOrRefuse(allowed,
+		"RESTORE "+kind+" "+Ident(step.Database)+" FROM "+diskList(step.Devices)+" WITH "+strings.Join(options, ", ")))
 }
 
 // RecoverRestored ends a restore and opens its database. No backup can be applied afterwards. The batch is refused
@@ -74,7 +74,7 @@ func RecoverRestored(database, firstFile string, keepChangeDataCapture bool) str
 		statement += ", KEEP_CDC"
 	}
 
-	return runOrRefuse(isCreatedByRestore(database, firstFile, "d.state = 1"), statement)
+	return named("RecoverRestored", runOrRefuse(isCreatedByRestore(database, firstFile, "d.state = 1"), statement))
 }
 
 // DropUnfinished drops the database of a restore that has not finished. firstFile is the unique file name by which a
@@ -84,7 +84,7 @@ func DropUnfinished(database, firstFile string) string {
 	// The states are RESTORING, RECOVERY_PENDING and SUSPECT.
 	isUnfinished := isCreatedByRestore(database, firstFile, "d.state IN (1, 3, 4)")
 
-	return runOrRefuse(isUnfinished, "DROP DATABASE "+Ident(database))
+	return named("DropUnfinished", runOrRefuse(isUnfinished, "DROP DATABASE "+Ident(database)))
 }
 
 // runOrRefuse returns a batch that runs the statement only if the condition holds. Otherwise the batch returns one row
@@ -130,7 +130,7 @@ const Captures = "captures"
 // finds the database by the unique name that the restore gave its first file. It opens no database, and at the end
 // removes its lock timeout from the session again.
 func RestoredDatabase(firstFile string) string {
-	return batch(setLockTimeout, `SELECT d.name, d.state, d.recovery_model,
+	return namedBatch("RestoredDatabase", setLockTimeout, `SELECT d.name, d.state, d.recovery_model,
   CASE WHEN d.replica_id IS NULL THEN 0 ELSE 1 END AS grouped,
   d.is_trustworthy_on AS trustworthy,
   d.is_db_chaining_on AS chaining,
@@ -150,13 +150,16 @@ const (
 
 // BackupFiles lists the files that the database had when a backup was taken.
 func BackupFiles(devices []string, position int) string {
-	return batch("RESTORE FILELISTONLY FROM " + diskList(devices) + withFileClause(position))
+	return namedBatch("BackupFiles", "RESTORE FILELISTONLY FROM "+diskList(devices)+withFileClause(position))
 }
 
 // DatabaseFiles lists the files that a database has, with [FileID] and [FileLogical].
 func DatabaseFiles(database string) string {
-	return batch("SELECT m.file_id AS FileId, m.name AS LogicalName FROM sys.master_files AS m WHERE " +
-		"m.database_id = DB_ID(" + Literal(database) + ")")
+	return namedBatch(
+		"DatabaseFiles",
+		"SELECT m.file_id AS FileId, m.name AS LogicalName FROM sys.master_files AS m WHERE "+
+			"m.database_id = DB_ID("+Literal(database)+")",
+	)
 }
 
 // Columns of [RestoreTarget].
@@ -169,14 +172,14 @@ const (
 // RestoreTarget reads what decides whether a server can restore a backup, in two result sets: its version and edition,
 // and the certificates whose private keys it has.
 func RestoreTarget() string {
-	return batch(`SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS version,
+	return namedBatch("RestoreTarget", `SELECT CONVERT(nvarchar(128), SERVERPROPERTY('ProductVersion')) AS version,
   CONVERT(nvarchar(128), SERVERPROPERTY('Edition')) AS edition`,
 		"SELECT c.thumbprint FROM master.sys.certificates AS c WHERE c.pvt_key_encryption_type <> 'NA'")
 }
 
 // SetRecoverySimple lets a database reuse its transaction log without backups.
 func SetRecoverySimple(name string) string {
-	return batch("ALTER DATABASE " + Ident(name) + " SET RECOVERY SIMPLE")
+	return namedBatch("SetRecoverySimple", "ALTER DATABASE "+Ident(name)+" SET RECOVERY SIMPLE")
 }
 
 // RestoredMark is the extended property that marks a database as a restored copy for inspection.
@@ -195,23 +198,30 @@ func dropRestoredMark() string {
 // given value. An earlier mark is replaced.
 func MarkRestored(value string) InDatabase {
 	return InDatabase{
-		batch(dropRestoredMark(),
+		namedBatch("MarkRestored", dropRestoredMark(),
 			"EXEC sys.sp_addextendedproperty @name = "+Literal(RestoredMark)+", @value = "+Literal(value)),
 	}
 }
 
 // UnmarkRestored removes [RestoredMark] from the current database, if it has it.
-func UnmarkRestored() InDatabase { return InDatabase{batch(dropRestoredMark())} }
+func UnmarkRestored() InDatabase { return InDatabase{namedBatch("UnmarkRestored", dropRestoredMark())} }
 
 const containedAuthentication = "N'contained database authentication'"
 
 // HasContainedAuthentication has a row if the server can have contained databases.
 func HasContainedAuthentication() string {
-	return batch("SELECT c.name FROM sys.configurations AS c WHERE c.name = " + containedAuthentication +
-		" AND CONVERT(bigint, c.value_in_use) = 1")
+	return namedBatch(
+		"HasContainedAuthentication",
+		"SELECT c.name FROM sys.configurations AS c WHERE c.name = "+containedAuthentication+
+			" AND CONVERT(bigint, c.value_in_use) = 1",
+	)
 }
 
 // EnableContainedAuthentication lets the server restore contained databases (12824).
 func EnableContainedAuthentication() string {
-	return batch("EXEC sp_configure "+containedAuthentication+", 1", "RECONFIGURE")
+	return namedBatch(
+		"EnableContainedAuthentication",
+		"EXEC sp_configure "+containedAuthentication+", 1",
+		"RECONFIGURE",
+	)
 }

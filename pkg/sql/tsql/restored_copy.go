@@ -4,11 +4,14 @@ package tsql
 // longer has [RestoredMark], and fails with error 3702 while the database is in use (DROP DATABASE and
 // sys.extended_properties in Microsoft's documentation).
 func DropRestoredCopy(name string) string {
-	return runOrRefuse("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+
-		") AND d.replica_id IS NULL)"+
-		" AND EXISTS (SELECT 1 FROM "+Ident(name)+".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+
-		Literal(RestoredMark)+")",
-		DropManually(name))
+	return named(
+		"DropRestoredCopy",
+		runOrRefuse("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+
+			") AND d.replica_id IS NULL)"+
+			" AND EXISTS (SELECT 1 FROM "+Ident(name)+".sys.extended_properties AS p WHERE p.class = 0 AND p.name = "+
+			Literal(RestoredMark)+")",
+			DropManually(name)),
+	)
 }
 
 // DropManually is the statement with which a person drops a database.

@@ -17,7 +17,7 @@ func (Secret) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "…") }
 
 // secretBatch joins statements that contain a password or a hash into one batch, whose text cannot be printed by
 // accident. The text is held in a closure, because fmt can print a string in an unexported field.
-func secretBatch(statements ...string) Secret {
-	text := batch(statements...)
+func secretBatch(name string, statements ...string) Secret {
+	text := namedBatch(name, statements...)
 	return Secret{func() string { return text }}
 }

@@ -32,7 +32,8 @@ func Statistics(counters []string) string {
 
 	nameList := strings.Join(names, ", ")
 
-	return batch(
+	return namedBatch(
+		"Statistics",
 		"SET NOCOUNT ON",
 		"SET DEADLOCK_PRIORITY -10",
 		"SET LOCK_TIMEOUT 2000",

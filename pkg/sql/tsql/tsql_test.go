@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -103,7 +104,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 	}
 	message := ag.UserMessage{Number: 50001, Language: "us_english", Severity: 16, Logged: true, Text: "it's %s"}
 
-	texts := []struct{ name, text string }{
+	texts := []goldenText{
 		{
 			name: "create group external",
 			text: tsql.CreateGroup(tsql.Group{
@@ -455,7 +456,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{name: "lasting files", text: tsql.PersistentFiles()},
 	}
 	var b strings.Builder
-	for _, x := range texts {
+	for _, x := range slices.Concat(texts, backupTexts(), restoreTexts(), serverTexts(), observationTexts()) {
 		fmt.Fprintf(&b, "=== %s\n%s\n", x.name, x.text)
 	}
 

@@ -15,7 +15,7 @@ func UncopiedObjects() string {
 		return sqlIf("OBJECT_ID("+Literal(object)+") IS NOT NULL", list(kind, "FROM "+object+where))
 	}
 
-	return batch(
+	return namedBatch("UncopiedObjects",
 		"SET NOCOUNT ON",
 		list("linked server", "FROM sys.servers\nWHERE is_linked = 1"),
 		// The credentials of sp_control_dbmasterkey_password have a random name on each server. [Keys] reads them.
@@ -48,7 +48,7 @@ WHERE p.principal_id > 4 AND p.type IN ('S', 'U', 'G', 'E', 'X')
 ORDER BY p.name`
 	}
 
-	return batch("SET NOCOUNT ON", users("master"), users("msdb"),
+	return namedBatch("Inventory", "SET NOCOUNT ON", users("master"), users("msdb"),
 		"SELECT CONVERT(nvarchar(20), value_in_use) AS max_dop\nFROM sys.configurations\n"+
 			"WHERE name = N'max degree of parallelism'")
 }

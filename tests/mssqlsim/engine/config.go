@@ -10,6 +10,8 @@ type Config struct {
 	MachineName string
 	// Seed feeds every random choice: GUIDs, delays.
 	Seed uint64
+	// Refuse is the text of a fault refuse that is on from the start, or "".
+	Refuse string
 	// SAPassword is set at first start, and with ResetSA (--reset-sa-password) at any.
 	SAPassword string
 	ResetSA    bool

@@ -25,6 +25,7 @@ type faults struct {
 	agentStarts bool // and never gets ready
 	stale       []staleTransport
 	crashAt     string
+	refusals    []refusal
 }
 
 // staleTransport is a connection to a peer that is up and carries nothing until the endpoints of both
@@ -84,6 +85,8 @@ func (in *Instance) SetDiskFull(full bool) { in.faults.diskFull = full }
 //	seedstall @on                     seedings stop making progress
 //	logtaken @on                      seeded copies stay RESTORING outside of the group, and JOIN is refused with 1412
 //	membership @on                    a copy that is to join is said to have joined, until the server restarts
+//	refuse @text, @number, @on        each batch that contains the text fails whole, with Msg 207 unless @number is
+//	                                  given. Calls of mssqlsim.fault do not. @on = '0' without @text ends all refusals
 //	latch @ag                         SET (ROLE = SECONDARY) of a RESOLVING replica latches 41104
 //	resetlinks                        all endpoint connections are reset
 //	stale @server                     the transport to a peer carries nothing until both endpoints were restarted
@@ -144,6 +147,8 @@ func (in *Instance) Fault(now time.Time, id SessionID, kind string, args map[str
 		for _, g := range in.groups {
 			g.armLease()
 		}
+	case "refuse":
+		return in.setRefusal(args["text"], args["number"], on)
 	case "diskfull":
 		in.faults.diskFull = on
 	case "slowio":

@@ -135,6 +135,10 @@ func Open(cfg Config, disk *Disk, now time.Time) *Instance {
 		nextLink:   1,
 		traceFlags: cfg.TraceFlags,
 	}
+	if cfg.Refuse != "" {
+		in.faults.refusals = []refusal{{text: cfg.Refuse, number: msgInvalidColumn}}
+	}
+
 	in.nobody = &session{dead: true, db: MasterID, principal: &Principal{}}
 	if disk.IsEmpty() {
 		in.rnd.s = mix(cfg.Seed, hashName(cfg.ServerName))

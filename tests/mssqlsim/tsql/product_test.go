@@ -62,3 +62,44 @@ func TestTheProductsStatementsAreInTheSubset(t *testing.T) {
 		})
 	}
 }
+
+func TestRefuse_FailsWholeBatchesUntilItIsTurnedOff(t *testing.T) {
+	t.Parallel()
+	n := newVCluster().add("a", func(c *engine.Config) { c.Refuse = "first" })
+
+	s, err := n.login(engine.LoginRequest{User: "sa", Password: "Passw0rd!"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const fault = "EXEC mssqlsim.fault @kind = N'refuse'"
+	for _, step := range []struct {
+		batch   string
+		wantMsg int32
+	}{
+		{batch: "CREATE DATABASE d; SELECT 1 AS first_one", wantMsg: 207},
+		{batch: "USE d", wantMsg: 911},
+		{batch: fault + ", @text = N'other', @number = N'297'"},
+		{batch: fault + ", @text = N'first', @on = N'0'"},
+		{batch: "SELECT 1 AS first_one"},
+		{batch: "SELECT 1 AS other", wantMsg: 297},
+		{batch: fault + ", @on = N'0'"},
+		{batch: "SELECT 1 AS other"},
+		{batch: fault, wantMsg: 201},
+		{batch: fault + ", @text = N'x', @number = N'many'", wantMsg: 102},
+	} {
+		q, err := n.exec(s, tsql.Request{SQL: step.batch}, time.Hour)
+		if err != nil || q.err != nil {
+			t.Fatal(err, q.err)
+		}
+
+		var got int32
+		for _, message := range q.res.Messages {
+			got = message.Number
+		}
+
+		if got != step.wantMsg {
+			t.Errorf("%s: got Msg %d, want %d", step.batch, got, step.wantMsg)
+		}
+	}
+}

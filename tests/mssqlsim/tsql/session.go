@@ -180,12 +180,22 @@ func (s *Session) Run(ctx context.Context, r Request, out ResultSink) error {
 	s.steps = 0
 	ex := &exec{s: s, ctx: ctx, out: out, vars: varScope{}}
 	command := commandOf(r)
+
+	var refusal *engine.Error
 	s.host.Do(func(now time.Time, in *engine.Instance) {
 		in.BeginRequest(now, s.id, command, r.SQL)
 		s.server = in.ServerName()
+		refusal = in.RefusalOf(r.SQL)
 	})
 
-	err := ex.request(r)
+	var err error
+	if refusal != nil {
+		ex.report(errs.Bind(1, refusal.Number, refusal.Class, refusal.State, "%s", refusal.Message))
+		s.lastError = refusal.Number
+	} else {
+		err = ex.request(r)
+	}
+
 	if err != nil && s.opts.xactAbort && s.tranCount > 0 && !s.broken.Load() {
 		// an attention under XACT_ABORT rolls back
 		ex.rollbackAll()
@@ -220,6 +230,10 @@ func commandOf(r Request) string {
 	text := r.SQL
 	if text == "" {
 		return "EXECUTE"
+	}
+
+	if strings.HasPrefix(text, "/*") {
+		_, text, _ = strings.Cut(text, "*/")
 	}
 
 	t := strings.TrimSpace(text)

@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -129,7 +130,12 @@ func (o *Options) addSwitchoverEffects(ctx context.Context, plan *change.Plan) {
 		o.AddOutage(ctx, plan, o.expectedTarget(o.listCandidates()))
 	}
 
-	plan.Add("loss", "none: the switchover is refused unless the target has every commit")
+	loss := "none"
+	if len(server.DatabasesLeftBehind(group)) > 0 {
+		loss = "none in the databases of the group"
+	}
+
+	plan.Add("loss", "%s: the switchover is refused unless the target has every commit", loss)
 	plan.Add("after", "%s becomes a secondary", from)
 	o.addVersionEffects(plan)
 	o.AddLeftBehind(plan)
@@ -353,11 +359,12 @@ func (o *Options) describeVerdict(candidate change.Candidate) string {
 		return "refused  " + candidate.Refusal
 	}
 
+	verdict := "can take over " + server.TakeoverCost(server.DatabasesLeftBehind(o.Group))
 	if status := cluster.StatusOf(o.Group, candidate.Name); !cluster.CouldTakeOver(status) {
-		return "can take over without data loss, but not if the primary fails: " + status.FailoverRefusal
+		return verdict + ", but not if the primary fails: " + status.FailoverRefusal
 	}
 
-	return "can take over without data loss"
+	return verdict
 }
 
 // dryRun implements --dry-run. It prints which replicas can take over and why the others cannot, and then the plan. It

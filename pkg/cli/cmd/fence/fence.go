@@ -263,7 +263,8 @@ func (o *Options) buildPlan(ctx context.Context, impact change.StopEffect) *chan
 
 	if group.Status.PrimaryReplica == o.Target {
 		successors := o.listSuccessors()
-		plan.Add("checks", "can take over without data loss: %s", strings.Join(successors, ", "))
+		plan.Add("checks", "can take over %s: %s",
+			server.TakeoverCost(server.DatabasesLeftBehind(o.Group)), strings.Join(successors, ", "))
 		plan.Add("effect", "a switchover comes first, writes stop %s; then SQL Server on %s is stopped",
 			change.DescribeExpectedOutage(group), o.Target)
 		o.AddOutage(ctx, plan, successors...)

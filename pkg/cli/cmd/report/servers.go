@@ -187,6 +187,11 @@ func (g *gatherer) addQueryResults(
 		fmt.Fprintf(&b, "== %s\n", query.title)
 
 		results, err := conn.Query(ctx, query.batch)
+		if mssql.IsRefusal(err) && query.batch == tsql.Observe(groupName) {
+			fmt.Fprintf(&b, "-- without statistics, after: %v\n", err)
+			results, err = conn.Query(ctx, tsql.ObserveWithout(groupName, tsql.AllDetails()))
+		}
+
 		for _, result := range results {
 			writeResult(&b, result)
 		}

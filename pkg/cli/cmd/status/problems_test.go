@@ -88,6 +88,7 @@ var notInBadReasons = map[string]string{
 		"RestoringServer SidecarsRunning SidecarsStarting " +
 		"RestoreSkipped ServerRestored Standby CuttingOver " +
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting",
+	"of status.refusedStatements":     "StatementRefused",
 	"of a hibernation":                "HibernationWaits Hibernating Hibernated Waking Awake",
 	"of a request":                    "ReplicaFenced BackupsNotManaged BackupFailed RotationRefused",
 	"repeats Available, for an alert": "CutoverUnfinished",

@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -124,6 +125,8 @@ func describeFailoverReadiness(doc *status.Document) (tone, answer string) {
 		return toneWarning, "Writes stop: no replica can take over"
 	case ready != metav1.ConditionTrue:
 		return toneUnknown, "Unknown"
+	case len(doc.LeftBehind) > 0:
+		return toneWarning, "A secondary can take over " + server.TakeoverCost(doc.LeftBehind)
 	case doc.Elected == "" || doc.Elected == doc.Primary:
 		return toneOK, "A secondary takes over without data loss"
 	}

@@ -4,6 +4,7 @@ package authority
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -48,7 +49,13 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 			return
 		}
 
+		unusable := whyHealthCheckIsUnusable(err)
+		g.View.Update(func(v *local.View) { v.HealthCheckError = unusable })
+
 		switch {
+		// A kill would not make the server accept the check, so the error is only reported.
+		case unusable != nil:
+			failures = 0
 		// The server is healthy.
 		case !lease.IsFailedHealthCheck(diagnostics, lease.Threshold(g.Config.Health.Threshold)):
 			failures = 0
@@ -63,6 +70,18 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 
 		g.recordHealthCheck(diagnostics, failures)
 	}
+}
+
+var errUnreadableDiagnostics = errors.New("the result of sp_server_diagnostics cannot be read")
+
+// whyHealthCheckIsUnusable returns the error of a health check if the server has objected to the statement, or has
+// answered in an unknown form. It returns nil for every other error, such as a timeout or a lack of memory.
+func whyHealthCheckIsUnusable(err error) *ag.Error {
+	if failure := mssql.AsError(err); failure.IsAboutStatement() || errors.Is(err, errUnreadableDiagnostics) {
+		return failure
+	}
+
+	return nil
 }
 
 // runHealthCheck runs one health check. An error, including a timeout, is also recorded in the returned diagnostics.
@@ -112,7 +131,7 @@ func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 	for _, result := range results {
 		for _, row := range result.Rows {
 			if len(row) <= diagnosticsState {
-				return ag.Diagnostics{}, fmt.Errorf("sp_server_diagnostics returned %d columns", len(row))
+				return ag.Diagnostics{}, fmt.Errorf("%w: it has %d columns", errUnreadableDiagnostics, len(row))
 			}
 
 			// Skip the rows of availability groups, which can have the same name as a component.
@@ -136,7 +155,7 @@ func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 	}
 
 	if found < expectedComponents {
-		return diagnostics, fmt.Errorf("sp_server_diagnostics returned %d of the 3 expected components", found)
+		return diagnostics, fmt.Errorf("%w: it has %d of the 3 expected components", errUnreadableDiagnostics, found)
 	}
 
 	return diagnostics, nil

@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
 const (
@@ -31,9 +30,7 @@ type Watcher struct {
 	status  func() ag.ManagerStatus
 	counter *managerapi.ChangeCounter
 
-	// batch is the query of a reading. Only Loop uses it and lastReading.
-	batch string
-	// lastReading is nil after a reading has failed.
+	// lastReading is nil after a reading has failed. Only Loop uses it.
 	lastReading *observe.StableState
 }
 
@@ -52,7 +49,6 @@ func New(server *local.Server, status func() ag.ManagerStatus) *Watcher {
 		Server:  server,
 		status:  status,
 		counter: managerapi.NewChangeCounter(server.Run.Nonce, now),
-		batch:   tsql.Observe(server.Config.Group),
 	}
 }
 
@@ -150,7 +146,7 @@ func (w *Watcher) queryState(ctx context.Context, session *local.Session) (obser
 		return observe.StableState{}, err
 	}
 
-	results, err := conn.Query(ctx, w.batch)
+	results, err := observe.Query(ctx, conn, w.Config.Group)
 	if err != nil {
 		return observe.StableState{}, err
 	}

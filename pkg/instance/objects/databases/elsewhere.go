@@ -96,9 +96,21 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 		}
 	}
 
-	if row, err = mssql.FirstRow(conn.Query(ctx, tsql.LastLogBackup(name))); err == nil && row != nil {
-		database.LogBackup = &ag.LogBackup{By: row.Text(tsql.BackupUser), At: row.Time(tsql.BackupFinish)}
+	database.LogBackup = readLastLogBackup(ctx, conn, name)
+
+	return database, nil
+}
+
+// readLastLogBackup returns nil if the database has no log backup, or if that is unknown. Only a message names the
+// backup, so the query must neither fail nor delay the answer to the other replica.
+func readLastLogBackup(ctx context.Context, conn mssql.Conn, name string) *ag.LogBackup {
+	ctx, cancel := context.WithTimeout(ctx, peerTimeout/3)
+	defer cancel()
+
+	row, err := mssql.FirstRow(conn.Query(ctx, tsql.LastLogBackup(name)))
+	if err != nil || row == nil {
+		return nil
 	}
 
-	return database, err
+	return &ag.LogBackup{By: row.Text(tsql.BackupUser), At: row.Time(tsql.BackupFinish)}
 }

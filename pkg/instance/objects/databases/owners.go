@@ -53,7 +53,8 @@ func (b blockedOwners) blockIfTriggerFires(
 			"The operator does not change that, because the DDL trigger %s of the database would run as sysadmin. "+
 			"TRUSTWORTHY and DB_CHAINING are not turned on until then. "+
 			"Check the trigger, and run on the primary: %s",
-			database.Name, ownerLogin, rows[0].Text(tsql.EnteredTrigger), tsql.OwnDatabase(database.Name, ownerLogin)),
+			database.Name, ownerLogin, rows[0].Text(tsql.EnteredTrigger),
+			tsql.WithoutName(tsql.OwnDatabase(database.Name, ownerLogin))),
 	}
 
 	return true, nil

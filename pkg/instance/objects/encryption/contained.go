@@ -59,7 +59,7 @@ func (e *Encryptor) runWithoutLogin(
 	if refusal := mssql.AsError(err); refusal.Has(msgCannotFindObject) || refusal.Has(msgNotPermitted) {
 		return fmt.Errorf("its owner may not use the certificate (Msg %d), and as sysadmin the operator could run its "+
 			"DDL triggers. Check those, then run in it as a sysadmin of the instance: %s",
-			refusal.Number, strings.ReplaceAll(manualStatement, "\n", " "))
+			refusal.Number, strings.ReplaceAll(tsql.WithoutName(manualStatement), "\n", " "))
 	}
 
 	return err

@@ -123,7 +123,7 @@ func (jc *jobCopier) setUpCleanupJob(
 
 		return fmt.Errorf("old changes are not deleted, because it is not known for how long the last primary kept "+
 			"them. Run this on the new one, with your number of minutes: %s",
-			strings.ReplaceAll(tsql.AddCaptureJob(want), "\n", " "))
+			strings.ReplaceAll(tsql.WithoutName(tsql.AddCaptureJob(want)), "\n", " "))
 	case objectsync.CleanupAdd:
 		return conn.Exec(ctx, tsql.AddCaptureJob(want))
 	case objectsync.CleanupEnable:

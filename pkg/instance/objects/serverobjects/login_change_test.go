@@ -52,7 +52,7 @@ func TestLogins_APasswordThatHadToBeChangedIsTakenOver(t *testing.T) {
 
 		sent := c.Sent()
 		if len(sent) != 3 ||
-			!strings.HasPrefix(sent[1], "ALTER LOGIN [ann] WITH PASSWORD = N'") ||
+			!strings.HasPrefix(tsql.WithoutName(sent[1]), "ALTER LOGIN [ann] WITH PASSWORD = N'") ||
 			!strings.Contains(sent[2], "PASSWORD = "+tsql.Binary(want.Hash)+" HASHED") {
 			t.Errorf("%s: sent %d batches; the last one must set the password of the primary", name, len(sent))
 		}

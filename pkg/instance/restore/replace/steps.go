@@ -348,6 +348,10 @@ func (j *job) finishReplacement(ctx context.Context, state facts) error {
 		}
 
 		rows, err := j.SysadminRows(ctx, readTimeout, tsql.JoinProgress(j.Config.Group, state.live.name))
+		if err != nil {
+			rows, err = j.SysadminRows(ctx, readTimeout, tsql.JoinState(j.Config.Group, state.live.name))
+		}
+
 		if err != nil || len(rows) == 0 {
 			return cmp.Or(err, errPending)
 		}

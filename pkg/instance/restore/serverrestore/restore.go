@@ -260,7 +260,7 @@ func (r *Recoverer) restoreDependents(ctx context.Context) error {
 			if objects.ContainedAuthentication && r.Config.Group != "" {
 				next.Notes = append(next.Notes,
 					"a contained database joins the group only after you run this on the other replicas: "+
-						strings.Join(strings.Fields(tsql.EnableContainedAuthentication()), " "))
+						strings.Join(strings.Fields(tsql.WithoutName(tsql.EnableContainedAuthentication())), " "))
 			}
 		case !next.Settled && next.Plan.Set != "":
 			next.Notes = append(refused,

@@ -12,7 +12,6 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
 // Cluster reads pods and nodes from the API server. For a replica without a pod, it returns a Pod in which only the
@@ -50,6 +49,8 @@ type Observer struct {
 	Overdue func(key ag.Key, replica string) time.Duration
 	// StrayFiles is called for replicas that are being removed. With nil, the list in the manager's status is used.
 	StrayFiles StrayFilesFunc
+	// Refusals has this process's refused statements, by the UID of the pod. It can be nil.
+	Refusals *mssql.RefusalLog
 }
 
 // renewMargin is how much shorter than the renew interval the timeout for one replica is.
@@ -104,6 +105,7 @@ func (o Observer) takeSnapshot(
 			Pod:          pods[i],
 			Local:        ag.Local{Reach: ag.ReachNoPod},
 			Manager:      ag.ManagerStatus{Reach: ag.ReachNoPod},
+			Refused:      o.Refusals.Persistent(pods[i].UID),
 		}
 
 		if pods[i].IP != "" {
@@ -301,17 +303,6 @@ func (o Observer) readManager(ctx context.Context, key ag.Key, replica ag.Replic
 	return status
 }
 
-// observationQuery is a T-SQL batch with the number of result sets that it must return.
-type observationQuery struct {
-	batch      string
-	resultSets int
-}
-
-// fullQuery returns the query that reads a server's role, replicas, databases, endpoint and seeding.
-func fullQuery(group string) observationQuery {
-	return observationQuery{batch: tsql.Observe(group), resultSets: tsql.ObserveSets}
-}
-
 // readServer runs the query on one server, and returns what the server reports about itself and about the other
 // replicas. A failure is reported in the Reach and Err of the first result.
 func (o Observer) readServer(
@@ -379,7 +370,7 @@ func (o Observer) runQuery(
 
 	defer func() { _ = conn.Close() }()
 
-	results, err := conn.Query(ctx, query.batch)
+	results, err := query.run(ctx, conn)
 	if err == nil && len(results) != query.resultSets {
 		err = errResultSets
 	}
@@ -425,6 +416,10 @@ func applyPrimaryView(snapshot *ag.Snapshot, views []remoteView, holder string) 
 		}
 
 		if remote, ok := views[primaryIndex].findRemote(snapshot.Replicas[i].Name); ok {
+			if remote.SeedingUnknown {
+				remote.Seeding = mayBeSeeding(remote, snapshot.Replicas[i].Local)
+			}
+
 			snapshot.Replicas[i].SeenByPrimary = &remote
 		}
 	}

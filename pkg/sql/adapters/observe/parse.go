@@ -295,6 +295,14 @@ func addDatabaseDetails(local *ag.Local, details []databaseDetails) {
 // parseSeeding marks the replicas to which a database is being seeded, and the databases whose seeding has failed.
 // The rows come newest first, and only the newest one for each replica and database counts.
 func parseSeeding(result mssql.Result, view *remoteView) {
+	if slices.Contains(result.Columns, tsql.SeedingsUnreadColumn) {
+		for i := range view.remotes {
+			view.remotes[i].SeedingUnknown = true
+		}
+
+		return
+	}
+
 	type seedingTarget struct{ server, database string }
 
 	var seen []seedingTarget

@@ -72,7 +72,8 @@ func (s *SlowServers) remember(podUID string, server slowServer) {
 // readServerOrRole reads one server in full, or only its role if the server is slow. timeout must be that of ctx.
 //
 // If half of the timeout passes and the replica's instance manager responds, a second query asks for the role alone.
-// That distinguishes a slow server from an unreachable one without waiting longer for either.
+// That distinguishes a slow server from an unreachable one without waiting longer for either. A third query then
+// asks for all but the optional details, in case only those hang.
 func (o Observer) readServerOrRole(
 	ctx context.Context,
 	key ag.Key,
@@ -86,12 +87,19 @@ func (o Observer) readServerOrRole(
 		return o.readRoleOnly(ctx, key, group, replica), remoteView{}
 	}
 
-	roleResult := make(chan ag.Local, 1)
+	var role, essentials ag.Local
+	var essentialView remoteView
+
+	fallbackDone := make(chan struct{})
 	roleTimer := time.AfterFunc(timeout/2, func() {
-		defer close(roleResult)
+		defer close(fallbackDone)
 
 		if !known.hung && managerResponds() {
-			roleResult <- o.readRoleOnly(ctx, key, group, replica)
+			role = o.readRoleOnly(ctx, key, group, replica)
+		}
+
+		if role.RoleOnly() {
+			essentials, essentialView = o.readServer(ctx, key, essentialQuery(group), replica)
 		}
 	})
 
@@ -102,7 +110,14 @@ func (o Observer) readServerOrRole(
 		return local, view
 	}
 
-	if role := <-roleResult; role.RoleOnly() {
+	<-fallbackDone
+
+	if essentials.Reach == ag.ReachOK {
+		o.Refusals.Record(replica.Pod.UID, tsql.Observe(group), errDetailsHang)
+		return essentials, essentialView
+	}
+
+	if role.RoleOnly() {
 		o.Slow.remember(replica.Pod.UID, slowServer{readTimeout: initialSlowWait, updatedAt: o.Clock.Now()})
 		return role, view
 	}

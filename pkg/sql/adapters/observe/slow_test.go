@@ -52,7 +52,7 @@ func (s *slowServer) Query(ctx context.Context, batch string) ([]mssql.Result, e
 
 // setsOfBatch returns the part of a whole observation that the batch asks for.
 func setsOfBatch(batch string, whole []mssql.Result) []mssql.Result {
-	switch first, second := tsql.ObserveInHalves("ag1"); batch {
+	switch first, second := tsql.ObserveInHalves("ag1", nil); batch {
 	case first:
 		return whole[:tsql.ObserveFirstHalfSets]
 	case second:

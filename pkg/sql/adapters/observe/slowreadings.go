@@ -9,7 +9,6 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
 // slowReadings are the full readings of a group's slow servers, which run in parallel.
@@ -84,9 +83,7 @@ func (o Observer) readServerInHalves(
 	group string,
 	replica ag.Replica,
 ) (ag.Local, remoteView) {
-	firstBatch, secondBatch := tsql.ObserveInHalves(group)
-	firstQuery := observationQuery{batch: firstBatch, resultSets: tsql.ObserveFirstHalfSets}
-	secondQuery := observationQuery{batch: secondBatch, resultSets: tsql.ObserveSets - tsql.ObserveFirstHalfSets}
+	firstQuery, secondQuery := halfQueries(group)
 
 	var secondHalf []mssql.Result
 

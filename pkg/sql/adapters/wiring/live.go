@@ -90,11 +90,15 @@ func New(options Options) *System {
 		options.Clock = clock.RealClock{}
 	}
 
+	started := options.Clock.Now()
+	refusals := mssql.NewRefusalLog(func() time.Duration { return options.Clock.Since(started) })
+
 	credentials := &credentialCache{reader: options.Reader, clock: options.Clock, entries: map[ag.Key]cacheEntry{}}
 	servers := serverConnector{
 		dial:        options.Dial,
 		credentials: credentials,
 		appName:     "kubectl-mssql " + options.Identity,
+		refusals:    refusals,
 	}
 	sessions := newPool(servers, options.Clock)
 
@@ -114,6 +118,7 @@ func New(options Options) *System {
 		Slow:       &observe.SlowServers{},
 		Overdue:    watcher.Overdue,
 		StrayFiles: managers.StrayFiles,
+		Refusals:   refusals,
 	}
 	store := kubestore.Store{Reader: options.Reader, Client: options.Client, Records: &kubestore.RecordCache{}}
 

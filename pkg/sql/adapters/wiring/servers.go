@@ -24,12 +24,17 @@ type serverConnector struct {
 	dial        DialPod
 	credentials *credentialCache
 	appName     string
+	refusals    *mssql.RefusalLog
 }
 
 // Connect implements agops.Servers. It logs in to the replica's server with the operator's login.
 func (s serverConnector) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
 	conn, _, err := s.connectWithPassword(ctx, key, replica, pod)
-	return conn, err
+	if err != nil {
+		return nil, err
+	}
+
+	return s.refusals.Watch(pod.UID, conn), nil
 }
 
 // connectWithPassword opens a session, and also returns the password that the server has accepted.

@@ -73,7 +73,7 @@ func confineToDatabase(ctx context.Context, conn mssql.Conn, database string) er
 			"the operator changes nothing in database %s, because the database is TRUSTWORTHY and its DDL trigger "+
 				"%s can then use rights on the whole server. "+
 				"Disable the trigger for the time of the change, or run: %s",
-			database, row.Text(tsql.EnteredTrigger), tsql.SetTrustworthy(database, false))
+			database, row.Text(tsql.EnteredTrigger), tsql.WithoutName(tsql.SetTrustworthy(database, false)))
 	}
 
 	// This normally succeeds. Only a refusal of the database's owner is handled below.
@@ -102,7 +102,7 @@ func confineToDatabase(ctx context.Context, conn mssql.Conn, database string) er
 		"the operator changes nothing in database %s, because it works there as the owner, "+
 			"and the database names another owner than this server does, as after a restore (Msg %d). "+
 			"Check its DDL triggers, which may run with your rights, and give it an owner, for example: %s",
-		database, mssql.AsError(err).Number, tsql.OwnDatabase(database, "sa"))
+		database, mssql.AsError(err).Number, tsql.WithoutName(tsql.OwnDatabase(database, "sa")))
 }
 
 // isOwnerRejected reports whether SQL Server has refused to act as the owner that the database names.

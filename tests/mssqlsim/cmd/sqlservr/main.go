@@ -22,6 +22,7 @@
 //	MSSQLSIM_DAC_PORT       port of the dedicated administrator connection on loopback; default 1434, 0 off
 //	MSSQLSIM_PASSWORD_ROUNDS how often 2025 hashes a password; default 100000, as the product. The same on all replicas
 //	MSSQLSIM_MEMORY_MB      memory that the process believes to have
+//	MSSQLSIM_REFUSE         each batch that contains this text fails with Msg 207
 //	MSSQLSIM_SEED           seed of random choices; default from the clock
 //	MSSQLSIM_WATCHDOG       1: a parent that watches and a child that serves, as the product
 //	MSSQLSIM_TIME_SCALE     multiplies the times of role changes, recovery and seeding; default 1

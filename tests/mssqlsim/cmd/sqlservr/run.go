@@ -292,6 +292,7 @@ func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer)
 			MachineName:     name,
 			MachineKey:      machineKey(s.root),
 			Seed:            s.seed,
+			Refuse:          s.refuse,
 			SAPassword:      s.saPassword,
 			ResetSA:         s.resetSA,
 			Major:           s.major,

@@ -58,6 +58,7 @@ type settings struct {
 	noDump       bool
 	memoryMB     int
 	seed         uint64
+	refuse       string
 	timings      engine.Timings
 	readings     engine.Readings
 	traceFlags   []string
@@ -134,6 +135,7 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 	s.port = r.number("MSSQL_TCP_PORT", "network.tcpport", 1433, 0, 65535)
 	s.tlsCert, s.tlsKey = r.text("", "network.tlscert", ""), r.text("", "network.tlskey", "")
 	s.keytab, s.account = r.text("", "network.kerberoskeytabfile", ""), r.text("", "network.privilegedadaccount", "")
+	s.refuse = r.text("MSSQLSIM_REFUSE", "", "")
 	s.krb5Conf = r.text("KRB5_CONFIG", "", "/etc/krb5.conf")
 	s.forceEncryption, s.forceStrict = r.flag("", "network.forceencryption"), r.flag("", "network.forcestrict")
 	s.dataDir = r.text("MSSQL_DATA_DIR", "filelocation.defaultdatadir", filepath.Join(s.root, "data"))

@@ -1,0 +1,50 @@
+package agops
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+func TestMakeMember_RepeatsARefusedGrantAndDoesWithoutTheOwner(t *testing.T) {
+	t.Parallel()
+
+	synctest.Test(t, func(t *testing.T) {
+		refused := mssqltest.Answer{Err: mssqltest.Msg(15151, "Cannot alter the availability group")}
+		conn := mssqltest.New(
+			mssqltest.Rule{Contains: "GRANT CREATE ANY DATABASE", Answer: refused, Once: true},
+			mssqltest.Rule{Contains: "ALTER AUTHORIZATION", Answer: refused},
+		)
+
+		err := MakeMember(
+			t.Context(),
+			conn,
+			clock.RealClock{},
+			ag.MemberTask{Group: "ag1"},
+			time.Minute,
+			"op",
+			ignoreStep,
+		)
+
+		var sent []string
+		for _, batch := range slices.Compact(conn.Sent()) {
+			sent = append(sent, tsql.NameOf(batch))
+		}
+
+		if want := []string{
+			"Join",
+			"GrantCreateAnyDatabaseAsSA",
+			"SetGroupOwner",
+		}; err != nil ||
+			!slices.Equal(sent, want) {
+			t.Errorf("sent %v, want %v: %v", sent, want, err)
+		}
+	})
+}

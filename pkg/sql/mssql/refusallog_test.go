@@ -1,0 +1,104 @@
+package mssql_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+func TestRefusalLog_ShowsOnlyWhatPersists(t *testing.T) {
+	t.Parallel()
+
+	invalid := mssqltest.Msg(207, "Invalid column name 'x'.")
+	denied := mssqltest.Msg(297, "No permission.")
+	closed := mssqltest.Msg(976, "Not accessible.")
+	silent := &ag.Error{Kind: ag.ErrTimeout}
+
+	for name, c := range map[string]struct {
+		// answers come ten seconds apart, and are followed by the pause.
+		answers []error
+		pause   time.Duration
+		isShown bool
+	}{
+		"an invalid statement":           {answers: []error{invalid}, pause: time.Minute, isShown: true},
+		"one that is never sent again":   {answers: []error{invalid}, pause: 6 * time.Minute},
+		"one that was frequent":          {answers: []error{invalid, invalid, invalid}, pause: time.Minute},
+		"one that succeeds later":        {answers: []error{invalid, nil}},
+		"one whose repetition times out": {answers: []error{invalid, silent}, isShown: true},
+		"another error twice":            {answers: []error{denied, denied}},
+		"another error three times":      {answers: []error{denied, denied, denied}, isShown: true},
+		"a series that has stopped":      {answers: []error{denied, denied, denied}, pause: time.Minute},
+		"a success in between":           {answers: []error{denied, denied, nil, denied}},
+		"the errors of a role change":    {answers: []error{closed, closed, closed, closed}},
+		"a server that is down":          {answers: []error{silent, silent, silent, silent}},
+	} {
+		var now time.Duration
+		log := mssql.NewRefusalLog(func() time.Duration { return now })
+
+		for _, answer := range c.answers {
+			now += 10 * time.Second
+			log.Record("demo-0", tsql.Ping(now.String()), answer)
+		}
+
+		now += c.pause
+		if got := log.Persistent("demo-0"); (len(got) > 0) != c.isShown {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
+func TestRefusalLog_KeepsServersAndDatabasesApart(t *testing.T) {
+	t.Parallel()
+
+	log := mssql.NewRefusalLog(func() time.Duration { return 0 })
+	log.Record("demo-0", tsql.UsedPages("orders"), mssqltest.Msg(207, "Invalid column name 'x'."))
+	log.Record("demo-0", tsql.UsedPages("stock"), nil)
+	log.Record("demo-1", tsql.UsedPages("orders"), nil)
+
+	if first, second := log.Persistent("demo-0"), log.Persistent("demo-1"); len(first) != 1 || len(second) != 0 {
+		t.Errorf("demo-0 refuses %v, and demo-1 %v", first, second)
+	}
+}
+
+func TestRefusalLog_IgnoresAUsersScript(t *testing.T) {
+	t.Parallel()
+
+	log := mssql.NewRefusalLog(func() time.Duration { return 0 })
+	for _, script := range []string{"SELECT x", "/* kubectl-mssql: my script */\nSELECT x"} {
+		log.Record("demo-0", script, mssqltest.Msg(207, "Invalid column name 'x'."))
+	}
+
+	if got := log.Persistent("demo-0"); len(got) > 0 {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestDescribeRefusal_HasNoPasswordThatTheServerQuotes(t *testing.T) {
+	t.Parallel()
+
+	for _, password := range []string{"Hunter2", "Hunter2'Hunter3", `Hunter2"] Hunter3`, "Hunter2\\\nHunter3"} {
+		failure := mssqltest.Msg(102, "Incorrect syntax near '"+password+"'.")
+
+		got := fmt.Sprint(mssql.DescribeRefusal(tsql.SetLoginPassword("app", password).Text(), failure))
+		if strings.Contains(got, "Hunter") || !strings.Contains(got, "ALTER LOGIN [app]") {
+			t.Errorf("got %s", got)
+		}
+	}
+}
+
+func TestRefusalLog_ShowsAnyErrorOfAStatementThatIsSentOnce(t *testing.T) {
+	t.Parallel()
+
+	log := mssql.NewRefusalLog(func() time.Duration { return 0 })
+	log.Record("demo-0", tsql.SetMaxServerMemory(2048), mssqltest.Msg(15247, "No permission."))
+
+	if got := log.Persistent("demo-0"); len(got) != 1 {
+		t.Errorf("got %v", got)
+	}
+}

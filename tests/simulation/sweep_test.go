@@ -1,0 +1,390 @@
+//go:build linux
+
+package simulation
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+)
+
+// The sweep takes a group from three empty servers through a switchover, a failover and a wake. It does so once for
+// each batch that the product sends on that path, with servers that refuse this batch.
+
+const (
+	// shownWithin is the time from the first refusal until status has the error.
+	shownWithin = time.Minute
+	// essentialRefusalLasts is long enough for leases to expire, and for attempts to fail several times.
+	essentialRefusalLasts = 90 * time.Second
+	// optionalRefusalWaits gives the product the time to kill a server or to undo a join before the path goes on.
+	optionalRefusalWaits = 45 * time.Second
+	// sweepStepWithin includes the operator's longest pause between two attempts.
+	sweepStepWithin = 15 * time.Minute
+
+	invalidBatch = "SELECT no_such_column FROM sys.databases"
+	// hangingBatch outlasts the time for a step. It does end, because the product gives a BACKUP unlimited time.
+	hangingBatch = "WAITFOR DELAY '00:10:00'; THROW 50000, N'The statement has hung.', 1"
+)
+
+// disagreement says which batches the servers do not run.
+type disagreement struct {
+	// name is the statement that status must report.
+	name    string
+	matches func(batch string) bool
+	hangs   bool
+	// onceHealthy is true if the servers run the batches until the group is complete.
+	onceHealthy bool
+}
+
+// sweepStep is one step of the path. Its functions run with mu held.
+type sweepStep struct {
+	name  string
+	begin func()
+	// lacks returns why the step is not done, or "".
+	lacks func() string
+}
+
+// sweep is one run along the path.
+type sweep struct {
+	disagreement
+	c *cluster
+
+	steps     []sweepStep
+	stepBegan time.Duration
+	// sent has the shape of each batch, and whether it was also sent after the group was complete.
+	sent       map[string]bool
+	isComplete bool
+
+	firstRefusal       time.Duration
+	wasShown, isLifted bool
+}
+
+var bracketedName = regexp.MustCompile(`\[[^]]*]`)
+
+// shapeOf returns a batch without its values and without the names of objects.
+func shapeOf(batch string) string {
+	return bracketedName.ReplaceAllString(tsql.WithoutValues(batch), "[]")
+}
+
+func runSweep(t *testing.T, d disagreement) *sweep {
+	t.Helper()
+
+	s := &sweep{disagreement: d, sent: map[string]bool{}}
+
+	p := backupsWith(2)
+	p.topology = topologies()[threeSync]
+	p.wholeManagers = true
+	p.wholeGroup = true
+	p.replaceBatch = s.replaceBatch
+	p.script = s.start
+	p.limit = 3 * time.Hour
+
+	options := passwords(t)
+	options.DataDir = t.TempDir()
+
+	if r := simulate(t, p, options, os.Getenv("SIM_TRACE") != ""); r.failed() || len(s.steps) > 0 {
+		t.Error(r.text())
+	}
+
+	return s
+}
+
+func (s *sweep) replaceBatch(batch string) string {
+	switch {
+	case tsql.NameOf(batch) == "":
+		return batch
+	case tsql.NameOf(batch) == "RemoveDatabase" && !s.isEssential():
+		s.c.violation("a database is taken out of the group without the optional statement %s", s.name)
+		return batch
+	case s.matches == nil:
+		s.sent[shapeOf(batch)] = s.isComplete
+		return batch
+	case s.isLifted || (s.onceHealthy && !s.isComplete) || !s.matches(batch):
+		return batch
+	}
+
+	s.firstRefusal = cmp.Or(s.firstRefusal, s.c.w.now())
+	if s.hangs {
+		return hangingBatch
+	}
+
+	return invalidBatch
+}
+
+func (s *sweep) start(c *cluster) {
+	s.c = c
+
+	var formerPrimary *node
+	var liftedAt time.Time
+
+	strike := func(f fault) func() {
+		return func() {
+			s.isComplete = true
+			formerPrimary = c.primary()
+			c.faults.strike(f)
+		}
+	}
+	lacksNewPrimary := func() string {
+		if c.primary() == formerPrimary {
+			return "the primary has not changed"
+		}
+
+		return s.whyNotWhole()
+	}
+
+	s.steps = []sweepStep{
+		{name: "setup", begin: func() {}, lacks: s.whyNotWhole},
+		{name: "switchover", begin: strike(fault{what: "move", who: "secondary:0"}), lacks: lacksNewPrimary},
+		{
+			name:  "failover",
+			begin: strike(fault{what: "poweroff", who: "primary", length: time.Minute}),
+			lacks: lacksNewPrimary,
+		},
+		{name: "wake", begin: strike(fault{what: "hibernate", length: 25 * time.Second}), lacks: s.whyNotWhole},
+		{
+			name: "backups without the refusal",
+			begin: func() {
+				s.isLifted = true
+				liftedAt = time.Now()
+			},
+			lacks: func() string { return c.backups.whyNotCaughtUp(liftedAt) },
+		},
+	}
+
+	c.w.after(time.Second, s.tick)
+	c.w.after(copyCheckInterval, c.check.checkCopies)
+}
+
+// whyNotWhole returns what keeps the group from accepting writes and from surviving the next step, or "".
+func (s *sweep) whyNotWhole() string {
+	record := s.c.check.healing.record
+
+	switch {
+	case s.c.w.now()-s.stepBegan < 30*time.Second:
+		return "the step has just begun"
+	case record.Operation != nil || record.CommitRule.RequiredSecondaries != 1:
+		return "the Lease is not ready for a failover"
+	}
+
+	return s.c.check.whyUnhealthy()
+}
+
+func (s *sweep) tick() {
+	if s.c.check.finished {
+		return
+	}
+
+	s.c.w.after(2*time.Second, s.tick)
+
+	if s.firstRefusal > 0 && !s.isLifted && s.watchRefusal() {
+		return
+	}
+
+	step := s.steps[0]
+	if lacks := step.lacks(); lacks != "" {
+		s.awaitStep(step, lacks)
+		return
+	}
+
+	if s.steps = s.steps[1:]; len(s.steps) == 0 {
+		s.c.check.checkCopies()
+		s.c.check.finishRun()
+
+		return
+	}
+
+	s.stepBegan = s.c.w.now()
+	s.steps[0].begin()
+}
+
+// watchRefusal checks that status shows the error in time, and ends the refusal of an essential batch. It reports
+// whether the path must wait for either.
+func (s *sweep) watchRefusal() (mustWait bool) {
+	lasted := s.c.w.now() - s.firstRefusal
+
+	if !s.wasShown && !s.hangs {
+		screen := s.screen()
+
+		s.wasShown = regexp.MustCompile(`statement ` + s.name + ` fails on .*no_such_column.*Msg 207`).
+			MatchString(screen)
+		if (!s.wasShown && lasted > shownWithin) || (s.wasShown && strings.Contains(screen, "Nothing to do")) {
+			s.c.violation("status does not report the error of %s:\n%s", s.name, screen)
+		}
+
+		return true
+	}
+
+	if !s.isEssential() {
+		s.checkNobodyWasKilled()
+		return lasted < optionalRefusalWaits
+	}
+
+	if lasted > essentialRefusalLasts {
+		s.checkNoLossIsTrue()
+		s.isLifted = true
+	}
+
+	return true
+}
+
+func (d disagreement) isEssential() bool {
+	purpose, _ := tsql.PurposeOf(d.name)
+	return purpose.Essential
+}
+
+// checkNobodyWasKilled fails the run if an instance manager has killed its server. It may for a health check that hangs.
+func (s *sweep) checkNobodyWasKilled() {
+	if s.hangs && s.name == tsql.NameOf(tsql.Diagnostics()) {
+		return
+	}
+
+	for _, n := range s.c.nodes {
+		if n.ended != nil && (n.ended.ExitCode == exit.HealthKill || n.ended.ExitCode == exit.LeaseKill) {
+			s.c.violation("%s was killed without the optional statement %s", n.name, s.name)
+		}
+	}
+}
+
+// checkNoLossIsTrue fails the run if status promises a failover without loss while no secondary has any commit.
+func (s *sweep) checkNoLossIsTrue() {
+	hasCommits := func(n *node) bool { return n != s.c.primary() && len(hardenedValues(n.disk)) > 0 }
+	if s.c.check.commits == 0 || slices.ContainsFunc(s.c.nodes, hasCommits) {
+		return
+	}
+
+	if screen := s.screen(); regexp.MustCompile(`no loss|[1-9] can take over without data loss`).MatchString(screen) {
+		s.c.violation("only the primary has the commits, but status says:\n%s", screen)
+	}
+}
+
+// awaitStep fails the run if a step takes too long. After the refusal of an essential batch, a person runs the commands
+// that status prints, and repeats a role change that has failed.
+func (s *sweep) awaitStep(step sweepStep, lacks string) {
+	waited := s.c.w.now() - s.stepBegan
+
+	limit := healWithin
+	if s.isLifted {
+		limit = sweepStepWithin
+	}
+
+	if waited > limit {
+		s.c.violation("%s: %s\n%s", step.name, lacks, s.screen())
+		return
+	}
+
+	isLastStep := len(s.steps) == 1
+	if personLooks := waited%time.Minute < 2*time.Second; !personLooks || !s.isLifted || isLastStep {
+		return
+	}
+
+	if s.whyNotWhole() == "" {
+		step.begin()
+	} else if request := printedRequest.FindStringSubmatch(s.screen()); request != nil {
+		s.c.api.annotate(v1alpha1.AnnotationRequest, request[1])
+	}
+}
+
+// printedRequest matches the command that starts a failed setup again.
+var printedRequest = regexp.MustCompile(`kubectl annotate .*` + v1alpha1.AnnotationRequest + `='([^']*)'`)
+
+func (s *sweep) screen() string {
+	if leader := s.c.faults.leader(); leader == nil || !leader.known {
+		return "no controller has finished a pass"
+	}
+
+	screen, err := s.c.check.statusScreen()
+	if err != nil {
+		s.c.violation("status: %v", err)
+	}
+
+	return screen
+}
+
+// disagreements returns each way in which the sweep lets a batch of the path fail, by the name of its test.
+func disagreements(t *testing.T) map[string]disagreement {
+	t.Helper()
+
+	sent := runSweep(t, disagreement{}).sent
+	all := map[string]disagreement{}
+	shapesOfName := map[string]int{}
+
+	for _, shape := range slices.Sorted(maps.Keys(sent)) {
+		name := tsql.NameOf(shape)
+		matches := func(batch string) bool { return tsql.NameOf(batch) == name && shapeOf(batch) == shape }
+
+		shapesOfName[name]++
+		title := fmt.Sprint(name, shapesOfName[name])
+
+		all[title+"/refused"] = disagreement{name: name, matches: matches}
+		if sent[shape] {
+			all[title+"/later"] = disagreement{name: name, matches: matches, onceHealthy: true}
+		}
+
+		if !tsql.IsEssential(shape) {
+			all[title+"/hangs"] = disagreement{name: name, matches: matches, hangs: true}
+		}
+	}
+
+	// A wrong column fails every batch that has it.
+	for column, name := range map[string]string{
+		"redo_rate":           "ObserveRedoRate",
+		"lock_wait_ms":        "ObserveLockWaits",
+		"last_connect_error":  "ObserveConnectErrors",
+		"database_size_bytes": "ObserveSeedings",
+	} {
+		all[column+"/refused"] = disagreement{
+			name:    name,
+			matches: func(batch string) bool { return strings.Contains(batch, column) },
+		}
+	}
+
+	return all
+}
+
+func sweepCases(t *testing.T, all map[string]disagreement, titles []string) {
+	t.Helper()
+
+	for _, title := range titles {
+		t.Run(title, func(t *testing.T) {
+			t.Parallel()
+
+			d, isOnPath := all[title]
+			if !isOnPath {
+				t.Fatal("the path has no such batch")
+			}
+
+			// The loops of whole instance managers do not run in a fixed order, so a few batches are not in every run.
+			if runSweep(t, d).firstRefusal == 0 {
+				t.Skip("this run has not sent the batch")
+			}
+		})
+	}
+}
+
+func TestSweep_ASample(t *testing.T) {
+	t.Parallel()
+
+	sweepCases(t, disagreements(t), []string{
+		"database_size_bytes/refused", "Diagnostics1/refused", "SetGroupOwner1/refused", "SetCommitRule1/later",
+		"AddDatabase1/refused",
+	})
+}
+
+func TestSlow_Sweep(t *testing.T) {
+	t.Parallel()
+	long.OnlySlow(t, "it takes minutes")
+
+	all := disagreements(t)
+	sweepCases(t, all, slices.Sorted(maps.Keys(all)))
+}
