@@ -24,6 +24,8 @@ type writer struct {
 	busy     time.Duration // writes come quickly until then; mu
 	// unanswered is when the first write began that has not succeeded; 0 after one that has. mu
 	unanswered time.Duration
+	// refusedAt is when a write last failed. mu
+	refusedAt time.Duration
 }
 
 // Pace of the writes.
@@ -157,6 +159,8 @@ func (wr *writer) one(ctx context.Context) {
 		wr.c.check.tables[wr.database] = true
 		wr.c.backups.sawTable(wr.database)
 	default:
+		wr.refusedAt = w.now()
+
 		if e := results.failure(); e != nil && e.Number == 2714 {
 			wr.c.check.tables[wr.database] = true
 			wr.c.backups.sawTable(wr.database)

@@ -39,6 +39,8 @@ func (s *server) watch(from *proc, sql string) (after func()) {
 
 	switch {
 	case strings.Contains(sql, "WRITE_LEASE_VALIDITY"):
+		c.check.recordLeaseRenewal(s)
+
 		if op := c.operation(); op != nil {
 			phase := string(op.Phase)
 			return func() { c.faults.trigger("write lease begun, " + phase) }

@@ -61,7 +61,7 @@ func (n *node) startManager() (*manager, error) {
 
 	// With a lister, a replica waits for the primary's logins before it joins. Only a whole manager copies them.
 	var lists serverobjects.Lister
-	if n.c.faults.plan.wholeManagers {
+	if n.c.faults.plan.wholeManagers || n.c.faults.plan.slowJoins {
 		lists = peers{m}
 	}
 

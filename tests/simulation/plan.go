@@ -42,6 +42,8 @@ type plan struct {
 	backups *backupPlan
 	// size is nil where servers do everything at once.
 	size *size
+	// slowJoins is true if each join waits 30 s in vain for the logins, so that the first faults meet the setup.
+	slowJoins bool
 	// rest is the longest rest of the group: rest.go. With 0 the controllers have no watches, and only
 	// make a pass every 2 s.
 	rest time.Duration

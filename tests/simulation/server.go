@@ -24,6 +24,8 @@ type server struct {
 	waits  map[engine.WaitID]chan error
 	conns  map[engine.SessionID]*conn
 	links  map[engine.LinkID]*link
+	// leaseRenewedAt is the last renewal of the write lease, and lapseEndedAt the last one that came too late.
+	leaseRenewedAt, lapseEndedAt time.Duration
 	// endedOutlawed: it was PRIMARY without the Lease when it ended. An answer of it may still be on its way.
 	endedOutlawed bool
 }

@@ -84,11 +84,25 @@ func (k *checker) recordServiceCommit(n *node) {
 	}
 }
 
+// recordLeaseRenewal records a renewal of a server's write lease. If the lease had lapsed, a client's earlier failure
+// says nothing about its next write.
+func (k *checker) recordLeaseRenewal(s *server) {
+	now := k.c.w.now()
+	hadLapsed := s.leaseRenewedAt > 0 && now-s.leaseRenewedAt > k.c.config.Timing.WriteLease.Duration
+	s.leaseRenewedAt = now
+
+	if hadLapsed && s.role == "PRIMARY" {
+		s.lapseEndedAt = now
+	}
+}
+
 // checkVerdict records the verdict of a pass. It fails the run if the previous verdict was "writes OK" for too long
 // while commits failed.
 func (k *checker) checkVerdict(by *controller, verdict ag.Writes) {
-	if !k.watched || len(k.tables) < len(k.c.topology.written()) || k.finished {
-		return // clients have nothing to write to yet
+	// A client can create its table in the moment before the first database joins, and then waits for the setup.
+	isSetUp := len(k.tables) >= len(k.c.topology.written()) && k.commits > 0
+	if !k.watched || !isSetUp || k.finished {
+		return
 	}
 
 	history := &k.verdicts
@@ -146,6 +160,10 @@ func (k *checker) failingSince() time.Duration {
 	if since < faultEnd {
 		// nothing repeats a request that a cut has swallowed: its client waits until it gives up
 		since = faultEnd + writeWait
+	}
+
+	if server := client.node.server; server != nil && client.refusedAt < server.lapseEndedAt {
+		since = max(since, server.lapseEndedAt)
 	}
 
 	// the label has moved: what this replica refused earlier did not come through the Service

@@ -84,3 +84,20 @@ func TestWritesAreDoubtedSoonWhenThePrimaryFreezesDuringALongPass(t *testing.T) 
 		}
 	}
 }
+
+func TestTheCheckerRejectsAVerdictThatOutlivesTheCommits(t *testing.T) {
+	t.Parallel()
+
+	p := scripted(threeSync)
+	p.script = func(c *cluster) {
+		c.check.watched = true
+		c.w.after(settledAt, func() { c.faults.strike(fault{what: "cut-all-endpoints", length: time.Minute}) })
+		c.w.after(settledAt+2*noticeWithin, func() { c.check.verdicts.okSince = settledAt })
+		c.w.after(settledAt+time.Minute, c.check.finishRun)
+	}
+
+	r := simulate(t, p, passwords(t), testing.Verbose())
+	if len(r.violations) == 0 || !strings.HasPrefix(r.violations[0], "verdict:") {
+		t.Errorf("the check has accepted it\n%s", r.text())
+	}
+}

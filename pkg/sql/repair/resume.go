@@ -29,8 +29,14 @@ func isSuspendedOnlyOnPrimary(replica *Replica, db ag.Database) bool {
 		return false
 	}
 
+	// A forced primary shows no state at all for a copy that joined while that primary was cut off.
+	isHeldBack := replica.MayHoldLostCommits && db.Sync == ag.SyncNotSynchronizing && !replica.SeenByPrimary.Seeding
+
 	return slices.ContainsFunc(replica.SeenByPrimary.Databases, func(onPrimary ag.Database) bool {
-		return onPrimary.Name == db.Name && onPrimary.Suspended && onPrimary.SuspendReason == ag.SuspendedByPartner
+		isShownSuspended := onPrimary.Suspended && onPrimary.SuspendReason == ag.SuspendedByPartner
+		isNotShown := !onPrimary.Joined && onPrimary.Sync == ag.SyncUnknown
+
+		return onPrimary.Name == db.Name && (isShownSuspended || (isNotShown && isHeldBack))
 	})
 }
 

@@ -86,3 +86,18 @@ func TestACopyThatNeedsAPersonIsReportedBesideOneThatDoesNot(t *testing.T) {
 		}
 	}
 }
+
+func TestACopyThatAForcedPrimaryHasNeverSeenWaitsForAPerson(t *testing.T) {
+	t.Parallel()
+
+	g := group(func(r *Replica) {
+		r.MayHoldLostCommits = true
+		r.Local.Databases[0].Sync = ag.SyncNotSynchronizing
+		r.SeenByPrimary.Databases[0] = ag.Database{Name: "app"}
+	})
+	g.Memory = ill(ag.SymptomSuspended, 0, 0)
+
+	if plan := Next(g); len(plan.Actions) > 0 || len(plan.ManualResumes) != 1 {
+		t.Errorf("actions %v and commands %v, want only one command", plan.Actions, plan.ManualResumes)
+	}
+}

@@ -1,0 +1,34 @@
+//go:build linux
+
+package simulation
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+)
+
+func TestSlow_FaultsDuringASlowSetup(t *testing.T) {
+	t.Parallel()
+	long.OnlySlow(t, takesSeconds)
+
+	twoRejoins := newPlan(12097653).only([]int{0, 1, 2, 9, 14, 17, 20, 21, 23, 25, 27, 47, 48, 49})
+	twoRejoins.limit += 2 * 30 * time.Second // Each rejoin waits for the logins too.
+
+	for name, p := range map[string]plan{
+		"a forced primary has missed a seeding":       newPlan(12097928).only([]int{0, 29, 30}),
+		"the first database joins during a long pass": newPlan(40872).only([]int{0, 2}),
+		"two replicas must rejoin":                    twoRejoins,
+	} {
+		p.slowJoins = true
+
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
+				t.Error(r.text())
+			}
+		})
+	}
+}
