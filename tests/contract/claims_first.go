@@ -363,7 +363,53 @@ func first() []Claim {
 				return promised(b, func(*AG) Reply { return b.Try(1, tsql.StopEndpoint("mirroring")) })
 			},
 		},
+		{
+			ID:      "mark-without-primary",
+			Says:    "Does a secondary keep is_failover_ready = 1 after its primary's death, OFFLINE and a restart?",
+			Source:  "Microsoft documents the column only for Windows clusters",
+			Servers: 3,
+			Readings: []Choice{
+				{Reading: "yes", Setting: "MarkShownOnlyWithPrimary=false"},
+				{Reading: "no", Setting: "MarkShownOnlyWithPrimary=true"},
+			},
+			Try: markWithoutPrimary,
+		},
 	}
+}
+
+// markWithoutPrimary reads a secondary's own is_failover_ready after each event that can precede an election.
+func markWithoutPrimary(b *Bench) Answer {
+	a := b.Make(Group{Databases: 1})
+
+	isMarked := func() bool {
+		return b.Peek(1, "SELECT CONVERT(int, s.is_failover_ready) "+
+			"FROM sys.dm_hadr_database_replica_cluster_states s "+
+			"JOIN sys.availability_replicas r ON r.replica_id = s.replica_id "+
+			"WHERE r.replica_server_name = @@SERVERNAME AND s.database_name = "+tsql.Literal(a.Databases[0])) == "1"
+	}
+	b.Until("the secondary has the mark", isMarked)
+
+	b.Must("kill", b.Servers[0].Kill(b.ctx))
+	b.Until("the secondary is disconnected", func() bool { return a.Own(1, "connected_state") != "1" })
+
+	if !isMarked() {
+		return reads("no", "not after the primary's death")
+	}
+
+	a.Offline(1)
+	a.Becomes(1, "RESOLVING")
+
+	if !isMarked() {
+		return reads("no", "not after OFFLINE")
+	}
+
+	b.Restart(1)
+
+	if !b.Soon(10*time.Second, isMarked) {
+		return reads("no", "not after a restart")
+	}
+
+	return reads("yes", "")
 }
 
 // promised lets a synchronized secondary do something after its primary was killed, and then promotes it.

@@ -410,13 +410,7 @@ func views() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Restart(1)
-				b.Until("it is connected", func() bool {
-					if a.Role(1) == "RESOLVING" {
-						a.Seat(1)
-					}
-
-					return a.Role(1) == "SECONDARY" && a.Seen(0, 1, "connected_state") == "1"
-				})
+				b.Until("it is connected", func() bool { return a.reconnects(1) })
 
 				if b.Soon(10*time.Second, func() bool { return a.Copy(0, 1, "synchronization_state") == "2" }) {
 					return reads("yes", "")
@@ -425,6 +419,27 @@ func views() []Claim {
 				a.InStep()
 
 				return reads("not before something is written", "")
+			},
+		},
+		{
+			ID:      "idle-required-copy",
+			Says:    "A restarted secondary that commits require becomes SYNCHRONIZED, at the latest after CHECKPOINT",
+			Source:  "Microsoft's page on Msg 988 says that the database refuses access until then",
+			Servers: 3,
+			Try: func(b *Bench) Answer {
+				a := b.Make(Group{Databases: 1})
+				b.Do(0, tsql.SetCommitRule(tsql.Guard{Group: a.Name}, 2))
+				b.Restart(1)
+				b.Until("it is connected", func() bool { return a.reconnects(1) })
+
+				var checkpoint Reply
+
+				isSynchronized := b.Soon(15*time.Second, func() bool {
+					checkpoint = b.Alone(0, tsql.Checkpoint(a.Databases[0]))
+					return checkpoint.OK() && a.Copy(0, 1, "synchronization_state") == "2"
+				})
+
+				return either(isSynchronized, "CHECKPOINT: %v", checkpoint)
 			},
 		},
 		{
@@ -561,4 +576,13 @@ func (a *AG) fork(i int) string {
 	return a.b.Peek(i,
 		"SELECT CONVERT(nvarchar(36), recovery_fork_guid) FROM sys.database_recovery_status WHERE database_id = DB_ID("+
 			tsql.Literal(a.Databases[0])+")")
+}
+
+// reconnects re-seats a restarted secondary if it needs that, and reports whether it is connected to server 0.
+func (a *AG) reconnects(i int) bool {
+	if a.Role(i) == "RESOLVING" {
+		a.Seat(i)
+	}
+
+	return a.Role(i) == "SECONDARY" && a.Seen(0, i, "connected_state") == "1"
 }

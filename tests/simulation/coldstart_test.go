@@ -21,15 +21,27 @@ func TestDatabasesThatAwaitASecondaryGetOne(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			if r := simulate(
-				t,
-				p,
-				passwords(t),
-				testing.Verbose(),
-			); r.failed() || r.promotions < 2 ||
-				len(r.commands) > 0 {
+			r := simulate(t, p, passwords(t), testing.Verbose())
+			if r.failed() || r.promotions < 2 || len(r.commands) > 0 {
 				t.Errorf("want writes on a new primary without a person\n%s", r.text())
 			}
 		})
+	}
+}
+
+// While commits wait for a secondary, the election needs no is_failover_ready, also beside a witness.
+func TestAFailoverDoesWithoutAMarkThatGoesWithThePrimary(t *testing.T) {
+	t.Parallel()
+
+	const offFor = 2 * time.Minute
+
+	for _, topology := range []int{threeSync, withWitness} {
+		p := brief(topology, fault{at: settledAt, what: "poweroff", who: "primary", length: offFor})
+		p.readings.MarkShownOnlyWithPrimary = true
+
+		r := simulate(t, p, passwords(t), testing.Verbose())
+		if r.failed() || r.gap > offFor/2 {
+			t.Errorf("%s: no writes for %s\n%s", p.topology.name, r.gap, r.text())
+		}
 	}
 }

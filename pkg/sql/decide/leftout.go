@@ -30,7 +30,7 @@ func notFailoverReadyDatabase(replica *ag.Replica) string {
 // databases as synchronized.
 func refuseNotFailoverReady(replica *ag.Replica) refusal {
 	return newRefusal("R13",
-		"by its own configuration database %s is not synchronized here: the last primary continued without it",
+		"SQL Server does not mark its database %s as synchronized (is_failover_ready), so it may lack commits",
 		notFailoverReadyDatabase(replica))
 }
 

@@ -246,6 +246,9 @@ type Readings struct {
 	// OlderCopySuspends: a copy on an older major version than the primary's is suspended, and needs RESUME after its
 	// upgrade. Otherwise it is NOT SYNCHRONIZING until then (the same place).
 	OlderCopySuspends bool
+	// MarkShownOnlyWithPrimary makes is_failover_ready 0 on a replica that is not connected to a primary. FAILOVER
+	// still knows the mark.
+	MarkShownOnlyWithPrimary bool
 	// OfflineClearsSyncMark: OFFLINE on a secondary loses its synchronised mark (fact 12 false).
 	OfflineClearsSyncMark bool
 }

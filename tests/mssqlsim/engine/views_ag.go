@@ -653,6 +653,10 @@ func (in *Instance) DatabaseClusterStates(now time.Time, id SessionID) ([]Databa
 					IsFailoverReady:  r.synchronised(m.id) && r.Availability == SynchronousCommit,
 					IsDatabaseJoined: slices.Contains(r.JoinedDBs, m.id),
 				}
+				if in.cfg.Readings.MarkShownOnlyWithPrimary && g.role != RolePrimary && !g.attached {
+					row.IsFailoverReady = false
+				}
+
 				if r.ID == g.st.Replica && m.db != nil {
 					row.RecoveryLSN, row.TruncationLSN = optLSN(in.recoveryLSN(m.db)), optLSN(m.db.image.LSN)
 				}
