@@ -339,6 +339,8 @@ func disagreements(t *testing.T) map[string]disagreement {
 	// A wrong column fails every batch that has it.
 	for column, name := range map[string]string{
 		"redo_rate":           "ObserveRedoRate",
+		"age_minutes":         "ObserveDatabaseAges",
+		"expiry_date":         "ObserveCertificateExpiry",
 		"lock_wait_ms":        "ObserveLockWaits",
 		"last_connect_error":  "ObserveConnectErrors",
 		"database_size_bytes": "ObserveSeedings",

@@ -39,6 +39,7 @@ const (
 	MsgGroupUninitialized    = 41180
 	MsgExternalKeyMissing    = 47104
 	MsgLeaseNotEnabled       = 47116
+	MsgLeaseInvalid          = 47118
 	MsgLeaseShorter          = 47119
 	// MsgJobNotStarted means that the job is already running, or that SQL Server Agent is off.
 	MsgJobNotStarted   = 22022
@@ -93,6 +94,22 @@ const joinAdvice = ". If this lasts, check that the primary can reach this repli
 	"and check the image: " +
 	"JOIN is reported to keep failing on SQL Server 2022 CU28 (16.0.4325.4)"
 
+// leaseAdvice is for a write lease that the server finds too short. Others have run real servers with 60 s.
+const leaseAdvice = ". In spec.automaticFailover.timing, raise leaseSeconds to 60 and marginMilliseconds to 3000, " +
+	"and then delete the pods so that they use the new values"
+
+// Advice returns a sentence to append to the error, with the period that precedes it. It is empty for most errors.
+func (e *Error) Advice() string {
+	switch {
+	case e.Has(MsgJoinTimeout):
+		return joinAdvice
+	case e.Has(MsgLeaseInvalid):
+		return leaseAdvice
+	}
+
+	return ""
+}
+
 // Error implements error.
 func (e *Error) Error() string {
 	text := e.Message
@@ -100,8 +117,8 @@ func (e *Error) Error() string {
 		text = fmt.Sprintf("%s (Msg %d)", e.Message, e.Number)
 	}
 
-	if e.Has(MsgJoinTimeout) && !strings.Contains(text, joinAdvice) { // the message may quote another Error
-		text += joinAdvice
+	if !strings.Contains(text, e.Advice()) { // The message may quote another Error.
+		text += e.Advice()
 	}
 
 	return text

@@ -123,7 +123,6 @@ type database struct {
 	autoClose    bool
 	ownedBySA    bool
 	sizeBytes    int64
-	ageMinutes   int64
 	// collation is empty where the server cannot open the database.
 	collation string
 
@@ -215,7 +214,7 @@ func (j *Joining) addDatabase(ctx context.Context, protectFailover bool) (backup
 		j.noteCollationDifference(db)
 	}
 
-	history := j.lookUpHistory(db)
+	history := j.lookUpHistory(ctx, db)
 	// A database that was recovered with the whole server joins without asking a person.
 	if j.Recovered && history.Exists && !history.Joined {
 		j.Task.PersonAgreed = true
@@ -416,7 +415,7 @@ func (j *Joining) removedError(name string) error {
 // lookUpHistory returns what is known about the task's database: whether it exists, existed before, or was ever in the
 // group. The caller needs that to tell a new database from one that a person has dropped. db is nil if the server does
 // not have it.
-func (j *Joining) lookUpHistory(db *database) objectsync.Found {
+func (j *Joining) lookUpHistory(ctx context.Context, db *database) objectsync.Found {
 	history := objectsync.Found{Complete: true} // Without a record, there were no earlier databases.
 	if j.Record != nil {
 		if db != nil {
@@ -426,8 +425,11 @@ func (j *Joining) lookUpHistory(db *database) objectsync.Found {
 		}
 	}
 
-	if db != nil {
-		history.AgeMinutes = db.ageMinutes
+	if db != nil && history.Replaces {
+		// A database of unknown age counts as new, so that it joins only with a person's consent.
+		if row, err := j.queryRow(ctx, tsql.AgeOfDatabase(db.name)); err == nil && row != nil {
+			history.AgeMinutes = row.Int(tsql.DatabaseAge)
+		}
 	}
 
 	history.Exists = db != nil

@@ -210,11 +210,9 @@ func TestFirstCopy_ADatabaseWhoseStateIsUnknownStaysInTheGroup(t *testing.T) {
 		defer cancel()
 
 		err := j.awaitFirstCopy(ctx, &database{name: "orders"}, time.Now())
-		if removed := slices.Contains(
-			primary.Sent(),
-			tsql.RemoveDatabase("", "orders"),
-		); removed ||
-			!hasMessage(err, 207) {
+
+		removed := slices.Contains(primary.Sent(), tsql.RemoveDatabase("", "orders"))
+		if removed || !hasMessage(err, 207) {
 			t.Errorf("removed: %t, %v", removed, err)
 		}
 	})
@@ -233,5 +231,17 @@ func TestLarge_ARecoveredDatabaseJoinsAtOnce(t *testing.T) {
 	j.Task.PersonAgreed = true
 	if err := j.prepareLargeDatabase(t.Context(), d); err != nil {
 		t.Errorf("it stays outside the group, where a failover leaves it behind: %v", err)
+	}
+}
+
+func TestJoinRestoringCopy_AsksForNoDropBecauseOfAnInvalidStatement(t *testing.T) {
+	t.Parallel()
+
+	invalid := mssqltest.Answer{Err: mssqltest.Msg(207, "Invalid column name 'x'.")}
+	secondary := mssqltest.New(mssqltest.Rule{Contains: "SET HADR", Answer: invalid})
+	j := Joining{Dial: func(context.Context) (mssql.Conn, error) { return secondary, nil }}
+
+	if err := j.joinRestoringCopy(t.Context(), "orders"); !hasMessage(err, 207) {
+		t.Errorf("want the server's error, got %v", err)
 	}
 }

@@ -32,7 +32,6 @@ func (j *Joining) readDatabase(ctx context.Context) (*database, error) {
 		inGroup:      row.Bool(tsql.DatabaseGrouped),
 		ownedBySA:    row.Bool(tsql.DatabaseOfSA),
 		sizeBytes:    row.Int(tsql.DatabasePages) * pageSize,
-		ageMinutes:   row.Int(tsql.DatabaseAge),
 		collation:    row.Text(tsql.DatabaseCollation),
 	}, nil
 }

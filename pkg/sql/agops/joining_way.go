@@ -118,11 +118,11 @@ func (j *Joining) dropIfOwnAndEmpty(ctx context.Context, name string) error {
 // nameConflictError returns the error for a database on a secondary that has the name of a database of the group, and
 // so blocks its copy. The error tells a person how to remove that database.
 //
-// cause is the error of the last statement about the database, or nil. If it is temporary, such as a lost connection,
-// it is returned instead.
+// cause is the error of the last statement about the database, or nil. It is returned instead if it says nothing about
+// the database, as a lost connection or an invalid statement does.
 func (j *Joining) nameConflictError(name string, cause error) error {
 	if failure := mssql.AsError(cause); failure != nil &&
-		(failure.Kind != ag.ErrMsg || failure.Has(msgMasterMustJoinFirst)) {
+		(failure.Kind != ag.ErrMsg || failure.Has(msgMasterMustJoinFirst) || failure.IsInvalidStatement()) {
 		return failure
 	}
 

@@ -23,27 +23,16 @@ func TestMakeMember_RepeatsARefusedGrantAndDoesWithoutTheOwner(t *testing.T) {
 			mssqltest.Rule{Contains: "ALTER AUTHORIZATION", Answer: refused},
 		)
 
-		err := MakeMember(
-			t.Context(),
-			conn,
-			clock.RealClock{},
-			ag.MemberTask{Group: "ag1"},
-			time.Minute,
-			"op",
-			ignoreStep,
-		)
+		task := ag.MemberTask{Group: "ag1"}
+		err := MakeMember(t.Context(), conn, clock.RealClock{}, task, time.Minute, "op", ignoreStep)
 
 		var sent []string
 		for _, batch := range slices.Compact(conn.Sent()) {
 			sent = append(sent, tsql.NameOf(batch))
 		}
 
-		if want := []string{
-			"Join",
-			"GrantCreateAnyDatabaseAsSA",
-			"SetGroupOwner",
-		}; err != nil ||
-			!slices.Equal(sent, want) {
+		want := []string{"Join", "GrantCreateAnyDatabaseAsSA", "SetGroupOwner"}
+		if err != nil || !slices.Equal(sent, want) {
 			t.Errorf("sent %v, want %v: %v", sent, want, err)
 		}
 	})

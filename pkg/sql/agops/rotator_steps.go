@@ -117,10 +117,15 @@ func (s rotationSteps) ensureNextCertificate(
 		return certificate{}, err
 	}
 
+	dates, err := mssql.Rows(conn.Query(ctx, tsql.CertificateDates()))
+	if err != nil {
+		return certificate{}, err
+	}
+
 	var stored []rotation.StoredCertificate
-	for _, cert := range facts.certificates {
-		if cert.hasPrivateKey {
-			stored = append(stored, rotation.StoredCertificate{Name: cert.name, Expiry: cert.expiry})
+	for _, row := range dates {
+		if cert := facts.findCertificate(row.Text("name")); cert != nil && cert.hasPrivateKey {
+			stored = append(stored, rotation.StoredCertificate{Name: cert.name, Expiry: row.Time("expiry_date")})
 		}
 	}
 

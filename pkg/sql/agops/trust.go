@@ -34,7 +34,6 @@ type certificate struct {
 	name          string
 	thumbprint    []byte
 	hasPrivateKey bool
-	expiry        time.Time
 }
 
 func (f trustFacts) findCertificate(name string) *certificate {
@@ -74,7 +73,6 @@ func readTrust(ctx context.Context, conn mssql.Conn) (trustFacts, error) {
 			name:          row.Text("name"),
 			thumbprint:    row.Bytes("thumbprint"),
 			hasPrivateKey: key != "" && key != "NA",
-			expiry:        row.Time("expiry_date"),
 		})
 	}
 

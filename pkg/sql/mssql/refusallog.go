@@ -16,7 +16,7 @@ import (
 
 const (
 	// An error persists once it has come minRefusals times in a row, over minRefusalTime. One that says that the
-	// statement is invalid persists from the start, as does any error of a statement that is not repeated.
+	// statement is invalid persists from the start. Any error of a statement that is not repeated persists for good.
 	minRefusals    = 3
 	minRefusalTime = 20 * time.Second
 	// A statement may never be sent again, so a refusal also ends after three of its intervals, but not before
@@ -55,8 +55,11 @@ type refusalSeries struct {
 }
 
 func (s refusalSeries) persistsAt(now time.Duration) bool {
-	age := now - s.last
+	if tsql.IsSentOnce(s.statement.Name) {
+		return true
+	}
 
+	age := now - s.last
 	if s.count >= minRefusals && s.last-s.first >= minRefusalTime {
 		return age <= max(3*(s.last-s.previous), minShownTime)
 	}
@@ -88,12 +91,34 @@ func (l *RefusalLog) Record(server, batch string, err error) {
 		return isKnown
 	}
 
+	isUnexpected := failure != nil && (!failure.IsExpected() || isCheckpointLockedOut(key.name, failure))
+
 	switch {
-	case failure != nil && !failure.IsExpected() && isOurs():
-		l.addRefusal(key, DescribeRefusal(batch, failure), failure.IsInvalidStatement() || tsql.IsSentOnce(key.name))
+	case isUnexpected && isOurs():
+		l.addRefusal(key, DescribeRefusal(batch, failure), failure.IsInvalidStatement())
 	case len(l.series[key]) > 0:
 		delete(l.series[key], tsql.WithoutValues(batch))
 	}
+}
+
+// isCheckpointLockedOut reports whether a database that lacks its secondaries refuses the very CHECKPOINT that would
+// synchronize them. With durability Required, that does not end by itself.
+func isCheckpointLockedOut(name string, failure *ag.Error) bool {
+	const msgLacksSecondaries = 988
+
+	return failure.Has(msgLacksSecondaries) && name == tsql.NameOf(tsql.Checkpoint(""))
+}
+
+// adviseOn returns a sentence to append to the effect of a refusal, or "".
+func adviseOn(name string, failure *ag.Error) string {
+	switch {
+	case isCheckpointLockedOut(name, failure):
+		return ". To open the database, set spec.durability to Preferred until its secondaries are synchronized"
+	case tsql.IsSentOnce(name):
+		return ". The statement is tried again when the server restarts"
+	}
+
+	return failure.Advice()
 }
 
 func (l *RefusalLog) addRefusal(key statementOnServer, statement ag.RefusedStatement, countsAtOnce bool) {
@@ -123,7 +148,9 @@ func (l *RefusalLog) addRefusal(key statementOnServer, statement ag.RefusedState
 
 func (l *RefusalLog) forgetOldSeries(now time.Duration) {
 	for key, byText := range l.series {
-		maps.DeleteFunc(byText, func(_ string, series refusalSeries) bool { return now-series.last > refusalMemory })
+		maps.DeleteFunc(byText, func(_ string, series refusalSeries) bool {
+			return now-series.last > refusalMemory && !tsql.IsSentOnce(key.name)
+		})
 
 		if len(byText) == 0 {
 			delete(l.series, key)
@@ -207,7 +234,7 @@ func DescribeRefusal(batch string, failure *ag.Error) ag.RefusedStatement {
 	return ag.RefusedStatement{
 		Name:      name,
 		Step:      purpose.Step,
-		Effect:    purpose.Effect,
+		Effect:    purpose.Effect + adviseOn(name, failure),
 		Essential: purpose.Essential,
 		Number:    failure.Number,
 		Message:   message,

@@ -95,10 +95,37 @@ func TestDescribeRefusal_HasNoPasswordThatTheServerQuotes(t *testing.T) {
 func TestRefusalLog_ShowsAnyErrorOfAStatementThatIsSentOnce(t *testing.T) {
 	t.Parallel()
 
-	log := mssql.NewRefusalLog(func() time.Duration { return 0 })
+	var now time.Duration
+	log := mssql.NewRefusalLog(func() time.Duration { return now })
 	log.Record("demo-0", tsql.SetMaxServerMemory(2048), mssqltest.Msg(15247, "No permission."))
+
+	now += 24 * time.Hour
 
 	if got := log.Persistent("demo-0"); len(got) != 1 {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestRefusalLog_NamesTheFieldThatEndsARefusal(t *testing.T) {
+	t.Parallel()
+
+	for field, c := range map[string]struct {
+		batch  string
+		number int32
+	}{
+		"spec.durability": {batch: tsql.Checkpoint("orders"), number: 988},
+		"leaseSeconds":    {batch: tsql.CreateGroup(tsql.Group{Name: "demo"}, time.Time{}), number: 47118},
+	} {
+		var now time.Duration
+		log := mssql.NewRefusalLog(func() time.Duration { return now })
+
+		for range 3 {
+			now += 10 * time.Second
+			log.Record("demo-0", c.batch, mssqltest.Msg(c.number, "Refused."))
+		}
+
+		if got := log.Persistent("demo-0"); len(got) != 1 || !strings.Contains(got[0].Effect, field) {
+			t.Errorf("want advice on %s, got %v", field, got)
+		}
 	}
 }

@@ -40,10 +40,16 @@ func DatabaseFacts(name string) string {
   CASE WHEN d.owner_sid = 0x01 THEN 1 ELSE 0 END AS of_sa,
   SUSER_SNAME(0x01) AS sa,
   CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultBackupPath')) AS backup_folder,
-  DATEDIFF(minute, d.create_date, GETDATE()) AS age_minutes,
   d.collation_name AS collation
 FROM sys.databases AS d
 WHERE d.database_id > 4 AND d.database_id = DB_ID(`+Literal(name)+`)`)
+}
+
+// AgeOfDatabase reads for how many minutes a database has existed on this server.
+func AgeOfDatabase(name string) string {
+	return namedBatch("AgeOfDatabase", `SELECT DATEDIFF(minute, d.create_date, GETDATE()) AS age_minutes
+FROM sys.databases AS d
+WHERE d.database_id = DB_ID(`+Literal(name)+`)`)
 }
 
 // SpelledName reads how the server spells the name of a user database, and returns no row if there is none. It excludes

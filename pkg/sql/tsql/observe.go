@@ -216,7 +216,7 @@ func EndpointTrust() string {
 	return namedBatch("EndpointTrust",
 		"SET NOCOUNT ON",
 		`SELECT COUNT(*) AS master_keys FROM sys.symmetric_keys WHERE name = N'##MS_DatabaseMasterKey##'`,
-		`SELECT name, thumbprint, start_date, expiry_date, pvt_key_encryption_type AS private_key
+		`SELECT name, thumbprint, pvt_key_encryption_type AS private_key
 FROM sys.certificates
 ORDER BY name`,
 		`SELECT name FROM sys.server_principals WHERE type_desc = N'CERTIFICATE_MAPPED_LOGIN' ORDER BY name`,
@@ -225,6 +225,11 @@ ORDER BY name`,
 
 // EndpointTrustSets is the number of result sets of [EndpointTrust].
 const EndpointTrustSets = 3
+
+// CertificateDates reads when the certificates in master are valid.
+func CertificateDates() string {
+	return namedBatch("CertificateDates", "SELECT name, start_date, expiry_date FROM sys.certificates ORDER BY name")
+}
 
 // Ping returns the given token in one row, for probes (FG 7.7).
 func Ping(token string) string { return named("Ping", "SELECT "+Literal(token)+" AS token;") }

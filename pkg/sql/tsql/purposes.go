@@ -134,13 +134,13 @@ var purposes = []Purpose{
 	},
 	{
 		Step:   "reading the age of databases",
-		Effect: "undeclared databases do not join the group by themselves, and a scale-down can wait",
-		names:  []string{"ObserveDatabaseAges"},
+		Effect: "undeclared or replaced databases do not join the group by themselves, and a scale-down can wait",
+		names:  []string{"ObserveDatabaseAges", "AgeOfDatabase"},
 	},
 	{
 		Step:   "reading the expiry of the endpoint certificate",
-		Effect: "the certificate is renewed only on request",
-		names:  []string{"ObserveCertificateExpiry"},
+		Effect: "the certificate may not be renewed",
+		names:  []string{"ObserveCertificateExpiry", "CertificateDates"},
 	},
 	{
 		Step:   "checking the server's health",

@@ -437,6 +437,8 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{name: "observe role", text: tsql.ObserveRole("ag1")},
 		{name: "promotion progress", text: tsql.PromotionProgress("ag1")},
 		{name: "states of the group's databases", text: tsql.GroupDatabaseStates("ag1")},
+		{name: "age of a database", text: tsql.AgeOfDatabase("app's [db]")},
+		{name: "certificate dates", text: tsql.CertificateDates()},
 		{name: "trust", text: tsql.EndpointTrust()},
 		{name: "ping", text: tsql.Ping("t-1")},
 		{name: "diagnostics", text: tsql.Diagnostics()},

@@ -182,6 +182,7 @@ func (g *gatherer) addQueryResults(
 	for _, query := range []struct{ title, batch string }{
 		{title: "Group, replicas, copies, databases, endpoint, seeding", batch: tsql.Observe(groupName)},
 		{title: "Certificates and logins of the endpoints", batch: tsql.EndpointTrust()},
+		{title: "Dates of the certificates", batch: tsql.CertificateDates()},
 		{title: "sp_server_diagnostics", batch: tsql.Diagnostics()},
 	} {
 		fmt.Fprintf(&b, "== %s\n", query.title)
