@@ -171,7 +171,7 @@ func (j *job) takeSlot(ctx context.Context) (release func(), err error) {
 }
 
 // retryWhileUnreachable calls work with a new session, and repeats that with growing pauses for as long as SQL Server
-// or the store is unreachable.
+// or the store is unreachable, or the restore must wait for an answer.
 func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Context, mssql.Conn) error) error {
 	nextPause := local.Backoff(minRetryPause, maxRetryPause)
 	for {
@@ -180,7 +180,7 @@ func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Conte
 			err = work(ctx, c)
 			_ = c.Close()
 
-			if !isServerUnreachable(err) && !isStoreUnreachable(err) {
+			if !isServerUnreachable(err) && !isStoreUnreachable(err) && !j.mustAwaitAnswer(err) {
 				return err
 			}
 		}
@@ -192,6 +192,15 @@ func (j *job) retryWhileUnreachable(ctx context.Context, work func(context.Conte
 			return ctx.Err()
 		}
 	}
+}
+
+// mustAwaitAnswer reports whether SQL Server has refused a question after the full backup was applied. That says
+// nothing against the database, which a failure of the restore would drop. Only a cancellation ends the wait.
+func (j *job) mustAwaitAnswer(err error) bool {
+	_, hasStepFailed := errors.AsType[*stepError](err)
+	isRefusedQuestion := mssql.IsRefusal(err) && !hasStepFailed
+
+	return isRefusedQuestion && j.note.DataSteps > 0 && j.canceled.Err() == nil
 }
 
 // planAndApply chooses the steps, and applies those that the database does not have yet. If a backup set makes a step
@@ -221,6 +230,10 @@ func (j *job) planAndApply(ctx context.Context, conn mssql.Conn) error {
 	}
 
 	err = j.applySteps(ctx, conn, steps, firstStep)
+	if j.mustAwaitAnswer(err) {
+		j.note.Tries-- // No RESTORE was sent, so this attempt does not count.
+	}
+
 	if failure := asBadSetError(err); failure != nil {
 		j.refusedSets = append(j.refusedSets, steps[failure.index].Set.ID)
 
