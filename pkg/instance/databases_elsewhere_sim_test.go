@@ -140,3 +140,21 @@ func TestDatabases_AnotherCollationIsTold(t *testing.T) {
 		}
 	})
 }
+
+// A restore offers to drop a database that cannot be used, so a refused question must not make one look like that.
+func TestDatabases_ARefusedQuestionMakesNoLeftover(t *testing.T) {
+	t.Parallel()
+
+	for _, statement := range []string{"OwnAndEmpty", "Open"} {
+		synctest.Test(t, func(t *testing.T) {
+			g := startStoreInstance(t)
+			g.run(0, "CREATE DATABASE crm", "CREATE TABLE crm.dbo.t (v int)",
+				"EXEC mssqlsim.fault @kind = N'refuse', @text = N'kubectl-mssql: "+statement+"'")
+
+			got, err := g.managers[0].databases.Describe(t.Context(), "crm")
+			if err != nil || !got.IsUsable || got.Empty {
+				t.Errorf("without %s: got %+v, %v", statement, got, err)
+			}
+		})
+	}
+}

@@ -40,6 +40,8 @@ func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 	}{
 		{batch: "CREATE DATABASE [fine]", want: nil},
 		{batch: "CREATE DATABASE [hit]", want: nil},
+		// The refusal of another question must not hide the damage.
+		{batch: "EXEC mssqlsim.fault @kind = N'refuse', @text = N'ServerCollation'", want: nil},
 		{
 			batch: "EXEC mssqlsim.fault @kind = 'damage', @database = 'hit'",
 			want:  []ag.DamagedDatabase{{Name: "hit", Pages: 1}},

@@ -91,7 +91,7 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 			// A copy left behind after its database was removed from a group reports ONLINE, but does not open. The
 			// query alone does not show that, because it can have its answer before it looks into the database.
 			emptiness, err := mssql.FirstRow(conn.Query(ctx, tsql.OwnAndEmpty(database.Name)))
-			database.IsUsable = err == nil && conn.Exec(ctx, tsql.Open(database.Name)) == nil
+			database.IsUsable = !provesUnusable(err) && !provesUnusable(conn.Exec(ctx, tsql.Open(database.Name)))
 			database.Empty = database.IsUsable && emptiness != nil && emptiness.Bool(tsql.EmptyColumn)
 		}
 	}
@@ -99,6 +99,12 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 	database.LogBackup = readLastLogBackup(ctx, conn, name)
 
 	return database, nil
+}
+
+// provesUnusable reports whether a statement has failed because of its database. A lost session or a wrong statement
+// proves nothing, and must not make a database with data look like a leftover that can be dropped.
+func provesUnusable(err error) bool {
+	return mssql.IsRefusal(err) && !mssql.AsError(err).IsAboutStatement()
 }
 
 // readLastLogBackup returns nil if the database has no log backup, or if that is unknown. Only a message names the

@@ -94,7 +94,8 @@ func (s *survey) readFacts(ctx context.Context, withUsers bool) {
 		err = s.readCollation(ctx, conn)
 	}
 
-	if err == nil {
+	// A refusal leaves the session usable, and must not hide damage or files that a restart would lose.
+	if err == nil || (conn != nil && mssql.IsRefusal(err)) {
 		s.maintainer.LogOnce("version, edition and compatibility levels", s.readProduct(ctx, conn))
 		s.readDamage(ctx, conn)
 		s.maintainer.LogOnce("files outside the volumes", s.maintainer.recordStrayFiles(ctx, conn))

@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/filekind"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/foreign"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/backupheader"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -45,7 +44,7 @@ func hasAnyMessage(err error, numbers []int32) bool {
 
 // isAboutFile reports whether SQL Server has refused a statement because of the file that it reads.
 func isAboutFile(err error) bool {
-	return err != nil && mssql.AsError(err).Kind == ag.ErrMsg && !hasAnyMessage(err, serverErrors)
+	return mssql.IsRefusal(err) && !mssql.AsError(err).IsAboutStatement() && !hasAnyMessage(err, serverErrors)
 }
 
 // firstMessageNumber returns the number of SQL Server's first message, or 0. The last message only says that the

@@ -58,3 +58,14 @@ func TestReadHeaders_NamesEachCauseOfAnEmptyRow(t *testing.T) {
 		}
 	}
 }
+
+func TestReadHeaders_DoesNotBlameTheFileForARefusedStatement(t *testing.T) {
+	t.Parallel()
+
+	server := mssqltest.New(mssqltest.Rule{Answer: mssqltest.Answer{Err: mssqltest.Msg(102, "Incorrect syntax")}})
+
+	var file foreign.File
+	if err := readHeaders(t.Context(), server, &file, spooledFile{kind: filekind.Unknown}); err == nil {
+		t.Errorf("got no error, and the file %s", file.Problem)
+	}
+}
