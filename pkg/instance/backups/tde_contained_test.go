@@ -160,6 +160,19 @@ func TestContainedTDE_APersonGetsTheStatementThatTheOwnerMayNotRun(t *testing.T)
 	})
 }
 
+func TestContainedTDE_APersonGetsTheStatementIfTheOwnerCannotReachMaster(t *testing.T) {
+	for _, number := range []string{"916", "262"} {
+		t.Run(number, func(t *testing.T) {
+			inContainedWorld(t, false, func(w *encryptingWorld) {
+				w.primary().fault("N'refuse', @text = N'CreateEncryptionKeyAsOwner', @number = N'" + number + "'")
+
+				w.approve()
+				w.pending("orders", "CREATE DATABASE ENCRYPTION KEY", true)
+			})
+		})
+	}
+}
+
 func TestContainedTDE_ContinuesAfterAFailoverInAStep(t *testing.T) {
 	inContainedWorld(t, false, func(w *encryptingWorld) {
 		old := w.primary()

@@ -5,6 +5,7 @@ package encryption
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -15,6 +16,7 @@ import (
 
 // Messages with which SQL Server refuses a session that lacks a right.
 const (
+	msgPermissionDenied   = 262
 	msgNoAccessToDatabase = 916
 	msgCannotFindObject   = 15151
 	msgNotPermitted       = 15247
@@ -56,7 +58,8 @@ func (e *Encryptor) runWithoutLogin(
 		return nil
 	}
 
-	if refusal := mssql.AsError(err); refusal.Has(msgCannotFindObject) || refusal.Has(msgNotPermitted) {
+	lacksRight := []int32{msgPermissionDenied, msgNoAccessToDatabase, msgCannotFindObject, msgNotPermitted}
+	if refusal := mssql.AsError(err); slices.ContainsFunc(lacksRight, refusal.Has) {
 		return fmt.Errorf("its owner may not use the certificate (Msg %d), and as sysadmin the operator could run its "+
 			"DDL triggers. Check those, then run in it as a sysadmin of the instance: %s",
 			refusal.Number, strings.ReplaceAll(tsql.WithoutName(manualStatement), "\n", " "))
