@@ -46,7 +46,9 @@ type job struct {
 	request *request
 	began   time.Duration
 	percent int
-	cancel  context.CancelCauseFunc
+	// advancedAt is when percent last changed, or zero.
+	advancedAt time.Duration
+	cancel     context.CancelCauseFunc
 }
 
 func (j *job) String() string { return "the " + kindLabel(j.Kind) + " backup of " + j.facts.Name }

@@ -76,6 +76,7 @@ func (a *archiver) publishReport() {
 
 	problems := slices.Concat(
 		a.generalProblems(situation), a.lossProblems(), a.certificateProblems(), a.rightsProblems(), a.keepProblems(),
+		a.stallProblems(situation),
 	)
 
 	awaitsEncryption := a.awaitsEncryptionProblem(situation)
@@ -216,9 +217,9 @@ func (a *archiver) reportOn(db *rules.Database, situation rules.Situation) datab
 	return result
 }
 
-// generalProblems returns the problems that concern no single database. A failure of the store or of the survey (the
-// reading of the server's databases) begins as a note. It counts as failing once it has lasted longer than the policy
-// tolerates.
+// generalProblems returns the problems that concern no single database. A failure of the store, of the survey (the
+// reading of the server's databases) or of the start of a term begins as a note. It counts as failing once it has
+// lasted longer than the policy tolerates.
 func (a *archiver) generalProblems(situation rules.Situation) (problems []backup.Problem) {
 	if situation.StoreFailure.Failing() && !a.hasConflict() {
 		// The age of the backlog in the spool covers the part of the failure from before this run.
@@ -241,7 +242,8 @@ func (a *archiver) generalProblems(situation rules.Situation) (problems []backup
 			continue
 		}
 
-		if reason == reasonSurvey && a.isManaged() && situation.Now.Sub(problem.Since) > a.policy.Tolerance() {
+		preventsBackups := reason == reasonSurvey || reason == reasonTermUnknown
+		if preventsBackups && a.isManaged() && situation.Now.Sub(problem.Since) > a.policy.Tolerance() {
 			problem.Severity = backup.SeverityFailing
 		}
 

@@ -219,8 +219,9 @@ func (a *archiver) replaceInventory(result surveyResult, scope surveyScope) {
 			a.scheduledDatabases = append(a.scheduledDatabases, &db.Database)
 		}
 
-		if job := a.runningDataBackup(); job != nil && job.db == db {
+		if job := a.runningDataBackup(); job != nil && job.db == db && job.percent != found.backupPercent {
 			job.percent = found.backupPercent
+			job.advancedAt = a.monotonicNow()
 		}
 	}
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -68,5 +69,20 @@ func TestPrimary_WithARecreatedLeaseKeepsItsLastBackupRestorable(t *testing.T) {
 		w.writeFor(3*time.Minute, "orders")
 
 		w.restorable("orders", offered)
+	})
+}
+
+func TestPrimary_WhoseTermStaysUnknownIsFailing(t *testing.T) {
+	inWorld(t, setup{replicas: 1}, func(w *world) {
+		w.create("orders")
+		w.primary().fault("N'refuse', @text = N'PromotionPoints'")
+		w.begin()
+
+		w.problem(time.Minute, backup.SeverityNote, reasonTermUnknown)
+		w.problem(20*time.Minute, backup.SeverityFailing, reasonTermUnknown)
+
+		w.primary().fault("N'refuse', @on = N'0'")
+		w.caughtUp(2 * time.Minute)
+		w.noProblem()
 	})
 }
