@@ -5,6 +5,7 @@ package instance
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -167,13 +168,23 @@ func (l *Loops) QueueLoop(ctx context.Context) { l.m.monitor.QueueLoop(ctx) }
 // KeyLoop reads the certificates and master keys until ctx ends. It lets a test run that one loop alone.
 func (l *Loops) KeyLoop(ctx context.Context) { l.m.keys.Loop(ctx) }
 
+// StandaloneLoops returns the loops of a server without a group, apart from those that run only in a pod. The caller
+// must not call [Loops.ServerAccepts].
+func (l *Loops) StandaloneLoops() []func(context.Context) {
+	const inGroup = false
+	return selectLoops(l.m.allLoops(inGroup), simulated, operatorSupport)
+}
+
 // loopsInSet returns the enabled loops of one set. A simulated standalone server also gets the loops of a group.
 func (l *Loops) loopsInSet(set loopSet) []func(context.Context) {
 	const inGroup = true
+	return selectLoops(l.m.allLoops(inGroup), set)
+}
 
+func selectLoops(all []loop, sets ...loopSet) []func(context.Context) {
 	var selected []func(context.Context)
-	for _, loop := range l.m.allLoops(inGroup) {
-		if loop.enabled && loop.set == set {
+	for _, loop := range all {
+		if loop.enabled && slices.Contains(sets, loop.set) {
 			selected = append(selected, loop.run)
 		}
 	}

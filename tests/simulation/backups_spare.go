@@ -44,8 +44,10 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 	n.startServer()
 	w.mu.Unlock()
 
-	if err := n.firstStart(s.ctx, n.server); err != nil {
-		return s, err
+	if !c.faults.plan.wholeManagers {
+		if err := n.firstStart(s.ctx, n.server); err != nil {
+			return s, err
+		}
 	}
 
 	own, ports := c.config, b.ports(s.proc, n)
@@ -72,17 +74,30 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 		return s, err
 	}
 
-	s.handler = loops.Handler()
+	s.loops, s.handler = loops, loops.Handler()
 	w.mu.Lock()
-	for _, round := range loops.SimulatedLoops() {
-		s.spawn(round)
-	}
-
-	loops.ServerAccepts()
+	s.startLoops()
 	w.mu.Unlock()
 	time.Sleep(5 * time.Second) // in virtual time, for the instance manager's own login
 
 	return s, nil
+}
+
+// startLoops starts the instance manager's loops; mu is held.
+func (s *spare) startLoops() {
+	if s.b.c.faults.plan.wholeManagers {
+		for _, loop := range s.loops.StandaloneLoops() {
+			s.spawn(loop)
+		}
+
+		return
+	}
+
+	for _, loop := range s.loops.SimulatedLoops() {
+		s.spawn(loop)
+	}
+
+	s.loops.ServerAccepts()
 }
 
 func (s *spare) stop() {

@@ -20,7 +20,8 @@ import (
 )
 
 // The sweep takes a group from three empty servers through a switchover, a failover and a wake. It does so once for
-// each batch that the product sends on that path, with servers that refuse this batch.
+// each batch that the product sends on that path, with servers that refuse this batch. The other paths are in
+// sweep_tasks_test.go.
 
 const (
 	// shownWithin is the time from the first refusal until status has the error.
@@ -37,8 +38,12 @@ const (
 	hangingBatch = "WAITFOR DELAY '00:10:00'; THROW 50000, N'The statement has hung.', 1"
 )
 
+// sweepPath returns the steps of one run.
+type sweepPath func(*sweep) []sweepStep
+
 // disagreement says which batches the servers do not run.
 type disagreement struct {
+	path sweepPath
 	// name is the statement that status must report.
 	name    string
 	matches func(batch string) bool
@@ -59,12 +64,16 @@ type sweepStep struct {
 type sweep struct {
 	disagreement
 	c *cluster
+	// instance is nil on the paths of a group.
+	instance *spare
 
 	steps     []sweepStep
 	stepBegan time.Duration
 	// sent has the shape of each batch, and whether it was also sent after the group was complete.
 	sent       map[string]bool
 	isComplete bool
+	// isOnPath is false during the steps whose batches another path covers.
+	isOnPath bool
 
 	firstRefusal       time.Duration
 	wasShown, isLifted bool
@@ -107,6 +116,11 @@ func (s *sweep) replaceBatch(batch string) string {
 	case tsql.NameOf(batch) == "RemoveDatabase" && !s.isEssential():
 		s.c.violation("a database is taken out of the group without the optional statement %s", s.name)
 		return batch
+	case s.isNeedlessDrop(tsql.NameOf(batch)):
+		s.c.violation("%s is sent because %s has failed", tsql.NameOf(batch), s.name)
+		return batch
+	case !s.isOnPath && s.firstRefusal == 0:
+		return batch
 	case s.matches == nil:
 		s.sent[shapeOf(batch)] = s.isComplete
 		return batch
@@ -122,48 +136,66 @@ func (s *sweep) replaceBatch(batch string) string {
 	return invalidBatch
 }
 
+// isNeedlessDrop reports whether a batch drops a login, or the database of a restore whose RESTORE has not failed.
+func (s *sweep) isNeedlessDrop(name string) bool {
+	hasRestoreFailed := s.name == "Restore" || s.name == "RecoverRestored"
+	return name == "DropLogin" || (name == "DropUnfinished" && !hasRestoreFailed)
+}
+
 func (s *sweep) start(c *cluster) {
 	s.c = c
+	s.steps = s.path(s)
+	s.steps[0].begin()
 
-	var formerPrimary *node
+	c.w.after(time.Second, s.tick)
+	c.w.after(copyCheckInterval, c.check.checkCopies)
+}
+
+func groupPath(s *sweep) []sweepStep {
 	var liftedAt time.Time
 
-	strike := func(f fault) func() {
-		return func() {
-			s.isComplete = true
-			formerPrimary = c.primary()
-			c.faults.strike(f)
-		}
-	}
-	lacksNewPrimary := func() string {
-		if c.primary() == formerPrimary {
-			return "the primary has not changed"
-		}
-
-		return s.whyNotWhole()
-	}
-
-	s.steps = []sweepStep{
-		{name: "setup", begin: func() {}, lacks: s.whyNotWhole},
-		{name: "switchover", begin: strike(fault{what: "move", who: "secondary:0"}), lacks: lacksNewPrimary},
+	return []sweepStep{
+		{name: "setup", begin: func() { s.isOnPath = true }, lacks: s.whyNotWhole},
+		s.roleChangeStep("switchover", fault{what: "move", who: "secondary:0"}),
+		s.failoverStep(),
 		{
-			name:  "failover",
-			begin: strike(fault{what: "poweroff", who: "primary", length: time.Minute}),
-			lacks: lacksNewPrimary,
+			name:  "wake",
+			begin: func() { s.c.faults.strike(fault{what: "hibernate", length: 25 * time.Second}) },
+			lacks: s.whyNotWhole,
 		},
-		{name: "wake", begin: strike(fault{what: "hibernate", length: 25 * time.Second}), lacks: s.whyNotWhole},
 		{
 			name: "backups without the refusal",
 			begin: func() {
 				s.isLifted = true
 				liftedAt = time.Now()
 			},
-			lacks: func() string { return c.backups.whyNotCaughtUp(liftedAt) },
+			lacks: func() string { return s.c.backups.whyNotCaughtUp(liftedAt) },
 		},
 	}
+}
 
-	c.w.after(time.Second, s.tick)
-	c.w.after(copyCheckInterval, c.check.checkCopies)
+func (s *sweep) failoverStep() sweepStep {
+	return s.roleChangeStep("failover", fault{what: "poweroff", who: "primary", length: time.Minute})
+}
+
+func (s *sweep) roleChangeStep(name string, cause fault) sweepStep {
+	var formerPrimary *node
+
+	return sweepStep{
+		name: name,
+		begin: func() {
+			s.isComplete = true
+			formerPrimary = s.c.primary()
+			s.c.faults.strike(cause)
+		},
+		lacks: func() string {
+			if s.c.primary() == formerPrimary {
+				return "the primary has not changed"
+			}
+
+			return s.whyNotWhole()
+		},
+	}
 }
 
 // whyNotWhole returns what keeps the group from accepting writes and from surviving the next step, or "".
@@ -299,6 +331,10 @@ func (s *sweep) awaitStep(step sweepStep, lacks string) {
 var printedRequest = regexp.MustCompile(`kubectl annotate .*` + v1alpha1.AnnotationRequest + `='([^']*)'`)
 
 func (s *sweep) screen() string {
+	if s.instance != nil {
+		return s.instance.describeRefusals()
+	}
+
 	if leader := s.c.faults.leader(); leader == nil || !leader.known {
 		return "no controller has finished a pass"
 	}
@@ -312,10 +348,10 @@ func (s *sweep) screen() string {
 }
 
 // disagreements returns each way in which the sweep lets a batch of the path fail, by the name of its test.
-func disagreements(t *testing.T) map[string]disagreement {
+func disagreements(t *testing.T, path sweepPath) map[string]disagreement {
 	t.Helper()
 
-	sent := runSweep(t, disagreement{}).sent
+	sent := runSweep(t, disagreement{path: path}).sent
 	all := map[string]disagreement{}
 	shapesOfName := map[string]int{}
 
@@ -326,17 +362,25 @@ func disagreements(t *testing.T) map[string]disagreement {
 		shapesOfName[name]++
 		title := fmt.Sprint(name, shapesOfName[name])
 
-		all[title+"/refused"] = disagreement{name: name, matches: matches}
+		all[title+"/refused"] = disagreement{path: path, name: name, matches: matches}
 		if sent[shape] {
-			all[title+"/later"] = disagreement{name: name, matches: matches, onceHealthy: true}
+			all[title+"/later"] = disagreement{path: path, name: name, matches: matches, onceHealthy: true}
 		}
 
 		if !tsql.IsEssential(shape) {
-			all[title+"/hangs"] = disagreement{name: name, matches: matches, hangs: true}
+			all[title+"/hangs"] = disagreement{path: path, name: name, matches: matches, hangs: true}
 		}
 	}
 
-	// A wrong column fails every batch that has it.
+	return all
+}
+
+// groupDisagreements adds some wrong columns to those of the group's path. Each fails every batch that has it.
+func groupDisagreements(t *testing.T) map[string]disagreement {
+	t.Helper()
+
+	all := disagreements(t, groupPath)
+
 	for column, name := range map[string]string{
 		"redo_rate":           "ObserveRedoRate",
 		"age_minutes":         "ObserveDatabaseAges",
@@ -346,6 +390,7 @@ func disagreements(t *testing.T) map[string]disagreement {
 		"database_size_bytes": "ObserveSeedings",
 	} {
 		all[column+"/refused"] = disagreement{
+			path:    groupPath,
 			name:    name,
 			matches: func(batch string) bool { return strings.Contains(batch, column) },
 		}
@@ -377,7 +422,7 @@ func sweepCases(t *testing.T, all map[string]disagreement, titles []string) {
 func TestSweep_ASample(t *testing.T) {
 	t.Parallel()
 
-	sweepCases(t, disagreements(t), []string{
+	sweepCases(t, groupDisagreements(t), []string{
 		"database_size_bytes/refused", "Diagnostics1/refused", "SetGroupOwner1/refused", "SetCommitRule1/later",
 		"AddDatabase1/refused",
 	})
@@ -387,6 +432,6 @@ func TestSlow_Sweep(t *testing.T) {
 	t.Parallel()
 	long.OnlySlow(t, "it takes minutes")
 
-	all := disagreements(t)
+	all := groupDisagreements(t)
 	sweepCases(t, all, slices.Sorted(maps.Keys(all)))
 }
