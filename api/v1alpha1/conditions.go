@@ -11,6 +11,7 @@ const (
 	// ConditionBootstrapFailed is true if the circuit breaker of the bootstrap is open.
 	ConditionBootstrapFailed = "BootstrapFailed"
 	// ConditionFailoverReady is true if at least one replica can be promoted now without data loss.
+	// That covers the databases of the group. The message names the others, which would stay behind.
 	ConditionFailoverReady = "FailoverReady"
 	// ConditionFailoverBlocked is true if clients cannot write, and no replica can be promoted.
 	ConditionFailoverBlocked = "FailoverBlocked"

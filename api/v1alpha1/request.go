@@ -44,6 +44,12 @@ type NamedBackupRequest struct {
 	KeepUntil metav1.Time `json:"keepUntil,omitzero"`
 }
 
+// SwitchoverRequest is the consent that a switchover needs while the primary has databases outside the group.
+type SwitchoverRequest struct {
+	// Without names the databases that may stay behind. An entry is a name, or a prefix followed by *.
+	Without []string `json:"without,omitempty"`
+}
+
 // Request is an order to be carried out once, in the annotation AnnotationRequest.
 // It carries what its author saw, so that a stale view is refused.
 type Request struct {
@@ -64,6 +70,8 @@ type Request struct {
 	// On a restart it is the consent to lose the files of databases that are outside the volumes.
 	AllowDataLoss  bool `json:"allowDataLoss,omitempty"`
 	MaxLossSeconds int  `json:"maxLossSeconds,omitempty"`
+	// Switchover belongs to the kind failover.
+	Switchover *SwitchoverRequest `json:"switchover,omitempty"`
 	// Upgrade lets a restart start the primary, or an instance, with a newer major version. That cannot be undone.
 	Upgrade bool `json:"upgrade,omitempty"`
 	// Backup belongs to the kinds named-backup and release-backup.

@@ -402,6 +402,9 @@ type OutsideDatabase struct {
 	// Replicas that have a database of this name outside the group. One that does not respond stays listed.
 	// +listType=atomic
 	Replicas []string `json:"replicas,omitempty"`
+	// Whether a switchover waits or needs consent, because it would leave the database behind with its commits.
+	// +optional
+	BlocksSwitchover bool `json:"blocksSwitchover,omitempty"`
 }
 
 // Observed state of the availability group, written by the operator.

@@ -7,8 +7,18 @@ import (
 
 // DatabasesLeftBehind returns the databases of the primary that the next primary would not have. Ignored databases and
 // restored copies are not among them.
-func DatabasesLeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) (names []string) {
-	for _, database := range group.Status.OutsideDatabases {
+func DatabasesLeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) []string {
+	return LeftBehindAmong(group.Status.OutsideDatabases)
+}
+
+// LeftBehindAmong is [DatabasesLeftBehind] for the entries of status.outsideDatabases.
+func LeftBehindAmong(outside []v1alpha1.OutsideDatabase) (names []string) {
+	for _, database := range outside {
+		if database.BlocksSwitchover {
+			names = append(names, database.Name)
+			continue
+		}
+
 		switch database.Reason {
 		case v1alpha1.ReasonInitFailed, v1alpha1.ReasonStranded, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown:
 			// It is not a usable database of the primary.
@@ -18,6 +28,18 @@ func DatabasesLeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) (names []st
 				names = append(names, database.Name)
 			}
 		default:
+			names = append(names, database.Name)
+		}
+	}
+
+	return names
+}
+
+// DatabasesBlockingSwitchover returns the databases that the operator leaves behind only with consent. An operator of
+// 0.5.0 or older asks for none.
+func DatabasesBlockingSwitchover(group *v1alpha1.SQLServerAvailabilityGroup) (names []string) {
+	for _, database := range group.Status.OutsideDatabases {
+		if database.BlocksSwitchover {
 			names = append(names, database.Name)
 		}
 	}

@@ -76,6 +76,8 @@ var Areas = []string{
 	"restart requests",
 	"import of newer files",
 	"running work",
+	"switchovers",
+	"left behind",
 	"cutover requests", "closures", "scale-down",
 	"restore tests", "help",
 	"active directory", "autoscalers", "avoided nodes", "encryption", "journals", "mounts", "named backups",

@@ -273,6 +273,7 @@ func TestEachReasonOfABlockHasACase(t *testing.T) {
 	without := map[string]string{
 		ag.ReasonStaleView:         answer,
 		ag.ReasonUnknownReplica:    answer,
+		ag.ReasonOnPrimaryOnly:     answer,
 		ag.ReasonAlreadyPrimary:    answer,
 		ag.ReasonOperationInFlight: answer,
 		ag.ReasonNotInitialized:    "there is no group yet that could be made writable",

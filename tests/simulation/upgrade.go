@@ -224,6 +224,11 @@ func (c *cluster) replaceNext(r agops.Report, facts workload.RolloutFacts) {
 			return
 		}
 
+		switchesOver := next == facts.Holder && facts.Successor != ""
+		if switchesOver && len(r.Policy.DatabasesBlockingSwitchover(r.Snapshot.Find(next))) > 0 {
+			return
+		}
+
 		c.node(next).deletePod()
 		p := &c.faults.plan
 		p.limit = max(p.limit, c.w.now()+healWithin) // the stop of a pod is a disturbance too

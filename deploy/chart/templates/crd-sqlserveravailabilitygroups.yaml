@@ -4648,6 +4648,10 @@ spec:
                   be missing after a failover, at most 50.
                 items:
                   properties:
+                    blocksSwitchover:
+                      description: Whether a switchover waits or needs consent, because
+                        it would leave the database behind with its commits.
+                      type: boolean
                     message:
                       description: What keeps its copy from a replica, and what to
                         do about it.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
@@ -157,5 +158,34 @@ func TestADryRunShowsEveryLineOfThePlan(t *testing.T) {
 				t.Errorf("no plan was shown\n%s", actual)
 			}
 		})
+	}
+}
+
+func TestAVerbLeavesADatabaseBehindOnlyWithConsent(t *testing.T) {
+	t.Parallel()
+
+	for args, want := range map[string]struct {
+		code exit.Code
+		text string
+	}{
+		"failover sales --to sales-1 --yes":      {code: exit.Refused, text: "--to sales-1 --without crm"},
+		"failover sales --without hr --dry-run":  {code: exit.Refused, text: "--without crm"},
+		"failover sales --without crm --dry-run": {text: `"switchover":{"without":["crm"]}`},
+		"restart sales --yes":                    {code: exit.Refused, text: "failover sales --without crm"},
+		"restart sales sales-1 --dry-run":        {},
+		"resize sales --memory 4Gi --dry-run":    {text: "failover sales --without crm"},
+
+		"failover sales --to sales-1 --allow-data-loss --dry-run": {},
+	} {
+		group := sales(withLeftBehindObjects)
+		group.Status.OutsideDatabases[0].BlocksSwitchover = true
+
+		a := clitest.Start(t)
+		a.Add(t, group)
+
+		got := quiet(t, a, append(strings.Fields(args), "--timeout=5s")...)
+		if got.code != want.code || !strings.Contains(oneLine(got.out+got.errOut), want.text) {
+			t.Errorf("%s: want %+v, got %s", args, want, got)
+		}
 	}
 }

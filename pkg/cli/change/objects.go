@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
@@ -52,6 +53,32 @@ func (c *Call) AddRolloutEffect(ctx context.Context, plan *Plan, primaryNamed bo
 	}
 
 	c.AddLeftBehind(plan)
+
+	if names := server.DatabasesBlockingSwitchover(c.Group); len(names) > 0 {
+		plan.Add("waits", "primary %s is not replaced before those databases have joined the group, or you run %s",
+			primary, c.commandToLeaveBehind(names))
+	}
+}
+
+// RefuseToLeaveBehind returns the error for an action that needs a switchover while these databases are outside the
+// group. failoverFlags go into the command that gives the consent.
+func (c *Call) RefuseToLeaveBehind(action string, databases []string, failoverFlags ...string) error {
+	hint := "wait for a database that is joining, list it in spec.ignoredDatabases, or add it: " +
+		c.Command("database add", c.Name, databases[0]) +
+		"; to switch over without it: " + c.commandToLeaveBehind(databases, failoverFlags...)
+
+	return exit.Errorf(exit.Refused, hint, "cannot %s: databases outside the group would stay behind on %s: %s",
+		action, c.Group.Status.PrimaryReplica, strings.Join(databases, ", "))
+}
+
+// commandToLeaveBehind returns the command for a switchover without these databases.
+func (c *Call) commandToLeaveBehind(databases []string, flags ...string) string {
+	args := append([]string{c.Name}, flags...)
+	for _, database := range databases {
+		args = append(args, "--without", database)
+	}
+
+	return c.Command("failover", args...)
 }
 
 // DescribeDatabasesLeftBehind names the databases that are on the primary only, so that the next one does

@@ -23,6 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
@@ -296,8 +297,15 @@ func judgeFailoverTargets(s *section, group *v1alpha1.SQLServerAvailabilityGroup
 	case len(group.Replicas()) < 2:
 		// There is nothing to fail over to.
 	case len(targets) > 0:
-		cost := server.TakeoverCost(server.DatabasesLeftBehind(group))
-		s.addOK("failover", strings.Join(targets, ", ")+" can take over "+cost)
+		leftBehind := server.DatabasesLeftBehind(group)
+		text := strings.Join(targets, ", ") + " can take over " + server.TakeoverCost(leftBehind)
+
+		if len(leftBehind) > 0 {
+			s.addWarning(reasons.Code(v1alpha1.ReasonOnPrimaryOnly), "failover", text,
+				program.Command("database list", group.Name))
+		} else {
+			s.addOK("failover", text)
+		}
 	default:
 		text := "no replica can take over without data loss"
 		if len(refusals) > 0 {

@@ -56,6 +56,7 @@ func (s State) Request(request ag.Request) Answer {
 
 	request.ID = "forecast"
 	request.Kind = string(v1alpha1.RequestFailover)
+	request.Without = ag.NameList{"*"} // That consent does not depend on the target, so the verbs check it themselves.
 
 	input := s.input
 	input.Request = &request

@@ -126,7 +126,19 @@ func Build(in Input) Document {
 	d.common().warnOfRefusedSpec(view)
 	d.common().warnOfFailingSidecar(view)
 
+	// This comes last, because the steps above take "no loss" to mean that a replica can take over.
+	d.correctLossForLeftBehind()
+
 	return d
+}
+
+// correctLossForLeftBehind makes sure that no replica shows "no loss" while a database would stay behind.
+func (d *Document) correctLossForLeftBehind() {
+	for i := range d.Replicas {
+		if row := &d.Replicas[i]; row.IfPromoted == ag.IfPromotedNoLoss && len(d.LeftBehind) > 0 {
+			row.IfPromoted = ag.IfPromotedLacks + humanize.Count(len(d.LeftBehind), "database")
+		}
+	}
 }
 
 // pauseOf reads the pause annotations. It returns nil if the resource is not paused.

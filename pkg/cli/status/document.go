@@ -158,7 +158,7 @@ type ReplicaRow struct {
 	// lost 31s, FENCED 3h.
 	State string `json:"state"`
 	// IfPromoted is the data loss to expect from a promotion: "no loss", "loses ~42s", "may lose", "never", "fencing",
-	// "fenced", "-" or "?".
+	// "fenced", "-" or "?". While LeftBehind is not empty, a text such as "lacks 1 database" replaces "no loss".
 	IfPromoted string `json:"ifPromoted"`
 	SendQueue  *int64 `json:"sendQueueBytes"`
 	RedoQueue  *int64 `json:"redoQueueBytes"`

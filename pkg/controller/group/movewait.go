@@ -4,17 +4,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
-// whyPrimaryWaits returns why a rollout should not replace the primary's pod yet, or "". The rollout waits for a moment
-// at which the switchover to the successor causes a shorter outage. There is no wait if nextReplica is not the primary,
-// or if a user's restart request names it (restartTarget).
+// whyPrimaryWaits returns why a rollout should not replace the primary's pod yet, or "". There is no wait if
+// nextReplica is not the primary. The rollout waits while the switchover would leave a database behind. Unless a user's
+// restart request names the primary (restartTarget), it also waits for a moment at which the outage is shorter.
 func (r *Reconciler) whyPrimaryWaits(facts status.GroupFacts, nextReplica, restartTarget string) string {
 	primary := facts.Report.Snapshot.Find(facts.Holder())
 	successor := facts.Report.Snapshot.Find(facts.Report.Decision.Successor)
-	if primary == nil || successor == nil {
+	if primary == nil || successor == nil || nextReplica != primary.Name {
 		return ""
 	}
 
-	if nextReplica != primary.Name || nextReplica == restartTarget {
+	if why := facts.Report.Policy.WhyDatabasesBlockSwitchover(primary, successor.Name); why != "" {
+		// A group takes one request at a time, so the restart is in the way of that switchover.
+		if restart := facts.Scope.Restart; restart != nil {
+			why += ". Before that switchover, cancel the restart: " + facts.Report.Policy.Commands().Cancel(restart.ID)
+		}
+
+		return why
+	}
+
+	if nextReplica == restartTarget {
 		return ""
 	}
 

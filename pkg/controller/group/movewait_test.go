@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -61,5 +62,26 @@ func TestARolloutWaitsUntilCommitsRequireASecondaryAgain(t *testing.T) {
 		if why := (&Reconciler{}).whyPrimaryWaits(f, "shop-0", ""); (why != "") != c.waits {
 			t.Errorf("%s: the reason to wait is %q", name, why)
 		}
+	}
+}
+
+func TestARolloutWaitsForADatabaseOutsideTheGroup(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	r := &Reconciler{}
+	f.Report.Decision.Successor = "shop-1"
+	f.Report.Snapshot.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "crm", State: ag.DatabaseOnline}}
+
+	if why := r.whyPrimaryWaits(f, "shop-0", ""); !strings.Contains(why, "--without crm") {
+		t.Errorf("the primary waits because %q", why)
+	}
+
+	if why := r.whyPrimaryWaits(f, "shop-2", ""); why != "" {
+		t.Errorf("a secondary waits: %s", why)
+	}
+
+	f.Scope.Restart = &v1alpha1.Request{ID: "re-1", Target: "shop-0"}
+	if why := r.whyPrimaryWaits(f, "shop-0", "shop-0"); !strings.Contains(why, "cancel re-1") {
+		t.Errorf("a requested restart waits because %q", why)
 	}
 }

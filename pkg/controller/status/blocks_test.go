@@ -20,6 +20,7 @@ import (
 // reasonsOfNoBlock are the reasons that only answer a request, or end a task about a login.
 var reasonsOfNoBlock = []string{
 	ag.ReasonStaleView, ag.ReasonUnknownReplica, ag.ReasonAlreadyPrimary, ag.ReasonOperationInFlight,
+	ag.ReasonOnPrimaryOnly,
 	ag.ReasonPasswordDiffers, ag.ReasonWeakPassword, ag.ReasonRenamed, ag.ReasonRoleRefused, ag.ReasonLoginRefused,
 	ag.ReasonAccountNotFound,
 }

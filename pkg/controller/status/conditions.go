@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/ignoredsettings"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -264,7 +265,8 @@ func judgeRolloutProgress(f GroupFacts) Verdict {
 	case f.Scope.Replacing != "":
 		return trueVerdict(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.Replacing+" is being replaced")
 	case f.Scope.WhyRolloutWaits != "":
-		return trueVerdict(v1alpha1.ReasonRolloutWaits, message+"; waiting because "+f.Scope.WhyRolloutWaits)
+		return trueVerdict(v1alpha1.ReasonRolloutWaits,
+			message+"; waiting because "+f.Scope.WhyRolloutWaits+adviseRolloutPastDatabase(f))
 	}
 
 	return trueVerdict(v1alpha1.ReasonRolloutInProgress, message)
@@ -439,11 +441,11 @@ func judgeFailoverReady(f GroupFacts) Verdict {
 
 	if len(ready) > 0 && !f.Group.AutomaticFailoverEnabled() {
 		return falseVerdict(v1alpha1.ReasonAutomaticFailoverOff,
-			advice.AutomaticFailoverOff+"; on request, these replicas can be promoted without data loss: "+
-				strings.Join(ready, ", "))
+			advice.AutomaticFailoverOff+"; on request, these replicas can be promoted "+
+				server.TakeoverCost(databasesLeftBehind(f))+": "+strings.Join(ready, ", "))
 	}
 
-	return safeTargetsVerdict(ready, refused)
+	return safeTargetsVerdict(ready, refused, databasesLeftBehind(f))
 }
 
 // judgeFailoverBlocked returns the verdict for FailoverBlocked, which is True if the group needs a new primary and the

@@ -6,7 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -55,7 +58,9 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 		outside = append(outside, entry)
 	}
 
+	blocking := f.Report.Policy.DatabasesBlockingSwitchover(primary)
 	for i := range outside {
+		outside[i].BlocksSwitchover = slices.Contains(blocking, outside[i].Name)
 		correctForInitScripts(f, &outside[i])
 
 		if outside[i].Reason == v1alpha1.ReasonOnPrimaryOnly && isBeingJoinedByObject(f, outside[i].Name) {
@@ -121,6 +126,43 @@ func belongsInGroup(f GroupFacts, primary *ag.Replica, db ag.UserDatabase) bool 
 func (f GroupFacts) HasDatabasesOutside() bool {
 	outside, _, _ := outsideDatabases(f)
 	return len(outside) > 0
+}
+
+// databasesLeftBehind returns the databases that the next primary would lack. While no primary responds, it goes by the
+// stored status.
+func databasesLeftBehind(f GroupFacts) []string {
+	if outside, _, known := outsideDatabases(f); known {
+		return server.LeftBehindAmong(outside)
+	}
+
+	return server.DatabasesLeftBehind(f.Group)
+}
+
+// adviseRolloutPastDatabase returns how to continue a rollout that waits only because a declared database is outside
+// the group, or "". The database may need the very change that is being rolled out.
+func adviseRolloutPastDatabase(f GroupFacts) string {
+	databases, known := judgeDatabasesReadyIfKnown(f)
+	if !known || databases.status == metav1.ConditionTrue || judgeHealthy(f).reason != databases.reason {
+		return ""
+	}
+
+	outside, _, _ := outsideDatabases(f)
+	isOnOneServer := func(db v1alpha1.OutsideDatabase) bool {
+		return db.BlocksSwitchover || db.Reason == v1alpha1.ReasonStranded
+	}
+
+	if !slices.ContainsFunc(outside, isOnOneServer) {
+		return ""
+	}
+
+	commands := f.Report.Policy.Commands()
+	for _, name := range f.Scope.Outdated {
+		if name != f.Holder() {
+			return ". To go on all the same: " + commands.RestartReplica(name)
+		}
+	}
+
+	return ". To see how to switch over all the same: " + commands.Failover() + " --dry-run"
 }
 
 // isBeingJoinedByObject reports whether a SQLServerDatabase object is bringing the database into the group, as it does
@@ -254,7 +296,7 @@ func judgeLogsBackedUp(f GroupFacts) (Verdict, bool) {
 
 // judgeServerLogsBackedUp returns the verdict for LogsBackedUp of one server. It is False if transaction logs fill the
 // volume because no log backup truncates them. The second result is false if the instance manager does not respond.
-func judgeServerLogsBackedUp(server string, manager ag.ManagerStatus) (Verdict, bool) {
+func judgeServerLogsBackedUp(name string, manager ag.ManagerStatus) (Verdict, bool) {
 	if manager.Reach != ag.ReachOK {
 		return Verdict{}, false
 	}
@@ -270,7 +312,7 @@ func judgeServerLogsBackedUp(server string, manager ag.ManagerStatus) (Verdict, 
 	}
 
 	return falseVerdict(v1alpha1.ReasonLogBackupMissing,
-		"transaction logs fill the volume of "+server+", because only a log backup truncates them: "+
+		"transaction logs fill the volume of "+name+", because only a log backup truncates them: "+
 			humanize.Some(logs, maxNamed)), true
 }
 

@@ -204,3 +204,52 @@ func TestDatabasesJoined_IgnoresCopiesToLookAtAndNamesRunningRestores(t *testing
 		t.Errorf("got %+v", v)
 	}
 }
+
+// factsWithOutsideDatabase returns a healthy group whose primary has the database crm outside the group.
+func factsWithOutsideDatabase() GroupFacts {
+	f := healthyGroupFacts()
+	f.Report.Snapshot.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "crm", State: ag.DatabaseOnline}}
+
+	return f
+}
+
+func TestStatus_MarksADatabaseThatBlocksASwitchover(t *testing.T) {
+	t.Parallel()
+
+	if got := statusOf(factsWithOutsideDatabase()).OutsideDatabases; len(got) != 1 || !got[0].BlocksSwitchover {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestFailoverReady_NamesADatabaseThatStaysBehind(t *testing.T) {
+	t.Parallel()
+
+	v := judgeFailoverReady(factsWithOutsideDatabase())
+	if v.reason != v1alpha1.ReasonAsExpected || !strings.Contains(v.message, "crm") {
+		t.Errorf("got %+v", v)
+	}
+}
+
+func TestStatus_OfAHealthyGroupSaysWhyThePreferredPrimaryWaits(t *testing.T) {
+	t.Parallel()
+	f := factsWithOutsideDatabase()
+	f.Report.Policy.PreferredPrimaries = []string{"shop-1"}
+	f.Report.Decision.Findings = []ag.Finding{{Replica: "shop-1", Message: "it waits"}}
+
+	if s := statusOf(f); s.Phase != v1alpha1.PhaseHealthy || len(s.Findings) != 1 {
+		t.Errorf("phase %s, findings %+v", s.Phase, s.Findings)
+	}
+}
+
+func TestRollingChange_LeadsPastADeclaredDatabaseThatCannotJoin(t *testing.T) {
+	t.Parallel()
+	f := factsWithOutsideDatabase()
+	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "crm"}}
+	f.Scope.Outdated = []string{"shop-0", "shop-2"}
+	f.Scope.WhyRolloutWaits = f.WhyUnhealthy()
+
+	want := f.Report.Policy.Commands().RestartReplica("shop-2")
+	if v := judgeRolloutProgress(f); !strings.Contains(v.message, want) {
+		t.Errorf("got %+v", v)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -29,7 +30,13 @@ func fillProgress(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatu
 
 	status.Waiting = nil
 	status.Findings = nil
-	if status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhasePaused || !f.Initialized() {
+
+	// A healthy group can have a database that keeps the role from the preferred primary. A finding then says so.
+	mayHoldUpFailback := len(f.Report.Policy.PreferredPrimaries) > 0 &&
+		len(server.LeftBehindAmong(status.OutsideDatabases)) > 0
+	isAtRest := status.Phase == v1alpha1.PhaseHealthy && !mayHoldUpFailback
+
+	if isAtRest || status.Phase == v1alpha1.PhasePaused || !f.Initialized() {
 		return
 	}
 

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/conditions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -196,16 +197,16 @@ func withdrawReadiness(status *v1alpha1.SQLServerAvailabilityGroupStatus, unread
 		return falseVerdict(stored.Reason, stored.Message)
 	}
 
-	return safeTargetsVerdict(promotable, refused)
+	return safeTargetsVerdict(promotable, refused, server.LeftBehindAmong(status.OutsideDatabases))
 }
 
 // safeTargetsVerdict returns the verdict for FailoverReady. It is True if a replica can be promoted without data loss.
-// Otherwise its message says why each replica was refused.
-func safeTargetsVerdict(promotable []string, refused refusals) Verdict {
+// Otherwise its message says why each replica was refused. leftBehind names the databases outside the group.
+func safeTargetsVerdict(promotable []string, refused refusals, leftBehind []string) Verdict {
 	switch {
 	case len(promotable) > 0:
 		return trueVerdict(v1alpha1.ReasonAsExpected,
-			"can be promoted now without data loss: "+strings.Join(promotable, ", "))
+			"can be promoted now "+server.TakeoverCost(leftBehind)+": "+strings.Join(promotable, ", "))
 	case len(refused) == 0:
 		return falseVerdict(v1alpha1.ReasonNoSafeCandidate, "there is no other replica that can be promoted")
 	}

@@ -4024,6 +4024,9 @@ spec:
                 description: Databases that are missing on the primary now, or will be missing after a failover, at most 50.
                 items:
                   properties:
+                    blocksSwitchover:
+                      description: Whether a switchover waits or needs consent, because it would leave the database behind with its commits.
+                      type: boolean
                     message:
                       description: What keeps its copy from a replica, and what to do about it.
                       type: string

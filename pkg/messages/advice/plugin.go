@@ -110,6 +110,11 @@ func (s Server) Restart() string { return s.pluginCommand("restart") }
 // RestartReplica restarts one replica.
 func (s Server) RestartReplica(replica string) string { return s.pluginCommand("restart", replica) }
 
+// Cancel withdraws the request with this ID.
+func (s Server) Cancel(id string) string {
+	return For(s.namespace, quoteWord(id)).pluginCommand("cancel")
+}
+
 // Reinit rebuilds a replica on a new volume.
 func (s Server) Reinit(replica string) string { return s.pluginCommand("reinit", replica) }
 
@@ -125,6 +130,16 @@ func (s Server) Failover() string { return s.pluginCommand("failover") }
 // FailoverTo switches over to a replica.
 func (s Server) FailoverTo(replica string) string {
 	return s.pluginCommand("failover", "--to", replica)
+}
+
+// FailoverWithout switches over to a replica, and leaves these databases behind.
+func (s Server) FailoverWithout(replica string, databases []string) string {
+	args := []string{"--to", replica}
+	for _, database := range databases {
+		args = append(args, "--without", quoteWord(database))
+	}
+
+	return s.pluginCommand("failover", args...)
 }
 
 // ForceFailover returns the command that promotes a replica and accepts any data loss. Its flags come last, after -n,

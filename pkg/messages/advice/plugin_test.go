@@ -18,6 +18,7 @@ func TestCommands_PassOnTheNameThatAUserChose(t *testing.T) {
 	builders := []func(name string) string{
 		shop.AddDatabase, shop.InitAgain, shop.CutOverDatabase, shop.BackUpDatabase, shop.RestoreDatabase,
 		shop.ReplaceDatabase, shop.RotatePassword, shop.ImportLogin,
+		func(name string) string { return shop.FailoverWithout("shop-1", []string{name}) },
 		func(name string) string { return shop.CutOverWithout([]string{name}) },
 	}
 
@@ -47,6 +48,7 @@ func valuesOf(t *testing.T, command string) []string {
 	without := flags.String("without", "", "")
 	flags.String("source-context", "", "")
 	flags.String("from", "", "")
+	flags.String("to", "", "")
 	flags.String("login", "", "")
 	flags.Bool("again", false, "")
 	flags.Bool("replace", false, "")

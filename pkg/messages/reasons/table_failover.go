@@ -594,15 +594,17 @@ func replicaEntries() []Entry {
 			},
 		},
 		{
-			Code:    "MSSQL3013",
-			Name:    "OnPrimaryOnly",
-			Title:   "Database on the primary only",
-			Summary: "A database on the primary is not in the group: after a failover it is missing.",
-			Look:    []string{"kubectl mssql database list NAME"},
+			Code:  "MSSQL3013",
+			Name:  "OnPrimaryOnly",
+			Title: "Database on the primary only",
+			Summary: "A database on the primary is not in the group: after a failover it is missing. " +
+				"A switchover waits, or needs your consent.",
+			Look: []string{"kubectl mssql database list NAME"},
 			Do: []string{
 				"Add it to the group: kubectl mssql database add NAME DATABASE",
 				"If it belongs on one server only, add its name to spec.ignoredDatabases.",
 				"To add such databases automatically, set spec.undeclaredDatabases to Join.",
+				"To switch over and leave it behind: kubectl mssql failover NAME --without DATABASE",
 			},
 		},
 		{

@@ -187,6 +187,8 @@ type Request struct {
 	By               string    `json:"by,omitempty"`
 	Reason           string    `json:"reason,omitempty"`
 	At               time.Time `json:"at,omitempty"`
+	// Without selects the databases outside the group that a switchover may leave behind.
+	Without NameList `json:"without,omitempty"`
 }
 
 // Memory has the facts that must survive a restart of the operator. It is saved before any action runs.

@@ -25,6 +25,7 @@ const (
 	ReasonStaleView            = "StaleView"
 	ReasonUnknownReplica       = "UnknownReplica"
 	ReasonAlreadyPrimary       = "AlreadyPrimary"
+	ReasonOnPrimaryOnly        = "OnPrimaryOnly"
 	ReasonDataLossNotBounded   = "DataLossNotBounded"
 	ReasonAbandonedHistory     = "AbandonedHistory"
 	ReasonOperationInFlight    = "OperationInFlight"

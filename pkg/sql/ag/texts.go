@@ -33,6 +33,7 @@ const StateFenced = "fenced"
 const (
 	IfPromotedNoLoss  = "no loss"
 	IfPromotedLoses   = "loses " // how much follows
+	IfPromotedLacks   = "lacks " // the number of databases outside the group follows
 	IfPromotedMayLose = "may lose"
 	IfPromotedNever   = "never"
 )

@@ -244,8 +244,8 @@ func (v *view) whyNoDrainTarget(primary *ag.Replica) string {
 }
 
 // whySwitchoverMustWait returns why a switchover that is not urgent should wait, or "". It waits for anything that
-// could abort it, and for work that it would interrupt. The caller has checked that the primary sees the target as
-// synchronized.
+// could abort it, for work that it would interrupt, and for databases that it would leave behind. The caller has
+// checked that the primary sees the target as synchronized.
 func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 	switch {
 	case len(v.authority.UnfencedGrants) > 0:
@@ -260,7 +260,7 @@ func (v *view) whySwitchoverMustWait(primary, target *ag.Replica) string {
 		return why
 	}
 
-	return v.whyDatabasesAreBusy(primary, target)
+	return cmp.Or(v.whyDatabasesAreBusy(primary, target), v.policy.WhyDatabasesBlockSwitchover(primary, target.Name))
 }
 
 // whyReplicaIsBusy names a secondary that makes this a bad moment for a switchover, because it is being seeded, is

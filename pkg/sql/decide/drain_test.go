@@ -82,6 +82,7 @@ func TestADrainNamesTheDatabasesThatStayBehind(t *testing.T) {
 	in := overdueDrain(t)
 	p := &in.Snapshot.Replicas[0]
 	p.Local.UserDatabases = append(p.Local.UserDatabases, ag.UserDatabase{Name: "scratch", State: ag.DatabaseOnline})
+	in.Policy.IgnoredDatabases = []string{"scratch"}
 
 	if e := Decide(in).Events; len(e) != 1 ||
 		!strings.HasSuffix(e[0].Message,

@@ -34,6 +34,11 @@ func ruleFailback(v *view, d *draft) verdict {
 		}
 	}
 
+	if why := v.policy.WhyDatabasesBlockSwitchover(primary, target); why != "" {
+		d.reportFinding(target, ag.SymptomNone, "it is the preferred primary, but %s", why)
+		return tryNextRule
+	}
+
 	// A fail-back is not urgent, so it waits for a moment at which the outage is short.
 	if why := d.nextWatch.Move.WhyWait(v.policy, v.authority, primary, v.snapshot.Find(target), v.now); why != "" {
 		d.reportFinding(target, ag.SymptomNone, "it is the preferred primary; %s", why)

@@ -74,6 +74,7 @@ type server struct {
 	cfg      config
 	log      []int
 	dbState  ag.DatabaseState
+	outside  []string         // its databases outside the group
 	audit    ag.DatabaseState // of a second database, where there is one
 	damaged  bool             // dbState shows on a secondary too
 	leaseEnd time.Duration

@@ -225,6 +225,10 @@ func (w *world) local(s *server) ag.Local {
 		l.Databases = []ag.Database{db}
 		l.UserDatabases = []ag.UserDatabase{{Name: db.Name, State: db.State, InGroup: !s.leftBehind}}
 
+		for _, name := range s.outside {
+			l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{Name: name, State: ag.DatabaseOnline})
+		}
+
 		if s.audit != "" {
 			l.UserDatabases = append(l.UserDatabases, ag.UserDatabase{Name: "audit", State: s.audit, InGroup: true})
 			l.Databases = append(l.Databases, ag.Database{

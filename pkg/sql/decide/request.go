@@ -169,6 +169,12 @@ func (v *view) startRequestedSwitchover(d *draft, request *ag.Request, primary *
 			target, refused.rule, refused.why)
 	}
 
+	// The consent must cover every database that is outside the group now, also one that the person has not seen.
+	if !request.Without.MatchesAll(v.policy.DatabasesBlockingSwitchover(primary)) {
+		return d.answerRequest(request, ResultRefused, ag.ReasonOnPrimaryOnly, "%s",
+			v.policy.WhyDatabasesBlockSwitchover(primary, target))
+	}
+
 	return v.startSwitchover(
 		d, ag.OperationSwitchover, target, requestCause(request), v.policy.MaxSwitchoverDelay, request,
 	)
@@ -294,7 +300,8 @@ func (v *view) startRequestedForce(d *draft, request *ag.Request, primary *ag.Re
 	cause := requestCause(request)
 
 	if primary != nil && v.canSwitchOverTo(target) {
-		// A switchover reaches the same target and loses nothing.
+		// A switchover reaches the same target and loses nothing in the group. The consent to data loss covers the
+		// databases outside it.
 		return v.startSwitchover(d, ag.OperationSwitchover, target.Name, cause, v.policy.MaxSwitchoverDelay, request)
 	}
 

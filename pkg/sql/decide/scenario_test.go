@@ -40,9 +40,10 @@ import (
 //	slow 20s [late]                how long a promotion takes; late: FAILOVER is not answered in time
 //	slow 20s pending [redo]        the server shows that it is under way; redo: and how far it is
 //	audit STATE R…                 the state of a second database there; with RECOVERY_PENDING, FAILOVER is refused
+//	outside R [DB…]                its databases outside the group
 //	verdict                        what the status says about writes
 //	lease delete|old|foreign|keep|restore|uncounted
-//	request failover [target=R] [expect=R] [seq=N] [id=x] [loss] [max=N]
+//	request failover [target=R] [expect=R] [seq=N] [id=x] [loss] [max=N] [without=DB+DB]
 //	policy allowloss=30s|maxlag=5s|reseed=true|preferred=R+R|paused=true|threshold=10s|hold=60s|lease=60s|crashdelay=60s
 //	controller restart|down|up|forget|direct|standby|acts|doubts|leads
 //	run 60s [quiet]
@@ -215,6 +216,11 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	case "audit":
 		for _, a := range d.CmdArgs[1:] {
 			w.find(a.Key).audit = ag.DatabaseState(positionalArgument(d, 0))
+		}
+	case "outside":
+		s.outside = nil
+		for _, a := range d.CmdArgs[1:] {
+			s.outside = append(s.outside, a.Key)
 		}
 	case "verdict":
 		in, _ := w.input()
@@ -418,6 +424,10 @@ func (w *world) sendRequest(t *testing.T, d *datadriven.TestData) {
 
 	if v, ok := value(d, "seq"); ok {
 		q.ExpectedSequence, _ = strconv.ParseInt(v, 10, 64)
+	}
+
+	if v, ok := value(d, "without"); ok {
+		q.Without = strings.Split(v, "+")
 	}
 
 	w.request = q

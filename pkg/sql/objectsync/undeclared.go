@@ -2,7 +2,6 @@ package objectsync
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -66,13 +65,7 @@ func UndeclaredInGroup(policy ag.Policy, primary *ag.Replica) []string {
 // MatchesNameList reports whether a name matches an entry of a list such as spec.ignoredDatabases. An entry is a name,
 // or a prefix followed by *. Case does not matter.
 func MatchesNameList(patterns []string, name string) bool {
-	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		if prefix, ok := strings.CutSuffix(pattern, "*"); ok {
-			return strings.HasPrefix(strings.ToLower(name), strings.ToLower(prefix))
-		}
-
-		return strings.EqualFold(pattern, name)
-	})
+	return ag.NameList(patterns).Matches(name)
 }
 
 // WithDatabaseObjects returns the policy with the names of the databases that a SQLServerDatabase object declares. Such

@@ -24,7 +24,11 @@ func TestAdvice_IsParsedByTheCommandTree(t *testing.T) {
 		"Scale":      {s.Scale(3)},
 		"PlainQuery": {s.PlainQuery("", "SELECT 1"), s.PlainQuery("sales-1", "SELECT 1")},
 
-		"CutOverWithout": {s.CutOverWithout([]string{"hr", "old orders"})},
+		"CutOverWithout":  {s.CutOverWithout([]string{"hr", "old orders"})},
+		"FailoverWithout": {s.FailoverWithout("sales-1", []string{"hr", "old orders"})},
+
+		// The ID of the request stands in the place of the name.
+		"Cancel": {s.Cancel("sales")},
 	}
 	v := reflect.ValueOf(s)
 	for i := range v.NumMethod() {

@@ -183,6 +183,18 @@ func overwriteStatus(group *v1alpha1.SQLServerAvailabilityGroup, report agops.Re
 
 		status.ReplicaStatuses = append(status.ReplicaStatuses, observedReplicaStatus(replica, report))
 	}
+
+	if primary := report.Snapshot.Find(status.PrimaryReplica); primary != nil {
+		status.OutsideDatabases = nil
+		for _, name := range report.Policy.DatabasesBlockingSwitchover(primary) {
+			status.OutsideDatabases = append(status.OutsideDatabases, v1alpha1.OutsideDatabase{
+				Name:             name,
+				Reason:           v1alpha1.ReasonOnPrimaryOnly,
+				Replicas:         []string{primary.Name},
+				BlocksSwitchover: true,
+			})
+		}
+	}
 }
 
 // observedReplicaStatus converts what the engine has observed of a replica to its entry in the group's status,

@@ -33,6 +33,8 @@ type Options struct {
 	change.Call
 	To       string
 	DataLoss string
+	// Without selects the databases outside the group that a switchover may leave behind.
+	Without []string
 	// Direct makes the plugin perform the failover itself.
 	Direct bool
 	// OperatorNamespace is the namespace of the operator's leader Lease.
@@ -76,7 +78,8 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		Long: `Make another replica of an availability group the primary.
 
 A switchover loses no data: it is refused unless the target has every commit. With --allow-data-loss the
-failover is forced, and the plan shows first what may be lost.
+failover is forced, and the plan shows first what may be lost. A database that is not in the group stays on
+the old primary, so a switchover is refused unless --without names it.
 
 The operator performs it, and continues if this command is interrupted. With --direct this command performs
 it, for when no operator is running: by the same rules and under the same Lease. If it is interrupted, another
@@ -104,6 +107,8 @@ run or the operator can finish it.`,
 	flags.StringVar(&o.DataLoss, "allow-data-loss", "",
 		"Force the failover and accept data loss: at most this many seconds of commits, or \"unlimited\"")
 	flags.Lookup("allow-data-loss").NoOptDefVal = "unlimited"
+	flags.StringArrayVar(&o.Without, "without", nil,
+		"Database outside the group that may stay behind, or a prefix followed by *; can be repeated")
 	flags.BoolVar(&o.Direct, "direct", false, "Perform the failover from here, when no operator is running")
 	flags.StringVar(&o.OperatorNamespace, "operator-namespace", manifests.DefaultNamespace,
 		"With --direct: namespace of the operator")
@@ -267,10 +272,16 @@ func parseMaxLoss(text string) (int, error) {
 
 // newRequest returns the failover request for this call's flags, with a new ID.
 func (o *Options) newRequest(ctx context.Context) v1alpha1.Request {
+	var consent *v1alpha1.SwitchoverRequest
+	if len(o.Without) > 0 {
+		consent = &v1alpha1.SwitchoverRequest{Without: o.Without}
+	}
+
 	return o.StampRequest(ctx, v1alpha1.Request{
 		ID:             o.NewID(),
 		Kind:           v1alpha1.RequestFailover,
 		Target:         o.requestTarget(),
+		Switchover:     consent,
 		AllowDataLoss:  o.isForced(),
 		MaxLossSeconds: max(o.maxLossSeconds, 0), // In a request, 0 means no limit.
 	})

@@ -130,15 +130,19 @@ func (o *Options) addSwitchoverEffects(ctx context.Context, plan *change.Plan) {
 		o.AddOutage(ctx, plan, o.expectedTarget(o.listCandidates()))
 	}
 
-	loss := "none"
-	if len(server.DatabasesLeftBehind(group)) > 0 {
-		loss = "none in the databases of the group"
-	}
-
-	plan.Add("loss", "%s: the switchover is refused unless the target has every commit", loss)
+	plan.Add("loss", "%s: the switchover is refused unless the target has every commit", switchoverLoss(group))
 	plan.Add("after", "%s becomes a secondary", from)
 	o.addVersionEffects(plan)
 	o.AddLeftBehind(plan)
+}
+
+// switchoverLoss says what a switchover loses.
+func switchoverLoss(group *v1alpha1.SQLServerAvailabilityGroup) string {
+	if len(server.DatabasesLeftBehind(group)) > 0 {
+		return "none in the databases of the group"
+	}
+
+	return "none"
 }
 
 // addForcedFailoverEffects adds the consequences and risks of a forced failover to the plan.
@@ -209,8 +213,8 @@ func (o *Options) lossText(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	}
 
 	if o.canSwitchOver(group) {
-		return fmt.Sprintf("none if %s is still synchronized, because the operator then switches over; otherwise %s",
-			o.To, loss)
+		return fmt.Sprintf("%s if %s is still synchronized, because the operator then switches over; otherwise %s",
+			switchoverLoss(group), o.To, loss)
 	}
 
 	if group.Status.PrimaryReplica == "" {

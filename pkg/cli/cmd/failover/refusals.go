@@ -10,6 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -66,7 +68,7 @@ func (o *Options) refuseImpossibleRequest(ctx context.Context, result *change.Re
 	}
 
 	if why == "" {
-		return nil
+		return o.refuseMissingConsent(ctx, result)
 	}
 
 	if !o.Dry() && !answer.RestsOnSpec {
@@ -87,6 +89,34 @@ func (o *Options) refuseImpossibleRequest(ctx context.Context, result *change.Re
 	}
 
 	return exit.Errorf(exit.Refused, o.hintForRefusal(ctx, answer), "cannot %s: %s", action, o.CiteRulesIfVerbose(why))
+}
+
+// refuseMissingConsent returns a Refused error if a switchover would leave a database behind that --without does not
+// name. In doubt a real run leaves that to the operator, because the primary may have failed.
+func (o *Options) refuseMissingConsent(ctx context.Context, result *change.Result) error {
+	databases := server.DatabasesBlockingSwitchover(o.Group)
+
+	beginsSwitchover := o.intendedChange().Kind == running.Switchover && change.Operation(o.Group) == nil
+	if !beginsSwitchover || ag.NameList(o.Without).MatchesAll(databases) {
+		return nil
+	}
+
+	if !o.Dry() && o.whyVerdictsInDoubt(ctx) != "" {
+		return nil
+	}
+
+	var flags []string
+	if o.To != "" {
+		flags = append(flags, "--to", o.To)
+	}
+
+	if o.Direct {
+		flags = append(flags, "--direct")
+	}
+
+	result.Reason = ag.ReasonOnPrimaryOnly
+
+	return o.RefuseToLeaveBehind("switch over", databases, flags...)
 }
 
 // hintForRefusal returns what the user can do about a request that would be refused.

@@ -284,6 +284,10 @@ func (o *Options) refuseUnsafeRestart(ctx context.Context) error {
 			primary, o.CiteRulesIfVerbose(describeRefusals(group)))
 	}
 
+	if databases := server.DatabasesBlockingSwitchover(group); needsSwitchover && len(databases) > 0 {
+		return o.RefuseToLeaveBehind("restart primary "+primary, databases)
+	}
+
 	return nil
 }
 

@@ -245,7 +245,7 @@ func (t *textPrinter) printReplicas() {
 			replica.Role,
 			replica.Mode,
 			cmp.Or(replica.State, "-"),
-			t.describeLoss(replica.IfPromoted),
+			replica.IfPromoted,
 			formatMeasurement(replica.SendQueue, replica, humanize.Size),
 			formatMeasurement(replica.RedoQueue, replica, humanize.Size),
 			formatMeasurement(replica.Lag, replica, humanize.Seconds),
@@ -277,7 +277,7 @@ func (t *textPrinter) printReplicaRecords() {
 		t.printLine("  %s", t.applyStyle(iostreams.StyleBold, replica.Name))
 		t.printLine("    role         %s (%s)", replica.Role, replica.Mode)
 		t.printLine("    state        %s", cmp.Or(replica.State, "-"))
-		t.printLine("    if promoted  %s", t.describeLoss(replica.IfPromoted))
+		t.printLine("    if promoted  %s", replica.IfPromoted)
 		t.printLine("    send queue   %s", formatMeasurement(replica.SendQueue, replica, humanize.Size))
 		t.printLine("    redo queue   %s", formatMeasurement(replica.RedoQueue, replica, humanize.Size))
 		t.printLine("    lag          %s", formatMeasurement(replica.Lag, replica, humanize.Seconds))
@@ -309,7 +309,7 @@ func (t *textPrinter) paintReplicaCell(column, cell string, row int) string {
 		return t.applyStyle(iostreams.StyleGreen, cell)
 	case column == "IF PROMOTED" && (strings.HasPrefix(cell, ag.IfPromotedLoses) || cell == ag.IfPromotedMayLose):
 		return t.applyStyle(iostreams.StyleRed, cell)
-	case column == "IF PROMOTED" && cell == ag.IfPromotedNever,
+	case column == "IF PROMOTED" && (cell == ag.IfPromotedNever || strings.HasPrefix(cell, ag.IfPromotedLacks)),
 		cell == "?",
 		column == "STATE" && t.doc.Replicas[row].Fenced:
 		return t.applyStyle(iostreams.StyleYellow, cell)
@@ -656,13 +656,4 @@ func (t *textPrinter) printLease() {
 	if lease.Problem != "" {
 		t.printRow("Not usable", "%s", lease.Problem)
 	}
-}
-
-// describeLoss returns what a promotion costs. It does not say "no loss" while a database would stay behind.
-func (t *textPrinter) describeLoss(ifPromoted string) string {
-	if ifPromoted == ag.IfPromotedNoLoss && len(t.doc.LeftBehind) > 0 {
-		return "lacks " + humanize.Count(len(t.doc.LeftBehind), "database")
-	}
-
-	return ifPromoted
 }

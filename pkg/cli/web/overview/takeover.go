@@ -197,7 +197,7 @@ func lossTone(loss string) string {
 		return toneOK
 	case loss == ag.IfPromotedMayLose || strings.HasPrefix(loss, ag.IfPromotedLoses):
 		return toneError
-	case loss == ag.IfPromotedNever:
+	case loss == ag.IfPromotedNever || strings.HasPrefix(loss, ag.IfPromotedLacks):
 		return toneWarning
 	}
 

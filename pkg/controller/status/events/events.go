@@ -18,7 +18,7 @@ import (
 // OfGroup returns the events for a change of a group's status. Pass the stored status and the one that has just
 // replaced it, so that each event is recorded once. request is the request in the group's annotation, or nil.
 func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, request *v1alpha1.Request) []Event {
-	return slices.Concat(
+	events := slices.Concat(
 		requestEvents(before, after, request),
 		loginEvents(before.LoginNotices, after.LoginNotices),
 		interruptedJobEvents(before, after),
@@ -26,6 +26,8 @@ func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, request *v
 		repeatedEvictionEvents(before.History, after.History),
 		withCalmJoins(Transitions(before.Conditions, after.Conditions, before.Phase, after.Phase, after.Reason), after),
 	)
+
+	return withStrandedWarning(events, before.OutsideDatabases, after.OutsideDatabases)
 }
 
 // Event is a Kubernetes event for the caller to record.

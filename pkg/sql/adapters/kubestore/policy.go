@@ -188,6 +188,10 @@ func RequestFromGroup(group *v1alpha1.SQLServerAvailabilityGroup) (*ag.Request, 
 		out.At = request.At.Time
 	}
 
+	if request.Switchover != nil {
+		out.Without = request.Switchover.Without
+	}
+
 	return out, nil
 }
 

@@ -1,0 +1,42 @@
+package decide
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
+)
+
+func TestReleased_ASwitchoverLeftDatabasesBehind(t *testing.T) {
+	t.Parallel()
+	released.Check(t, "switchovers", func(t *testing.T, r *released.Release) {
+		t.Helper()
+
+		w := newWorld(3)
+		w.servers[0].outside = []string{"crm"}
+
+		in := idleGroupInput(t, w)
+		in.Request = &ag.Request{ID: "r1", Kind: requestFailover}
+
+		if result := Decide(in).Memory.LastResult; result != nil && result.Reason == ag.ReasonOnPrimaryOnly {
+			r.Broken("any request is the consent to leave a database behind", "it is refused")
+		}
+	})
+}
+
+func TestAScaleDownLeavesNoDatabaseBehind(t *testing.T) {
+	t.Parallel()
+
+	for _, outside := range [][]string{nil, {"crm"}} {
+		w := newWorld(3)
+		w.servers[0].outside = outside
+
+		in := idleGroupInput(t, w)
+		in.Policy.Replicas[0].IsBeingRemoved = true
+
+		if moves := slices.ContainsFunc(Decide(in).Actions, ag.Action.Disruptive); moves != (outside == nil) {
+			t.Errorf("outside the group: %v; the primary moves: %t", outside, moves)
+		}
+	}
+}
