@@ -19,6 +19,7 @@ func TestSlow_FaultsDuringASlowSetup(t *testing.T) {
 	for name, p := range map[string]plan{
 		"a forced primary has missed a seeding":       newPlan(12097928).only([]int{0, 29, 30}),
 		"the first database joins during a long pass": newPlan(40872).only([]int{0, 2}),
+		"a switchover follows an undone join":         newPlan(11034511042).only([]int{0, 25}),
 		"two replicas must rejoin":                    twoRejoins,
 	} {
 		p.slowJoins = true
