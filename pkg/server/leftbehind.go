@@ -14,11 +14,6 @@ func DatabasesLeftBehind(group *v1alpha1.SQLServerAvailabilityGroup) []string {
 // LeftBehindAmong is [DatabasesLeftBehind] for the entries of status.outsideDatabases.
 func LeftBehindAmong(outside []v1alpha1.OutsideDatabase) (names []string) {
 	for _, database := range outside {
-		if database.BlocksSwitchover {
-			names = append(names, database.Name)
-			continue
-		}
-
 		switch database.Reason {
 		case v1alpha1.ReasonInitFailed, v1alpha1.ReasonStranded, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown:
 			// It is not a usable database of the primary.

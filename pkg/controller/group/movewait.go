@@ -14,7 +14,7 @@ func (r *Reconciler) whyPrimaryWaits(facts status.GroupFacts, nextReplica, resta
 		return ""
 	}
 
-	if why := facts.Report.Policy.WhyDatabasesBlockSwitchover(primary, successor.Name); why != "" {
+	if why := facts.RolloutPolicy().WhyDatabasesBlockSwitchover(primary, successor.Name); why != "" {
 		// A group takes one request at a time, so the restart is in the way of that switchover.
 		if restart := facts.Scope.Restart; restart != nil {
 			why += ". Before that switchover, cancel the restart: " + facts.Report.Policy.Commands().Cancel(restart.ID)

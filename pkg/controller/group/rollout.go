@@ -64,6 +64,13 @@ func (r *Reconciler) advanceRollout(
 		return r.replaceFirstUnready(ctx, sc, outdated, report)
 	}
 
+	if facts.HasDatabasesOutside() {
+		var err error
+		if facts.Databases, err = r.Phases.ListDatabases(ctx, sc); err != nil {
+			return err
+		}
+	}
+
 	rollout := rolloutFacts(facts, outdated)
 	upgrade := upgradeFacts(facts)
 

@@ -58,7 +58,7 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 		outside = append(outside, entry)
 	}
 
-	blocking := f.Report.Policy.DatabasesBlockingSwitchover(primary)
+	blocking := f.RolloutPolicy().DatabasesBlockingSwitchover(primary)
 	for i := range outside {
 		outside[i].BlocksSwitchover = slices.Contains(blocking, outside[i].Name)
 		correctForInitScripts(f, &outside[i])
@@ -126,6 +126,21 @@ func belongsInGroup(f GroupFacts, primary *ag.Replica, db ag.UserDatabase) bool 
 func (f GroupFacts) HasDatabasesOutside() bool {
 	outside, _, _ := outsideDatabases(f)
 	return len(outside) > 0
+}
+
+// RolloutPolicy returns the policy by which a rollout decides what it may leave behind. It also ignores the databases
+// whose init scripts have not finished on the primary, because applications do not use them yet.
+func (f GroupFacts) RolloutPolicy() ag.Policy {
+	policy := f.Report.Policy
+	policy.IgnoredDatabases = slices.Clone(policy.IgnoredDatabases)
+
+	for i := range f.Databases {
+		if object := &f.Databases[i]; object.InitUnfinished() && object.Status.Init.Replica == f.Holder() {
+			policy.IgnoredDatabases = append(policy.IgnoredDatabases, object.DatabaseName())
+		}
+	}
+
+	return policy
 }
 
 // databasesLeftBehind returns the databases that the next primary would lack. While no primary responds, it goes by the

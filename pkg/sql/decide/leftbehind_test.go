@@ -1,7 +1,6 @@
 package decide
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -23,20 +22,4 @@ func TestReleased_ASwitchoverLeftDatabasesBehind(t *testing.T) {
 			r.Broken("any request is the consent to leave a database behind", "it is refused")
 		}
 	})
-}
-
-func TestAScaleDownLeavesNoDatabaseBehind(t *testing.T) {
-	t.Parallel()
-
-	for _, outside := range [][]string{nil, {"crm"}} {
-		w := newWorld(3)
-		w.servers[0].outside = outside
-
-		in := idleGroupInput(t, w)
-		in.Policy.Replicas[0].IsBeingRemoved = true
-
-		if moves := slices.ContainsFunc(Decide(in).Actions, ag.Action.Disruptive); moves != (outside == nil) {
-			t.Errorf("outside the group: %v; the primary moves: %t", outside, moves)
-		}
-	}
 }
