@@ -644,6 +644,13 @@ func (v *view) whyDisputedWithLastPrimary(promoted *ag.Replica, entry ag.ManualP
 		return refusal{}
 	}
 
+	// The Lease records no volume for an asynchronous replica, so its response can prove nothing.
+	if isReachable(lastPrimary) && lastPrimary.Mode == ag.ModeAsynchronous {
+		return v.refuseUntilChosen(entry.Replica, lastName,
+			"%s was promoted manually beside %s, and each may have acknowledged what the other lacks",
+			entry.Replica, lastName)
+	}
+
 	// The remaining proofs need the last primary's own data.
 	if refused := v.whyNotOnOwnVolume(lastPrimary); refused.applies() {
 		return newRefusal("R12",

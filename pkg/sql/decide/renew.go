@@ -51,10 +51,12 @@ func ruleSelfPromotion(v *view, d *draft) verdict {
 	}
 
 	// Do not interfere with a role change, or with a manual promotion that is still unresolved.
-	rolesAreUnsettled := v.authority.Operation != nil ||
-		len(v.authority.UnfencedGrants) > 0 ||
-		v.hasUnsettledManualPromotion()
-	if rolesAreUnsettled {
+	if v.authority.Operation != nil || len(v.authority.UnfencedGrants) > 0 {
+		return tryNextRule
+	}
+
+	if v.hasUnsettledManualPromotion() {
+		v.reportStallAfterManualPromotion(d, primary)
 		return tryNextRule
 	}
 
@@ -288,10 +290,11 @@ func (v *view) mayKnowOfLaterPromotion(primary *ag.Replica) bool {
 // staysResolvingWithoutCause reports whether a synchronous replica stays RESOLVING for no visible reason: it has the
 // primary's sequence number, is not cut off from the primary by the network, and repair steps have not helped.
 //
-// That suggests that the replica once had the configuration of a later promotion. The sign is used only if the Lease
-// cannot tell, for example because it was lost.
+// That suggests a later promotion, because a primary that has learned of one accepts no secondary. The sign is used
+// only if commits are waiting too, or if the Lease cannot tell, for example because it was lost.
 func (v *view) staysResolvingWithoutCause(replica, primary *ag.Replica) bool {
-	if !v.hadRoundOfRepairs(replica) || !v.cannotRuleOutUnrecordedForce(replica) {
+	isPlausible := v.watchSoFar.SlowCommitPassesLeft > 0 || v.cannotRuleOutUnrecordedForce(replica)
+	if !v.hadRoundOfRepairs(replica) || !isPlausible {
 		return false
 	}
 

@@ -113,6 +113,30 @@ func (v *view) describeUnexplainedStall(primary *ag.Replica) (cause, whyItHelps 
 	return cause, v.whySelfPromotionCanSucceed(primary)
 }
 
+// reportStallAfterManualPromotion tells a person how to unblock the primary's commits if a replica that was promoted
+// manually no longer responds. Only that replica could show whether it has commits of its own.
+func (v *view) reportStallAfterManualPromotion(d *draft, primary *ag.Replica) {
+	standsStill := func(entry ag.Unacknowledged) bool { return v.timeSince(entry.Since) >= unexplainedStallTimeout }
+	waitsForLog := v.watchSoFar.SlowCommitPassesLeft > 0 &&
+		slices.ContainsFunc(v.watchSoFar.Unacknowledged, standsStill)
+
+	cause, _ := v.causeForSelfPromotion(primary)
+	if !v.policy.IsClusterTypeExternal || (cause == "" && !waitsForLog) {
+		return
+	}
+
+	for _, entry := range v.authority.ManualPromotions {
+		if !isReachable(v.snapshot.Find(entry.Replica)) {
+			d.addBlock(ag.ReasonCommitPending, noSafetyRule, primary.Name,
+				"%s was promoted manually, and does not respond: commits are blocked until it is back. "+
+					"If it cannot come back, promote the current primary again; commits that only %s has are lost: %s",
+				entry.Replica, entry.Replica, v.commands().ForceFailover(primary.Name))
+
+			return
+		}
+	}
+}
+
 // connectedSynchronousSecondaries returns the synchronous secondaries that the primary shows as connected.
 func (v *view) connectedSynchronousSecondaries(primary *ag.Replica) []*ag.Replica {
 	var connected []*ag.Replica

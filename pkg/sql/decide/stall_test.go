@@ -120,6 +120,14 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 			},
 			want: blocked,
 		},
+		"a replica that was seen promoted manually is gone": {
+			prepare: func(in *Input) {
+				keepTwoReplicas(in)
+
+				in.Authority.ManualPromotions = []ag.ManualPromotion{{Replica: "mssql-1"}}
+			},
+			want: blocked,
+		},
 		"no majority responds":      {prepare: loseSecondaries, want: blocked},
 		"secondaries are connected": {want: blocked},
 		"secondaries are only slow": {eachPass: writeSlowly, want: stallResult{writes: ag.WritesSlow}},
@@ -148,6 +156,20 @@ func TestCommitsThatStallWithoutAVisibleCauseAreUnblockedOrReported(t *testing.T
 			prepare:  keepTwoReplicas,
 			eachPass: waitOnlyForLocks,
 			want:     stallResult{writes: ag.WritesSlow},
+		},
+		"lock waits, and a secondary that no repair makes follow": {
+			prepare: func(in *Input) {
+				secondary := in.Snapshot.Find("mssql-1")
+				resolving := secondary.Local
+				resolving.Role = ag.RoleResolving
+
+				keepTwoReplicas(in)
+
+				secondary.Local = resolving
+				in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-1", Attempts: repairStepsBeforeSelfPromotion}}
+			},
+			eachPass: waitOnlyForLocks,
+			want:     stallResult{promotedAgain: true},
 		},
 		"a client retries with new rows, and is mostly seen early in its wait": {
 			prepare: keepTwoReplicas,
