@@ -149,7 +149,7 @@ func TestDatabases_ARefusedQuestionMakesNoLeftover(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			g := startStoreInstance(t)
 			g.run(0, "CREATE DATABASE crm", "CREATE TABLE crm.dbo.t (v int)",
-				"EXEC mssqlsim.fault @kind = N'refuse', @text = N'kubectl-mssql: "+statement+"'")
+				"EXEC mssqlsim.fault @kind = N'refuse', @number = N'8134', @text = N'kubectl-mssql: "+statement+"'")
 
 			got, err := g.managers[0].databases.Describe(t.Context(), "crm")
 			if err != nil || !got.IsUsable || got.Empty {

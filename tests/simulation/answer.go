@@ -130,6 +130,7 @@ func (a *answer) failure() *ag.Error {
 
 		e.Number = m.Number
 		e.State = m.State
+		e.Severity = max(e.Severity, m.Class)
 		e.All = append(e.All, m.Number)
 		texts = append(texts, m.Text)
 	}

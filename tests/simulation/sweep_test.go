@@ -382,12 +382,15 @@ func groupDisagreements(t *testing.T) map[string]disagreement {
 	all := disagreements(t, groupPath)
 
 	for column, name := range map[string]string{
-		"redo_rate":           "ObserveRedoRate",
-		"age_minutes":         "ObserveDatabaseAges",
-		"expiry_date":         "ObserveCertificateExpiry",
-		"lock_wait_ms":        "ObserveLockWaits",
-		"last_connect_error":  "ObserveConnectErrors",
-		"database_size_bytes": "ObserveSeedings",
+		"redo_rate":               "ObserveRedoRate",
+		"age_minutes":             "ObserveDatabaseAges",
+		"expiry_date":             "ObserveCertificateExpiry",
+		"secondary_lag":           "ObserveLag",
+		"is_failover_ready":       "ObserveEssentials",
+		"mssql: ManagerDatabases": "ManagerDatabasesWithoutLag",
+		"lock_wait_ms":            "ObserveLockWaits",
+		"last_connect_error":      "ObserveConnectErrors",
+		"database_size_bytes":     "ObserveSeedings",
 	} {
 		all[column+"/refused"] = disagreement{
 			path:    groupPath,
@@ -434,4 +437,29 @@ func TestSlow_Sweep(t *testing.T) {
 
 	all := groupDisagreements(t)
 	sweepCases(t, all, slices.Sorted(maps.Keys(all)))
+}
+
+// Both errors are normal answers while the write lease lasts, or if the group has none.
+func TestARefusedRenewalIsShownOnceTheWriteLeaseHasLapsed(t *testing.T) {
+	t.Parallel()
+
+	for _, number := range []string{"47116", "47119"} {
+		var screen string
+
+		p := scripted(threeSync)
+		p.script = func(c *cluster) {
+			c.w.after(settledAt, func() {
+				c.faults.sql(c.primary(),
+					"EXEC mssqlsim.fault @kind = N'refuse', @text = N'RenewWriteLease', @number = N'"+number+"'")
+			})
+			c.w.after(settledAt+shownWithin/2, func() {
+				screen, _ = c.check.statusScreen()
+				c.check.finishRun()
+			})
+		}
+
+		if r := simulate(t, p, passwords(t), false); r.failed() || !strings.Contains(screen, "Msg "+number) {
+			t.Errorf("want Msg %s in\n%s\n%s", number, screen, r.text())
+		}
+	}
 }

@@ -97,7 +97,7 @@ func sectionsByVerb() map[string][]section {
 			},
 		},
 		"failover": {
-			{title: "Failover", flags: "to allow-data-loss"},
+			{title: "Failover", flags: "to allow-data-loss without"},
 			{title: "Without an operator", flags: "direct operator-namespace"},
 		},
 		"login add": {{title: "Access", flags: "database role"}},

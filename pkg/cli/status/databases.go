@@ -28,6 +28,10 @@ func (d *Document) setDatabases(in Input) {
 			d.Databases = append(d.Databases, databaseEntryOf(in, c))
 		}
 	} else {
+		for _, name := range slices.Concat(in.Group.Status.UndeclaredDatabases, joinedByObjects(in)) {
+			names[name] = true
+		}
+
 		for _, replica := range in.Group.Status.ReplicaStatuses {
 			for _, db := range replica.Databases {
 				names[db.Name] = true
@@ -57,6 +61,25 @@ func (d *Document) setDatabases(in Input) {
 
 		return strings.Compare(a.Replica, b.Replica)
 	})
+}
+
+// joinedByObjects returns the databases of the group that a SQLServerDatabase declares.
+func joinedByObjects(in Input) (names []string) {
+	for i := range in.Databases {
+		object := &in.Databases[i]
+
+		exists := object.Spec.ServerRef.Name == in.Group.Name && object.Status.Found
+		isInspectionCopy := object.Status.Restore != nil && object.Status.Restore.Beside
+		isOutside := slices.ContainsFunc(in.Group.Status.OutsideDatabases, func(db v1alpha1.OutsideDatabase) bool {
+			return strings.EqualFold(db.Name, object.DatabaseName())
+		})
+
+		if exists && !isInspectionCopy && !isOutside {
+			names = append(names, object.DatabaseName())
+		}
+	}
+
+	return names
 }
 
 // databaseEntryOf converts a database copy in the primary's report to an entry of the document.

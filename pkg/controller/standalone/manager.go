@@ -18,12 +18,12 @@ import (
 // managerTimeout is the deadline for a status request to the instance manager.
 const managerTimeout = 3 * time.Second
 
-// settingsRecheck is the longest time until the status shows that a person has changed one of spec.serverSettings.
-const settingsRecheck = 30 * time.Second
+// routineRecheck is the longest time until the status shows a refused statement, or a setting that was changed.
+const routineRecheck = 30 * time.Second
 
-// databaseStateRecheck is the pause between two passes while a database is not online. No event announces
-// that it has opened.
-const databaseStateRecheck = 15 * time.Second
+// problemRecheck is the pause between two passes while a database is not online, or a statement is refused. No event
+// announces the end of either.
+const problemRecheck = 15 * time.Second
 
 // ManagerFunc asks the instance manager in a pod for its status.
 type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (ag.ManagerStatus, error)
@@ -48,19 +48,17 @@ func (r *Reconciler) observeManager(
 		return manager
 	}
 
+	sc.Requeue(routineRecheck)
 	sc.Requeue(disks.RecheckInterval(manager, hasAutomaticGrowth(instance)))
 	sc.NoteManager(pod.Name, manager)
 
 	wantedSettingsDigest := config.OptionsDigest(instance.Spec.ServerSettings)
-	switch {
-	case manager.Settings != nil && manager.Settings.Digest != wantedSettingsDigest: // the settings are not applied yet
+	if manager.Settings != nil && manager.Settings.Digest != wantedSettingsDigest { // They are not applied yet.
 		sc.Requeue(scope.InputRecheck)
-	case wantedSettingsDigest != "": // a person may change the settings with T-SQL
-		sc.Requeue(settingsRecheck)
 	}
 
-	if len(manager.NotOnline) > 0 {
-		sc.Requeue(databaseStateRecheck)
+	if len(manager.NotOnline) > 0 || len(manager.Refused) > 0 {
+		sc.Requeue(problemRecheck)
 	}
 
 	archiveIsUnread := manager.Archive != nil && !manager.Archive.Known

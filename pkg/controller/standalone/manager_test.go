@@ -28,9 +28,13 @@ func TestAskManager_AsksAgainSoonUntilTheFirstReadings(t *testing.T) {
 		},
 		"both are read": {
 			manager: ag.ManagerStatus{StartedAgo: time.Second, Backups: &ag.BackupHistory{}, Users: &ag.Users{}},
-			want:    0,
+			want:    routineRecheck,
 		},
-		"an older one never reads": {manager: ag.ManagerStatus{StartedAgo: time.Hour}, want: 0},
+		"an older one never reads": {manager: ag.ManagerStatus{StartedAgo: time.Hour}, want: routineRecheck},
+		"a statement is refused": {
+			manager: ag.ManagerStatus{StartedAgo: time.Hour, Refused: []ag.RefusedStatement{{Name: "Options"}}},
+			want:    problemRecheck,
+		},
 	} {
 		instance := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "reports", Namespace: "data"}}
 		sc := scope.New(desired.For(instance), instance)

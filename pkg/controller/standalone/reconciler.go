@@ -283,6 +283,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, facts status.InstanceFacts
 			events.Transitions(
 				stored.Status.Conditions, after.Conditions, stored.Status.Phase, after.Phase, after.Reason,
 			),
+			events.OfRefusedStatements(stored.Status.RefusedStatements, next.RefusedStatements()),
 			requests.Events(server.Of(stored), next),
 		)
 	}

@@ -80,7 +80,7 @@ func querySurvey(ctx context.Context, conn mssql.Conn, query tsql.BackupSurvey) 
 	}
 
 	for _, smaller := range tsql.SmallerSurveys(query) {
-		if len(resultSets) == 0 && mssql.AsError(err).IsAboutStatement() {
+		if len(resultSets) == 0 && mssql.IsRefusal(err) {
 			resultSets, err = conn.Query(ctx, smaller)
 		}
 	}

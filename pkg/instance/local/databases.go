@@ -145,6 +145,10 @@ func (s *Session) ReadDatabases(ctx context.Context, state *State) error {
 	askedAt := s.srv.Clock.Now().Mono
 
 	results, err := conn.Query(ctx, tsql.ManagerDatabases(s.srv.Config.Group))
+	if mssql.IsRefusal(err) {
+		results, err = conn.Query(ctx, tsql.ManagerDatabasesWithoutLag(s.srv.Config.Group))
+	}
+
 	if err != nil {
 		return err
 	}

@@ -24,17 +24,24 @@ func (srv *Server) WatchRefusals(dial DialFunc) DialFunc {
 }
 
 // RefusedStatements returns the statements that the server keeps refusing. They include a health check whose answer
-// cannot be understood.
+// cannot be understood, and any refusal that leaves a primary without its write lease.
 func (srv *Server) RefusedStatements(facts *Facts) []ag.RefusedStatement {
-	refused := srv.refusals.Persistent(srv.Identity.Pod)
-	if facts.HealthCheckError == nil {
+	refused := withRefusal(srv.refusals.Persistent(srv.Identity.Pod), tsql.Diagnostics(), facts.HealthCheckError)
+	if facts.RenewalError == nil || facts.LastRole != ag.RolePrimary {
 		return refused
 	}
 
-	healthCheck := mssql.DescribeRefusal(tsql.Diagnostics(), facts.HealthCheckError)
-	if slices.ContainsFunc(refused, func(other ag.RefusedStatement) bool { return other.Name == healthCheck.Name }) {
+	renewal := tsql.RenewWriteLease(tsql.Guard{Group: srv.Config.Group}, srv.Config.Timing.WriteLease.Duration)
+
+	return withRefusal(refused, renewal, facts.RenewalError)
+}
+
+// withRefusal adds the failure of a batch to a list, unless it is nil or the list has that batch.
+func withRefusal(refused []ag.RefusedStatement, batch string, failure *ag.Error) []ag.RefusedStatement {
+	isOfBatch := func(listed ag.RefusedStatement) bool { return listed.Name == tsql.NameOf(batch) }
+	if failure == nil || slices.ContainsFunc(refused, isOfBatch) {
 		return refused
 	}
 
-	return append(refused, healthCheck)
+	return append(refused, mssql.DescribeRefusal(batch, failure))
 }

@@ -51,6 +51,8 @@ type Facts struct {
 	ShutOutAt time.Duration
 	// HealthCheckError is why the last health check has told nothing although the server answered, or nil.
 	HealthCheckError *ag.Error
+	// RenewalError is why the server has refused to renew a write lease that had lapsed, or nil.
+	RenewalError *ag.Error
 	// LoginProblem is why the last login failed.
 	LoginProblem string
 	// OwnLoginProblem tells users why the instance manager cannot use its own login.
@@ -263,6 +265,7 @@ func (v *View) Reset(problems []string) {
 		v.loginsRefused = false
 		v.OwnLoginProblem = ""
 		v.HealthCheckError = nil
+		v.RenewalError = nil
 		v.LocalKnown = false
 		v.LocalProblem = "the server is starting"
 		v.LastRole = ag.RoleUnknown

@@ -82,6 +82,8 @@ type Error struct {
 	Kind   ErrorKind `json:"kind"`
 	Number int32     `json:"number,omitempty"`
 	State  uint8     `json:"state,omitempty"`
+	// Severity is the highest level among the messages of the response.
+	Severity uint8 `json:"-"`
 	// All has every Msg number of the response. The one that wraps the others comes last.
 	All     []int32 `json:"all,omitempty"`
 	Message string  `json:"message"`

@@ -17,9 +17,24 @@ type RefusedStatement struct {
 	Text string `json:"text,omitempty"`
 }
 
+// These are levels of severity. Up to 16, the sender of the statement can correct the error.
+const (
+	severitySyntax    = 15
+	severityResources = 17
+)
+
+// IsAboutServer reports whether the server lacks a resource, or has failed internally.
+func (e *Error) IsAboutServer() bool {
+	return (e != nil && e.Severity >= severityResources) || slices.ContainsFunc([]int32{
+		701, 802, 8645, 8651, // Memory is short.
+		823, 824, // A page cannot be read.
+		1105, 9002, // A file is full.
+	}, e.Has)
+}
+
 // IsInvalidStatement reports whether the server cannot compile the statement, so that repeating it is pointless.
 func (e *Error) IsInvalidStatement() bool {
-	return slices.ContainsFunc([]int32{
+	return (e != nil && e.Severity == severitySyntax) || slices.ContainsFunc([]int32{
 		102, 156, // The syntax is wrong.
 		155, 195, // There is no such option or function.
 		207, 4104, // There is no such column.
@@ -29,12 +44,12 @@ func (e *Error) IsInvalidStatement() bool {
 }
 
 // IsAboutStatement reports whether the server objects to the statement, or to the login's right to send it. Such an
-// error says nothing about the server's health.
+// error says nothing about the database or file that the statement reads.
 func (e *Error) IsAboutStatement() bool {
 	return e.IsInvalidStatement() || slices.ContainsFunc([]int32{
 		201, 8144, // A procedure has other parameters.
-		208,                                   // There is no such object.
-		229, 230, 262, 297, 300, 15151, 15247, // A permission is missing.
+		208,                                                  // There is no such object.
+		229, 230, 262, 297, 300, 368, 371, 373, 15151, 15247, // A permission is missing.
 	}, e.Has)
 }
 

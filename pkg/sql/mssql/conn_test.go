@@ -252,7 +252,14 @@ func TestEveryErrorOfAnAnswerIsKept(t *testing.T) {
 	c := dial(t, address, login)
 
 	err := c.Exec(within(t, 5*time.Second), "JOIN it")
-	want := &ag.Error{Kind: ag.ErrMsg, Number: 41158, State: 3, All: []int32{35250, 41158}, Message: "text | text"}
+	want := &ag.Error{
+		Kind:     ag.ErrMsg,
+		Number:   41158,
+		State:    3,
+		Severity: 16,
+		All:      []int32{35250, 41158},
+		Message:  "text | text",
+	}
 	if d := cmp.Diff(want, mssql.AsError(err)); d != "" {
 		t.Errorf("JOIN (-want +got)\n%s", d)
 	}

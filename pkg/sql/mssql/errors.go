@@ -83,6 +83,7 @@ func findServerError(err error) *ag.Error {
 	texts := make([]string, 0, len(messages))
 	for _, message := range messages {
 		serverError.All = append(serverError.All, message.Number)
+		serverError.Severity = max(serverError.Severity, message.Class)
 		texts = append(texts, message.Message)
 	}
 

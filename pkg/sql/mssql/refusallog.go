@@ -59,6 +59,10 @@ func (s refusalSeries) persistsAt(now time.Duration) bool {
 		return true
 	}
 
+	if tsql.IsRepeatedRarely(s.statement.Name) {
+		return s.countsAtOnce || s.count >= minRefusals
+	}
+
 	age := now - s.last
 	if s.count >= minRefusals && s.last-s.first >= minRefusalTime {
 		return age <= max(3*(s.last-s.previous), minShownTime)
@@ -91,14 +95,22 @@ func (l *RefusalLog) Record(server, batch string, err error) {
 		return isKnown
 	}
 
-	isUnexpected := failure != nil && (!failure.IsExpected() || isCheckpointLockedOut(key.name, failure))
-
 	switch {
-	case isUnexpected && isOurs():
+	case failure != nil && !isOrdinaryAnswer(key.name, failure) && isOurs():
 		l.addRefusal(key, DescribeRefusal(batch, failure), failure.IsInvalidStatement())
 	case len(l.series[key]) > 0:
 		delete(l.series[key], tsql.WithoutValues(batch))
 	}
+}
+
+// isOrdinaryAnswer reports whether the sender of a statement expects this error, and reports what follows from it.
+func isOrdinaryAnswer(name string, failure *ag.Error) bool {
+	// A header is read to find out whether a file exists and is a backup.
+	if name == tsql.NameOf(tsql.BackupHeader("")) {
+		return !failure.IsAboutStatement()
+	}
+
+	return failure.IsExpected() && !isCheckpointLockedOut(name, failure)
 }
 
 // isCheckpointLockedOut reports whether a database that lacks its secondaries refuses the very CHECKPOINT that would
@@ -231,12 +243,18 @@ func DescribeRefusal(batch string, failure *ag.Error) ag.RefusedStatement {
 		message = strings.ToValidUTF8(message[:maxMessage], "") + " …"
 	}
 
+	// The last message often only says that the statement has failed.
+	number := failure.Number
+	if len(failure.All) > 0 {
+		number = failure.All[0]
+	}
+
 	return ag.RefusedStatement{
 		Name:      name,
 		Step:      purpose.Step,
 		Effect:    purpose.Effect + adviseOn(name, failure),
 		Essential: purpose.Essential,
-		Number:    failure.Number,
+		Number:    number,
 		Message:   message,
 		Text:      text,
 	}

@@ -129,3 +129,39 @@ func TestRefusalLog_NamesTheFieldThatEndsARefusal(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusalLog_ShowsTheCauseOfAFailedBackupAndNotItsMissingFile(t *testing.T) {
+	t.Parallel()
+
+	var now time.Duration
+	log := mssql.NewRefusalLog(func() time.Duration { return now })
+	cannotOpen := &ag.Error{Kind: ag.ErrMsg, Number: 3013, All: []int32{3201, 3013}}
+
+	for range 3 {
+		now += 10 * time.Second
+		log.Record("demo-0", tsql.Ping("in place of a backup"), cannotOpen)
+		log.Record("demo-0", tsql.BackupHeader("orders.trn"), cannotOpen)
+	}
+
+	if got := log.Persistent("demo-0"); len(got) != 1 || got[0].Number != 3201 {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestRefusalLog_KeepsAnErrorThroughTheLongPauseOfTheSetup(t *testing.T) {
+	t.Parallel()
+
+	var now time.Duration
+	log := mssql.NewRefusalLog(func() time.Duration { return now })
+
+	for range 3 {
+		now += 5 * time.Second
+		log.Record("demo-0", tsql.AddDatabase("demo", "orders"), mssqltest.Msg(15151, "No permission."))
+	}
+
+	now += 10 * time.Minute
+
+	if got := log.Persistent("demo-0"); len(got) != 1 {
+		t.Errorf("got %v", got)
+	}
+}

@@ -57,9 +57,18 @@ func OldestAlter() string { return named("OldestAlter", "SELECT "+oldestAlterCol
 //
 // Views: FG 3.4–3.6.
 func ManagerDatabases(group string) string {
+	return named("ManagerDatabases", managerDatabases(group, ",\n  "+lagDetail.columns))
+}
+
+// ManagerDatabasesWithoutLag is for a server that refuses [ManagerDatabases].
+func ManagerDatabasesWithoutLag(group string) string {
+	return named("ManagerDatabasesWithoutLag", managerDatabases(group, ""))
+}
+
+func managerDatabases(group, lagColumn string) string {
 	quotedGroup := Literal(group)
 
-	return namedBatch("ManagerDatabases",
+	return batch(
 		"SET NOCOUNT ON",
 		`SELECT r.replica_server_name,
   rs.connected_state
@@ -73,8 +82,7 @@ ORDER BY r.replica_server_name`,
   s.is_local,
   s.synchronization_state,
   s.log_send_queue_size,
-  s.is_suspended,
-  s.secondary_lag_seconds,
+  s.is_suspended`+lagColumn+`,
   s.database_state
 `+fromGroupCopies+`WHERE g.name = `+quotedGroup+`
 ORDER BY r.replica_server_name, a.database_name`,

@@ -143,8 +143,7 @@ ORDER BY r.replica_server_name`,
   s.suspend_reason,
   CONVERT(nvarchar(40), s.last_hardened_lsn) AS hardened_lsn,
   s.log_send_queue_size,
-  s.redo_queue_size` + columnsOf(redoRateDetail) + `,
-  s.secondary_lag_seconds
+  s.redo_queue_size` + columnsOf(redoRateDetail) + columnsOf(lagDetail) + `
 ` + fromGroupCopies +
 			`LEFT JOIN sys.dm_hadr_database_replica_cluster_states AS c ON c.replica_id = r.replica_id AND c.group_database_id = a.group_database_id
 WHERE g.name = ` + quotedGroup + `

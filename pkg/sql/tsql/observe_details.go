@@ -22,6 +22,12 @@ var (
 		columns: "s.redo_rate",
 		from:    " FROM sys.dm_hadr_database_replica_states AS s",
 	}
+	// Each limit for the lag treats an unknown one as too large.
+	lagDetail = Detail{
+		name:    "ObserveLag",
+		columns: "s.secondary_lag_seconds",
+		from:    " FROM sys.dm_hadr_database_replica_states AS s",
+	}
 	ageDetail = Detail{
 		name:    "ObserveDatabaseAges",
 		columns: "DATEDIFF(minute, d.create_date, GETDATE()) AS age_minutes",
@@ -41,7 +47,9 @@ const SeedingsUnreadColumn = "seedings_unread"
 
 // AllDetails returns all that [ObserveWithout] can leave out.
 func AllDetails() Details {
-	return Details{lockWaitDetail, connectErrorDetail, redoRateDetail, ageDetail, expiryDetail, seedingDetail}
+	return Details{
+		lockWaitDetail, connectErrorDetail, redoRateDetail, lagDetail, ageDetail, expiryDetail, seedingDetail,
+	}
 }
 
 // TryDetail reads one detail alone, which shows whether the server accepts it.

@@ -37,6 +37,11 @@ func IsSentOnce(name string) bool {
 	return slices.Contains([]string{"GrantConnectOnForeignEndpoint", "MaxServerMemory", "SetMaxServerMemory"}, name)
 }
 
+// IsRepeatedRarely reports whether ten minutes can pass before the batch with this name is tried again.
+func IsRepeatedRarely(name string) bool {
+	return slices.Contains([]string{"CreateGroup", "AddReplica", "CreateDatabase", "BackupToNull", "AddDatabase"}, name)
+}
+
 // purposes has the name of every batch. The essential ones come first.
 var purposes = []Purpose{
 	{
@@ -79,7 +84,13 @@ var purposes = []Purpose{
 		Step:      "setting the required secondaries",
 		Effect:    "commits can be blocked, and a failover can be impossible",
 		Essential: true,
-		names:     []string{"ManagerDatabases", "SetCommitRule"},
+		names:     []string{"ManagerDatabasesWithoutLag", "SetCommitRule"},
+	},
+	{
+		Step:      "reporting the lag of secondaries",
+		Effect:    "a forced failover with a limit for the loss can be refused",
+		Essential: true,
+		names:     []string{"ManagerDatabases"},
 	},
 	{
 		Step:      "changing the role of a replica",
@@ -121,6 +132,11 @@ var purposes = []Purpose{
 		Step:   "reading the rate of redo",
 		Effect: "the duration of a switchover is estimated with an assumed rate",
 		names:  []string{"ObserveRedoRate"},
+	},
+	{
+		Step:   "reading the lag of secondaries",
+		Effect: "each limit for the lag counts as exceeded",
+		names:  []string{"ObserveLag"},
 	},
 	{
 		Step:   "reading the waits for locks",

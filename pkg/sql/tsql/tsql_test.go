@@ -445,6 +445,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{name: "product version", text: tsql.ProductVersion()},
 		{name: "product", text: tsql.Product()},
 		{name: "manager state", text: tsql.ManagerState("ag1")},
+		{name: "manager databases without lag", text: tsql.ManagerDatabasesWithoutLag("ag1")},
 		{name: "manager databases", text: tsql.ManagerDatabases("ag1")},
 		{name: "oldest alter", text: tsql.OldestAlter()},
 		{name: "backlog", text: tsql.Backlog()},

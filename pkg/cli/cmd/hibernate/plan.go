@@ -1,6 +1,7 @@
 package hibernate
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -13,8 +14,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// electionNotice says that waking can move the primary of a group.
-const electionNotice = "is elected again at waking, and can be another replica than before; no commit is lost"
+// addElection says in a plan that waking can move the primary of a group, and which databases would then stay behind.
+func addElection(plan *change.Plan, group *v1alpha1.SQLServerAvailabilityGroup) {
+	plan.Add("primary", "is elected again at waking, and can be another replica than before; %s",
+		cmp.Or(change.DescribeDatabasesLeftBehind(group), "no commit is lost"))
+}
 
 // buildPlan describes the hibernation, and each thing that can go wrong while this server is hibernated.
 func (o *hibernateOptions) buildPlan(ctx context.Context) *change.Plan {
@@ -35,7 +39,7 @@ func (o *hibernateOptions) buildPlan(ctx context.Context) *change.Plan {
 	}
 
 	if len(o.ReplicaNames()) > 1 {
-		plan.Add("primary", "%s", electionNotice)
+		addElection(plan, o.Group)
 	}
 
 	o.addUnfinishedMove(plan)

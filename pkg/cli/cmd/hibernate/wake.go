@@ -104,7 +104,7 @@ func (o *wakeOptions) buildPlan() *change.Plan {
 	}
 
 	if running.Hibernated(o.View) && len(o.ReplicaNames()) > 1 {
-		plan.Add("primary", "%s", electionNotice)
+		addElection(plan, o.Group)
 	}
 
 	if owner := gitops.OwnerOf(o.Object()); owner != nil {

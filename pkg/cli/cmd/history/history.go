@@ -48,6 +48,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 
 TOOK is the time from the start of the role change until the new primary was online. LOSS shows whether
 commits may have been lost; only a forced failover can lose any, requested by a user or allowed by the spec.
+It covers the databases of the group. Any other stays on the old primary.
 
 Below the role changes stand the latest outages: from the first sign that commits failed until they worked
 again. An outage may begin long before a role change, end after it, or have none.`,

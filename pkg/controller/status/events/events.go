@@ -22,6 +22,7 @@ func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, request *v
 		requestEvents(before, after, request),
 		loginEvents(before.LoginNotices, after.LoginNotices),
 		interruptedJobEvents(before, after),
+		OfRefusedStatements(before.RefusedStatements, after.RefusedStatements),
 		drainEvents(before.Drain, after.Drain),
 		repeatedEvictionEvents(before.History, after.History),
 		withCalmJoins(Transitions(before.Conditions, after.Conditions, before.Phase, after.Phase, after.Reason), after),

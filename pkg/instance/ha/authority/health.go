@@ -72,12 +72,18 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 	}
 }
 
-var errUnreadableDiagnostics = errors.New("the result of sp_server_diagnostics cannot be read")
+var (
+	errUnreadableDiagnostics = errors.New("the result of sp_server_diagnostics cannot be read")
+	errNoSession             = errors.New("no session")
+)
 
 // whyHealthCheckIsUnusable returns the error of a health check if the server has objected to the statement, or has
 // answered in an unknown form. It returns nil for every other error, such as a timeout or a lack of memory.
 func whyHealthCheckIsUnusable(err error) *ag.Error {
-	if failure := mssql.AsError(err); failure.IsAboutStatement() || errors.Is(err, errUnreadableDiagnostics) {
+	failure := mssql.AsError(err)
+
+	isObjection := mssql.IsRefusal(err) && !failure.IsAboutServer() && !errors.Is(err, errNoSession)
+	if isObjection || errors.Is(err, errUnreadableDiagnostics) {
 		return failure
 	}
 
@@ -102,7 +108,7 @@ func (g *Guard) runHealthCheck(ctx context.Context, session *local.Session) (ag.
 func queryDiagnostics(ctx context.Context, session *local.Session) (ag.Diagnostics, error) {
 	conn, err := session.Open(ctx)
 	if err != nil {
-		return ag.Diagnostics{}, err
+		return ag.Diagnostics{}, fmt.Errorf("%w: %w", errNoSession, err)
 	}
 
 	results, err := conn.Query(ctx, tsql.Diagnostics())

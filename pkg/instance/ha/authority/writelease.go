@@ -330,6 +330,16 @@ func (g *Guard) renewWriteLease(ctx context.Context, session *local.Session, rea
 
 	err := session.RenewWriteLease(ctx, reading, sentAt)
 
+	// Some refusals are normal, but none is once the primary's write lease has lapsed.
+	var refusal *ag.Error
+
+	hasLapsed := reading.Role == ag.RolePrimary && reading.LeaseKnown && reading.LeaseTicks == 0
+	if hasLapsed && mssql.IsRefusal(err) {
+		refusal = mssql.AsError(err)
+	}
+
+	g.View.Update(func(v *local.View) { v.RenewalError = refusal })
+
 	return g.handleRenewalResult(session, err)
 }
 

@@ -101,10 +101,12 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 	return database, nil
 }
 
-// provesUnusable reports whether a statement has failed because of its database. A lost session or a wrong statement
-// proves nothing, and must not make a database with data look like a leftover that can be dropped.
+// provesUnusable reports whether a statement has failed because its database is a copy that cannot be opened. No other
+// error may make a database with data look like a leftover that can be dropped.
 func provesUnusable(err error) bool {
-	return mssql.IsRefusal(err) && !mssql.AsError(err).IsAboutStatement()
+	const msgClosedSecondary, msgReadIntentOnly, msgWithoutRole = 976, 978, 983
+
+	return slices.ContainsFunc([]int32{msgClosedSecondary, msgReadIntentOnly, msgWithoutRole}, mssql.AsError(err).Has)
 }
 
 // readLastLogBackup returns nil if the database has no log backup, or if that is unknown. Only a message names the
