@@ -181,19 +181,27 @@ func (j *Joining) findUsableElsewhere(ctx context.Context, name string) *objects
 	return nil
 }
 
-// recoveryAdvice says how to get a missing database back, from another replica or else from the operator's backups. It
+// recoveryAdvice says how to get a missing database back, from another replica or from the operator's backups. It
 // returns "" if there is neither.
 func (j *Joining) recoveryAdvice(ctx context.Context) string {
-	if other := j.findUsableElsewhere(ctx, j.Task.Name); other != nil {
-		return other.Replica + " has a database of that name. To use it, make that replica the primary: " +
-			j.serverCommands().FailoverTo(other.Replica) + ". "
-	}
+	restore := j.serverCommands().RestoreDatabase(j.Task.Name)
 
-	if !j.Restorable {
+	other := j.findUsableElsewhere(ctx, j.Task.Name)
+	switch {
+	case other == nil && j.Restorable:
+		return "To bring it back from the backups: " + restore + ". "
+	case other == nil:
 		return ""
 	}
 
-	return "To bring it back from the backups: " + j.serverCommands().RestoreDatabase(j.Task.Name) + ". "
+	text := other.Replica + " has a database of that name. To use it, make that replica the primary: " +
+		j.serverCommands().FailoverTo(other.Replica) + ". "
+	if j.Restorable {
+		text += "It can be older than the backups, so compare it with a copy from them first: " + restore +
+			" --new-name from_backups. "
+	}
+
+	return text
 }
 
 // addDatabase creates a declared database, adds it to the group, or says why a person must decide first.

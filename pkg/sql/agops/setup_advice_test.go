@@ -30,6 +30,10 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 			},
 			want: "ag1-1",
 		},
+		"an empty one has the newest configuration, and no database is declared": {
+			change: func(r []ag.Replica) { r[2].Local.Databases, r[2].Local.Sequence = []ag.Database{{Name: "app"}}, 8 },
+			want:   "ag1-1",
+		},
 		"the witness has the newest configuration": {
 			change: func(r []ag.Replica) {
 				r[2].Mode, r[2].Local.Databases, r[2].Local.Sequence = ag.ModeConfigurationOnly, nil, 8
@@ -50,7 +54,7 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 					Reach:     ag.ReachOK,
 					Role:      ag.RoleResolving,
 					Sequence:  7,
-					Databases: []ag.Database{{Name: "app", HardenedLSN: position}},
+					Databases: []ag.Database{{Name: "app", State: ag.DatabaseOnline, HardenedLSN: position}},
 				}
 			}
 

@@ -86,9 +86,11 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 		return
 	}
 
-	// A member without databases would become an empty primary.
+	// A member without databases would become an empty primary. Its configuration also lists undeclared ones.
+	listsDatabases := func(member *ag.Replica) bool { return len(member.Local.Databases) > 0 }
+
 	candidates := members
-	if len(policy.Databases) > 0 {
+	if len(policy.Databases) > 0 || slices.ContainsFunc(members, listsDatabases) {
 		candidates = slices.DeleteFunc(slices.Clone(members), hasNoDatabase)
 	}
 

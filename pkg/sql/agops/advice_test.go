@@ -1,0 +1,25 @@
+package agops
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+)
+
+func TestRecoveryAdvice_NamesTheBackupsBesideAnotherReplica(t *testing.T) {
+	t.Parallel()
+
+	j := Joining{Restorable: true, AskOtherReplicas: func(context.Context, string) []objectsync.PeerReport {
+		return []objectsync.PeerReport{{Replica: "demo-1", PeerDatabase: ag.PeerDatabase{IsUsable: true}}}
+	}}
+
+	if got := j.recoveryAdvice(
+		t.Context(),
+	); !strings.Contains(got, "--to demo-1") ||
+		!strings.Contains(got, "restore") {
+		t.Errorf("got %s", got)
+	}
+}
