@@ -78,6 +78,7 @@ var Areas = []string{
 	"running work",
 	"switchovers",
 	"left behind",
+	"downloads", "recovery plans",
 	"cutover requests", "closures", "scale-down",
 	"restore tests", "help",
 	"active directory", "autoscalers", "avoided nodes", "encryption", "journals", "mounts", "named backups",

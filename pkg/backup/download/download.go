@@ -186,6 +186,9 @@ func (d *Download) script(folder string) string {
 
 	for i := range d.Plan.Steps {
 		step := &d.Plan.Steps[i]
+		if step.Set.Broker != nil {
+			script.HadBroker = *step.Set.Broker
+		}
 
 		var names []string
 		for _, file := range d.filesOfStep(i) {

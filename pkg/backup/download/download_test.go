@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -200,6 +201,24 @@ func TestUntil_OfAWholeBackupIsItsBeginning(t *testing.T) {
 
 	if got := planned.Until(); !got.Equal(noon.Add(-time.Hour)) {
 		t.Errorf("claims %v", got)
+	}
+}
+
+func TestScript_SaysHowToTurnServiceBrokerOnAgain(t *testing.T) {
+	for _, wasOn := range []bool{true, false} {
+		planned, memory := newDownload("orders")
+		planned.Plan.Steps[0].Set.Broker = new(!wasOn)
+		planned.LastBackup().Broker = &wasOn
+
+		path := t.TempDir()
+		must(t, fetch(t, path, memory, planned))
+
+		script, err := os.ReadFile(filepath.Join(path, download.ScriptName))
+		must(t, err)
+
+		if says := strings.Contains(string(script), "ENABLE_BROKER"); says != wasOn {
+			t.Errorf("it was on: %t; the script says so: %t", wasOn, says)
+		}
 	}
 }
 

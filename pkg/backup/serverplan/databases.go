@@ -478,10 +478,18 @@ func (p *planner) finishPlan(ctx context.Context, candidates []*candidate) error
 
 // prependSummaryNotes begins the notes with the databases that are encrypted, that end early, and that are excluded.
 func (p *planner) prependSummaryNotes(candidates []*candidate) {
-	var idle, encrypted, excluded []string
+	var idle, simple, withoutLogs, encrypted, excluded []string
 	for _, c := range candidates {
-		hasIntactLogs := c.Failure == "" && c.endsWithLog && !c.hasUnusableLaterBackups
-		if hasIntactLogs && c.Until.Before(p.Until) {
+		endsEarly := c.Failure == "" && c.Until.Before(p.Until) && p.request.Backup == ""
+		withCertainEnd := fmt.Sprintf("%s (%s)", c.Name, humanize.Exact(c.lastSet.End))
+
+		switch {
+		case !endsEarly, c.hasUnusableLaterBackups: // A gap has a note of its own.
+		case c.lastSet.RecoveryModel == chain.Simple:
+			simple = append(simple, withCertainEnd)
+		case !c.endsWithLog:
+			withoutLogs = append(withoutLogs, withCertainEnd)
+		default:
 			idle = append(idle, fmt.Sprintf("%s (%s)", c.Name, humanize.Exact(c.Until)))
 		}
 
@@ -507,6 +515,8 @@ func (p *planner) prependSummaryNotes(candidates []*candidate) {
 
 	prepend(excluded, "these databases "+whyExcluded+", and are not restored")
 	prepend(idle, "these databases have no later log backup, as is normal for idle ones")
+	prepend(withoutLogs, "these databases have no later log backup, and lack all commits after the given time")
+	prepend(simple, "these databases are in SIMPLE recovery, and lack all commits after the given time")
 	prepend(encrypted, "these databases are encrypted, and cannot be restored without the recovery key or "+
 		"their certificates")
 }

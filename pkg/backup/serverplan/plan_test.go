@@ -38,6 +38,8 @@ type history struct {
 	key *age.X25519Identity
 	// family replaces that of each database, unless it is empty.
 	family string
+	// recoveryModel is FULL if it is empty.
+	recoveryModel string
 	// term is that of the primary which takes the backups. It is zero for an instance.
 	term chain.Term
 }
@@ -90,7 +92,7 @@ func (h history) database(name, server string, times ...string) {
 			Start:         at(clock),
 			End:           at(clock),
 			Finish:        at(clock).Add(time.Millisecond),
-			RecoveryModel: "FULL",
+			RecoveryModel: cmp.Or(h.recoveryModel, "FULL"),
 			DatabaseBytes: int64(len(name)) << 20,
 			Epoch:         h.term.Epoch,
 			PreviousEpoch: h.term.PreviousEpoch,

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -67,7 +68,9 @@ func Effect(problem status.BackupProblem, acceptsWrites bool, now time.Time) str
 	writesClause := ""
 	logClause := ""
 
-	if acceptsWrites && problem.Severity == backup.SeverityFailing {
+	// acceptsWrites is about roles and routing, and does not tell whether the databases can still grow.
+	lacksSpace := problem.Reason == rules.ReasonNoSpace || problem.Reason == rules.ReasonLogFull
+	if acceptsWrites && !lacksSpace && problem.Severity == backup.SeverityFailing {
 		writesClause = "writes continue"
 	}
 

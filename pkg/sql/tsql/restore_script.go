@@ -17,6 +17,8 @@ type Script struct {
 	Steps    []ScriptStep
 	// LogUTCOffset is the number of minutes by which the StopAt of the last step is ahead of UTC.
 	LogUTCOffset int
+	// HadBroker is true if Service Broker was on in the source.
+	HadBroker bool
 }
 
 // ScriptStep is one backup of a [Script].
@@ -50,8 +52,21 @@ func RestoreScript(script Script) string {
 			scriptText(strings.Join(step.Files, "|")), scriptText(step.FirstLSN), scriptText(step.StopAt))
 	}
 
-	return text.String() + scriptBody
+	text.WriteString(scriptBody)
+
+	if script.HadBroker {
+		text.WriteString(scriptBrokerNote)
+	}
+
+	return text.String()
 }
+
+// scriptBrokerNote only prints its statement, because a copy must not deliver the messages of its source.
+const scriptBrokerNote = `
+IF EXISTS (SELECT 1 FROM sys.databases WHERE database_id = DB_ID(@database) AND is_broker_enabled = 0)
+  PRINT N'Service Broker was on in the source, and is off here. If this database replaces the source, run: '
+    + N'ALTER DATABASE ' + QUOTENAME(@database) + N' SET ENABLE_BROKER WITH ROLLBACK IMMEDIATE';
+`
 
 var (
 	notInComments = regexp.MustCompile(`[^A-Za-z0-9 .,:;()+_-]`)

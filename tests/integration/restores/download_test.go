@@ -240,6 +240,21 @@ func TestDownload_ScriptKeepsChangeCaptureAndWarnsOfItsJob(t *testing.T) {
 	}
 }
 
+func TestDownload_ScriptPrintsHowToTurnServiceBrokerOn(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, ".L")
+	w.Run("ALTER DATABASE orders SET ENABLE_BROKER WITH ROLLBACK IMMEDIATE")
+	w.BackUp("orders", chain.Log)
+
+	folder := t.TempDir()
+	w.downloadTo(folder, "orders", time.Time{})
+
+	out, err := startPlainServer(t).runScript(folder)
+	if err != nil || !strings.Contains(out, "ALTER DATABASE [orders] SET ENABLE_BROKER") {
+		t.Errorf("%v:\n%s", err, out)
+	}
+}
+
 func TestDownload_NamesStayText(t *testing.T) {
 	t.Parallel()
 

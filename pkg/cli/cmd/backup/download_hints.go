@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -46,13 +47,18 @@ func (o *downloadOptions) explainUnknownServer(err error) error {
 
 // explainPlanError adds the next step to the reason why there is no plan. The exit codes are those of the verb restore.
 func (o *downloadOptions) explainPlanError(ctx context.Context, source *archive.Archive, err error) error {
+	var elsewhere strings.Builder
+	for _, id := range o.earlierArchives(source) {
+		elsewhere.WriteString("; to try an earlier archive: " + o.commandForArchive(id))
+	}
+
 	if named, ok := errors.AsType[*archive.NamedError](err); ok {
 		code := exit.Refused
 		if named.Reason == backup.ObstacleDatabase {
 			code = exit.NotFound
 		}
 
-		return exit.Errorf(code, named.Remedy, "%s", named.Message)
+		return exit.Errorf(code, named.Remedy+elsewhere.String(), "%s", named.Message)
 	}
 
 	if refusal, ok := errors.AsType[*serverplan.Refusal](err); ok {
@@ -65,11 +71,43 @@ func (o *downloadOptions) explainPlanError(ctx context.Context, source *archive.
 	}
 
 	if failure.Reason == chain.NoBackups && len(failure.Problems) == 0 {
-		return exit.Errorf(exit.NotFound, o.suggestDatabase(ctx, source),
+		return exit.Errorf(exit.NotFound, o.suggestDatabase(ctx, source)+elsewhere.String(),
 			"archive %s has no backups of a database %q", source.Info().ID, o.request.Database)
 	}
 
-	return exit.With(exit.Refused, o.listCommand(o.Name)+" shows the times that can be restored", err)
+	hint := o.listCommand(o.Name) + " shows the times that can be restored"
+	if failure.Before.IsZero() {
+		hint += elsewhere.String()
+	}
+
+	return exit.With(exit.Refused, hint, err)
+}
+
+// earlierArchives returns the archives to suggest beside source. With --store, no others are known.
+func (o *downloadOptions) earlierArchives(source *archive.Archive) []string {
+	if o.access.Given() {
+		return nil
+	}
+
+	return backups.ArchivesBefore(&o.Call, source.Info().ID)
+}
+
+func (o *downloadOptions) commandForArchive(id string) string {
+	return o.Command("backup download", slices.Concat([]string{o.Name}, o.requestFlags(), []string{"--archive", id})...)
+}
+
+// warnOfNamesakes warns if an earlier archive has a backup of the requested name too.
+func (o *downloadOptions) warnOfNamesakes(ctx context.Context, source *archive.Archive, progress *ui.Progress) {
+	for _, id := range o.earlierArchives(source) {
+		earlier, _, err := backups.OpenOwnArchive(ctx, &o.Call, id)
+		if err == nil {
+			_, err = earlier.Named(ctx, o.request.Backup)
+		}
+
+		if err == nil {
+			progress.Warn("archive %s has another backup %s: %s", id, o.request.Backup, o.commandForArchive(id))
+		}
+	}
 }
 
 // suggestDatabase returns the hint for a name of which the archive has no backups.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/download"
@@ -70,6 +71,17 @@ func (o *downloadOptions) openArchiveOfServer(ctx context.Context) (*archive.Arc
 func (o *downloadOptions) suggestOwnKeys(archiveID string) string {
 	spec := o.ServerSpec().Backup.Effective().Store
 
+	keys := "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+	if spec.Azure != nil {
+		keys = "AZURE_STORAGE_SAS_TOKEN"
+	}
+
+	return "on a machine that reaches the store, set your own " + keys + ", and run: " +
+		backups.DownloadCommand(o.Factory.Program(), spec, archiveID, o.requestFlags()...)
+}
+
+// requestFlags returns the flags that say what to download, and where to.
+func (o *downloadOptions) requestFlags() []string {
 	args := []string{"--database", o.request.Database, "--to", o.to}
 	if o.request.At != "" {
 		args = append(args, "--at", o.request.At)
@@ -81,13 +93,7 @@ func (o *downloadOptions) suggestOwnKeys(archiveID string) string {
 		args = append(args, "--replica", o.request.Replica)
 	}
 
-	keys := "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
-	if spec.Azure != nil {
-		keys = "AZURE_STORAGE_SAS_TOKEN"
-	}
-
-	return "on a machine that reaches the store, set your own " + keys + ", and run: " +
-		backups.DownloadCommand(o.Factory.Program(), spec, archiveID, args...)
+	return args
 }
 
 // planDownload chooses the backups for the request.
@@ -106,9 +112,33 @@ func (o *downloadOptions) planDownload(
 		progress.Warn("%s", backups.Printable(problem.Error()))
 	}
 
+	if o.request.Backup != "" {
+		o.warnOfNamesakes(ctx, source, progress)
+	} else if moment.At.IsZero() && endsBeforeNewestBackup(ctx, source, plan) {
+		return nil, exit.Errorf(exit.Refused,
+			"to download it without the later commits, add --at "+backups.Exact(plan.Until.UTC()),
+			"cannot download the latest state of %s: a backup after %s is missing or unusable",
+			backups.Printable(o.request.Database), humanize.Exact(plan.Until))
+	}
+
 	planned := &download.Download{Request: o.request, Plan: plan.Restore}
 
 	return planned, o.checkZone(moment, cmp.Or(planned.LastBackup().Zone, "UTC"), progress)
+}
+
+// endsBeforeNewestBackup reports whether a plan for the latest moment stops at a gap, or may.
+func endsBeforeNewestBackup(ctx context.Context, source *archive.Archive, plan archive.Plan) bool {
+	if !plan.Newer.IsZero() || len(plan.Problems) == 0 {
+		return !plan.Newer.IsZero()
+	}
+
+	// The object that cannot be used may be the newest backup itself.
+	last := plan.Steps[len(plan.Steps)-1].Set
+	listed, _, err := source.Databases(ctx)
+
+	return err != nil || slices.ContainsFunc(listed, func(database archive.Listed) bool {
+		return database.Name == last.Database && database.Server == last.Server && database.Last.After(last.Finish)
+	})
 }
 
 func (o *downloadOptions) planRestore(

@@ -220,7 +220,7 @@ func (o *options) printDatabases(plan serverplan.Plan) error {
 	}
 
 	if len(endingEarlier) > 0 {
-		fmt.Fprintf(out, "  Earlier    these end before that moment, as idle databases do: %s\n",
+		fmt.Fprintf(out, "  Earlier    these end before that moment, and lack any later commit: %s\n",
 			serverplan.ListNames(endingEarlier))
 	}
 

@@ -283,7 +283,9 @@ func (r *restore) refuseObstacles(plan backup.RestorePlan) error {
 	code := exit.Refused
 
 	zone := r.Factory.Clock().Now().Location()
-	var lines, remedies []string
+	remedies := r.suggestEarlierArchives(plan)
+
+	var lines []string
 	for _, obstacle := range plan.Obstacles {
 		lines = append(lines, backups.Printable(obstacle.Message))
 		switch obstacle.Reason {

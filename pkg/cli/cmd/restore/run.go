@@ -261,7 +261,11 @@ func (r *restore) chooseNameAndPlan(ctx context.Context) (string, backup.Restore
 // plan reaches, so that the restore cannot end earlier than the user was told. If the server spells the source
 // database's name differently, it corrects r.database and returns errNameCorrected.
 func (r *restore) fetchPlan(ctx context.Context, restoredName string) (backup.RestorePlan, error) {
-	plan, err := r.requestPlanFromPrimary(ctx, restoredName)
+	plan, err := r.requestPlanFromPrimary(ctx, r.archive, restoredName)
+	if err == nil {
+		plan.Notes = append(plan.Notes, r.describeNamesakes(ctx)...)
+	}
+
 	r.notBefore = ""
 
 	// plan.Binding is true if the instance manager checks notBefore, the earliest time at which the restore may end. An
@@ -279,7 +283,7 @@ func (r *restore) fetchPlan(ctx context.Context, restoredName string) (backup.Re
 	case plan.LogFirst && r.moment.At.IsZero():
 		// An instance manager of 0.3.0 lacks notBefore, so name the present moment and plan again.
 		r.moment.At = plan.Now.Truncate(time.Millisecond)
-		return r.requestPlanFromPrimary(ctx, restoredName)
+		return r.requestPlanFromPrimary(ctx, r.archive, restoredName)
 	}
 
 	return plan, err
@@ -287,7 +291,10 @@ func (r *restore) fetchPlan(ctx context.Context, restoredName string) (backup.Re
 
 // requestPlanFromPrimary asks the primary's instance manager how it would restore the database as restoredName. Nothing
 // is restored yet.
-func (r *restore) requestPlanFromPrimary(ctx context.Context, restoredName string) (backup.RestorePlan, error) {
+func (r *restore) requestPlanFromPrimary(
+	ctx context.Context,
+	archive, restoredName string,
+) (backup.RestorePlan, error) {
 	if r.Group != nil && r.Group.Status.PrimaryReplica == "" {
 		return backup.RestorePlan{}, exit.Errorf(exit.Refused, r.Command("status", r.Name),
 			"cannot restore on %s: it has no primary now", r.Name)
@@ -308,7 +315,7 @@ func (r *restore) requestPlanFromPrimary(ctx context.Context, restoredName strin
 	// The primary is the first of these pods.
 	pod := backups.Of(&r.Call).Pods[0]
 	plan, err := managers.RestorePlan(ctx, r.Namespace, pod, managerapi.PlanQuery{
-		Archive:  r.archive,
+		Archive:  archive,
 		Database: r.database,
 		At:       r.moment.At,
 		Backup:   r.backup,

@@ -1,0 +1,44 @@
+package serverplan
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
+)
+
+func TestReleased_ADatabaseWithoutLogBackupsCountedAsIdle(t *testing.T) {
+	t.Parallel()
+
+	h := newHistory(t, storetest.New(), "demo-a", "data/demo", "11:00:00")
+	h.database("orders", "", "12:00:00", "13:00:00")
+	h.database("fresh", "", "12:20:00")
+	h.recoveryModel = chain.Simple
+	h.database("simple", "", "12:06:32")
+	h.set("12:50:00", "orders", "fresh", "simple")
+
+	for _, moment := range []time.Time{{}, at("12:55:00")} {
+		request := h.latest()
+		request.At = moment
+
+		plan, _, err := Make(t.Context(), h.store, request)
+		h.must(err)
+
+		notes := strings.Join(plan.Notes, "\n")
+		for _, want := range []string{
+			"SIMPLE recovery, and lack all commits after the given time: simple (",
+			"no later log backup, and lack all commits after the given time: fresh (",
+		} {
+			if !strings.Contains(notes, want) || strings.Contains(notes, "idle") {
+				t.Fatalf("at %v: want %q in\n%s", moment, want, notes)
+			}
+		}
+	}
+
+	released.CheckSince(t, "0.3.0", "recovery plans", func(_ *testing.T, r *released.Release) {
+		r.Broken("a database without log backups counts as idle", "the plan names its loss")
+	})
+}
