@@ -63,7 +63,7 @@ func restoreTexts() []goldenText {
 		Log:       true,
 		StopAt:    "2026-03-04T05:06:07.000",
 	}
-	script := tsql.Script{Database: oddName, Folder: "/backup", Steps: []tsql.ScriptStep{
+	script := tsql.Script{Database: oddName, Folder: "/backup", HadBroker: true, Steps: []tsql.ScriptStep{
 		{Files: []string{"full.bak"}, FirstLSN: "1"},
 		{Files: []string{"log.trn"}, FirstLSN: "2", Log: true, StopAt: log.StopAt},
 	}}

@@ -4,9 +4,18 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
+
+// RecentRestoreOfMsdb returns a row if msdb was restored within the given time.
+func RecentRestoreOfMsdb(within time.Duration) string {
+	return namedBatch("RecentRestoreOfMsdb", `SELECT TOP (1) restore_date
+FROM msdb.dbo.restorehistory
+WHERE destination_database_name = N'msdb' AND DATEDIFF(second, restore_date, GETDATE()) <= `+
+		strconv.Itoa(int(within.Seconds())))
+}
 
 // ServerJobs reads the jobs of SQL Server Agent and the messages of users, in these result sets:
 //

@@ -285,6 +285,11 @@ var purposes = []Purpose{
 		},
 	},
 	{
+		Step:   "checking why a job has disappeared",
+		Effect: "a job that you delete on the primary comes back from the other replicas",
+		names:  []string{"RecentRestoreOfMsdb"},
+	},
+	{
 		Step:   "managing certificates and master keys",
 		Effect: "a replica or a backup can lack a key that encrypted data needs",
 		names: []string{

@@ -438,6 +438,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{name: "promotion progress", text: tsql.PromotionProgress("ag1")},
 		{name: "states of the group's databases", text: tsql.GroupDatabaseStates("ag1")},
 		{name: "age of a database", text: tsql.AgeOfDatabase("app's [db]")},
+		{name: "recent restore of msdb", text: tsql.RecentRestoreOfMsdb(time.Minute)},
 		{name: "certificate dates", text: tsql.CertificateDates()},
 		{name: "trust", text: tsql.EndpointTrust()},
 		{name: "ping", text: tsql.Ping("t-1")},

@@ -45,6 +45,8 @@ type jobCopies struct {
 	lastReading serverJobs
 	hasReading  bool
 	readAt      time.Duration
+	// hasFailedReading is true if msdb could not be read since then.
+	hasFailedReading bool
 	// uncopied lists the primary's objects that are not copied to the secondaries.
 	uncopied objectsync.Uncopied
 	// problem is the error from recovering or enabling jobs after the last read.
@@ -110,11 +112,12 @@ func (jc *jobCopier) addPrimaryJobsToList(
 	if forceRead || hasJobsToEnable || isStale {
 		localJobs, err := readJobs(ctx, conn)
 		if err != nil {
+			state.hasFailedReading = true
 			return err
 		}
 
 		var problem error
-		reading.FirstSinceStart = !state.hasReading
+		reading.FirstSinceStart = !state.hasReading || jc.mayHaveLostJobsToRestore(ctx, conn, localJobs.jobs)
 
 		jobRecord = updateNamedRecord(
 			jc, objectsync.Jobs, jc.jobMode(), jobRecord, reading, state.lastReading.jobs, localJobs.jobs,
@@ -147,6 +150,7 @@ func (jc *jobCopier) addPrimaryJobsToList(
 
 		state.lastReading = localJobs
 		state.hasReading = true
+		state.hasFailedReading = false
 		state.readAt = now
 
 		state.problem = problem
@@ -167,6 +171,22 @@ func (jc *jobCopier) addPrimaryJobsToList(
 	list.Inventory = state.uncopied.Inventory
 
 	return state.problem
+}
+
+// mayHaveLostJobsToRestore reports whether jobs of the last reading are gone, and a restore of msdb may be the cause.
+// They then do not count as dropped, just as after a restart.
+func (jc *jobCopier) mayHaveLostJobsToRestore(ctx context.Context, conn mssql.Conn, current []ag.Job) bool {
+	isGone := func(earlier ag.Job) bool {
+		return !slices.ContainsFunc(current, func(job ag.Job) bool { return job.Name == earlier.Name })
+	}
+	if jc.jobMode() == objectsync.Report || !slices.ContainsFunc(jc.state.lastReading.jobs, isGone) {
+		return false
+	}
+
+	sinceLastReading := jc.Clock.Now().Mono - jc.state.readAt
+	restore, err := mssql.FirstRow(conn.Query(ctx, tsql.RecentRestoreOfMsdb(sinceLastReading+jobsTimeout)))
+
+	return jc.state.hasFailedReading || err != nil || restore != nil
 }
 
 // updateNamedRecord notes in the record of jobs, or of messages, what has changed between two readings on the primary.

@@ -173,6 +173,28 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 	})
 }
 
+// The simulator cannot restore msdb, so the job is deleted while the history of restores cannot be read.
+func TestJobs_AreDroppedElsewhereOnlyIfMsdbWasNotRestored(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const deleteJob = "EXEC msdb.dbo.sp_delete_job @job_name = N'nightly'"
+
+		g := startJobGroup(t)
+		hasJob := func(i int) bool { return g.ask(i, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "1" }
+
+		g.run(0, "EXEC msdb.dbo.sp_add_job @job_name = N'nightly'")
+		g.jobsUntil("the job is copied", func() bool { return hasJob(1) && g.managers[1].Objects.Get().Jobs.Complete })
+
+		g.run(0, "EXEC mssqlsim.fault @kind = N'refuse', @text = N'restorehistory'")
+		g.run(0, deleteJob)
+		g.jobsUntil("the job is back", func() bool { return hasJob(0) && hasJob(1) })
+
+		g.run(0, "EXEC mssqlsim.fault @kind = N'refuse', @on = N'0'")
+		g.run(0, deleteJob)
+		g.jobsUntil("the copy is dropped", func() bool { return !hasJob(0) && !hasJob(1) })
+	})
+}
+
 func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
