@@ -20,6 +20,8 @@ func TestFullBackup_ThatHangsIsShownAndNotCanceled(t *testing.T) {
 
 		w.problem(65*time.Minute, backup.SeverityNote, reasonStalled, "orders")
 
+		// The schedule can begin another full backup meanwhile.
+		w.primary().rewrite = strings.NewReplacer()
 		w.caughtUp(15 * time.Minute)
 		w.noProblem()
 	})

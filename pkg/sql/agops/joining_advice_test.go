@@ -23,3 +23,18 @@ func TestRecoveryAdvice_PassesOverAnEmptyDatabase(t *testing.T) {
 		t.Errorf("got %q, want a switchover to ag1-2", got)
 	}
 }
+
+func TestRecoveryAdvice_NamesTheBackupsBesideAnotherReplica(t *testing.T) {
+	t.Parallel()
+
+	j := Joining{Restorable: true, AskOtherReplicas: func(context.Context, string) []objectsync.PeerReport {
+		return []objectsync.PeerReport{{Replica: "demo-1", PeerDatabase: ag.PeerDatabase{IsUsable: true}}}
+	}}
+
+	if got := j.recoveryAdvice(
+		t.Context(),
+	); !strings.Contains(got, "--to demo-1") ||
+		!strings.Contains(got, "restore") {
+		t.Errorf("got %s", got)
+	}
+}
