@@ -185,7 +185,7 @@ func TestRestart_LooksForFilesThatAreNewerThanTheSurvey(t *testing.T) {
 		"a new file":                {files: []string{strayFile}},
 		"with the consent":          {files: []string{strayFile}, consent: true, stops: []string{"db-0"}},
 		"no file":                   {stops: []string{"db-0"}},
-		"an older instance manager": {err: errors.New("not found"), stops: []string{"db-0"}},
+		"an older instance manager": {err: errOlderManager, stops: []string{"db-0"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

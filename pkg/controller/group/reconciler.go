@@ -173,6 +173,7 @@ func (r *Reconciler) runUpkeep(
 		err = errors.Join(err, r.updateReadableLabels(ctx, sc, report), r.routeReaders(ctx, sc, group, report))
 		for i := range report.Snapshot.Replicas {
 			replica := &report.Snapshot.Replicas[i]
+			err = errors.Join(err, r.Phases.RecordStrayFiles(ctx, sc, replica.Name, replica.Manager))
 			err = errors.Join(err, r.Phases.ReleaseVolumes(ctx, sc, replica.Name, replica.Manager))
 		}
 	} else {

@@ -2,12 +2,16 @@ package phases
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -18,30 +22,97 @@ const strayFilesTimeout = 2 * time.Second
 // files are lost with the pod.
 type StrayFilesFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod) ([]string, error)
 
-// mustKeepForStrayFiles reports whether replacing a pod now would lose database files that are outside its volumes. It
+// RecordStrayFiles notes on a replica's pod that it has database files outside its volumes. It removes that record only
+// when the files are known to be gone.
+func (r *Runner) RecordStrayFiles(
+	ctx context.Context,
+	sc *scope.Scope,
+	replica string,
+	manager ag.ManagerStatus,
+) error {
+	pod := sc.Pods[replica]
+	if pod == nil || manager.Reach != ag.ReachOK {
+		return nil
+	}
+
+	files := sc.ReportedStrayFiles(replica, manager)
+
+	isAboutEarlierPod := manager.PodUID != "" && manager.PodUID != string(pod.UID)
+	if isAboutEarlierPod || files == sc.RecordedStrayFiles(replica) {
+		return nil
+	}
+
+	if files == "" && !r.confirmNoStrayFiles(ctx, sc, pod, manager) {
+		return nil
+	}
+
+	sc.Requeue(scope.AfterWrite)
+
+	return r.RecordFinding(ctx, sc, pod, scope.AnnotationStrayFiles, files)
+}
+
+// confirmNoStrayFiles reports whether an empty list of stray files in a manager's status is true. That list is also
+// empty until a new manager has read it.
+func (r *Runner) confirmNoStrayFiles(
+	ctx context.Context,
+	sc *scope.Scope,
+	pod *corev1.Pod,
+	manager ag.ManagerStatus,
+) bool {
+	files, err := r.readStrayFiles(ctx, sc, pod)
+	if managerapi.IsUnsupported(err) {
+		// An older manager reads the files together with the collation. The oldest ones read neither.
+		return manager.Collation != "" || manager.Level < ag.LevelDayTwo
+	}
+
+	return err == nil && len(files) == 0
+}
+
+// mustKeepForStrayFiles reports whether replacing a pod now could lose database files that are outside its volumes. It
 // asks the instance manager, whose last periodic check may have missed a new file. If there are such files, the rollout
-// waits for the next pass, which reports them. An instance manager that does not respond does not block the rollout,
-// because a new pod is the remedy for one that hangs or is too old.
+// waits for the next pass, which reports them.
+//
+// Without an answer, the rollout waits too. The last periodic check is enough only if the manager is too old to be
+// asked, if a person has requested the restart, or if the pod is not ready, so that a new one may be the remedy.
 func (r *Runner) mustKeepForStrayFiles(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) bool {
-	canBeAsked := r.StrayFiles != nil && workload.HasRunningContainer(pod) && pod.Status.PodIP != ""
+	canBeAsked := workload.HasRunningContainer(pod) && pod.Status.PodIP != ""
 	if !canBeAsked || sc.MayLoseFiles(pod.Name) {
 		return false
+	}
+
+	files, err := r.readStrayFiles(ctx, sc, pod)
+	isRequested := slices.Contains(sc.PendingRestarts, pod.Name)
+	lastCheckIsEnough := managerapi.IsUnsupported(err) || isRequested || !workload.Ready(pod)
+
+	var why string
+	switch {
+	case len(files) > 0:
+		why = "files outside the volumes are lost with the pod of " + pod.Name
+		sc.Requeue(scope.AfterWrite)
+	case err != nil && !lastCheckIsEnough:
+		why = fmt.Sprintf("%s cannot be checked for files that are lost with its pod (%v)", pod.Name, err)
+		sc.Requeue(scope.InputRecheck)
+	default:
+		return false
+	}
+
+	sc.Replacing = "" // no pod is being replaced after all
+	sc.WhyRolloutWaits = why + ". To restart anyway: " +
+		advice.For(sc.Server.Namespace, sc.Server.Name).RestartReplica(pod.Name)
+
+	return true
+}
+
+// readStrayFiles asks the instance manager in a pod for a new reading of the files outside its volumes.
+func (r *Runner) readStrayFiles(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) ([]string, error) {
+	if r.StrayFiles == nil {
+		return nil, nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, strayFilesTimeout)
 	defer cancel()
 
 	key := ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name}
-	address := ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP}
 
-	files, err := r.StrayFiles(ctx, key, pod.Name, address)
-	if err != nil || len(files) == 0 {
-		return false
-	}
-
-	sc.Replacing = "" // no pod is being replaced after all
-	sc.WhyRolloutWaits = "files outside the volumes are lost with the pod of " + pod.Name
-	sc.Requeue(scope.AfterWrite)
-
-	return true
+	return r.StrayFiles(ctx, key, pod.Name, ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP})
 }

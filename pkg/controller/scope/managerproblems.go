@@ -18,15 +18,7 @@ func (s *Scope) NoteManager(replica string, manager ag.ManagerStatus) {
 
 	s.collations[replica] = manager.Collation
 	s.managers[replica] = manager
-
-	if text := s.describeStrayFiles(replica, manager); text != "" {
-		// Data at risk comes first: the first problem gives the condition its reason, and a long message is cut.
-		s.Problems = slices.Insert(s.Problems, 0, Problem{
-			Reason:  v1alpha1.ReasonFilesOutsideVolumes,
-			Replica: replica,
-			Message: text,
-		})
-	}
+	s.NoteStrayFiles(replica, manager)
 
 	if manager.Product != nil {
 		s.editions[replica] = manager.Product.Edition
@@ -41,5 +33,17 @@ func (s *Scope) NoteManager(replica string, manager ag.ManagerStatus) {
 func (s *Scope) NoteManagers(snapshot ag.Snapshot) {
 	for i := range snapshot.Replicas {
 		s.NoteManager(snapshot.Replicas[i].Name, snapshot.Replicas[i].Manager)
+	}
+}
+
+// NoteStrayFiles records a problem if a replica is known to lose files with its pod. Its manager may be silent.
+func (s *Scope) NoteStrayFiles(replica string, manager ag.ManagerStatus) {
+	if text := s.describeStrayFiles(replica, manager); text != "" {
+		// Data at risk comes first: the first problem gives the condition its reason, and a long message is cut.
+		s.Problems = slices.Insert(s.Problems, 0, Problem{
+			Reason:  v1alpha1.ReasonFilesOutsideVolumes,
+			Replica: replica,
+			Message: text,
+		})
 	}
 }

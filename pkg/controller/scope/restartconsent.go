@@ -49,10 +49,11 @@ func (s *Scope) MayLoseFiles(replica string) bool {
 }
 
 // LastKnownStrayFiles describes the files that a replica loses with its pod, or returns "". If its instance manager
-// does not respond, the stored condition Configured decides. The plugin uses the same condition to decide whether it
-// asks for consent.
+// does not respond, the record on its pod decides. While no pod has such a record, as after an upgrade of the operator,
+// the stored condition Configured does. The plugin uses that condition to decide whether it asks for consent.
 func (s *Scope) LastKnownStrayFiles(replica string, manager ag.ManagerStatus) string {
-	if manager.Reach == ag.ReachOK {
+	hasRecord := func(name string) bool { return s.RecordedStrayFiles(name) != "" }
+	if manager.Reach == ag.ReachOK || slices.ContainsFunc(s.Server.Replicas, hasRecord) {
 		return s.describeStrayFiles(replica, manager)
 	}
 

@@ -1,6 +1,7 @@
 package scope
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,10 +12,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
-// describeStrayFiles describes the files of databases that a replica loses with its pod, or returns "".
+// AnnotationStrayFiles is on a pod in which database files may lie outside the volumes, and describes them. Like those
+// files, it outlasts a restart of the instance manager or the operator, and ends with the pod.
+const AnnotationStrayFiles = v1alpha1.Group + "/stray-files"
+
+// describeStrayFiles describes the files of databases that a replica loses with its pod, or returns "". If its instance
+// manager reports none, the record on the pod counts.
 func (s *Scope) describeStrayFiles(replica string, manager ag.ManagerStatus) string {
+	return cmp.Or(s.ReportedStrayFiles(replica, manager), s.RecordedStrayFiles(replica))
+}
+
+// RecordedStrayFiles returns the value of [AnnotationStrayFiles] on a replica's pod, or "".
+func (s *Scope) RecordedStrayFiles(replica string) string {
+	if pod := s.Pods[replica]; pod != nil {
+		return pod.Annotations[AnnotationStrayFiles]
+	}
+
+	return ""
+}
+
+// ReportedStrayFiles describes the files that are at risk according to this status of a replica's instance manager, or
+// returns "".
+func (s *Scope) ReportedStrayFiles(replica string, manager ag.ManagerStatus) string {
 	const maxNamed = 5
 	if files := manager.StrayFiles; len(files) > 0 {
 		text := strings.Join(files[:min(len(files), maxNamed)], ", ")
@@ -24,6 +46,11 @@ func (s *Scope) describeStrayFiles(replica string, manager ag.ManagerStatus) str
 
 		return fmt.Sprintf("these files of databases are on no persistent volume, and are lost with the pod: %s. "+
 			"Back the databases up, and move the files to /var/opt/mssql/data", text)
+	}
+
+	if scaling.CannotListFiles(manager) {
+		return "SQL Server refuses to list the files of its databases. " +
+			"Any that are on no persistent volume are lost with the pod"
 	}
 
 	pod := s.Pods[replica]
@@ -71,7 +98,7 @@ func (s *Scope) ReplaceableWithoutFileLoss(
 	managerOf func(replica string) ag.ManagerStatus,
 ) []string {
 	replaceable := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
-		return !s.MayLoseFiles(name) && s.describeStrayFiles(name, managerOf(name)) != ""
+		return !s.MayLoseFiles(name) && s.LastKnownStrayFiles(name, managerOf(name)) != ""
 	})
 	if len(replaceable) == 0 && len(replicas) > 0 {
 		s.WhyRolloutWaits = fmt.Sprintf("files outside the volumes are lost with the pod of %s; "+

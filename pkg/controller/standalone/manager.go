@@ -45,6 +45,7 @@ func (r *Reconciler) observeManager(
 
 	manager, responds := r.fetchManagerStatus(ctx, sc, instance, pod)
 	if !responds {
+		sc.NoteStrayFiles(instance.ReplicaName(), manager)
 		return manager
 	}
 

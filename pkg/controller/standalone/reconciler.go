@@ -117,6 +117,7 @@ func (r *Reconciler) reconcileObjects(
 
 	// These steps need the instance manager's status. Each runs even if an earlier one has failed.
 	manager := r.observeManager(ctx, sc, instance)
+	err = errors.Join(err, r.Phases.RecordStrayFiles(ctx, sc, instance.ReplicaName(), manager))
 	err = errors.Join(err, r.Phases.NodeLoss.Run(ctx, sc, manager))
 	err = errors.Join(err, r.Phases.ReleaseVolumes(ctx, sc, instance.ReplicaName(), manager))
 

@@ -15,6 +15,14 @@ const maxShownFiles = 5
 // that at least two minutes have passed.
 const filesCheckedAfterMinutes = 3
 
+// CannotListFiles reports whether a server keeps refusing the query for the files of its databases. The manager's list
+// of stray files then proves nothing.
+func CannotListFiles(manager ag.ManagerStatus) bool {
+	return slices.ContainsFunc(manager.Refused, func(statement ag.RefusedStatement) bool {
+		return statement.Name == "PersistentFiles"
+	})
+}
+
 // losesFilesWithoutConsent reports whether removing the replica could destroy the only copy of a database, and no
 // person has accepted that. Volumes are kept, so the risk is in stray files: database files that are on no persistent
 // volume.
@@ -22,7 +30,8 @@ const filesCheckedAfterMinutes = 3
 // The result is false if the instance manager does not respond, because the removal cannot wait for a replica that may
 // never return.
 func (g Group) losesFilesWithoutConsent(replica *ag.Replica) bool {
-	if replica.Manager.Reach != ag.ReachOK || len(replica.Manager.StrayFiles) == 0 {
+	mayHaveFiles := len(replica.Manager.StrayFiles) > 0 || CannotListFiles(replica.Manager)
+	if replica.Manager.Reach != ag.ReachOK || !mayHaveFiles {
 		return false
 	}
 
@@ -66,6 +75,12 @@ func (g Group) awaitConsentForFiles(replica *ag.Replica) Removal {
 		if !policy.IsBeingRemoved {
 			staying++
 		}
+	}
+
+	if len(replica.Manager.StrayFiles) == 0 {
+		return blockedRemoval("it may have a database outside the group, and refuses to list its files. "+
+			"Any that are on no persistent volume are lost with its pod. To accept that: %s",
+			g.Policy.Commands().Scale(staying))
 	}
 
 	return blockedRemoval("it may have a database outside the group, and these files are on no persistent volume, "+

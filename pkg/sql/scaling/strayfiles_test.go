@@ -91,3 +91,16 @@ func TestRemoval_TrustsNoListOfFilesThatIsOlderThanADatabase(t *testing.T) {
 		}
 	}
 }
+
+func TestRemoval_NeedsConsentIfTheFilesCannotBeListed(t *testing.T) {
+	t.Parallel()
+
+	g := group(3, 2)
+	g.Policy.IgnoredDatabases = []string{"scratch"}
+	at(g, 2).Local.UserDatabases = []ag.UserDatabase{{Name: "scratch", State: ag.DatabaseOnline}}
+	at(g, 2).Manager.Refused = []ag.RefusedStatement{{Name: "PersistentFiles"}}
+
+	if next := g.NextRemovalStep(); !next.Blocked {
+		t.Errorf("the removal continues: %+v", next)
+	}
+}

@@ -49,6 +49,10 @@ func (m *Maintainer) recordStrayFiles(ctx context.Context, conn mssql.Conn) erro
 		return err
 	}
 
+	if len(rows) == 0 {
+		return errors.New("SQL Server lists no files, not even those of master")
+	}
+
 	var stray []string
 	for _, row := range rows {
 		if path := row.Text(tsql.PersistentFilePath); mounts.IsLostWithPod(path) && len(stray) < maxStrayFiles {

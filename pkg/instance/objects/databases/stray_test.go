@@ -3,11 +3,13 @@
 package databases
 
 import (
+	"context"
 	"slices"
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
@@ -49,5 +51,25 @@ func TestReadStrayFiles_FindsADatabaseThatIsNewerThanTheSurvey(t *testing.T) {
 
 	if inStatus := m.View.Snapshot().StrayFiles; !slices.Equal(inStatus, files) {
 		t.Errorf("the status has %q", inStatus)
+	}
+}
+
+// connWithoutRows answers each query with an empty result.
+type connWithoutRows struct{ mssql.Conn }
+
+func (connWithoutRows) Query(context.Context, string) ([]mssql.Result, error) {
+	return []mssql.Result{{}}, nil
+}
+
+func TestStrayFiles_AnEmptyAnswerIsNoAllClear(t *testing.T) {
+	t.Parallel()
+
+	server, _ := instancetest.NewServer(t, t.TempDir())
+	m := NewMaintainer(server, Deps{})
+	m.View.Update(func(v *local.View) { v.StrayFiles = []string{"/tmp/loc.mdf"} })
+
+	err := m.recordStrayFiles(t.Context(), connWithoutRows{})
+	if files := m.View.Snapshot().StrayFiles; err == nil || len(files) == 0 {
+		t.Errorf("the files are %q: %v", files, err)
 	}
 }
