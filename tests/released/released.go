@@ -60,6 +60,8 @@ var Areas = []string{
 	"database import",
 	"log volume",
 	"problems",
+	"protected databases",
+	"protected logins",
 	"verdicts",
 	"login passwords",
 	"password marks",

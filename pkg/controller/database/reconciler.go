@@ -261,6 +261,9 @@ func (r *Reconciler) finalizeDatabase(
 	case server.IsGone, isSystemDatabase(server, db.DatabaseName()), isListedInGroupSpec(server, db.DatabaseName()),
 		!hasManagedDatabase(db), isForeignDatabase(db, server):
 		return 0, nil // there is no database that this object may drop
+	case server.IsProtected():
+		r.recordDatabaseKept(db, server)
+		return 0, nil
 	case server.WhyUnavailable != "":
 		return r.writeOutcome(ctx, db, server, outcome{
 			ready:        declared.NotReady(v1alpha1.ReasonServerUnavailable, server.WhyDeletionWaits(db)),

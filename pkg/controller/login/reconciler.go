@@ -26,6 +26,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
 // Delays until the next pass.
@@ -321,6 +322,9 @@ func (r *Reconciler) finalizeLogin(
 	case server.IsGone:
 		r.recordLoginKept(login, server.WhyUnavailable+", and the login stays on its volumes")
 		return 0, nil
+	case server.IsProtected():
+		r.recordLoginProtected(login, server)
+		return 0, nil
 	case server.WhyUnavailable != "": // the primary cannot take a task now
 		return r.writeOutcome(ctx, login, outcome{
 			ready:        declared.ReadyUnknown(v1alpha1.ReasonServerUnavailable, server.WhyDeletionWaits(login)),
@@ -398,6 +402,17 @@ func (r *Reconciler) recordLoginKept(login *v1alpha1.SQLServerLogin, why string)
 	r.Recorder.Eventf(login, nil, corev1.EventTypeWarning, eventKept, "Reconcile",
 		"did not drop login %s: %s. Its Secrets stay too, so that the object finds its login when it is applied again",
 		login.LoginName(), why)
+}
+
+// recordLoginProtected warns that a protected server keeps the login of a deleted object. The server gets the event
+// too, because the object is about to go.
+func (r *Reconciler) recordLoginProtected(login *v1alpha1.SQLServerLogin, server declared.Server) {
+	drop := tsql.WithoutName(tsql.DropLogin(ag.Login{Name: login.LoginName()}))
+	message := fmt.Sprintf("login %s and its Secrets stay, because %s has spec.deletionProtection. To drop it: %s",
+		login.LoginName(), server.Key.Name, server.QueryCommand(drop))
+
+	r.Recorder.Eventf(login, nil, corev1.EventTypeWarning, eventKept, "Reconcile", "%s", message)
+	r.Recorder.Eventf(server.Object(), login, corev1.EventTypeWarning, eventKept, "Reconcile", "%s", message)
 }
 
 // writeOutcome stores the outcome in the login's status, and returns the delay until the next pass.

@@ -371,3 +371,17 @@ func TestAdd_KeepsWaitingAfterAFailedRead(t *testing.T) {
 		t.Errorf("exit %d\n%s", code, errOut)
 	}
 }
+
+func TestDrop_OnAProtectedServerTheHintNamesTheProtection(t *testing.T) {
+	t.Parallel()
+
+	group := sales()
+	group.Spec.DeletionProtection = true
+	a := clitest.Start(t)
+	a.Add(t, group, declared("crm"))
+
+	code, _, errOut := run(t, a, "database", "drop", "sales", "crm")
+	if code != exit.Refused || !strings.Contains(errOut, "deletionProtection") {
+		t.Errorf("exit code %d: %s", code, errOut)
+	}
+}

@@ -87,9 +87,12 @@ func (o *dropOptions) findRestoredCopy(ctx context.Context) (*v1alpha1.SQLServer
 			"cannot drop %s: its restore has not ended", name)
 	// Beside marks a copy to look at, which is on one replica only and has no backups.
 	case object.Status.Restore == nil || !object.Status.Restore.Beside:
-		return nil, exit.Errorf(exit.Refused,
-			"to drop another database, set deletionPolicy: Delete in its object, and delete that",
-			"cannot drop %s: it is not a restored copy", name)
+		hint := "to drop another database, set deletionPolicy: Delete in its object, and delete that"
+		if o.ServerSpec().DeletionProtection {
+			hint += "; it is dropped only if you first set spec.deletionProtection of " + o.Name + " to false"
+		}
+
+		return nil, exit.Errorf(exit.Refused, hint, "cannot drop %s: it is not a restored copy", name)
 	default:
 		return object, nil
 	}

@@ -184,3 +184,18 @@ func (m *Manager) ReceivesTaskInPass(t *testing.T, r reconcile.Reconciler, name 
 
 	return len(m.Asked) > before
 }
+
+// Protect sets spec.deletionProtection of a server.
+func Protect(t *testing.T, c client.Client, name string) {
+	t.Helper()
+
+	server, err := declared.FindServer(t.Context(), c, client.ObjectKey{Namespace: Namespace, Name: name})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	patch := client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"deletionProtection":true}}`))
+	if err := c.Patch(t.Context(), server.Object(), patch); err != nil {
+		t.Fatal(err)
+	}
+}
