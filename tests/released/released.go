@@ -37,6 +37,7 @@ var Areas = []string{
 	"digest",
 	"documents",
 	"exit codes",
+	"helm uninstall",
 	"imports",
 	"init scripts",
 	"installation",

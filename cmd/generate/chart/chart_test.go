@@ -229,6 +229,14 @@ func withoutHelm(t *testing.T, u *unstructured.Unstructured) *unstructured.Unstr
 
 	delete(labels, "helm.sh/chart")
 
+	if strings.HasPrefix(u.GetKind(), "ValidatingAdmissionPolicy") {
+		if annotations["helm.sh/resource-policy"] != "keep" {
+			t.Errorf("helm uninstall would delete the %s that protects servers", u.GetKind())
+		}
+
+		u.SetAnnotations(nil)
+	}
+
 	if u.GetKind() == "CustomResourceDefinition" {
 		if annotations["helm.sh/resource-policy"] != "keep" {
 			t.Errorf("helm uninstall would delete %s and every object of that kind", u.GetName())

@@ -149,6 +149,7 @@ func TestSlow_Helm_InstallsAndMovesAsDocumented(t *testing.T) {
 		}
 
 		a.Run(t, documented("helm uninstall kubectl-mssql")+" && kubectl delete crd --all")
+		a.Run(t, "kubectl delete validatingadmissionpolicybinding,validatingadmissionpolicy --all")
 
 		a.plugin(t, "kubectl mssql install --preflight=false")
 		const uid = " -f deploy/samples/availabilitygroup-minimal.yaml -o jsonpath={.metadata.uid}"

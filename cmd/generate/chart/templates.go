@@ -173,13 +173,15 @@ func objectTemplate(resource *unstructured.Unstructured) (string, error) {
 	labels["helm.sh/chart"] = markChart
 	resource.SetLabels(labels)
 
-	if resource.GetKind() == "CustomResourceDefinition" {
+	isProtection := slices.Contains(manifests.ProtectionKinds(), resource.GroupVersionKind())
+	if resource.GetKind() == "CustomResourceDefinition" || isProtection {
 		annotations := resource.GetAnnotations()
 		if annotations == nil {
 			annotations = map[string]string{}
 		}
 
-		// helm uninstall must keep the CRDs, and with them the groups, as kubectl mssql uninstall does.
+		// helm uninstall must keep the CRDs, and with them the groups, as kubectl mssql uninstall does. It keeps
+		// their protection too, or its second attempt would delete a protected group of the same release.
 		annotations["helm.sh/resource-policy"] = "keep"
 		resource.SetAnnotations(annotations)
 	}

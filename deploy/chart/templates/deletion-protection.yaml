@@ -3,6 +3,8 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  annotations:
+    helm.sh/resource-policy: keep
   labels:
     app.kubernetes.io/component: controller
     app.kubernetes.io/managed-by: {{ $.Release.Service }}
@@ -40,6 +42,8 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
+  annotations:
+    helm.sh/resource-policy: keep
   labels:
     app.kubernetes.io/component: controller
     app.kubernetes.io/managed-by: {{ $.Release.Service }}
