@@ -132,7 +132,9 @@ func TestHibernate_ThePlanNamesOnlyTheRisksThatApply(t *testing.T) {
 		Spec: corev1.PersistentVolumeClaimSpec{VolumeName: "disk"},
 	}
 	volumeBoundTo := func(label string) runtime.Object {
-		term := corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{{Key: label}}}
+		term := corev1.NodeSelectorTerm{
+			MatchExpressions: []corev1.NodeSelectorRequirement{{Key: label, Operator: corev1.NodeSelectorOpIn}},
+		}
 		affinity := &corev1.VolumeNodeAffinity{
 			Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{term}},
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -77,14 +77,6 @@ func isLocal(volume *corev1.PersistentVolume) bool {
 	}
 
 	return slices.ContainsFunc(affinity.Required.NodeSelectorTerms, func(term corev1.NodeSelectorTerm) bool {
-		return len(term.MatchFields) > 0 || slices.ContainsFunc(term.MatchExpressions, selectsOneNode)
-	})
-}
-
-// selectsOneNode reports whether a requirement names a node rather than a zone. CSI drivers choose their own label for
-// that, so only the end of its key tells.
-func selectsOneNode(requirement corev1.NodeSelectorRequirement) bool {
-	return slices.ContainsFunc([]string{"/hostname", "/node", "/nodename"}, func(suffix string) bool {
-		return strings.HasSuffix(requirement.Key, suffix)
+		return len(term.MatchFields) > 0 || slices.ContainsFunc(term.MatchExpressions, server.SelectsSingleNodes)
 	})
 }

@@ -2,7 +2,6 @@ package lostvolumes
 
 import (
 	"context"
-	"path"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
 // nodeRef identifies a node that can use a local volume: the node whose label labelKey has this value or, if labelKey
@@ -30,7 +30,7 @@ func nodesOfLocalVolume(volume *corev1.PersistentVolume) []nodeRef {
 	for _, term := range affinity.Required.NodeSelectorTerms {
 		requirements := slices.Concat(term.MatchFields, term.MatchExpressions)
 
-		i := slices.IndexFunc(requirements, selectsSingleNodes)
+		i := slices.IndexFunc(requirements, server.SelectsSingleNodes)
 		if i < 0 {
 			return nil
 		}
@@ -50,14 +50,6 @@ func nodesOfLocalVolume(volume *corev1.PersistentVolume) []nodeRef {
 // IsLocalToOneNode reports whether only one node can use a volume.
 func IsLocalToOneNode(volume *corev1.PersistentVolume) bool {
 	return len(nodesOfLocalVolume(volume)) == 1
-}
-
-// selectsSingleNodes reports whether a requirement lists individual nodes. It recognizes the node's name, the label
-// kubernetes.io/hostname, and the labels of CSI drivers for local disks, such as topology.topolvm.io/node and
-// openebs.io/nodename.
-func selectsSingleNodes(r corev1.NodeSelectorRequirement) bool {
-	keys := []string{metav1.ObjectNameField, "hostname", "node", "nodename", "nodeid"}
-	return r.Operator == corev1.NodeSelectorOpIn && slices.Contains(keys, strings.ToLower(path.Base(r.Key)))
 }
 
 // cacheMayHaveNode reports whether the cache has the node. It also returns true if the cache cannot be read.
