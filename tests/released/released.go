@@ -29,6 +29,7 @@ var frozen embed.FS
 var Areas = []string{
 	"api",
 	"api server",
+	"backup volumes",
 	"chart",
 	"children",
 	"commands",

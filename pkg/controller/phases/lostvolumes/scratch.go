@@ -52,16 +52,22 @@ func (r *Reconciler) deleteScratch(
 	lost *scope.LostVolume,
 ) {
 	sc.Requeue(scope.InputRecheck)
-	lost.Next = "No database is on it. To get a new one: " +
-		advice.On(sc.Server.Namespace, "pvc", scratch.name).Delete()
-	// A node that comes back would bring back the backups on its disk.
-	awaitsNode := scratch.kind == v1alpha1.VolumeBackup &&
-		scratch.loss == ag.VolumeNodeGone &&
-		r.Clock.Since(lost.Since.Time) < NodeGracePeriod
+
+	contents := "No database is on it"
+	if scratch.kind == v1alpha1.VolumeBackup {
+		contents += ", but backups that were not uploaded are lost with it, which can leave a gap in the log backups"
+	}
+
+	lost.Next = contents + ". To get a new one: " + advice.On(sc.Server.Namespace, "pvc", scratch.name).Delete()
+
+	// A node that comes back would bring back the backups on its disk, so they need the same consent as data.
+	hasConsent := sc.Server.Group != nil && sc.Server.Group.Spec.AutomaticReseed
+	mayGiveUpNode := hasConsent && r.Clock.Since(lost.Since.Time) >= NodeGracePeriod
+	awaitsNode := scratch.kind == v1alpha1.VolumeBackup && scratch.loss == ag.VolumeNodeGone && !mayGiveUpNode
 	changesBlocked := sc.Paused || sc.BlocksPodCreation
 
 	if !awaitsNode && !changesBlocked && !r.wasDeletionForbidden(sc) {
-		err := r.deleteClaims(ctx, sc, []*corev1.PersistentVolumeClaim{scratch.claim}, "its volume is lost")
+		err := r.deleteClaims(ctx, sc, []*corev1.PersistentVolumeClaim{scratch.claim}, "its volume is lost. "+contents)
 		if err == nil {
 			return
 		}
