@@ -45,6 +45,14 @@ type groupWithLocalVolumes struct {
 }
 
 func newGroupWithLocalVolumes(t *testing.T) *groupWithLocalVolumes {
+	w := newUnobservedGroup(t)
+	w.observeOnce(serverWith())
+
+	return w
+}
+
+// newUnobservedGroup returns a group whose replica shop-2 has never responded.
+func newUnobservedGroup(t *testing.T) *groupWithLocalVolumes {
 	w, scheme := &groupWithLocalVolumes{
 		t:               t,
 		clock:           clocktesting.NewFakePassiveClock(statustest.Now),

@@ -1,6 +1,7 @@
 package lostvolumes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,6 +53,10 @@ func (r *Reconciler) Replace(
 	mayAct bool,
 	removePod RemovePod,
 ) (acted bool, err error) {
+	if err := r.recordOwnDatabases(ctx, sc, report.Snapshot); err != nil {
+		return false, err
+	}
+
 	group := sc.Server.Group
 	for _, name := range slices.Backward(sc.Server.Replicas) {
 		lost := sc.Lost[name]
@@ -104,7 +109,7 @@ func planStep(
 	now time.Time,
 ) step {
 	if hold.Why == "" {
-		hold = holdForOutsideDatabase(group, replica)
+		hold = cmp.Or(holdForOutsideDatabase(group, replica), holdForOwnDatabases(loss.Remains))
 	}
 
 	hasClaims := len(loss.Remains) > 0
