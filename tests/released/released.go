@@ -50,6 +50,7 @@ var Areas = []string{
 	"objects.json",
 	"reasons",
 	"resources",
+	"retention",
 	"restores",
 	"scripts",
 	"second install",

@@ -46,9 +46,8 @@ func TestNamed_OutlivesTheRetentionAndItsDatabase(t *testing.T) {
 	before := f.steps("db0", hour(240))
 	expect(t, "deleted sets, one less than without the name", must(f.Prune(ctx, twoDays())).Sets, 35+7)
 	expect(t, "the oldest moment", f.steps("db0", hour(240)), before)
-	policy := retention(start.Add(100*day), 2)
-	policy.IsGone = func(archive.Database) bool { return true }
-	expect(t, "notes", len(must(f.Prune(ctx, policy)).Notes), 0)
+	f.pruneOnDay(97, allAreGone)
+	expect(t, "notes", len(f.pruneOnDay(100, allAreGone).Notes), 0)
 	expect(t, "after the database is gone", f.namedSteps(), "d0x0")
 
 	var left []string
@@ -57,8 +56,8 @@ func TestNamed_OutlivesTheRetentionAndItsDatabase(t *testing.T) {
 	}
 
 	expect(t, "server sets", fmt.Sprint(left), "[-1 20 250]")
-	policy.Now = start.Add(201 * day)
-	must(f.Prune(ctx, policy))
+	f.pruneOnDay(201, allAreGone)
+	f.pruneOnDay(202, allAreGone)
 	expect(t, "objects after its date, with the terms and one server set", len(f.store.Keys()), 2+5+1)
 }
 

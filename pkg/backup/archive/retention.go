@@ -27,7 +27,8 @@ type Retention struct {
 	// even after a long outage.
 	OldestUnstoredAge time.Duration
 	// IsGone reports whether a database is proven gone: every replica responds, none has that name and family in any
-	// state, and it is not excluded. All others keep their newest chain. Nil means that none is gone.
+	// state, and it is not excluded. A database keeps its newest chain until it has been gone for Days. Nil means that
+	// it is not known which are gone.
 	IsGone func(Database) bool
 	// Unnamed are the full backups that are still to get a name. They stay as if they had one.
 	Unnamed []keep.Full
@@ -87,6 +88,7 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 type pruner struct {
 	*reader
 	Retention
+	goneNotes
 	// restorableFrom is the oldest moment that must stay restorable.
 	restorableFrom time.Time
 	// oldestKeptSetEnd is the end of the oldest set that stays, or zero if that is unknown.
@@ -122,6 +124,10 @@ func (p *pruner) pruneArchive(ctx context.Context) error {
 		return err
 	}
 
+	if p.goneNotes, err = p.listGoneNotes(ctx); err != nil {
+		return err
+	}
+
 	folders := slices.Concat(withManifests, withFiles)
 	slices.Sort(folders)
 
@@ -129,6 +135,10 @@ func (p *pruner) pruneArchive(ctx context.Context) error {
 		if err := p.pruneFamily(ctx, family); err != nil {
 			return err
 		}
+	}
+
+	if err := p.pruneGoneNotes(ctx); err != nil {
+		return err
 	}
 
 	if err := p.findLostBackups(ctx); err != nil {
@@ -261,7 +271,7 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 		return err
 	}
 
-	kept := chain.Keep(history.chainArchive(), p.existingDatabases(history), p.restorableFrom)
+	kept := chain.Keep(history.chainArchive(), p.databasesOfPeriod(ctx, history), p.restorableFrom)
 
 	reasonToKeep, err := p.findReasonToKeepFamily(ctx, history, kept, folders)
 	if err != nil {
@@ -287,26 +297,6 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	}
 
 	return nil
-}
-
-// existingDatabases returns the names of the databases in a history that are not proven to be dropped. Those keep their
-// newest backups, however old they are.
-func (p *pruner) existingDatabases(history *outline) []string {
-	var names []string
-	seen := map[string]bool{}
-	for i := range history.pieces {
-		database := DatabaseOf(history.pieces[i].set)
-		if seen[database.Name] {
-			continue
-		}
-
-		seen[database.Name] = true
-		if p.IsGone == nil || !p.IsGone(database) {
-			names = append(names, database.Name)
-		}
-	}
-
-	return names
 }
 
 // findReasonToKeepFamily returns a reason to delete none of a database's backups, or nil. One reason is that restores

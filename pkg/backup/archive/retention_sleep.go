@@ -24,7 +24,8 @@ func (p *pruner) awaitsFullBackupAfterSleep(history *outline) bool {
 		}
 	}
 
-	if wokenAt.IsZero() || len(p.existingDatabases(history)) == 0 {
+	mayExist := func(listed piece) bool { return p.IsGone == nil || !p.IsGone(DatabaseOf(listed.set)) }
+	if wokenAt.IsZero() || !slices.ContainsFunc(history.pieces, mayExist) {
 		return false
 	}
 

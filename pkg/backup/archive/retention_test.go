@@ -113,9 +113,9 @@ func TestPrune_OnlyADatabaseThatIsGoneLosesItsLastChain(t *testing.T) {
 	policy := retention(start.Add(100*day), 2)
 	must(f.Prune(t.Context(), policy))
 	expect(t, "it exists", f.steps("db0", time.Time{}), "d0x28 d0x44 l0x45 l0x46 l0x47 l0x48")
-	policy.IsGone = func(d archive.Database) bool { return d.Name == "db0" }
-	must(f.Prune(t.Context(), policy))
-	expect(t, "objects besides the terms", len(f.store.Keys()), 2+5)
+	f.pruneOnDay(100, allAreGone)
+	f.pruneOnDay(103, allAreGone)
+	expect(t, "objects, with the terms and the note of the drop", len(f.store.Keys()), 2+5+1)
 }
 
 func TestPrune_FilesWithoutAManifestGoAfterADay(t *testing.T) {

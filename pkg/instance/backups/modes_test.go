@@ -161,10 +161,14 @@ func TestRetention_DeletesWhatNoRestoreNeeds(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		expire(w, func() {})
 		w.wantData("orders", "F")
-		w.wantData("dropped", "")
-		w.wantData("excluded", "F")
 		w.restorable("orders", time.Now().Add(-47*time.Hour))
 		w.noProblem()
+
+		// The period of the dropped database begins when a retention finds it gone.
+		w.skipTo(time.Now().Day()+3, 2)
+		time.Sleep(startupDelay + 2*time.Minute)
+		w.wantData("dropped", "")
+		w.wantData("excluded", "F")
 
 		if w.store.Requests().Abort == 0 {
 			w.t.Error("unfinished uploads stay")
@@ -238,6 +242,11 @@ func TestRetention_NeedsProof(t *testing.T) {
 				w.oldFull("orders", family, 20)
 				w.oldFull("orders", family, 10)
 				w.oldFull("dropped", "6F9619FF-8B86-D011-B42D-00C04FC964FF", 20)
+
+				// An earlier retention has found the database gone.
+				folder := archive.DatabaseOf(w.sets("dropped")[0]).Folder()
+				w.store.Poke(archiveID+"/named/"+folder+"_19991225T000000.000Z.gone", nil)
+
 				w.ready()
 				c.doubt(w)
 				time.Sleep(startupDelay + 2*time.Minute)
