@@ -12,35 +12,43 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/backupheader"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// errUnfinished means that neither msdb nor the file proves that a backup has ended.
-var errUnfinished = errors.New("the backup did not finish")
+var (
+	// errUnfinished means that the file is proven to hold no whole backup, or that a data backup has left no sign of
+	// its end.
+	errUnfinished = errors.New("the backup did not finish")
+	// errUndescribed proves nothing about the file.
+	errUndescribed = errors.New("SQL Server's description of the backup is incomplete")
+)
+
+// incompleteBackupName is the documented value of BackupName in the header of a backup that was interrupted.
+const incompleteBackupName = "*** INCOMPLETE ***"
 
 // completeManifest adds to the draft manifest of a backup in the spool what only SQL Server knows, such as its LSNs. It
-// updates entry, and saves the manifest. The facts come from msdb or, if msdb has none and mayReadHeader is true, from
-// the header of the backup file. Without them it returns an error.
-func (a *archiver) completeManifest(
-	ctx context.Context,
-	conn mssql.Conn,
-	entry *spooledBackup,
-	mayReadHeader bool,
-) error {
+// updates entry, and saves the manifest. The facts come from msdb, or else from the header of the backup file. Without
+// them it returns an error.
+func (a *archiver) completeManifest(ctx context.Context, conn mssql.Conn, entry *spooledBackup) error {
 	rows, err := queryRows(ctx, conn, tsql.BackupRecord(entry.set.ID))
-	if len(rows) == 0 && mayReadHeader {
-		rows, err = a.readHeader(ctx, conn, entry.set)
-	}
 
-	if len(rows) == 0 {
+	// A data backup can be taken again, so its header counts only if msdb or the instance manager has seen it end.
+	wasSeenToEnd := len(rows) > 0 || !entry.set.Finish.IsZero()
+	if entry.set.Kind != chain.Log && !wasSeenToEnd {
 		return cmp.Or(err, errUnfinished)
 	}
 
 	set := entry.set
-	if err := fillManifest(&set, rows[0]); err != nil {
-		return err
+	if len(rows) == 0 || fillManifest(&set, rows[0]) != nil {
+		if rows, err = a.readHeader(ctx, conn, entry.set); err != nil {
+			return err
+		}
+
+		set = entry.set
+		if err := fillManifest(&set, rows[0]); err != nil {
+			return err
+		}
 	}
 
 	entry.bytes = backupheader.Number(rows[0], "CompressedBackupSize")
@@ -55,14 +63,27 @@ func (a *archiver) completeManifest(
 	return nil
 }
 
-// readHeader reads the header of a complete backup file. It returns errUnfinished if SQL Server refuses the file.
+// readHeader returns at least one row of a backup file's header. The error is errUnfinished only if SQL Server has read
+// the file, and has found no whole backup in it.
 func (a *archiver) readHeader(ctx context.Context, conn mssql.Conn, set chain.Set) ([]mssql.Row, error) {
 	results, err := conn.Query(ctx, tsql.BackupHeader(a.site.Disk.Path(a.dataFile(set))))
-	if err != nil && mssql.AsError(err).Kind == ag.ErrMsg {
-		return nil, fmt.Errorf("%w: %w", errUnfinished, err)
+
+	// The batch verifies the file after it has returned the header, so a row can come with an error.
+	var rows []mssql.Row
+	if len(results) > 0 {
+		rows = results[0].All()
 	}
 
-	return mssql.Rows(results, err)
+	switch {
+	case hasMessage(err, msgDamagedBackup, msgMalformedMedia, msgNotABackup, msgEmptyMedia, msgInterruptedBackup):
+		return nil, fmt.Errorf("%w: %w", errUnfinished, err)
+	case len(rows) > 0 && rows[0].Text("BackupName") == incompleteBackupName:
+		return nil, errUnfinished
+	case err != nil || len(rows) == 0:
+		return nil, cmp.Or(err, errUndescribed)
+	}
+
+	return rows, nil
 }
 
 // readCompressionAlgorithm returns the algorithm of a compressed backup, or "" if it cannot be read.
@@ -86,7 +107,7 @@ func readCompressionAlgorithm(ctx context.Context, conn mssql.Conn, id string, h
 // may have passed to another database since the draft was made.
 func fillManifest(set *chain.Set, row mssql.Row) error {
 	if !backupheader.Describe(set, row) || set.Kind == "" {
-		return fmt.Errorf("%w: its header is incomplete", errUnfinished)
+		return errUndescribed
 	}
 
 	set.Encryptor = cmp.Or(hex.EncodeToString(row.Bytes("EncryptorThumbprint")), set.Encryptor)

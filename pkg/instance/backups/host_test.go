@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
@@ -50,6 +51,8 @@ type host struct {
 	rewrite *strings.Replacer
 	// batches has what the instance manager has sent.
 	batches []string
+	// edit changes the answers that the instance manager gets.
+	edit atomic.Pointer[batchEdit]
 }
 
 func (n *network) start(c engine.Config) *host {
@@ -283,7 +286,13 @@ var errLost = &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}
 func (c *conn) Query(ctx context.Context, batch string) (results []mssql.Result, err error) {
 	if c.after != nil {
 		c.h.Do(func(time.Time, *engine.Instance) { c.h.batches = append(c.h.batches, batch) })
-		defer func() { err = c.after(batch, err) }()
+		defer func() {
+			if edit := c.h.edit.Load(); edit != nil && strings.Contains(batch, edit.text) {
+				results, err = edit.answer(results)
+			}
+
+			err = c.after(batch, err)
+		}()
 	}
 
 	ctx, cancel := context.WithCancel(ctx)

@@ -48,8 +48,10 @@ type spooledBackup struct {
 	// isInUse is true while a worker uses the entry.
 	isInUse bool
 	failure rules.Failure
-	percent int
-	request *request
+	// describeErr is why it is not known whether the backup has finished.
+	describeErr error
+	percent     int
+	request     *request
 	// evicted is true if the backup is being deleted to free its space.
 	evicted    bool
 	stopUpload context.CancelFunc
@@ -270,8 +272,8 @@ func (a *archiver) readSpool() (leftOver outbox, err error) {
 const unfinishedLogRetention = 24 * time.Hour
 
 // resolveUnfinishedBackup finds out, in a worker, what became of one backup in the spool whose end was not seen, as
-// after a restart. If the backup finished, its manifest is completed so that it can be uploaded. If it did not, its
-// files are deleted. While that is uncertain, it is checked again later.
+// after a restart. If the backup finished, its manifest is completed so that it can be uploaded. If it provably did
+// not, its files are deleted. While that is uncertain, it is checked again later.
 func (a *archiver) resolveUnfinishedBackup() {
 	if !a.serverState.serving || a.serverState.stopping || !a.isDue(&a.recoveryJob) {
 		return
@@ -291,23 +293,26 @@ func (a *archiver) resolveUnfinishedBackup() {
 	isLog := unfinished.set.Kind == chain.Log
 
 	a.startBackgroundJob(&a.recoveryJob, 0, logBackupTimeout, func(ctx context.Context) func() {
-		mayReadHeader := isLog
 		err := a.WithSysadmin(ctx, func(conn mssql.Conn) error {
-			return a.completeManifest(ctx, conn, &result, mayReadHeader)
+			return a.completeManifest(ctx, conn, &result)
 		})
 
 		// SQL Server may still be writing a log backup, which can be the only copy of that log. So it is kept for a
 		// day, unless its file does not even exist.
 		age := now.Sub(result.set.Start)
-		fileIsMissing := age > rules.HoleGracePeriod && hasMessage(err, msgCannotOpen)
-		logMayStillFinish := isLog && age <= unfinishedLogRetention && !fileIsMissing
+		fileIsMissing := err != nil && age > rules.HoleGracePeriod && a.isFileProvenMissing(result.set, err)
+		logMayStillFinish := isLog && age <= unfinishedLogRetention
 
-		isLost := errors.Is(err, errUnfinished) && !logMayStillFinish
+		isLost := fileIsMissing || (errors.Is(err, errUnfinished) && !logMayStillFinish)
 		if isLost {
+			a.Log.Warn("An unfinished backup is deleted from the spool", "database", result.set.Database,
+				"file", a.site.Disk.Path(a.dataFile(result.set)), "error", err)
 			a.removeFromSpool(result.set)
 		}
 
 		return func() {
+			unfinished.describeErr = err
+
 			switch {
 			case err == nil:
 				unfinished.set = result.set
@@ -320,6 +325,42 @@ func (a *archiver) resolveUnfinishedBackup() {
 			}
 		}
 	})
+}
+
+// isFileProvenMissing reports whether the spool lacks the file of a backup. Msg 3201 alone does not prove that, because
+// it also stands for denied access. An empty folder alone does not either, because it should have the manifest.
+func (a *archiver) isFileProvenMissing(set chain.Set, headerErr error) bool {
+	files, err := a.site.Disk.List(a.spoolFolder)
+	isDataFile := func(file spool.File) bool { return file.Name == path.Base(a.dataFile(set)) }
+
+	if err != nil || slices.ContainsFunc(files, isDataFile) {
+		return false
+	}
+
+	return len(files) > 0 || hasMessage(headerErr, msgCannotOpen)
+}
+
+// unreadableBackupProblems returns a note for the oldest backup in the spool that SQL Server keeps failing to describe.
+func (a *archiver) unreadableBackupProblems(now time.Time) []backup.Problem {
+	for _, entry := range a.spooledBackups {
+		isUnreadable := entry.describeErr != nil && !errors.Is(entry.describeErr, errUnfinished)
+		if !isUnreadable || now.Sub(entry.failure.Since) <= a.policy.Tolerance() {
+			continue
+		}
+
+		return []backup.Problem{{
+			Severity: backup.SeverityNote,
+			Reason:   "SpooledBackupUnreadable",
+			Database: entry.set.Database,
+			Since:    entry.failure.Since,
+			Message: "a backup of " + entry.set.Database + " cannot be uploaded until SQL Server describes it: " +
+				entry.describeErr.Error(),
+			Remedy: "remove the cause, or give the backup up: delete " + a.site.Disk.Path(a.dataFile(entry.set)) +
+				" in " + a.Identity.Pod,
+		}}
+	}
+
+	return nil
 }
 
 // isAvailable reports whether a worker may take the backup: no other worker uses it, and the pause after its last

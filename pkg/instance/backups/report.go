@@ -76,7 +76,7 @@ func (a *archiver) publishReport() {
 
 	problems := slices.Concat(
 		a.generalProblems(situation), a.lossProblems(), a.certificateProblems(), a.rightsProblems(), a.keepProblems(),
-		a.stallProblems(situation),
+		a.stallProblems(situation), a.unreadableBackupProblems(situation.Now),
 	)
 
 	awaitsEncryption := a.awaitsEncryptionProblem(situation)

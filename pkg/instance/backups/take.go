@@ -30,8 +30,13 @@ const (
 	msgDamagedPage           = 3043
 	msgDamagedLog            = 3049
 	msgCertificateExpired    = 3096
+	msgDamagedBackup         = 3189
 	msgCannotOpen            = 3201
 	msgCannotWrite           = 3202
+	msgMalformedMedia        = 3241
+	msgNotABackup            = 3242
+	msgEmptyMedia            = 3254
+	msgInterruptedBackup     = 3256
 	msgSimpleRecovery        = 4208
 	msgNoLogChain            = 4214
 )
@@ -89,9 +94,7 @@ func (a *archiver) takeBackup(ctx, statementCtx context.Context, job *job) (*spo
 		// Round up to a time that STOPAT can express.
 		spooled.set.Finish = a.now().Truncate(stopAtStep).Add(stopAtStep)
 
-		const mayReadHeader = true
-
-		return a.completeManifest(ctx, conn, spooled, mayReadHeader)
+		return a.completeManifest(ctx, conn, spooled)
 	})
 	if err != nil && statementCtx.Err() != nil {
 		err = context.Cause(statementCtx)
