@@ -365,9 +365,10 @@ func (e *exam) checkRetention() error {
 	oldest := e.from.Add(span(random.Rand, 0, e.until.Sub(e.from))).Truncate(time.Millisecond)
 
 	pruned, err := e.archive.Prune(context.Background(), archive.Retention{
-		Now:     oldest.Add(24 * time.Hour),
-		Days:    1,
-		Confirm: func(context.Context) error { return nil },
+		Now:      oldest.Add(24 * time.Hour),
+		StoreNow: oldest.Add(24 * time.Hour),
+		Days:     1,
+		Confirm:  func(context.Context) error { return nil },
 	})
 	before := e.windows
 	if err = errors.Join(err, e.listWindows()); err != nil {

@@ -101,7 +101,7 @@ func ids(r chain.Restore) string {
 }
 
 func retention(now time.Time, days int) archive.Retention {
-	return archive.Retention{Now: now, Days: days, Confirm: func(context.Context) error { return nil }}
+	return archive.Retention{Now: now, StoreNow: now, Days: days, Confirm: func(context.Context) error { return nil }}
 }
 
 func hour(n int) time.Time { return start.Add(time.Duration(n) * time.Hour) }

@@ -123,6 +123,10 @@ func (a *Archive) putNamedWithSets(ctx context.Context, named Named, sets []chai
 		return err
 	}
 
+	if err := a.addToNameIndex(ctx, named.Name); err != nil {
+		return err
+	}
+
 	return putJSON(ctx, a, namedKey(named.Name), maxNamedBytes, named)
 }
 

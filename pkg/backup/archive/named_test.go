@@ -58,7 +58,7 @@ func TestNamed_OutlivesTheRetentionAndItsDatabase(t *testing.T) {
 	expect(t, "server sets", fmt.Sprint(left), "[-1 20 250]")
 	f.pruneOnDay(201, allAreGone)
 	f.pruneOnDay(202, allAreGone)
-	expect(t, "objects after its date, with the terms and one server set", len(f.store.Keys()), 2+5+1)
+	expect(t, "objects after its date, with the terms, a server set and two indexes", len(f.store.Keys()), 2+5+1+2)
 }
 
 func TestNamed_ADamagedNameStopsRetentionUntilItIsReleased(t *testing.T) {

@@ -12,13 +12,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/keep"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-const day = 24 * time.Hour
+const (
+	day = 24 * time.Hour
+	// notableClockLead is by how much the caller's clock may be ahead of the store's without a note.
+	notableClockLead = time.Hour
+)
 
 // Retention says what [Archive.Prune] may delete.
 type Retention struct {
-	Now time.Time
+	// Now is by the caller's clock, and StoreNow is from [Archive.ReadStoreTime]. Only what has expired by both goes.
+	Now, StoreNow time.Time
 	// Days is for how long every moment stays restorable.
 	Days int
 	// Sleeps are the hibernations, whose time does not count towards Days.
@@ -64,8 +70,11 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 		)
 	}
 
-	restorableFrom := policy.Sleeps.AwakeAgo(policy.Now, policy.period())
-	pruning := &pruner{Retention: policy, restorableFrom: restorableFrom, oldestKeptSetEnd: restorableFrom}
+	if policy.StoreNow.IsZero() {
+		return Pruned{}, errors.New("cannot apply retention: the store does not say when an object was written")
+	}
+
+	pruning := newPruner(policy)
 
 	// A backup in an archive tier can be made readable again, so it stays for as long as any other.
 	treatAsReadable := func(object *store.Object) bool {
@@ -89,6 +98,8 @@ type pruner struct {
 	*reader
 	Retention
 	goneNotes
+	// latestNow is the time of the clock that is ahead. Now has that of the other one.
+	latestNow time.Time
 	// restorableFrom is the oldest moment that must stay restorable.
 	restorableFrom time.Time
 	// oldestKeptSetEnd is the end of the oldest set that stays, or zero if that is unknown.
@@ -100,6 +111,29 @@ type pruner struct {
 	namedTimes          []time.Time
 	// keptBackups are the weekly, monthly and yearly backups that have not expired.
 	keptBackups []Named
+	// index is the newest index of names, and unlistedNames are the known names that the listing has omitted.
+	index         nameIndex
+	unlistedNames []string
+}
+
+func newPruner(policy Retention) *pruner {
+	p := &pruner{Retention: policy, latestNow: laterOf(policy.Now, policy.StoreNow)}
+
+	lead := policy.Now.Sub(policy.StoreNow)
+	if lead > 0 {
+		p.Now = policy.StoreNow
+	}
+
+	if lead > notableClockLead {
+		p.result.Notes = append(p.result.Notes, fmt.Sprintf(
+			"backups expire by the store's latest date, %s, although this node's clock showed %s",
+			humanize.RFC3339(policy.StoreNow), humanize.RFC3339(policy.Now)))
+	}
+
+	p.restorableFrom = p.Sleeps.AwakeAgo(p.Now, p.period())
+	p.oldestKeptSetEnd = p.restorableFrom
+
+	return p
 }
 
 // pruneArchive deletes what has expired: named backups, then the backups of each database, then the saved logins and
@@ -164,6 +198,13 @@ func (p *pruner) pruneNamedBackups(ctx context.Context) error {
 		return err
 	}
 
+	// A listing that omits a known name can omit others too.
+	if len(p.unlistedNames) > 0 {
+		return fmt.Errorf("all backups stay while the store's listing omits %s", p.Key(namedKey(p.unlistedNames[0])))
+	}
+
+	p.rememberNames(ctx, documents)
+
 	p.prefixesOfNamedSets = map[string]bool{}
 	deletes := p.newDeleter(ctx, p.Confirm)
 
@@ -186,30 +227,52 @@ func (p *pruner) pruneNamedBackups(ctx context.Context) error {
 	return deletes.waitAndAddTo(&p.result)
 }
 
+// rememberNames brings the index up to date. A failure does not end the run, because a full store needs the deletions.
+func (p *pruner) rememberNames(ctx context.Context, documents []Named) {
+	var names []string
+	for i := range documents {
+		names = append(names, documents[i].Name)
+	}
+
+	if err := p.updateNameIndex(ctx, p.index, names); err != nil && !errors.Is(err, ErrExists) {
+		p.result.Notes = append(p.result.Notes, "cannot update the index of named backups: "+err.Error())
+	}
+}
+
 // readAllNamed returns the documents of all named backups. It fails if one is lost or cannot be read, because that
 // backup can need any set.
-func (p *pruner) readAllNamed(ctx context.Context) ([]Named, error) {
+func (p *pruner) readAllNamed(ctx context.Context) (_ []Named, err error) {
+	if p.index, err = p.readNameIndex(ctx); err != nil {
+		return nil, err
+	}
+
 	listedNames, err := p.NamedBackupNames(ctx)
 	if err != nil {
 		return nil, err
 	}
 
+	if p.unlistedNames, err = p.findUnlistedNames(ctx, p.index, listedNames); err != nil {
+		return nil, err
+	}
+
+	names := slices.Concat(listedNames, p.unlistedNames)
 	dates := KeptDates{}
 
-	listed, err := p.readDocuments(ctx, listedNames, dates)
+	documents, err := p.readDocuments(ctx, names, dates)
 	if err != nil {
 		return nil, err
 	}
 
-	unlistedNames, err := p.findUnlistedKept(ctx, dates, listedNames)
+	unlistedKept, err := p.findUnlistedKept(ctx, dates, names)
 	if err != nil {
 		return nil, err
 	}
 
 	// A listing can miss an object, so a document counts as lost only after a request by name.
-	unlisted, err := p.readDocuments(ctx, unlistedNames, dates)
+	unlisted, err := p.readDocuments(ctx, unlistedKept, dates)
+	p.unlistedNames = append(p.unlistedNames, unlistedKept...)
 
-	return append(listed, unlisted...), err
+	return append(documents, unlisted...), err
 }
 
 // readDocuments reads the documents of named backups, and moves what they say about kept backups to dates. It adds

@@ -73,9 +73,9 @@ func (p *pruner) proveGoneForWholePeriod(ctx context.Context, database Database,
 		return false
 	}
 
-	// A backup after the note shows that the database came back.
+	// A backup after the note shows that the database came back. A note from the future had a wrong clock.
 	since := p.goneSince[newest.folder]
-	if !since.After(newest.finishTime()) {
+	if !since.After(newest.finishTime()) || since.After(p.latestNow) {
 		if isKnown {
 			p.writeGoneNote(ctx, database, newest.folder)
 		}
@@ -100,7 +100,7 @@ func (p *pruner) writeGoneNote(ctx context.Context, database Database, folder st
 		FormatVersion int `json:"formatVersion"`
 	}{Database: database, FormatVersion: FormatVersion}
 
-	if err := putJSON(ctx, p.Archive, goneNoteKey(folder, p.Now), maxInfoBytes, note); err != nil {
+	if err := putJSON(ctx, p.Archive, goneNoteKey(folder, p.latestNow), maxInfoBytes, note); err != nil {
 		p.result.Notes = append(p.result.Notes,
 			fmt.Sprintf("the last backups of %s stay, because its drop cannot be recorded: %v", database.Name, err))
 	}

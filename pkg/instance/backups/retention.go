@@ -83,7 +83,10 @@ func (a *archiver) expireIfDue() {
 			retention.IsGone = newIsGoneCheck(responses, policy.Excluded)
 		}
 
-		pruned, err := arch.Prune(ctx, retention)
+		var pruned archive.Pruned
+		if retention.StoreNow, err = arch.ReadStoreTime(ctx); err == nil {
+			pruned, err = arch.Prune(ctx, retention)
+		}
 
 		return func() {
 			a.recordNaming(keepRequest, kept, nil)

@@ -94,9 +94,10 @@ func expireOldBackups(ctx context.Context, source folder) error {
 	}
 
 	_, err = opened.Prune(ctx, archive.Retention{
-		Now:     time.Now().AddDate(0, 0, 7),
-		Days:    1,
-		Confirm: func(context.Context) error { return nil },
+		Now:      time.Now().AddDate(0, 0, 7),
+		StoreNow: time.Now().AddDate(0, 0, 7),
+		Days:     1,
+		Confirm:  func(context.Context) error { return nil },
 	})
 
 	return err

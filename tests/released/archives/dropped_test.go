@@ -22,10 +22,11 @@ func TestRetention_DeletesTheSameBackupsOfADroppedDatabase(t *testing.T) {
 		}
 
 		if _, err := a.Prune(t.Context(), archive.Retention{
-			Now:     start.AddDate(0, 2, 0),
-			Days:    30,
-			IsGone:  func(archive.Database) bool { return true },
-			Confirm: confirmPrimary,
+			Now:      start.AddDate(0, 2, 0),
+			StoreNow: start.AddDate(0, 2, 0),
+			Days:     30,
+			IsGone:   func(archive.Database) bool { return true },
+			Confirm:  confirmPrimary,
 		}); err != nil {
 			t.Fatal(err)
 		}

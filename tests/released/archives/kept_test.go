@@ -108,9 +108,10 @@ func TestArchives_RetentionLeavesEachKeptBackupUntilItsLastDay(t *testing.T) {
 
 			for _, named := range keptBackups(t, a, kind) {
 				pruned, err := a.Prune(t.Context(), archive.Retention{
-					Now:     named.KeepUntil.Add(-time.Hour),
-					Days:    1,
-					Confirm: confirmPrimary,
+					Now:      named.KeepUntil.Add(-time.Hour),
+					StoreNow: named.KeepUntil.Add(-time.Hour),
+					Days:     1,
+					Confirm:  confirmPrimary,
 				})
 				if err != nil || len(pruned.Lost) > 0 {
 					t.Fatalf("on the last day of %s, the retention misses %v: %v", named.Name, pruned.Lost, err)
