@@ -27,8 +27,10 @@ type keepState struct {
 	namingErr        error
 	// lostKeptBackups is from the last search or retention.
 	lostKeptBackups []archive.LostBackup
-	// lostSearchErr is why the last search ended early, until a search or a retention has run to its end.
+	// lostSearchErr is why the last search had no result, or nil.
 	lostSearchErr error
+	// uncheckedSince and uncheckedUntil are the first and the last of the searches in a row that had no result.
+	uncheckedSince, uncheckedUntil time.Time
 	// releasedDuringSearch has the names that a running search or retention may still report as lost.
 	releasedDuringSearch []string
 	// isLostSearchOver is true once this term has had a search with a result, or a retention, which takes over from it.
@@ -181,8 +183,6 @@ func (a *archiver) searchForLostBackupsIfDue() {
 		lost, err := arch.FindLostBackups(ctx, now)
 
 		return func() {
-			a.LogOnce("backups: "+reasonKeptBackupsUnchecked, err)
-			a.lostSearchErr = err
 			a.recordLostBackups(lost, err)
 
 			// The pause begins now, so that the retention gets its turn between searches that fail slowly.
@@ -196,13 +196,19 @@ func (a *archiver) searchForLostBackupsIfDue() {
 // recordLostBackups remembers the result of a search or a retention. One that has ended early does not prove that a
 // lost backup is back.
 func (a *archiver) recordLostBackups(lost []archive.LostBackup, err error) {
+	a.LogOnce("backups: "+reasonKeptBackupsUnchecked, err)
+
 	if err == nil || len(lost) > 0 {
 		a.lostKeptBackups = lost
 		a.isLostSearchOver = true
-	}
-
-	if err == nil {
 		a.lostSearchErr = nil
+	} else {
+		if a.lostSearchErr == nil {
+			a.uncheckedSince = a.now()
+		}
+
+		a.uncheckedUntil = a.now()
+		a.lostSearchErr = err
 	}
 
 	a.dropLostBackups(a.releasedDuringSearch...)

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
@@ -20,6 +21,9 @@ const (
 	reasonKeptBackupLost       = "KeptBackupLost"
 	reasonKeptBackupsUnchecked = "KeptBackupsUnchecked"
 )
+
+// uncheckedTolerance lets several searches for lost backups fail, so that a short outage raises no alarm.
+const uncheckedTolerance = 10 * time.Minute
 
 // keepProblems returns the problems of the weekly, monthly and yearly backups.
 func (a *archiver) keepProblems() []backup.Problem {
@@ -112,14 +116,20 @@ func (a *archiver) problemsOfLostBackups() []backup.Problem {
 	return problems
 }
 
-// problemsOfLostSearch returns a note while it is not known whether kept backups are lost.
+// problemsOfLostSearch returns a note while it is not known whether kept backups are lost. With spec.backup.keep, it
+// counts as failing once the search has failed for too long.
 func (a *archiver) problemsOfLostSearch() []backup.Problem {
 	note := backup.Problem{Severity: backup.SeverityNote, Reason: reasonKeptBackupsUnchecked}
 
 	switch {
 	case a.lostSearchErr != nil:
 		note.Message = "cannot check whether the kept backups are complete: " + a.lostSearchErr.Error()
-		note.Remedy = store.RemedyOf(a.lostSearchErr)
+		note.Remedy = cmp.Or(store.RemedyOf(a.lostSearchErr), "remove the cause; the check is repeated within an hour")
+		note.Since = a.uncheckedSince
+
+		if a.keepsBackups() && a.uncheckedUntil.Sub(a.uncheckedSince) > uncheckedTolerance {
+			note.Severity = backup.SeverityFailing
+		}
 	case a.lostKeptJob.isRunning && a.keepsBackups():
 		note.Message = "the kept backups are not checked yet"
 	default:

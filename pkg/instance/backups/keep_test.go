@@ -180,6 +180,36 @@ func TestKeep_ASearchForLostBackupsThatFailsIsShownUntilItWorks(t *testing.T) {
 	})
 }
 
+func TestKeep_ACheckThatKeepsFailingMakesTheBackupsUnhealthy(t *testing.T) {
+	for name, begin := range map[string]func(*node){
+		"after a start":    (*node).start,
+		"in the retention": func(*node) {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, setup{}, func(w *world) {
+				n := w.keepMonthly("orders")
+
+				w.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
+					if op == storetest.OpGet && strings.Contains(key, "/named/") {
+						return errors.New("the disk of the store is gone")
+					}
+
+					return nil
+				}})
+				begin(n)
+				w.problem(2*time.Hour, backup.SeverityFailing, reasonKeptBackupsUnchecked)
+
+				w.store.SetFaults(storetest.Faults{})
+				w.until("the check works", time.Hour+time.Minute, func() bool {
+					return !slices.ContainsFunc(n.summary().Problems, func(problem backup.Problem) bool {
+						return problem.Reason == reasonKeptBackupsUnchecked
+					})
+				})
+			})
+		})
+	}
+}
+
 // holdSearch restarts the instance manager, and returns once its search for lost backups waits for the file of the
 // first full backup. The search goes on when resume is called.
 func (w *world) holdSearch(n *node) (resume func()) {

@@ -54,8 +54,11 @@ func (a *archiver) expireIfDue() {
 
 		kept, err := arch.NameKeptBackups(ctx, keepRequest)
 		if err != nil {
+			lost, searchErr := arch.FindLostBackups(ctx, a.now())
+
 			return func() {
 				a.recordNaming(keepRequest, kept, err)
+				a.recordLostBackups(lost, searchErr)
 				a.retentionJob.dueAt = a.monotonicNow() + time.Hour
 			}
 		}
@@ -88,8 +91,15 @@ func (a *archiver) expireIfDue() {
 			pruned, err = arch.Prune(ctx, retention)
 		}
 
+		// A run that has failed may not have come to its check of the kept backups.
+		var searchErr error
+		if err != nil && len(pruned.Lost) == 0 {
+			pruned.Lost, searchErr = arch.FindLostBackups(ctx, a.now())
+		}
+
 		return func() {
 			a.recordNaming(keepRequest, kept, nil)
+			a.recordLostBackups(pruned.Lost, searchErr)
 			a.recordRetentionResult(pruned, err)
 		}
 	})
@@ -130,8 +140,6 @@ func (a *archiver) recordRetentionResult(pruned archive.Pruned, err error) {
 	if err != nil {
 		a.retentionJob.dueAt = a.monotonicNow() + time.Hour
 	}
-
-	a.recordLostBackups(pruned.Lost, err)
 
 	// Notes say which old backups stay, and why. Problems are objects in the store that are missing or unusable.
 	var note, lost error

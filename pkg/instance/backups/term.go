@@ -79,6 +79,7 @@ func (a *archiver) recordTermResult(term chain.Term, err error) {
 	a.retentionJob.dueAt = 0
 	a.lostKeptJob.dueAt = 0
 	a.isLostSearchOver = false
+	a.lostSearchErr = nil
 	a.rememberIfForced(term)
 
 	for _, earlier := range term.Earlier {
