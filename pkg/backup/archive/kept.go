@@ -19,6 +19,8 @@ type KeepRequest struct {
 	keep.Situation
 	// Databases are those that the caller backs up, without their Fulls.
 	Databases []keep.Database
+	// ChecksDates also extends the backups that were kept under a lower count. That reads all their documents.
+	ChecksDates bool
 	// Confirm is called before each name is written. It must prove that the caller is still the primary.
 	Confirm func(context.Context) error
 }
@@ -77,7 +79,11 @@ func (a *Archive) NameKeptBackups(ctx context.Context, request KeepRequest) (Kep
 		}
 	}
 
-	return n.result, nil
+	if request.ChecksDates {
+		err = n.extendKeptBackups(ctx, kinds)
+	}
+
+	return n.result, err
 }
 
 // namer is the state of one call of [Archive.NameKeptBackups].

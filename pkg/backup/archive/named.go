@@ -123,6 +123,10 @@ func (a *Archive) putNamedWithSets(ctx context.Context, named Named, sets []chai
 		return err
 	}
 
+	return a.putNamedDocument(ctx, named)
+}
+
+func (a *Archive) putNamedDocument(ctx context.Context, named Named) error {
 	if err := a.addToNameIndex(ctx, named.Name); err != nil {
 		return err
 	}

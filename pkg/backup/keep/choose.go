@@ -69,6 +69,16 @@ func (s Situation) KeepUntil(period Period) time.Time {
 	return period.plus(period.Kind.countIn(s.Policy) + 1).startIn(s.Zone)
 }
 
+// Extends reports whether the policy still keeps the backup of a period, and for longer than the date that it has.
+func (s Situation) Extends(period Period, keepUntil time.Time) bool {
+	// Another time zone moves a date by less than this, and a higher count by more.
+	const leastExtension = 48 * time.Hour
+
+	wanted := s.KeepUntil(period)
+
+	return wanted.After(s.Now) && wanted.Sub(keepUntil) > leastExtension
+}
+
 // HasEnded reports whether a period is over.
 func (s Situation) HasEnded(period Period) bool { return s.compare(s.Now, period) > 0 }
 

@@ -21,6 +21,8 @@ type keepState struct {
 	namingJob, lostKeptJob backgroundJob
 	// namedFor is what the last naming was started for.
 	namedFor namingScope
+	// datesCheckedFor is the policy to which the dates of the existing backups were last extended.
+	datesCheckedFor backup.Keep
 	// gaps, unscheduledKinds and namingErr are from the last naming.
 	gaps             []archive.Gap
 	unscheduledKinds []keep.Kind
@@ -89,6 +91,7 @@ func (a *archiver) nameKeptBackupsIfDue() {
 
 	arch := a.archive
 	request := a.newKeepRequest()
+	request.ChecksDates = request.Policy != a.datesCheckedFor
 
 	a.startBackgroundJob(&a.namingJob, oneDay, time.Hour, func(ctx context.Context) func() {
 		kept, err := arch.NameKeptBackups(ctx, request)
@@ -162,6 +165,7 @@ func (a *archiver) recordNaming(request archive.KeepRequest, kept archive.Kept, 
 
 	if err == nil {
 		a.gaps = kept.Gaps
+		a.datesCheckedFor = request.Policy
 	}
 
 	if err != nil || !kept.IsSettled {

@@ -374,3 +374,16 @@ func TestKeep_ARetentionOfOneDaySparesWhatWaitsForItsName(t *testing.T) {
 		}
 	})
 }
+
+func TestKeep_AHigherCountExtendsTheExistingBackups(t *testing.T) {
+	inWorld(t, setup{}, func(w *world) {
+		w.keepMonthly("orders")
+		w.change(func() { w.policy.Keep.Monthly = 84 })
+
+		w.until("the backup is kept for seven years", time.Minute, func() bool {
+			return slices.ContainsFunc(w.namedDocuments(), func(named archive.Named) bool {
+				return named.KeepUntil.Year() == 2007
+			})
+		})
+	})
+}

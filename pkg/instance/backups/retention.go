@@ -38,6 +38,8 @@ func (a *archiver) expireIfDue() {
 	}
 
 	keepRequest := a.newKeepRequest()
+	keepRequest.ChecksDates = true
+
 	knownCertificates := a.archivedCertificates
 	arch := a.archive
 	policy := a.policy

@@ -39,10 +39,23 @@ func (o *configureOptions) planKeep(
 		return
 	}
 
+	if raisesKeep(before, after) {
+		plan.Add("note", "a higher count gives existing backups a further name with the later date; "+
+			"pods of release 0.5.0 do that only after: %s", o.Command("restart", o.Name))
+	}
+
 	if pods := o.findPodsThatIgnoreKeep(ctx, server); len(pods) > 0 {
 		plan.Add("note", "the older instance manager of %s keeps no such backups until you run: %s",
 			humanize.Names(pods), o.Command("restart", o.Name))
 	}
+}
+
+// raisesKeep reports whether a series that is already kept gets a higher count.
+func raisesKeep(before, after backup.Keep) bool {
+	rises := func(from, to int32) bool { return from > 0 && to > from }
+
+	return rises(before.Weekly, after.Weekly) || rises(before.Monthly, after.Monthly) ||
+		rises(before.Yearly, after.Yearly)
 }
 
 // findPodsThatIgnoreKeep returns the pods whose instance manager is known to be older than spec.backup.keep.

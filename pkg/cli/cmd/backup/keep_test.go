@@ -69,6 +69,13 @@ func TestKeep_FlagsChangeOnlyTheirOwnSeries(t *testing.T) {
 	}
 }
 
+func TestKeep_ThePlanOfAHigherCountNamesTheRestart(t *testing.T) {
+	t.Parallel()
+
+	a := cluster(t, keepingPolicy())
+	run(t, a, "backup configure one --dry-run --keep-weekly 9").want(t, exit.OK, "kubectl mssql restart one")
+}
+
 func TestKeep_MistakesChangeNothing(t *testing.T) {
 	t.Parallel()
 
