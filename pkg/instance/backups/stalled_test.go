@@ -14,14 +14,15 @@ func TestFullBackup_ThatHangsIsShownAndNotCanceled(t *testing.T) {
 	inWorld(t, setup{replicas: 1}, func(w *world) {
 		const statement = "BACKUP DATABASE [orders]"
 
+		// A differential backup would hang too, so none may come due meanwhile.
+		w.policy.Differential = "0 5 * * 1-6"
+
 		w.create("orders")
 		w.primary().rewrite = strings.NewReplacer(statement, "WAITFOR DELAY '01:10:00'; "+statement)
 		w.begin()
 
 		w.problem(65*time.Minute, backup.SeverityNote, reasonStalled, "orders")
 
-		// The schedule can begin another full backup meanwhile.
-		w.primary().rewrite = strings.NewReplacer()
 		w.caughtUp(15 * time.Minute)
 		w.noProblem()
 	})
