@@ -1726,7 +1726,8 @@ spec:
                     d.name.lowerAscii() == n))
               deletionProtection:
                 description: Whether the API server refuses to delete this resource.
-                  It can still be deleted with its namespace or its CRD.
+                  It can still be deleted with its namespace or its CRD. While it
+                  is true, no database or login is dropped with its object.
                 type: boolean
               dnsConfig:
                 description: Name servers, search domains and resolver options of
@@ -7791,7 +7792,8 @@ spec:
                   rule: '!has(self.encryption) || !self.encryption || has(self.store)'
               deletionProtection:
                 description: Whether the API server refuses to delete this resource.
-                  It can still be deleted with its namespace or its CRD.
+                  It can still be deleted with its namespace or its CRD. While it
+                  is true, no database or login is dropped with its object.
                 type: boolean
               dnsConfig:
                 description: Name servers, search domains and resolver options of

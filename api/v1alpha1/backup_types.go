@@ -76,8 +76,8 @@ type BackupSpec struct {
 	RestoreTest *RestoreTestSpec `json:"restoreTest,omitempty"`
 }
 
-// The first full backup of each week, month or year in the servers' time zone becomes a named backup. A change applies
-// only to future backups.
+// The first full backup of each week, month or year in the servers' time zone becomes a named backup. A higher count
+// also extends the existing ones; a lower one applies only to future backups.
 type KeepSpec struct {
 	// Weeks for which the first full backup of each week is kept. Weeks begin on Monday. Default 0.
 	// +optional

@@ -101,6 +101,7 @@ type ServerSpec struct {
 	// +kubebuilder:validation:Enum=Y
 	AcceptEula string `json:"acceptEula"`
 	// Whether the API server refuses to delete this resource. It can still be deleted with its namespace or its CRD.
+	// While it is true, no database or login is dropped with its object.
 	// +optional
 	DeletionProtection bool `json:"deletionProtection,omitempty"`
 	// Secret and key with the password of the login sa. If it is not set, the operator creates the Secret

@@ -1429,7 +1429,8 @@ spec:
                   rule: '!has(self.encryption) || !self.encryption || has(self.store)'
               deletionProtection:
                 description: Whether the API server refuses to delete this resource.
-                  It can still be deleted with its namespace or its CRD.
+                  It can still be deleted with its namespace or its CRD. While it
+                  is true, no database or login is dropped with its object.
                 type: boolean
               dnsConfig:
                 description: Name servers, search domains and resolver options of

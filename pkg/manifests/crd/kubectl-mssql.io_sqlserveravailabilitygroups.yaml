@@ -1505,7 +1505,7 @@ spec:
                 - message: 'two names of databases differ only in case: SQL Server treats them as the same name'
                   rule: self.map(d, d.name.lowerAscii()).all(n, self.exists_one(d, d.name.lowerAscii() == n))
               deletionProtection:
-                description: Whether the API server refuses to delete this resource. It can still be deleted with its namespace or its CRD.
+                description: Whether the API server refuses to delete this resource. It can still be deleted with its namespace or its CRD. While it is true, no database or login is dropped with its object.
                 type: boolean
               dnsConfig:
                 description: Name servers, search domains and resolver options of the pods, in addition to those of dnsPolicy.

@@ -1310,7 +1310,7 @@ spec:
                 - message: 'backup.encryption needs backup.store: the operator encrypts only its own backups'
                   rule: '!has(self.encryption) || !self.encryption || has(self.store)'
               deletionProtection:
-                description: Whether the API server refuses to delete this resource. It can still be deleted with its namespace or its CRD.
+                description: Whether the API server refuses to delete this resource. It can still be deleted with its namespace or its CRD. While it is true, no database or login is dropped with its object.
                 type: boolean
               dnsConfig:
                 description: Name servers, search domains and resolver options of the pods, in addition to those of dnsPolicy.
