@@ -5,14 +5,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 )
-
-// IsSynchronized reports whether a replica is ready and has caught up as far as its availability mode requires. A nil
-// replica has not.
-func IsSynchronized(replica *v1alpha1.ReplicaStatus) bool {
-	return steps.CaughtUp(replica) && !replica.Outdated
-}
 
 // RestartOrder returns the replicas in the order of a rolling restart: the asynchronous secondaries, then the other
 // secondaries, each by descending ordinal, and then the primary.

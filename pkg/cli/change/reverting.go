@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -11,7 +12,7 @@ import (
 // replica itself can tell, because the primary shows such a copy as NOT SYNCHRONIZING.
 func (c *Call) AddRevertWarning(ctx context.Context, plan *Plan, replica string) {
 	status := cluster.StatusOf(c.Group, replica)
-	if status == nil || !status.Reachable || IsSynchronized(status) {
+	if status == nil || !status.Reachable || steps.CaughtUp(status) {
 		return
 	}
 

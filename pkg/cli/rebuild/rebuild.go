@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -717,7 +718,7 @@ func (r *rebuilder) reportSeeding(
 	case replica == nil || replica.Fenced:
 		progress.Step("waiting for %s to respond", r.Target)
 		return false
-	case change.IsSynchronized(replica):
+	case steps.CaughtUp(replica):
 		progress.Done("%s reinitialized: %s", r.Target, replica.State)
 		result.Result = change.ResultDone
 

@@ -78,7 +78,7 @@ func (t *Tracker) reportRestart(group *v1alpha1.SQLServerAvailabilityGroup, repl
 	answer := server.Of(group).Answer(t.work.RequestID)
 	isConfirmed := t.work.Job == Restart && answer != nil && answer.Result == v1alpha1.RequestDone
 
-	if (history.wentDown || isConfirmed) && !replica.Outdated && CaughtUp(replica) {
+	if (history.wentDown || isConfirmed) && IsBackFromRestart(group, replica) {
 		history.isBack = true
 		t.report(Done, "%s caught up with its new pod", replica.Name)
 	}
@@ -170,6 +170,13 @@ func (t *Tracker) reportSilence(group *v1alpha1.SQLServerAvailabilityGroup, repl
 	if !isStoppedOnPurpose && !handsOver {
 		t.report(Warning, "%s has stopped responding", replica.Name)
 	}
+}
+
+// IsBackFromRestart reports whether a replica has caught up, with the settings that a new pod would get. While changed
+// settings are being tried, those can be its earlier ones.
+func IsBackFromRestart(group *v1alpha1.SQLServerAvailabilityGroup, replica *v1alpha1.ReplicaStatus) bool {
+	hasTrial := group.Status.Template != nil && group.Status.Template.Trial != ""
+	return CaughtUp(replica) && (!replica.Outdated || hasTrial)
 }
 
 // CaughtUp reports whether a replica is ready and has caught up as far as its availability mode requires. A nil replica

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
@@ -427,7 +428,7 @@ func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) err
 			result.Result = change.ResultRunning
 
 			return true, nil
-		case change.IsSynchronized(replica):
+		case steps.CaughtUp(replica):
 			progress.Done("%s is back: %s", o.Target, replica.State)
 			result.Result = change.ResultDone
 

@@ -380,7 +380,7 @@ func (o *Options) recordAnswer(result *change.Result, answer *v1alpha1.LastReque
 // rollout has finished.
 func (o *Options) isRestartComplete(group *v1alpha1.SQLServerAvailabilityGroup) bool {
 	for _, name := range o.restartOrder() {
-		if !change.IsSynchronized(cluster.StatusOf(group, name)) {
+		if !steps.IsBackFromRestart(group, cluster.StatusOf(group, name)) {
 			return false
 		}
 	}

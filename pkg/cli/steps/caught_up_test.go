@@ -1,13 +1,13 @@
-package change_test
+package steps_test
 
 import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/steps"
 )
 
-func TestInStep_NeedsEveryDatabase(t *testing.T) {
+func TestCaughtUp_NeedsEveryDatabase(t *testing.T) {
 	t.Parallel()
 
 	behind := func(sync string) []v1alpha1.ReplicaDatabaseStatus {
@@ -82,8 +82,8 @@ func TestInStep_NeedsEveryDatabase(t *testing.T) {
 			SynchronizationState: c.worst,
 			Databases:            c.databases,
 		}
-		if got := change.IsSynchronized(&r); got != c.want {
-			t.Errorf("%s: in step %t, want %t", name, got, c.want)
+		if got := steps.CaughtUp(&r); got != c.want {
+			t.Errorf("%s: caught up %t, want %t", name, got, c.want)
 		}
 	}
 }
