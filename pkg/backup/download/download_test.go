@@ -250,7 +250,7 @@ func TestFetch_CompletesAScriptThatWasCut(t *testing.T) {
 	script := filepath.Join(path, download.ScriptName)
 	whole, err := os.ReadFile(script)
 	must(t, err)
-	must(t, os.Truncate(script, int64(len(whole)/2)))
+	must(t, os.Truncate(script, int64(bytes.LastIndex(whole, []byte("STORE")))))
 
 	folder, err := download.OpenFolder(path)
 	must(t, err)
@@ -271,5 +271,13 @@ func TestFetch_CompletesAScriptThatWasCut(t *testing.T) {
 
 	if wasChanged || !folder.HasChangedScript() {
 		t.Error("only the edited script must count as changed")
+	}
+
+	withoutLastLines := whole[:bytes.LastIndexByte(bytes.TrimSpace(whole), '\n')+1]
+	must(t, os.WriteFile(script, withoutLastLines, 0o600))
+	must(t, fetch(t, path, memory, planned))
+
+	if got, _ := os.ReadFile(script); !bytes.Equal(got, withoutLastLines) || !folder.HasChangedScript() {
+		t.Error("the lines that a person has deleted are back, or not warned of")
 	}
 }

@@ -118,15 +118,20 @@ func (f *Folder) readScript() (found, original string, ok bool) {
 // needsScript reports whether restore.sql is missing, or is cut short and has nothing that the user wrote.
 func (f *Folder) needsScript() bool {
 	found, original, ok := f.readScript()
-	isCut := ok && found != original && strings.HasPrefix(original, found)
-
-	return isCut || !f.has(ScriptName)
+	return (ok && isCut(found, original)) || !f.has(ScriptName)
 }
 
-// HasChangedScript reports whether restore.sql has text that a download would not write, so that it is not repaired.
+// isCut reports whether a text ends within a line of the original. If whole lines are missing, a person may have
+// deleted them, for example to leave the database restoring.
+func isCut(found, original string) bool {
+	rest, isPrefix := strings.CutPrefix(original, found)
+	return isPrefix && rest != "" && !strings.HasSuffix(found, "\n") && !strings.HasPrefix(rest, "\n")
+}
+
+// HasChangedScript reports whether restore.sql may have been edited, so that it is not repaired.
 func (f *Folder) HasChangedScript() bool {
 	found, original, ok := f.readScript()
-	return ok && !strings.HasPrefix(original, found)
+	return ok && found != original && !isCut(found, original)
 }
 
 // writeScript writes restore.sql. One that was changed stays, because the user may have set its variables.
