@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -154,6 +156,31 @@ func TestTemplate_ALostPodKeepsItsSettingsWhileTheTrialHangs(t *testing.T) {
 	g.edit(otherPool)
 	g.lose("shop-2")
 	g.lose("shop-1")
+	g.wantInOtherPool("shop-2")
+}
+
+func TestTemplate_NoPodIsCreatedWhileTheRecordCannotBeRead(t *testing.T) {
+	g := newChangedGroup(t)
+	g.stall(otherPool)
+	g.lose("shop-1")
+	g.deletePod(t, g.ns, "shop-1", 0)
+
+	live := interceptor.NewClient(g.cli, interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, k client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+			if _, isGroup := o.(*v1alpha1.SQLServerAvailabilityGroup); isGroup {
+				return context.DeadlineExceeded
+			}
+
+			return c.Get(ctx, k, o)
+		},
+	})
+	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil }}
+	r, _ := groupReconciler(g.cli, live, engine)
+
+	for range 2 {
+		_, _ = r.Reconcile(t.Context(), requestFor(g.ns, "shop"))
+	}
+
 	g.wantInOtherPool("shop-2")
 }
 

@@ -40,6 +40,7 @@ func (r *Runner) phaseTemplate(ctx context.Context, sc *scope.Scope) error {
 	// The cache may not show yet which replica the last pass has chosen.
 	var live v1alpha1.SQLServerAvailabilityGroup
 	if err := r.Live.Get(ctx, client.ObjectKeyFromObject(group), &live); err != nil {
+		sc.BlocksPodCreation = true // A new pod would get the untried settings.
 		return fmt.Errorf("read status.template: %w", err)
 	}
 
