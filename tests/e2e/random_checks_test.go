@@ -125,7 +125,7 @@ func (p *player) checkRows() {
 	there, _ := p.writer.rows(p.t, "orders")
 	for _, rows := range p.forfeited {
 		for n := rows.after + 1; n <= rows.last; n++ {
-			there[n] = true
+			there[n] = there[n] || p.wasForced
 		}
 	}
 

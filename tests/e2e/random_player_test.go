@@ -21,6 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 const (
@@ -49,6 +50,8 @@ type player struct {
 	replicatedRow int64
 	// forfeited are the rows that the forced failovers of the sequence may lose.
 	forfeited []rowRange
+	// wasForced is true once the history has shown a forced failover. A request for one may have been a switchover.
+	wasForced bool
 }
 
 func (e *env) newPlayer(t *testing.T, name, groupFlags string) *player {
@@ -98,6 +101,9 @@ func (p *player) read() server.View {
 	); err != nil {
 		p.t.Fatal(err)
 	}
+
+	isForced := func(change v1alpha1.RoleChange) bool { return change.Kind == ag.ChangeForced }
+	p.wasForced = p.wasForced || (view.Group != nil && slices.ContainsFunc(view.Group.Status.History, isForced))
 
 	return view
 }
@@ -344,6 +350,6 @@ func (p *player) advisedChanges() []string {
 
 	return slices.DeleteFunc(changingCommand.FindAllString(strings.Join(lines, "\n"), -1), func(line string) bool {
 		return strings.Contains(line, "--dry-run") ||
-			(strings.Contains(line, "--allow-data-loss") && p.forfeited == nil)
+			(strings.Contains(line, "--allow-data-loss") && !p.wasForced)
 	})
 }
