@@ -258,6 +258,7 @@ func isSettled(view server.View, pods []corev1.Pod) bool {
 	return (status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhaseRunning) &&
 		status.ObservedGeneration == view.Meta().Generation &&
 		view.PendingRequest() == nil &&
+		(view.Group == nil || len(view.Group.Status.Blocks) == 0) &&
 		!meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionRollingChange) &&
 		len(pods) == len(view.ReplicaNames()) &&
 		!slices.ContainsFunc(pods, isDown)
