@@ -797,6 +797,7 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 			code:  exit.Refused,
 			says:  "2000 MB",
 		},
+		"mega in place of milli": {args: "resize sales --cpu 500M --yes", code: exit.Usage, says: "500000000 cores"},
 		"no quantity": {
 			group: nil,
 			more:  nil,

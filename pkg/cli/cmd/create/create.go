@@ -284,7 +284,7 @@ func (o *options) validateServerFlags() error {
 			"SQL Server does not start with less than 2000 MB of memory, --memory is %s", settings.Memory)
 	}
 
-	return nil
+	return arguments.CheckCPU(new(resource.MustParse(settings.CPU)))
 }
 
 // validateQuantity checks that the value of a flag is a quantity of Kubernetes.

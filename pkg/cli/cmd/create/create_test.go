@@ -40,9 +40,10 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 			change: func(o *options) { o.settings.Name = strings.Repeat("a", 51) },
 			want:   "at most 50 characters",
 		},
-		"a name with a capital": {change: func(o *options) { o.settings.Name = "Demo" }, want: "not a valid name"},
-		"no license":            {change: func(o *options) { o.settings.AcceptEULA = false }, want: "license terms"},
-		"too little memory":     {change: func(o *options) { o.settings.Memory = "1Gi" }, want: "2000 MB"},
+		"a name with a capital":  {change: func(o *options) { o.settings.Name = "Demo" }, want: "not a valid name"},
+		"no license":             {change: func(o *options) { o.settings.AcceptEULA = false }, want: "license terms"},
+		"mega in place of milli": {change: func(o *options) { o.settings.CPU = "500M" }, want: "500000000 cores"},
+		"too little memory":      {change: func(o *options) { o.settings.Memory = "1Gi" }, want: "2000 MB"},
 		"a size that is no quantity": {
 			change: func(o *options) { o.settings.Storage = "ten" },
 			want:   "must be a quantity",

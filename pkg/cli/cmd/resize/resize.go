@@ -185,6 +185,10 @@ func (o *Options) parseFlags() (err error) {
 		return err
 	}
 
+	if err := arguments.CheckCPU(o.cpu); err != nil {
+		return err
+	}
+
 	if o.memory, err = parseQuantity("memory", o.Memory); err != nil {
 		return err
 	}
