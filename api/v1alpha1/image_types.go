@@ -24,12 +24,20 @@ func (g *SQLServerAvailabilityGroup) ManualMajorVersion() bool {
 	return g.Spec.Rollout != nil && g.Spec.Rollout.MajorVersion == MajorVersionManual
 }
 
+// AlwaysNeedsSecondary reports whether the spec forbids a primary to commit without its synchronous secondaries.
+func (g *SQLServerAvailabilityGroup) AlwaysNeedsSecondary() bool {
+	if required := g.Spec.RequiredSynchronizedSecondariesToCommit; required != nil {
+		return *required > 0
+	}
+
+	return g.Spec.Durability == DurabilityRequired
+}
+
 // NeedsEverySecondary reports whether commits are blocked as soon as one synchronous secondary is down, until it is
 // back. That is so if all of them are required, and the spec does not let the operator lower that number.
 func (g *SQLServerAvailabilityGroup) NeedsEverySecondary() bool {
 	rule := g.Status.CommitRule
-	isNeverLowered := g.Spec.Durability == DurabilityRequired || g.Spec.RequiredSynchronizedSecondariesToCommit != nil
-	if !isNeverLowered || rule == nil {
+	if !g.AlwaysNeedsSecondary() || rule == nil {
 		return false
 	}
 

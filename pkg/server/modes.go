@@ -44,6 +44,10 @@ func SynchronousPatch(group *v1alpha1.SQLServerAvailabilityGroup, replica string
 		operations = append(operations, formatModeChange(last, v1alpha1.AsynchronousCommit))
 	}
 
+	if group.AlwaysNeedsSecondary() {
+		effect += ", which stops writes until a secondary is synchronized"
+	}
+
 	return effect, advice.On(group.Namespace, "sqlag", group.Name).Patch(operations...)
 }
 

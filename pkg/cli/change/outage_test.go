@@ -76,3 +76,23 @@ func TestRestart_NamesAnImageThatCannotBePulled(t *testing.T) {
 		}
 	}
 }
+
+func TestFailover_SaysWhenWritesWaitAfterForce(t *testing.T) {
+	t.Parallel()
+
+	for _, durability := range []v1alpha1.Durability{v1alpha1.DurabilityRequired, v1alpha1.DurabilityPreferred} {
+		for _, mode := range []v1alpha1.AvailabilityMode{v1alpha1.SynchronousCommit, v1alpha1.AsynchronousCommit} {
+			a := clitest.Start(t)
+			a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Spec.Durability, g.Spec.Replicas[2].AvailabilityMode = durability, mode
+			}))
+
+			plan := quiet(t, a, "failover", "sales", "--to", "sales-2", "--allow-data-loss=unlimited")
+			warns := strings.Contains(oneLine(plan.String()), "until a secondary is synchronized")
+
+			if warns != (durability == v1alpha1.DurabilityRequired) {
+				t.Errorf("%s, %s: %s", durability, mode, plan)
+			}
+		}
+	}
+}

@@ -30,3 +30,14 @@ func TestVerbsEndWhenAReplicaReturnsWithItsEarlierSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestRestart_SaysThatItTriesFailedSettingsAgain(t *testing.T) {
+	t.Parallel()
+
+	a := clitest.Start(t)
+	a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		g.Status.Template = &v1alpha1.TemplateStatus{Trial: "changed", Failure: "no node fits"}
+	}))
+
+	expectOutput(t, quiet(t, a, "restart", "sales", "sales-2", "--dry-run"), exit.OK, "no node fits")
+}

@@ -183,6 +183,11 @@ func (o *Options) addForcedFailoverEffects(plan *change.Plan) {
 	if effect, patch := server.SynchronousPatch(group, o.To); patch != "" {
 		plan.Add("then", "no secondary becomes synchronized under an asynchronous primary; %s: %s%s",
 			effect, patch, o.Factory.Program().ClusterFlags)
+	} else if group.AlwaysNeedsSecondary() && group.SynchronousReplica(o.To) != "" {
+		plan.Add(
+			"writes",
+			"after a forced failover, the spec's durability stops them until a secondary is synchronized",
+		)
 	}
 
 	o.addVersionEffects(plan)

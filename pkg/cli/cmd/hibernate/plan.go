@@ -35,7 +35,8 @@ func (o *hibernateOptions) buildPlan(ctx context.Context) *change.Plan {
 	}
 
 	if podProblem(o.View) != "" {
-		plan.Add("broken", "a server that cannot start has no work to wait for, and takes no last log backup")
+		plan.Add("broken", "a server that cannot start takes no last log backup; "+
+			"the hibernation waits for it only in its first five minutes without a node or a volume")
 	}
 
 	if len(o.ReplicaNames()) > 1 {

@@ -204,6 +204,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 
 	change.AddFailoverGap(plan, group, o.restartOrder())
 	o.AddRevertWarning(ctx, plan, o.Target)
+	o.addRetryOfFailedSettings(plan)
 
 	if restartsPrimary {
 		if err := o.addPrimaryUpgrade(plan); err != nil {
@@ -217,6 +218,14 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 		"each replica catches up before the next one restarts; the operator continues without this command")
 
 	return plan, nil
+}
+
+// addRetryOfFailedSettings warns if the target gets pod settings that have failed on a replica that was removed since.
+func (o *Options) addRetryOfFailedSettings(plan *change.Plan) {
+	template := o.Group.Status.Template
+	if o.Target != "" && template != nil && template.Failure != "" && template.TrialReplica == "" {
+		plan.Add("risk", "%s tries the spec again, and may stay down: %s", o.Target, template.Failure)
+	}
 }
 
 // writesContinue reports whether applications keep writing while a secondary is stopped.
