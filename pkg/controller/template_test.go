@@ -32,6 +32,8 @@ type changedGroup struct {
 	ns, host string
 	// ahead is how far the operator's clock is ahead of the pods' times.
 	ahead time.Duration
+	// observe changes what the engine reports of a healthy group, unless it is nil.
+	observe func(ag.Snapshot)
 }
 
 func newChangedGroup(t *testing.T) *changedGroup {
@@ -57,6 +59,10 @@ func (g *changedGroup) passes(count int) {
 	report := healthyReport("shop-0")
 	for i := range report.Snapshot.Replicas {
 		report.Snapshot.Replicas[i].Local.Version = "16.0.4165.4"
+	}
+
+	if g.observe != nil {
+		g.observe(report.Snapshot)
 	}
 
 	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return report, nil }}
@@ -157,6 +163,67 @@ func TestTemplate_ALostPodKeepsItsSettingsWhileTheTrialHangs(t *testing.T) {
 	g.lose("shop-2")
 	g.lose("shop-1")
 	g.wantInOtherPool("shop-2")
+}
+
+func TestTemplate_ASecondWrongEditSparesAPodThatIsStarting(t *testing.T) {
+	g := newChangedGroup(t)
+	g.stall(`{"spec":{"nodeSelector":{"pool":"first"}}}`)
+	g.lose("shop-1")
+	g.edit(otherPool)
+	g.passes(4)
+	g.wantInOtherPool("shop-2")
+}
+
+func TestTemplate_OnlyAPodThatTriesNewNameServersTestsThem(t *testing.T) {
+	g := newChangedGroup(t)
+	g.edit(`{"spec":{"dnsPolicy":"None","dnsConfig":{"nameservers":["127.0.0.1"]}}}`)
+
+	testsThem := func(pod *corev1.Pod) bool { return slices.Contains(pod.Spec.InitContainers[0].Args, "--resolve") }
+	if !testsThem(g.lose("shop-2")) {
+		t.Error("a pod that can reach no other replica would prove its settings")
+	}
+
+	if g.start("shop-2"); testsThem(g.lose("shop-1")) {
+		t.Error("an outage of proven name servers would keep a pod from starting")
+	}
+}
+
+func TestTemplate_ARepairReachesAReadyPodThatReachesNoOtherReplica(t *testing.T) {
+	g := newChangedGroup(t)
+	isReplaced := func() bool { return g.pod(t, g.ns, "shop-1").DeletionTimestamp != nil }
+
+	var peers []string
+	g.observe = func(snapshot ag.Snapshot) {
+		replica := snapshot.Find("shop-1")
+		replica.Local.Role = ag.RoleResolving
+		replica.SeenByPrimary.Connected = false
+		replica.Manager.CutOffFrom, replica.Manager.ReachablePeers = "shop-0", peers
+	}
+
+	if g.edit(otherPool); isReplaced() {
+		t.Fatal("a short interruption costs a pod")
+	}
+
+	g.ahead, peers = 2*time.Minute, []string{"shop-2"}
+	if g.passes(2); isReplaced() {
+		t.Fatal("a replica is stopped that could take over from an isolated primary")
+	}
+
+	peers = nil
+	if g.passes(2); !isReplaced() {
+		t.Error("the rollout waits for the replica that it must repair")
+	}
+}
+
+func TestRolloutStep_EndsWhenItsReplicaWasRemoved(t *testing.T) {
+	g := newChangedGroup(t)
+	g.stall(otherPool)
+	g.editStatus(`{"status":{"rollout":{"replica":"shop-3"}}}`)
+	g.passes(2)
+
+	if step := g.group(t, g.ns, "shop").Status.Rollout; step != nil {
+		t.Errorf("pause and hibernate would wait for %s", step.Replica)
+	}
 }
 
 func TestTemplate_NoPodIsCreatedWhileTheRecordCannotBeRead(t *testing.T) {

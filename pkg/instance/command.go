@@ -132,13 +132,19 @@ func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
 
 // newInstallCommand returns `instance install`, with which an init container copies this program into the pod.
 func newInstallCommand() *cobra.Command {
-	var logDir, dumpDir string
+	var logDir, dumpDir, host string
 	cmd := &cobra.Command{
 		Use:     "install DEST",
 		Short:   "Copy this program to DEST",
 		Example: "  kubectl-mssql instance install /controller/kubectl-mssql",
 		Args:    cobra.ExactArgs(1),
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if host != "" {
+				if err := checkNameServers(cmd.Context(), host); err != nil {
+					return err
+				}
+			}
+
 			if logDir != "" {
 				if err := sidecar.PrepareLogFolder(logDir, dumpDir); err != nil {
 					return err
@@ -150,6 +156,7 @@ func newInstallCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&logDir, "log-dir", "", "Folder of error logs to prepare for sidecars")
 	cmd.Flags().StringVar(&dumpDir, "dump-dir", "", "Folder to which memory dumps are moved from --log-dir")
+	cmd.Flags().StringVar(&host, "resolve", "", "Name that the pod must be able to resolve")
 	cmd.MarkFlagsRequiredTogether("log-dir", "dump-dir")
 
 	return cmd

@@ -88,6 +88,11 @@ var (
 		line: mergePatch(`{"schedulerName":"gone"}`),
 		undo: mergePatch(`{"schedulerName":null}`),
 	}
+	selectNoNameServer = step{
+		kind: gitEdit,
+		line: mergePatch(`{"dnsPolicy":"None","dnsConfig":{"nameservers":["127.0.0.1"]}}`),
+		undo: mergePatch(`{"dnsPolicy":null,"dnsConfig":null}`),
+	}
 	forceToLast = step{
 		kind:       forcedFailover,
 		line:       "kubectl mssql failover {name} --to {lastReplica} --allow-data-loss",
@@ -139,6 +144,7 @@ var randomWrongEdits = []step{
 	resizeBeyondNodes,
 	selectNoScheduler,
 	selectNoNode,
+	selectNoNameServer,
 	{
 		kind: gitEdit,
 		line: mergePatch(`{"envFrom":[{"secretRef":{"name":"missing"}}]}`),

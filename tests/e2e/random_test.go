@@ -74,7 +74,8 @@ func TestRandom_Known(t *testing.T) {
 			groupFlags: "--replicas 3",
 			steps:      []step{hibernateServer, selectNoNode, {kind: otherVerb, line: hibernateServer.release}},
 		},
-		"AsyncPrimary": {groupFlags: "--replicas 3 --async 1", steps: []step{forceToLast}},
+		"WrongNameServer": {groupFlags: "--replicas 3", steps: []step{selectNoNameServer, deletePrimaryPod}},
+		"AsyncPrimary":    {groupFlags: "--replicas 3 --async 1", steps: []step{forceToLast}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
@@ -104,4 +105,19 @@ func PinMSSQLConf(pod *corev1.Pod, settings map[string]string) error {
 	server.Args = append(server.Args, "--mssql-conf", escaped)
 
 	return err
+}
+
+// AddNameServerCheck keeps a pod from starting if it has other name servers than the proven pod, and they do not know
+// the cluster. It could become a synchronized secondary without them, and fail only after the rollout's switchover.
+func AddNameServerCheck(pod, proven *corev1.Pod) {
+	isUnchanged := pod.Spec.DNSPolicy == proven.Spec.DNSPolicy &&
+		equality.Semantic.DeepEqual(pod.Spec.DNSConfig, proven.Spec.DNSConfig)
+	if isUnchanged || pod.Spec.DNSPolicy != corev1.DNSNone {
+		return
+	}
+
+	// Every cluster has this Service, and its name needs the same search domain as those of the replicas.
+	installer := &pod.Spec.InitContainers[0]
+	installer.Args = append(installer.Args, "--resolve", "kubernetes.default.svc")
+	installer.TerminationMessagePolicy = corev1.TerminationMessageFallbackToLogsOnError
 }

@@ -154,7 +154,10 @@ func rolloutFacts(facts status.GroupFacts, outdated []string) workload.RolloutFa
 	}
 
 	for _, name := range sc.Server.Replicas {
-		if pod := sc.Pods[name]; pod != nil && !workload.Ready(pod) && !isBetterLeftRunning(sc, pod, facts.Now) {
+		pod := sc.Pods[name]
+		needsRepair := pod != nil && !workload.Ready(pod) && !isBetterLeftRunning(sc, pod, facts.Now)
+
+		if needsRepair || (facts.ReachesNoOtherReplica(name) && sc.Trial.Failure == "") {
 			rollout.Broken = append(rollout.Broken, name)
 		}
 	}

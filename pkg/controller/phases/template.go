@@ -63,6 +63,9 @@ func (r *Runner) phaseTemplate(ctx context.Context, sc *scope.Scope) error {
 	if !isProven(record, wanted) {
 		record.Trial = wanted
 		sc.Trial.IsGroupDown = !slices.ContainsFunc(others, workload.Ready)
+		sc.Trial.HasFailingPod = slices.ContainsFunc(others, func(pod *corev1.Pod) bool {
+			return workload.TrialFailure(pod, r.Clock.Now()) != ""
+		})
 		r.noteTrial(sc, record, updated)
 	}
 
@@ -228,6 +231,8 @@ func (r *Runner) choosePod(
 	}
 
 	if sc.Trial.IsFor(replica, sc.Server.Status().Hibernation.ExcusesDowntime()) {
+		desired.AddNameServerCheck(pod, proven)
+
 		if usable, err := r.couldStart(ctx, wanted, pod); usable || err != nil {
 			return pod, err
 		}

@@ -35,7 +35,7 @@ type RolloutFacts struct {
 	Replicas, Outdated []string
 	// RestartTarget is the target of a restart request, or "".
 	RestartTarget string
-	// Broken lists the replicas whose pods are not ready.
+	// Broken lists the replicas whose pods are not ready, or reach no other replica.
 	Broken []string
 	// WhyUnhealthy is why the group is not writable with every replica synchronized; empty when it is.
 	WhyUnhealthy string

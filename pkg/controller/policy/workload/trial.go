@@ -88,6 +88,8 @@ type Trial struct {
 	Updated []string
 	// IsGroupDown is true if no pod of the group is ready.
 	IsGroupDown bool
+	// HasFailingPod is true if a pod fails to start with other settings.
+	HasFailingPod bool
 }
 
 // IsFor reports whether the next pod of a replica gets the changed settings. A group that wakes gets them everywhere,
@@ -96,17 +98,20 @@ func (t Trial) IsFor(replica string, isWaking bool) bool {
 	return replica == t.Replica || (isWaking && t.Failure == "")
 }
 
-// MayRepair reports whether the changed settings may replace a pod that is not ready. Once another pod has them, this
-// one must have nothing to lose: if it is only starting or fenced, it is better left as it is.
+// MayRepair reports whether the changed settings may replace a pod that is not ready. Once another pod has them or is
+// due for them, this one must have nothing to lose: if it is only starting or fenced, it is better left as it is.
 func (t Trial) MayRepair(pod *corev1.Pod, now time.Time) bool {
-	if t.Failure != "" {
+	switch {
+	case t.Failure != "":
 		return hasFailedFor(pod, lastingFault, now)
+	case TrialFailure(pod, now) != "":
+		return true
+	case isUnreadyFor(pod, lastingFault, now):
+		// Some repairs, such as one of DNS, show their effect only when a majority has them.
+		return len(t.Updated) == 0 || t.IsGroupDown
 	}
 
-	// Some repairs, such as one of DNS, show their effect only when a majority has them.
-	isStuckWithGroup := t.IsGroupDown && isUnreadyFor(pod, lastingFault, now)
-
-	return len(t.Updated) == 0 || TrialFailure(pod, now) != "" || isStuckWithGroup
+	return len(t.Updated) == 0 && t.Replica == "" && !t.HasFailingPod
 }
 
 // MovesTo reports whether a replica whose pod the rollout replaces becomes the one that tries the settings. A pod that
