@@ -5472,15 +5472,15 @@ spec:
                       replace no further working pod.
                     type: string
                   proven:
-                    description: The latest pod settings of the spec with which a
-                      replica was ready. Until changed settings have been ready on
-                      one replica, the other replicas return with these. Their form
-                      is internal.
+                    description: The latest pod settings of the spec that were ready
+                      on all replicas, or on all but one. While changed settings are
+                      untried or fail, the other replicas return with these. Their
+                      form is internal.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   trial:
-                    description: Digest of the changed settings that have not been
-                      ready yet.
+                    description: Digest of the changed settings that are not proven
+                      yet.
                     type: string
                   trialReplica:
                     description: Replica that tries them.

@@ -4,13 +4,13 @@ import "k8s.io/apimachinery/pkg/runtime"
 
 // TemplateStatus records the pod settings that are known to work, and how changed ones have fared.
 type TemplateStatus struct {
-	// The latest pod settings of the spec with which a replica was ready. Until changed settings have been ready on one
-	// replica, the other replicas return with these. Their form is internal.
+	// The latest pod settings of the spec that were ready on all replicas, or on all but one. While changed settings are
+	// untried or fail, the other replicas return with these. Their form is internal.
 	// +kubebuilder:pruning:PreserveUnknownFields
 	Proven runtime.RawExtension `json:"proven"`
 	// Version of SQL Server in their image, if it is known.
 	Version string `json:"version,omitempty"`
-	// Digest of the changed settings that have not been ready yet.
+	// Digest of the changed settings that are not proven yet.
 	Trial string `json:"trial,omitempty"`
 	// Replica that tries them.
 	TrialReplica string `json:"trialReplica,omitempty"`

@@ -62,6 +62,7 @@ func (g *changedGroup) passes(count int) {
 	}
 
 	if g.observe != nil {
+		report.Now = time.Now().Add(g.ahead)
 		g.observe(report.Snapshot)
 	}
 
@@ -183,7 +184,10 @@ func TestTemplate_OnlyAPodThatTriesNewNameServersTestsThem(t *testing.T) {
 		t.Error("a pod that can reach no other replica would prove its settings")
 	}
 
-	if g.start("shop-2"); testsThem(g.lose("shop-1")) {
+	g.start("shop-2")
+	g.lose("shop-1")
+
+	if g.start("shop-1"); testsThem(g.lose("shop-0")) {
 		t.Error("an outage of proven name servers would keep a pod from starting")
 	}
 }
@@ -223,6 +227,43 @@ func TestRolloutStep_EndsWhenItsReplicaWasRemoved(t *testing.T) {
 
 	if step := g.group(t, g.ns, "shop").Status.Rollout; step != nil {
 		t.Errorf("pause and hibernate would wait for %s", step.Replica)
+	}
+}
+
+func TestTemplate_AFailedTrialEndsWhenWritesStayDown(t *testing.T) {
+	g := newChangedGroup(t)
+	g.stall(otherPool)
+
+	g.ahead = 6 * time.Minute
+	g.passes(3)
+	g.observe = func(snapshot ag.Snapshot) { snapshot.Find("shop-0").Local.CommitWait = 10 * time.Second }
+	g.passes(3)
+	g.wantInOtherPool("shop-2")
+
+	g.ahead += 2 * time.Minute
+	g.passes(1)
+	g.ahead = 0 // The new pod's times come from the real clock.
+	g.passes(3)
+	g.wantInOtherPool()
+
+	if g.pod(t, g.ns, "shop-2") == nil {
+		t.Error("shop-2 has no pod")
+	}
+}
+
+func TestTemplate_SettingsThatFitOnlyOnePodCostOneReplica(t *testing.T) {
+	g := newChangedGroup(t)
+	g.stall(otherPool)
+	g.start("shop-2")
+	g.lose("shop-1")
+	g.findNoNode("shop-1")
+	g.lose("shop-0")
+	g.wantInOtherPool("shop-1", "shop-2")
+
+	g.start("shop-0", "shop-1")
+
+	if record := g.group(t, g.ns, "shop").Status.Template; record.Trial != "" || record.Failure != "" {
+		t.Errorf("the settings are not proven after a node was added: %s", record.Failure)
 	}
 }
 
@@ -287,6 +328,8 @@ func TestTemplate_IsNotUsedWithASecretThatIsGone(t *testing.T) {
 
 	g.stall(extraSecret)
 	g.start("shop-2")
+	g.lose("shop-1")
+	g.start("shop-1")
 
 	if err := g.cli.Delete(t.Context(), secret); err != nil {
 		t.Fatal(err)

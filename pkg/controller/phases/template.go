@@ -51,22 +51,29 @@ func (r *Runner) phaseTemplate(ctx context.Context, sc *scope.Scope) error {
 
 	sc.Template = live.Status.Template
 
-	record, err := latestProof(sc, updated, others)
-	if record == nil || err != nil {
+	record, err := earlierProof(sc, others)
+	if err != nil {
 		return err
 	}
 
+	// A failure ends when the spec changes again, or when its replica has started after all.
+	isReadyTrialPod := func(pod *corev1.Pod) bool { return pod.Name == record.TrialReplica && workload.Ready(pod) }
 	if record.Trial != wanted {
 		record.Trial, record.TrialReplica, record.Failure = "", "", ""
+	} else if slices.ContainsFunc(updated, isReadyTrialPod) {
+		record.Failure = ""
 	}
 
-	if !isProven(record, wanted) {
+	switch {
+	case workload.ProveSettings(updated, len(sc.Server.Replicas), record.Failure):
+		if record, err = newProof(sc, sc.Server.Template()); err != nil {
+			return err
+		}
+	case record.Proven.Raw == nil:
+		return nil
+	case !isProven(record, wanted):
 		record.Trial = wanted
-		sc.Trial.IsGroupDown = !slices.ContainsFunc(others, workload.Ready)
-		sc.Trial.HasFailingPod = slices.ContainsFunc(others, func(pod *corev1.Pod) bool {
-			return workload.TrialFailure(pod, r.Clock.Now()) != ""
-		})
-		r.noteTrial(sc, record, updated)
+		r.noteTrial(sc, record, updated, others)
 	}
 
 	return r.writeTemplateStatus(ctx, sc, record)
@@ -102,13 +109,9 @@ func (r *Runner) splitPodsByTemplate(ctx context.Context, sc *scope.Scope) (upda
 	return updated, others, nil
 }
 
-// latestProof returns a record of the latest template that was ready, or nil if none is known. A group has no stored
-// one if its spec has changed under an operator that kept none.
-func latestProof(sc *scope.Scope, updated, others []*corev1.Pod) (*v1alpha1.TemplateStatus, error) {
-	if slices.ContainsFunc(updated, workload.Ready) {
-		return newProof(sc, sc.Server.Template())
-	}
-
+// earlierProof returns a record of the template that was last proven, or an empty one if none is known. A group has no
+// stored one if its spec has changed under an operator that kept none.
+func earlierProof(sc *scope.Scope, others []*corev1.Pod) (*v1alpha1.TemplateStatus, error) {
 	if sc.Template != nil {
 		return sc.Template.DeepCopy(), nil
 	}
@@ -121,7 +124,7 @@ func latestProof(sc *scope.Scope, updated, others []*corev1.Pod) (*v1alpha1.Temp
 		}
 	}
 
-	return nil, nil
+	return &v1alpha1.TemplateStatus{}, nil
 }
 
 // newProof returns the record of a template that has the accepted image.
@@ -133,30 +136,34 @@ func newProof(sc *scope.Scope, template desired.Template) (record *v1alpha1.Temp
 	return record, err
 }
 
-// noteTrial adds to the record and to the scope what the updated pods show. None of them is ready.
-func (r *Runner) noteTrial(sc *scope.Scope, record *v1alpha1.TemplateStatus, updated []*corev1.Pod) {
+// noteTrial adds to the record and to the scope what the pods show of settings that are not proven yet.
+func (r *Runner) noteTrial(sc *scope.Scope, record *v1alpha1.TemplateStatus, updated, others []*corev1.Pod) {
+	group, now := sc.Server.Group, r.Clock.Now()
+
 	if !slices.Contains(sc.Server.Replicas, record.TrialReplica) {
 		record.TrialReplica = ""
 	}
 
 	for _, pod := range updated {
-		sc.Trial.Updated = append(sc.Trial.Updated, pod.Name)
-
-		failure := workload.TrialFailure(pod, r.Clock.Now())
-		if sc.Server.Group.Leaves(slices.Index(sc.Server.Replicas, pod.Name)) {
-			failure = cmp.Or(failure, workload.FailureAtRemoval(pod, r.Clock.Now()))
+		failure := workload.TrialFailure(pod, now)
+		if group.Leaves(slices.Index(sc.Server.Replicas, pod.Name)) {
+			failure = cmp.Or(failure, workload.FailureAtRemoval(pod, now))
 		}
 
 		if failure != "" && record.Failure == "" {
 			record.Failure = "the changed pod settings have failed on " + pod.Name + ": " + failure
 		}
+
+		if pod.Name == record.TrialReplica && workload.MustGiveUpTrial(pod, group.Status.OngoingOutage(), now) {
+			record.TrialReplica = ""
+		}
 	}
 
-	sc.Trial.Replica, sc.Trial.Failure = record.TrialReplica, record.Failure
+	sc.Trial = workload.NewTrial(record, updated, others, now)
 	sc.Requeue(scope.InputRecheck)
 
 	// No pod is left that would show the failure.
-	if record.Failure != "" && record.TrialReplica == "" && len(updated) == 0 {
+	if record.Failure != "" && record.TrialReplica == "" && len(sc.Trial.Updated) == 0 {
 		sc.AddProblem(scope.Problem{
 			Reason: v1alpha1.ReasonInvalidSpec,
 			Message: record.Failure + ". The replicas keep their earlier settings. Undo the change, or try it again: " +
@@ -205,8 +212,8 @@ func (r *Runner) writeTemplateStatus(ctx context.Context, sc *scope.Scope, recor
 	return nil
 }
 
-// choosePod builds a replica's new pod from the spec, or from the proven template while the spec's has been ready
-// nowhere. If the one that is due cannot be used, it takes the other. It returns nil, and records why, if the spec's is
+// choosePod builds a replica's new pod from the spec, or from the proven template while the spec's is untried or
+// fails. If the one that is due cannot be used, it takes the other. It returns nil, and records why, if the spec's is
 // needed and unusable.
 func (r *Runner) choosePod(
 	ctx context.Context,

@@ -220,7 +220,7 @@ func (o *Options) checkAndPlan(ctx context.Context) (*change.Plan, error) {
 	return plan, nil
 }
 
-// addRetryOfFailedSettings warns if the target gets pod settings that have failed on a replica that was removed since.
+// addRetryOfFailedSettings warns if the target gets pod settings that have failed, and that no pod tries any more.
 func (o *Options) addRetryOfFailedSettings(plan *change.Plan) {
 	template := o.Group.Status.Template
 	if o.Target != "" && template != nil && template.Failure != "" && template.TrialReplica == "" {

@@ -15,6 +15,8 @@ const (
 	fallBackAfter = 20 * time.Second
 	// lastingFault is how long a pod must have failed before it has nothing to lose by any other settings.
 	lastingFault = time.Minute
+	// autoscalerTime is the time for an autoscaler to add a node.
+	autoscalerTime = 5 * time.Minute
 	// longestStart is the time for a pod to get its node, its volumes and its images.
 	longestStart = 10 * time.Minute
 )
@@ -77,14 +79,43 @@ func isUnreadyFor(pod *corev1.Pod, period time.Duration, now time.Time) bool {
 	return !podstate.Ready(pod) && now.Sub(since) >= period
 }
 
-// Trial is the state of changed pod settings that have not been ready on any replica. One replica tries them, so that
-// wrong ones cost only that replica. The zero value stands for settings that are proven.
+// ProveSettings reports whether so many pods are ready with changed settings that these can cost at most one replica.
+// After a failure, which is "" if there was none, all pods must be.
+func ProveSettings(updated []*corev1.Pod, replicas int, failure string) bool {
+	needed := replicas
+	if failure == "" {
+		needed = max(replicas-1, 1)
+	}
+
+	return len(updated)-len(namesOfUnready(updated)) >= needed
+}
+
+func namesOfUnready(pods []*corev1.Pod) (names []string) {
+	for _, pod := range pods {
+		if !Ready(pod) {
+			names = append(names, pod.Name)
+		}
+	}
+
+	return names
+}
+
+// MustGiveUpTrial reports whether the pod that tries changed settings keeps failing, in a group that does not get back
+// to writing without it. outage is nil while clients can write.
+func MustGiveUpTrial(pod *corev1.Pod, outage *v1alpha1.Outage, now time.Time) bool {
+	return outage != nil && now.Sub(outage.StartedAt.Time) >= lastingFault && hasFailedFor(pod, autoscalerTime, now)
+}
+
+// Trial is the state of changed pod settings that are not proven. One replica tries them, so that wrong ones cost only
+// that replica. The zero value stands for settings that are proven.
 type Trial struct {
-	// Replica tries the settings. It is "" until the rollout has chosen one, and after that one was removed.
+	// GoesWell is true if the settings are ready on a replica, and fail on none. The other fields are then empty.
+	GoesWell bool
+	// Replica tries the settings. It is "" until the rollout has chosen one, and after that one has left or given up.
 	Replica string
 	// Failure is why a pod has failed to start with the settings, or "".
 	Failure string
-	// Updated lists the replicas whose pods have the settings.
+	// Updated lists the replicas whose pods have the settings, and are not ready.
 	Updated []string
 	// IsGroupDown is true if no pod of the group is ready.
 	IsGroupDown bool
@@ -92,10 +123,25 @@ type Trial struct {
 	HasFailingPod bool
 }
 
+// NewTrial returns the state of a recorded trial. The updated pods have its settings, and the others do not.
+func NewTrial(record *v1alpha1.TemplateStatus, updated, others []*corev1.Pod, now time.Time) Trial {
+	if record.Failure == "" && slices.ContainsFunc(updated, Ready) {
+		return Trial{GoesWell: true}
+	}
+
+	return Trial{
+		Replica:       record.TrialReplica,
+		Failure:       record.Failure,
+		Updated:       namesOfUnready(updated),
+		IsGroupDown:   !slices.ContainsFunc(slices.Concat(updated, others), Ready),
+		HasFailingPod: slices.ContainsFunc(others, func(pod *corev1.Pod) bool { return TrialFailure(pod, now) != "" }),
+	}
+}
+
 // IsFor reports whether the next pod of a replica gets the changed settings. A group that wakes gets them everywhere,
 // which saves it a rollout, unless they are known to fail.
 func (t Trial) IsFor(replica string, isWaking bool) bool {
-	return replica == t.Replica || (isWaking && t.Failure == "")
+	return t.GoesWell || replica == t.Replica || (isWaking && t.Failure == "")
 }
 
 // MayRepair reports whether the changed settings may replace a pod that is not ready. Once another pod has them or is
