@@ -277,20 +277,17 @@ func (d *Document) setLease(in Input) {
 		return
 	}
 
-	if in.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone {
-		// With this cluster type, only the status has the number of required secondaries that the server uses.
-		if rule := status.CommitRule; rule != nil {
-			d.Lease.K = rule.K
-			d.CommitsWaitFor = &rule.K
-		}
-
-		return
+	// With clusterType NONE, only the status has K, the number of required secondaries that the server uses.
+	isTypeNone := in.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone
+	if isTypeNone && status.CommitRule != nil {
+		d.Lease.K = status.CommitRule.K
 	}
 
-	// K, the number of required secondaries, is known only if the Lease has a record, or the status has a commit rule.
-	if (in.Lease != nil && in.Lease.Authority.Exists) || status.CommitRule != nil {
-		requiredSecondaries := d.Lease.K
-		d.CommitsWaitFor = &requiredSecondaries
+	isKnown := status.CommitRule != nil || (!isTypeNone && in.Lease != nil && in.Lease.Authority.Exists)
+	mayBeIgnored := d.Lease.K > 0 && server.Of(in.Group).FindBlock(v1alpha1.ReasonAsynchronousPrimary) != nil
+
+	if isKnown && !mayBeIgnored {
+		d.CommitsWaitFor = new(d.Lease.K)
 	}
 }
 

@@ -164,3 +164,19 @@ func TestALockWaitOnASupersededPrimaryEndsWritesOK(t *testing.T) {
 		t.Errorf("got %s (%s), want %s", got.State, got.Why, ag.WritesSlow)
 	}
 }
+
+func TestWritesNeedSecondariesWhileThePrimaryIsAsynchronousOnlyInTheSpec(t *testing.T) {
+	t.Parallel()
+
+	in := settledInput(t)
+	in.Snapshot.Find(in.Authority.Holder.Replica).Mode = ag.ModeAsynchronous
+
+	for _, name := range []string{"mssql-1", "mssql-2"} {
+		in.Snapshot.Find(name).SeenByPrimary.Databases[0].Sync = ag.SyncSynchronizing
+	}
+
+	pass := Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority}
+	if got := pass.Writes(); got.State != ag.WritesBlocked {
+		t.Errorf("got %s (%s)", got.State, got.Why)
+	}
+}

@@ -148,10 +148,20 @@ func (v *view) whyCommitsWait(primary *ag.Replica) string {
 	}
 
 	remedy := v.remedyForMissingSecondaries(primary, synchronized)
+	if runsAsynchronously(primary) {
+		remedy = "this primary is asynchronous and may commit alone anyway, so try a write; " + remedy
+	}
 
 	return fmt.Sprintf(commitsBlockedPrefix+"%d synchronized secondaries required, %d available; %s; %s%s",
 		required, synchronized, strings.Join(missing, "; "), remedy,
 		disconnectedText(v.policy, v.snapshot, v.authority.Notes, primary))
+}
+
+// runsAsynchronously reports whether a primary is asynchronous in SQL Server. The spec alone does not tell, because the
+// operator does not make a primary asynchronous.
+func runsAsynchronously(primary *ag.Replica) bool {
+	onServer := primary.FindConfigured(primary.Name)
+	return primary.Mode == ag.ModeAsynchronous && (onServer == nil || onServer.Mode == ag.ModeAsynchronous)
 }
 
 // remedyForMissingSecondaries tells people how the number of required secondaries can be lowered, so that commits

@@ -246,7 +246,7 @@ func (p Pass) commitFactsOf(primary *ag.Replica) (facts ag.CommitFacts, unavaila
 		LeaseExpired: local.LeaseEnabled && local.LeaseRemaining == 0,
 		Synchronized: len(p.Snapshot.Replicas),
 	}
-	if primary.Mode != ag.ModeAsynchronous { // An asynchronous primary waits for no secondary.
+	if !runsAsynchronously(primary) { // ruleCommitsWait reports an asynchronous one, which may wait for no secondary.
 		facts.Required = int(local.RequiredToCommit)
 	}
 

@@ -183,10 +183,12 @@ func (o *Options) addForcedFailoverEffects(plan *change.Plan) {
 	if effect, patch := server.SynchronousPatch(group, o.To); patch != "" {
 		plan.Add("then", "no secondary becomes synchronized under an asynchronous primary; %s: %s%s",
 			effect, patch, o.Factory.Program().ClusterFlags)
-	} else if group.AlwaysNeedsSecondary() && group.SynchronousReplica(o.To) != "" {
+	}
+
+	if group.AlwaysNeedsSecondary() && group.SynchronousReplica(o.To) != "" {
 		plan.Add(
 			"writes",
-			"after a forced failover, the spec's durability stops them until a secondary is synchronized",
+			"if it is forced, the spec's durability can stop them until a secondary is synchronized",
 		)
 	}
 

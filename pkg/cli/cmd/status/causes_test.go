@@ -278,3 +278,15 @@ func TestWatch_KeepsTheVerdictOnAShortTerminal(t *testing.T) {
 		t.Errorf("the watch advises itself:\n%s", out)
 	}
 }
+
+func TestStatus_PromisesNoSecondCopyUnderAnAsynchronousPrimary(t *testing.T) {
+	t.Parallel()
+
+	state := healthyGroupState()
+	state.Group.Status.CommitRule = &v1alpha1.CommitRuleStatus{K: 1}
+	state.block(v1alpha1.TopicPrimary, v1alpha1.ReasonAsynchronousPrimary)
+
+	if text := observeStatus(t, state).text; strings.Contains(text, "1 in-sync secondary") {
+		t.Error(text)
+	}
+}
