@@ -214,6 +214,7 @@ func TestTemplate_ARepairReachesAReadyPodThatReachesNoOtherReplica(t *testing.T)
 	}
 
 	peers = nil
+
 	if g.passes(2); !isReplaced() {
 		t.Error("the rollout waits for the replica that it must repair")
 	}
