@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
@@ -26,6 +27,7 @@ func (f GroupFacts) ReachesNoOtherReplica(name string) bool {
 	}
 
 	replica := f.Report.Snapshot.Find(name)
+	reportsPeers := replica != nil && replica.Manager.Level >= ag.LevelDayTwo
 
-	return replica != nil && repair.IsCutOff(replica, primary) && len(replica.Manager.ReachablePeers) == 0
+	return reportsPeers && repair.IsCutOff(replica, primary) && len(replica.Manager.ReachablePeers) == 0
 }
