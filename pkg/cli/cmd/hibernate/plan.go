@@ -16,7 +16,7 @@ import (
 
 // addElection says in a plan that waking can move the primary of a group, and which databases would then stay behind.
 func addElection(plan *change.Plan, group *v1alpha1.SQLServerAvailabilityGroup) {
-	plan.Add("primary", "stays at waking, but can be another replica if this one starts over a minute late; %s",
+	plan.Add("primary", "usually stays at waking, but can be another replica if this one is late or fenced; %s",
 		cmp.Or(change.DescribeDatabasesLeftBehind(group), "no commit is lost"))
 }
 
