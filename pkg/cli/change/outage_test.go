@@ -88,9 +88,11 @@ func TestFailover_SaysWhenWritesWaitAfterForce(t *testing.T) {
 			}))
 
 			plan := quiet(t, a, "failover", "sales", "--to", "sales-2", "--allow-data-loss=unlimited")
-			warns := strings.Contains(oneLine(plan.String()), "until a secondary is synchronized")
+			warnsOfForce := strings.Contains(oneLine(plan.String()), "durability can stop them")
+			warnsOfPatch := strings.Contains(oneLine(plan.String()), "which stops writes")
+			isRequired := durability == v1alpha1.DurabilityRequired
 
-			if warns != (durability == v1alpha1.DurabilityRequired) {
+			if warnsOfForce != isRequired || warnsOfPatch != (isRequired && mode == v1alpha1.AsynchronousCommit) {
 				t.Errorf("%s, %s: %s", durability, mode, plan)
 			}
 		}
