@@ -95,6 +95,7 @@ var Areas = []string{
 	"storage classes", "test accounts", "windows logins",
 	"hibernation", "long names", "sidecars",
 	"wiped volumes",
+	"orphaned users",
 }
 
 // Release is the folder of one release, in the hands of one check.

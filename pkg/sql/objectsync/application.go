@@ -109,9 +109,11 @@ type FoundUser struct {
 	IsOwner bool
 	// User is the name of the login's user, which can differ from the login's. It is "" if there is none.
 	User string
-	// Orphan is true if the user with the login's name belongs to no login, as after a restore. Taken is true if that
-	// name belongs to another login's user, or to something that is no user.
+	// Orphan is true if the user with the login's name belongs to no login, as after a restore. NameIsTaken is true
+	// if that name belongs to another login's user, or to something that is no user.
 	Orphan, NameIsTaken bool
+	// OrphanHasPermissions is true if the orphan has permissions of its own, apart from its roles.
+	OrphanHasPermissions bool
 	// HasOwnPermissions is true if User has permissions of its own, apart from its roles.
 	HasOwnPermissions bool
 	// Members are all roles of the database with their direct members.
@@ -147,6 +149,8 @@ type UserChange struct {
 	Differences []string
 	// RefusedRole is a role that would let the login take over the server.
 	RefusedRole string
+	// IsOrphanRefused is true if an orphaned user is not adopted, because its permissions may allow the same.
+	IsOrphanRefused bool
 }
 
 // PlanApplicationUser returns what must change for the user of an application's login in one database. A user that is
@@ -174,10 +178,14 @@ func PlanApplicationUser(declared ag.LoginDatabase, addMissingRoles bool, login 
 	// In a TRUSTWORTHY database that a sysadmin owns, the powers of the owner extend to the whole server.
 	allowsTakeover := func(role string) bool { return found.OwnerControlsServer && hasOwnerPowers(found.Members, role) }
 
-	// Adopting an orphan gives the login all roles that the orphan has.
+	// Adopting an orphan gives the login all roles and permissions that the orphan has.
 	if change.Adopt {
 		if i := slices.IndexFunc(currentRoles, allowsTakeover); i >= 0 {
 			return UserChange{RefusedRole: currentRoles[i]}
+		}
+
+		if found.OwnerControlsServer && found.OrphanHasPermissions {
+			return UserChange{IsOrphanRefused: true}
 		}
 	}
 

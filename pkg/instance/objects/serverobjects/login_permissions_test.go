@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
 )
 
 var (
@@ -253,5 +254,24 @@ func TestPermissions_StayIfTheRoleThatReplacesThemCannotBeAdded(t *testing.T) {
 		}
 
 		web.wantState("EXECUTE", "G")
+	})
+}
+
+func TestPermissions_OfAnOrphanAreNotTakenOverWhereTheyControlTheServer(t *testing.T) {
+	released.CheckSince(t, "0.2.0", "orphaned users", func(_ *testing.T, r *released.Release) {
+		r.Broken("one with permissions is adopted in a TRUSTWORTHY database", "a person maps it")
+	})
+
+	withGrantee(t, func(_ *testing.T, web *grantee) {
+		web.run("CREATE LOGIN [web] WITH PASSWORD = N'Earlier-Passw0rd'")
+		web.asAdministrator("CREATE USER [web] FOR LOGIN [web]", "GRANT EXECUTE TO [web]")
+		web.run("DROP LOGIN [web]", "ALTER DATABASE [orders] SET TRUSTWORTHY ON")
+
+		web.waits(web.task, ag.ReasonRoleRefused)
+		web.has("0", "SELECT CONVERT(nvarchar(9), COUNT(*)) FROM orders.sys.database_principals AS p "+
+			"JOIN sys.server_principals AS s ON s.sid = p.sid WHERE p.name = N'web'")
+
+		web.asAdministrator(tsql.MapUserManually("web", "web"))
+		web.check()
 	})
 }

@@ -203,15 +203,27 @@ func (a applicationLogin) reconcileUser(
 	database.granted = objectsync.StillGranted(database.granted, found)
 	reportUser(database, login.Name, found, result)
 
-	if err == nil && change.RefusedRole != "" {
-		return ag.NewPersonError(ag.ReasonRoleRefused,
-			"with role %s in database %s login %s could take over the whole server, "+
-				"because the database is TRUSTWORTHY and belongs to a member of sysadmin. "+
-				"Choose another role, or run: ALTER DATABASE %s SET TRUSTWORTHY OFF",
-			change.RefusedRole, database.name, login.Name, tsql.Ident(database.name))
-	}
+	return cmp.Or(err, takeoverError(change, database.name, login.Name))
+}
 
-	return err
+// takeoverError explains what a change leaves out because the login could take over the server with it, if anything.
+func takeoverError(change objectsync.UserChange, database, login string) error {
+	const why = "because the database is TRUSTWORTHY and belongs to a member of sysadmin"
+
+	switch {
+	case change.RefusedRole != "":
+		return ag.NewPersonError(ag.ReasonRoleRefused,
+			"with role %s in database %s login %s could take over the whole server, %s. "+
+				"Choose another role, or run: %s",
+			change.RefusedRole, database, login, why, tsql.WithoutName(tsql.SetTrustworthy(database, false)))
+	case change.IsOrphanRefused:
+		return ag.NewPersonError(ag.ReasonRoleRefused,
+			"the permissions of the orphaned user %s in database %s may let a login take over the whole server, %s. "+
+				"If the login should have them, run in that database: %s",
+			login, database, why, tsql.MapUserManually(login, login))
+	default:
+		return nil
+	}
 }
 
 // dropUnusedUser drops the login's user if the operator has created it and it has no rights left. It returns what the
@@ -431,6 +443,7 @@ func (a applicationLogin) findUser(
 			// roles are not detected here.
 			found.Orphan = row.Bool(tsql.UserOrphan) && strings.EqualFold(row.Text("name"), login.Name)
 			found.NameIsTaken = !found.Orphan
+			found.OrphanHasPermissions = found.Orphan && row.Bool(tsql.UserPermitted)
 		case row.Bool(tsql.UserOwner):
 			found.IsOwner = true
 		default:
