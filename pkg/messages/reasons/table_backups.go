@@ -93,8 +93,7 @@ func backupEntries() []Entry {
 			Name:  "ManagerTooOld",
 			Title: "Instance manager is too old for the backup policy",
 			Summary: "A pod still runs an older instance manager, because an upgrade of the operator restarts no " +
-				"pod. While that replica is the primary, one from before 0.3.0 takes no backups, and one from " +
-				"before 0.5.0 ignores spec.backup.keep.",
+				"pod. While that replica is the primary, it takes no backups, or ignores spec.backup.keep.",
 			Look: []string{"kubectl mssql version"},
 			Do: []string{
 				"Restart the replica in the message: kubectl mssql restart NAME REPLICA",

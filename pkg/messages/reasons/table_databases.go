@@ -31,8 +31,8 @@ func databaseEntries() []Entry {
 				"or there is no user database yet. The message says which.",
 			Look: []string{"kubectl mssql version"},
 			Do: []string{
-				"If the operator is older than 0.3.0: kubectl mssql upgrade",
-				"If an instance manager is older than 0.3.0: kubectl mssql restart NAME",
+				"If the operator is older than the plugin: kubectl mssql upgrade",
+				"If an instance manager is older than the operator: kubectl mssql restart NAME",
 				"If a replica does not respond: kubectl mssql status NAME",
 			},
 		},

@@ -34,11 +34,11 @@ func failoverEntries() []Entry {
 				"If several replicas have a copy, open each, and continue with the one that has the newest rows.",
 				`Back it up: kubectl mssql sql NAME --replica REPLICA -Q "BACKUP DATABASE [DB] TO DISK = '/var/opt/mssql/data/DB.bak' WITH COPY_ONLY, CHECKSUM"`,
 				"Fetch the file: kubectl cp -c mssql --retries 10 REPLICA:/var/opt/mssql/data/DB.bak DB.bak",
+				"With TDE, also run BACKUP CERTIFICATE with the private key there, and fetch both files. " +
+					"The import needs them in a Secret, which you name with --certificate-secret.",
 				"Create a new group with the options of the old one, but without its databases, and import the file: " +
 					"kubectl mssql database import NEW ./DB.bak",
-				"With TDE, also run BACKUP CERTIFICATE with the private key there, " +
-					"and import with --certificate-secret. The file has no logins and jobs: " +
-					"keep the old volume until you have copied them.",
+				"The file has no logins and jobs: keep the old volume until you have copied them.",
 			},
 		},
 		{
@@ -332,8 +332,8 @@ func failoverEntries() []Entry {
 					"or lower spec.requiredSynchronizedSecondariesToCommit. " +
 					"With clusterType NONE only the second works; " +
 					"removing that field changes nothing.",
-				"Pods of 0.5.0 or older read that setting only when they start, and no rollout begins while a " +
-					"replica is missing. Restart those that status names: kubectl delete pod REPLICA",
+				"If status then names outdated pods, restart them, because no rollout begins while a " +
+					"replica is missing: kubectl delete pod REPLICA",
 			},
 		},
 		{

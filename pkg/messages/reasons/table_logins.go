@@ -14,8 +14,8 @@ func loginEntries() []Entry {
 			Summary: "A login is not the same on every replica: after a failover its application may be locked out.",
 			Look:    differences,
 			Do: []string{
-				"If it is only on a secondary and needed, as after the first restart of a group of 0.1.0, " +
-					"make that replica the primary. It then copies its logins to the others: " +
+				"If it is only on a secondary and needed, make that replica the primary. " +
+					"It then copies its logins to the others: " +
 					"kubectl mssql failover NAME --to REPLICA",
 				"If it is only on a secondary and not needed, drop it there: " +
 					"kubectl mssql sql NAME --replica REPLICA -Q 'DROP LOGIN [web]'",
@@ -134,12 +134,14 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3110",
 			Name:  "RoleRefused",
 			Title: "Role too powerful",
-			Summary: "With a role or EXECUTE in spec.databases the login could take over the whole server, " +
+			Summary: "With a role or EXECUTE in spec.databases, or with the rights of an orphaned user of its name, " +
+				"the login could take over the whole server, " +
 				"because the database is TRUSTWORTHY and belongs to a member of sysadmin.",
 			Look: nil,
 			Do: []string{
 				"Choose a role with fewer rights, such as db_datareader and db_datawriter.",
 				"Grant EXECUTE on the procedures that you trust to a role of your own, and declare that role.",
+				"If the login should have the rights of the orphaned user, map it yourself with ALTER USER.",
 				"If the database does not need it, set TRUSTWORTHY OFF there.",
 			},
 		},
