@@ -48,6 +48,8 @@ type Plan struct {
 	Level Level
 	// ConfirmationText is what the user must type at the levels Copy and Loss.
 	ConfirmationText string
+	// KeepsAllCommits is true at the level Loss if the change stops rather than lose a commit.
+	KeepsAllCommits bool
 	// Undo is the command that undoes the change, at level Reversible.
 	Undo string
 
@@ -133,17 +135,23 @@ func (c *Call) Ask(plan *Plan) error {
 	switch plan.Level {
 	case Copy: // The change loses a copy of the data, such as a replica's.
 		return ui.ConfirmTyped(c.Streams, c.Yes && c.Confirm == plan.ConfirmationText, c.Confirm, plan.ConfirmationText,
-			fmt.Sprintf("Type %s to continue: ", plan.ConfirmationText),
-			fmt.Sprintf("--yes --confirm=%s", plan.ConfirmationText))
+			plan.typedQuestion(), fmt.Sprintf("--yes --confirm=%s", plan.ConfirmationText))
 	case Loss:
 		return ui.ConfirmTyped(c.Streams, c.Confirm == plan.ConfirmationText, c.Confirm, plan.ConfirmationText,
-			fmt.Sprintf("Type %s to accept data loss: ", plan.ConfirmationText),
-			fmt.Sprintf("--confirm=%s", plan.ConfirmationText))
+			plan.typedQuestion(), fmt.Sprintf("--confirm=%s", plan.ConfirmationText))
 	case Reversible, Outage:
 		// Reversible has returned above, and Outage is asked below.
 	}
 
 	return ui.ConfirmYesNo(c.Streams, c.Yes, "--yes")
+}
+
+func (p *Plan) typedQuestion() string {
+	if p.Level == Loss && !p.KeepsAllCommits {
+		return fmt.Sprintf("Type %s to accept data loss: ", p.ConfirmationText)
+	}
+
+	return fmt.Sprintf("Type %s to continue: ", p.ConfirmationText)
 }
 
 // ShowDryRun marks the result as a dry run. With text output it prints the plan, the confirmation that a real run would

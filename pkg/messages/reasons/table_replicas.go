@@ -68,7 +68,8 @@ func replicaEntries() []Entry {
 					"The server's error log has the cause.",
 				"After a restart SQL Server shows SUSPEND_FROM_RESTART instead of the earlier reason. " +
 					"A person may have suspended the database, so the operator leaves it to you.",
-				"Save the data if it matters, then run on that replica: ALTER DATABASE … SET HADR RESUME",
+				"After a forced failover, first save the lost commits: docs/troubleshooting/README.md has the commands.",
+				"If the copy has nothing that you need, run on that replica: ALTER DATABASE … SET HADR RESUME",
 				"If only the primary shows the database as suspended, as after a forced failover, " +
 					"run SET HADR SUSPEND on the replica before SET HADR RESUME.",
 				"If the database is suspended on the primary too, resume it there first: " +

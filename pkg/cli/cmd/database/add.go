@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -142,7 +143,8 @@ func (o *addOptions) describeBackups() string {
 
 	switch {
 	case policy.Mode == v1alpha1.BackupExternal:
-		return scheduleYourself + "the operator schedules none"
+		return scheduleYourself + "the operator schedules none until you run: " +
+			backups.SetUpCommand(o.Factory.Program(), o.Name)
 	case slices.ContainsFunc(policy.ExcludedDatabases, isThisDatabase):
 		return scheduleYourself + "it is excluded from the backups of the operator"
 	case policy.Mode == v1alpha1.BackupDiscardLog:

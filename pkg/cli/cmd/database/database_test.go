@@ -168,6 +168,7 @@ func TestAdd_SaysWhoTakesTheBackups(t *testing.T) {
 	store := &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
 	for want, spec := range map[string]*v1alpha1.BackupSpec{
 		"the operator schedules none":     nil,
+		"backup configure sales":          nil,
 		"the operator backs it up":        {Store: store},
 		"it is excluded from the backups": {Store: store, ExcludedDatabases: []string{"crm"}},
 		"nothing can be restored":         {Mode: v1alpha1.BackupDiscardLog},

@@ -372,7 +372,9 @@ func (r *restore) reportReplacement(
 			r.database, indentLines(last.Message))
 	case last.Result != v1alpha1.RequestDone || replacement == nil:
 		r.result.Result = change.ResultRefused
-		return exit.Errorf(exit.Refused, "", "cannot replace %s: %s", r.database, indentLines(last.Message))
+		hint := "run the command again when that has changed; to watch: " + r.Command("status", r.Name, "-w")
+
+		return exit.Errorf(exit.Refused, hint, "cannot replace %s: %s", r.database, indentLines(last.Message))
 	}
 
 	r.result.Result = change.ResultDone

@@ -33,7 +33,8 @@ func (r *restore) describeDamaged(userPlan *change.Plan, plan backup.RestorePlan
 		)
 	}
 
-	if plan.LogFirst && r.moment.At.IsZero() {
+	userPlan.KeepsAllCommits = plan.LogFirst && r.moment.At.IsZero()
+	if userPlan.KeepsAllCommits {
 		userPlan.Add(
 			"lost",
 			"nothing: its log is backed up first. If that fails, the command stops and changes nothing",

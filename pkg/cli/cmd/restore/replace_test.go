@@ -155,3 +155,18 @@ func TestReplace_PrintsTheRecoveryIfADamagedDatabaseStaysInItsGroup(t *testing.T
 	w.run(exit.Unexpected, "--replace --confirm=orders", "create ag demo-dr", "--restore-from s3://",
 		"--restore-server demo")
 }
+
+func TestReplace_AsksToAcceptALossOnlyIfThePlanHasOne(t *testing.T) {
+	t.Parallel()
+	w := newGroupFixture(t, damagedInGroup)
+	w.onTerminal = true
+	w.run(exit.NotConfirmed, "--replace", "Type orders to continue")
+	w.run(exit.NotConfirmed, "--replace --at "+at, "Type orders to accept data loss")
+}
+
+func TestReplace_ARefusalSaysWhatNext(t *testing.T) {
+	t.Parallel()
+	w := newGroupFixture(t, damagedInGroup)
+	w.replacer(v1alpha1.RequestRefused, "demo has no primary now")
+	w.run(exit.Refused, "--replace --confirm=orders", "run the command again", "status demo")
+}

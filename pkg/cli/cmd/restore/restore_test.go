@@ -24,6 +24,8 @@ const at = "2026-12-17T14:00:00Z"
 type groupFixture struct {
 	*clitest.API
 	t *testing.T
+	// onTerminal lets commands ask. They get no answer.
+	onTerminal bool
 }
 
 // newGroupFixture has the group demo, whose primary answers with a plan.
@@ -116,6 +118,8 @@ func (w groupFixture) command(want exit.Code, args string, texts ...string) stri
 	w.t.Helper()
 	s, _, out, errOut := iostreams.Test()
 	s.ASCII = true
+	s.StdinTTY = w.onTerminal
+	s.StderrTTY = w.onTerminal
 
 	all := append(strings.Fields(args), "--kubeconfig", w.Kubeconfig(w.t, w.t.TempDir(), "prod"))
 	for i := range all {
