@@ -144,11 +144,21 @@ func (u user) commands(t *testing.T) {
 
 	u.fresh(t)
 
+	placement := printed.YAML(t, "docs/tasks/pods-and-nodes.md", "spec:\n  affinity:")[0]
+	if err := os.WriteFile(filepath.Join(u.Dir, "placement.yaml"), []byte(placement), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
 	for _, command := range all {
 		line := strings.Replace(command, "VERB RESOURCE", "get pods", 1)
 		line = regexp.MustCompile(`\b[A-Z]{3,}\b`).ReplaceAllString(line, "demo")
 		if strings.HasSuffix(line, " -w") {
 			line += " --request-timeout=1s" // instead of Ctrl-C
+		}
+
+		// Each page changes the replicas of its own example, so these changes must not add up.
+		if strings.Contains(line, "/spec/replicas/") {
+			line += " --dry-run=server"
 		}
 
 		out, err := u.Try(t, line)

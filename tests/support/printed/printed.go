@@ -46,12 +46,12 @@ func Read(t testing.TB, file string) string {
 }
 
 // Commands are those of a text whose beginning matches a regular expression: whole lines, and code within a sentence.
-// A comment at the end of a line stays.
+// A backslash at the end of a line continues it, and a comment there stays.
 func Commands(text, begin string) []string {
 	var out []string
 	for _, m := range regexp.MustCompile(
 		"(?m)^ *((?:"+begin+").*)$|`((?:"+begin+")[^`\n]*)`",
-	).FindAllStringSubmatch(text, -1) {
+	).FindAllStringSubmatch(strings.ReplaceAll(text, "\\\n", ""), -1) {
 		out = append(out, m[1]+m[2])
 	}
 

@@ -1,5 +1,5 @@
 # What the printed commands name. Every placeholder, such as NAME or REPLICA, stands for demo.
-{apiVersion: kubectl-mssql.io/v1alpha1, kind: SQLServerAvailabilityGroup, metadata: {name: demo, namespace: demo}, spec: {acceptEula: "Y", replicas: [{}, {}, {}]}}
+{apiVersion: kubectl-mssql.io/v1alpha1, kind: SQLServerAvailabilityGroup, metadata: {name: demo, namespace: demo}, spec: {acceptEula: "Y", replicas: [{}, {}, {availabilityMode: AsynchronousCommit}]}}
 ---
 {apiVersion: kubectl-mssql.io/v1alpha1, kind: SQLServerInstance, metadata: {name: demo, namespace: demo}, spec: {acceptEula: "Y"}}
 ---
@@ -9,7 +9,7 @@
 ---
 {apiVersion: kubectl-mssql.io/v1alpha1, kind: SQLServerLogin, metadata: {name: demo, namespace: demo}, spec: {serverRef: {name: demo}}}
 ---
-{apiVersion: v1, kind: Node, metadata: {name: demo}}
+{apiVersion: v1, kind: Node, metadata: {name: demo}, spec: {taints: [{key: node.kubernetes.io/out-of-service, effect: NoExecute}]}}
 ---
 {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: demo}, provisioner: example.com/csi}
 ---
@@ -18,6 +18,8 @@
 {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-demo, namespace: demo}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
 ---
 {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-demo-0, namespace: demo}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-ledger-0, namespace: demo}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
 ---
 {apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {name: demo-primary, namespace: demo}}
 ---
@@ -28,6 +30,8 @@
 {apiVersion: v1, kind: Secret, metadata: {name: demo, namespace: demo}, stringData: {ca.crt: the certificate}}
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: demo-tls, namespace: demo}}
+---
+{apiVersion: v1, kind: Secret, metadata: {name: demo-recovery, namespace: demo}}
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: company-ca, namespace: demo}}
 ---
