@@ -225,7 +225,7 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2014",
 			Name:  "TwoPrimaries",
 			Title: "Two primaries",
-			Summary: "Two servers are, or were, the primary, usually after a failover with T-SQL. " +
+			Summary: "Two servers are, or were, the primary, usually after a failover with T-SQL or a lost Lease. " +
 				"Each may have commits that the other lacks. The operator deletes no data.",
 			Look: []string{"See whether the group is blocked, and the message: kubectl mssql status NAME"},
 			Do: []string{

@@ -286,7 +286,7 @@ func (v *view) refuseIfLastPrimaryIsUnclear() refusal {
 		}
 	}
 
-	return refusal{}
+	return v.refuseIfNewestIsUnconfirmed(newest)
 }
 
 // mayHaveCommittedAlone reports whether the replica may have been primary after the one with the newest configuration.
