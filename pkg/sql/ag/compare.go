@@ -19,6 +19,19 @@ func CompareReplicas(a, b *Replica) int {
 	)
 }
 
+// FindAheadDespiteSequence returns the best of the others that have a lower sequence number than the replica, but log
+// that it lacks, or nil. A promotion that no secondary has followed raises the number without adding commits.
+func FindAheadDespiteSequence(replica *Replica, others []*Replica) *Replica {
+	ahead := slices.DeleteFunc(slices.Clone(others), func(other *Replica) bool {
+		return other.Local.Sequence >= replica.Local.Sequence || !replica.IsBehind(other)
+	})
+	if len(ahead) == 0 {
+		return nil
+	}
+
+	return slices.MaxFunc(ahead, CompareReplicas)
+}
+
 // compareBools orders false before true.
 func compareBools(a, b bool) int {
 	switch {

@@ -39,6 +39,10 @@ func planAdoptionWithoutPrimary(draft *draftPlan, policy ag.Policy, snapshot ag.
 	candidate := slices.MaxFunc(candidates, compareAsPrimary)
 	whyCandidate := "which has the newest configuration"
 
+	if ahead := ag.FindAheadDespiteSequence(candidate, candidates); ahead != nil {
+		whyCandidate += ", or " + ahead.Name + ", which has more log and may have later commits"
+	}
+
 	// A forced failover has split the replicas into two sides. Each side lists its newest replica first.
 	if database, sides := snapshot.FindForkedDatabase(); database != "" {
 		candidate = snapshot.Find(sides[0][0])

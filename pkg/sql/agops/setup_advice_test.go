@@ -14,13 +14,19 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 	t.Parallel()
 
 	for name, tt := range map[string]struct {
-		change func(r []ag.Replica)
-		want   string
+		change      func(r []ag.Replica)
+		want        string
+		alternative string
 	}{
 		"a suspended copy has the newest configuration, too": {change: func([]ag.Replica) {}, want: "ag1-1"},
 		"one was primary, and shows its slowest secondary": {
 			change: func(r []ag.Replica) { r[0].Local.PrimaryName = "ag1-0" },
 			want:   "ag1-0",
+		},
+		"promotions that nobody has followed have raised the number of one with less log": {
+			change:      func(r []ag.Replica) { r[0].Local.Sequence += 2 << 32 },
+			want:        "ag1-0",
+			alternative: "or ag1-1, which has more log",
 		},
 		"two of them were forced away from a third": {
 			change: func(r []ag.Replica) {
@@ -68,6 +74,8 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 
 		if b := d.report.Blocks; len(b) != 1 || b[0].Replica != tt.want {
 			t.Errorf("%s: got %+v, want a block that names %s", name, b, tt.want)
+		} else if !strings.Contains(b[0].Message, tt.alternative) {
+			t.Errorf("%s: %q is missing in: %s", name, tt.alternative, b[0].Message)
 		}
 	}
 }

@@ -278,12 +278,12 @@ func (v *view) chooseHistoryAdvice(firstName, secondName string) explanation {
 		choice, substitute)
 }
 
-// otherHistoryAdvice names a running replica that a forced failover has separated from this one, if there is one. It
-// may have all commits of a primary that never returns. The text begins with prefix.
+// otherHistoryAdvice names a running replica whose history differs from this one's, as after a forced failover. It may
+// have all commits of a primary that never returns. The text begins with prefix.
 func (v *view) otherHistoryAdvice(prefix, name string) explanation {
 	database, sides := v.snapshot.FindForkedDatabase()
 	if database == "" {
-		return explanation{}
+		return v.moreLogAdvice(prefix, name)
 	}
 
 	for _, side := range sides {

@@ -12,8 +12,11 @@ import (
 // Say db-0 is promoted twice while the others are down. That raises its number, but it commits nothing. Then db-0 is
 // lost, and db-1 is promoted once and commits with db-2 under a lower number. Only the lost Lease listed db-0 as stale.
 func (v *view) refuseIfNewestIsUnconfirmed(newest *ag.Replica) refusal {
+	// The nominee has passed this check. It is offline by now, and may report the position of its slowest secondary.
+	wasChecked := v.authority.Holder.Replica == newest.Name || len(v.authority.MaybePrimary) > 0
+
 	confirmed, needsVotes := v.sequenceOfMajority()
-	if !needsVotes || len(v.authority.MaybePrimary) > 0 {
+	if !needsVotes || wasChecked {
 		return refusal{}
 	}
 
@@ -26,7 +29,7 @@ func (v *view) refuseIfNewestIsUnconfirmed(newest *ag.Replica) refusal {
 		}
 
 		lacksOnlyUnconfirmed := confirmed <= replica.Local.Sequence && replica.Local.Sequence < newest.Local.Sequence
-		if lacksOnlyUnconfirmed && mayHaveContinuedWithout(replica, newest) {
+		if lacksOnlyUnconfirmed && !seemsToHaveFollowed(replica, newest) {
 			rivals = append(rivals, replica)
 		}
 	}
@@ -35,10 +38,16 @@ func (v *view) refuseIfNewestIsUnconfirmed(newest *ag.Replica) refusal {
 		return refusal{}
 	}
 
-	rival := slices.MaxFunc(rivals, ag.CompareReplicas).Name
+	rival := slices.MaxFunc(rivals, ag.CompareReplicas)
 
-	return v.refuseUntilChosen(rival, newest.Name,
-		"%s may have later commits than %s, whose higher sequence number no majority has confirmed", rival, newest.Name)
+	first, second := rival, newest
+	if isStrictlyBehind(rival, newest) {
+		first, second = newest, rival
+	}
+
+	return v.refuseUntilChosen(first.Name, second.Name,
+		"the Lease was lost, and no majority shows the higher sequence number of %s, so %s may have later commits",
+		newest.Name, rival.Name)
 }
 
 // sequenceOfMajority returns the highest sequence number that most voters are seen to have reached. needsVotes is false
@@ -66,12 +75,26 @@ func (v *view) sequenceOfMajority() (sequence int64, needsVotes bool) {
 	return sequences[len(voters)-majority], true
 }
 
-// mayHaveContinuedWithout reports whether the replica was a primary itself, or has log that the newest one lacks.
-func mayHaveContinuedWithout(replica, newest *ag.Replica) bool {
-	// A primary that was taken offline no longer names itself, and may report the position of its slowest secondary.
-	// It then only seems to be behind the others of its term.
+// seemsToHaveFollowed reports whether all signs say that the replica's last primary was also that of the newest one.
+func seemsToHaveFollowed(replica, newest *ag.Replica) bool {
 	areInSameTerm := promotionCount(replica.Local.Sequence) == promotionCount(newest.Local.Sequence)
-	mayOnlySeemBehind := areInSameTerm && !newest.IsPrimaryInOwnConfiguration()
 
-	return replica.IsPrimaryInOwnConfiguration() || (newest.IsBehind(replica) && !mayOnlySeemBehind)
+	return areInSameTerm && !replica.IsPrimaryInOwnConfiguration() && !newest.IsBehind(replica)
+}
+
+// moreLogAdvice offers a replica that has more log than the named one despite a lower sequence number, if the Lease does
+// not say which of them is stale. The text begins with prefix.
+func (v *view) moreLogAdvice(prefix, name string) explanation {
+	replica := v.snapshot.Find(name)
+	if len(v.possiblePrimaries()) > 0 || !isReachable(replica) {
+		return explanation{}
+	}
+
+	ahead := ag.FindAheadDespiteSequence(replica, v.replicasWorthForcing())
+	if ahead == nil {
+		return explanation{}
+	}
+
+	return explainf("%s%s has more log than %s, may have later commits, and can be kept instead: %s",
+		prefix, ahead.Name, name, v.forceCommand(ahead.Name))
 }

@@ -7,45 +7,79 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The Lease of a group of three was lost, and mssql-0 has the highest sequence number.
+// resolving is the state of a replica in a group without a primary. Its zero value is a replica that does not respond.
+type resolving struct {
+	term, change int64
+	wasPrimary   bool
+	log          string
+}
+
+func viewWithoutLease(t *testing.T, replicas [3]resolving) *view {
+	t.Helper()
+
+	in := settledInput(t)
+	for i, state := range replicas {
+		replica := &in.Snapshot.Replicas[i]
+		replica.Local.Role = ag.RoleResolving
+		replica.Local.Sequence = state.term<<32 + state.change
+		replica.Local.Databases[0].HardenedLSN = state.log
+
+		replica.Local.PrimaryName = ""
+		if state.wasPrimary {
+			replica.Local.PrimaryName = replica.Name
+		}
+
+		if state == (resolving{}) {
+			replica.Local = ag.Local{Reach: ag.ReachTimeout}
+		}
+	}
+
+	return newView(in).withRecreatedRecord()
+}
+
+// mssql-0 has the highest sequence number.
 func TestWithoutALeaseAnUnconfirmedNumberDoesNotOutrankLaterCommits(t *testing.T) {
 	t.Parallel()
 
-	type state struct {
-		term, change int64
-		wasPrimary   bool
-		log          string
-	}
-
 	cases := map[string]struct {
-		replicas [3]state
-		// rival is the replica that a person is offered first. If it is "", mssql-0 wins.
-		rival string
+		replicas    [3]resolving
+		isNominated bool
+		// choice has the replicas that a person is offered. Without one, mssql-0 wins.
+		choice []string
 	}{
-		"another was primary, with less log": {
-			replicas: [3]state{{term: 3, log: "7"}, {term: 2, log: "6"}, {term: 2, wasPrimary: true, log: "6"}},
-			rival:    "mssql-2",
+		"nobody has followed its promotion": {
+			replicas: [3]resolving{{term: 3, log: "5"}, {term: 2, log: "6"}, {term: 2, log: "5"}},
+			choice:   []string{"mssql-1", "mssql-0"},
 		},
-		"another has more log": {
-			replicas: [3]state{{term: 3, log: "5"}, {term: 2, log: "6"}, {term: 2, log: "5"}},
-			rival:    "mssql-1",
+		"the same, and it has log that was never acknowledged": {
+			replicas: [3]resolving{{term: 3, log: "7"}, {term: 2, log: "6"}, {term: 2, log: "5"}},
+			choice:   []string{"mssql-0", "mssql-1"},
 		},
-		"another has more log, under the same count of promotions": {
-			replicas: [3]state{
-				{term: 2, change: 1, wasPrimary: true, log: "5"},
+		"another was primary, with the same count of promotions": {
+			replicas: [3]resolving{
+				{term: 2, change: 1, log: "6"},
+				{term: 2, log: "6"},
+				{term: 2, wasPrimary: true, log: "6"},
+			},
+			choice: []string{"mssql-2", "mssql-0"},
+		},
+		"another has more log, with the same count of promotions": {
+			replicas: [3]resolving{{term: 2, change: 1, log: "5"}, {term: 2, log: "6"}, {term: 2, log: "5"}},
+			choice:   []string{"mssql-1", "mssql-0"},
+		},
+		"its secondaries have stopped before it": {
+			replicas: [3]resolving{
+				{term: 2, change: 1, wasPrimary: true, log: "6"},
 				{term: 2, log: "6"},
 				{term: 2, log: "5"},
 			},
-			rival: "mssql-1",
 		},
-		"it has only restarted alone": {
-			replicas: [3]state{{term: 3, wasPrimary: true, log: "6"}, {term: 2, log: "6"}, {term: 2, log: "5"}},
-		},
-		"it is offline, and shows its slowest secondary": {
-			replicas: [3]state{{term: 2, change: 1, log: "5"}, {term: 2, log: "6"}, {term: 2, log: "5"}},
+		"it has won, was taken offline, and shows its slowest secondary": {
+			replicas:    [3]resolving{{term: 2, change: 1, log: "5"}, {term: 2, log: "6"}, {term: 2, log: "5"}},
+			isNominated: true,
 		},
 		"a majority has left the earlier primary": {
-			replicas: [3]state{
+			replicas: [3]resolving{
 				{term: 3, change: 1, log: "6"},
 				{term: 3, log: "6"},
 				{term: 2, wasPrimary: true, log: "7"},
@@ -54,35 +88,36 @@ func TestWithoutALeaseAnUnconfirmedNumberDoesNotOutrankLaterCommits(t *testing.T
 	}
 
 	for name, c := range cases {
-		in := settledInput(t)
-		for i, state := range c.replicas {
-			replica := &in.Snapshot.Replicas[i]
-			replica.Local.Role = ag.RoleResolving
-			replica.Local.Sequence = state.term<<32 + state.change
-			replica.Local.Databases[0].HardenedLSN = state.log
-
-			replica.Local.PrimaryName = ""
-			if state.wasPrimary {
-				replica.Local.PrimaryName = replica.Name
-			}
+		v := viewWithoutLease(t, c.replicas)
+		if c.isNominated {
+			v.authority.Holder = runOf(v.snapshot.Find("mssql-0"))
 		}
 
-		v := newView(in).withRecreatedRecord()
-		winner := v.holdElection(electionOptions{}).winner
-		offered := v.whyPersonMustChoose(nil).forceTargets
-
-		if c.rival == "" && winner != "mssql-0" {
-			t.Errorf("%s: the winner is %q, want mssql-0", name, winner)
+		if offered := v.whyPersonMustChoose(nil).forceTargets; !slices.Equal(offered, c.choice) {
+			t.Errorf("%s: a person is offered %v, want %v", name, offered, c.choice)
 		}
 
-		if c.rival != "" && (winner != "" || !slices.Equal(offered, []string{c.rival, "mssql-0"})) {
-			t.Errorf(
-				"%s: the winner is %q and a person is offered %v, want a choice of %s",
-				name,
-				winner,
-				offered,
-				c.rival,
-			)
+		want := "mssql-0"
+		if c.choice != nil {
+			want = ""
 		}
+
+		if winner := v.holdElection(electionOptions{}).winner; winner != want {
+			t.Errorf("%s: the winner is %q, want %q", name, winner, want)
+		}
+	}
+}
+
+func TestWithoutALeaseTheAdviceOffersAReplicaWithMoreLog(t *testing.T) {
+	t.Parallel()
+
+	v := viewWithoutLease(t, [3]resolving{{term: 3, log: "5"}, {}, {term: 2, log: "6"}})
+	if advice := v.lostRecordAdvice("mssql-1"); !slices.Contains(advice.offer.Targets, "mssql-2") {
+		t.Errorf("while a synchronous replica is missing, mssql-2 is not offered: %s", advice.text)
+	}
+
+	v.snapshot.Find("mssql-1").Mode = ag.ModeAsynchronous
+	if refused := v.whyPersonMustChoose(nil); !slices.Contains(refused.offer.Targets, "mssql-2") {
+		t.Errorf("while an asynchronous replica is missing, mssql-2 is not offered: %s", refused.why)
 	}
 }

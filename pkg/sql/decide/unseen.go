@@ -259,8 +259,8 @@ func (v *view) refuseIfLastPrimaryIsUnclear() refusal {
 		if isOptionalInElection && !isReachable(replica) {
 			refused := newRefusal("R12",
 				"%s does not answer, and may have been forced to primary last: its return ends this; without it, "+
-					"%s has the newest configuration%s",
-				replica.Name, newest.Name, v.forceAdvice(newest.Name))
+					"%s has the newest configuration%s%s",
+				replica.Name, newest.Name, v.forceAdvice(newest.Name), v.moreLogAdvice("; ", newest.Name))
 			refused.forceTargets = []string{newest.Name}
 
 			return refused
