@@ -30,7 +30,22 @@ func (v *view) isOnlyPossiblePrimary(name string) bool {
 
 // leadsEvenIfStale reports whether the replica has all commits that the other replica has, even if it is stale.
 func (v *view) leadsEvenIfStale(replica, other *ag.Replica) bool {
-	return v.leadsAsFormerPrimary(replica, other) || v.leadsByLaterTerm(replica, other)
+	return v.leadsAsFormerPrimary(replica, other) ||
+		v.leadsByLaterTerm(replica, other) ||
+		v.leadsInAbandonedHistory(replica, other)
+}
+
+// leadsInAbandonedHistory reports whether a forced failover has left both replicas behind, and the other has less log
+// despite its higher sequence number. A forced primary sends its configuration to such a replica, but no log.
+func (v *view) leadsInAbandonedHistory(replica, other *ag.Replica) bool {
+	otherTerm := promotionCount(other.Local.Sequence)
+	onlyOtherMetLastPrimary := otherTerm > promotionCount(replica.Local.Sequence) &&
+		otherTerm == promotionCount(v.recordedSequence(v.authority.LastPrimary))
+
+	bothWereLeftBehind := v.hasAbandonedHistory(replica) && v.hasAbandonedHistory(other)
+	hasMoreLog := v.respondsOnOwnVolume(replica) && isStrictlyBehind(other, replica)
+
+	return bothWereLeftBehind && onlyOtherMetLastPrimary && hasMoreLog
 }
 
 // leadsByLaterTerm reports whether the other replica has fallen behind first: it lacks both a configuration and log
