@@ -45,9 +45,14 @@ func (v *view) refuseIfNewestIsUnconfirmed(newest *ag.Replica) refusal {
 		first, second = newest, rival
 	}
 
+	var safeWayOut string
+	if witness := v.witnessReplica(); witness != nil && !isReachable(witness) {
+		safeWayOut = "; first bring back " + witness.Name + ", which may settle this; otherwise"
+	}
+
 	return v.refuseUntilChosen(first.Name, second.Name,
-		"the Lease was lost, and no majority shows the higher sequence number of %s, so %s may have later commits",
-		newest.Name, rival.Name)
+		"the Lease was lost, and no majority shows the higher sequence number of %s, so %s may have later commits%s",
+		newest.Name, rival.Name, safeWayOut)
 }
 
 // sequenceOfMajority returns the highest sequence number that most voters are seen to have reached. needsVotes is false

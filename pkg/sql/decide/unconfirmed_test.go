@@ -2,6 +2,7 @@ package decide
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -119,5 +120,29 @@ func TestWithoutALeaseTheAdviceOffersAReplicaWithMoreLog(t *testing.T) {
 	v.snapshot.Find("mssql-1").Mode = ag.ModeAsynchronous
 	if refused := v.whyPersonMustChoose(nil); !slices.Contains(refused.offer.Targets, "mssql-2") {
 		t.Errorf("while an asynchronous replica is missing, mssql-2 is not offered: %s", refused.why)
+	}
+}
+
+func TestWithoutALeaseTheWitnessConfirmsANumber(t *testing.T) {
+	t.Parallel()
+
+	cases := map[string]struct {
+		witness                 resolving
+		isRefused, namesWitness bool
+	}{
+		"it has the number": {witness: resolving{term: 3}},
+		"it lacks it":       {witness: resolving{term: 2}, isRefused: true},
+		"it is silent":      {isRefused: true, namesWitness: true},
+	}
+
+	for name, c := range cases {
+		v := viewWithoutLease(t, [3]resolving{{term: 3, log: "5"}, {term: 2, log: "6"}, c.witness})
+		v.snapshot.Find("mssql-2").Mode = ag.ModeConfigurationOnly
+		v.authority.CommitRule.Members = v.authority.CommitRule.Members[:2]
+
+		refused := v.refuseIfNewestIsUnconfirmed(v.snapshot.Find("mssql-0"))
+		if refused.applies() != c.isRefused || strings.Contains(refused.why, "bring back mssql-2") != c.namesWitness {
+			t.Errorf("%s: the refusal is %q", name, refused.why)
+		}
 	}
 }
