@@ -2,8 +2,8 @@
 # `make test-all` and `make test-release`: suites one after the other, and then one table.
 # Usage: tests/scripts/all.sh [SECTION [SEEDS_PER_CLASS]]
 #
-# A suite is a line in a section of tests/scripts/suites.txt, and is run by make. A failure does not end the run. Results and
-# logs stay in bin/test-SECTION/COMMIT, so that a second run on the same commit runs only what has not passed.
+# A suite is a line in a section of tests/scripts/suites.txt, and is run by make. A failure does not end the run. Results,
+# logs and reports stay in bin/test-SECTION/COMMIT, so that a second run on the same commit runs only what has not passed.
 set -euo pipefail -o noglob
 cd "$(dirname "$0")/../.."
 
@@ -54,6 +54,9 @@ run() {
 
   # Go reports success if PART matches no test, as after a test was renamed.
   if [[ $suite == *PART=* ]] && grep -q 'no tests to run' "$log"; then result=FAILED; fi
+
+  # The next end-to-end suite would delete the reports of this one.
+  if [[ $suite == e2e* && $result = FAILED && -d bin/e2e-reports ]]; then mv bin/e2e-reports "${log%.log}.reports"; fi
 
   echo "$result $((SECONDS - start))" >>"$attempts"
   [ "$result" = ok ] || tail -n 20 "$log"

@@ -261,3 +261,18 @@ func TestAll_GivesNoSuiteAVariableThatNarrowsIt(t *testing.T) {
 
 	p.mustRun("PART=one CLUSTER=kind RULES=R9 tests/scripts/all.sh")
 }
+
+func TestAll_KeepsTheReportsOfAFailedSuite(t *testing.T) {
+	t.Parallel()
+	p := newSmallProject(t)
+	writeFiles(t, p.dir, map[string]string{
+		"tests/scripts/suites.txt": "[all]\ne2e-first\ne2e-second\n",
+		"Makefile": "e2e-first e2e-second:\n" +
+			"\trm -rf bin/e2e-reports; mkdir bin/e2e-reports; echo $@ >bin/e2e-reports/report; false\n",
+	})
+
+	kept := p.mustRun("tests/scripts/all.sh >/dev/null || cat bin/test-all/*/e2e-first.1.reports/report")
+	if kept != "e2e-first\n" {
+		t.Errorf("the report of the first suite is %q", kept)
+	}
+}
