@@ -223,11 +223,11 @@ func (k *checker) isToleratedSecondWriter(replica *node) bool {
 const authorityProofLifetime = 22500 * time.Millisecond
 
 // useLossAcceptance reports whether a loss was accepted for this replica's promotion. In schedules that draw a person's
-// actions, an acceptance is valid for one promotion, so this call uses it up; mu is held.
+// actions, an acceptance is valid only for the next promotion, so this call ends those of all replicas; mu is held.
 func (k *checker) useLossAcceptance(n *node) bool {
 	accepted := k.lossAcceptedFor[n.name]
 	if k.cluster.faults.plan.settings.areDrawn {
-		delete(k.lossAcceptedFor, n.name)
+		clear(k.lossAcceptedFor)
 	}
 
 	return accepted
