@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // The machine of the primary is paused, and another replica is promoted. Then that one is cut off, and the Lease is
@@ -30,7 +32,33 @@ func TestALostLeaseIsNotGivenToAReplacedPrimary(t *testing.T) {
 		t.Fatalf("the replaced primary got the new Lease\n%s", r.fullReport())
 	}
 
-	if !strings.Contains(r.fullReport(), "ag1-0 is PRIMARY, but another replica was promoted after it") {
+	if !strings.Contains(r.fullReport(), "ag1-0 is PRIMARY, but another replica may have been promoted after it") {
 		t.Errorf("the operator did not wait for the successor\n%s", r.fullReport())
+	}
+}
+
+// The primary and a secondary are cut off, and the third replica is forced and commits. It has just restarted when the
+// Lease is deleted. So all replicas respond once the network is back, and only the old primary is PRIMARY.
+func TestALostLeaseIsNotGivenToAPrimaryWhoseSuccessorHasRestarted(t *testing.T) {
+	t.Parallel()
+
+	const s = time.Second
+
+	for name, isFlat := range map[string]bool{"numbers count promotions": false, "numbers do not": true} {
+		p := blockedPlan(threeSync, 150*s,
+			fault{kind: "island", target: "node:0", argument: "node:1", length: 95 * s},
+			fault{at: 20 * s, kind: "order-force", target: "node:2"},
+			fault{at: 75 * s, kind: "kill", target: "node:2"},
+			fault{at: 76 * s, kind: "lease-delete"})
+		p.readings.FlatSequence = isFlat
+
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			r := simulate(t, p, writePasswordFiles(t), testing.Verbose())
+			if r.hasFailed() || r.lastSnapshot.Find("ag1-2").Local.Role != ag.RolePrimary {
+				t.Errorf("want ag1-2 as the primary, and no violation\n%s", r.fullReport())
+			}
+		})
 	}
 }

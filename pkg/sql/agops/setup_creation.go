@@ -252,7 +252,8 @@ func planConfirmation(
 	case authority.Exists && isCreatingGroup(authority):
 		next := recordAfterCreation(authority, primary.Name, primary.Local.GroupID)
 		draft.addStep(SetupStep{kind: stepConfirmCreation, replica: primary.Name, nextRecord: &next})
-	case authority.Exists:
+	case authority.Exists, decide.ShowsLaterPromotion(snapshot, primary):
+		// A primary that may have been replaced is left to the rules for a lost Lease.
 		draft.addStep(SetupStep{kind: stepMarkInitialized, replica: primary.Name})
 	default:
 		run, ok := runOf(primary)

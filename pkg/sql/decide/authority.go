@@ -2,7 +2,6 @@ package decide
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -11,8 +10,8 @@ import (
 // ruleRecreateLostLease recreates the Lease record if it cannot be trusted: the Lease is missing, is older than one
 // seen before, or belongs to another custom resource (R4). No other rule acts until then.
 //
-// The rule first waits until it is clear which replica may write. Either exactly one replica reports PRIMARY, or all
-// synchronous replicas report another role. A request for a forced failover ends the wait for a missing replica.
+// The rule first waits until it is clear which replica may write. Either exactly one replica reports PRIMARY and has no
+// successor, or all synchronous replicas respond. A request for a forced failover ends the wait for a missing replica.
 func ruleRecreateLostLease(v *view, d *draft) verdict {
 	why := v.whyRecordIsLost()
 	if why == "" {
@@ -24,8 +23,8 @@ func ruleRecreateLostLease(v *view, d *draft) verdict {
 	primaries := v.replicasInPrimaryRole()
 	finding := "no PRIMARY is seen"
 
-	if len(primaries) == 1 && v.mayHaveUnreachableSuccessor(primaries[0]) {
-		finding = primaries[0].Name + " is PRIMARY, but another replica was promoted after it,"
+	if len(primaries) == 1 && v.mayHaveSuccessor(primaries[0]) {
+		finding = primaries[0].Name + " is PRIMARY, but another replica may have been promoted after it,"
 		primaries = nil
 	}
 
@@ -59,18 +58,6 @@ func ruleRecreateLostLease(v *view, d *draft) verdict {
 	d.checkAgainSoon("the new record")
 
 	return claimPass
-}
-
-// mayHaveUnreachableSuccessor reports whether a replica that does not respond may have replaced this primary. The sign
-// is a third replica that has the configuration of a later promotion. The successor may have commits that this primary
-// lacks, and may still be writing.
-func (v *view) mayHaveUnreachableSuccessor(primary *ag.Replica) bool {
-	knowsOfLaterPromotion := func(replica ag.Replica) bool {
-		return isReachable(&replica) &&
-			promotionCount(replica.Local.Sequence) > promotionCount(primary.Local.Sequence)
-	}
-
-	return v.replicaWithUnknownRole() != "" && slices.ContainsFunc(v.snapshot.Replicas, knowsOfLaterPromotion)
 }
 
 // canForceWithoutRecord reports whether a person has requested a forced failover that can begin although the Lease
@@ -197,7 +184,7 @@ func (v *view) replicaWithUnknownRole() string {
 }
 
 // recreatedRecord returns the record that replaces a lost Lease. holder is the only replica that reports PRIMARY, or
-// nil if there is none.
+// nil if there is none or it may have been replaced.
 //
 // The record makes the most cautious assumptions. Its counters continue from the highest that were seen. Its commit
 // rule requires no secondary, so an election needs every synchronous replica. If there is a holder, the other

@@ -159,7 +159,8 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	}
 
 	refused := v.whyNotAccepted(promoted)
-	needsConfirmation := forceEvidence != "" || refused.applies()
+	replaced := v.refuseIfReplaced(promoted)
+	needsConfirmation := forceEvidence != "" || refused.applies() || replaced.applies()
 
 	if request := v.pendingForceRequest(); request != nil && request.Target != promoted.Name && needsConfirmation {
 		// The person has chosen another replica. The promoted one becomes stale, so that its copies are kept, and the
@@ -188,6 +189,11 @@ func (v *view) acceptManualPrimary(d *draft, promoted *ag.Replica) verdict {
 	}
 
 	// Without a confirmation, any doubt about the replica is reported, and it does not get the Lease.
+	if replaced.applies() {
+		d.addBlock(ag.ReasonTwoPrimaries, replaced.rule, wholeGroup, "%s", replaced.asExplanation())
+		return claimPass
+	}
+
 	if forceEvidence != "" {
 		d.addBlock(ag.ReasonForcedByHand, "R12", promoted.Name,
 			"it was forced to PRIMARY manually (%s); to confirm it%s", forceEvidence, v.forceAdvice(promoted.Name))
