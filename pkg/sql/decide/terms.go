@@ -49,13 +49,18 @@ func (v *view) leadsInAbandonedHistory(replica, other *ag.Replica) bool {
 }
 
 // leadsByLaterTerm reports whether the other replica has fallen behind first: it lacks both a configuration and log
-// that the replica has. An abandoned or manual promotion raises the sequence number without proving that.
+// that the replica has. An abandoned or manual promotion raises the sequence number without proving that, unless the
+// promoted replica's term follows that of the last primary.
 func (v *view) leadsByLaterTerm(replica, other *ag.Replica) bool {
 	hasLaterConfiguration := replica.Local.Sequence > other.Local.Sequence
 	wasRegular := len(v.authority.ManualPromotions) == 0 && !v.sequenceFitsAbandonedPromotion(replica)
 	hasMoreLog := v.respondsOnOwnVolume(replica) && isStrictlyBehind(other, replica)
 
-	return hasLaterConfiguration && wasRegular && hasMoreLog
+	_, wasPromoted := v.recordedManualPromotion(replica.Name)
+	succeededLastPrimary := wasPromoted && len(v.authority.ManualPromotions) == 1 &&
+		promotionCount(replica.Local.Sequence) == promotionCount(v.recordedSequence(v.authority.LastPrimary))+1
+
+	return hasLaterConfiguration && (wasRegular || succeededLastPrimary) && hasMoreLog
 }
 
 // leadsAsFormerPrimary reports whether the replica was or may have been primary, and nothing shows that the other
