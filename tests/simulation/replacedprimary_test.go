@@ -38,19 +38,32 @@ func TestALostLeaseIsNotGivenToAReplacedPrimary(t *testing.T) {
 }
 
 // The primary and a secondary are cut off, and the third replica is forced and commits. It has just restarted when the
-// Lease is deleted. So all replicas respond once the network is back, and only the old primary is PRIMARY.
+// Lease is deleted. So once the network is back, only the old primary is PRIMARY.
 func TestALostLeaseIsNotGivenToAPrimaryWhoseSuccessorHasRestarted(t *testing.T) {
 	t.Parallel()
 
 	const s = time.Second
 
-	for name, isFlat := range map[string]bool{"numbers count promotions": false, "numbers do not": true} {
+	for name, c := range map[string]struct {
+		killAt              time.Duration
+		isFlat, losesStatus bool
+	}{
+		"numbers count promotions":                     {killAt: 75 * s},
+		"numbers count promotions, the status is lost": {killAt: 75 * s, losesStatus: true},
+		"numbers do not":                               {killAt: 75 * s, isFlat: true},
+		"numbers do not, the status is lost":           {killAt: 75 * s, isFlat: true, losesStatus: true},
+		"the successor's server is still starting":     {killAt: 93 * s, losesStatus: true},
+	} {
 		p := blockedPlan(threeSync, 150*s,
 			fault{kind: "island", target: "node:0", argument: "node:1", length: 95 * s},
 			fault{at: 20 * s, kind: "order-force", target: "node:2"},
-			fault{at: 75 * s, kind: "kill", target: "node:2"},
-			fault{at: 76 * s, kind: "lease-delete"})
-		p.readings.FlatSequence = isFlat
+			fault{at: c.killAt, kind: "kill", target: "node:2"},
+			fault{at: c.killAt + s, kind: "lease-delete"})
+		p.readings.FlatSequence = c.isFlat
+
+		if c.losesStatus {
+			p.addFaults(fault{at: settledAt + c.killAt + s, kind: "status-delete"})
+		}
 
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -140,6 +140,8 @@ type ManagerStatus struct {
 	HighestRule  int64 `json:"highestRule,omitempty"`
 	// HighestChangeCount is the same for the count of changes of the Lease (R4).
 	HighestChangeCount int64 `json:"highestSwaps,omitempty"`
+	// LastHolder is the replica that held the Lease in HighestEpoch; absent in releases before 0.6.0.
+	LastHolder string `json:"lastHolder,omitempty"`
 	// GrantedAgo is how long ago it first saw that it holds the Lease in this epoch. It is zero if it is not the
 	// holder.
 	GrantedAgo time.Duration `json:"grantedAgo,omitempty"`

@@ -8,13 +8,50 @@ import (
 
 // This file detects a PRIMARY that was replaced without learning of it, when no Lease is left to say so.
 
-// ShowsLaterPromotion reports whether a replica of the primary's group has the configuration of a later promotion.
+// ShowsLaterPromotion reports whether a replica of the primary's group shows a promotion that may be later than the
+// primary's. A replica whose server does not respond does so if it held the Lease last.
 func ShowsLaterPromotion(snapshot ag.Snapshot, primary *ag.Replica) bool {
 	return slices.ContainsFunc(snapshot.Replicas, func(replica ag.Replica) bool {
-		isOfSameGroup := isReachable(&replica) && replica.Local.GroupID == primary.Local.GroupID
+		if !isReachable(&replica) {
+			return replica.Name == lastKnownHolder(snapshot)
+		}
 
-		return isOfSameGroup && promotionCount(replica.Local.Sequence) > promotionCount(primary.Local.Sequence)
+		if replica.Local.GroupID != primary.Local.GroupID {
+			return false
+		}
+
+		lead := promotionCount(replica.Local.Sequence) - promotionCount(primary.Local.Sequence)
+
+		return lead > 0 || (lead == 0 && wasPrimaryOnAnotherFork(&replica, primary))
 	})
+}
+
+// lastKnownHolder returns the replica with the newest grant of the Lease that an instance manager remembers, or "".
+func lastKnownHolder(snapshot ag.Snapshot) string {
+	var newest ag.ManagerStatus
+
+	for i := range snapshot.Replicas {
+		manager := snapshot.Replicas[i].Manager
+
+		// In the same epoch, an instance manager of an older release names no holder.
+		isInSameEpoch := manager.HighestEpoch == newest.HighestEpoch
+		knowsMore := manager.HighestEpoch > newest.HighestEpoch || (isInSameEpoch && newest.LastHolder == "")
+
+		if manager.Reach == ag.ReachOK && knowsMore {
+			newest = manager
+		}
+	}
+
+	return newest.LastHolder
+}
+
+// wasPrimaryOnAnotherFork reports whether the replica names itself as the primary, and has a database on another
+// recovery fork than the primary's. One of the two was forced then, and the forks do not show which.
+func wasPrimaryOnAnotherFork(replica, primary *ag.Replica) bool {
+	return replica.IsPrimaryInOwnConfiguration() &&
+		slices.ContainsFunc(replica.Local.Databases, func(db ag.Database) bool {
+			return ag.AreOnDifferentForks(&db, findDatabase(primary.Local.Databases, db.Name))
+		})
 }
 
 // mayHaveSuccessor reports whether this primary may have been replaced. The successor may have commits that it lacks,

@@ -31,3 +31,32 @@ func TestWithoutALeaseAPersonChoosesBetweenAPrimaryAndItsSuccessor(t *testing.T)
 		}
 	}
 }
+
+func TestAnUnreachableReplicaCountsAsSuccessorIfItHeldTheLeaseLast(t *testing.T) {
+	t.Parallel()
+
+	remembers := func(epoch int64, holder string) ag.ManagerStatus {
+		return ag.ManagerStatus{Reach: ag.ReachOK, HighestEpoch: epoch, LastHolder: holder}
+	}
+
+	for name, c := range map[string]struct {
+		ofPrimary, ofSecondary ag.ManagerStatus
+		want                   bool
+	}{
+		"it held the Lease after the primary":    {remembers(1, "db-0"), remembers(2, "db-2"), true},
+		"it held the Lease before the primary":   {remembers(2, "db-0"), remembers(1, "db-2"), false},
+		"the primary's pod has an old release":   {remembers(2, ""), remembers(2, "db-2"), true},
+		"the secondary's pod has an old release": {remembers(2, "db-2"), remembers(2, ""), true},
+		"only an outdated holder is known":       {remembers(2, ""), remembers(1, "db-2"), false},
+	} {
+		snapshot := ag.Snapshot{Replicas: []ag.Replica{
+			{Name: "db-0", Manager: c.ofPrimary, Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary}},
+			{Name: "db-1", Manager: c.ofSecondary, Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary}},
+			{Name: "db-2"},
+		}}
+
+		if got := ShowsLaterPromotion(snapshot, &snapshot.Replicas[0]); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}

@@ -290,6 +290,7 @@ func (s State) ManagerStatus(now time.Duration) ag.ManagerStatus {
 		HighestEpoch:       s.Persisted.Epoch,
 		HighestRule:        s.Persisted.CommitRuleNumber,
 		HighestChangeCount: s.Persisted.ChangeCount,
+		LastHolder:         s.Persisted.Holder.Replica,
 		LastFailsafeAgo:    -1, // never
 		BootID:             s.Self.BootID,
 		Timing:             s.Timing,
