@@ -18,7 +18,7 @@ func replicaEntries() []Entry {
 				"Check that port 5022 is open between all pods.",
 				"Then restart the replica: kubectl mssql restart NAME REPLICA",
 				"If the replica's databases cannot continue from their current state and you need nothing in them, " +
-					"let the operator reseed them: set spec.automaticReseed: true.",
+					"set spec.automaticReseed: true, or rebuild the replica: kubectl mssql reinit NAME REPLICA",
 				"If the message says that the replica may have been promoted manually, save the data that only this " +
 					"replica has, then drop the group there.",
 			},

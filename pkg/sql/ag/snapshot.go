@@ -278,8 +278,8 @@ type Local struct {
 	FailoverWaits bool `json:"failoverWaits,omitempty"`
 	// SlowViews is set if reading the views of its databases takes longer than a pass usually waits.
 	SlowViews *RoleReading `json:"slow,omitempty"`
-	// PrimaryName is the primary according to dm_hadr_availability_group_states. It is for people, and proves nothing
-	// (FG 3.5).
+	// PrimaryName is the primary according to dm_hadr_availability_group_states. It can be outdated or empty, so it
+	// can raise a doubt, but proves nothing (FG 3.5).
 	PrimaryName string `json:"primaryName,omitempty"`
 	// Sequence is the configuration sequence number (availability_groups.sequence_number), or 0 if it is unknown.
 	Sequence int64 `json:"sequence,omitempty"`

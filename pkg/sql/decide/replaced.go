@@ -13,7 +13,7 @@ import (
 func ShowsLaterPromotion(snapshot ag.Snapshot, primary *ag.Replica) bool {
 	return slices.ContainsFunc(snapshot.Replicas, func(replica ag.Replica) bool {
 		if !isReachable(&replica) {
-			return replica.Name == lastKnownHolder(snapshot)
+			return slices.Contains(lastKnownHolders(snapshot), replica.Name)
 		}
 
 		if replica.Local.GroupID != primary.Local.GroupID {
@@ -26,23 +26,21 @@ func ShowsLaterPromotion(snapshot ag.Snapshot, primary *ag.Replica) bool {
 	})
 }
 
-// lastKnownHolder returns the replica with the newest grant of the Lease that an instance manager remembers, or "".
-func lastKnownHolder(snapshot ag.Snapshot) string {
-	var newest ag.ManagerStatus
+// lastKnownHolders returns the holders of the Lease in the highest epoch that an instance manager remembers. They differ
+// if a recreated Lease has reused the epoch of an unreachable replica.
+func lastKnownHolders(snapshot ag.Snapshot) []string {
+	var highestEpoch int64
+
+	holdersByEpoch := map[int64][]string{}
 
 	for i := range snapshot.Replicas {
-		manager := snapshot.Replicas[i].Manager
-
-		// In the same epoch, an instance manager of an older release names no holder.
-		isInSameEpoch := manager.HighestEpoch == newest.HighestEpoch
-		knowsMore := manager.HighestEpoch > newest.HighestEpoch || (isInSameEpoch && newest.LastHolder == "")
-
-		if manager.Reach == ag.ReachOK && knowsMore {
-			newest = manager
+		if manager := snapshot.Replicas[i].Manager; manager.Reach == ag.ReachOK {
+			highestEpoch = max(highestEpoch, manager.HighestEpoch)
+			holdersByEpoch[manager.HighestEpoch] = append(holdersByEpoch[manager.HighestEpoch], manager.LastHolder)
 		}
 	}
 
-	return newest.LastHolder
+	return holdersByEpoch[highestEpoch]
 }
 
 // wasPrimaryOnAnotherFork reports whether the replica names itself as the primary, and has a database on another
@@ -57,19 +55,23 @@ func wasPrimaryOnAnotherFork(replica, primary *ag.Replica) bool {
 // mayHaveSuccessor reports whether this primary may have been replaced. The successor may have commits that it lacks,
 // and may still be writing if it does not respond.
 func (v *view) mayHaveSuccessor(primary *ag.Replica) bool {
-	return ShowsLaterPromotion(v.snapshot, primary) || v.wasLeftBehindByLastChange(primary)
+	// A forced failover needs no vote, so no replica that responds may know of it.
+	forced := v.forcedByLastChange()
+	wasLeftBehind := forced != "" && forced != primary.Name
+
+	return wasLeftBehind || ShowsLaterPromotion(v.snapshot, primary)
 }
 
-// wasLeftBehindByLastChange reports whether the newest role change in the status has forced another replica. That needs
-// no vote, so no replica that responds may know of it.
-func (v *view) wasLeftBehindByLastChange(primary *ag.Replica) bool {
-	if len(v.previousMemory.History) == 0 {
-		return false
+// forcedByLastChange returns the target of the newest completed role change in the status if it was forced, or "".
+func (v *view) forcedByLastChange() string {
+	history := v.previousMemory.History
+
+	last := slices.IndexFunc(history, func(change ag.RoleChange) bool { return change.Result == ag.ChangeDone })
+	if last < 0 || history[last].Kind != ag.ChangeForced {
+		return ""
 	}
 
-	last := v.previousMemory.History[0]
-
-	return last.Kind == ag.ChangeForced && last.Result == ag.ChangeDone && last.To != primary.Name
+	return history[last].To
 }
 
 // refuseIfReplaced returns a refusal if the Lease was recreated without a primary, and this PRIMARY may have a
@@ -79,7 +81,10 @@ func (v *view) refuseIfReplaced(primary *ag.Replica) refusal {
 		return refusal{}
 	}
 
-	if refused := v.refuseIfForked(); refused.applies() {
+	// A person's choice of a running PRIMARY does not raise its sequence number, so the rejected replica still leads.
+	wasChosen := v.forcedByLastChange() == primary.Name
+
+	if refused := v.refuseIfForked(); refused.applies() && !wasChosen {
 		return refused
 	}
 
@@ -90,5 +95,11 @@ func (v *view) refuseIfReplaced(primary *ag.Replica) refusal {
 		return newRefusal("R12", "%s; bring back the other replicas, or keep it%s", doubt, v.forceAdvice(primary.Name))
 	}
 
-	return v.refuseUntilChosen(slices.MaxFunc(others, ag.CompareReplicas).Name, primary.Name, "%s", doubt)
+	rival := slices.MaxFunc(others, ag.CompareReplicas)
+	if wasChosen {
+		return v.refuseUntilChosen(primary.Name, rival.Name,
+			"%s; the last recorded failover chose it, so keep it unless %s was promoted since", doubt, rival.Name)
+	}
+
+	return v.refuseUntilChosen(rival.Name, primary.Name, "%s", doubt)
 }

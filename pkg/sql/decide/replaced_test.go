@@ -48,6 +48,7 @@ func TestAnUnreachableReplicaCountsAsSuccessorIfItHeldTheLeaseLast(t *testing.T)
 		"the primary's pod has an old release":   {remembers(2, ""), remembers(2, "db-2"), true},
 		"the secondary's pod has an old release": {remembers(2, "db-2"), remembers(2, ""), true},
 		"only an outdated holder is known":       {remembers(2, ""), remembers(1, "db-2"), false},
+		"two holders had the same epoch":         {remembers(2, "db-0"), remembers(2, "db-2"), true},
 	} {
 		snapshot := ag.Snapshot{Replicas: []ag.Replica{
 			{Name: "db-0", Manager: c.ofPrimary, Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary}},
@@ -57,6 +58,39 @@ func TestAnUnreachableReplicaCountsAsSuccessorIfItHeldTheLeaseLast(t *testing.T)
 
 		if got := ShowsLaterPromotion(snapshot, &snapshot.Replicas[0]); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+// mssql-0 is PRIMARY.
+func TestTheReplicaThatWasForcedLastIsOfferedFirst(t *testing.T) {
+	t.Parallel()
+
+	for forced, otherTerm := range map[string]int64{"mssql-0": 2, "mssql-2": 1} {
+		v := viewWithoutLease(t, [3]resolving{{term: 1, log: "5"}, {term: 1, log: "5"}, {term: otherTerm, log: "6"}})
+		primary := v.snapshot.Find("mssql-0")
+		primary.Local.Role = ag.RolePrimary
+		v.previousMemory.History = []ag.RoleChange{
+			{Kind: ag.ChangePlanned, Result: ag.ChangeAborted, To: "mssql-1"},
+			{Kind: ag.ChangeForced, Result: ag.ChangeDone, To: forced},
+		}
+
+		if offered := v.refuseIfReplaced(primary).forceTargets; len(offered) != 2 || offered[0] != forced {
+			t.Errorf("%s was forced last, and the offer is %v", forced, offered)
+		}
+	}
+}
+
+func TestWithoutALeaseWritesSayThatAPrimaryMayStillWrite(t *testing.T) {
+	t.Parallel()
+
+	for isPaused, want := range map[bool]ag.WriteState{true: ag.WritesUnknown, false: ag.WritesNoPrimary} {
+		in := settledInput(t)
+		in.Policy.Paused = isPaused
+
+		got := Pass{Policy: in.Policy, Snapshot: in.Snapshot}.Writes()
+		if got.State != want || !strings.Contains(got.Why, "mssql-0 may still accept writes") {
+			t.Errorf("paused is %t: got %+v, want %s and a warning", isPaused, got, want)
 		}
 	}
 }

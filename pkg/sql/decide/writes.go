@@ -56,7 +56,7 @@ func (p Pass) Writes() ag.Writes {
 
 	switch {
 	case name == "":
-		return p.outageWithoutPrimary("there is no primary")
+		return p.writesWithoutHolder()
 	case holder == nil:
 		return p.outageWithoutPrimary(name + " holds the primary Lease but is not in spec.replicas")
 	case holder.Local.Reach != ag.ReachOK:
@@ -131,6 +131,22 @@ func (p Pass) writesOfPrimary(primary *ag.Replica) ag.Writes {
 	}
 
 	return ag.Writes{State: ag.WritesOK, Why: name + " is the primary"}
+}
+
+// writesWithoutHolder returns whether applications can write while no replica holds the Lease. A PRIMARY can go on
+// writing after the Lease was deleted. In a paused group, it also stays in the write Service.
+func (p Pass) writesWithoutHolder() ag.Writes {
+	primaries := p.Snapshot.Primaries()
+	if p.Authority.Exists || len(primaries) != 1 {
+		return p.outageWithoutPrimary("there is no primary")
+	}
+
+	why := "the primary Lease is missing, but " + primaries[0] + " may still accept writes"
+	if p.Policy.Paused {
+		return ag.Writes{State: ag.WritesUnknown, Why: why}
+	}
+
+	return p.outageWithoutPrimary(why + " from clients that bypass the Service")
 }
 
 // outageWithoutPrimary returns the report that no write is possible, because the group has no usable primary. The
