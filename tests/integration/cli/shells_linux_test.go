@@ -46,9 +46,9 @@ func shells() map[string]shell {
 
 // TestShells_CompleteVerbsNamesAndReplicas types into real shells on a terminal. What
 // is run in the end works only with the words that Tab has put in.
+//
+// A completion gives up after two seconds, so this test does not share the processor with the package's others.
 func TestShells_CompleteVerbsNamesAndReplicas(t *testing.T) {
-	t.Parallel()
-
 	for name, sh := range shells() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
