@@ -26,8 +26,8 @@ func ShowsLaterPromotion(snapshot ag.Snapshot, primary *ag.Replica) bool {
 	})
 }
 
-// lastKnownHolders returns the holders of the Lease in the highest epoch that an instance manager remembers. They differ
-// if a recreated Lease has reused the epoch of an unreachable replica.
+// lastKnownHolders returns the holders of the Lease in the highest epoch that an instance manager remembers. They
+// differ if a recreated Lease has reused the epoch of an unreachable replica.
 func lastKnownHolders(snapshot ag.Snapshot) []string {
 	var highestEpoch int64
 
