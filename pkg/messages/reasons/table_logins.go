@@ -79,6 +79,8 @@ func loginEntries() []Entry {
 					"'{\"spec\":{\"serverObjects\":{\"jobs\":\"Sync\"}}}'",
 				"If jobs are copied already and this one differed before, and the primary's is the right one, " +
 					"set jobs to Overwrite.",
+				"If only a secondary has the job, as after a failover, make that replica the primary. " +
+					"With jobs set to Sync, the others then get a copy: kubectl mssql failover NAME --to REPLICA",
 				"If a replica lacks what nothing copies, set it up there: kubectl mssql sql NAME --replica REPLICA",
 				"If a replica does not need a job, drop it there with msdb.dbo.sp_delete_job.",
 			},

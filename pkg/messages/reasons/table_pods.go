@@ -40,7 +40,8 @@ func podEntries() []Entry {
 			Title: "SQL Server keeps refusing a statement",
 			Summary: "A statement of the operator fails again and again, or is not valid on this build of SQL Server. " +
 				"The message says what does not work meanwhile. The problem ends when the statement succeeds, " +
-				"or when it has not been sent for some minutes.",
+				"or up to 15 minutes after it was last sent. If the message says that the statement is tried again " +
+				"at a restart, the problem stays until then.",
 			Look: []string{"kubectl mssql status NAME", "kubectl mssql logs NAME --errorlog"},
 			Do: []string{
 				"If the error names a permission, a trigger or a lack of space, remove that cause.",

@@ -70,7 +70,8 @@ func recoveryEntries() []Entry {
 			Look: follow,
 			Do: []string{
 				"If you want the data on the volumes, nothing is needed.",
-				"To restore all the same, create a resource with another name.",
+				"To restore and also keep that data, create a resource with another name.",
+				"If you do not need that data, delete the resource and its PVCs, and create the resource again.",
 			},
 		},
 		{

@@ -215,6 +215,14 @@ func TestRestore_KeepsAnotherKeyAndStopsForAPerson(t *testing.T) {
 		exit.Refused, "secret/demo-restore-key created", "but not db0")
 }
 
+func TestRestore_NamesBothWaysOnIfTheVolumesHadData(t *testing.T) {
+	t.Parallel()
+	r := newLostClusterFixture(t)
+	r.answers(`{phase: Pending, restore: {phase: Skipped, reason: RestoreSkipped, message: demo-0 has data}}`)
+	r.create("--recovery-key-file "+r.keyFile, exit.Conflict,
+		"nothing is restored: demo-0 has data", "choose another name", "delete it and its PVCs")
+}
+
 func TestRestore_EncryptsAtOnceOnlyWithTheKeyThatTheUserHas(t *testing.T) {
 	t.Parallel()
 	r := newLostClusterFixture(t)
