@@ -154,7 +154,10 @@ func loginEntries() []Entry {
 			Summary: "SQL Server refused a statement about a login. The message has its answer. " +
 				"The operator retries automatically.",
 			Look: nil,
-			Do:   []string{"Follow the message. Often a role in spec.databases does not exist in that database."},
+			Do: []string{
+				"Follow the message. Often a role in spec.databases does not exist in that database. " +
+					"To correct it: kubectl edit sqllogin LOGIN",
+			},
 		},
 		{
 			Code:  "MSSQL3113",

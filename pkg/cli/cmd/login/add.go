@@ -201,7 +201,7 @@ func (o *addOptions) waitUntilReady(
 
 			return true, nil
 		case declared.WhyLoginIsStuck(ready) != "":
-			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name), "login %s is not ready: %s",
+			return true, exit.Errorf(exit.Refused, o.hintIfStuck(current, ready.Reason), "login %s is not ready: %s",
 				o.login, ready.Message)
 		default:
 			progress.Step("%s", ready.Message)
@@ -209,4 +209,16 @@ func (o *addOptions) waitUntilReady(
 
 		return false, nil
 	})
+}
+
+// hintIfStuck returns the next step for a login that is not ready. Repeating the command cannot correct a role that
+// SQL Server refuses, because the command only adds rights.
+func (o *addOptions) hintIfStuck(login *v1alpha1.SQLServerLogin, reason string) string {
+	if reason != v1alpha1.ReasonStatementFailed || len(login.Spec.Databases) == 0 {
+		return o.Command("login list", o.Name)
+	}
+
+	edit := advice.On(login.Namespace, "sqllogin", login.Name).Edit()
+
+	return "if a role is misspelled, correct it in spec.databases: " + o.Factory.Program().Adopt(edit)
 }

@@ -116,6 +116,15 @@ func TestAdd(t *testing.T) {
 			says:    "login web is not ready: login web exists with another password",
 			object:  "web",
 		},
+		"a misspelled role": {
+			args:      "login add sales web --database orders --role db_datawritter",
+			reason:    v1alpha1.ReasonStatementFailed,
+			message:   "Msg 15151",
+			code:      exit.Refused,
+			says:      "correct it in spec.databases: kubectl edit sqllogin web -n prod",
+			object:    "web",
+			databases: "orders db_datawritter",
+		},
 		"one that waits for its database": {
 			args:      "login add sales web --database orders --timeout 1s",
 			reason:    "WaitingForDatabase",
