@@ -71,7 +71,9 @@ func recoveryEntries() []Entry {
 			Do: []string{
 				"If you want the data on the volumes, nothing is needed.",
 				"To restore and also keep that data, create a resource with another name.",
-				"If you do not need that data, delete the resource and its PVCs, and create the resource again.",
+				"If you do not need that data, delete the resource and then its PVCs, and create the resource again. " +
+					"By default the disks of deleted PVCs stay, with their data. To list the PVCs: " +
+					"kubectl get pvc -l app.kubernetes.io/instance=NAME,app.kubernetes.io/name=mssql",
 			},
 		},
 		{
