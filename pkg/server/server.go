@@ -3,6 +3,8 @@
 package server
 
 import (
+	"slices"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -67,6 +69,16 @@ func (v View) ReplicaNames() []string {
 	}
 
 	return v.Group.ReplicaNames()
+}
+
+// Fences returns the fences in the annotation, without those of replicas that the server does not have: such a fence
+// stops nothing until its replica is added. An invalid annotation gives none, and the operator reports it.
+func (v View) Fences() []v1alpha1.FencedReplica {
+	fences, _ := v1alpha1.ParseFenced(v.Meta().Annotations[v1alpha1.AnnotationFenced])
+
+	return slices.DeleteFunc(fences, func(fence v1alpha1.FencedReplica) bool {
+		return !slices.Contains(v.ReplicaNames(), fence.Replica)
+	})
 }
 
 // PrimaryAndEpoch returns the primary according to the status, or "", and its epoch. For an instance it returns the

@@ -76,9 +76,9 @@ func pauseFindings(view server.View) []Finding {
 	return []Finding{finding.requestedBy(note.By, note.Reason, note.Since)}
 }
 
-// fenceFindings reads the annotation, which is current even if no operator runs. The operator reports an invalid one.
+// fenceFindings reads the annotation, which is current even if no operator runs.
 func fenceFindings(view server.View) (findings []Finding) {
-	fences, _ := v1alpha1.ParseFenced(view.Meta().Annotations[v1alpha1.AnnotationFenced])
+	fences := view.Fences()
 
 	if view.Group != nil {
 		for _, replica := range view.Group.Status.ReplicaStatuses {

@@ -57,7 +57,7 @@ has one server, NAME-0: it is stopped until you unfence it.`,
 			o.Name = args[0]
 			o.Target = args[1]
 
-			return o.Run(cmd.Context(), o.fenceReplica, o.fenceInstance)
+			return o.run(cmd.Context(), o.fence)
 		},
 	}
 	o.AddTo(cmd, 2*time.Minute)
@@ -80,7 +80,7 @@ func newOffCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 			o.Name = args[0]
 			o.Target = args[1]
 
-			return o.Run(cmd.Context(), o.unfenceReplica, o.unfenceInstance)
+			return o.run(cmd.Context(), o.unfence)
 		},
 	}
 	o.AddTo(cmd, 5*time.Minute)

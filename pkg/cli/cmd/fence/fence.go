@@ -36,20 +36,35 @@ type Options struct {
 // action fences or unfences the target, and records the outcome in the result.
 type action func(context.Context, *change.Result) error
 
-// Run calls onGroup or onInstance, depending on the kind of the named object, and prints the result.
-func (o *Options) Run(ctx context.Context, onGroup, onInstance action) error {
+// run loads the named group or instance, calls the action, and prints the result.
+func (o *Options) run(ctx context.Context, act action) error {
 	return o.Do(ctx, &change.Result{Target: o.Target}, func(ctx context.Context, result *change.Result) error {
-		return o.loadAndDispatch(ctx, result, onGroup, onInstance)
+		if err := o.LoadAny(ctx); err != nil {
+			return err
+		}
+
+		return act(ctx, result)
 	})
 }
 
-// loadAndDispatch loads the named object, checks that it has the target replica and can be changed, and
-// calls the action for its kind.
-func (o *Options) loadAndDispatch(ctx context.Context, result *change.Result, onGroup, onInstance action) error {
-	if err := o.LoadAny(ctx); err != nil {
-		return err
+func (o *Options) fence(ctx context.Context, result *change.Result) error {
+	return o.dispatch(ctx, result, o.fenceReplica, o.fenceInstance)
+}
+
+func (o *Options) unfence(ctx context.Context, result *change.Result) error {
+	// An unreadable annotation is reported once the target is known to exist.
+	fences, _ := o.readFences(o.Object())
+
+	fence := change.FindFence(fences, o.Target)
+	if fence != nil && !slices.Contains(server.Of(o.Object()).ReplicaNames(), o.Target) {
+		return o.unfenceAbsentReplica(ctx, result, *fence)
 	}
 
+	return o.dispatch(ctx, result, o.unfenceReplica, o.unfenceInstance)
+}
+
+// dispatch checks that the loaded object has the target replica and can be changed, and calls the action for its kind.
+func (o *Options) dispatch(ctx context.Context, result *change.Result, onGroup, onInstance action) error {
 	if o.Instance != nil && o.Target != o.Instance.ReplicaName() {
 		return exit.Errorf(exit.NotFound, "use the name of that server",
 			"%s is an instance, and its only server is %s", o.Name, o.Instance.ReplicaName())
@@ -382,11 +397,7 @@ func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) err
 		return nil
 	}
 
-	plan := &change.Plan{
-		Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target),
-		Level: change.Reversible,
-	}
-	plan.Add("was", "%s", change.FenceText(*change.FindFence(fences, o.Target)))
+	plan := o.newUnfencePlan(*change.FindFence(fences, o.Target))
 	plan.Add("effect", "SQL Server starts and catches up")
 
 	if o.Group.Status.PrimaryReplica == "" {
@@ -397,20 +408,7 @@ func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) err
 	change.AddWritesAfterwards(plan, outcome)
 	o.AddSuccessors(plan, "afterwards", outcome)
 
-	result.Plan = plan.Lines
-	removeFence := func(group *v1alpha1.SQLServerAvailabilityGroup) error {
-		current, err := o.readFences(group)
-		if err != nil {
-			return err
-		}
-
-		return change.WriteFences(group, slices.DeleteFunc(current, func(fence v1alpha1.FencedReplica) bool {
-			return fence.Replica == o.Target
-		}))
-	}
-
-	patch := func() error { return o.Patch(ctx, "unfence a replica of", removeFence) }
-	if applied, err := o.Apply(result, plan, "", patch); !applied {
+	if applied, err := o.applyUnfence(ctx, result, plan, "unfence a replica of"); !applied {
 		return err
 	}
 
@@ -438,5 +436,56 @@ func (o *Options) unfenceReplica(ctx context.Context, result *change.Result) err
 		}
 
 		return false, nil
+	})
+}
+
+// unfenceAbsentReplica removes the fence of a replica that the server does not have, as after a scale-down.
+func (o *Options) unfenceAbsentReplica(ctx context.Context, result *change.Result, fence v1alpha1.FencedReplica) error {
+	plan := o.newUnfencePlan(fence)
+	plan.Add("effect", "no server starts, because %s has no replica %s", o.Name, o.Target)
+
+	if applied, err := o.applyUnfence(ctx, result, plan, "unfence a replica of"); !applied {
+		return err
+	}
+
+	progress := o.StartProgress(result)
+	defer progress.Stop()
+	progress.Done("%s unfenced", o.Target)
+
+	result.Result = change.ResultDone
+
+	return nil
+}
+
+func (o *Options) newUnfencePlan(fence v1alpha1.FencedReplica) *change.Plan {
+	plan := &change.Plan{
+		Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target),
+		Level: change.Reversible,
+	}
+	plan.Add("was", "%s", change.FenceText(fence))
+
+	return plan
+}
+
+// applyUnfence is the reverse of applyFence: it removes the target from the annotation.
+func (o *Options) applyUnfence(
+	ctx context.Context,
+	result *change.Result,
+	plan *change.Plan,
+	actionText string,
+) (applied bool, err error) {
+	result.Plan = plan.Lines
+
+	return o.Apply(result, plan, "", func() error {
+		return o.PatchServer(ctx, actionText, func(view server.View) error {
+			fences, err := o.readFences(view.Object())
+			if err != nil {
+				return err
+			}
+
+			return change.WriteFences(view.Object(), slices.DeleteFunc(fences, func(fence v1alpha1.FencedReplica) bool {
+				return fence.Replica == o.Target
+			}))
+		})
 	})
 }

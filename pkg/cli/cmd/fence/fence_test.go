@@ -180,3 +180,24 @@ func TestUnfencingSaysThatThereIsNoPrimary(t *testing.T) {
 	verbtest.Run(t, a, "fence", "off", "sales", "sales-2", "--timeout=500ms").Want(t, exit.Timeout,
 		"there is no primary now", "waiting for a primary")
 }
+
+func TestTheFenceOfARemovedReplicaCanBeLifted(t *testing.T) {
+	t.Parallel()
+
+	api := clitest.Start(t)
+	api.Add(t, verbtest.Sales(func(group *v1alpha1.SQLServerAvailabilityGroup) {
+		group.Annotations = map[string]string{
+			v1alpha1.AnnotationFenced: `[{"replica":"sales-2"},{"replica":"sales-3"}]`,
+		}
+	}))
+
+	verbtest.Run(t, api, "fence", "on", "sales", "sales-3").Want(t, exit.NotFound, "has no replica sales-3")
+	verbtest.Run(t, api, "fence", "off", "sales", "sales-3", "--dry-run").Want(t, exit.OK, "no server starts")
+	verbtest.Run(t, api, "fence", "off", "sales", "sales-3", "--timeout", "2s").Want(t, exit.OK, "sales-3 unfenced")
+
+	if got := verbtest.SalesAnnotations(api)[v1alpha1.AnnotationFenced]; got != `[{"replica":"sales-2"}]` {
+		t.Errorf("the fences are %s, want only that of sales-2", got)
+	}
+
+	verbtest.Run(t, api, "fence", "off", "sales", "sales-3").Want(t, exit.NotFound, "has no replica sales-3")
+}

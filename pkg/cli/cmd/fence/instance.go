@@ -80,20 +80,10 @@ func (o *Options) unfenceInstance(ctx context.Context, result *change.Result) er
 		return nil
 	}
 
-	plan := &change.Plan{
-		Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target),
-		Level: change.Reversible,
-	}
-	plan.Add("was", "%s", change.FenceText(*fence))
+	plan := o.newUnfencePlan(*fence)
 	plan.Add("effect", "SQL Server starts")
 
-	result.Plan = plan.Lines
-
-	// An instance has one server, so this removes all fences.
-	removeFence := func(s server.View) error { return change.WriteFences(s.Instance, nil) }
-
-	patch := func() error { return o.PatchServer(ctx, "unfence", removeFence) }
-	if applied, err := o.Apply(result, plan, "", patch); !applied {
+	if applied, err := o.applyUnfence(ctx, result, plan, "unfence"); !applied {
 		return err
 	}
 

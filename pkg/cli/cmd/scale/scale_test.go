@@ -195,3 +195,10 @@ func TestScaleReturnsBesideAFenceOnceTheNewReplicaIsIn(t *testing.T) {
 
 	verbtest.Run(t, api, "scale", "sales", "--replicas", "4", "--timeout", "2s").Want(t, exit.OK, "already has 4")
 }
+
+func TestScaleSaysThatANewReplicaIsStillFenced(t *testing.T) {
+	t.Parallel()
+
+	verbtest.RunOnSales(t, "scale sales --replicas 4 --dry-run", verbtest.FencedForRebuild("sales-3")).
+		Want(t, exit.OK, "sales-3 is still fenced", "fence off sales sales-3")
+}

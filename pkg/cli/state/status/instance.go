@@ -48,8 +48,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		d.State = ag.ReplicaState(report.Server)
 	}
 
-	fences, _ := v1alpha1.ParseFenced(instance.Annotations[v1alpha1.AnnotationFenced]) // a condition has the error
-	d.Fenced = len(fences) > 0
+	d.Fenced = len(view.Fences()) > 0
 	d.detectOutdatedStatus(in)
 
 	d.OldLevels = oldCompatibilityLevels(in.Reports[pod])

@@ -99,7 +99,7 @@ func (s *Series) rebuilderOf(target string) *rebuilder {
 
 // InProgress returns the replica whose rebuild has begun and still holds its fence, or "".
 func InProgress(group *v1alpha1.SQLServerAvailabilityGroup) string {
-	fences, _ := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced]) // A rebuild reports the error.
+	fences := server.Of(group).Fences()
 	for i := range fences {
 		if _, isOfRebuild := server.ClaimToRebuild(&fences[i]); isOfRebuild {
 			return fences[i].Replica
