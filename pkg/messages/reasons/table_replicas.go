@@ -141,7 +141,10 @@ func replicaEntries() []Entry {
 			Summary: "A user fenced the replica: its server is stopped and cannot be promoted, " +
 				"and the primary cannot truncate its transaction log until the replica is back.",
 			Look: nil,
-			Do:   []string{"Unfence the replica: kubectl mssql fence off NAME REPLICA"},
+			Do: []string{
+				"Unfence the replica: kubectl mssql fence off NAME REPLICA",
+				"If an interrupted reinit or resize has left the fence, run that command again instead.",
+			},
 		},
 		{
 			Code:  "MSSQL3010",

@@ -92,7 +92,7 @@ func fenceFindings(view server.View) (findings []Finding) {
 	}
 
 	for _, fence := range fences {
-		steps := []advice.Step{advice.Do("Lift the fence when you are done", commandsFor(view).Unfence(fence.Replica))}
+		steps := []advice.Step{stepForFence(view, fence.Replica)}
 		if view.ReportedLifecycle().KeepsServersDown() {
 			steps = slices.Insert(steps, 0, advice.Do("Wake the servers first", commandsFor(view).Wake()))
 		}
@@ -102,6 +102,44 @@ func fenceFindings(view server.View) (findings []Finding) {
 	}
 
 	return findings
+}
+
+// stepForFence returns the way to end a replica's fence. A rebuild cannot go on without another replica as the primary.
+func stepForFence(view server.View, replica string) advice.Step {
+	commands := commandsFor(view)
+	primary, _ := view.PrimaryAndEpoch()
+
+	isOfRebuild := slices.ContainsFunc(view.Fences(), func(fence v1alpha1.FencedReplica) bool {
+		_, hasClaim := server.ClaimToRebuild(&fence)
+		return hasClaim && fence.Replica == replica
+	})
+
+	switch {
+	case mayUnblockFailover(view, replica):
+		return advice.Do("Lifting the fence can end the outage, because the failover lacks replicas",
+			commands.Unfence(replica))
+	case isOfRebuild && primary != "" && primary != replica:
+		return advice.Do("If the rebuild was interrupted, continue it", commands.Reinit(replica))
+	}
+
+	return advice.Do("Lift the fence when you are done", commands.Unfence(replica))
+}
+
+// mayUnblockFailover reports whether a failover is blocked for want of replicas, and this one would count.
+func mayUnblockFailover(view server.View, replica string) bool {
+	if view.Group == nil || view.Status().Phase != v1alpha1.PhaseBlocked {
+		return false
+	}
+
+	isAsynchronous := slices.ContainsFunc(view.Group.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
+		return r.Name == replica && r.AvailabilityMode == v1alpha1.AsynchronousCommit
+	})
+
+	return !isAsynchronous && slices.ContainsFunc(view.Group.Status.Blocks, func(block v1alpha1.CurrentBlock) bool {
+		return slices.Contains([]string{
+			ag.ReasonNotEnoughAnswers, ag.ReasonNoSafeCandidate, ag.ReasonAllCandidatesRefused, ag.ReasonPromiseMissing,
+		}, block.Reason)
+	})
 }
 
 func statementFindings(view server.View) (findings []Finding) {
