@@ -76,6 +76,12 @@ func incidentsOfGroup() map[string]incident {
 			causes:   []string{v1alpha1.ReasonReplicaFenced},
 			cure:     runFirstSteps,
 		},
+		"fence_and_primary_off": {
+			topology: threeSync,
+			faults:   []fault{{kind: "fence", target: "node:2"}, off("node:2"), off("node:0")},
+			causes:   []string{v1alpha1.ReasonReplicasMissing, v1alpha1.ReasonReplicaFenced},
+			cure:     runFirstStepsAndMend,
+		},
 		"pause": {
 			topology: threeSync,
 			faults:   []fault{{kind: "pause"}},
