@@ -248,6 +248,18 @@ func checkEntries() []Entry {
 			},
 		},
 		{
+			Code:  "MSSQL5111",
+			Name:  "ControllersShareNode",
+			Title: "Controllers share a node",
+			Summary: "All ready pods of the operator run on one node. If that node is lost, there is no automatic " +
+				"failover until Kubernetes has replaced them, which takes about five minutes.",
+			Look: []string{"kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql -o wide"},
+			Do: []string{
+				"Delete one of the pods, and its successor prefers another node: kubectl -n NAMESPACE delete pod POD",
+				"If it returns to the same node, check the operator's node selector, affinity and tolerations.",
+			},
+		},
+		{
 			Code:    "MSSQL5201",
 			Name:    "NotWell",
 			Title:   "Unhealthy",

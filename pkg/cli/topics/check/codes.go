@@ -29,6 +29,8 @@ const (
 	CodeDeprecatedAPI = "MSSQL5109"
 	CodeCRDOutdated   = "MSSQL5110"
 
+	CodeControllersShareNode = "MSSQL5111"
+
 	CodeVerdict       = "MSSQL5201"
 	CodeNotSafe       = "MSSQL5202"
 	CodeNoLease       = "MSSQL5203"

@@ -180,6 +180,7 @@ func (ch *Checker) checkOperator(
 	}
 
 	ch.checkControllers(ctx, s, operator)
+	ch.checkControllerSpread(ctx, s, operator.Namespace)
 	ch.checkLeader(ctx, s, apiServer, operator.Namespace)
 	ch.checkRoles(ctx, s, operator)
 
