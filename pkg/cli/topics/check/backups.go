@@ -83,7 +83,7 @@ func judgeManagedBackups(s *section, server backups.Server, program cmdline.Prog
 	case available != nil && available.Status != metav1.ConditionTrue && available.Reason != v1alpha1.ReasonVolumeFull:
 		addUnknown("", available.Message)
 	default:
-		s.addOK("backups", healthy.Message)
+		s.addReportedOK("backups", healthy.Message)
 	}
 }
 
@@ -105,7 +105,7 @@ func judgeRestoreTests(s *section, server backups.Server, program cmdline.Progra
 	case len(unproven) > 0:
 		s.addNote(code, row, strings.Join(unproven, "; "), "see spec.backup.restoreTest.maxSize; "+testCommand)
 	default:
-		s.addOK(row, "proven "+humanize.RFC3339(tests.LastSuccess.CompletedAt.Time)+": "+
+		s.addReportedOK(row, "proven "+humanize.RFC3339(tests.LastSuccess.CompletedAt.Time)+": "+
 			backups.Printable(tests.LastSuccess.Message))
 	}
 }
@@ -119,7 +119,7 @@ func judgeIntegrity(s *section, integrity *v1alpha1.IntegrityStatus, program cmd
 		s.addNote(CodeUnchecked, "integrity", "unknown: the primary has reported no database yet, or not all of them",
 			program.Name+" explain "+CodeUnchecked)
 	case integrity.UncheckedCount == 0:
-		s.addOK("integrity", "a restore test or DBCC CHECKDB has covered every database"+within)
+		s.addReportedOK("integrity", "a restore test or DBCC CHECKDB has covered every database"+within)
 	default:
 		s.addNote(CodeUnchecked, "integrity",
 			humanize.Count(int(integrity.UncheckedCount), "database")+" without a restore test or DBCC CHECKDB"+within+

@@ -23,7 +23,7 @@ func (ch *Checker) checkActiveDirectory(ctx context.Context, s *section, resourc
 
 	// A keytab is foreign if none of its names is for this server. The server's problems already list that.
 	if len(directory.ServicePrincipals) > 0 && !view.HasForeignKeytab() {
-		s.addOK(principalsRow, "in the keytab: "+strings.Join(directory.ServicePrincipals, ", "))
+		s.addReportedOK(principalsRow, "in the keytab: "+strings.Join(directory.ServicePrincipals, ", "))
 	}
 
 	if len(directory.MissingServicePrincipals) > 0 {

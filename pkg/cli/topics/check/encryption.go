@@ -14,8 +14,7 @@ import (
 // judgeEncryption adds a row for the state of the encryption, if the server declares any. If the encryption is blocked,
 // it adds no row, because the server's problems already list that, and returns the reason. Otherwise it returns "".
 func judgeEncryption(s *section, resource client.Object, program cmdline.Program) (blockReason string) {
-	const statusUntrusted = false // The reported status is taken as current.
-	encryption := status.EncryptionOf(server.Of(resource), statusUntrusted)
+	encryption := status.EncryptionOf(server.Of(resource), s.isStatusOutdated)
 	statusCommand := program.Command("status", resource.GetName())
 
 	switch {

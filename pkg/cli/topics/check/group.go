@@ -273,6 +273,7 @@ func (ch *Checker) checkNamespaceWatched(
 		return
 	}
 
+	s.isStatusOutdated = true
 	s.addFailure(CodeUnwatched, "operator", "no operator watches namespace "+namespace,
 		"add it to --watch-namespaces of an operator")
 }
@@ -287,6 +288,7 @@ func judgeGroup(s *section, group *v1alpha1.SQLServerAvailabilityGroup, program 
 	input.DryRun = shared.dryRuns[group.UID]
 
 	doc := status.Build(status.Input{Group: group, CommonInput: input, LeaseHolder: shared.leaseHolder})
+	s.recordDoubt(doc.Doubt, input.Operator)
 	judgeVerdict(s, status.Snapshot{Group: &doc}.Verdict(), doc.Reason, group.Status.Conditions, statusCommand)
 	judgeHibernation(s, doc.Hibernation)
 
@@ -301,7 +303,7 @@ func judgeGroup(s *section, group *v1alpha1.SQLServerAvailabilityGroup, program 
 
 	judgeCauses(s, doc.Diagnosis.Causes)
 
-	if doc.Doubt == nil { // An outdated status does not tell which replicas can take over.
+	if !s.isStatusOutdated { // An outdated status does not tell which replicas can take over.
 		judgeFailoverTargets(s, group, program)
 	}
 
@@ -365,6 +367,7 @@ func judgeInstance(s *section, instance *v1alpha1.SQLServerInstance, program cmd
 	doc := status.BuildInstance(
 		status.InstanceInput{Instance: instance, CommonInput: input, PodsRead: shared.pods != nil},
 	)
+	s.recordDoubt(doc.Doubt, input.Operator)
 	judgeVerdict(s, status.Snapshot{Instance: &doc}.Verdict(), doc.Reason, instance.Status.Conditions, statusCommand)
 	judgeHibernation(s, doc.Hibernation)
 	judgeCauses(s, doc.Diagnosis.Causes)
@@ -381,7 +384,7 @@ func judgeInstance(s *section, instance *v1alpha1.SQLServerInstance, program cmd
 
 	rollout := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionRollingChange)
 	if rollout != nil && rollout.Reason == v1alpha1.ReasonRestartScheduled {
-		s.addOK("restart window", rollout.Message)
+		s.addReportedOK("restart window", rollout.Message)
 	}
 
 	judgeFieldManagers(s, instance.ManagedFields)
@@ -396,7 +399,7 @@ func judgeNodeLoss(s *section, instance *v1alpha1.SQLServerInstance) {
 			"Wait: if its node is lost, the instance stays down until you act. "+
 				"To move it then, set spec.nodeLoss.action to Move")
 	} else if moveReady != nil && moveReady.Status == metav1.ConditionTrue {
-		s.addOK("node loss", moveReady.Message)
+		s.addReportedOK("node loss", moveReady.Message)
 	}
 }
 

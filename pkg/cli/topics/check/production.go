@@ -170,7 +170,7 @@ func judgeExternalBackups(s *section, conditions []metav1.Condition, program cmd
 			explain+v1alpha1.ReasonBackupsUnknown,
 		)
 	case backedUp.Status == metav1.ConditionTrue:
-		s.addOK("backups", backedUp.Message+"; the files are not checked")
+		s.addReportedOK("backups", backedUp.Message+"; the files are not checked")
 	case backedUp.Status == metav1.ConditionFalse:
 		s.addNote(reasons.Code(v1alpha1.ReasonFullBackupMissing), "backups", backedUp.Message,
 			"let the operator take backups: "+setUpCommand+"; or: "+explain+v1alpha1.ReasonFullBackupMissing)

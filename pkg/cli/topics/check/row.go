@@ -85,10 +85,22 @@ func Summarize(rows []Row) Report {
 type section struct {
 	title string
 	rows  []Row
+	// isStatusOutdated is true if no operator keeps up the status of the section's server, or if it is in doubt.
+	isStatusOutdated bool
 }
 
 func (s *section) addOK(name, message string) {
 	s.rows = append(s.rows, Row{Group: s.title, Name: name, Status: OK, Message: message})
+}
+
+// addReportedOK adds a row that is OK according to the server's status. An outdated status only gives a note.
+func (s *section) addReportedOK(name, message string) {
+	if s.isStatusOutdated {
+		s.addNote(CodeCannotCheck, name, "unknown: the status may be out of date; last reported: "+message, "")
+		return
+	}
+
+	s.addOK(name, message)
 }
 
 // addNote adds a row about something that matters only in production. With --production it becomes a warning.

@@ -31,8 +31,15 @@ func (f sharedFacts) statusInput(program cmdline.Program) status.CommonInput {
 	return in
 }
 
-// judgeVerdict adds the row with the verdict that status and list show. It is OK exactly if status --exit-code gives 0,
-// because each problem has a row of its own. It is a failure if writes are down because of a fault.
+// recordDoubt marks the status as outdated if it is in doubt, or if the operator has no ready pod. Both may be nil.
+func (s *section) recordDoubt(doubt *status.Doubt, operator *status.Operator) {
+	if doubt != nil || (operator != nil && operator.Ready == 0) {
+		s.isStatusOutdated = true
+	}
+}
+
+// judgeVerdict adds the row with the verdict that status and list show. It is OK only if status --exit-code gives 0.
+// Each problem has a row of its own. The verdict is a failure if writes are down because of a fault.
 func judgeVerdict(s *section, verdict status.Verdict, reason string, conditions []metav1.Condition, hint string) {
 	code := CodeVerdict
 	if cause := conditionBehind(verdict, conditions); cause != nil {
@@ -55,7 +62,7 @@ func judgeVerdict(s *section, verdict status.Verdict, reason string, conditions 
 
 	switch {
 	case verdict.ExitCode == exit.OK:
-		s.addOK("verdict", text)
+		s.addReportedOK("verdict", text)
 	case verdict.Level == status.LevelBad, isFailure(verdict):
 		s.addFailure(code, "verdict", text, hint)
 	default:
