@@ -116,7 +116,10 @@ func (p commonParts) conclude(
 	reported := diagnosis.Collect(in.withLatestRefusals(view), trust)
 	reported = slices.DeleteFunc(reported, func(f diagnosis.Finding) bool { return f.Topic == diagnosis.TopicBackups })
 
-	findings := slices.Concat(p.doubtFindings(in), closureFindings(view, in), heldCutoverFindings(view, in.Self), newer)
+	state := p.stateOf(view, writes)
+	doubts := p.doubtFindings(in, directFailoverSteps(view, in, state.Writes))
+
+	findings := slices.Concat(doubts, closureFindings(view, in), heldCutoverFindings(view, in.Self), newer)
 	findings = diagnosis.AddNew(findings, adoptCommands(in.Self, reported...)...)
 	findings = diagnosis.AddNew(findings, further...)
 	findings = append(findings, p.Backups.findings(view, in)...)
@@ -133,7 +136,7 @@ func (p commonParts) conclude(
 		in.Taints.complete(finding, in.Self)
 	}
 
-	p.Diagnosis = diagnosis.Diagnose(p.stateOf(view, writes), findings)
+	p.Diagnosis = diagnosis.Diagnose(state, findings)
 	p.fillFromDiagnosis(in.Self)
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -17,8 +18,8 @@ import (
 // This file has the findings that only the plugin can see: in the operator's Deployment, in the pods, and in the
 // reports of the instance managers.
 
-// doubtFindings says why the status may be out of date.
-func (p commonParts) doubtFindings(in CommonInput) []diagnosis.Finding {
+// doubtFindings says why the status may be out of date. The steps in meanwhile are offered if no operator works.
+func (p commonParts) doubtFindings(in CommonInput, meanwhile []advice.Step) []diagnosis.Finding {
 	var lookAtOperator advice.Step
 	if in.Operator != nil {
 		lookAtOperator = advice.Look("Get the operator running again. A pod on a node that is down still shows "+
@@ -32,22 +33,40 @@ func (p commonParts) doubtFindings(in CommonInput) []diagnosis.Finding {
 
 		return []diagnosis.Finding{diagnosis.New(diagnosis.ReasonOperatorSilent, diagnosis.Impaired,
 			"the operator in namespace "+in.Operator.Namespace+" is scaled to zero",
-			advice.Do("Start it, unless it runs outside the cluster", start))}
+			append(meanwhile, advice.Do("Start it, unless it runs outside the cluster", start))...)}
 	case in.isOperatorDown():
 		return []diagnosis.Finding{diagnosis.New(diagnosis.ReasonOperatorSilent, diagnosis.Impaired,
-			"the operator in namespace "+in.Operator.Namespace+" has no ready pod", lookAtOperator)}
+			"the operator in namespace "+in.Operator.Namespace+" has no ready pod",
+			append(meanwhile, lookAtOperator)...)}
 	case p.Doubt == nil:
 		return nil
 	}
 
-	step := advice.Look("The operator should notice this within seconds. To follow that",
-		in.Self.Command("status", p.Name, "-w"))
+	steps := []advice.Step{advice.Look("The operator should notice this within seconds. To follow that",
+		in.Self.Command("status", p.Name, "-w"))}
 	if in.doubtAboutOperator() != nil {
-		step = lookAtOperator
+		steps = slices.Concat(meanwhile, []advice.Step{lookAtOperator})
 	}
 
 	return []diagnosis.Finding{diagnosis.New(diagnosis.ReasonStatusOutdated, diagnosis.Impaired,
-		p.Doubt.Message+"; the last reported state ("+PhaseDisplayName(p.Doubt.LastPhase)+") may be out of date", step)}
+		p.Doubt.Message+"; the last reported state ("+PhaseDisplayName(p.Doubt.LastPhase)+") may be out of date",
+		steps...)}
+}
+
+// directFailoverSteps returns the failover that needs no operator, if writes are down and a secondary responds.
+func directFailoverSteps(view server.View, in CommonInput, writes diagnosis.Writes) []advice.Step {
+	if view.Group == nil || writes != diagnosis.WritesFail {
+		return nil
+	}
+
+	for replica := range in.Reports {
+		if replica != view.Group.Status.PrimaryReplica {
+			return []advice.Step{advice.Do("Fail over without the operator. That is refused if it would lose data",
+				in.Self.Command("failover", view.Group.Name, "--direct"))}
+		}
+	}
+
+	return nil
 }
 
 // replicaFindings returns what the pods and the reports show about the replicas of a group.
