@@ -1311,6 +1311,12 @@ func TestADryRunSaysThatItsFactsAreOld(t *testing.T) {
 				got.Code != exit.OK {
 				t.Errorf("want %q\n%s", c.says, got)
 			}
+
+			for _, claim := range []string{"can take over", "can be promoted", "would promote"} {
+				if c.says != "" && strings.Contains(got.Stdout, claim) {
+					t.Errorf("%q is stated as a fact\n%s", claim, got)
+				}
+			}
 		})
 	}
 }

@@ -56,6 +56,8 @@ type Options struct {
 	isRecordLost bool
 	// whyUnwritten is why the operator could not write the status when the call began, or "".
 	whyUnwritten string
+	// isOutdated is true if a dry run has found that the status may be out of date.
+	isOutdated bool
 }
 
 // unlimitedLoss is the value of maxLossSeconds that accepts any data loss.

@@ -95,6 +95,8 @@ func (o *Options) addOutcome(plan *change.Plan) {
 	switch {
 	case answer.IsForced:
 		// The plan has said already that no replica can take over.
+	case o.isOutdated && len(outcome.Successors) > 0:
+		// They may have failed since.
 	case answer.IsBestCase && len(outcome.Successors) > 0:
 		o.AddSuccessors(plan, "afterwards at most", outcome)
 	default:
@@ -104,7 +106,7 @@ func (o *Options) addOutcome(plan *change.Plan) {
 
 // describeChance says whether the operator would promote a replica against which the status has nothing.
 func (o *Options) describeChance(name string) string {
-	if o.LacksOperator {
+	if o.LacksOperator || o.isOutdated {
 		return name + " could be promoted when the operator last reported, which may be out of date"
 	}
 
@@ -383,6 +385,10 @@ func (o *Options) describeVerdict(candidate change.Candidate) string {
 		return "refused  " + candidate.Refusal
 	}
 
+	if o.isOutdated {
+		return "not checked; it could take over when the operator last reported"
+	}
+
 	verdict := "can take over " + server.TakeoverCost(server.DatabasesLeftBehind(o.Group))
 	if status := cluster.StatusOf(o.Group, candidate.Name); !cluster.CouldTakeOver(status) {
 		return verdict + ", but not if the primary fails: " + status.FailoverRefusal
@@ -399,6 +405,7 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result, refusal err
 	result.To = o.expectedTarget(result.Replicas)
 	result.UnderWay = currentActivity(o.Group)
 	result.Outdated = o.whyStatusOutdated(ctx)
+	o.isOutdated = result.Outdated != "" || o.LacksOperator
 
 	request := o.newRequest(ctx)
 	plan := o.buildPlan(ctx)
@@ -475,6 +482,10 @@ func (o *Options) describeConclusion(target string) string {
 
 	if o.isRecordLost {
 		return "would try to recreate the lost record of who may write, and then check the request"
+	}
+
+	if o.isOutdated {
+		return "would ask the operator, which refuses unless it finds the target fit"
 	}
 
 	if rival := o.forecastAnswer().Rival; rival != "" {
