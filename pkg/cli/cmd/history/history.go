@@ -235,7 +235,7 @@ func (o *Options) writeChangeWithSteps(
 		b,
 		"%s  %s  %s -> %s  %s\n",
 		formatChangeTime(change),
-		paint(iostreams.StyleBold, status.RoleChangeName(change.Kind, change.From, change.To)),
+		paint(iostreams.StyleBold, status.RoleChangeName(change.Kind, change.From, change.To, change.RequestID)),
 		cmp.Or(change.From, "none"),
 		cmp.Or(change.To, "-"),
 		cmp.Or(change.Result, "-"),

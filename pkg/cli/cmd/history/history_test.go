@@ -82,6 +82,22 @@ func withHistory(t *testing.T) *clitest.API {
 	return a
 }
 
+func TestARequestedFailover_IsNotCalledAutomatic(t *testing.T) {
+	t.Parallel()
+
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
+	g.Status.History = []v1alpha1.RoleChange{{Kind: "automatic", From: "sales-0", To: "sales-1", RequestID: "r1"}}
+	a := clitest.Start(t)
+	a.Add(t, g)
+
+	for _, args := range [][]string{{"sales"}, {"sales", "--verbose"}} {
+		out, _, err := run(t, a, 0, args...)
+		if err != nil || strings.Contains(out, "automatic") || !strings.Contains(out, "requested") {
+			t.Errorf("%v: %v\n%s", args, err, out)
+		}
+	}
+}
+
 func TestTable_HasTheNewestLast(t *testing.T) {
 	t.Parallel()
 

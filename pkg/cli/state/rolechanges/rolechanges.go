@@ -134,7 +134,12 @@ func newChange(recorded v1alpha1.RoleChange) Change {
 }
 
 // DisplayKind returns the kind of the role change as people see it. The stored kind "planned" is shown as "switchover".
+// A failover without data loss is stored as "automatic" even if a user has requested it.
 func (c Change) DisplayKind() string {
+	if c.Kind == ag.ChangeAutomatic && c.RequestID != "" {
+		return "requested"
+	}
+
 	if c.Kind == ag.ChangePlanned {
 		return "switchover"
 	}

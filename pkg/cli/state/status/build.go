@@ -219,7 +219,7 @@ func (d *Document) setPrimaryHistory(in Input) {
 			}
 
 			d.PrimarySince = humanize.Instant(promotedAt)
-			d.PrimaryBy = RoleChangeName(change.Kind, change.From, change.To)
+			d.PrimaryBy = RoleChangeName(change.Kind, change.From, change.To, change.RequestID)
 		}
 
 		return // the history lists the newest change first
@@ -232,7 +232,11 @@ func isRepeatedPromotion(kind, from, to string) bool {
 }
 
 // RoleChangeName returns the display name of a kind of role change, or the kind itself if it is unknown.
-func RoleChangeName(kind, from, to string) string {
+func RoleChangeName(kind, from, to, requestID string) string {
+	if kind == ag.ChangeAutomatic && requestID != "" {
+		return "requested failover"
+	}
+
 	if isRepeatedPromotion(kind, from, to) {
 		return "repeated promotion"
 	}

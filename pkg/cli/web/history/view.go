@@ -115,7 +115,8 @@ func newChange(recorded rolechanges.Change, zone *time.Location) change {
 	shown := change{
 		Change: recorded,
 		When:   "unknown time",
-		Title:  cmp.Or(status.RoleChangeName(recorded.Kind, recorded.From, recorded.To), "role change"),
+		Title: cmp.Or(
+			status.RoleChangeName(recorded.Kind, recorded.From, recorded.To, recorded.RequestID), "role change"),
 		Level:  "ok",
 		Phases: phasesOf(recorded),
 	}
