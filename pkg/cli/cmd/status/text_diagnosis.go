@@ -19,7 +19,10 @@ const (
 
 // printDiagnosis prints an entry for each root cause. Its prose is wrapped, and its commands are not.
 func (t *textPrinter) printDiagnosis(found diagnosis.Diagnosis) {
-	for _, entry := range status.Entries(found, t.options.Now, t.options.Verbose > 0) {
+	var lastResorts []status.Line
+
+	entries := status.Entries(found, t.options.Now, t.options.Verbose > 0)
+	for i, entry := range entries {
 		if entry.Code != "" {
 			entry.Causes[0].Text += " (" + entry.Code + ")"
 		}
@@ -29,9 +32,13 @@ func (t *textPrinter) printDiagnosis(found diagnosis.Diagnosis) {
 		t.printEntryLines("Effect", "", entry.Effects)
 		t.printEntryLines("Do", "Or", entry.Steps)
 
-		if len(entry.LastResorts) > 0 {
+		lastResorts = append(lastResorts, entry.LastResorts...)
+		laterStepMayEndOutage := found.Writes == diagnosis.WritesFail && i < len(entries)-1
+
+		if len(lastResorts) > 0 && !laterStepMayEndOutage {
 			t.printVerbatim("\n" + t.applyStyle(iostreams.StyleRed, "Last resort"))
-			t.printEntryLines("", "Or", entry.LastResorts)
+			t.printEntryLines("", "Or", lastResorts)
+			lastResorts = nil
 		}
 	}
 }
