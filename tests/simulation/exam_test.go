@@ -138,6 +138,17 @@ func incidentsOfGroup() map[string]incident {
 			causes: []string{ag.ReasonCopySuspended},
 			cure:   runFirstSteps,
 		},
+		"copy_opened_after_a_forced_failover": {
+			topology: twoSync,
+			settings: userSettings{areDrawn: true},
+			faults: []fault{
+				{kind: "cast-off", target: "node:1", length: 50 * s},
+				{at: 45 * s, kind: "order-force", target: "node:1"},
+				{at: 65 * s, kind: "open-copy", target: "node:0"},
+			},
+			causes: []string{ag.ReasonCopyInTheWay},
+			cure:   runLastStep,
+		},
 		"lease_lost_and_primary_off": {
 			topology: threeSync,
 			faults:   []fault{off("node:0"), {at: 2 * s, kind: "lease-delete"}},
@@ -233,6 +244,17 @@ func runFirstSteps(c *cluster, shown screen) {
 	c.checker.runStep(slices.DeleteFunc(offers, func(o offer) bool {
 		return o.line != o.cause.Steps[0].Command || effectsByVerb()[o.verb] == nil
 	}))
+}
+
+// runLastStep runs the last command on the screen.
+func runLastStep(c *cluster, shown screen) {
+	offers, err := readScreen(shown)
+	if err != nil || len(offers) == 0 {
+		c.reportViolation("status has no command: %v", err)
+		return
+	}
+
+	c.checker.runStep(offers[len(offers)-1:])
 }
 
 func runFirstStepsAndMend(c *cluster, shown screen) {

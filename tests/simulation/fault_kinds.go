@@ -204,6 +204,8 @@ func (i *injector) injectSQLFault(f fault, n *node) bool {
 		i.runSQLAsPerson(n, "BACKUP LOG ["+database+"] TO DISK = N'NUL'")
 	case "take-out": // a person wants to read that copy
 		i.runSQLAsPerson(n, "EXEC mssqlsim.fault @kind = N'logtaken'; ALTER DATABASE ["+database+"] SET HADR OFF")
+	case "open-copy": // a person saves the commits that a forced failover has lost
+		i.runSQLAsPerson(n, "ALTER DATABASE ["+database+"] SET HADR OFF; RESTORE DATABASE ["+database+"] WITH RECOVERY")
 	case "drop-copy":
 		i.runSQLAsPerson(n, "EXEC mssqlsim.fault @kind = N'logtaken', @on = N'0'; DROP DATABASE ["+database+"]")
 	case "seeding-stalls":

@@ -54,6 +54,10 @@ func currentBlocks(f GroupFacts, stored []v1alpha1.CurrentBlock) []v1alpha1.Curr
 		}
 	}
 
+	salvages := withoutExplanations(f.salvageBlocks())
+	blocks = slices.DeleteFunc(blocks, func(b v1alpha1.CurrentBlock) bool { return isRepeatedBySalvage(b, salvages) })
+	blocks = append(blocks, salvages...)
+
 	return blocks[:min(len(blocks), maxBlocks)]
 }
 
@@ -130,7 +134,7 @@ func (f GroupFacts) explainBlocks(blocks []ag.Block) (explained []explainedBlock
 // reportBlocks stores the findings of the blocks that come with an explanation.
 func reportBlocks(f GroupFacts, stored **v1alpha1.Diagnosis) {
 	blocks := slices.Concat(f.explainBlocks(f.Report.Decision.Blocks), f.explainBlocks(f.setupBlocks()),
-		f.witnessChangeBlocks())
+		f.witnessChangeBlocks(), f.salvageBlocks())
 	if block := f.primaryModeBlock(); block != nil {
 		blocks = append(blocks, *block)
 	}

@@ -353,6 +353,10 @@ func podState(f GroupFacts, name string) ag.ReplicaState {
 // replicaMessage explains what is wrong with a replica: its repair, its last connection error or its lag. It returns ""
 // if nothing is.
 func replicaMessage(f GroupFacts, replica *ag.Replica) string {
+	if len(f.salvagedCopies(replica)) > 0 {
+		return "it may hold commits that a forced failover has lost, and waits to be rebuilt"
+	}
+
 	for _, recovery := range f.Report.Memory.Recoveries {
 		if recovery.Replica != replica.Name {
 			continue

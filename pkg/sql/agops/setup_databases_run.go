@@ -110,10 +110,8 @@ func (s *Setup) runDatabaseTaskInPass(
 // restarted, because SQL Server does not retry it.
 func (s *Setup) resolveNameConflict(ctx context.Context, report *Report, step SetupStep) error {
 	if mayHoldLostCommits(report.Authority, step.replica) {
-		return ag.ExplainToPerson(ag.ReasonCopyInTheWay,
-			"database "+step.database+" is outside the group here, and may have commits that a forced failover lost",
-			advice.Do("Save what you need from it", ""),
-			report.Policy.Commands().Rebuild(step.replica))
+		why := report.Policy.Commands().ExplainSalvage(step.replica, step.database)
+		return ag.ExplainToPerson(ag.ReasonCopyInTheWay, why.Sentence, why.Steps...)
 	}
 
 	_, err := s.runDatabaseTask(ctx, report, step, ag.DatabaseTask{

@@ -64,6 +64,10 @@ func (p *pass) repairReplica(recovery *ag.Recovery) bool {
 		return false
 	}
 
+	if p.isBeingSalvaged(replica) {
+		return false
+	}
+
 	// Following the primary would undo commits that perhaps only this replica has.
 	if replica.WouldLoseCommitsByFollowing {
 		p.blockRepair(recovery, newHindrance(

@@ -277,3 +277,23 @@ func TestTheRepairHasFewerStepsWhileTheDatabasesAreClosed(t *testing.T) {
 		}
 	}
 }
+
+// No step brings back a copy that a person has taken out of the group to save the commits that a forced failover lost.
+func TestNext_LeavesASalvagedCopyAlone(t *testing.T) {
+	t.Parallel()
+
+	for role, wantsStep := range map[ag.Role]bool{ag.RoleSecondary: false, ag.RoleResolving: true} {
+		g := group(func(r *Replica) {
+			r.MayHoldLostCommits = true
+			r.Local.Role = role
+			r.Local.Databases = nil
+			r.Local.UserDatabases = []ag.UserDatabase{{Name: "app", State: ag.DatabaseOnline}}
+			r.SeenByPrimary.Databases[0] = ag.Database{Name: "app", Sync: ag.SyncNotSynchronizing}
+		})
+		g.Memory = ill(ag.SymptomNotSynchronizing, openingSteps, 0)
+
+		if got := text(Next(g)); (got != "") != wantsStep {
+			t.Errorf("%s: the plan is %q", role, got)
+		}
+	}
+}
