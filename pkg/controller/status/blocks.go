@@ -268,8 +268,9 @@ func resumeStep(command, databases string, replicasAtRisk []string) advice.Step 
 	}
 
 	names := humanize.Names(replicasAtRisk)
+	action := "Save what you need from " + names + ", as " + advice.SalvageSteps + " shows. Then resume " + databases
 
-	return advice.Do("When you have saved what you need from "+names+", resume "+databases, command).
+	return advice.Do(action, command).
 		Losing("the commits that the forced failover has left on " + names + " are discarded")
 }
 

@@ -45,3 +45,11 @@ func TestBlocks_ASalvagedCopyIsReportedInEveryRole(t *testing.T) {
 		}
 	}
 }
+
+func TestResumeStep_SaysHowToSaveLostCommits(t *testing.T) {
+	t.Parallel()
+
+	if step := resumeStep("", "the database", []string{"shop-1"}); !strings.Contains(step.Action, salvageSteps) {
+		t.Errorf("the step is %q", step.Action)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -22,6 +23,14 @@ func (o *Options) isAwaitedForcedFailover() bool {
 // has suggested for that. The suggested replica may be the current primary.
 func (o *Options) isTargetSuggestedByBlock() bool {
 	return o.isForced() && slices.Contains(o.suggestedForceTargets, o.To)
+}
+
+// pointToSalvage says how to save the lost commits, if a role change of this kind can have lost some.
+func pointToSalvage(progress *change.Progress, kind string) {
+	if kind == ag.ChangeForced {
+		progress.Warn("other replicas may hold lost commits; before you resume or rebuild one, see %s",
+			advice.SalvageSteps)
+	}
 }
 
 // forceTargetsInStatus returns the replicas that the status suggests as targets of a forced failover.

@@ -81,11 +81,10 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 					return tt.before
 				}
 
-				return []agops.Report{
-					withRequestResult(reportWithRoles("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary),
-						id,
-						v1alpha1.RequestDone, ""),
-				}
+				done := reportWithRoles("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary)
+				done.Memory.History = []ag.RoleChange{{RequestID: id, Kind: ag.ChangeForced, To: "sales-1"}}
+
+				return []agops.Report{withRequestResult(done, id, v1alpha1.RequestDone, "")}
 			}
 			err := c.options.Run(t.Context())
 			if exit.Of(err) != exit.OK {
@@ -106,6 +105,10 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 
 			if !strings.Contains(c.errOut.String(), tt.says) {
 				t.Errorf("want %q in\n%s", tt.says, c.errOut)
+			}
+
+			if !strings.Contains(c.errOut.String(), "README.md#after-a-forced-failover") {
+				t.Errorf("the ending does not say how to save the lost commits:\n%s", c.errOut)
 			}
 		})
 	}

@@ -158,13 +158,14 @@ func (o *Options) driveRequest(ctx context.Context, result *change.Result, reque
 	}
 
 	// The history in the status predates this run, so the details come from the engine's report. reportOutcome gets a
-	// group without a history, so that it does not overwrite them.
+	// history without times, so that it does not overwrite them.
 	group := o.Group.DeepCopy()
 	group.Status.History = nil
 	for _, roleChange := range report.Memory.History {
 		if roleChange.RequestID == request.ID {
-			result.From = roleChange.From
-			result.To = roleChange.To
+			group.Status.History = []v1alpha1.RoleChange{
+				{RequestID: request.ID, Kind: roleChange.Kind, From: roleChange.From, To: roleChange.To},
+			}
 			result.WritesDown = change.WritesDown(
 				group.Status.Outages, roleChange.StartedAt, roleChange.CompletedAt,
 			).Seconds()

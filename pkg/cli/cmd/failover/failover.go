@@ -393,11 +393,12 @@ func (o *Options) reportOutcome(
 	result.Reason = answer.Reason
 	result.Message = answer.Message
 
-	took := ""
+	took, kind := "", ""
 	isThisRequest := func(entry v1alpha1.RoleChange) bool { return entry.RequestID == answer.ID }
 	if i := slices.IndexFunc(group.Status.History, isThisRequest); i >= 0 {
 		roleChange := group.Status.History[i]
 
+		kind = roleChange.Kind
 		result.From = roleChange.From
 		result.To = roleChange.To
 		for _, step := range roleChange.Timeline {
@@ -419,6 +420,7 @@ func (o *Options) reportOutcome(
 		}
 
 		progress.Done("%s promoted%s", result.To, took)
+		pointToSalvage(progress, kind)
 
 		return nil
 	case v1alpha1.RequestRefused:
