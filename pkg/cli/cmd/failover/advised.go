@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -23,6 +24,13 @@ func (o *Options) isAwaitedForcedFailover() bool {
 // has suggested for that. The suggested replica may be the current primary.
 func (o *Options) isTargetSuggestedByBlock() bool {
 	return o.isForced() && slices.Contains(o.suggestedForceTargets, o.To)
+}
+
+// refusalOffersForce reports whether the text with which the status refuses a replica recommends forcing that replica.
+func (o *Options) refusalOffersForce(name string) bool {
+	replica := cluster.StatusOf(o.Group, name)
+
+	return slices.Contains(server.ReadOffer(replica.ForceOffer, replica.FailoverRefusal).Targets, name)
 }
 
 // pointToSalvage says how to save the lost commits, if a role change of this kind can have lost some.

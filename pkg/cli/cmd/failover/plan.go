@@ -48,6 +48,9 @@ func (o *Options) buildPlan(ctx context.Context) *change.Plan {
 		}
 
 		switch {
+		case !candidate.Ready && o.isForced() && o.refusalOffersForce(candidate.Name):
+			plan.Add("checks", "%s cannot take over without data loss; for the cause and any safer way, see %s",
+				candidate.Name, o.Command("status", o.Name))
 		case !candidate.Ready:
 			plan.Add("checks", "%s cannot take over without data loss: %s",
 				candidate.Name, o.CiteRulesIfVerbose(candidate.Refusal))

@@ -62,6 +62,25 @@ func TestPlan_ToAnAsynchronousReplicaHasAPatchWithinTheLimitsOfSQLServer(t *test
 	}
 }
 
+func TestPlan_OfAForcedFailoverDoesNotRecommendItself(t *testing.T) {
+	t.Parallel()
+
+	const force = "--to a-1 --allow-data-loss=unlimited"
+
+	o := &Options{To: "a-1", maxLossSeconds: unlimitedLoss}
+	o.Factory = programFactory{}
+	o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
+	o.Group.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{
+		Name:            "a-1",
+		FailoverRefusal: "R13: too few replicas respond. Force a failover: kubectl mssql failover a " + force,
+	}}
+
+	text := fmt.Sprint(o.buildPlan(t.Context()).Lines)
+	if strings.Contains(text, force) || !strings.Contains(text, "a-1 cannot take over without data loss") {
+		t.Errorf("the plan is %s", text)
+	}
+}
+
 // programFactory knows only how the plugin was called.
 type programFactory struct{ factory.Factory }
 
