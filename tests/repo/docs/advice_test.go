@@ -27,6 +27,9 @@ func TestAdvice_IsParsedByTheCommandTree(t *testing.T) {
 		"CutOverWithout":  {s.CutOverWithout([]string{"hr", "old orders"})},
 		"FailoverWithout": {s.FailoverWithout("sales-1", []string{"hr", "old orders"})},
 
+		// Only the last step has a command.
+		"ExplainSalvage": {s.ExplainSalvage("sales-1", "hr").Steps[1].Command},
+
 		// The ID of the request stands in the place of the name.
 		"Cancel": {s.Cancel("sales")},
 	}

@@ -397,10 +397,10 @@ func (o *Options) reportOutcome(
 	isThisRequest := func(entry v1alpha1.RoleChange) bool { return entry.RequestID == answer.ID }
 	if i := slices.IndexFunc(group.Status.History, isThisRequest); i >= 0 {
 		roleChange := group.Status.History[i]
-
 		kind = roleChange.Kind
 		result.From = roleChange.From
 		result.To = roleChange.To
+
 		for _, step := range roleChange.Timeline {
 			progress.DetailDone(step.What)
 		}
