@@ -156,6 +156,10 @@ func (u user) commands(t *testing.T) {
 			line += " --request-timeout=1s" // instead of Ctrl-C
 		}
 
+		if strings.HasPrefix(line, "kubectl edit ") {
+			line = "KUBE_EDITOR=true " + line // an editor that changes nothing
+		}
+
 		// Each page changes the replicas of its own example, so these changes must not add up.
 		if strings.Contains(line, "/spec/replicas/") {
 			line += " --dry-run=server"
@@ -173,7 +177,7 @@ func (u user) commands(t *testing.T) {
 				command, err, out)
 		}
 
-		if strings.HasPrefix(line, "kubectl delete") {
+		if strings.Contains(line, " delete ") {
 			u.fresh(t)
 		}
 	}
