@@ -215,11 +215,17 @@ func (b *backups) waitsForNextHour() bool {
 
 	return slices.ContainsFunc(p.backupSummary().Problems, func(x backup.Problem) bool {
 		asksForBackup := x.Reason == rules.ReasonHole && strings.Contains(x.Remedy, "kubectl mssql backup create")
-		isOwnDifferential := func(s chain.Set) bool { return s.Kind == chain.Differential && s.Run == p.runNonce() }
 
-		return asksForBackup &&
-			slices.ContainsFunc(b.listSets(p.backupSummary().Archive, x.Database), isOwnDifferential)
+		return asksForBackup && mayHaveClosedHole(p.runNonce(), b.listSets(p.backupSummary().Archive, x.Database))
 	})
+}
+
+// mayHaveClosedHole reports whether a run of an instance manager has taken a data backup besides a database's first. It
+// closes a hole with a differential backup, or with a full one if a differential has no usable base.
+func mayHaveClosedHole(run string, sets []chain.Set) bool {
+	first := slices.IndexFunc(sets, func(s chain.Set) bool { return s.Kind == chain.Full })
+
+	return slices.ContainsFunc(sets[first+1:], func(s chain.Set) bool { return s.Kind != chain.Log && s.Run == run })
 }
 
 // readDocuments reads the JSON objects in a folder of the store.
