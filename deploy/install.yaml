@@ -11404,12 +11404,12 @@ apiVersion: v1
 data:
   requestAPI: "4"
   settings.yaml: |
-    image: ghcr.io/kubectl-mssql/kubectl-mssql:0.7.0
+    image: ghcr.io/kubectl-mssql/kubectl-mssql:0.8.0
     imagePullPolicy: IfNotPresent
     logLevel: info
     namespace: mssql-system
     replicas: 2
-  version: 0.7.0
+  version: 0.8.0
 kind: ConfigMap
 metadata:
   labels:
@@ -11925,7 +11925,7 @@ spec:
       - args:
         - controller
         - run
-        - --operator-image=ghcr.io/kubectl-mssql/kubectl-mssql:0.7.0
+        - --operator-image=ghcr.io/kubectl-mssql/kubectl-mssql:0.8.0
         - --log-level=info
         - --operator-image-pull-policy=IfNotPresent
         env:
@@ -11934,7 +11934,7 @@ spec:
             fieldRef:
               apiVersion: v1
               fieldPath: metadata.namespace
-        image: ghcr.io/kubectl-mssql/kubectl-mssql:0.7.0
+        image: ghcr.io/kubectl-mssql/kubectl-mssql:0.8.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
