@@ -114,7 +114,7 @@ func backupsPlan(seed uint64) plan {
 	drawBackupReadings(p.diceFor("readings"), &p.readings)
 
 	p = withIdlePeriods(withMishaps(p))
-	p = withManagers060(withManagers050(withManagers040(withManagers030(p))))
+	p = withManagers070(withManagers060(withManagers050(withManagers040(withManagers030(p)))))
 
 	return withRebuilds(withKeys(p))
 }

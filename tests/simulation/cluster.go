@@ -115,6 +115,7 @@ func (c *cluster) addNode(p plan, i int) {
 	n.hasManager040 = slices.Contains(p.managers040, i)
 	n.hasManager050 = slices.Contains(p.managers050, i)
 	n.hasManager060 = slices.Contains(p.managers060, i)
+	n.hasManager070 = slices.Contains(p.managers070, i)
 	n.podUID = "pod-" + n.name
 	n.pvcUID = "pvc-" + n.name + "-0"
 

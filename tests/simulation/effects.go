@@ -218,6 +218,7 @@ func (k *checker) rebuildReplica(o offer) error {
 	replica.hasManager040 = false
 	replica.hasManager050 = false
 	replica.hasManager060 = false
+	replica.hasManager070 = false
 
 	return nil
 }

@@ -39,6 +39,8 @@ func (n *node) dutiesOfLaterReleases() []string {
 		return dutiesSince050()
 	case n.hasManager060:
 		return dutiesSince060()
+	case n.hasManager070:
+		return dutiesSince070()
 	}
 
 	return nil
@@ -121,6 +123,8 @@ func (n *node) startManager() (*manager, error) {
 		m.handler = newHandler050(m.handler)
 	case n.hasManager060:
 		m.handler = newHandler060(m.handler)
+	case n.hasManager070:
+		m.handler = newHandler070(m.handler)
 	}
 
 	n.manager = m

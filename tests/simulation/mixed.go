@@ -65,7 +65,7 @@ func mixedPlan(seed uint64) plan {
 	p.readings.LeaseIn100ns = seed%3 == 0 && len(p.managers010) == 0
 
 	p = withIdlePeriods(p)
-	p = withManagers060(withManagers050(withManagers040(withManagers030(p))))
+	p = withManagers070(withManagers060(withManagers050(withManagers040(withManagers030(p)))))
 
 	return withStandardEdition(withWitnessRule(withRefusalFaults(withTwoHistories(p))))
 }

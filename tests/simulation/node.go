@@ -52,13 +52,14 @@ type node struct {
 	crashes   int // in a row, for the kubelet's back-off
 	kubelet   kubelet
 
-	// hasManager010 to hasManager060 say that its instance manager is of that release, from 0.1.0 to 0.6.0.
+	// hasManager010 to hasManager070 say that its instance manager is of that release, from 0.1.0 to 0.7.0.
 	hasManager010 bool
 	hasManager020 bool
 	hasManager030 bool
 	hasManager040 bool
 	hasManager050 bool
 	hasManager060 bool
+	hasManager070 bool
 	pollFaults    pollFaults
 	// linksOpened counts the connections that its mirroring endpoint has had.
 	linksOpened int

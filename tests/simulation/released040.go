@@ -78,12 +78,15 @@ func drawManagersOf(release string, p *plan) (replicas []int) {
 		p.managers030 = nil
 		p.managers040 = nil
 		p.managers050 = nil
+		p.managers060 = nil
 
 		for i := range p.topology.modes {
 			replicas = append(replicas, i)
 		}
 	case 1:
-		older := slices.Concat(p.managers010, p.managers020, p.managers030, p.managers040, p.managers050)
+		older := slices.Concat(
+			p.managers010, p.managers020, p.managers030, p.managers040, p.managers050, p.managers060,
+		)
 
 		for i := range p.topology.modes {
 			if dice.IntN(2) == 0 && !slices.Contains(older, i) {

@@ -11,9 +11,8 @@ import (
 
 // A manager of 0.6.0 differs from today's only in what it answers and in the duties that came later.
 
-// dutiesSince060 names what managers have learned to do since 0.6.0. A new duty asks ag.Omit for its name and is
-// entered here. Managers of all earlier releases then run without it.
-func dutiesSince060() []string { return []string{ag.FeatureRecordTerm} }
+// dutiesSince060 names what managers have learned to do since 0.6.0. Managers of 0.6.0 run without it.
+func dutiesSince060() []string { return append(dutiesSince070(), ag.FeatureRecordTerm) }
 
 // manager060 has the members of /v1/status in that release, and is never changed. Their values are passed on as
 // they are.

@@ -214,6 +214,10 @@ func (r result) fullReport() string {
 		fmt.Fprintf(&b, "  managers of 0.6.0: %v\n", r.plan.managers060)
 	}
 
+	if len(r.plan.managers070) > 0 {
+		fmt.Fprintf(&b, "  managers of 0.7.0: %v\n", r.plan.managers070)
+	}
+
 	if s := r.plan.size; s != nil {
 		fmt.Fprintf(
 			&b,

@@ -14,7 +14,7 @@ func standardTopology() topology {
 	return topology{name: "Standard", modes: synchronousModes(2, witness), isStandard: true}
 }
 
-// withStandardEdition moves the plan of such a seed to Standard edition, which no earlier release could run.
+// withStandardEdition moves the plan of such a seed to Standard edition, which no release before 0.7.0 could run.
 func withStandardEdition(p plan) plan {
 	if !isStandardSeed(p.seed) {
 		return p
