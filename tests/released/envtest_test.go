@@ -61,6 +61,13 @@ func keepCreated(t *testing.T, r *Release, api client.Client, namespace string, 
 		return
 	}
 
+	// The samples of several releases have an object of the whole cluster under the same name.
+	if isClusterWide := now.GetNamespace() == ""; isClusterWide {
+		if err := api.Delete(t.Context(), now.DeepCopy()); err != nil {
+			t.Fatal(err)
+		}
+	}
+
 	if status, ok := then.Object["status"]; ok {
 		now.Object["status"] = then.DeepCopy().Object["status"]
 		if err := api.Status().Update(t.Context(), now); err != nil {

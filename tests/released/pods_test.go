@@ -63,3 +63,14 @@ func TestExpressWitness_KeepsItsEditionAndItsVolume(t *testing.T) {
 		}
 	})
 }
+
+// TestNoRestart compares the digests of these pods.
+func TestStandardEdition_StaysABasicGroup(t *testing.T) {
+	t.Parallel()
+	CheckSince(t, "0.7.0", "standard edition", func(_ *testing.T, r *Release) {
+		group := Object[v1alpha1.SQLServerAvailabilityGroup](r, "objects/resources.yaml", desired.KindGroup, "shop")
+		if !group.IsBasic() || !group.IsExpressWitness("shop-2") {
+			r.Broken("the group", "it counts as one that has all features, or its witness gets the paid edition")
+		}
+	})
+}

@@ -97,6 +97,7 @@ var Areas = []string{
 	"wiped volumes",
 	"orphaned users",
 	"express witness", "grants", "server identities", "templates", "template trials",
+	"standard edition", "stored findings",
 }
 
 // Release is the folder of one release, in the hands of one check.
