@@ -1,13 +1,20 @@
 package declared
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 )
 
 // Add implements the subcommand add for one kind of object.
@@ -45,7 +52,7 @@ func (a Add[T]) printManifest(ctx context.Context, call *change.Call) error {
 		return err
 	}
 
-	if err := call.LoadAny(ctx); err != nil {
+	if err := loadServerIfAny(ctx, call); err != nil {
 		return err
 	}
 
@@ -68,6 +75,39 @@ func (a Add[T]) printManifest(ctx context.Context, call *change.Call) error {
 
 	return call.Output.Write(call.Streams.Out, manifest, compact)
 }
+
+// loadServerIfAny loads the group or instance for a manifest, which then includes what an existing object has. The
+// first commit is written before the server exists, so a missing server or cluster is only a warning.
+func loadServerIfAny(ctx context.Context, call *change.Call) error {
+	err := call.LoadAny(ctx)
+	warning := call.Streams.Mark(iostreams.MarkWarn)
+
+	switch exit.Of(err) {
+	case exit.NotFound:
+		fmt.Fprintf(call.Streams.ErrOut, "%s %v; the manifest takes effect once it exists\n", warning, err)
+	case exit.Unexpected, exit.Timeout:
+		fmt.Fprintf(call.Streams.ErrOut, "%s %v\n%s the manifest lacks what an existing object may have\n",
+			warning, err, warning)
+
+		call.Client = emptyCluster{}
+		call.Namespace = cmp.Or(call.Namespace, metav1.NamespaceDefault)
+	default:
+		return err
+	}
+
+	return nil
+}
+
+// emptyCluster takes the place of a cluster that cannot be reached. It can only be read, and has no objects.
+type emptyCluster struct{ client.Client }
+
+// Get finds no object.
+func (emptyCluster) Get(_ context.Context, key client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
+	return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
+}
+
+// List leaves the list empty.
+func (emptyCluster) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }
 
 // planAndApply shows the plan, creates or updates the object that declares a database or login, and waits until the
 // operator has reconciled it.
