@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/gitops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/steps"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/ui"
@@ -193,7 +194,8 @@ func pollUntilDone[T client.Object](
 func (p *Progress) warnOfRefusals(ctx context.Context, object client.Object) {
 	if _, isDeclared := object.(Object); isDeclared {
 		for _, finding := range p.call.findRefusalsOfObjects(ctx) {
-			cause := diagnosis.Cause{Findings: []diagnosis.Finding{finding}, Steps: finding.Steps}
+			cause := diagnosis.Cause{Findings: []diagnosis.Finding{finding}}
+			cause.Steps = gitops.NameOwners(finding.Steps, p.call.Object())
 			p.Warn("%s", steps.DescribeCause(cause, p.call.Factory.Program()))
 		}
 

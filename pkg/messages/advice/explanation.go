@@ -31,6 +31,8 @@ type Step struct {
 	Cost string `json:"cost,omitempty"`
 	// OnlyLooks is true if the command changes nothing, and the action names no certain cure.
 	OnlyLooks bool `json:"onlyLooks,omitempty"`
+	// Owner names the GitOps tool that would undo the command, and says how to keep the change. The plugin sets it.
+	Owner string `json:"owner,omitempty"`
 }
 
 // Risk is the harm that a step can do. It is empty for a safe step.
@@ -108,6 +110,10 @@ func (s Step) String() string {
 
 	if s.Cost != "" {
 		text += " (" + s.Cost + ")"
+	}
+
+	if s.Owner != "" {
+		text += "; " + s.Owner
 	}
 
 	return text

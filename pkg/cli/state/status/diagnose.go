@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/gitops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
@@ -137,7 +140,25 @@ func (p commonParts) conclude(
 	}
 
 	p.Diagnosis = diagnosis.Diagnose(state, findings)
+	for i, cause := range p.Diagnosis.Causes {
+		p.Diagnosis.Causes[i].Steps = gitops.NameOwners(cause.Steps, in.objectsBeside(view)...)
+	}
+
 	p.fillFromDiagnosis(in.Self)
+}
+
+// objectsBeside returns a server, and the databases and logins of its namespace.
+func (in CommonInput) objectsBeside(view server.View) []client.Object {
+	objects := []client.Object{view.Object()}
+	for i := range in.Databases {
+		objects = append(objects, &in.Databases[i])
+	}
+
+	for i := range in.Logins {
+		objects = append(objects, &in.Logins[i])
+	}
+
+	return slices.DeleteFunc(objects, func(o client.Object) bool { return o.GetNamespace() != view.Meta().Namespace })
 }
 
 // stateOf corrects the state that the status reports by what the plugin has seen.
@@ -258,6 +279,10 @@ func adviceOf(found diagnosis.Diagnosis) []Advice {
 			entry := Advice{Text: step.Action + ".", Details: []string{}, Commands: []string{}}
 			if step.Cost != "" {
 				entry.Details = append(entry.Details, step.Cost)
+			}
+
+			if step.Owner != "" {
+				entry.Details = append(entry.Details, step.Owner)
 			}
 
 			if step.Command != "" {

@@ -54,11 +54,11 @@ func Entries(found diagnosis.Diagnosis, now time.Time, isVerbose bool) []Entry {
 			// If applications work and nothing safer helps, a step that discards a copy is the way out.
 			isWayOut := found.Writes == diagnosis.WritesOK && len(entry.Steps)+len(entry.LastResorts) == 0
 			if step.LosesData() && !isWayOut {
-				entry.LastResorts = append(entry.LastResorts, stepLine(step))
+				entry.LastResorts = append(entry.LastResorts, withOwnerLine(stepLine(step), step)...)
 			} else {
 				line := stepLine(step)
 				line.Label = labelOfStep(cause.Steps, i)
-				entry.Steps = append(entry.Steps, line)
+				entry.Steps = append(entry.Steps, withOwnerLine(line, step)...)
 			}
 		}
 
@@ -66,6 +66,15 @@ func Entries(found diagnosis.Diagnosis, now time.Time, isVerbose bool) []Entry {
 	}
 
 	return entries
+}
+
+// withOwnerLine returns the line of a step, and another if a GitOps tool would undo the step.
+func withOwnerLine(line Line, step advice.Step) []Line {
+	if step.Owner == "" {
+		return []Line{line}
+	}
+
+	return []Line{line, {Label: "Owner", Text: step.Owner + "."}}
 }
 
 func labelOfStep(steps []advice.Step, i int) string {

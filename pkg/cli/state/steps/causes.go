@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/gitops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
@@ -25,6 +26,10 @@ func Causes(state server.View, holdsUp func(diagnosis.Finding) bool) (causes []d
 		case len(roots) > 0, slices.ContainsFunc(cause.Effects, holdsUp):
 			causes = append(causes, cause)
 		}
+	}
+
+	for i, cause := range causes {
+		causes[i].Steps = gitops.NameOwners(cause.Steps, state.Object())
 	}
 
 	return causes

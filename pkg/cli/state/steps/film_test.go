@@ -218,6 +218,7 @@ func scaleDownFilm() *film {
 	status := &f.group.Status
 	status.Memory = &v1alpha1.MemoryStatus{Replicas: make([]v1alpha1.KnownReplica, 3)}
 	f.group.Spec.Replicas = f.group.Spec.Replicas[:1]
+	f.group.Spec.ScaleDown = v1alpha1.ScaleDownAllowed
 	f.ask()
 
 	for i := 2; i > 0; i-- {

@@ -201,10 +201,15 @@ func CaughtUp(replica *v1alpha1.ReplicaStatus) bool {
 	return replica.SynchronizationState == "SYNCHRONIZED" || replica.SynchronizationState == ""
 }
 
-// leavingReplicas returns the replicas that the group still has, and the spec no longer lists.
-func leavingReplicas(group *v1alpha1.SQLServerAvailabilityGroup) []string {
-	names := group.ReplicaNames()
-	return names[min(len(group.Spec.Replicas), len(names)):]
+// leavingReplicas returns the replicas that the operator removes. One that the spec lacks stays without a confirmation.
+func leavingReplicas(group *v1alpha1.SQLServerAvailabilityGroup) (leaving []string) {
+	for i, name := range group.ReplicaNames() {
+		if group.Leaves(i) {
+			leaving = append(leaving, name)
+		}
+	}
+
+	return leaving
 }
 
 // operationOf returns the role change in progress, or nil.

@@ -330,3 +330,33 @@ func TestTracker_NamesTheRootCauseOfAWaitOnceWithItsFirstStep(t *testing.T) {
 	warnings := slices.DeleteFunc(f.replay(f.states, 0), func(line string) bool { return line[0] != '!' })
 	wantLines(t, warnings, "! demo-2: no node fits. Add a node: kubectl describe nodes --context east")
 }
+
+// Flux takes an added replica out of the spec again, and the operator keeps it until a person confirms.
+func TestAReplicaThatTheSpecOnlyLacksIsNotBeingRemoved(t *testing.T) {
+	t.Parallel()
+
+	f := newFilm(steps.Work{Job: steps.Scale})
+	f.group.Status.Memory = &v1alpha1.MemoryStatus{Replicas: make([]v1alpha1.KnownReplica, 4)}
+	f.ask()
+	f.record()
+
+	if lines := f.replay(f.states, time.Second); strings.Contains(strings.Join(lines, "\n"), "removing") {
+		t.Errorf("nothing is removed: %q", lines)
+	}
+}
+
+func TestTheStepOfACauseNamesTheToolThatWouldUndoIt(t *testing.T) {
+	t.Parallel()
+
+	f := newFilm(steps.Work{Job: steps.Resize})
+	f.group.Labels = map[string]string{"kustomize.toolkit.fluxcd.io/name": "apps"}
+	f.group.Status.Image = &v1alpha1.ImageStatus{Accepted: "earlier"}
+	f.setCondition(v1alpha1.ConditionImageReady, metav1.ConditionFalse, v1alpha1.ReasonImagePullFailed, "no such tag")
+
+	causes := steps.Causes(server.Of(f.group), func(finding diagnosis.Finding) bool {
+		return finding.Reason == v1alpha1.ReasonImagePullFailed
+	})
+	if got := steps.DescribeCause(causes[0], f.work.Program); !strings.Contains(got, "Flux (Kustomization apps)") {
+		t.Errorf("the owner is missing: %s", got)
+	}
+}
