@@ -51,7 +51,7 @@ func FillFeatureStatus(facts requests.Facts, view server.View) {
 // summarizeWithRotations derives Progressing and its relatives again, because a rotation may have begun or ended.
 func summarizeWithRotations(view server.View, now time.Time) {
 	if instance := view.Instance; instance != nil {
-		conditions.SummarizeInstance(&instance.Status, instance.ReplicaName(), instance.Status.Conditions, now)
+		conditions.SummarizeInstance(&instance.Status, instance, instance.Status.Conditions, now)
 		return
 	}
 

@@ -84,9 +84,10 @@ func (r *Runner) reportTrouble(ctx context.Context, sc *scope.Scope, pod *corev1
 		if trouble = workload.DiagnoseRetry(pod, r.Clock.Now()); trouble == nil {
 			return
 		}
-
-		sc.Requeue(workload.RetryTime)
 	}
+
+	// No event announces that a retried start has got further, or that the trouble has lasted long enough for Stalled.
+	sc.Requeue(workload.RetryTime)
 
 	switch trouble.Reason {
 	case v1alpha1.ReasonVolumePending:

@@ -278,7 +278,7 @@ func (f InstanceFacts) fillDowntime(status *v1alpha1.SQLServerInstanceStatus) {
 	var unchecked Verdict // An instance is awake as soon as it is available.
 	down.setConditions(&status.Conditions, f.Instance.Generation, f.Now, unchecked, specVerdicts)
 	reportFindings(&status.Diagnosis, specVerdicts)
-	conditions.SummarizeInstance(status, f.Instance.ReplicaName(), before.Conditions, f.Now)
+	conditions.SummarizeInstance(status, f.Instance, before.Conditions, f.Now)
 }
 
 // AwaitsPerson reports whether the engine has found a block that only a person can end. f.Report must not be nil.

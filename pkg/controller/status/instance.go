@@ -92,7 +92,7 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 	status.Phase, status.Reason = restore.overridePhase(f.derivePhase(configured, available))
 	status.UnavailableDatabases = unavailableDatabases(f.Scope, replica, &f.Manager, status.UnavailableDatabases)
 	// Derive Progressing, Degraded, Reconciling and Stalled from the finished status.
-	conditions.SummarizeInstance(status, replica, before.Conditions, f.Now)
+	conditions.SummarizeInstance(status, f.Instance, before.Conditions, f.Now)
 }
 
 // isUp reports whether the instance's pod is ready with its own server, and is not moving away from a lost node.

@@ -26,6 +26,8 @@ type summary struct {
 	fault cause
 	// permanentFault is a fault that only a person can end.
 	permanentFault cause
+	// lastingFault could have passed by itself, and has not. It stalls the resource as a permanent fault does.
+	lastingFault cause
 	// whyIdle replaces the usual reason and message of Progressing False.
 	whyIdle cause
 	// waitsForNode is true while a pod fits no node.
@@ -36,17 +38,23 @@ type summary struct {
 // by the kstatus convention: they exclude each other, and are absent unless True.
 func (s summary) writeConditions(list *[]metav1.Condition, generation int64, now time.Time) {
 	change := s.change
-	fault := cmp.Or(s.permanentFault, s.fault)
+	fault := cmp.Or(s.permanentFault, s.fault, s.lastingFault)
+	stalled := cmp.Or(s.permanentFault, s.lastingFault)
 	reconciling := cmp.Or(change, fault, s.postponedChange)
 	whyIdle := cmp.Or(s.whyIdle, cause{reason: v1alpha1.ReasonAsExpected, message: "no change is in progress"})
 
 	// Nothing progresses while a fault waits for a person.
-	if s.permanentFault.isSet() {
+	if stalled.isSet() {
+		explainedBy := v1alpha1.ConditionDegraded
+		if fault != stalled {
+			explainedBy = v1alpha1.ConditionStalled
+		}
+
 		change = cause{}
 		reconciling = cause{}
 		whyIdle = cause{
-			reason:  s.permanentFault.reason,
-			message: "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded,
+			reason:  stalled.reason,
+			message: "the operator cannot continue: see the condition " + explainedBy,
 		}
 	}
 
@@ -56,13 +64,19 @@ func (s summary) writeConditions(list *[]metav1.Condition, generation int64, now
 			v1alpha1.ConditionConfigured
 	}
 
+	// The time of Reconciling tells since when the operator has been working on this generation.
+	earlier := meta.FindStatusCondition(*list, v1alpha1.ConditionReconciling)
+	if earlier != nil && earlier.ObservedGeneration != generation {
+		meta.RemoveStatusCondition(list, v1alpha1.ConditionReconciling)
+	}
+
 	absent := cause{}
 
 	writer := conditionWriter{list: list, generation: generation, now: now}
 	writer.setFromCause(v1alpha1.ConditionProgressing, change, whyIdle)
 	writer.setFromCause(v1alpha1.ConditionDegraded, fault, noFault)
 	writer.setFromCause(v1alpha1.ConditionReconciling, reconciling, absent)
-	writer.setFromCause(v1alpha1.ConditionStalled, s.permanentFault, absent)
+	writer.setFromCause(v1alpha1.ConditionStalled, stalled, absent)
 }
 
 // conditionWriter sets conditions in a list, with the generation and the time of one pass.

@@ -1,16 +1,22 @@
 package conditions
 
 import (
+	"cmp"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
-// holds says what keeps a group from becoming healthy until a person acts.
+// holds says what keeps a group or an instance from becoming healthy until a person acts.
 type holds struct {
 	hasFencedReplica bool
 	// hasBlockedSecondary is true if a secondary does not join or get its databases without a person.
 	hasBlockedSecondary bool
+	// fault is the first of these. It is not set during a rebuild, whose fence the plugin lifts.
+	fault timedFault
 }
 
 func holdsOf(status *v1alpha1.SQLServerAvailabilityGroupStatus) holds {
@@ -22,9 +28,39 @@ func holdsOf(status *v1alpha1.SQLServerAvailabilityGroupStatus) holds {
 		return holdsUpAll || (isAboutSecondary && block.WaitsFor == v1alpha1.WaitsForUser)
 	}
 
-	return holds{
-		hasFencedReplica:    slices.ContainsFunc(status.ReplicaStatuses, isFenced),
-		hasBlockedSecondary: slices.ContainsFunc(status.Blocks, blocksSecondary),
+	fenced := slices.IndexFunc(status.ReplicaStatuses, isFenced)
+	blocked := slices.IndexFunc(status.Blocks, blocksSecondary)
+	result := holds{hasFencedReplica: fenced >= 0, hasBlockedSecondary: blocked >= 0}
+
+	if result.hasFencedReplica {
+		replica := status.ReplicaStatuses[fenced]
+		if fence := cmp.Or(replica.Fence, &v1alpha1.FenceStatus{}); !fence.ForRebuild {
+			result.fault = fenceFault(replica.Name, fence.Since)
+		}
+	} else if result.hasBlockedSecondary {
+		block := status.Blocks[blocked]
+		result.fault.cause = cause{reason: block.Reason, message: block.Sentence()}
+		result.fault.gracePeriod = shortGracePeriod
+	}
+
+	return result
+}
+
+func holdsOfInstance(instance *v1alpha1.SQLServerInstance) holds {
+	fences := server.Of(instance).Fences()
+	if len(fences) == 0 {
+		return holds{}
+	}
+
+	return holds{hasFencedReplica: true, fault: fenceFault(fences[0].Replica, fences[0].Since)}
+}
+
+// fenceFault returns the fault of a fenced replica. since may be nil.
+func fenceFault(replica string, since *metav1.Time) timedFault {
+	return timedFault{
+		cause:       cause{reason: v1alpha1.ReasonReplicaFenced, message: replica + " is fenced"},
+		since:       cmp.Or(since, &metav1.Time{}).Time,
+		gracePeriod: shortGracePeriod,
 	}
 }
 

@@ -45,7 +45,8 @@ func inProgressReasons() []string {
 }
 
 // onlyIfPermanent returns the cause if waiting does not end it, or else the zero cause. Flux stops waiting for such a
-// resource, and may roll a Helm release back, so a reason that is not listed here counts as temporary.
+// resource, and may roll a Helm release back, so a reason that is not listed here counts as temporary, at
+// least for a grace period.
 func (c cause) onlyIfPermanent() cause {
 	return c.onlyIfReason(
 		v1alpha1.ReasonInvalidSpec, v1alpha1.ReasonWeakPassword, v1alpha1.ReasonNameTaken,

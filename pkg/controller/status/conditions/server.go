@@ -14,6 +14,7 @@ import (
 // serverStatus is what the statuses of groups and instances have in common.
 type serverStatus struct {
 	conditions
+	generation   int64
 	phase        v1alpha1.Phase
 	phaseMessage string
 	// hasEverStarted is true once the server has run, or the group was created.
@@ -26,6 +27,8 @@ type serverStatus struct {
 	// rotation is the requested rotation of certificates or of the password that is in progress.
 	rotation cause
 	holds    holds
+	// trialFailure is why a pod of a group has failed to start with changed settings, or "".
+	trialFailure string
 }
 
 // SummarizeGroup sets Progressing, Degraded, Reconciling and Stalled from the rest of a group's status. It also turns
@@ -36,6 +39,8 @@ func SummarizeGroup(
 	now time.Time,
 ) {
 	group := serverStatus{
+		generation:           status.ObservedGeneration,
+		trialFailure:         cmp.Or(status.Template, &v1alpha1.TemplateStatus{}).Failure,
 		phase:                status.Phase,
 		phaseMessage:         status.Reason,
 		hasEverStarted:       status.InitializationComplete,
@@ -70,16 +75,19 @@ func SummarizeGroup(
 // status. It also turns Available and Ready to Unknown if a volume is full.
 func SummarizeInstance(
 	status *v1alpha1.SQLServerInstanceStatus,
-	podName string,
+	resource *v1alpha1.SQLServerInstance,
 	storedConditions []metav1.Condition,
 	now time.Time,
 ) {
+	podName := resource.ReplicaName()
 	volumes := server.Volumes(status.Volume, status.Volumes)
 	stopsWrites := fullVolumeCause(podName, server.FullVolumeForWrites(volumes))
 	markUnknownIfFull(status.Conditions, storedConditions, stopsWrites, now)
 
 	instance := serverStatus{
 		conditions:           status.Conditions,
+		generation:           status.ObservedGeneration,
+		holds:                holdsOfInstance(resource),
 		phase:                status.Phase,
 		phaseMessage:         status.Reason,
 		hasEverStarted:       status.Version != "",
@@ -99,7 +107,7 @@ func SummarizeInstance(
 // carrying out. What counts as that change depends on the phase. cmp.Or picks the first cause that is set.
 func (s serverStatus) summarize(now time.Time) summary {
 	result := summary{
-		permanentFault: s.permanentFault(),
+		permanentFault: s.permanentFault(now),
 		fault:          cmp.Or(s.healthFault(), s.fullVolume, s.failedDatabases(), s.specFault()),
 	}
 
@@ -147,6 +155,8 @@ func (s serverStatus) summarize(now time.Time) summary {
 	if !isOutOfService && !result.fault.isSet() {
 		result.change = cmp.Or(result.change, s.rotation)
 	}
+
+	result.lastingFault = s.lastingFault(result, now)
 
 	return s.withFailingSidecars(result, now)
 }
@@ -265,11 +275,16 @@ func (s serverStatus) specFault() cause {
 }
 
 // permanentFault returns the fault that only a person can end, or the zero cause.
-func (s serverStatus) permanentFault() cause {
+func (s serverStatus) permanentFault(now time.Time) cause {
 	notConfigured := s.causeIfFalse(v1alpha1.ConditionConfigured)
 	bootstrapFailed := s.causeIfTrue(v1alpha1.ConditionBootstrapFailed)
 
-	if s.phase == v1alpha1.PhaseBlocked || s.phase == v1alpha1.PhaseFailed {
+	hasFailed := s.phase == v1alpha1.PhaseFailed
+	if s.failsToStartFromEarlierSpec(now) {
+		notConfigured, hasFailed = cause{}, false
+	}
+
+	if s.phase == v1alpha1.PhaseBlocked || hasFailed {
 		failoverBlocked := s.causeIfTrue(v1alpha1.ConditionFailoverBlocked)
 		return s.causeWithPhaseMessage(v1alpha1.ReasonNoPrimary, failoverBlocked, bootstrapFailed, notConfigured)
 	}

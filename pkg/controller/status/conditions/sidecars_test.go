@@ -74,7 +74,7 @@ func TestFailingSidecar_IsAFaultThatStallsAfterAWhile(t *testing.T) {
 		}
 
 		instance := v1alpha1.SQLServerInstanceStatus{Phase: v1alpha1.PhaseRunning, Conditions: slices.Clone(given)}
-		SummarizeInstance(&instance, "db-0", given, now)
+		SummarizeInstance(&instance, &v1alpha1.SQLServerInstance{}, given, now)
 
 		if diff := cmp.Diff(c.want, trueDerivedConditions(instance.Conditions)); diff != "" {
 			t.Errorf("an instance, %s (-want +got):\n%s", name, diff)
