@@ -46,6 +46,7 @@ func (a *Archive) PutTerm(ctx context.Context, term chain.Term) error {
 	term.FormatVersion = FormatVersion
 	term.Since = term.Since.UTC().Truncate(time.Millisecond)
 	term.Earlier = nil
+	term.Claim = nil
 
 	contentHash := shortHash(fmt.Sprint(term), 8)
 	key := fmt.Sprintf("%s%012d_%s_%s_%s.json",

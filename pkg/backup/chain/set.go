@@ -181,6 +181,18 @@ type Term struct {
 	// Earlier is what this primary knows of the terms before it, which can have ended without a document.
 	// Only the spool has it.
 	Earlier []Term `json:"earlier,omitempty"`
+	// Claim takes the place of PreviousEpoch after the Lease was lost, until the archive has confirmed it. Only the
+	// spool has it.
+	Claim *Claim `json:"claim,omitempty"`
+}
+
+// Claim names the term whose log a new primary has, according to its own memory or its volume.
+type Claim struct {
+	// LeaseEpoch is the epoch as the Lease counted it. The archive counts differently for each resource.
+	LeaseEpoch int64  `json:"leaseEpoch"`
+	Replica    string `json:"replica"`
+	// At is a moment of that term.
+	At time.Time `json:"at"`
 }
 
 // TermDatabase is where a database stood when a term began.

@@ -188,6 +188,31 @@ func (c *conflictDetector) searchForOtherWriterIfDue() {
 	})
 }
 
+// claimTimeout bounds how long the check of a claim holds up the uploads of a new primary.
+const claimTimeout = 2 * time.Minute
+
+// confirmClaim returns the epoch that a term continues after the Lease was lost, or zero if the archive does not
+// confirm the term's claim. A hole then stays. The error is a failure of the store.
+func (c *conflictDetector) confirmClaim(
+	ctx context.Context,
+	arch *archive.Archive,
+	term chain.Term,
+	spooled []chain.Set,
+) (previousEpoch int64, _ error) {
+	checkCtx, cancel := context.WithTimeout(ctx, claimTimeout)
+	defer cancel()
+
+	previousEpoch, err := arch.ConfirmClaim(checkCtx, term, spooled)
+
+	tookTooLong := err != nil && checkCtx.Err() != nil && ctx.Err() == nil
+	if errors.Is(err, archive.ErrUnconfirmed) || tookTooLong {
+		c.Log.Warn("The log is not proven to continue the backups from before the Lease was lost", "error", err)
+		return 0, nil
+	}
+
+	return previousEpoch, err
+}
+
 // uploadOldestTerm uploads, in a worker, the oldest term document that waits in the spool. Only one server may write to
 // an archive (B2), so it first checks that the archive shows no other primary for the same time.
 func (c *conflictDetector) uploadOldestTerm() {
@@ -198,9 +223,14 @@ func (c *conflictDetector) uploadOldestTerm() {
 	term := c.outbox.pendingTerms[0]
 	arch := c.store.archive
 	isCurrent := term.Epoch == c.serverState.primaryTerm.Epoch && term.Run == c.Run.Nonce
+	spooled := c.outbox.sets()
 
 	c.startBackgroundJob(&c.termUploadJob, 0, storeTimeout, func(ctx context.Context) func() {
 		err := c.checkTerms(ctx, arch, term, isCurrent)
+		if err == nil && term.Claim != nil {
+			term.PreviousEpoch, err = c.confirmClaim(ctx, arch, term, spooled)
+		}
+
 		if err == nil {
 			err = arch.PutTerm(ctx, term)
 		}

@@ -40,6 +40,7 @@ type linkEnd struct {
 type host struct {
 	net      *network
 	in       *engine.Instance
+	disk     *engine.Disk
 	timer    *time.Timer
 	dead     bool
 	listens  bool
@@ -55,7 +56,10 @@ type host struct {
 	edit atomic.Pointer[batchEdit]
 }
 
-func (n *network) start(c engine.Config) *host {
+func (n *network) start(c engine.Config) *host { return n.startOn(engine.NewDisk(), c) }
+
+// startOn starts a server on a volume.
+func (n *network) startOn(disk *engine.Disk, c engine.Config) *host {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	c.SAPassword = saPassword
@@ -63,7 +67,7 @@ func (n *network) start(c engine.Config) *host {
 	h := &host{net: n, waits: map[engine.WaitID]chan error{}, sessions: map[engine.SessionID]*conn{}}
 
 	h.timer = time.AfterFunc(time.Hour, func() { h.Do(func(now time.Time, in *engine.Instance) { in.Tick(now) }) })
-	disk := engine.NewDisk()
+	h.disk = disk
 	if c.BackupRatio > 0 {
 		h.files = disk.Files
 	}
@@ -109,6 +113,8 @@ func (h *host) apply() {
 
 	for _, e := range effects {
 		switch e := e.(type) {
+		case engine.Persist:
+			h.disk.Apply(e.Records...)
 		case engine.Send:
 			if to, ok := h.net.links[linkEnd{h: h, id: e.Link}]; ok {
 				to.h.input(func(now time.Time, in *engine.Instance) { in.Receive(now, to.id, e.Message) })

@@ -84,6 +84,16 @@ func (o *outbox) addTerm(term chain.Term) {
 
 func (o *outbox) forgetOldestTerm() { o.pendingTerms = o.pendingTerms[1:] }
 
+// sets returns a copy of the manifests in the spool, for a worker.
+func (o *outbox) sets() []chain.Set {
+	sets := make([]chain.Set, len(o.backups))
+	for i, spooled := range o.backups {
+		sets[i] = spooled.set
+	}
+
+	return sets
+}
+
 // oldestDataBackup returns the oldest full or differential backup in the spool, or nil.
 func (o *outbox) oldestDataBackup() *spooledBackup {
 	if i := slices.IndexFunc(o.backups, func(e *spooledBackup) bool { return e.set.Kind != chain.Log }); i >= 0 {

@@ -30,6 +30,9 @@ type serverState struct {
 	// primaryTerm is this server's term as the primary, without its databases. Its epoch is zero if there is none.
 	primaryTerm       chain.Term
 	primaryTermSeenAt time.Duration
+	// unbrokenTerm is this server's latest term, as long as the server has been PRIMARY ever since. It outlasts the
+	// Lease.
+	unbrokenTerm *chain.Claim
 	// lastNotPrimaryAt is when the server was last known not to be the primary. It is zero once a term has begun.
 	lastNotPrimaryAt time.Time
 	// disruption names the shutdown or the change of primary that backups must not delay (B4), or is empty.
@@ -100,6 +103,9 @@ func (s *Scheduler) updateServerState() {
 // also notes when the server was last known not to be the primary, because its next term cannot have begun before that.
 func (s *Scheduler) updateTermFromRole(facts local.Facts, leaseState lease.State, now lease.Instant) {
 	server := &s.serverState
+	if !server.isPrimary {
+		server.unbrokenTerm = nil
+	}
 
 	switch {
 	case server.isPrimary:
@@ -166,6 +172,9 @@ func (s *Scheduler) updatePrimaryTerm(leaseState lease.State, now lease.Instant)
 		if newTerm.Since.IsZero() {
 			newTerm.Since = server.earliestStartOfGrant(leaseState, now)
 		}
+
+		newTerm.Claim = server.unbrokenTerm
+		server.unbrokenTerm = &chain.Claim{LeaseEpoch: leaseState.GrantedEpoch, Replica: newTerm.Replica, At: now.Wall}
 	}
 
 	if newTerm.Since.IsZero() {

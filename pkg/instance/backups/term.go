@@ -88,6 +88,7 @@ func (t *termTracker) readTerm(
 
 		if t.Omit.Has(ag.FeatureBackupsUseSuccession) {
 			record = &ag.Authority{Epoch: record.Epoch}
+			term.Claim = nil
 		}
 
 		term = completeTermFromLease(term, *record, databases)
@@ -107,6 +108,9 @@ func (t *termTracker) readTerm(
 // completeTermFromLease adds to a term the log position at which this primary took over each database. The positions
 // come from the succession in the Lease. It adds the earlier terms of the succession too. The Lease has no positions
 // for a manual promotion, or for one by an older release.
+//
+// A Lease that was lost names no previous epoch. The term then has a claim instead: either the one that it came with,
+// because the server has stayed PRIMARY, or the term that the operator has found on the server's volume.
 func completeTermFromLease(term chain.Term, record ag.Authority, databases []rules.Opened) chain.Term {
 	// The epochs of the archive differ from those of the Lease by a constant. Zero means "none" in both.
 	toArchiveEpoch := func(leaseEpoch int64) int64 {
@@ -129,6 +133,7 @@ func completeTermFromLease(term chain.Term, record ag.Authority, databases []rul
 			ownOrigin = origin
 			ownOrigin.WasPrimaryBefore = start.Again
 			term.PreviousEpoch = toArchiveEpoch(start.Previous)
+			term.Claim = claimAtStart(start, term.Claim)
 
 			continue
 		}
@@ -144,9 +149,39 @@ func completeTermFromLease(term chain.Term, record ag.Authority, databases []rul
 		})
 	}
 
+	// A forced failover can have left a term behind that neither this server nor the archive knows.
+	if term.Forced {
+		term.Claim = nil
+	}
+
+	if term.Claim != nil {
+		term.PreviousEpoch = 0
+		ownOrigin.WasPrimaryBefore = term.Claim.Replica == term.Replica
+	}
+
 	term.Databases = ownOrigin.Databases(databases)
 
+	// The archive cannot confirm the start of a database that is not open, because its family is unknown.
+	for i, db := range term.Databases {
+		if term.Claim != nil && db.Family == "" {
+			term.Databases[i].StartLSN = chain.LSN{}
+		}
+	}
+
 	return term
+}
+
+// claimAtStart returns the claim of a term whose start is in the Lease, or nil. unbrokenTerm is the server's previous
+// term if it has stayed PRIMARY since, and otherwise nil.
+func claimAtStart(start ag.EpochStart, unbrokenTerm *chain.Claim) *chain.Claim {
+	switch inherited := start.Inherited; {
+	case start.Previous != 0:
+		return nil
+	case inherited.Epoch != 0:
+		return &chain.Claim{LeaseEpoch: inherited.Epoch, Replica: inherited.Primary, At: inherited.At}
+	}
+
+	return unbrokenTerm
 }
 
 // lastTermTimeout bounds how long a slow store delays the first backups of a primary without a Lease.

@@ -34,6 +34,9 @@ type EpochStart struct {
 	Again     bool      `json:"again,omitempty"`
 	Forced    bool      `json:"forced,omitempty"`
 	Positions Positions `json:"positions,omitempty"`
+	// Inherited takes the place of Previous at the first promotion after the Lease was lost. It is the term on the
+	// replica's volume, if no volume knows a later one. Backups rely on it only once their archive confirms it.
+	Inherited Term `json:"inherited,omitzero"`
 }
 
 // Succession returns a copy of the Lease's succession, and true, if it was noted for the current grant. Otherwise it

@@ -159,7 +159,13 @@ func (v *view) describeEpochStart(succession ag.Succession, next *ag.Authority, 
 	hasLogOfUnknownOrigin := hasUnconfirmedPrimary && !v.isNewestPossiblePrimary(previousStart.Replica)
 	hasFollowed := true // The holder has received the previous primary's log, unless a case below doubts it.
 
+	inherited := v.termFromBeforeLostLease(holder)
+
 	switch {
+	case inherited.Epoch != 0 && !start.Forced:
+		start.Previous = 0 // The Lease knows no epoch from before its loss.
+		start.Inherited = inherited
+		start.Again = inherited.Primary == holder.Name
 	case v.authority.LastPrimary == "" || len(v.authority.ManualPromotions) > 0 || hasLogOfUnknownOrigin:
 		start.Previous = 0 // It is not known which replica wrote last.
 	case v.isNewestPossiblePrimary(holder.Name) && v.respondsOnOwnVolume(holder):
@@ -176,6 +182,43 @@ func (v *view) describeEpochStart(succession ag.Succession, next *ag.Authority, 
 	start.Positions = sharedLogPositions(holder, hasFollowed, previousStart)
 
 	return start
+}
+
+// termFromBeforeLostLease returns the last term before the Lease was lost, if the volumes show that the holder's log
+// continues it. It returns the zero value in doubt, and once a promotion was sent under the recreated Lease.
+//
+// The volumes of all replicas can be old together. Only the archive shows that, so the result is no proof yet.
+func (v *view) termFromBeforeLostLease(holder *ag.Replica) ag.Term {
+	isFirstSinceLoss := len(v.possiblePrimaries()) == 0 && len(v.authority.ManualPromotions) == 0
+	if !isFirstSinceLoss || v.silentDataReplica() != "" {
+		return ag.Term{}
+	}
+
+	term := holder.Manager.Term
+	isSameTerm := func(other ag.Term) bool { return other.Epoch == term.Epoch && other.Primary == term.Primary }
+	mayBeLater := func(other knownTerm) bool {
+		byEpoch, byTime := other.isLaterThan(knownTerm{Term: term})
+		return !isSameTerm(other.Term) && (byEpoch || byTime)
+	}
+
+	if term.Epoch == 0 || slices.ContainsFunc(v.knownTerms(), mayBeLater) {
+		return ag.Term{}
+	}
+
+	// Only the volume of the last primary shows that it has not committed without its secondaries.
+	lastPrimary := v.snapshot.Find(term.Primary)
+	if !isReachable(lastPrimary) || !isSameTerm(lastPrimary.Manager.Term) {
+		return ag.Term{}
+	}
+
+	// A volume records its term from the Lease, so its server must also show that it has followed that primary.
+	hasFollowed := !holder.IsPrimaryInOwnConfiguration() &&
+		promotionCount(holder.Local.Sequence) == promotionCount(lastPrimary.Local.Sequence)
+	if holder.Name != lastPrimary.Name && !hasFollowed {
+		return ag.Term{}
+	}
+
+	return term
 }
 
 // sharedLogPositions returns, for each database, the LSN up to which the replica has the same log as the previous

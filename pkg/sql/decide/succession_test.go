@@ -211,3 +211,65 @@ func TestTheLeaseStaysSmallWith800Databases(t *testing.T) {
 		t.Errorf("%d bytes after 9 minutes, %d after 11", before, size(w.lease))
 	}
 }
+
+// The Lease was recreated, and mssql-1 is about to be promoted. All volumes record that mssql-0 began epoch 2.
+func TestAfterALostLeaseAStartInheritsOnlyTheLastTerm(t *testing.T) {
+	t.Parallel()
+
+	last := termAt(2, "mssql-0", 30)
+
+	for name, c := range map[string]struct {
+		change   func(a *ag.Authority, former, nominee, third *ag.Replica)
+		inherits bool
+	}{
+		"it has followed": {change: func(_ *ag.Authority, _, _, _ *ag.Replica) {}, inherits: true},
+		"a third volume is older": {
+			change:   func(_ *ag.Authority, _, _, third *ag.Replica) { third.Manager.Term = termAt(1, "mssql-2", 10) },
+			inherits: true,
+		},
+		"it is forced": {
+			change: func(a *ag.Authority, _, _, _ *ag.Replica) { a.Notes.UpdatedInEpoch.Forced = true },
+		},
+		"the Lease knows the last primary": {
+			change: func(a *ag.Authority, _, _, _ *ag.Replica) { a.LastPrimary = "mssql-0" },
+		},
+		"a promotion was sent since": {
+			change: func(a *ag.Authority, _, _, _ *ag.Replica) { a.MaybePrimary = []string{"mssql-2"} },
+		},
+		"its volume records no term": {
+			change: func(_ *ag.Authority, _, nominee, _ *ag.Replica) { nominee.Manager.Term = ag.Term{} },
+		},
+		"another was nominated later": {
+			change: func(_ *ag.Authority, _, _, third *ag.Replica) { third.Manager.NominatedIn = 3 },
+		},
+		"a lower epoch is later": {
+			change: func(_ *ag.Authority, _, _, third *ag.Replica) { third.Manager.Term = termAt(1, "mssql-2", 40) },
+		},
+		"an instance manager is silent": {
+			change: func(_ *ag.Authority, _, _, third *ag.Replica) { third.Manager = ag.ManagerStatus{} },
+		},
+		"the last primary has a new volume": {
+			change: func(_ *ag.Authority, former, _, _ *ag.Replica) { former.Manager.Term = ag.Term{} },
+		},
+		"it has missed a promotion": {
+			change: func(_ *ag.Authority, former, _, _ *ag.Replica) { former.Local.Sequence += 1 << 32 },
+		},
+		"a person has promoted it": {
+			change: func(_ *ag.Authority, _, nominee, _ *ag.Replica) { nominee.Local.PrimaryName = nominee.Name },
+		},
+	} {
+		in, nominee := inputWithNominee(t)
+		in.Authority.LastPrimary = ""
+
+		for i := range in.Snapshot.Replicas {
+			in.Snapshot.Replicas[i].Manager.Term = last
+		}
+
+		c.change(&in.Authority, in.Snapshot.Find("mssql-0"), nominee, in.Snapshot.Find("mssql-2"))
+
+		s, _ := promotedRecord(in).Succession()
+		if got, _ := s.Start(s.Epoch); (got.Inherited == last) != c.inherits || got.Again {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
