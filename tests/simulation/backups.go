@@ -215,6 +215,16 @@ func (b *backups) injectFault(f fault, n *node) bool {
 	return true
 }
 
+// countRecreation changes the policy as the operator does for a resource that is created again on its volumes; mu is
+// held.
+func (b *backups) countRecreation() {
+	if b != nil {
+		policy := *b.policy.Load()
+		policy.Recreated++
+		b.policy.Store(&policy)
+	}
+}
+
 // requestBackup sends a replica the task that kubectl mssql backup create would; mu is held.
 func (b *backups) requestBackup(n *node, isLogBackup bool) {
 	b.requestCount++

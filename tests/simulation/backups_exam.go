@@ -122,8 +122,8 @@ func (b *backups) examineArchive() {
 
 	e, err := b.newExam(until)
 	for _, part := range []func() error{
-		e.loadWindows, e.checkWindows, e.restoreAtRandom, e.restoreAtEdges, e.restoreClaimed,
-		e.recoverClaimed, e.checkRetention, e.recoverOldestKept,
+		e.loadWindows, e.checkWindows, e.restoreAsPlanned, e.restoreAtRandom, e.restoreAtEdges,
+		e.restoreClaimed, e.recoverClaimed, e.checkRetention, e.recoverOldestKept,
 	} {
 		if err == nil {
 			err = part()
@@ -246,6 +246,19 @@ func (e *archiveExam) checkWindows() error {
 				}
 
 				return fmt.Errorf("gap: no log of that time was lost: %w", err)
+			}
+		}
+	}
+
+	return nil
+}
+
+// restoreAsPlanned restores each database to the moments that the plan names.
+func (e *archiveExam) restoreAsPlanned() error {
+	for _, name := range e.cluster.topology.databaseNames() {
+		for _, since := range e.plan.restoreTo {
+			if err := e.checkRestore(name, e.cluster.world.start.Add(since)); err != nil {
+				return err
 			}
 		}
 	}

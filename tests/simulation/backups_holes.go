@@ -24,6 +24,7 @@ const (
 	foreignLog
 	deletedFile
 	olderManager
+	unprovenTerm
 )
 
 var holeCauses = [...]string{
@@ -32,6 +33,7 @@ var holeCauses = [...]string{
 	"the server refuses a log across a fork",
 	"the clock went back",
 	"other software took a log backup", "a file was deleted", "an instance manager of 0.3.0 began the term",
+	"a term has no proven predecessor",
 }
 
 // holeCounts are the holes in the timelines of all databases, by cause.
@@ -121,12 +123,30 @@ func (b *backups) holesOfGrantsTo030(terms []chain.Term) (holes []hole) {
 	return holes
 }
 
+// holesOfUnprovenTerms returns a hole for each term that the archive does not connect to the one before it, if the plan
+// allows that. A term is dated back, so it can have begun up to maxTermBackdating after its date.
+func (b *backups) holesOfUnprovenTerms(terms []chain.Term) (holes []hole) {
+	if !b.plan.mayLackProof {
+		return nil
+	}
+
+	for i, term := range terms {
+		if i > 0 && term.PreviousEpoch != terms[i-1].Epoch {
+			holes = append(holes,
+				hole{at: term.Since, cause: unprovenTerm},
+				hole{at: term.Since.Add(maxTermBackdating), cause: unprovenTerm})
+		}
+	}
+
+	return holes
+}
+
 // excusedWindows returns the times in which a restore of one database may be refused: one for each hole, and one for
 // the change of the clock.
 func (b *backups) excusedWindows(sets []chain.Set, terms []chain.Term, holes []hole) (excused []excuse) {
 	doubled := b.windowOfClockChange(sets, terms)
 
-	for _, gap := range slices.Concat(holes, b.holesOfGrantsTo030(terms)) {
+	for _, gap := range slices.Concat(holes, b.holesOfGrantsTo030(terms), b.holesOfUnprovenTerms(terms)) {
 		excused = append(excused, excuse{Window: b.windowOfHole(gap, sets, terms), cause: gap.cause})
 	}
 

@@ -32,6 +32,10 @@ type backupPlan struct {
 	volume, rate int64
 	// firstFull is by how much a large first backup delays the first restorable moment.
 	firstFull time.Duration
+	// mayLackProof allows a hole before a term whose predecessor is not proven, as after some losses of the Lease.
+	mayLackProof bool
+	// restoreTo are times since the start of the run, to which the exam restores each database.
+	restoreTo []time.Duration
 	mishaps
 	// meanwhile runs beside the schedule, and must end before it. It can be nil.
 	meanwhile func(*backups)

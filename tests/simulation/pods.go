@@ -184,6 +184,27 @@ type volumeSnapshot struct {
 	managerFiles map[string][]byte
 }
 
+// pruneAndRevert deletes the Lease, the status and the pods, and creates the resource again after that time. The
+// controllers are frozen meanwhile, because they do nothing for a resource that is gone; mu is held.
+func (i *injector) pruneAndRevert(away time.Duration) {
+	c := i.cluster
+	c.api.lease = nil
+	c.checker.recordLost = true
+	i.injectRuleFault(fault{kind: "status-delete"}, nil)
+	c.idle.notifyWatches()
+
+	for _, n := range c.nodes {
+		n.deletePod()
+		n.nextPodAt = c.world.now() + away
+	}
+
+	for _, operator := range c.controllers {
+		i.freezeProcesses(away, []*proc{operator.proc})
+	}
+
+	c.world.runAfter(away-time.Millisecond, c.recreateResource)
+}
+
 // recreateResource deletes the custom resource with its pods, and creates it again with the same name and volumes; mu
 // is held.
 func (c *cluster) recreateResource() {
@@ -206,5 +227,6 @@ func (c *cluster) recreateResource() {
 		n.killContainer("its pod is deleted", 137)
 	}
 
+	c.backups.countRecreation()
 	c.world.recordFact("person", "%s is deleted and made anew", config.KindAvailabilityGroup)
 }

@@ -40,7 +40,7 @@ func (v *verdictCheck) forgetProcess(p *proc) {
 func (k *checker) recordImpairment(f fault, n *node) {
 	var machine *host
 	switch f.kind {
-	case "api-away", "api-chaos", "stale-reads", "freeze-controller", "unreachable-group",
+	case "api-away", "api-chaos", "stale-reads", "freeze-controller", "unreachable-group", "prune",
 		refusedLeaseReads, refusedGroupReads:
 	case "cut-controller", "cut-with-leader": // and the replica that shares its machine
 		if l := k.cluster.faults.actingController(); l != nil {
