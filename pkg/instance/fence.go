@@ -37,6 +37,11 @@ func (m *manager) readFence(ctx context.Context) (*fenceRequest, error) {
 
 	m.applyClosedAnnotation(annotations)
 
+	return m.findFence(annotations)
+}
+
+// findFence returns the fence request for this replica from the resource's annotations, or nil if there is none.
+func (m *manager) findFence(annotations map[string]string) (*fenceRequest, error) {
 	fences, err := v1alpha1.ParseFenced(annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return nil, err

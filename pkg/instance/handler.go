@@ -47,6 +47,8 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 	status.HasVolumeLock = m.lock != nil
 	status.ServesUntil = m.CertificateExpiry()
 	status.ServerState = string(view.Phase)
+	status.ForeignVolume = m.foreignVolume.Load()
+	status.HasTakenOverVolume = m.hasTakenOverVolume
 	status.Problems = view.Problems
 	status.Refused = m.RefusedStatements(&view)
 	status.RefusedRequests = m.RefusedRequests()

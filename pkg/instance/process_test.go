@@ -46,6 +46,8 @@ func TestMain(m *testing.M) {
 		os.Exit(0)
 	case os.Getenv(serverMode) == engineMode:
 		os.Exit(fakeEngine())
+	case filepath.Base(os.Args[0]) == "sqlservr" && os.Getenv(serverMode) == simulatorMode:
+		os.Exit(simulatedServer())
 	case filepath.Base(os.Args[0]) == "sqlservr":
 		os.Exit(fakeServer(os.Getenv(serverMode)))
 	case os.Getenv(asManager) != "":

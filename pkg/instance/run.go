@@ -273,6 +273,10 @@ func (m *manager) runUntilExit(ctx context.Context, signals <-chan os.Signal) er
 		m.Log.Warn("Orphaned processes will not be cleaned up", "err", err.Error())
 	}
 
+	if err := m.checkVolumeOwner(); err != nil {
+		return err
+	}
+
 	var listenConfig net.ListenConfig
 
 	probeListener, err := listenConfig.Listen(ctx, "tcp", m.Options.ProbeAddress)
@@ -301,9 +305,13 @@ func (m *manager) runUntilExit(ctx context.Context, signals <-chan os.Signal) er
 	awaited.Go(func() { m.reaper.ReapLoop(loopCtx) })
 	awaited.Go(func() { m.serveProbes(loopCtx, probeListener) })
 	awaited.Go(func() { m.serveManagerAPI(loopCtx, managerListener) })
-	m.startLoops(loopCtx, &awaited)
 
-	err = m.superviseServer(ctx, signals)
+	if m.foreignVolume.Load() != nil {
+		m.holdForeignVolume(ctx, signals)
+	} else {
+		m.startLoops(loopCtx, &awaited)
+		err = m.superviseServer(ctx, signals)
+	}
 
 	code := exit.CodeOf(err)
 	if err == nil {

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
@@ -44,7 +45,7 @@ var errKeepSupervising = errors.New("serve again")
 // runServerOnce starts sqlservr and supervises it until it exits. If the instance manager must keep running, it returns
 // errKeepSupervising, together with the fence request if that was the reason for the stop.
 func (m *manager) runServerOnce(ctx context.Context, signals <-chan os.Signal) (*fenceRequest, error) {
-	process, err := m.startServer()
+	process, err := m.startServer(func(*config.Config) {})
 	if err != nil {
 		return nil, err
 	}
@@ -118,8 +119,8 @@ func (m *manager) forwardSignal(process *sqlservr.Process, sig os.Signal) {
 }
 
 // startServer checks the volumes and the version, writes the files that can change between two starts, and starts
-// sqlservr.
-func (m *manager) startServer() (*sqlservr.Process, error) {
+// sqlservr. adjustConf can change the configuration from which mssql.conf is written.
+func (m *manager) startServer(adjustConf func(*config.Config)) (*sqlservr.Process, error) {
 	// The plan comes first, because a wiped data volume also fails the check of the log volume.
 	plan, err := sqlservr.PlanStart(m.Options, m.Config, m.environ, m.Log)
 	if err != nil {
@@ -158,7 +159,10 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 		return nil, err
 	}
 
-	if err := sqlservr.InstallConf(m.Options, plan.Config, tlsPaths); err != nil {
+	conf := plan.Config
+	adjustConf(&conf)
+
+	if err := sqlservr.InstallConf(m.Options, conf, tlsPaths); err != nil {
 		return nil, err
 	}
 

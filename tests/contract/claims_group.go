@@ -22,6 +22,23 @@ import (
 func groupClaims() []Claim {
 	return []Claim{
 		{
+			ID: "leave-unseen",
+			Says: "A primary connects to no secondary while Always On is off, nor afterwards without an endpoint; " +
+				"it can then drop its group, and open the databases with every row",
+			Source:    "Microsoft, Enable or disable the Always On availability group feature; field guide, 1.7",
+			Servers:   2,
+			Dedicated: true,
+			Try:       func(b *Bench) Answer { return b.leaveGroupUnseen(Group{ClusterTypeNone: true}) },
+		},
+		{
+			ID:        "leave-unseen-external",
+			Says:      "So can a former primary with CLUSTER_TYPE = EXTERNAL, which is RESOLVING after its start",
+			Source:    "Microsoft, Enable or disable the Always On availability group feature; field guide, 1.7",
+			Servers:   2,
+			Dedicated: true,
+			Try:       func(b *Bench) Answer { return b.leaveGroupUnseen(Group{}) },
+		},
+		{
 			ID:      "fresh-group-health",
 			Says:    "A fresh group without databases is NOT_HEALTHY, though its replicas are connected",
 			Source:  "field guide, row 1",
@@ -572,6 +589,39 @@ func groupClaims() []Claim {
 			},
 		},
 	}
+}
+
+// leaveGroupUnseen takes the primary of a new group through the steps with which a copied volume is taken over.
+func (b *Bench) leaveGroupUnseen(spec Group) Answer {
+	const timeToConnect = 5 * time.Second
+
+	spec.Replicas = 2
+	spec.Databases = 1
+	group := b.NewGroup(spec)
+	database := group.Databases[0]
+	b.Do(0, "USE "+tsql.Ident(database)+"; CREATE TABLE dbo.kept (n int); INSERT dbo.kept VALUES (7); USE master")
+
+	reconnects := func(env string) bool {
+		b.Replace(0, env)
+		b.WaitUntil("the secondary has lost its primary", func() bool { return !group.IsConnected(1, 1) })
+
+		return b.Eventually(timeToConnect, func() bool { return group.IsConnected(1, 1) })
+	}
+
+	connectedWhileOff := reconnects("MSSQL_ENABLE_HADR=0")
+	b.Do(0, tsql.DropEndpoint(b.Get(0, tsql.EndpointNames())))
+	connectedWithoutEndpoint := reconnects("MSSQL_ENABLE_HADR=1")
+
+	b.Do(0, tsql.DropGroup(b.Get(0, tsql.GroupNames())))
+	b.WaitUntil("the database has left the group", func() bool {
+		return b.TryGet(0, "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL") == "0"
+	})
+	b.Do(0, tsql.RecoverCopy(database))
+	row := b.TryGet(0, "SELECT n FROM "+tsql.Ident(database)+".dbo.kept")
+
+	return holdsIf(!connectedWhileOff && !connectedWithoutEndpoint && row == "7",
+		"connected while off: %t; without an endpoint: %t; the row: %s",
+		connectedWhileOff, connectedWithoutEndpoint, row)
 }
 
 // setClusterKeySQL sets the session key without which a group with CLUSTER_TYPE = EXTERNAL refuses FAILOVER.

@@ -35,6 +35,8 @@ func (s *Scope) NoteManagers(snapshot ag.Snapshot) {
 	for i := range snapshot.Replicas {
 		s.NoteManager(snapshot.Replicas[i].Name, snapshot.Replicas[i].Manager)
 	}
+
+	s.NoteForeignVolumes(snapshot.Replicas)
 }
 
 // NoteStrayFiles records a problem if a replica is known to lose files with its pod. Its manager may be silent.

@@ -52,6 +52,7 @@ func (r *Reconciler) observeManager(
 	sc.Requeue(routineRecheck)
 	sc.Requeue(disks.RecheckInterval(manager, hasAutomaticGrowth(instance)))
 	sc.NoteManager(pod.Name, manager)
+	sc.NoteForeignVolumes([]ag.Replica{{Name: pod.Name, Manager: manager}})
 
 	wantedSettingsDigest := config.OptionsDigest(instance.Spec.ServerSettings)
 	if manager.Settings != nil && manager.Settings.Digest != wantedSettingsDigest { // They are not applied yet.

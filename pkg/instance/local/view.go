@@ -23,6 +23,8 @@ const (
 	PhaseStopping  Phase = ag.ServerStopping
 	PhaseStopped   Phase = "stopped"
 	PhaseFenced    Phase = ag.ServerFenced
+	// PhaseForeignVolume means that the server is not started, because its data volume holds another replica.
+	PhaseForeignVolume Phase = "on another replica's volume"
 )
 
 // View holds the observations that the loops of one run share with each other, the probes and the status.

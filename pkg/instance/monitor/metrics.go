@@ -222,7 +222,7 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 	// The phase and the role have one series for each possible value. The current one is 1, and the others are 0.
 	for _, phase := range []local.Phase{
 		local.PhasePreparing, local.PhaseStarting, local.PhaseRunning, local.PhaseHandover, local.PhaseStopping,
-		local.PhaseStopped, local.PhaseFenced,
+		local.PhaseStopped, local.PhaseFenced, local.PhaseForeignVolume,
 	} {
 		emit(c.phase, boolToFloat(facts.Phase == phase), string(phase))
 	}

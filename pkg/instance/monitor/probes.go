@@ -22,10 +22,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// checkStartup serves /startup, and checks only that sqlservr runs or the replica is fenced. A first start or an
-// upgrade can take many minutes, and the kubelet must not interrupt it.
+// checkStartup serves /startup, and checks only that sqlservr runs or is kept stopped on purpose. A first start or
+// an upgrade can take many minutes, and the kubelet must not interrupt it.
 func checkStartup(facts local.Facts) error {
-	if facts.Phase == local.PhaseFenced || facts.Alive {
+	if facts.Phase == local.PhaseFenced || facts.Phase == local.PhaseForeignVolume || facts.Alive {
 		return nil
 	}
 

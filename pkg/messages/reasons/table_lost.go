@@ -57,5 +57,20 @@ func lostVolumeEntries() []Entry {
 				"With reclaimPolicy Retain the old PersistentVolume stays. Delete it when the replica is synchronized.",
 			},
 		},
+		{
+			Code:  "MSSQL3194",
+			Name:  "VolumeOfAnotherServer",
+			Title: "A volume belongs to another replica",
+			Summary: "A data volume was moved or copied from a group in another namespace or with another name, " +
+				"or from another replica. SQL Server is not started on it, because it would connect to the " +
+				"original replicas and interrupt their writes. The data on the volume is intact.",
+			Look: []string{"kubectl mssql status NAME"},
+			Do: []string{
+				"To go on as a separate server, name the volume of the last primary in the annotation " +
+					"kubectl-mssql.io/take-over-volume, as NAMESPACE/REPLICA. You can commit it in Git.",
+				"Check the data, and then rebuild each other replica: " + rebuild,
+				"If the volume was mounted by mistake, give the pod its own volume back.",
+			},
+		},
 	}
 }

@@ -160,6 +160,10 @@ type ManagerStatus struct {
 	SealedEpoch int64 `json:"sealedEpoch,omitempty"`
 	// ServerState is the state of the SQL Server process: starting, running, stopping, stopped or fenced.
 	ServerState string `json:"server,omitempty"`
+	// ForeignVolume is set while the server is kept stopped, because its data volume holds another replica.
+	// HasTakenOverVolume is true if the volume was such a one. Both are absent in releases before 0.8.0.
+	ForeignVolume      *ForeignVolume `json:"foreignVolume,omitempty"`
+	HasTakenOverVolume bool           `json:"tookOverVolume,omitempty"`
 	// Problems are faults in the server's settings or its node that a person must solve, each with what to do. The
 	// server runs despite them.
 	Problems []string `json:"problems,omitempty"`

@@ -36,3 +36,24 @@ func (r *Replica) IsPendingWhileConnected(db Database) bool {
 	isConnected := r.Local.Role == RoleSecondary && r.SeenByPrimary != nil && r.SeenByPrimary.Connected
 	return isConnected && db.State == DatabaseRecoveryPending
 }
+
+// VolumeOwner is the replica, or the standalone instance, whose SQL Server is on a data volume.
+type VolumeOwner struct {
+	Namespace string `json:"namespace"`
+	// Name is that of the resource, and Replica that of the pod.
+	Name         string `json:"name"`
+	Replica      string `json:"replica"`
+	IsStandalone bool   `json:"standalone,omitempty"`
+}
+
+// String returns NAMESPACE/REPLICA, by which a person names the volume.
+func (o VolumeOwner) String() string { return o.Namespace + "/" + o.Replica }
+
+// ForeignVolume is a data volume that holds another replica than that of its pod.
+type ForeignVolume struct {
+	Owner VolumeOwner `json:"owner"`
+	// IsBeingTakenOver is true while the instance manager makes the volume its own, as a person has asked.
+	IsBeingTakenOver bool `json:"takingOver,omitempty"`
+	// Error is why the last attempt at that has failed, or "".
+	Error string `json:"error,omitempty"`
+}

@@ -103,10 +103,19 @@ func isCreationGraceOver(memory ag.Memory, authority ag.Authority, replica strin
 
 // planCreation plans the next step when no server has the group: first the endpoints, then the grant of the Lease,
 // then CREATE. Every server must respond before that, because an unreachable one may have the group and its data.
+//
+// The group is created on the first replica, unless a person has chosen the data of another by having its volume taken
+// over. Replicas that are still on foreign volumes are then not waited for, and join when they have been rebuilt.
 func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority) {
+	chosen := slices.IndexFunc(snapshot.Replicas, func(r ag.Replica) bool { return r.Manager.HasTakenOverVolume })
+
 	allReady := true
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
+		if chosen >= 0 && replica.Manager.ForeignVolume != nil {
+			continue
+		}
+
 		if !checkServerReady(draft, policy, replica) || !checkContainmentSupport(draft, policy, replica) {
 			allReady = false
 		}
@@ -122,7 +131,7 @@ func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, auth
 		return
 	}
 
-	first := &snapshot.Replicas[0]
+	first := &snapshot.Replicas[max(chosen, 0)]
 
 	run, ok := runOf(first)
 	if !ok {

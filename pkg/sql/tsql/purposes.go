@@ -51,6 +51,12 @@ var purposes = []Purpose{
 		names:     []string{"OperatorLogin", "CreateMasterKey", "ServerNames", "RenameServer", "Ping"},
 	},
 	{
+		Step:      "taking over the volume of another replica",
+		Effect:    "the server stays stopped, or a database stays closed",
+		Essential: true,
+		names:     []string{"EndpointNames", "DropEndpoint", "GroupNames", "RecoverCopy"},
+	},
+	{
 		Step:      "reading the state of the group",
 		Effect:    "the operator cannot set up, repair or promote the replica",
 		Essential: true,

@@ -137,6 +137,10 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 			}, until),
 		},
 		{name: "drop group", text: tsql.DropGroup("ag1")},
+		{name: "endpoint names", text: tsql.EndpointNames()},
+		{name: "drop endpoint", text: tsql.DropEndpoint("mirroring")},
+		{name: "group names", text: tsql.GroupNames()},
+		{name: "recover copy", text: tsql.RecoverCopy("orders")},
 		{
 			name: "add replica",
 			text: tsql.AddReplica(tsql.Guard{

@@ -192,8 +192,11 @@ func Open(cfg Config, disk *Disk, now time.Time) *Instance {
 
 	in.openListener()
 
-	for _, g := range in.groups {
-		g.takeRoleAtStart()
+	// With Always On off, the stored groups stay, but take no role, and so their databases do not open.
+	if cfg.HADR {
+		for _, g := range in.groups {
+			g.takeRoleAtStart()
+		}
 	}
 
 	in.startAgent()
