@@ -59,7 +59,7 @@ func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 			warning:   "",
 		},
 		"it is far ahead": {
-			image:     "x/kubectl-mssql:0.9.0",
+			image:     "x/kubectl-mssql:0.99.0",
 			namespace: "sales",
 			prepare:   nil,
 			code:      exit.OK,
