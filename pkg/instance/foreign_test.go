@@ -29,6 +29,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
 )
 
 const (
@@ -131,6 +132,10 @@ func (r *managerRun) isHeld() bool {
 
 func TestRun_StartsNoServerOnTheVolumeOfAnotherReplica(t *testing.T) {
 	t.Parallel()
+
+	released.CheckSince(t, "0.1.0", "copied volumes", func(_ *testing.T, r *released.Release) {
+		r.Broken("a replica starts on one", "it needs consent")
+	})
 
 	type server struct {
 		cfg config.Config

@@ -94,7 +94,7 @@ var Areas = []string{
 	"active directory", "autoscalers", "avoided nodes", "encryption", "journals", "mounts", "named backups",
 	"storage classes", "test accounts", "windows logins",
 	"hibernation", "long names", "sidecars",
-	"wiped volumes",
+	"wiped volumes", "copied volumes",
 	"orphaned users",
 	"express witness", "grants", "server identities", "templates", "template trials",
 	"standard edition", "stored findings",

@@ -63,7 +63,7 @@ func (s serverStatus) timedFaultOf(conditionType string) timedFault {
 
 	switch {
 	case fault.onlyIfReason(v1alpha1.ReasonImagePullFailed, v1alpha1.ReasonContainerConfigError,
-		v1alpha1.ReasonServerDoesNotStart).isSet():
+		v1alpha1.ReasonServerDoesNotStart, v1alpha1.ReasonVolumeOfAnotherServer).isSet():
 		fault.gracePeriod = shortGracePeriod
 	case fault.onlyIfReason(dependencyReasons()...).isSet():
 		fault.gracePeriod = longGracePeriod
