@@ -24,6 +24,7 @@ jobs:
         - e2e-faults
         - e2e-exam
         - e2e-features
+        - e2e-gitops
         - e2e-import
         - e2e-nodeloss
         - e2e-options

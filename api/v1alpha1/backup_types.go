@@ -27,6 +27,12 @@ type BackupSpec struct {
 	// Object store that keeps the backups.
 	// +optional
 	Store *StoreSpec `json:"store,omitempty"`
+	// What a new server does if the store has backups of a server with the same namespace and name. Restore: it restores them, so
+	// one manifest serves the first start and the rebuild. Wait: it stays closed until this field is changed. StartEmpty: it starts
+	// empty. If the field is not set, it starts empty, and reports the earlier backups until a person confirms that. The field
+	// acts once, on empty volumes, and not if restoreFrom is set.
+	// +optional
+	IfArchiveExists IfArchiveExists `json:"ifArchiveExists,omitempty"`
 	// When full backups are taken: a cron expression with five fields in the servers' time zone, or Never. A database without a
 	// full backup gets one at once. Default "0 1 * * 0".
 	// +optional
@@ -67,6 +73,10 @@ type BackupSpec struct {
 	// +optional
 	// +kubebuilder:validation:Pattern=`^age1[02-9ac-hj-np-z]{58}$`
 	RecoveryPublicKey string `json:"recoveryPublicKey,omitempty"`
+	// Secret of your own that has the recovery key in its entry "key". It takes the place of the Secret <name>-recovery, and counts
+	// as saved outside the cluster.
+	// +optional
+	RecoveryKeySecretRef *SecretReference `json:"recoveryKeySecretRef,omitempty"`
 	// Whether SQL Server encrypts each backup with AES-256. That begins once the recovery key is saved, and a new server takes no
 	// backups until then. Express and Web cannot do it. Default false.
 	// +optional

@@ -59,8 +59,8 @@ const (
 // PhaseRestoring is the phase of a server while spec.restoreFrom is carried out.
 const PhaseRestoring Phase = "Restoring"
 
-// ConditionRestored is true if spec.restoreFrom was carried out, or has nothing to do. Only a resource that had
-// that field has it.
+// ConditionRestored is true if spec.restoreFrom or spec.backup.ifArchiveExists was carried out, or has nothing to do.
+// Only a resource that was created with one of these fields has it.
 const ConditionRestored = "Restored"
 
 // Reasons of [ConditionRestored].
@@ -98,10 +98,12 @@ const (
 // MostRestoredDatabases is the limit of status.restore.databases.
 const MostRestoredDatabases = 50
 
-// Progress and result of spec.restoreFrom.
+// Progress and result of spec.restoreFrom, or of spec.backup.ifArchiveExists.
 type ServerRestoreStatus struct {
 	// Pending, Running, Joining, Done or Skipped. Clients can connect from Joining on.
 	Phase ServerRestorePhase `json:"phase"`
+	// True if spec.backup.ifArchiveExists has asked for the restore.
+	Rebuild bool `json:"rebuild,omitempty"`
 	// Short code of the state, which kubectl mssql explain REASON explains.
 	Reason string `json:"reason,omitempty"`
 	// What is being done, or what is in the way and what to do.
@@ -164,8 +166,10 @@ func Restoring(from *ServerRestoreFrom, s *ServerRestoreStatus) bool {
 
 // Restoring reports whether the group's data is not back yet.
 func (g *SQLServerAvailabilityGroup) Restoring() bool {
-	return Restoring(g.Spec.RestoreFrom, g.Status.Restore)
+	return Restoring(g.Spec.RestoreFrom, g.Status.Restore) || g.awaitsSearch()
 }
 
 // Restoring reports whether the instance's data is not back yet.
-func (i *SQLServerInstance) Restoring() bool { return Restoring(i.Spec.RestoreFrom, i.Status.Restore) }
+func (i *SQLServerInstance) Restoring() bool {
+	return Restoring(i.Spec.RestoreFrom, i.Status.Restore) || i.awaitsSearch()
+}

@@ -273,6 +273,11 @@ func (in *BackupSpec) DeepCopyInto(out *BackupSpec) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.RecoveryKeySecretRef != nil {
+		in, out := &in.RecoveryKeySecretRef, &out.RecoveryKeySecretRef
+		*out = new(SecretReference)
+		**out = **in
+	}
 	if in.RestoreTest != nil {
 		in, out := &in.RestoreTest, &out.RestoreTest
 		*out = new(RestoreTestSpec)

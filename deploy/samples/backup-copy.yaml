@@ -76,7 +76,7 @@ spec:
                   list "$FROM" --include '/*/named/*.json' >names
                   list "$FROM" --include '/*/catalog/**.json' >manifests
                   list "$FROM" --include '/*/data/**.{bak,trn}' >files
-                  list "$FROM" --include '/*/archive.json' --include '/*/RESTORE.txt' \
+                  list "$FROM" --include '/*/archive.json' --include '/*/origin.json' --include '/*/RESTORE.txt' \
                     --include '/*/terms/*.json' --include '/*/server/*.json' >records
                   cat names manifests files records >source
                   [ -s manifests ] || fail "$FROM has no backups, so the copy stays as it is; check the bucket and the prefix"

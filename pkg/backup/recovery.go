@@ -39,6 +39,8 @@ const (
 	RecoveryDone       RecoveryStage = "Done"
 	RecoveryHasData    RecoveryStage = "HasData" // the server has data of its own, so nothing is restored
 	RecoveryEmpty      RecoveryStage = "Empty"   // the server has no data, and no recovery has begun
+	// RecoveryNoArchive means that the store has answered, and has nothing for a [Rebuild] to restore.
+	RecoveryNoArchive RecoveryStage = "NoArchive"
 )
 
 // RecoveryReport is what an instance manager says about a recovery. Its size does not depend on the
@@ -49,9 +51,11 @@ type RecoveryReport struct {
 	Step string `json:"step,omitempty"`
 	// Obstacles keep the recovery from beginning, or from continuing.
 	Obstacles []Obstacle `json:"obstacles,omitempty"`
-	Archive   string     `json:"archive,omitempty"`
-	Until     time.Time  `json:"until,omitzero"`
-	Started   time.Time  `json:"started,omitzero"`
+	// Archives are those that the obstacle of a [Rebuild] is about, the newest first.
+	Archives []string  `json:"archives,omitempty"`
+	Archive  string    `json:"archive,omitempty"`
+	Until    time.Time `json:"until,omitzero"`
+	Started  time.Time `json:"started,omitzero"`
 	// Bytes of TotalBytes, and Restored of Total databases, are restored.
 	Bytes      int64 `json:"bytes,omitempty"`
 	TotalBytes int64 `json:"totalBytes,omitempty"`

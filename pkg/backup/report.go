@@ -56,6 +56,8 @@ type Summary struct {
 	NextTry time.Time `json:"nextTry,omitzero"`
 	// Access is nil without a store, and before release 0.4.
 	Access *Access `json:"access,omitempty"`
+	// Predecessors is nil until the primary has searched the store for them, and before release 0.8.
+	Predecessors *Predecessors `json:"predecessors,omitempty"`
 	// Encryption is zero unless the spec asks for some.
 	Encryption Encryption `json:"encryption,omitzero"`
 }

@@ -35,6 +35,11 @@ func shownElsewhere() map[string][2]string {
 	decide := func(scenario string) [2]string { return [2]string{"../sql/decide", "TestScenarios/" + scenario} }
 
 	return map[string][2]string{
+		"SQLServerAvailabilityGroup backup.ifArchiveExists": {
+			".", "TestAFirstStartOpensAndGetsAKeyOnlyOnceTheStoreHasNoArchive",
+		},
+		"backup.recoveryKeySecretRef.name": {".", "TestANamedRecoveryKeyOpensTheOldBackupsAndSealsTheNewOnes"},
+
 		"storage.dataVolumeSize": {
 			".", "TestVolumesGrowOnlyWhereTheirClassAllowsIt",
 		},

@@ -323,6 +323,7 @@ func TestRecovery(t *testing.T) {
 
 	for name, scenario := range map[string]func(*testing.T, lostServer){
 		"an instance comes back once, with logins and jobs":     instanceComesBack,
+		"a rebuild finds the archive by the server's name":      rebuildComesBack,
 		"a failed database is named and never replaced":         failedDatabase,
 		"a volume grows for the databases":                      volumeGrows,
 		"a named backup has no later rows":                      namedComesBack,
@@ -343,6 +344,38 @@ func TestRecovery(t *testing.T) {
 }
 
 const jobEnabled = "SELECT enabled FROM msdb.dbo.sysjobs WHERE name = N'invoices'"
+
+func rebuildComesBack(t *testing.T, lost lostServer) {
+	t.Helper()
+	n := startNewServers(t, lost.store, 1, nil)
+	task := ag.RecoverTask{Step: ag.RecoverRestore, Rebuild: &backup.Rebuild{}, Key: lost.key, EnableJobs: true}
+
+	if r := n.recover(0, task); r.Obstacles[0].Reason != backup.ObstacleArchiveInUse {
+		t.Fatalf("right after the last backup: %+v", r)
+	}
+
+	local.Sleep(t.Context(), 2*time.Hour) // two log intervals of the lost server, in virtual time
+	n.restart()
+	n.recover(0, task, backup.RecoveryDone)
+	n.expect(map[string]string{"SELECT COUNT(*) FROM stock.dbo.t": "2", jobEnabled: "1"})
+}
+
+func TestRebuild_TakesOnlyAnAnswerOfTheStoreForNoArchive(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		empty := storetest.New()
+		empty.SetFaults(storetest.Faults{Down: true})
+		n := startNewServers(t, empty, 1, nil)
+		task := ag.RecoverTask{Step: ag.RecoverRestore, Rebuild: &backup.Rebuild{}}
+
+		if r := n.recover(0, task); r.Obstacles[0].Reason != backup.ObstacleStore || r.Stage == backup.RecoveryNoArchive {
+			t.Fatalf("while the store is down: %+v", r)
+		}
+
+		empty.SetFaults(storetest.Faults{})
+		n.recover(0, task, backup.RecoveryNoArchive)
+	})
+}
 
 func volumeGrows(t *testing.T, lost lostServer) {
 	t.Helper()

@@ -100,6 +100,8 @@ func validateRecover(task *ag.RecoverTask) error {
 		return nil
 	case task.Step != ag.RecoverRestore && task.Step != ag.RecoverCertificates:
 		return fmt.Errorf("task: recover.step %q is unknown", task.Step)
+	case task.Store != nil && task.Rebuild != nil:
+		return nil
 	case task.Store == nil || (task.From.Archive == "") == (task.From.Server == ""):
 		return errors.New("task: recover.store and one of recover.from.archive and recover.from.server are required")
 	}

@@ -42,6 +42,7 @@ func actionNeeded() string {
 
 	const atAnyTime = group + `{condition="Configured"} == 0` +
 		` or ` + group + `{condition=~"BootstrapFailed|CutoverUnfinished|DefinitionOutdated|RecoveryBlocked"} == 1` +
+		` or ` + group + restoreNeedsAction + ` == 0` +
 		` or ` + instance + `{condition="CutoverUnfinished"} == 1`
 
 	const ofRunningGroup = group +
@@ -57,6 +58,11 @@ func actionNeeded() string {
 		" or " + unlessGroupHibernated(ofRunningGroup) + " or " + unlessHibernated(ofRunningInstance) +
 		") or " + hibernationStuck()
 }
+
+// restoreNeedsAction selects the reasons for which a new group stays closed. An instance has MSSQLInstanceDown.
+const restoreNeedsAction = `{condition="Restored",reason=~"` + v1alpha1.ReasonArchiveExists + "|" +
+	v1alpha1.ReasonArchiveInUse + "|" + v1alpha1.ReasonSeveralArchives + "|" + v1alpha1.ReasonServerRestoreBlocked + "|" +
+	v1alpha1.ReasonNewerArchive + "|" + v1alpha1.ReasonRestoreIncomplete + `"}`
 
 // backupsNeedAction selects the reasons of the condition BackupsHealthy that have no alert of their own.
 const backupsNeedAction = `{condition="BackupsHealthy",reason=~"` +
@@ -87,6 +93,13 @@ const restoreUnproven = `max without ` +
 	` or kubectl_mssql_controller_instance_condition` + restoreUnprovenSelector + `)`
 
 const restoreUnprovenSelector = `{condition="BackupsHealthy",reason=~"` + v1alpha1.ReasonRestoreUnproven + `"}`
+
+const startedEmpty = `max without (container, endpoint, instance, job, pod, condition, reason, group) (` +
+	`label_replace(kubectl_mssql_controller_group_condition` + startedEmptySelector +
+	`, "name", "$1", "group", "(.+)")` +
+	` or kubectl_mssql_controller_instance_condition` + startedEmptySelector + `) == 1`
+
+const startedEmptySelector = `{condition="` + v1alpha1.ConditionStartedEmpty + `"}`
 
 // outageReasons are the reasons of the condition Available that mean an outage. A group that is being
 // created has others.
@@ -191,6 +204,14 @@ func allAlerts(o Options) []alert {
 			summary: "recent changes in " + namespaceAndName +
 				" are not in the backup store, or that cannot be checked",
 			command: statusCommand,
+		},
+		{
+			name:       "MSSQLStartedEmpty",
+			expr:       unlessHibernated(startedEmpty),
+			pendingFor: "2m",
+			severity:   "critical",
+			summary:    namespaceAndName + " runs without databases that an earlier server of its name has backed up",
+			command:    statusCommand,
 		},
 		{
 			name:       "MSSQLStandbyBehind",

@@ -23,7 +23,7 @@ const (
 
 // RequestAPI is the version of the request annotation that this operator understands.
 // It rises when the plugin writes requests that an older operator would misread.
-const RequestAPI = RequestAPIHibernation
+const RequestAPI = RequestAPIRebuild
 
 // The versions of the request annotation that requests need.
 const (
@@ -39,6 +39,8 @@ const (
 	RequestAPIHibernation = 4
 	// RequestAPIKeep is that of the first release that knows spec.backup.keep.
 	RequestAPIKeep = RequestAPIHibernation
+	// RequestAPIRebuild is that of the first release that knows spec.backup.ifArchiveExists.
+	RequestAPIRebuild = 5
 )
 
 // Settings are what the ConfigMap holds.

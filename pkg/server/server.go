@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // View is a group or an instance: one of its fields is set. It copies nothing, so it shows every change
@@ -62,6 +63,16 @@ func (v View) ServerSpec() *v1alpha1.ServerSpec {
 	return &v.Group.Spec.ServerSpec
 }
 
+// AdviceObject names the resource in a kubectl command.
+func (v View) AdviceObject() advice.Object {
+	kind := "sqli"
+	if v.Group != nil {
+		kind = "sqlag"
+	}
+
+	return advice.On(v.Meta().Namespace, kind, v.Meta().Name)
+}
+
 // ReplicaNames returns the names of the pods by ordinal.
 func (v View) ReplicaNames() []string {
 	if v.Instance != nil {
@@ -95,9 +106,13 @@ func (v View) PrimaryAndEpoch() (primary string, epoch int64) {
 	return v.Group.Status.PrimaryReplica, epoch
 }
 
-// Restoring reports whether the data of spec.restoreFrom is not back yet.
+// Restoring reports whether the server stays closed, because its data is not back from backups yet, or may not be.
 func (v View) Restoring() bool {
-	return v1alpha1.Restoring(v.ServerSpec().RestoreFrom, v.Status().Restore)
+	if v.Instance != nil {
+		return v.Instance.Restoring()
+	}
+
+	return v.Group.Restoring()
 }
 
 // Status is the part of the status that both kinds have.

@@ -15,7 +15,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -236,19 +235,19 @@ func (r *repository) destroyNamespace(t *testing.T) {
 	})
 }
 
-// restoredCondition returns the status of the server's condition Restored, or "" if it has none.
-func (r *repository) restoredCondition(t *testing.T) string {
+// restoredReason returns the reason of the server's condition Restored, or "" if it has none.
+func (r *repository) restoredReason(t *testing.T) string {
 	t.Helper()
 
 	return r.e.kubectl(t, "get", r.kind, r.name, "-n", namespace,
-		"-o", `jsonpath={.status.conditions[?(@.type=="Restored")].status}`).must(t, 0).stdout
+		"-o", `jsonpath={.status.conditions[?(@.type=="Restored")].reason}`).must(t, 0).stdout
 }
 
 func (r *repository) startEmpty(t *testing.T) {
 	r.syncAll(t)
 
-	if r.restoredCondition(t) == string(metav1.ConditionTrue) {
-		t.Error("the server claims a restore, although the store had no archive")
+	if got := r.restoredReason(t); got != v1alpha1.ReasonNothingToRestore {
+		t.Errorf("the store had no archive, and the condition Restored is %q", got)
 	}
 }
 
@@ -278,7 +277,7 @@ func (r *repository) rebuild(t *testing.T, application string) {
 	r.destroyNamespace(t)
 	r.syncAll(t)
 
-	if got := r.restoredCondition(t); got != string(metav1.ConditionTrue) {
+	if got := r.restoredReason(t); got != v1alpha1.ReasonServerRestored {
 		t.Errorf("Flux has stopped waiting, and the condition Restored is %q", got)
 	}
 

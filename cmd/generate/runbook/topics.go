@@ -21,7 +21,7 @@ func topicsWithEntries() []topic {
 		{file: "failover.md", title: "Writes and failover", prefixes: []string{"2"}},
 		{file: "replicas.md", title: "Replicas and their databases", prefixes: []string{"3"}},
 		{file: "backups.md", title: "Backups", prefixes: []string{"306", "307"}},
-		{file: "restores.md", title: "Restores", prefixes: []string{"308", "309", "3740"}},
+		{file: "restores.md", title: "Restores", prefixes: []string{"308", "309", "370", "3740"}},
 		{file: "imports.md", title: "Imports and init scripts", prefixes: []string{"355", "359", "3741"}},
 		{file: "standby.md", title: "Standby and cutover", prefixes: []string{"326"}},
 		{file: "logins.md", title: "Logins and jobs", prefixes: []string{"310", "311", "313", "3193"}},

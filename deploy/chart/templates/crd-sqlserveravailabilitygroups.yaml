@@ -1434,6 +1434,20 @@ spec:
                       without a full backup gets one at once. Default "0 1 * * 0".'
                     maxLength: 128
                     type: string
+                  ifArchiveExists:
+                    description: 'What a new server does if the store has backups
+                      of a server with the same namespace and name. Restore: it restores
+                      them, so one manifest serves the first start and the rebuild.
+                      Wait: it stays closed until this field is changed. StartEmpty:
+                      it starts empty. If the field is not set, it starts empty, and
+                      reports the earlier backups until a person confirms that. The
+                      field acts once, on empty volumes, and not if restoreFrom is
+                      set.'
+                    enum:
+                    - Restore
+                    - Wait
+                    - StartEmpty
+                    type: string
                   keep:
                     description: Full backups that are kept beyond retentionDays,
                       without the logs between them.
@@ -1485,6 +1499,19 @@ spec:
                     - External
                     - DiscardLog
                     type: string
+                  recoveryKeySecretRef:
+                    description: Secret of your own that has the recovery key in its
+                      entry "key". It takes the place of the Secret <name>-recovery,
+                      and counts as saved outside the cluster.
+                    properties:
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - name
+                    type: object
                   recoveryPublicKey:
                     description: Public half of a recovery key of your own, as age-keygen
                       prints it. Logins, jobs and certificates in the store are encrypted
@@ -5308,6 +5335,10 @@ spec:
                     description: Short code of the state, which kubectl mssql explain
                       REASON explains.
                     type: string
+                  rebuild:
+                    description: True if spec.backup.ifArchiveExists has asked for
+                      the restore.
+                    type: boolean
                   remedy:
                     description: Last sentences of the message, if they say how to
                       correct spec.restoreFrom.

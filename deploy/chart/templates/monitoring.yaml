@@ -149,6 +149,20 @@ spec:
       for: 10m
       labels:
         severity: critical
+    - alert: MSSQLStartedEmpty
+      annotations:
+        command: kubectl mssql status -n {{ "{{" }} $labels.namespace }} {{ "{{" }} $labels.name }}
+        runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLStartedEmpty.md
+        summary: '{{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.name }} runs without databases
+          that an earlier server of its name has backed up'
+      expr: (max without (container, endpoint, instance, job, pod, condition, reason,
+        group) (label_replace(kubectl_mssql_controller_group_condition{condition="StartedEmpty"},
+        "name", "$1", "group", "(.+)") or kubectl_mssql_controller_instance_condition{condition="StartedEmpty"})
+        == 1) unless on (namespace, name) max by (namespace, name) (kubectl_mssql_controller_hibernated)
+        == 1
+      for: 2m
+      labels:
+        severity: critical
     - alert: MSSQLStandbyBehind
       annotations:
         command: kubectl mssql status -n {{ "{{" }} $labels.namespace }} {{ "{{" }} $labels.name }}
@@ -232,7 +246,8 @@ spec:
           action: {{ "{{" }} $labels.condition }}, {{ "{{" }} $labels.reason }}'
       expr: max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_condition{condition="Configured"}
         == 0 or kubectl_mssql_controller_group_condition{condition=~"BootstrapFailed|CutoverUnfinished|DefinitionOutdated|RecoveryBlocked"}
-        == 1 or kubectl_mssql_controller_instance_condition{condition="CutoverUnfinished"}
+        == 1 or kubectl_mssql_controller_group_condition{condition="Restored",reason=~"ArchiveExists|ArchiveInUse|SeveralArchives|ServerRestoreBlocked|NewerArchive|RestoreIncomplete"}
+        == 0 or kubectl_mssql_controller_instance_condition{condition="CutoverUnfinished"}
         == 1 or (kubectl_mssql_controller_group_condition{condition=~"DatabasesJoined|LogsBackedUp|ServerObjectsInSync",reason!="Joining"}
         == 0 or kubectl_mssql_controller_group_condition{condition="StoragePressure"}
         == 1 or kubectl_mssql_controller_group_condition{condition="BackupsHealthy",reason=~"BackupsMissing|BackupConflict|ManagerTooOld"}

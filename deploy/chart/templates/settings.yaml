@@ -2,7 +2,7 @@
 ---
 apiVersion: v1
 data:
-  requestAPI: "4"
+  requestAPI: "5"
   settings.yaml: |
     image: {{ include "kubectl-mssql.image" $ | quote }}
     imagePullPolicy: {{ $.Values.image.pullPolicy }}

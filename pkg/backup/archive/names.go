@@ -16,6 +16,7 @@ import (
 // The objects and folders of an archive.
 const (
 	infoKey      = "archive.json"
+	originKey    = "origin.json"
 	guideKey     = "RESTORE.txt"
 	termsFolder  = "terms/"
 	setsFolder   = "catalog/"
@@ -34,8 +35,11 @@ var (
 func randomText(n int) string { return strings.ToLower(rand.Text()[:n]) }
 
 // NewID returns the ID for a new archive of the server with that Kubernetes name.
-func NewID(server string) string {
-	return strings.TrimRight(server[:min(len(server), 20)], "-.") + "-" + randomText(6)
+func NewID(server string) string { return IDPrefix(server) + randomText(6) }
+
+// IDPrefix returns how the ID of each archive of the server with that Kubernetes name begins.
+func IDPrefix(server string) string {
+	return strings.TrimRight(server[:min(len(server), 20)], "-.") + "-"
 }
 
 // NewSetID returns the ID for a new set.

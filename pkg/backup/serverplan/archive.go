@@ -43,11 +43,8 @@ func chooseArchiveOfServer(all []archive.Summary, request Request) (archive.Summ
 
 	// An archive that cannot be read may be the wanted one. Only its ID, which begins with the server's
 	// name, shows that.
-	const maxNameInID = 20
-	idPrefix := strings.TrimRight(name[:min(len(name), maxNameInID)], "-.") + "-"
-
 	for _, s := range all {
-		if s.Err != nil && strings.HasPrefix(s.ID, idPrefix) {
+		if s.Err != nil && strings.HasPrefix(s.ID, archive.IDPrefix(name)) {
 			return s, newRefusal(backup.ObstacleArchive, s.Err.Error(), "update kubectl-mssql, or name another archive")
 		}
 	}

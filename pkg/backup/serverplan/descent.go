@@ -29,6 +29,9 @@ type archiveContents struct {
 	groupSystemDatabases int
 	// hasFirstBackups is true if it still has its first backups.
 	hasFirstBackups bool
+	// objects is its newest server set, without the secrets.
+	objects Objects
+	origin  backup.Origin
 }
 
 // readContents lists the user databases of an archive, and counts the system databases of a contained group. Only the
@@ -42,9 +45,12 @@ func readContents(ctx context.Context, s store.Store, summary archive.Summary) (
 	}
 
 	listed, _, err := opened.Databases(ctx)
-	var objects Objects
 	if err == nil {
-		objects, err = ObjectsAt(ctx, opened, time.Time{}, nil)
+		contents.origin, err = opened.Origin(ctx)
+	}
+
+	if err == nil {
+		contents.objects, err = ObjectsAt(ctx, opened, time.Time{}, nil)
 	}
 
 	if _, unreadable := errors.AsType[*Refusal](err); unreadable {
@@ -53,7 +59,7 @@ func readContents(ctx context.Context, s store.Store, summary archive.Summary) (
 
 	for _, database := range listed {
 		contents.hasFirstBackups = contents.hasFirstBackups || database.First.Sub(summary.Created) <= firstBackupWithin
-		if objects.Containment().IsSystemDatabase(database.Name) {
+		if contents.objects.Containment().IsSystemDatabase(database.Name) {
 			contents.groupSystemDatabases++
 		} else if !database.IsSystem() {
 			contents.userDatabases = append(contents.userDatabases, database)
@@ -87,10 +93,14 @@ func (c archiveContents) String() string {
 
 	slices.Sort(names)
 
+	if len(names) == 0 {
+		return c.ID + " (no backups of user databases)"
+	}
+
 	return fmt.Sprintf(
 		"%s (%s to %s, %s: %s)",
 		c.ID,
-		humanize.Exact(c.Created.Truncate(time.Second)),
+		humanize.Exact(c.firstWrite().Truncate(time.Second)),
 		humanize.Exact(c.Newest.Truncate(time.Second)),
 		humanize.Size(bytes),
 		ListNames(names),
@@ -138,17 +148,12 @@ func checkDescent(
 	if request.Archive == "" &&
 		chosenIndex+1 < len(archives) &&
 		!archives[chosenIndex].sharesFamilyWith(archives[chosenIndex+1]) {
-		var texts []string
-		for _, c := range archives[chosenIndex:] {
-			texts = append(texts, c.String())
-		}
-
 		return nil, newRefusal(backup.ObstacleArchive,
 			fmt.Sprintf(
 				"archive %s has none of the databases of the earlier archive %s, as when %s was created again empty",
 				chosen.ID, archives[chosenIndex+1].ID, chosen.Name,
 			),
-			"choose one with --restore-archive or restoreFrom.archive: "+ListNames(texts))
+			"choose one with --restore-archive or restoreFrom.archive: "+Lineage(archives[chosenIndex:]).String())
 	}
 
 	for _, c := range archives[:chosenIndex] {
@@ -158,38 +163,4 @@ func checkDescent(
 	}
 
 	return unrelated, nil
-}
-
-// DescribeUnrestoredArchives describes the archives that an earlier server of the same name has left, if the present
-// server has none of their databases. ownArchive and families identify the present server's archive and databases. The
-// result is empty if there is no earlier archive, or if another archive has one of these databases.
-func DescribeUnrestoredArchives(
-	ctx context.Context,
-	s store.Store,
-	ownArchive archive.Info,
-	families []string,
-) (string, error) {
-	// The ID of an archive begins with the name of its server.
-	idPrefix := ownArchive.ID[:strings.LastIndex(ownArchive.ID, "-")+1]
-
-	all, err := archive.ListSome(ctx, s, func(id string) bool {
-		return id != ownArchive.ID && strings.HasPrefix(id, idPrefix)
-	})
-	if err != nil {
-		return "", err
-	}
-
-	found, err := readArchivesOfServer(ctx, s, all, ownArchive)
-	var texts []string
-	for _, contents := range found {
-		if slices.ContainsFunc(families, contents.hasFamily) {
-			return "", nil
-		}
-
-		if len(contents.userDatabases) > 0 && contents.Created.Before(ownArchive.Created) {
-			texts = append(texts, contents.String())
-		}
-	}
-
-	return ListNames(texts), err
 }

@@ -98,6 +98,8 @@ type Refusal struct {
 	backup.Obstacle
 	// Newer is the archive of [backup.ObstacleNewerArchive].
 	Newer string
+	// Archives are those that the refusal of a rebuild is about, the newest first.
+	Archives []string
 }
 
 func (r *Refusal) Error() string { return r.String() }

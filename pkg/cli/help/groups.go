@@ -18,7 +18,7 @@ func sectionsByVerb() map[string][]section {
 	backups := section{
 		title: "Backups",
 		flags: "backup-store backup-secret backup-retention-days backup-full-schedule backup-differential-schedule " +
-			"backup-log-interval keep-weekly keep-monthly keep-yearly backup-exclude backup-mode",
+			"backup-log-interval keep-weekly keep-monthly keep-yearly backup-exclude backup-if-archive-exists backup-mode",
 	}
 	store := section{
 		title: "Connection to the backup store",

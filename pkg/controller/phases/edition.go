@@ -18,7 +18,7 @@ func alternativesToGroup(group *v1alpha1.SQLServerAvailabilityGroup) []advice.St
 
 	createInstance := advice.For(group.Namespace, group.Name).CreateMoving(edition, image)
 	createStandby := advice.For(group.Namespace, advice.StandbyName(group.Name)).
-		CreateStandby(edition, image, group.Name, v1alpha1.RecoverySecretName(group.Name))
+		CreateStandby(edition, image, group.Name, group.Spec.Backup.RecoveryKeySecret(group.Name))
 
 	return []advice.Step{
 		advice.Do("Create it with edition Standard, Enterprise, EnterpriseCore or Developer", ""),

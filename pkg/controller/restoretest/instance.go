@@ -91,7 +91,7 @@ func (s source) buildInstance(run *v1alpha1.RestoreTestRun, priorityClass string
 	// The key also brings back the passwords of logins, so only a test that needs certificates gets it.
 	if slices.ContainsFunc(run.Databases, func(d v1alpha1.TestedDatabase) bool { return d.Encrypted }) {
 		instance.Spec.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{
-			Name: v1alpha1.RecoverySecretName(s.Name),
+			Name: sourceSpec.Backup.RecoveryKeySecret(s.Name),
 		}
 	}
 

@@ -119,7 +119,10 @@ func (p *pass) loadLimits(ctx context.Context) (limits, error) {
 	if p.source.Spec.Backup.RecoveryPublicKey == "" {
 		var key corev1.Secret
 
-		name := client.ObjectKey{Namespace: p.source.Namespace, Name: v1alpha1.RecoverySecretName(p.source.Name)}
+		name := client.ObjectKey{
+			Namespace: p.source.Namespace,
+			Name:      p.source.Spec.Backup.RecoveryKeySecret(p.source.Name),
+		}
 		if err := p.Read(ctx, name, &key); client.IgnoreNotFound(err) != nil {
 			return limit, fmt.Errorf("read the Secret of the recovery key: %w", err)
 		}

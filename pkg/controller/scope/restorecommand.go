@@ -73,7 +73,7 @@ func restoreCommand(source desired.Server) string {
 	}
 
 	if source.Spec.Backup.RecoveryPublicKey == "" {
-		addFlag("recovery-key-secret", v1alpha1.RecoverySecretName(source.Name))
+		addFlag("recovery-key-secret", source.Spec.Backup.RecoveryKeySecret(source.Name))
 	}
 
 	return command.String()

@@ -56,17 +56,28 @@ func (p pass) explainedStatus(reason string, explanation advice.Explanation) *v1
 
 func (p pass) now() *metav1.Time { return new(metav1.NewTime(p.Clock.Now())) }
 
-func (p pass) skippedStatus(message string) *v1alpha1.ServerRestoreStatus {
-	return &v1alpha1.ServerRestoreStatus{
+// skippedStatus returns the final status of a server that opens without a restore. For spec.restoreFrom that is news,
+// while it is the usual outcome of spec.backup.ifArchiveExists.
+func (p pass) skippedStatus(why string) *v1alpha1.ServerRestoreStatus {
+	status := &v1alpha1.ServerRestoreStatus{
 		Phase:       v1alpha1.ServerRestoreSkipped,
+		Rebuild:     p.status.Rebuild,
 		Reason:      v1alpha1.ReasonRestoreSkipped,
-		Message:     message,
+		Message:     why,
 		CompletedAt: p.now(),
 	}
+
+	if status.Rebuild {
+		status.Reason = v1alpha1.ReasonNothingToRestore
+	} else if p.server.Spec.RestoreFrom != nil {
+		status.Message += ", so spec.restoreFrom does nothing"
+	}
+
+	return status
 }
 
 func (p pass) skippedForDataStatus(replica string) *v1alpha1.ServerRestoreStatus {
-	return p.skippedStatus("the volume of " + replica + " has data already, so spec.restoreFrom does nothing")
+	return p.skippedStatus("the volume of " + replica + " has data already")
 }
 
 // statusFromReport returns status.restore for the progress that the first replica, which does the restore, has
@@ -83,7 +94,7 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 	}
 
 	if len(report.Obstacles) > 0 {
-		return p.obstructedStatus(report.Obstacles[0], report.Archive)
+		return p.obstructedStatus(report)
 	}
 
 	switch report.Stage {
@@ -94,8 +105,10 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 
 		return p.explainedStatus(v1alpha1.ReasonServerRestoreBlocked, advice.Explanation{
 			Sentence: "the volume of " + p.firstReplica() + " has data, but no record of this restore",
-			Steps:    []advice.Step{advice.Do("To use that data as it is", p.removeFieldCommand())},
+			Steps:    []advice.Step{advice.Do("To use that data as it is", p.callOffCommand())},
 		})
+	case backup.RecoveryNoArchive:
+		return p.skippedStatus("the store has no earlier backups of " + p.server.Name)
 	case backup.RecoveryEmpty:
 		return p.emptyVolumeStatus()
 	case backup.RecoveryIncomplete:
@@ -104,7 +117,7 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 				status.RestoredDatabases, humanize.Count(status.TotalDatabases, "database"), describeFailures(status)),
 			Steps: []advice.Step{
 				advice.Do("To try again", advice.On(p.server.Namespace, "pod", p.firstReplica()).Delete()),
-				advice.Do("To continue without them", p.removeFieldCommand()),
+				advice.Do("To continue without them", p.callOffCommand()),
 			},
 		})
 	case backup.RecoveryJoining:
@@ -139,6 +152,10 @@ func (p pass) emptyVolumeStatus() *v1alpha1.ServerRestoreStatus {
 		return p.restoredStatus(v1alpha1.ServerRestoreDone)
 	}
 
+	if status.Rebuild {
+		return p.skippedStatus("the restore was called off before anything was restored")
+	}
+
 	return p.skippedStatus("spec.restoreFrom was removed before anything was restored")
 }
 
@@ -170,7 +187,11 @@ func (p pass) recordProgress(report backup.RecoveryReport) {
 	}
 
 	status.Notes = nil
-	for _, note := range report.Notes[:min(len(report.Notes), maxNotes)] {
+	if status.Rebuild {
+		status.Notes = []string{noteOnNewSecrets}
+	}
+
+	for _, note := range report.Notes[:min(len(report.Notes), maxNotes-len(status.Notes))] {
 		status.Notes = append(status.Notes, humanize.Shorten(note, maxTextBytes))
 	}
 }
@@ -196,12 +217,17 @@ func (p pass) restoredStatus(phase v1alpha1.ServerRestorePhase) *v1alpha1.Server
 
 // obstructedStatus returns the status of a restore that an obstacle blocks. The message says how to remove the
 // obstacle, which often means recreating the resource, because spec.restoreFrom cannot be changed.
-func (p pass) obstructedStatus(obstacle backup.Obstacle, archive string) *v1alpha1.ServerRestoreStatus {
+func (p pass) obstructedStatus(report backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
+	obstacle, archive := report.Obstacles[0], report.Archive
 	p.status.Obstacle = string(obstacle.Reason)
+
+	if p.status.Rebuild && obstacle.Reason != backup.ObstacleVolume {
+		return p.obstructedRebuildStatus(obstacle, report.Archives)
+	}
 
 	reason := v1alpha1.ReasonServerRestoreBlocked
 	steps := advice.Legacy(obstacle.Remedy).Steps()
-	deleteServer := p.adviceObject().Delete()
+	deleteServer := p.server.AdviceObject().Delete()
 
 	switch obstacle.Reason {
 	case backup.ObstacleNewerArchive:
@@ -210,7 +236,7 @@ func (p pass) obstructedStatus(obstacle backup.Obstacle, archive string) *v1alph
 			advice.Do("To restore the newer one, delete the server, and create it again with restoreFrom.archive: "+
 				archive, deleteServer),
 			advice.Do("To restore the older one all the same",
-				p.adviceObject().Annotate(v1alpha1.AnnotationIgnoreArchive, archive)))
+				p.server.AdviceObject().Annotate(v1alpha1.AnnotationIgnoreArchive, archive)))
 	case backup.ObstacleKey:
 		steps = append(steps, advice.Do("Put it into the entry \""+v1alpha1.RecoveryKeyPrivate+"\" of Secret "+
 			p.server.Spec.RestoreFrom.RecoveryKeySecretRef.Name, ""))
@@ -223,7 +249,8 @@ func (p pass) obstructedStatus(obstacle backup.Obstacle, archive string) *v1alph
 			steps = append(steps, p.stepToCorrect())
 		}
 	case backup.ObstacleFile, backup.ObstacleVersion, backup.ObstacleCertificate, backup.ObstacleSpace,
-		backup.ObstacleName, backup.ObstacleFeature:
+		backup.ObstacleName, backup.ObstacleFeature, backup.ObstacleArchiveExists, backup.ObstacleArchiveInUse,
+		backup.ObstacleSeveralArchives:
 	}
 
 	return p.explainedStatus(reason, advice.Explanation{Sentence: obstacle.Message, Steps: steps})
@@ -231,22 +258,16 @@ func (p pass) obstructedStatus(obstacle backup.Obstacle, archive string) *v1alph
 
 func (p pass) stepToCorrect() advice.Step {
 	return advice.Do(advice.NothingRestored+". If spec.restoreFrom is wrong, delete the server and create it again, "+
-		"because that field cannot be changed", p.adviceObject().Delete())
+		"because that field cannot be changed", p.server.AdviceObject().Delete())
 }
 
-// adviceObject names the server in a kubectl command.
-func (p pass) adviceObject() advice.Object {
-	kind := "sqli"
-	if p.server.Group != nil {
-		kind = "sqlag"
+// callOffCommand is the command that ends a restore with what it has.
+func (p pass) callOffCommand() string {
+	if p.status.Rebuild {
+		return p.server.AdviceObject().Annotate(v1alpha1.AnnotationEndRestore, string(p.server.UID))
 	}
 
-	return advice.On(p.server.Namespace, kind, p.server.Name)
-}
-
-// removeFieldCommand is the command that ends a restore with what it has.
-func (p pass) removeFieldCommand() string {
-	return p.adviceObject().RemoveField("restoreFrom")
+	return p.server.AdviceObject().RemoveField("restoreFrom")
 }
 
 func failedDatabaseNames(status *v1alpha1.ServerRestoreStatus) (names []string) {

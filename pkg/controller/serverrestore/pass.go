@@ -46,12 +46,16 @@ func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 		return p.status
 	}
 
-	if g := p.server.Group; pending && g != nil && g.Status.InitializationComplete {
-		return p.skippedStatus("the group exists already, so spec.restoreFrom does nothing")
+	// Until something is restored, the spec as it is now decides.
+	if pending && p.server.Spec.RestoreFrom == nil && p.server.Spec.Backup.LooksForArchive() {
+		p.status.Rebuild = true
 	}
 
-	// The data is back, or a user has removed the field to end the restore with what it has.
-	if p.server.Spec.RestoreFrom == nil || p.status.Phase == v1alpha1.ServerRestoreJoining {
+	if g := p.server.Group; pending && g != nil && g.Status.InitializationComplete {
+		return p.skippedStatus("the group exists already")
+	}
+
+	if p.isCalledOff() || p.status.Phase == v1alpha1.ServerRestoreJoining {
 		report, err := p.sendTask(ctx, p.firstReplica(), ag.RecoverTask{Step: ag.RecoverFinish})
 		if err != nil {
 			return p.waitingStatus(err)
@@ -64,6 +68,8 @@ func (p pass) nextStatus(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 		switch replica, err := p.findReplicaWithData(ctx); {
 		case replica != "":
 			return p.skippedForDataStatus(replica)
+		case err != nil && p.firstReplicaHasData(ctx):
+			return p.skippedForDataStatus(p.firstReplica())
 		case err != nil:
 			return p.waitingStatus(err)
 		}
@@ -91,6 +97,11 @@ func (p pass) findReplicaWithData(ctx context.Context) (string, error) {
 	}
 
 	return "", firstErr
+}
+
+func (p pass) firstReplicaHasData(ctx context.Context) bool {
+	report, _ := p.sendTask(ctx, p.firstReplica(), ag.RecoverTask{Step: ag.RecoverCheck})
+	return report.Stage == backup.RecoveryHasData
 }
 
 // advanceRestore sends the restore task to the first replica. If the backups need certificates, it also has the other
@@ -133,6 +144,7 @@ func certificateTask(task ag.RecoverTask, report backup.RecoveryReport) ag.Recov
 
 	task.Step = ag.RecoverCertificates
 	task.From = backup.Recovery{Archive: report.Archive, At: at}
+	task.Rebuild = nil
 	task.OwnStore = nil
 	task.Cutover = nil
 
@@ -146,11 +158,8 @@ func certificateTask(task ag.RecoverTask, report backup.RecoveryReport) ag.Recov
 // missingInputsStatus returns the status while a Secret or ConfigMap of spec.restoreFrom cannot be used. A server that
 // already has data skips the restore instead, because the field can stay in Git long after those objects are gone.
 func (p pass) missingInputsStatus(ctx context.Context, fault error) *v1alpha1.ServerRestoreStatus {
-	if p.status.Phase == v1alpha1.ServerRestorePending {
-		report, _ := p.sendTask(ctx, p.firstReplica(), ag.RecoverTask{Step: ag.RecoverCheck})
-		if report.Stage == backup.RecoveryHasData {
-			return p.skippedForDataStatus(p.firstReplica())
-		}
+	if p.status.Phase == v1alpha1.ServerRestorePending && p.firstReplicaHasData(ctx) {
+		return p.skippedForDataStatus(p.firstReplica())
 	}
 
 	if keyFault, isOfKey := errors.AsType[keyError](fault); isOfKey {
@@ -199,6 +208,10 @@ func (p pass) restoreCertificatesOnOthers(ctx context.Context, task ag.RecoverTa
 // buildRestoreTask returns the task for the first replica, with the credentials and the recovery key that
 // spec.restoreFrom names. An error that a user must fix is a [backups.SpecError] or a [keyError].
 func (p pass) buildRestoreTask(ctx context.Context) (ag.RecoverTask, error) {
+	if p.status.Rebuild {
+		return p.buildRebuildTask(ctx)
+	}
+
 	from := p.server.Spec.RestoreFrom
 	task := ag.RecoverTask{
 		Step:       ag.RecoverRestore,

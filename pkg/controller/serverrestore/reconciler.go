@@ -96,7 +96,10 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object clie
 
 	if stored == nil {
 		// The status comes before any task, so that a removal of the field cannot open a server that is being restored.
-		pending := &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestorePending}
+		pending := &v1alpha1.ServerRestoreStatus{
+			Phase:   v1alpha1.ServerRestorePending,
+			Rebuild: server.Spec.RestoreFrom == nil,
+		}
 		*status = inProgressStatus(pending, "waiting for the servers to start")
 	} else {
 		p := pass{Reconciler: r, server: server, annotations: object.GetAnnotations(), status: stored.DeepCopy()}

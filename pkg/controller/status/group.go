@@ -73,7 +73,7 @@ func fillGroupIntegrity(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGrou
 // fillConditionsAndPhase sets a group's conditions, and derives its phase from them. While the group is being restored
 // from backups, the state of the restore takes precedence in both.
 func fillConditionsAndPhase(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	restore := serverRestore{from: f.Group.Spec.RestoreFrom, status: status.Restore}
+	restore := serverRestore{isAsked: f.Group.Restoring(), status: status.Restore}
 
 	verdicts := groupConditions(f)
 	judgeRepeatedFailovers(f, verdicts, &status.Conditions)

@@ -49,6 +49,7 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 
 	before := status.DeepCopy()
 	replica := f.Instance.ReplicaName()
+	restore := serverRestore{isAsked: f.Instance.Restoring(), status: status.Restore}
 
 	status.ObservedGeneration = f.Instance.Generation
 	status.Version = f.Version
@@ -64,7 +65,6 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 	configured := judgeConfigured(f.Scope, f.Err)
 	available := f.judgeAvailable(configured, status.Endpoint)
 	verdicts := withBackupConditions(f.judgeConditions(configured, available, status.Conditions), f.Backups)
-	restore := serverRestore{from: f.Instance.Spec.RestoreFrom, status: status.Restore}
 	verdicts = restore.overrideVerdicts(verdicts)
 	setConditions(&status.Conditions, f.Instance.Generation, f.Now, verdicts)
 	reportFindings(&status.Diagnosis, verdicts)

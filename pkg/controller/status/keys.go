@@ -155,7 +155,10 @@ func primaryWithInheritedDatabases(f GroupFacts) string {
 	movedPrimary := func(change ag.RoleChange) bool {
 		return change.Result == ag.ChangeDone && change.Kind != ag.ChangeBootstrap && change.From != change.To
 	}
-	if f.Group.Spec.RestoreFrom == nil && !slices.ContainsFunc(f.Report.Memory.History, movedPrimary) {
+	restore := f.Group.Status.Restore
+	wasRestored := f.Group.Spec.RestoreFrom != nil || (restore != nil && restore.RestoredDatabases > 0)
+
+	if !wasRestored && !slices.ContainsFunc(f.Report.Memory.History, movedPrimary) {
 		return ""
 	}
 

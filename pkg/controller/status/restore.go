@@ -6,10 +6,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// serverRestore is spec.restoreFrom of a server with its status. Both are nil on a server that never had that field.
+// serverRestore is the restore of a whole server. It is zero for a server that has never asked for one.
 type serverRestore struct {
-	from   *v1alpha1.ServerRestoreFrom
-	status *v1alpha1.ServerRestoreStatus
+	// isAsked is true if the server waits for a restore, which need not have a status yet.
+	isAsked bool
+	status  *v1alpha1.ServerRestoreStatus
+}
+
+// keepsClosed reports whether the server's data is not back yet.
+func (r serverRestore) keepsClosed() bool {
+	return v1alpha1.Restoring(nil, r.status) || (r.status == nil && r.isAsked)
 }
 
 // judgeRestored returns the verdict for Restored, which is False while the server is being restored or is a standby.
@@ -19,7 +25,7 @@ func (r serverRestore) judgeRestored() Verdict {
 		Message: "waiting for the servers to start",
 	})
 	switch {
-	case !v1alpha1.Restoring(r.from, r.status):
+	case !r.keepsClosed():
 		return trueVerdict(progress.Reason, progress.Message)
 	// The standby lacks a database. Only the condition says so, and status.restore keeps the reason Standby, because a
 	// planned cutover backs that database up.
@@ -30,16 +36,16 @@ func (r serverRestore) judgeRestored() Verdict {
 	return falseVerdict(progress.Reason, progress.Message)
 }
 
-// overrideVerdicts adds the verdict for Restored if the server has or had spec.restoreFrom. Until the restore is
+// overrideVerdicts adds the verdict for Restored if the server has ever asked for a restore. Until the restore is
 // complete, that verdict also replaces those for Available and Healthy. It changes and returns the same map.
 func (r serverRestore) overrideVerdicts(verdicts map[string]Verdict) map[string]Verdict {
-	if r.from == nil && r.status == nil {
+	if !r.isAsked && r.status == nil {
 		return verdicts
 	}
 
 	verdicts[v1alpha1.ConditionRestored] = r.judgeRestored()
 	for _, conditionType := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy} {
-		if _, has := verdicts[conditionType]; has && v1alpha1.Restoring(r.from, r.status) {
+		if _, has := verdicts[conditionType]; has && r.keepsClosed() {
 			verdicts[conditionType] = r.judgeRestored()
 		}
 	}
@@ -64,7 +70,7 @@ func (r serverRestore) overridePhase(phase v1alpha1.Phase, explanation string) (
 	replaceable := starting || phase == v1alpha1.PhaseRunning || phase == v1alpha1.PhaseBootstrapping
 
 	switch {
-	case !v1alpha1.Restoring(r.from, r.status) || !replaceable:
+	case !r.keepsClosed() || !replaceable:
 		return phase, explanation
 	case isStandbyReason(restored.reason):
 		return v1alpha1.PhaseStandby, restored.message

@@ -101,6 +101,8 @@ backup:
   keep: {weekly: 1, monthly: 1, yearly: 1}
   excludedDatabases: [one]
   recoveryPublicKey: age1one
+  recoveryKeySecretRef: {name: key-one}
+  ifArchiveExists: StartEmpty
   encryption: true
   restoreTest: {schedule: "0 1 * * 6", maxSize: 1Gi, storageClassName: one, serviceAccountName: one, physicalOnly: true, timeoutSeconds: 1000}
 encryption: {databases: [one], certificateSecretRef: {name: encryption-one}}

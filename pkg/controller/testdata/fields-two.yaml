@@ -99,6 +99,8 @@ backup:
   keep: {weekly: 2, monthly: 2, yearly: 2}
   excludedDatabases: [two]
   recoveryPublicKey: age1two
+  recoveryKeySecretRef: {name: key-two}
+  ifArchiveExists: Wait
   encryption: false
   restoreTest: {schedule: "0 2 * * 6", maxSize: 2Gi, storageClassName: two, serviceAccountName: two, physicalOnly: false, timeoutSeconds: 2000}
 encryption: {databases: [two], certificateSecretRef: {name: encryption-two}}

@@ -116,6 +116,7 @@ func newArchiver(ctx context.Context, env *environment, policy backup.Policy) *a
 		reader:       a.reader,
 		queue:        a.queue,
 		keeper:       a.keeper,
+		maintenance:  a.maintenance,
 	}
 	a.requests = &requestTracker{
 		loopState:    a.loopState,
@@ -291,7 +292,7 @@ func (a *archiver) startBackgroundJobs() {
 	a.certificates.inspectIfDue()
 
 	if a.isManaged() && a.ownsArchive() && a.store.isReady() {
-		a.maintenance.checkForUnrestoredArchives()
+		a.maintenance.checkPredecessorsIfDue()
 		a.maintenance.runHooks()
 		a.certificates.saveIfDue()
 		a.keeper.nameKeptBackupsIfDue()

@@ -21,7 +21,7 @@ const (
 )
 
 // maintenance does the small recurring jobs: it sets a trace flag, cleans msdb, runs the hooks of other packages, and
-// looks for archives that a user may have forgotten to restore.
+// looks for the archives of earlier servers with the same name.
 type maintenance struct {
 	*loopState
 
@@ -29,7 +29,8 @@ type maintenance struct {
 	store     *storeConnection
 	queue     *jobQueue
 
-	traceFlagJob, historyJob, hooksJob, unrestoredJob backgroundJob
+	traceFlagJob, historyJob, hooksJob backgroundJob
+	predecessors                       predecessorCheck
 	// startCountAtTraceFlag is the number of the start of sqlservr in which trace flag 3226 was set.
 	startCountAtTraceFlag int64
 	// historyDeletedUntil is the end of the last slice of history that was deleted from msdb.

@@ -24,6 +24,7 @@ type reporter struct {
 	reader       *archiveReader
 	queue        *jobQueue
 	keeper       *keeper
+	maintenance  *maintenance
 }
 
 // report is what the loop has published.
@@ -178,6 +179,10 @@ func (r *reporter) addStoreDetails(newReport *report, situation rules.Situation)
 	newReport.Encryption = r.certificates.encryptionReport(situation)
 	newReport.tolerance = max(r.inventory.slots.Tolerance(), r.policy.Tolerance())
 
+	if check := r.maintenance.predecessors; r.ownsArchive() && check.askedWith.archive == r.store.archive {
+		newReport.Predecessors = check.found
+	}
+
 	if !r.store.hasConflict() {
 		newReport.NextTry = situation.StoreFailure.Retry
 	}
@@ -293,7 +298,7 @@ func (r *reporter) isLeftToPrimary(problem backup.Problem, now time.Time) bool {
 	}
 
 	switch problem.Reason {
-	case reasonRetentionFailed, reasonRetentionHeld, reasonUnrestored, reasonTermUnknown:
+	case reasonRetentionFailed, reasonRetentionHeld, reasonUnrestored, reasonPredecessorsUnread, reasonTermUnknown:
 		return true
 	case reasonObjectsLost:
 		// A secondary can notice a loss first. The primary's retention finds it within a day.

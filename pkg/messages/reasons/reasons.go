@@ -61,6 +61,7 @@ func All() []Entry {
 		importEntries(),
 		initScriptEntries(),
 		recoveryEntries(),
+		rebuildEntries(),
 		diskEntries(),
 		checkEntries(),
 		ruleEntries(),

@@ -467,6 +467,18 @@ func checkEntries() []Entry {
 			},
 		},
 		{
+			Code:  "MSSQL5221",
+			Name:  "RebuildStartsEmpty",
+			Title: "A rebuild would start empty",
+			Summary: "If the cluster is lost and the same manifest is applied again, the server starts without its " +
+				"databases, and applications can write to it. With spec.backup.ifArchiveExists set to Restore, it " +
+				"restores its backups first. With Wait, it stays closed until a person decides.",
+			Do: []string{
+				"Set the field, which restarts nothing: " +
+					"kubectl mssql backup configure NAME --backup-if-archive-exists Restore",
+			},
+		},
+		{
 			Code:  "MSSQL5219",
 			Name:  "StoreUnencrypted",
 			Title: "Backups travel unencrypted",

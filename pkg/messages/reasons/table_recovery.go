@@ -5,23 +5,28 @@ func recoveryEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME"}
 	const recreate = "If spec.restoreFrom is wrong, delete the resource and create it again. " +
 		"Its volumes have no data yet, and can stay."
+	const endRebuild = "Without that field, set the annotation kubectl-mssql.io/end-restore to the resource's UID."
 
 	return []Entry{
 		{
 			Code:  "MSSQL3090",
 			Name:  "RestoringServer",
 			Title: "A server is being restored",
-			Summary: "The operator is restoring the logins, databases and jobs that spec.restoreFrom names. " +
+			Summary: "The operator is restoring the server's logins, databases and jobs from backups, as " +
+				"spec.restoreFrom or spec.backup.ifArchiveExists asks. " +
 				"Until that ends, clients are not routed to the server, and no group, database, " +
 				"login or backup is created. After a restart of the operator or the pod the restore continues.",
 			Look: follow,
-			Do:   []string{"Wait.", "To stop and use the databases that are complete, remove spec.restoreFrom."},
+			Do: []string{
+				"Wait.",
+				"To stop and use the databases that are complete, remove spec.restoreFrom. " + endRebuild,
+			},
 		},
 		{
 			Code:  "MSSQL3091",
 			Name:  "ServerRestoreBlocked",
 			Title: "A server cannot be restored",
-			Summary: "The store, the archive, the time or the recovery key in spec.restoreFrom cannot be used, " +
+			Summary: "The store, the archive, the time or the recovery key of the restore cannot be used, " +
 				"or the volume is too small. The message says which. The operator checks again every 20 seconds.",
 			Look: []string{
 				"kubectl mssql status NAME",
@@ -30,6 +35,8 @@ func recoveryEntries() []Entry {
 			Do: []string{
 				"Correct the Secret or the size of the volume. The restore then starts by itself.",
 				recreate,
+				"If spec.backup.ifArchiveExists has asked for the restore, and you want an empty server, " +
+					"set that field to StartEmpty.",
 			},
 		},
 		{
@@ -57,8 +64,8 @@ func recoveryEntries() []Entry {
 			Look: follow,
 			Do: []string{
 				"To try again, remove the cause and delete the pod of the first replica. Restored databases are kept.",
-				"To continue without these databases, remove spec.restoreFrom. " +
-					"No empty database is created in their place.",
+				"To continue without these databases, remove spec.restoreFrom. " + endRebuild +
+					" No empty database is created in their place.",
 			},
 		},
 		{
@@ -80,7 +87,7 @@ func recoveryEntries() []Entry {
 			Code:  "MSSQL3095",
 			Name:  "ServerRestored",
 			Title: "A server was restored",
-			Summary: "The databases of spec.restoreFrom are restored. status.restore has the moment, " +
+			Summary: "The databases are restored from backups. status.restore has the moment, " +
 				"and notes on what differs from the original server.",
 			Look: follow,
 			Do:   []string{"Nothing is needed. You can remove spec.restoreFrom."},

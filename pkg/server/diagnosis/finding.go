@@ -112,6 +112,8 @@ const (
 	NoImpact Impact = iota
 	ChangeWaits
 	BackupsAtRisk
+	// NotRestored means that the server runs without data that an earlier server of its name has backed up.
+	NotRestored
 	ReplicaOut
 	// SpecRefused means that the operator does not carry out a part of the spec.
 	SpecRefused
@@ -128,6 +130,7 @@ var impacts = map[Impact]struct{ name, caveat string }{
 	NoImpact:      {name: "None"},
 	ChangeWaits:   {name: "ChangeWaits", caveat: "a change waits"},
 	BackupsAtRisk: {name: "BackupsAtRisk", caveat: "backups are at risk"},
+	NotRestored:   {name: "NotRestored", caveat: "the earlier data is not restored"},
 	ReplicaOut:    {name: "ReplicaOut", caveat: "a replica is out"},
 	SpecRefused:   {name: "SpecRefused", caveat: "the spec is not applied"},
 	Impaired:      {name: "Impaired", caveat: "the server is degraded"},

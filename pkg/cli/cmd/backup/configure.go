@@ -117,8 +117,8 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 		)
 	}
 
-	if err == nil && newPolicy.Effective().Keep != nil {
-		err = installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIKeep)
+	if needed := installation.RequestAPIFor(newPolicy); err == nil && needed != 0 {
+		err = installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), needed)
 	}
 
 	if err != nil {

@@ -61,8 +61,13 @@ func (o *keyOptions) run(ctx context.Context) error {
 		return serverErr
 	}
 
+	var policy *v1alpha1.BackupSpec
+	if serverErr == nil {
+		policy = backups.Of(&o.Call).Spec.Backup
+	}
+
 	secret := &corev1.Secret{}
-	name := v1alpha1.RecoverySecretName(o.Name)
+	name := policy.RecoveryKeySecret(o.Name)
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: name}, secret)
 
 	key := strings.TrimSpace(textfile.SecretASCII(secret.Data[v1alpha1.RecoveryKeyPrivate]))
@@ -91,7 +96,8 @@ func (o *keyOptions) run(ctx context.Context) error {
 			"this key opens only earlier backups: the newer ones are encrypted for spec.backup.recoveryPublicKey")
 	}
 
-	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
+	isGenerated := policy.Effective().RecoveryKeySecretRef == nil
+	if isGenerated && secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		printWarning(o.Streams,
 			"store the key outside the cluster, then run: "+o.Command("backup key", o.Name, "--saved"))
 	}

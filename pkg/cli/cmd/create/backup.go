@@ -28,10 +28,9 @@ func marshalToLines[T any](stanza *T) ([]string, error) {
 // checkBackup refuses a backup policy that the operator is too old for, or whose Secret or ConfigMap it cannot use. It
 // prints the warnings about those.
 func (o *options) checkBackup(ctx context.Context, kube client.Reader) error {
-	if o.settings.Backup.Effective().Keep != nil {
-		if err := installation.RequireRequestAPI(
-			ctx, kube, o.settings.Namespace, o.factory.Program(), manifests.RequestAPIKeep,
-		); err != nil {
+	if needed := installation.RequestAPIFor(o.settings.Backup); needed != 0 {
+		err := installation.RequireRequestAPI(ctx, kube, o.settings.Namespace, o.factory.Program(), needed)
+		if err != nil {
 			return err
 		}
 	}
@@ -54,7 +53,7 @@ func (o *options) warnOfUnscheduledKeep(object client.Object) {
 }
 
 func (o *options) warnOfUnknownExclusions() {
-	startsEmpty := o.settings.RestoreFrom == nil
+	startsEmpty := o.settings.RestoreFrom == nil && !o.settings.Backup.LooksForArchive()
 	for _, warning := range o.policyFlags.DescribeUnknownExclusions(o.settings.Databases, startsEmpty) {
 		o.printWarning("%s", warning)
 	}

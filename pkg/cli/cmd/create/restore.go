@@ -210,8 +210,10 @@ func (o *options) describeRestoreProgress(restore *v1alpha1.ServerRestoreStatus)
 	program := o.factory.Program()
 
 	switch {
-	case restore == nil:
+	case restore == nil, restore.Reason == v1alpha1.ReasonNothingToRestore:
 		return "", nil
+	case restore.Reason == v1alpha1.ReasonArchiveInUse: // That ends by itself if the earlier server is lost.
+		return restore.Message, nil
 	case restore.Phase == v1alpha1.ServerRestoreSkipped:
 		return "", exit.Errorf(exit.Conflict,
 			"it starts with the data that it has; to restore all the same, choose another name, "+

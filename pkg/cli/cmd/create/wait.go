@@ -33,8 +33,8 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 	clock := o.factory.Clock()
 	startedAt := clock.Now()
 
-	// A restore can take any time, so the default time limit does not apply to it.
-	if o.timeout > 0 && (o.settings.RestoreFrom == nil || o.timeoutGiven()) {
+	withoutTimeLimit := ctx
+	if o.timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, o.timeout)
 		defer cancel()
@@ -64,6 +64,12 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 		conditions := status.Conditions
 		restore := status.Restore
 
+		// A restore can take any time, so the default time limit does not apply to it.
+		hasFoundBackups := restore != nil && (restore.Archive != "" || restore.Reason == v1alpha1.ReasonArchiveInUse)
+		if (o.settings.RestoreFrom != nil || hasFoundBackups) && !o.timeoutGiven() {
+			ctx = withoutTimeLimit
+		}
+
 		if err := o.checkSpecAccepted(object, phase, conditions); err != nil {
 			return err
 		}
@@ -75,13 +81,14 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 
 		// End the wait if the server is up, is a standby, or has failed. Otherwise note what it is doing.
 		isUp := phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseRunning
-		hasItsData := restore == nil || restore.Phase == v1alpha1.ServerRestoreDone
+		wasRestored := restore != nil && restore.Phase == v1alpha1.ServerRestoreDone
+		hasItsData := restore == nil || wasRestored || restore.Reason == v1alpha1.ReasonNothingToRestore
 
 		switch {
 		case restoreProgress != "" && phase != v1alpha1.PhaseFailed && firstProblem(conditions) == "":
 			progress.Step("%s", restoreProgress)
 		case isUp && hasItsData:
-			if restore != nil {
+			if wasRestored {
 				o.reportRestored(progress, restore)
 			}
 

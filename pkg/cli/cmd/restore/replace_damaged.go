@@ -109,8 +109,8 @@ func (r *restore) recoveryCommand() string {
 		addFlag("--restore-ca-configmap", strings.TrimSuffix(ca.Name+"/"+ca.Key, "/"))
 	}
 
-	if cluster.HasRecoveryKey(spec.Backup) {
-		addFlag("--recovery-key-secret", v1alpha1.RecoverySecretName(r.Name))
+	if cluster.HasRecoveryKey(spec.Backup) || spec.Backup.RecoveryKeySecretRef != nil {
+		addFlag("--recovery-key-secret", spec.Backup.RecoveryKeySecret(r.Name))
 	} else {
 		addFlag("--recovery-key-file", "FILE")
 	}

@@ -49,7 +49,7 @@ var badReasons = map[string]string{
 		"ServerDoesNotStart InvalidSpec InvalidAnnotation " +
 		"ContainerConfigError VolumePending NameTaken PreviousPodEndNotProven CertificateFailed ControllerError " +
 		"ServerHindered VolumeLost PodRefused " +
-		"ObjectMissing ScaleDownNotConfirmed ReplicasReordered FilesOutsideVolumes",
+		"ObjectMissing ScaleDownNotConfirmed ReplicasReordered FilesOutsideVolumes VolumeOfAnotherServer",
 	"Configured=True": "InvisibleCharacter",
 	"DatabasesJoined=False": "OnPrimaryOnly JoinNeedsConsent CopyInTheWay Removed Dropped HistoryUnknown " +
 		"OnAnotherReplica Stranded InitFailed",
@@ -69,8 +69,10 @@ var badReasons = map[string]string{
 	"PrimaryCutOffFromAPI=True":  "PrimaryCutOffFromAPI",
 	"RepeatedFailovers=True":     "RepeatedFailovers",
 	"RecoveryBlocked=True":       "AttemptsUsedUp VolumeLost VolumeDamaged",
-	"Restored=False":             "ServerRestoreBlocked NewerArchive RestoreIncomplete StandbyBehind SourceSilent",
-	"RollingChange=True":         "RolloutWaits ScalingWaits DrainWaits",
+	"Restored=False": "ServerRestoreBlocked NewerArchive RestoreIncomplete StandbyBehind SourceSilent " +
+		"ArchiveExists ArchiveInUse SeveralArchives",
+	"StartedEmpty=True":  "StartedEmpty",
+	"RollingChange=True": "RolloutWaits ScalingWaits DrainWaits",
 	"ServerObjectsInSync=False": "LoginsDiffer SourceIncomplete ManagerLoginFailed ManagerOutdated JobsDiffer " +
 		"LoginChangeLost BackupJobsIdle CopyingFailed",
 	"SettingsIgnored=True":       "SettingsIgnored",
@@ -92,7 +94,7 @@ var notInBadReasons = map[string]string{
 		"ResizeInProgress ResizeComplete RolloutInProgress " +
 		"RolloutComplete RotatingPassword RotatingCertificates CheckingImage NodeDraining ScalingInProgress " +
 		"RestoringServer SidecarsRunning SidecarsStarting " +
-		"RestoreSkipped ServerRestored Standby CuttingOver " +
+		"RestoreSkipped NothingToRestore ServerRestored Standby CuttingOver " +
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting RebuildingReplica",
 	"of status.refusedStatements":     "StatementRefused",
 	"of status.refusedRequests":       "APIRequestRefused",

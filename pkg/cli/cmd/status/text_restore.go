@@ -22,12 +22,12 @@ func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
 	}
 
 	finishedLongAgo := restore.CompletedAt != nil && t.options.Now.Sub(restore.CompletedAt.Time) > restoreShownFor
-	if finishedLongAgo && t.options.Verbose == 0 {
+	if (finishedLongAgo || restore.Reason == v1alpha1.ReasonNothingToRestore) && t.options.Verbose == 0 {
 		return
 	}
 
-	// As long as no archive is known, there is only a message to show.
-	if restore.Archive == "" {
+	// Until a restore has begun, there is only a message to show.
+	if restore.Archive == "" || (restore.Rebuild && restore.StartedAt == nil) {
 		if restore.Reason == v1alpha1.ReasonRestoringServer || restore.Phase == v1alpha1.ServerRestoreSkipped {
 			t.startSection("Restore")
 			t.printWrappedRow("State", restore.Message)

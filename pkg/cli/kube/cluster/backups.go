@@ -76,7 +76,7 @@ func (r managerRequest) fetchUntilListed(
 
 // HasRecoveryKey reports whether the operator keeps a recovery key for a server with this policy.
 func HasRecoveryKey(policy *v1alpha1.BackupSpec) bool {
-	return policy.Managed() && policy.RecoveryPublicKey == ""
+	return policy.Managed() && policy.RecoveryPublicKey == "" && policy.RecoveryKeySecretRef == nil
 }
 
 // RecoveryKeySaved reports whether a user has recorded that the recovery key of a server is stored outside the cluster.

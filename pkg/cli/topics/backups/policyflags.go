@@ -20,6 +20,12 @@ const policyPrefix = "backup-"
 
 var publicKeyForm = regexp.MustCompile(`^age1[02-9ac-hj-np-z]{58}$`)
 
+var ifArchiveExistsValues = []string{
+	string(v1alpha1.IfArchiveExistsRestore),
+	string(v1alpha1.IfArchiveExistsWait),
+	string(v1alpha1.IfArchiveExistsStartEmpty),
+}
+
 // PolicyFlags are the flags --backup-…, --keep-… and --encrypt-…, which set or change spec.backup and spec.encryption.
 type PolicyFlags struct {
 	store                              StoreFlags
@@ -29,7 +35,7 @@ type PolicyFlags struct {
 	retentionDays                      int32
 	keep                               backup.Keep
 	excluded                           []string
-	publicKey                          string
+	publicKey, ifArchiveExists         string
 	encryptBackups                     bool
 	encryptedDatabases                 []string
 }
@@ -60,6 +66,8 @@ func (f *PolicyFlags) AddTo(cmd *cobra.Command) {
 		"Database that is not backed up; can be repeated, and replaces the whole list")
 	flags.StringVar(&f.publicKey, "backup-recovery-public-key", "",
 		"Public half of your own recovery key (age1…); by default the operator creates a key")
+	flags.StringVar(&f.ifArchiveExists, "backup-if-archive-exists", "",
+		"What a new server does if the store has backups of its namespace and name: Restore, Wait or StartEmpty")
 	flags.BoolVar(&f.encryptBackups, "encrypt-backups", false,
 		"Have SQL Server encrypt each backup, once the recovery key is saved; =false turns that off")
 	flags.StringSliceVar(&f.encryptedDatabases, "encrypt-databases", nil,
@@ -71,6 +79,7 @@ func (f *PolicyFlags) AddTo(cmd *cobra.Command) {
 		string(v1alpha1.BackupExternal),
 		string(v1alpha1.BackupDiscardLog),
 	)
+	offerCompletions(cmd, "backup-if-archive-exists", ifArchiveExistsValues...)
 }
 
 // givenNames returns the names of the flags on the command line that set a part of the backup policy.
@@ -144,7 +153,25 @@ func (f *PolicyFlags) Apply(serverName string, current *v1alpha1.BackupSpec) (*v
 		return nil, err
 	}
 
+	if err := f.applyIfArchiveExists(policy); err != nil {
+		return nil, err
+	}
+
 	return policy, f.applyLimits(policy)
+}
+
+// applyIfArchiveExists sets that field if its flag is on the command line. An empty value removes it.
+func (f *PolicyFlags) applyIfArchiveExists(policy *v1alpha1.BackupSpec) error {
+	if f.ifArchiveExists != "" && !slices.Contains(ifArchiveExistsValues, f.ifArchiveExists) {
+		return usageError("use Restore, Wait or StartEmpty", "unknown value %q of --backup-if-archive-exists",
+			f.ifArchiveExists)
+	}
+
+	if f.store.isGiven("if-archive-exists") {
+		policy.IfArchiveExists = v1alpha1.IfArchiveExists(f.ifArchiveExists)
+	}
+
+	return nil
 }
 
 // policyWithoutStore returns the policy for a mode in which the operator takes no backups. It keeps only the mode and

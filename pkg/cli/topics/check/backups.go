@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/gitops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
@@ -30,6 +31,7 @@ func (ch *Checker) checkBackups(ctx context.Context, s *section, server backups.
 	case v1alpha1.BackupManaged:
 		judgeManagedBackups(s, server, program)
 		judgeRestoreTests(s, server, program)
+		judgeRebuild(s, server, program)
 	case v1alpha1.BackupDiscardLog:
 		s.addNote(CodeLogDiscarded, "backups", "none: the backup mode is DiscardLog, so nothing can be restored",
 			setUpCommand)
@@ -110,6 +112,17 @@ func judgeRestoreTests(s *section, server backups.Server, program cmdline.Progra
 	}
 }
 
+// judgeRebuild adds a note if the server's manifest would start an empty server after the loss of the cluster.
+func judgeRebuild(s *section, server backups.Server, program cmdline.Program) {
+	if server.Spec.Backup.LooksForArchive() {
+		return
+	}
+
+	s.addNote(CodeRebuildStartsEmpty, "rebuild", "without its volumes, this manifest starts an empty server",
+		program.Command("backup configure", server.GetName(), "--backup-if-archive-exists",
+			string(v1alpha1.IfArchiveExistsRestore)))
+}
+
 // judgeIntegrity adds a row that says whether a restore test or DBCC CHECKDB has recently covered every database, and
 // names those that lack one.
 func judgeIntegrity(s *section, integrity *v1alpha1.IntegrityStatus, program cmdline.Program) {
@@ -145,7 +158,7 @@ func judgeBackupProblems(s *section, server backups.Server, program cmdline.Prog
 	// An operator before 0.7.0 stores no findings.
 	if len(findings) > 0 {
 		code = reasons.Code(findings[0].Reason)
-		step := findings[0].Steps[0]
+		step := gitops.NameOwners(findings[0].Steps, server.View().Object())[0]
 		step.Command = program.Adopt(step.Command)
 		message = describeFindings(findings)
 		hint = step.String()

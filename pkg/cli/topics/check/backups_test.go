@@ -40,7 +40,8 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 
 	store := func(endpoint string) *v1alpha1.BackupSpec {
 		return &v1alpha1.BackupSpec{
-			Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: endpoint}},
+			Store:           &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: endpoint}},
+			IfArchiveExists: v1alpha1.IfArchiveExistsRestore,
 		}
 	}
 	for name, c := range map[string]struct {
@@ -54,6 +55,15 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 			healthy: metav1.ConditionTrue,
 			saved:   "true",
 			want:    []string{"ok backups", "ok restore test", "ok recovery key"},
+		},
+		"a rebuild would start empty": {
+			policy:  &v1alpha1.BackupSpec{Store: store("").Store},
+			healthy: metav1.ConditionTrue,
+			saved:   "true",
+			want: []string{
+				"ok backups", "ok restore test", "note rebuild m backup configure one --backup-if-archive-exists Restore",
+				"ok recovery key",
+			},
 		},
 		"not reported": {
 			policy:  store(""),
@@ -112,5 +122,22 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 		}) {
 			t.Errorf("%s: got %+v", name, s.rows)
 		}
+	}
+}
+
+func TestHints_NameTheToolThatWouldUndoThem(t *testing.T) {
+	t.Parallel()
+
+	managed := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one", Labels: map[string]string{
+		"kustomize.toolkit.fluxcd.io/name":      "servers",
+		"kustomize.toolkit.fluxcd.io/namespace": "flux-system",
+	}}}
+	s := &section{}
+	judgeRebuild(s, backups.OfServer(managed), cmdline.Program{Name: "kubectl mssql"})
+	s.addNote(CodeUnchecked, "integrity", "unknown", "kubectl mssql backup test one")
+
+	rows := nameOwnerInHints(s.rows, managed)
+	if !strings.Contains(rows[0].Hint, "Flux") || strings.Contains(rows[1].Hint, "Flux") {
+		t.Errorf("only the change of the spec must name Flux: %+v", rows)
 	}
 }

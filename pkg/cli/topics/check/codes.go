@@ -48,10 +48,11 @@ const (
 	CodeNoAlerts      = "MSSQL5215"
 	CodeNoEviction    = "MSSQL5216"
 
-	CodeLogDiscarded     = "MSSQL5217"
-	CodeKeyNotSaved      = "MSSQL5218"
-	CodeStoreUnencrypted = "MSSQL5219"
-	CodeUnchecked        = "MSSQL5220"
+	CodeLogDiscarded       = "MSSQL5217"
+	CodeKeyNotSaved        = "MSSQL5218"
+	CodeStoreUnencrypted   = "MSSQL5219"
+	CodeUnchecked          = "MSSQL5220"
+	CodeRebuildStartsEmpty = "MSSQL5221"
 
 	CodeBeyondEdition = "MSSQL5230"
 	CodeAutoClose     = "MSSQL5231"

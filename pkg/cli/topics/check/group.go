@@ -16,11 +16,13 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/gitops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -187,7 +189,7 @@ func (ch *Checker) checkInstance(ctx context.Context, instance *v1alpha1.SQLServ
 	judgePullSecret(s, instance, shared.operators, ch.Self)
 	ch.checkActiveDirectory(ctx, s, instance)
 
-	return s.rows
+	return nameOwnerInHints(s.rows, instance)
 }
 
 // checkGroup runs all checks of one availability group, and returns their rows.
@@ -222,7 +224,18 @@ func (ch *Checker) checkGroup(
 	judgePullSecret(s, group, shared.operators, ch.Self)
 	ch.checkActiveDirectory(ctx, s, group)
 
-	return s.rows
+	return nameOwnerInHints(s.rows, group)
+}
+
+// nameOwnerInHints names the GitOps tool in each hint that is a command which that tool would undo.
+func nameOwnerInHints(rows []Row, owned client.Object) []Row {
+	for i, row := range rows {
+		if step := gitops.NameOwners([]advice.Step{{Command: row.Hint}}, owned)[0]; step.Owner != "" {
+			rows[i].Hint += "; " + step.Owner
+		}
+	}
+
+	return rows
 }
 
 // listIfDefined lists the objects of one kind in a namespace. A kind whose CRD is not installed is no error.

@@ -7,6 +7,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
@@ -108,6 +109,18 @@ func RequireRequestAPI(
 	}
 
 	return requireRequestAPI(found, namespace, program, minVersion)
+}
+
+// RequestAPIFor returns the version that an operator needs for all settings of a backup policy, or 0 for any.
+func RequestAPIFor(policy *v1alpha1.BackupSpec) int {
+	switch effective := policy.Effective(); {
+	case effective.IfArchiveExists != "":
+		return manifests.RequestAPIRebuild
+	case effective.Keep != nil:
+		return manifests.RequestAPIKeep
+	}
+
+	return 0
 }
 
 // requireRequestAPI returns an Incompatible error if an operator that watches the namespace is known to support only

@@ -79,6 +79,7 @@ func (f facts) healthReport() scope.BackupReport {
 		Status:   f.backupStatus(sums, findings, oldStatus.Backup),
 		Findings: f.diagnose(findings),
 	}
+	f.addStartedEmpty(&report)
 
 	isUnknown := condition.Status == metav1.ConditionUnknown
 	if isUnknown && oldCondition == nil && !f.backupsWanted() {
@@ -95,7 +96,7 @@ func (f facts) healthReport() scope.BackupReport {
 	}
 
 	condition.Type = v1alpha1.ConditionBackupsHealthy
-	report.Conditions = append(f.databasesBackedUpCondition(sums, condition), condition)
+	report.Conditions = append(report.Conditions, append(f.databasesBackedUpCondition(sums, condition), condition)...)
 
 	// The backups of a server that is down on purpose neither fail nor work, so the metric has no value.
 	if f.backupsWanted() && scope.HasStarted(f.server) && f.server.Lifecycle().ExpectsServers() {
@@ -483,7 +484,7 @@ func (f facts) backupStatus(sums totals, findings []finding, oldStatus *v1alpha1
 	switch {
 	case isManaged(f.Policy):
 		status.Archive = f.Policy.Archive
-		status.EarlierArchives = f.Earlier
+		status.EarlierArchives = f.earlierArchives()
 	case f.backupsWanted():
 		// The status keeps these archives, because it may be the only record of them if the PVCs are gone.
 		status.Archive = oldStatus.Archive

@@ -18,15 +18,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
-// ensureRecoveryKey returns the public half of the key in the Secret <name>-recovery, and whether a user has saved the
-// private half. It creates that Secret if there is none, and never changes one that exists. deliveredKey is the public
-// key that the instance managers have, or "".
+// ensureRecoveryKey returns the public half of the key in the server's Secret, and whether a user has saved the private
+// half. It creates the Secret <name>-recovery if the spec names none, and never changes one that exists. deliveredKey
+// is the public key that the instance managers have, or "".
 func (r *Reconciler) ensureRecoveryKey(
 	ctx context.Context,
 	sc *scope.Scope,
 	deliveredKey string,
 ) (public string, saved bool, err error) {
 	var secret corev1.Secret
+
+	if ref := sc.Server.Spec.Backup.RecoveryKeySecretRef; ref != nil {
+		if err := readReferencedObject(ctx, r.Live, sc.Server.Namespace, "Secret", ref.Name, &secret); err != nil {
+			return "", false, fmt.Errorf("spec.backup.recoveryKeySecretRef: %w", err)
+		}
+
+		public, err = publicKeyOf(&secret)
+
+		return public, err == nil, err
+	}
+
 	name := v1alpha1.RecoverySecretName(sc.Server.Name)
 	switch err := r.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret); {
 	case err == nil:

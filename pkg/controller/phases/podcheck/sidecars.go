@@ -205,6 +205,7 @@ func serverSecrets(server desired.Server) []string {
 
 	if spec.Backup != nil {
 		addStore(spec.Backup.Store)
+		add(spec.Backup.RecoveryKeySecretRef)
 	}
 
 	if spec.RestoreFrom != nil {

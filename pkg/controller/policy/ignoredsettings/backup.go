@@ -25,6 +25,8 @@ func checkBackupMode(spec *v1alpha1.BackupSpec) []string {
 		{name: "retentionDays", set: spec.RetentionDays != 0},
 		{name: "keep", set: spec.Keep != nil},
 		{name: "recoveryPublicKey", set: spec.RecoveryPublicKey != ""},
+		{name: "recoveryKeySecretRef", set: spec.RecoveryKeySecretRef != nil},
+		{name: "ifArchiveExists", set: spec.IfArchiveExists != ""},
 		{name: "restoreTest", set: spec.RestoreTest != nil},
 		// With DiscardLog, the transaction log of an excluded database is kept.
 		{name: "excludedDatabases", set: len(spec.ExcludedDatabases) > 0 && spec.Mode == v1alpha1.BackupExternal},

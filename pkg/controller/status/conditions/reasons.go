@@ -59,5 +59,6 @@ func (c cause) onlyIfPermanent() cause {
 		v1alpha1.ReasonDatabaseExists, v1alpha1.ReasonDropped,
 		v1alpha1.ReasonRestoreFailed, v1alpha1.ReasonImportFailed, v1alpha1.ReasonInitFailed,
 		v1alpha1.ReasonLoginRefused, v1alpha1.ReasonSecretRefused, v1alpha1.ReasonRoleRefused,
-		v1alpha1.ReasonDatabaseUnsafe, v1alpha1.ReasonPasswordDiffers)
+		v1alpha1.ReasonDatabaseUnsafe, v1alpha1.ReasonPasswordDiffers,
+		v1alpha1.ReasonArchiveExists, v1alpha1.ReasonSeveralArchives)
 }

@@ -69,6 +69,13 @@ func (r *Recoverer) beginRecovery(ctx context.Context, task ag.RecoverTask) (bac
 		return report, err
 	}
 
+	if task.Rebuild != nil {
+		var err error
+		if task.From, err = r.chooseForRebuild(ctx, task); err != nil || task.From.Archive == "" {
+			return backup.RecoveryReport{Stage: backup.RecoveryNoArchive}, err
+		}
+	}
+
 	plan, objects, err := r.buildPlan(ctx, task)
 	if err == nil {
 		err = r.checkSpace(ctx, plan)
@@ -102,6 +109,24 @@ func (r *Recoverer) beginRecovery(ctx context.Context, task ag.RecoverTask) (bac
 		"archive", plan.Archive, "until", plan.Until, "databases", len(plan.Databases))
 
 	return r.buildReport(), nil
+}
+
+// chooseForRebuild searches the store for the backups of a server with this namespace and name.
+func (r *Recoverer) chooseForRebuild(ctx context.Context, task ag.RecoverTask) (backup.Recovery, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+
+	from, key, err := r.openSourceStore(task)
+	if err != nil {
+		return backup.Recovery{}, err
+	}
+
+	lineage, err := serverplan.ReadLineage(ctx, from, archive.Info{Namespace: r.Config.Namespace, Name: r.Config.Name})
+	if err != nil {
+		return backup.Recovery{}, asStoreObstacle(err)
+	}
+
+	return lineage.ChooseForRebuild(*task.Rebuild, key, r.Clock.Now().Wall)
 }
 
 // buildPlan connects to the stores, and plans which databases and server objects to restore.

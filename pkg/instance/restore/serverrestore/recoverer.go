@@ -181,6 +181,7 @@ func (r *Recoverer) runStep(ctx context.Context, task ag.RecoverTask) (backup.Re
 		report.Obstacles = []backup.Obstacle{refusal.Obstacle}
 		// If the refusal is about a newer archive, the report names that archive.
 		report.Archive = cmp.Or(report.Archive, refusal.Newer)
+		report.Archives = refusal.Archives
 
 		return report, pauseAfterObstacle
 	}

@@ -25,6 +25,10 @@ const maxConcurrentRestores = 2
 // the objects that refer to databases. The recovery stays in this stage until every database is restored.
 func (r *Recoverer) advanceRestore(ctx context.Context, task ag.RecoverTask) error {
 	rec := r.record.Load()
+	if task.Rebuild != nil {
+		task.From.Archive = rec.Plan.Archive // the archive was chosen when the restore began
+	}
+
 	if !rec.matchesRequest(task.From) || task.From.Backup != rec.From.Backup {
 		return newObstacle(backup.ObstacleVolume, "",
 			"the data volume of %s has a part of another restore, from archive %s",

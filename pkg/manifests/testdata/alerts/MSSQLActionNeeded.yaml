@@ -10,7 +10,11 @@ tests:
     values: '1x16 stale'
   - series: 'kubectl_mssql_controller_group_condition{namespace="prod",group="shop",condition="BackupsHealthy",reason="BackupConflict",pod="controller-a",instance="a:8080"}'
     values: '0x16 stale'
+  - series: 'kubectl_mssql_controller_group_condition{namespace="prod",group="hr",condition="Restored",reason="SeveralArchives",pod="controller-a",instance="a:8080"}'
+    values: '0x16 stale'
   # These end by themselves, have an alert of their own, or are good.
+  - series: 'kubectl_mssql_controller_group_condition{namespace="prod",group="web",condition="Restored",reason="RestoringServer",pod="controller-a",instance="a:8080"}'
+    values: '0x19'
   - series: 'kubectl_mssql_controller_group_condition{namespace="prod",group="web",condition="DatabasesJoined",reason="Joining",pod="controller-a",instance="a:8080"}'
     values: '0x19'
   - series: 'kubectl_mssql_controller_group_condition{namespace="prod",group="web",condition="BackupsHealthy",reason="BackupsFailing",pod="controller-a",instance="a:8080"}'
@@ -28,6 +32,11 @@ tests:
       exp_annotations:
         summary: "prod/shop needs action: DatabasesJoined, Stranded"
         command: kubectl mssql explain Stranded
+        runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLActionNeeded.md
+    - exp_labels: {severity: warning, namespace: prod, group: hr, condition: Restored, reason: SeveralArchives}
+      exp_annotations:
+        summary: "prod/hr needs action: Restored, SeveralArchives"
+        command: kubectl mssql explain SeveralArchives
         runbook_url: https://github.com/kubectl-mssql/kubectl-mssql/blob/main/docs/runbooks/MSSQLActionNeeded.md
     - exp_labels: {severity: warning, namespace: prod, name: crm, condition: StoragePressure, reason: VolumeFilling}
       exp_annotations:
