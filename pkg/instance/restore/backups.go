@@ -44,7 +44,11 @@ type archivedBackups struct {
 
 // openArchivedBackups opens the archive that source names. If source has no Store, the server's own store is used, and
 // the archive must be the server's current archive (the default) or one of its earlier archives.
-func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.Source) (*archivedBackups, error) {
+func (r *Restorer) openArchivedBackups(ctx context.Context, source backup.Source) (*archivedBackups, error) {
+	ctx, cancel := context.WithTimeout(ctx, planTimeout)
+	defer cancel()
+
+	site := r.deps.Site
 	backups := &archivedBackups{source: source}
 	var remote spool.Remote
 	if source.Store != nil {
@@ -65,7 +69,7 @@ func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.So
 
 		ownArchives := append([]string{own.Policy.Archive}, own.Policy.EarlierArchives...)
 		backups.source.Archive = cmp.Or(source.Archive, ownArchives[0])
-		if !slices.Contains(ownArchives, backups.source.Archive) {
+		if !slices.Contains(ownArchives, backups.source.Archive) && !r.isOfPredecessor(ctx, own.Store, source.Archive) {
 			return nil, &store.Error{
 				Reason:  store.ReasonInvalid,
 				Message: fmt.Sprintf("%.63q is not an archive of this server", source.Archive),
@@ -82,12 +86,17 @@ func openArchivedBackups(ctx context.Context, site *spool.Site, source backup.So
 		}
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, planTimeout)
-	defer cancel()
 	var err error
 	backups.archive, err = archive.Open(ctx, remote.Store, backups.source.Archive)
 
 	return backups, err
+}
+
+// isOfPredecessor reports whether an archive says that a server with this namespace and name has written it. The status
+// names such an archive a moment before the policy does.
+func (r *Restorer) isOfPredecessor(ctx context.Context, ownStore store.Store, archiveID string) bool {
+	opened, err := archive.Open(ctx, ownStore, archiveID)
+	return err == nil && opened.Info().Namespace == r.Config.Namespace && opened.Info().Name == r.Config.Name
 }
 
 // Plan implements [Backups]. It chooses the backup sets that restore the database to the time at, and avoids the sets

@@ -21,7 +21,7 @@ func (r *Restorer) openBackups(
 	source backup.Source,
 	outcome ag.RestoreOutcome,
 ) (*archivedBackups, error) {
-	backups, err := openArchivedBackups(ctx, r.deps.Site, source)
+	backups, err := r.openArchivedBackups(ctx, source)
 	if err != nil {
 		return nil, err
 	}
