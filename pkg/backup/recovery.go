@@ -51,7 +51,7 @@ type RecoveryReport struct {
 	Step string `json:"step,omitempty"`
 	// Obstacles keep the recovery from beginning, or from continuing.
 	Obstacles []Obstacle `json:"obstacles,omitempty"`
-	// Archives are those that the obstacle of a [Rebuild] is about, the newest first.
+	// Archives are those that the obstacle of a [Rebuild] is about. If one must be chosen, the likeliest is first.
 	Archives []string  `json:"archives,omitempty"`
 	Archive  string    `json:"archive,omitempty"`
 	Until    time.Time `json:"until,omitzero"`

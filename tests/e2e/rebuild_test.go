@@ -2,6 +2,8 @@ package e2e
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -23,7 +25,11 @@ func TestGitOpsEachWaitHasAWayOn(t *testing.T) {
 	e.instanceWith(t, name, backupFlags()...)
 	e.writeLedgerRow(t, name)
 	firstArchive := e.backUpInstance(t, name)
-	key := e.secretValue(t, keySecret, v1alpha1.RecoveryKeyPrivate)
+	keyFile := filepath.Join(t.TempDir(), "key")
+	if err := os.WriteFile(keyFile, e.secretValue(t, keySecret, v1alpha1.RecoveryKeyPrivate), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
 	e.loseInstance(t, name)
 
 	t.Log("Without the field, the server starts empty and says so.")
@@ -53,7 +59,7 @@ func TestGitOpsEachWaitHasAWayOn(t *testing.T) {
 	e.kubectl(t, printedArguments(t, screen, `kubectl (annotate .*=`+firstArchive+`.*)`)...).must(t, 0)
 
 	e.screenOfWait(t, name, "Key")
-	e.kubectl(t, "create", "secret", "generic", keySecret, "-n", namespace, "--from-literal=key="+string(key)).must(t, 0)
+	e.kubectl(t, "create", "secret", "generic", keySecret, "-n", namespace, "--from-file=key="+keyFile).must(t, 0)
 
 	e.waitInstance(t, namespace, name, "restored and backed up", func(i *v1alpha1.SQLServerInstance) bool {
 		return isInstanceReady(i) && isInstanceBackedUp(i) && len(i.Status.Backup.EarlierArchives) == 2

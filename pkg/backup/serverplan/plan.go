@@ -98,7 +98,7 @@ type Refusal struct {
 	backup.Obstacle
 	// Newer is the archive of [backup.ObstacleNewerArchive].
 	Newer string
-	// Archives are those that the refusal of a rebuild is about, the newest first.
+	// Archives are those that the refusal of a rebuild is about. If one must be chosen, the likeliest is first.
 	Archives []string
 }
 

@@ -58,7 +58,7 @@ func (l Lineage) choose(namedID string) (archiveContents, error) {
 
 	switch {
 	case len(l) > 1:
-		return archiveContents{}, l.refuse(backup.ObstacleSeveralArchives,
+		return archiveContents{}, l.likeliestFirst().refuse(backup.ObstacleSeveralArchives,
 			"nothing shows that the newest archive of this server has replaced the earlier ones: %s", l)
 	case l[0].Name == "":
 		return archiveContents{}, l.refuse(backup.ObstacleSeveralArchives,
@@ -66,6 +66,17 @@ func (l Lineage) choose(namedID string) (archiveContents, error) {
 	}
 
 	return l[0], nil
+}
+
+// likeliestFirst moves the newest archive that has not begun empty to the front. That is the newest one which shares a
+// database with the archive before it, or else the oldest.
+func (l Lineage) likeliestFirst() Lineage {
+	i := 0
+	for i+1 < len(l) && !l[i].sharesFamilyWith(l[i+1]) {
+		i++
+	}
+
+	return slices.Concat(l[i:i+1], l[:i], l[i+1:])
 }
 
 // checkKey refuses to go on without the key that opens the archive's passwords, jobs and certificates.

@@ -126,12 +126,16 @@ func TestChooseForRebuild_RestoresOnlyAnArchiveThatIsCertainlyMeant(t *testing.T
 			s.run("demo-a", "10", "", "orders")
 			s.run("demo-b", "11", "")
 		}},
-		"after an unconfirmed empty start": {want: "SeveralArchives [demo-c demo-b]", write: func(s servers) {
+		"after an unconfirmed empty start": {want: "SeveralArchives [demo-b demo-c]", write: func(s servers) {
 			s.run("demo-a", "09", "", "orders")
 			s.run("demo-b", "10", backup.OriginRestore, "orders")
 			s.run("demo-c", "11", "", "stock")
 		}},
-		"lost again before the first backup": {want: "SeveralArchives [demo-b demo-a]", write: func(s servers) {
+		"after a restore by an earlier release": {want: "SeveralArchives [demo-b demo-a]", write: func(s servers) {
+			s.run("demo-a", "10", "", "orders")
+			s.run("demo-b", "11", "", "orders")
+		}},
+		"lost again before the first backup": {want: "SeveralArchives [demo-a demo-b]", write: func(s servers) {
 			s.run("demo-a", "10", "", "orders")
 			s.begin("demo-b", "11", backup.OriginRestore).set("11:00:30", "orders")
 		}},

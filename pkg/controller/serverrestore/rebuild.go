@@ -98,9 +98,8 @@ func (p pass) obstructedRebuildStatus(obstacle backup.Obstacle, archives []strin
 	case backup.ObstacleSeveralArchives:
 		reason = v1alpha1.ReasonSeveralArchives
 
-		// The oldest comes first, because the newer ones have probably begun empty.
-		for i := len(archives) - 1; i >= 0; i-- {
-			add(advice.Do("To restore "+archives[i], object.Annotate(v1alpha1.AnnotationRestoreArchive, archives[i])))
+		for _, archive := range archives {
+			add(advice.Do("To restore "+archive, object.Annotate(v1alpha1.AnnotationRestoreArchive, archive)))
 		}
 	case backup.ObstacleKey:
 		explanation.Title = "the recovery key is missing"

@@ -16,8 +16,9 @@ func rebuildEntries() []Entry {
 			Do: []string{
 				"To get a database back, stop the applications and restore it: " +
 					"kubectl mssql restore NAME --database DATABASE --archive ARCHIVE --replace",
-				"To get logins and jobs back too, delete the resource and its PVCs, and create it again with " +
-					"spec.backup.ifArchiveExists set to Restore.",
+				"To get logins and jobs back too, set spec.backup.ifArchiveExists to Restore in the manifest, and " +
+					"put the earlier recovery key into its Secret. Then delete the resource and its PVCs, and apply " +
+					"the manifest again. What was written since the empty start is then only in its backups.",
 				"If the earlier databases are not wanted, confirm the empty start: " +
 					"kubectl annotate sqlag NAME kubectl-mssql.io/confirm-empty-start=ARCHIVE",
 			},

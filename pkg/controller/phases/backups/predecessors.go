@@ -85,9 +85,8 @@ func (f facts) explainUnrestored(found backup.Predecessors) advice.Explanation {
 		Steps: []advice.Step{
 			advice.Do("To get a database back, stop the applications and restore it",
 				commands.RestoreFromArchive("DATABASE", oldest)+" --replace"),
-			advice.Do("To get logins and jobs back too, delete the server and its PVCs, and create it again "+
-				"with spec.backup.ifArchiveExists: Restore", f.server.AdviceObject().Delete()).
-				Losing("what was written since the empty start is then only in archive " + f.Policy.Archive),
+			advice.Do("To get logins and jobs back too, rebuild the whole server as this explains",
+				advice.Explain(v1alpha1.ReasonStartedEmpty)),
 			advice.Do("If the earlier databases are not wanted, confirm the empty start",
 				f.server.AdviceObject().Annotate(v1alpha1.AnnotationConfirmEmptyStart, newest)),
 		},
