@@ -84,6 +84,7 @@ func (m *manager) holdForeignVolume(ctx context.Context, signals <-chan os.Signa
 
 	for pause := time.Duration(0); local.Sleep(ctx, pause); {
 		pause = fenceInterval
+
 		if !m.mayTakeOverVolume(ctx) {
 			m.foreignVolume.Store(&ag.ForeignVolume{Owner: owner})
 			continue

@@ -368,7 +368,11 @@ func TestRebuild_TakesOnlyAnAnswerOfTheStoreForNoArchive(t *testing.T) {
 		n := startNewServers(t, empty, 1, nil)
 		task := ag.RecoverTask{Step: ag.RecoverRestore, Rebuild: &backup.Rebuild{}}
 
-		if r := n.recover(0, task); r.Obstacles[0].Reason != backup.ObstacleStore || r.Stage == backup.RecoveryNoArchive {
+		if r := n.recover(
+			0,
+			task,
+		); r.Obstacles[0].Reason != backup.ObstacleStore ||
+			r.Stage == backup.RecoveryNoArchive {
 			t.Fatalf("while the store is down: %+v", r)
 		}
 

@@ -74,7 +74,7 @@ func (m *manager) withPrivateServer(
 	select {
 	case <-process.Ended:
 		cancel()
-		<-done
+		_ = <-done // The end of the server is the cause of that error.
 		m.killRemainingProcesses(process)
 
 		return errors.New(sqlservr.ExitText(process))

@@ -25,6 +25,7 @@ func TestGitOpsEachWaitHasAWayOn(t *testing.T) {
 	e.instanceWith(t, name, backupFlags()...)
 	e.writeLedgerRow(t, name)
 	firstArchive := e.backUpInstance(t, name)
+
 	keyFile := filepath.Join(t.TempDir(), "key")
 	if err := os.WriteFile(keyFile, e.secretValue(t, keySecret, v1alpha1.RecoveryKeyPrivate), 0o600); err != nil {
 		t.Fatal(err)

@@ -303,6 +303,7 @@ func (i *injector) injectResourceFault(f fault, n *node) bool {
 		if !n.hasSwappedVolume {
 			n.restoreVolume(i.snapshots[n.name])
 		}
+
 	case "prune": // the resource is deleted with its Lease, its pods stop in order, and all return after f.length
 		i.pruneAndRevert(f.length)
 	case "recreate":

@@ -36,7 +36,9 @@ func (p pass) isCalledOff() bool {
 func (p pass) buildRebuildTask(ctx context.Context) (ag.RecoverTask, error) {
 	spec := p.server.Spec.Backup
 	if !spec.Managed() {
-		return ag.RecoverTask{}, backups.SpecError("the restore reads spec.backup.store, which was removed; put it back")
+		return ag.RecoverTask{}, backups.SpecError(
+			"the restore reads spec.backup.store, which was removed; put it back",
+		)
 	}
 
 	rebuild := &backup.Rebuild{

@@ -50,6 +50,7 @@ func (r *Restorer) openArchivedBackups(ctx context.Context, source backup.Source
 
 	site := r.deps.Site
 	backups := &archivedBackups{source: source}
+
 	var remote spool.Remote
 	if source.Store != nil {
 		credentials := cmp.Or(source.Credentials, &backup.Credentials{For: *source.Store})

@@ -31,7 +31,8 @@ func TestStartedEmpty_IsInTheVerdictAndLeavesTheServerHealthy(t *testing.T) {
 		t.Errorf("the verdict does not name the archive: %q, %v", found.Verdict(), found.Impact())
 	}
 
-	if found.Health != diagnosis.Healthy || !meta.IsStatusConditionTrue(report.Conditions, v1alpha1.ConditionBackupsHealthy) {
+	if found.Health != diagnosis.Healthy ||
+		!meta.IsStatusConditionTrue(report.Conditions, v1alpha1.ConditionBackupsHealthy) {
 		t.Errorf("the health is %v, with %+v", found.Health, report.Conditions)
 	}
 
