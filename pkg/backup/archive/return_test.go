@@ -94,3 +94,28 @@ func TestSpan_BeginsAfterWhatAnAbandonedPrimaryDidNotBackUp(t *testing.T) {
 	expect(t, "from", span.From, hour(40))
 	expect(t, "until", span.Until, hour(43))
 }
+
+// A is cut off with a peer, and goes on taking backups after B was forced.
+func TestTail_DoesNotCountOnTheBackupsOfAReplacedPrimary(t *testing.T) {
+	t.Parallel()
+	f := empty(t)
+
+	for _, s := range []chain.Set{
+		set("f1", "orders", "a", 0, 1, 1),
+		set("l1", "orders", "a", 1, 1, 2),
+		set("l2", "orders", "a", 3, 2, 3),
+	} {
+		s.Epoch, s.TermSince = 1, hour(-1)
+		f.put(s)
+	}
+
+	start := chain.TermDatabase{Database: "orders", Family: "a", Fork: "b", StartLSN: chain.NewLSN(1, 2, 1)}
+	check(f.PutTerm(t.Context(), chain.Term{
+		Epoch: 2, PreviousEpoch: 1, Since: hour(2), Forced: true, Databases: []chain.TermDatabase{start},
+	}))
+
+	until := must(f.Tail(t.Context(), archive.Database{Name: "orders", Family: "a"})).Until()
+
+	expect(t, "until", until, hour(2).Add(-time.Millisecond))
+	expect(t, "its plan", ids(must(f.plan("orders", until)).Restore), "f1 l1 l2")
+}

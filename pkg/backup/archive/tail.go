@@ -211,7 +211,16 @@ func (t *Tail) addToChain(set chain.Set) {
 
 func (t *Tail) markRestorable(set chain.Set) {
 	t.restorable = insertKeepingNewest(t.restorable, set)
-	t.restorableUntil = laterOf(t.restorableUntil, set.RestorableUntil())
+
+	// A replaced primary can go on taking backups, but no restore follows it beyond the start of the next term.
+	until := set.RestorableUntil()
+	for _, term := range t.terms {
+		if term.Epoch > set.Epoch && !term.Since.After(until) {
+			until = term.Since.Add(-time.Millisecond)
+		}
+	}
+
+	t.restorableUntil = laterOf(t.restorableUntil, until)
 }
 
 // insertKeepingNewest inserts a set into sets, which are sorted by age, and drops the oldest beyond maxTailSets.
