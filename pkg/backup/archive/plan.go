@@ -170,7 +170,7 @@ func (r *reader) planInFolder(ctx context.Context, folder string, allFolders []s
 	needsWholeHistory := !result.hasPlan() || !result.restore.Newer.IsZero() || mayFollowReturn(result.restore)
 	if !needsWholeHistory && !req.At.IsZero() {
 		// The commits that a later forced failover has lost can begin before the newest backups.
-		if needsWholeHistory, err = r.hasForcedFailoverAfter(ctx, req.At); err != nil {
+		if needsWholeHistory, err = r.mayHaveForcedFailoverAfter(ctx, req.At); err != nil {
 			return nil, err
 		}
 	}

@@ -95,6 +95,40 @@ func TestSpan_BeginsAfterWhatAnAbandonedPrimaryDidNotBackUp(t *testing.T) {
 	expect(t, "until", span.Until, hour(43))
 }
 
+// The forced term has left no document, and the Lease was lost before the next one. Only the fork shows the loss.
+func TestPlan_NamesABranchThatAnUnrecordedFailoverHasAbandoned(t *testing.T) {
+	t.Parallel()
+	f := empty(t)
+
+	check(f.PutTerm(t.Context(), chain.Term{Epoch: 1, Replica: "A", Since: hour(-1)}))
+	putOfA := func(s chain.Set) {
+		s.Epoch, s.TermSince, s.FirstFork, s.LastFork = 1, hour(-1), "a", "a"
+		f.put(s)
+	}
+	putOfA(set("f1", "orders", "a", 0, 1, 1))
+
+	// A takes more log backups than a plan looks ahead at first.
+	for block := uint32(1); block < 30; block++ {
+		putOfA(set(fmt.Sprint("la", block), "orders", "a", int(block), block, block+1))
+	}
+
+	start := chain.TermDatabase{Database: "orders", Family: "a", Fork: "b", StartLSN: chain.NewLSN(1, 2, 1)}
+	term := chain.Term{Epoch: 4, Replica: "B", Since: hour(40), Databases: []chain.TermDatabase{start}}
+	check(f.PutTerm(t.Context(), term))
+
+	first := set("lb", "orders", "a", 41, 2, 5)
+	first.Epoch, first.TermSince, first.TermStartLSN, first.TermFork = term.Epoch, term.Since, start.StartLSN, "b"
+	first.FirstFork, first.LastFork, first.ForkPointLSN = "a", "b", chain.NewLSN(1, 3, 1)
+	f.put(first)
+
+	for at, want := range map[int]bool{1: false, 2: false, 3: true, 29: true} {
+		notes := strings.Join(must(f.plan("orders", hour(at))).Notes, "|")
+		isNamed := strings.Contains(notes, "follows the abandoned branch")
+
+		expect(t, fmt.Sprintf("hour %d is named as abandoned in %q", at, notes), isNamed, want)
+	}
+}
+
 // A is cut off with a peer, and goes on taking backups after B was forced.
 func TestTail_DoesNotCountOnTheBackupsOfAReplacedPrimary(t *testing.T) {
 	t.Parallel()

@@ -167,8 +167,9 @@ func (a *Archive) LastTerm(ctx context.Context) (chain.Term, error) {
 	return r.readTerm(ctx, names[len(names)-1])
 }
 
-// hasForcedFailoverAfter reports whether a term has begun with a forced failover after a moment.
-func (r *reader) hasForcedFailoverAfter(ctx context.Context, at time.Time) (bool, error) {
+// mayHaveForcedFailoverAfter reports whether a term that began after a moment was forced, or names no previous term. A
+// lost Lease can hide a forced failover before such a term.
+func (r *reader) mayHaveForcedFailoverAfter(ctx context.Context, at time.Time) (bool, error) {
 	names, err := r.listTermNames(ctx)
 	if err != nil {
 		return false, err
@@ -179,8 +180,8 @@ func (r *reader) hasForcedFailoverAfter(ctx context.Context, at time.Time) (bool
 			continue
 		}
 
-		if term, err := r.readTerm(ctx, name); err != nil || term.Forced {
-			return term.Forced, err
+		if term, err := r.readTerm(ctx, name); err != nil || term.Forced || term.PreviousEpoch == 0 {
+			return err == nil, err
 		}
 	}
 

@@ -31,6 +31,8 @@ func TestPlan_NamesTheAbandonedBranchWithoutAnyBackupOfTheForcedTerm(t *testing.
 		}
 	}
 	switchover := term(2, 22, "orders", "a", 3)
+	unproven := term(2, 25, "orders", "b", 2)
+	unproven.PreviousEpoch = 0
 	ofSecondTerm := func(s *chain.Set) { s.Epoch = 2 }
 	ofThirdTerm := func(s *chain.Set) { s.Epoch, s.FirstFork, s.LastFork = 3, "b", "b" }
 
@@ -43,6 +45,9 @@ func TestPlan_NamesTheAbandonedBranchWithoutAnyBackupOfTheForcedTerm(t *testing.
 		"no later backup": {terms: []chain.Term{term(2, 25, "orders", "b", 2)}, at: 15, abandoned: true},
 		"a shared moment": {terms: []chain.Term{term(2, 25, "orders", "b", 2)}, at: 5},
 		"a restored copy": {terms: []chain.Term{term(2, 25, "copy", "b", 2)}, at: 15},
+
+		"no known predecessor":                      {terms: []chain.Term{unproven}, at: 15, abandoned: true},
+		"no known predecessor, and a shared moment": {terms: []chain.Term{unproven}, at: 5},
 		"a backup of the next term": {
 			terms: []chain.Term{term(2, 25, "renamed", "b", 2)},
 			later: []chain.Set{set("f2", 40, 5, 5, ofThirdTerm)},

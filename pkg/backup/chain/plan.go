@@ -149,12 +149,18 @@ func (h *history) findLossOfUnreplicatedLog(lastSet *Set, at time.Time) *Loss {
 	var loss *Loss
 	for _, epoch := range h.epochs {
 		laterTerm := h.terms[epoch]
-		isForcedAfterMoment := laterTerm.forced && laterTerm.since.After(at)
-		if !isForcedAfterMoment || h.isSettledByReturn(epoch, lastSet, at) {
+		mayFollowForce := laterTerm.forced || laterTerm.previousEpoch == 0
+		if !mayFollowForce || !laterTerm.since.After(at) || h.isSettledByReturn(epoch, lastSet, at) {
 			continue
 		}
 
 		for _, start := range laterTerm.starts {
+			// A forced term can end without a document, and the Lease can be lost before a later primary writes one.
+			// Then only the recovery forks show that log was left behind.
+			if !laterTerm.forced && !h.endsBeyondForkPoint(lastSet, start.fork) {
+				continue
+			}
+
 			if next, ok := h.findLossAtTermStart(lastSet, at, epoch, start); ok {
 				loss = loss.combinedWith(next)
 			}
@@ -162,6 +168,13 @@ func (h *history) findLossOfUnreplicatedLog(lastSet *Set, at time.Time) *Loss {
 	}
 
 	return loss
+}
+
+// endsBeyondForkPoint reports whether a set is on an ancestor of a recovery fork, and has log that this fork has left
+// behind.
+func (h *history) endsBeyondForkPoint(set *Set, fork string) bool {
+	limit, isAncestor := h.forkLimitsOf(fork)[set.LastFork]
+	return isAncestor && limit.Less(set.LastLSN)
 }
 
 // findLossAtTermStart returns the span of time whose commits one forced failover can have lost, and reports whether a
@@ -184,11 +197,8 @@ func (h *history) findLossAtTermStart(lastSet *Set, at time.Time, forcedEpoch in
 	survivingLine := h.lineEndingIn(branch{epoch: forcedEpoch, fork: start.fork})
 	lossStart := survivingLine.lastSurvivingMoment(forcedEpoch, start, lastSet.Database)
 
-	forkLimit, hasFork := survivingLine.forkLimits[lastSet.LastFork]
-
-	endsBeyondFork := hasFork && forkLimit.Less(lastSet.LastLSN)
 	isOfEarlierTerm := lastSet.Epoch > 0 && lastSet.Epoch < forcedEpoch
-	if lossStart.IsZero() && endsBeyondFork && isOfEarlierTerm {
+	if lossStart.IsZero() && isOfEarlierTerm && h.endsBeyondForkPoint(lastSet, start.fork) {
 		// The surviving line has no backup from before the failover, but the fork shows that lastSet is not on that
 		// line. Any commit of its term can be lost.
 		lossStart = h.terms[lastSet.Epoch].since
@@ -248,9 +258,14 @@ func (h *history) lastSharedMoment(oldPrimarysSet *Set, forcedEpoch int64, start
 }
 
 // staysOnForkUntil reports whether a set's term leads to a later one, with the database on the set's recovery fork in
-// all terms between them.
+// all terms between them. A term that names no predecessor counts as following the last one before it, because the
+// answer leads only to a warning.
 func (h *history) staysOnForkUntil(set *Set, epoch int64) bool {
 	previous := h.terms[epoch].previousEpoch
+	if i := slices.Index(h.epochs, epoch); previous == 0 && i > 0 {
+		previous = h.epochs[i-1]
+	}
+
 	if previous <= 0 || previous >= epoch || h.terms[previous] == nil {
 		return false
 	}

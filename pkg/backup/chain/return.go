@@ -9,7 +9,8 @@ import (
 // after a forced failover from A to B, another one goes back to A, which never received the log of B. The return
 // abandons the whole term of B, and resumes the history of A, whose last commits are live again.
 type historyReturn struct {
-	// epoch identifies the term that the return began.
+	// epoch identifies the term that the return began. If that term ended before its first log backup, it can be the
+	// term of that backup.
 	epoch int64
 	// resumedEpoch identifies the last earlier term of the same history. It is zero if that term is unknown.
 	resumedEpoch int64
@@ -38,27 +39,26 @@ func (r *historyReturn) abandonsMoment(at time.Time) bool {
 // failover from A to B is followed by one back to A, which never received the log of B. The first log backup after the
 // failover shows this. Without that backup, a return can only be suspected.
 func (h *history) findReturns(sets []Set) []*historyReturn {
+	firstLogs := map[int64][]*Set{}
+	for i := range sets {
+		if set := &sets[i]; showsForkOrigin(set) {
+			firstLogs[set.Epoch] = append(firstLogs[set.Epoch], set)
+		}
+	}
+
 	var returns []*historyReturn
 	for i, epoch := range h.epochs {
-		if !h.terms[epoch].forced {
-			continue
-		}
-
 		earlierEpochs := h.epochs[:i]
-		hasFirstLog := false
-		for j := range sets {
-			if set := &sets[j]; set.Epoch == epoch && showsForkOrigin(set) {
-				hasFirstLog = true
-				returns = append(returns, h.findReturnShownBy(set, earlierEpochs, sets))
-			}
+		for _, firstLog := range firstLogs[epoch] {
+			returns = append(returns, h.findReturnShownBy(firstLog, earlierEpochs, sets))
 		}
 
-		if !hasFirstLog {
+		if h.terms[epoch].forced && len(firstLogs[epoch]) == 0 {
 			returns = append(returns, h.findSuspectedReturn(epoch, earlierEpochs))
 		}
 	}
 
-	// An ordinary forced failover has left a nil.
+	// An ordinary failover has left a nil.
 	return slices.DeleteFunc(returns, func(found *historyReturn) bool { return found == nil })
 }
 
@@ -92,44 +92,72 @@ func (h *history) findReturnShownBy(firstLog *Set, earlierEpochs []int64, sets [
 		}
 	}
 
-	if len(abandonedEpochs) == 0 {
+	// A log backup that crosses several forks shows only the first and the last. So the copy can have gone through the
+	// newest of these terms, and have returned before them.
+	var returnEpoch int64
+	for _, epoch := range slices.Backward(abandonedEpochs) {
+		next := h.firstEpochAfter(epoch, firstLog.Epoch)
+		if h.divergesFrom(epoch, h.terms[next], firstLog, ancestors, sets) {
+			returnEpoch = next
+			break
+		}
+	}
+
+	if returnEpoch == 0 {
 		return nil
 	}
 
-	lastAbandonedEpoch := abandonedEpochs[len(abandonedEpochs)-1]
-	if !h.divergesFrom(lastAbandonedEpoch, firstLog, ancestors, sets) {
-		return nil
-	}
-
-	// The promoted copy has all commits of the resumed term if it was that term's primary, and no term is missing.
+	// The promoted copy has all commits of the resumed term if it was that term's primary, and no term is missing. A
+	// return that was not forced can also come from an old volume.
 	firstAbandoned := h.terms[abandonedEpochs[0]]
 	noUnknownTermBetween := firstAbandoned.previousEpoch == resumedEpoch || abandonedEpochs[0] == resumedEpoch+1
+	isOwnCopy := h.haveSamePrimary(resumedEpoch, returnEpoch) && h.haveSamePrimary(resumedEpoch, firstLog.Epoch)
 
 	return &historyReturn{
 		epoch:                firstLog.Epoch,
 		resumedEpoch:         resumedEpoch,
 		abandonedFrom:        firstAbandoned.since,
-		abandonedUntil:       h.terms[firstLog.Epoch].since,
+		abandonedUntil:       h.terms[returnEpoch].since,
 		firstLog:             firstLog,
-		hasAllResumedCommits: noUnknownTermBetween && h.haveSamePrimary(resumedEpoch, firstLog.Epoch),
+		hasAllResumedCommits: noUnknownTermBetween && isOwnCopy && h.terms[returnEpoch].forced,
 	}
 }
 
-// divergesFrom reports whether the copy that a forced failover promoted had never followed the primary of an earlier
+// firstEpochAfter follows the predecessors of an epoch back, and returns the earliest one that is later than bound. It
+// returns the epoch itself if there is none.
+func (h *history) firstEpochAfter(bound, epoch int64) int64 {
+	for {
+		previous := h.terms[epoch].previousEpoch
+		if previous <= bound || previous >= epoch || h.terms[previous] == nil {
+			return epoch
+		}
+
+		epoch = previous
+	}
+}
+
+// divergesFrom reports whether the copy that began the promoted term had never followed the primary of an earlier
 // epoch. The copy's first log backup is firstLog, and its recovery fork descends from ancestorForks. The forks alone do
 // not tell: a copy that did follow can also begin on an older fork, if it was promoted before it learned of a log
 // backup.
-func (h *history) divergesFrom(epoch int64, firstLog *Set, ancestorForks map[string]LSN, sets []Set) bool {
-	// The operator names no previous term for a replica that has not caught up with the last primary.
-	if previous := h.terms[firstLog.Epoch].previousEpoch; previous != epoch {
-		const noPreviousEpoch = 0
-
-		return previous == noPreviousEpoch
-	}
-
-	// Only the operator records a term start above the end of the last log backup. Such a start therefore proves that
-	// the copy did follow the term that it names as the previous one.
-	if firstLog.FirstLSN.Block().Less(firstLog.TermStartLSN.Block()) {
+func (h *history) divergesFrom(
+	epoch int64,
+	promoted *term,
+	firstLog *Set,
+	ancestorForks map[string]LSN,
+	sets []Set,
+) bool {
+	switch {
+	case promoted.previousEpoch == 0 && promoted.forced:
+		// The operator names no previous term for a replica that has not caught up with the last primary.
+		return true
+	case promoted.previousEpoch == 0:
+		// A lost Lease can have hidden a forced failover before this term. Only the backups show that.
+	case promoted.previousEpoch != epoch || !promoted.forced:
+		return false
+	case firstLog.FirstLSN.Block().Less(firstLog.TermStartLSN.Block()):
+		// Only the operator records a term start above the end of the last log backup. Such a start therefore proves
+		// that the copy did follow the term that it names as the previous one.
 		return false
 	}
 

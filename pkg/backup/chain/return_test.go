@@ -246,6 +246,83 @@ func TestPlan_AfterASecondReturnNamesTheOtherBranch(t *testing.T) {
 	})
 }
 
+// The primary of the return crashes before its first log backup, and is promoted again.
+func TestPlan_SeesAReturnInTheFirstLogOfALaterTerm(t *testing.T) {
+	t.Parallel()
+
+	const ofB = "f1 dB lB2 (abandoned 25-55)"
+
+	for name, c := range map[string]struct {
+		returnsTo, lastFork string
+		want                map[int]string
+	}{
+		"to A": {"A", "c", map[int]string{22: "f1 lA lD", 35: ofB, 56: "f1 lA lD", latest: "f1 lA lD"}},
+		"to C": {"C", "c", map[int]string{35: ofB, 56: "refused", latest: "f1 lA"}},
+
+		"to A, with a second fork": {"A", "d", map[int]string{35: ofB, latest: "f1 lA lD"}},
+	} {
+		fourth := termOf(4, "A", 57, c.lastFork, 6)
+		a := without(twoFailovers{returnsTo: c.returnsTo}.archive(), "lC1", "dC", "lC2")
+		a.Terms = append(a.Terms, fourth)
+		a.Sets = append(a.Sets, set("lD", 60, 2, 7, inTerm(fourth), leaving("a", 6)))
+
+		// The archive does not show that B followed A, so the return cannot be suspected.
+		a.Terms[1].PreviousEpoch = 0
+		for i := range a.Sets {
+			if a.Sets[i].Epoch == 2 {
+				a.Sets[i].PreviousEpoch = 0
+			}
+		}
+
+		t.Run(name, func(t *testing.T) { expectOutcomes(t, a, c.want) })
+	}
+}
+
+// The return has left no document, and the Lease was lost before the next promotion, which was not forced.
+func TestPlan_SeesAnUnrecordedReturnInTheForks(t *testing.T) {
+	t.Parallel()
+
+	fourth := termOf(4, "A", 55, "c", 2)
+	fourth.PreviousEpoch, fourth.Forced = 0, false
+	onItsFork := func(s *chain.Set) { s.TermFork = "c" }
+
+	for forkPoint, want := range map[uint32]map[int]string{
+		6: {35: "f1 dB lB2 (abandoned 25-55)", 56: "refused", latest: "f1 lA"},
+		// The copy has left the first fork where B did, so it can have followed B without learning of its log backups.
+		3: {35: "f1 dB lB2", 56: "refused", latest: "f1 dB lB2"},
+	} {
+		a := without(twoFailovers{returnsTo: "A"}.archive(), "lC1", "dC", "lC2")
+		a.Terms[2] = fourth
+		a.Sets = append(a.Sets, set("lD", 60, 2, 7, inTerm(fourth), onItsFork, leaving("a", forkPoint)))
+
+		expectOutcomes(t, a, want)
+	}
+}
+
+// B is forced twice before the return, so a restore to its last moments before the second time may also lack commits.
+func TestWindows_ShowAllOfAnAbandonedBranchAsAbandoned(t *testing.T) {
+	t.Parallel()
+
+	again := termOf(3, "B", 45, "b2", 6)
+	back := termOf(4, "A", 55, "c", 6)
+	back.PreviousEpoch = 0
+
+	a := without(twoFailovers{returnsTo: "A"}.archive(), "lC1", "dC", "lC2")
+	a.Terms = append(a.Terms[:2], again, back)
+	a.Sets = append(a.Sets,
+		set("lB3", 50, 5, 7, inTerm(again), leaving("b", 6)),
+		set("lC", 60, 2, 7, inTerm(back), leaving("a", 6)))
+
+	want := []chain.Window{
+		{From: minute(0), Until: minute(25).Add(-time.Millisecond)},
+		{From: minute(25), Until: minute(50), Abandoned: true},
+		{From: minute(55), Until: minute(60)},
+	}
+	if diff := cmp.Diff(want, chain.Windows(a, "orders")); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
 func TestPlan_NotesOfAReturnSayWhatTheRestoreLacks(t *testing.T) {
 	t.Parallel()
 

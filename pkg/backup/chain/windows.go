@@ -28,8 +28,9 @@ func (h *history) findWindows(database string) []Window {
 			continue
 		}
 
+		// A restore on an abandoned branch can also lack commits, and its loss then names only those.
 		loss := h.findLoss(found.head, span.From)
-		span.Abandoned = loss != nil && loss.Abandoned
+		span.Abandoned = loss != nil && (loss.Abandoned || h.findReturnThatAbandoned(found.head, span.From) != nil)
 
 		if len(windows) > 0 {
 			last := &windows[len(windows)-1]
