@@ -352,17 +352,36 @@ func (e *archiveExam) checkRestore(database string, at time.Time) error {
 		e.results.unnamed++
 	}
 
+	loss := e.lossNamedBy(plan.Restore, database, at)
+
 	complete := promisedUntil(plan.Restore, at, report.Notes)
-	if wrong := e.ledger.checkRowsBetween(database, complete, at, rows, plan.Loss); wrong != "" {
+	if wrong := e.ledger.checkRowsBetween(database, complete, at, rows, loss); wrong != "" {
 		return fmt.Errorf("restore: %s to %s: %s; the notes are %q", database, timeOfDay(at), wrong, report.Notes)
 	}
 
 	e.results.restores++
-	if plan.Loss != nil && plan.Loss.Abandoned {
+	if loss.isAbandoned {
 		e.results.abandoned++
 	}
 
 	return nil
+}
+
+// lossNamedBy returns what a plan and the timeline say about the forced failovers around a moment.
+func (e *archiveExam) lossNamedBy(plan chain.Restore, database string, at time.Time) namedLoss {
+	notes := strings.Join(plan.Notes, " ")
+
+	// A restore on an abandoned branch can also lack commits. Its loss then names only those.
+	isListedAsAbandoned := slices.ContainsFunc(e.windows[database], func(w backup.Window) bool {
+		return w.Abandoned && windowsCover([]backup.Window{w}, at)
+	})
+	isNotedAndListed := isListedAsAbandoned && strings.Contains(notes, "follows the abandoned branch")
+
+	return namedLoss{
+		Loss:          plan.Loss,
+		isAbandoned:   isNotedAndListed || (plan.Loss != nil && plan.Loss.Abandoned),
+		followsReturn: strings.Contains(notes, "follows the history that it returned to, which lacks them"),
+	}
 }
 
 // promisedUntil returns the time until which a restore to a moment must have every commit. That is the moment itself,

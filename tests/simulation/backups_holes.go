@@ -25,6 +25,7 @@ const (
 	deletedFile
 	olderManager
 	unprovenTerm
+	forkInTerm
 )
 
 var holeCauses = [...]string{
@@ -33,7 +34,7 @@ var holeCauses = [...]string{
 	"the server refuses a log across a fork",
 	"the clock went back",
 	"other software took a log backup", "a file was deleted", "an instance manager of 0.3.0 began the term",
-	"a term has no proven predecessor",
+	"a term has no proven predecessor", "a fork began inside a term",
 }
 
 // holeCounts are the holes in the timelines of all databases, by cause.
@@ -62,11 +63,17 @@ func findExcuse(excuses []excuse, at time.Time) int {
 // shortTerm is the time within which a primary can end before it has backed up a log.
 const shortTerm = 15 * time.Second
 
-// isShortTerm reports whether the primary acknowledged no write later than shortTerm after its promotion.
-func (l *ledger) isShortTerm(term int) bool {
+// silentPeersDelay is by how much two replicas that do not respond delay a new primary's first log backup. It asks each
+// of them twice for the backups of other software (B7).
+const silentPeersDelay = 16 * time.Second
+
+func (l *ledger) isShortTerm(term int) bool { return l.endedWithin(term, shortTerm) }
+
+// endedWithin reports whether the primary acknowledged no write later than that after its promotion.
+func (l *ledger) endedWithin(term int, length time.Duration) bool {
 	return !slices.ContainsFunc(l.order, func(v int64) bool {
 		w := l.writes[v]
-		return w.term == term && w.acknowledged.Sub(l.terms[term].since) > shortTerm
+		return w.term == term && w.acknowledged.Sub(l.terms[term].since) > length
 	})
 }
 
@@ -85,8 +92,14 @@ func (b *backups) holesOfTerms() (holes []hole) {
 	behavior := b.cluster.readings
 	for i, term := range b.ledger.terms {
 		short := b.ledger.isShortTerm(i)
+		beginsFork := behavior.FailoverForks || term.forced || term.forcedInPlace
+
 		switch {
 		case i == 0:
+		case b.plan.mayLackProof && beginsFork && term.keepsEpoch:
+			holes = append(holes, hole{database: "", at: term.since, cause: forkInTerm})
+		case b.plan.mayLackProof && beginsFork && b.ledger.endedWithin(i, shortTerm+silentPeersDelay):
+			holes = append(holes, hole{database: "", at: term.since, cause: twoForks})
 		case short && (behavior.FailoverForks || term.forced):
 			holes = append(holes, hole{database: "", at: term.since, cause: twoForks})
 		case behavior.ForkNeedsDataBackup && (term.forced || term.forcedInPlace):
@@ -178,11 +191,13 @@ func (b *backups) windowOfClockChange(sets []chain.Set, terms []chain.Term) back
 func (b *backups) windowOfHole(gap hole, sets []chain.Set, terms []chain.Term) backup.Window {
 	window := backup.Window{}
 	lastLog := chain.Set{}
+	mayHaveTwoPrimaries := gap.cause == unprovenTerm || (gap.cause == twoForks && b.plan.mayLackProof)
 
 	for _, set := range sets {
 		isLaterDataBackup := set.Kind != chain.Log && !set.Start.Before(gap.at)
 		switch {
 		case gap.database != "" && gap.database != set.Database, b.needsDeletedBackup(set):
+		case mayHaveTwoPrimaries && isOfReplacedPrimary(set, terms):
 		case set.Kind == chain.Log && set.End.Before(gap.at):
 			window.From = set.End
 			lastLog = set
@@ -215,6 +230,11 @@ func (b *backups) windowOfHole(gap hole, sets []chain.Set, terms []chain.Term) b
 	}
 
 	return window
+}
+
+// isOfReplacedPrimary reports whether a set was taken after the date of a later term. No restore ends with such a set.
+func isOfReplacedPrimary(set chain.Set, terms []chain.Term) bool {
+	return slices.ContainsFunc(terms, func(t chain.Term) bool { return t.Epoch > set.Epoch && t.Since.Before(set.End) })
 }
 
 // earliestDateOfTerm returns the date from which a restore needs a term's log. A term document that was lost with its

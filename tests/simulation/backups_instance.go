@@ -184,9 +184,11 @@ func (e *instanceExam) checkRestore(at time.Time) (until time.Time) {
 		}
 
 		complete := promisedUntil(plan.Restore, report.Until, report.Notes)
+		wrong := e.ledger.checkRowsBetween(firstName, complete, report.Until, rows, namedLoss{})
+
 		if err != nil {
 			e.err = fmt.Errorf("refusal: %s to %s: %w", name, timeOfDay(at), err)
-		} else if wrong := e.ledger.checkRowsBetween(firstName, complete, report.Until, rows, nil); wrong != "" {
+		} else if wrong != "" {
 			e.err = fmt.Errorf("restore: %s to %s ends at %s: %s", name, timeOfDay(at), timeOfDay(report.Until), wrong)
 		}
 

@@ -39,6 +39,8 @@ type ledgerTerm struct {
 	// forcedInPlace is true if the last primary was promoted again with the forced statement. That loses no commit, but
 	// begins a recovery fork as a forced failover does.
 	forcedInPlace bool
+	// keepsEpoch is true if the primary was taken offline and promoted again, without a new grant of the Lease.
+	keepsEpoch bool
 	// hasManager030 is true under an instance manager of 0.3.0.
 	hasManager030 bool
 	// initialValues are the values on the primary's volume at its promotion.
@@ -57,6 +59,7 @@ func (b *backups) recordPromotion(n *node) {
 			epoch:         b.cluster.checker.healing.record.Epoch,
 			forced:        forced,
 			forcedInPlace: !forced && wasLastPrimary && n.disk.Forced(database),
+			keepsEpoch:    op != nil && op.Kind == ag.OperationSwitchover && op.From == op.Target,
 			hasManager030: n.hasManager030,
 			initialValues: hardenedValues(n.disk),
 		})
@@ -95,6 +98,19 @@ func (l *ledger) lostAt(v int64) time.Time {
 	i := slices.IndexFunc(laterTerms, func(t ledgerTerm) bool { return !t.initialValues[v] })
 	if i >= 0 && !w.acknowledged.IsZero() {
 		return laterTerms[i].since
+	}
+
+	return time.Time{}
+}
+
+// liveAgainAt returns when a forced failover back to an earlier history brought a lost value back for good, or zero.
+func (l *ledger) liveAgainAt(v int64) (since time.Time) {
+	for term := len(l.terms) - 1; term > l.writes[v].term; term-- {
+		if !l.terms[term].initialValues[v] {
+			return since
+		}
+
+		since = l.terms[term].since
 	}
 
 	return time.Time{}
@@ -156,14 +172,23 @@ const (
 	maxTermBackdating = 20 * time.Second
 )
 
+// namedLoss is what the product says about the forced failovers around a restore.
+type namedLoss struct {
+	// Loss is that of the plan, or nil.
+	*chain.Loss
+	// isAbandoned is true if the restore is said to follow an abandoned branch, and followsReturn if it is said to
+	// lack the commits that a return to an earlier history has abandoned.
+	isAbandoned, followsReturn bool
+}
+
 // checkRows compares the rows of a database that was restored to a moment with what the clients knew then. loss is what
 // the plan says about a forced failover. It returns what is wrong, or "".
-func (l *ledger) checkRows(database string, at time.Time, rows []int64, loss *chain.Loss) string {
+func (l *ledger) checkRows(database string, at time.Time, rows []int64, loss namedLoss) string {
 	return l.checkRowsBetween(database, at, at, rows, loss)
 }
 
 // checkRowsBetween is checkRows for a restore that must have the commits until complete, and none that began after at.
-func (l *ledger) checkRowsBetween(database string, complete, at time.Time, rows []int64, loss *chain.Loss) string {
+func (l *ledger) checkRowsBetween(database string, complete, at time.Time, rows []int64, loss namedLoss) string {
 	has := map[int64]bool{}
 	for _, value := range rows {
 		has[value] = true
@@ -173,20 +198,52 @@ func (l *ledger) checkRowsBetween(database string, complete, at time.Time, rows 
 	}
 
 	for _, value := range l.order {
-		if insert := l.writes[value]; insert.database == database {
-			if wrong := checkWrite(insert, has[value], complete, at, l.lostAt(value), loss); wrong != "" {
-				return fmt.Sprintf("%s: %d, begun at %s", wrong, value, timeOfDay(insert.begun))
-			}
+		insert := l.writes[value]
+		if insert.database != database || (!has[value] && l.isOfRivalPrimary(value, at, rows, loss)) {
+			continue
+		}
+
+		// A commit that has come back is not abandoned, and no later restore of the live history may lack it.
+		lost, back := l.lostAt(value), l.liveAgainAt(value)
+		if isDue := at.After(back) && !loss.isAbandoned; !back.IsZero() && (has[value] || isDue) {
+			lost = time.Time{}
+		}
+
+		if wrong := checkWrite(insert, has[value], complete, at, lost, loss); wrong != "" {
+			return fmt.Sprintf("%s: %d, begun at %s", wrong, value, timeOfDay(insert.begun))
 		}
 	}
 
 	for term := range l.terms {
-		if !slices.ContainsFunc(rows, func(value int64) bool { return !l.inHistory(term, value) }) {
+		if l.hadAll(term, rows) {
 			return ""
 		}
 	}
 
 	return "it mixes histories: no primary ever had all of its rows"
+}
+
+// hadAll reports whether all these values can be in the database of a term.
+func (l *ledger) hadAll(term int, rows []int64) bool {
+	return !slices.ContainsFunc(rows, func(value int64) bool { return !l.inHistory(term, value) })
+}
+
+// isOfRivalPrimary reports whether a restore follows a replaced primary that still ran at its moment, while the value
+// was written to a later one. No restore can have the commits of both. Unless the value was lost in the end, the
+// restore must say that its own branch is abandoned.
+func (l *ledger) isOfRivalPrimary(v int64, at time.Time, rows []int64, loss namedLoss) bool {
+	if !loss.isAbandoned && l.lostAt(v).IsZero() {
+		return false
+	}
+
+	laterTerm := l.writes[v].term
+
+	return slices.ContainsFunc(l.order, func(other int64) bool {
+		w := l.writes[other]
+		wroteBeside := w.term < laterTerm && w.acknowledged.After(l.terms[laterTerm].since)
+
+		return wroteBeside && w.acknowledged.After(at.Add(-maxTermBackdating)) && l.hadAll(w.term, rows)
+	})
 }
 
 // dropRowsJustAfter removes the rows whose writes began within a second after a time. A restore to the latest moment
@@ -200,7 +257,7 @@ func (l *ledger) dropRowsJustAfter(at time.Time, rows []int64) []int64 {
 
 // checkWrite returns what is wrong with the presence or absence of one write in a restore, or "". lost is when a
 // promotion lost the write, or zero. loss is what the restore's plan says about a forced failover.
-func checkWrite(insert *ledgerWrite, restored bool, complete, at, lost time.Time, loss *chain.Loss) string {
+func checkWrite(insert *ledgerWrite, restored bool, complete, at, lost time.Time, loss namedLoss) string {
 	mustHave := !insert.acknowledged.IsZero() && insert.acknowledged.Before(complete.Add(-stopAtStep))
 	switch {
 	case restored && insert.begun.After(at):
@@ -208,11 +265,11 @@ func checkWrite(insert *ledgerWrite, restored bool, complete, at, lost time.Time
 	case lost.IsZero() && mustHave && !restored:
 		return "it lacks an acknowledged commit"
 	case lost.IsZero(): // the remaining cases are about commits that a later promotion has lost
-	case restored && (loss == nil || !loss.Abandoned):
+	case restored && !loss.isAbandoned:
 		return "the plan does not name the abandoned branch, and it has a commit of that"
 	case restored || !mustHave || at.After(lost.Add(-maxTermBackdating)):
 		// The commit is present, or the restore need not have it.
-	case !isAnnouncedAsLost(insert, loss):
+	case !loss.followsReturn && !isAnnouncedAsLost(insert, loss):
 		return "it lacks a commit that a forced failover lost later, and the plan does not say so"
 	}
 
@@ -220,8 +277,8 @@ func checkWrite(insert *ledgerWrite, restored bool, complete, at, lost time.Time
 }
 
 // isAnnouncedAsLost reports whether a restore's plan says that the commits from the time of this write are missing.
-func isAnnouncedAsLost(insert *ledgerWrite, loss *chain.Loss) bool {
-	if loss == nil || loss.Abandoned {
+func isAnnouncedAsLost(insert *ledgerWrite, loss namedLoss) bool {
+	if loss.Loss == nil || loss.Abandoned {
 		return false
 	}
 

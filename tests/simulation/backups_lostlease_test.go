@@ -145,3 +145,25 @@ func TestSlow_ALostLeaseLeavesAHoleWithoutProof(t *testing.T) {
 		})
 	}
 }
+
+// These schedules of the class lost-lease have no backups under their own seeds.
+func TestSlow_BackupsNameWhatForcedFailoversLeaveBehind(t *testing.T) {
+	t.Parallel()
+	long.OnlySlow(t, takesSeconds)
+
+	for name, seed := range map[string]uint64{
+		"a return whose primary crashes before its first log backup": 9,
+		"a second force on a branch that is abandoned later":         92,
+		"a forced term without a document":                           253,
+		"a forced term without a predecessor or a backup":            447,
+		"a return brings commits back":                               33,
+		"a replaced primary goes on taking backups":                  8,
+		"a replaced primary has the only backups of a moment":        41,
+		"a primary is promoted again inside its term":                44,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mustPass(t, withBackups(lostLeasePlan(seed)))
+		})
+	}
+}

@@ -223,7 +223,7 @@ func (s *spareInstance) restoreNow(l *ledger, database, name string) error {
 	// A full backup reads its last log record shortly before it is seen to finish.
 	at := slices.MaxFunc([]time.Time{asked, report.Until.Add(-50 * time.Millisecond)}, time.Time.Compare)
 
-	wrong := l.checkRows(database, at, l.dropRowsJustAfter(at, rows), nil)
+	wrong := l.checkRows(database, at, l.dropRowsJustAfter(at, rows), namedLoss{})
 	if wrong != "" || report.Until.Before(asked) {
 		return fmt.Errorf("restore: %s to now, at %s, ends at %s: %s",
 			name, timeOfDay(asked), timeOfDay(report.Until), wrong)

@@ -32,6 +32,11 @@ func (b *backups) watchClaims() {
 	b.cluster.world.runAfter(5*time.Second, b.watchClaims)
 	primary := b.cluster.currentPrimary()
 
+	// A primary that is cut off with a peer does not know of its successor, and the status does not show its claim.
+	if primary != nil && primary.promotionNumber < len(b.ledger.terms) {
+		return
+	}
+
 	summary := primary.backupSummary()
 
 	claim := backup.Window{From: summary.From, Until: summary.Until}

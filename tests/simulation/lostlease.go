@@ -13,6 +13,9 @@ import (
 // The class lost-lease moves the primary, mostly by force, and then loses the Lease while some replicas are away. Only
 // the volumes, and sometimes the status, still know which history is the current one.
 
+// seedsBeforeBackups is the last seed without backups. Above it, two seeds in three have them.
+const seedsBeforeBackups = 80_000_000_000
+
 // lostLeasePlan draws one or two rounds of that.
 func lostLeasePlan(seed uint64) plan {
 	topologies := []int{threeSync, threeSync, threeSync, twoSync, withWitness, threeSyncRequired, twoSyncAndAsync}
@@ -29,6 +32,10 @@ func lostLeasePlan(seed uint64) plan {
 	}
 
 	drawLostLease(&p, p.diceFor("lost Lease").Rand)
+
+	if seed > seedsBeforeBackups && seed%3 != 0 {
+		p = withBackups(p)
+	}
 
 	return withIdlePeriods(p)
 }
@@ -182,4 +189,20 @@ func loseLease(s *story) {
 
 	s.end(30)
 	s.wait(100, 140)
+}
+
+// withBackups gives the group a backup policy, and delays the faults until the first backups are in the store.
+func withBackups(p plan) plan {
+	p.backups = backupsPlanWith(p.seed).backups
+	p.backups.mayLackProof = true
+
+	for i := range p.faults {
+		p.faults[i].at += firstBackupsTake
+	}
+
+	p.faultsEnd += firstBackupsTake
+	p.earliestEnd += firstBackupsTake
+	p.deadline += firstBackupsTake
+
+	return p
 }
