@@ -322,12 +322,13 @@ func TestRecovery(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { lost = loseServer(t) })
 
 	for name, scenario := range map[string]func(*testing.T, lostServer){
-		"an instance comes back once, with logins and jobs":     instanceComesBack,
-		"a rebuild finds the archive by the server's name":      rebuildComesBack,
-		"a failed database is named and never replaced":         failedDatabase,
-		"a volume grows for the databases":                      volumeGrows,
-		"a named backup has no later rows":                      namedComesBack,
-		"a group takes the restored databases without a person": groupComesBack,
+		"an instance comes back once, with logins and jobs":      instanceComesBack,
+		"a rebuild finds the archive by the server's name":       rebuildComesBack,
+		"a backup that arrives late is restored by the next run": lateBackup,
+		"a failed database is named and never replaced":          failedDatabase,
+		"a volume grows for the databases":                       volumeGrows,
+		"a named backup has no later rows":                       namedComesBack,
+		"a group takes the restored databases without a person":  groupComesBack,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -529,6 +530,29 @@ func instanceComesBack(t *testing.T, lost lostServer) {
 	n.restart()
 	n.recover(0, task, backup.RecoveryHasData)
 	n.expect(map[string]string{"SELECT COUNT(*) FROM sys.databases WHERE name = N'orders'": "0"})
+}
+
+func lateBackup(t *testing.T, lost lostServer) {
+	t.Helper()
+
+	withheld := map[string][]byte{}
+	for _, key := range lost.store.Keys() {
+		if strings.Contains(key, "/data/stock-") && strings.HasSuffix(key, ".bak") {
+			withheld[key], _ = lost.store.Peek(key)
+			lost.store.Remove(key)
+		}
+	}
+
+	n := startNewServers(t, lost.store, 1, nil)
+	n.recover(0, lost.task(), backup.RecoveryIncomplete)
+
+	for key, data := range withheld {
+		lost.store.Poke(key, data)
+	}
+
+	n.restart()
+	n.recover(0, lost.task(), backup.RecoveryDone)
+	n.expect(map[string]string{"SELECT COUNT(*) FROM stock.dbo.t": "2"})
 }
 
 func failedDatabase(t *testing.T, lost lostServer) {

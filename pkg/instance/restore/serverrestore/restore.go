@@ -65,13 +65,16 @@ func (r *Recoverer) advanceRestore(ctx context.Context, task ag.RecoverTask) err
 // restorePrerequisites restores the settings, certificates and logins, which the databases need. Each run of the
 // instance manager repeats it once, because it can have been interrupted.
 func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTask) error {
-	rec := r.record.Load()
 	if r.prerequisitesRestored {
 		return nil
 	}
 
 	if r.objects == nil {
-		loaded, err := r.loadObjects(ctx, task, rec)
+		if err := r.planFailedAgain(ctx, task); err != nil {
+			return err
+		}
+
+		loaded, err := r.loadObjects(ctx, task, r.record.Load())
 		if err != nil {
 			return err
 		}
@@ -112,6 +115,40 @@ func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTas
 	r.prerequisitesRestored = err == nil
 
 	return err
+}
+
+// planFailedAgain takes a new plan for each database that had none, because the missing backups or the key may have
+// arrived since. A standby does that by itself.
+func (r *Recoverer) planFailedAgain(ctx context.Context, task ag.RecoverTask) error {
+	rec := r.record.Load()
+
+	lacksPlan := func(db serverplan.Database) bool { return db.Failure != "" }
+	if rec.From.Follow || !slices.ContainsFunc(rec.Plan.Databases, lacksPlan) {
+		return nil
+	}
+
+	task.From = rec.From
+	task.From.Archive, task.From.Server = rec.Plan.Archive, ""
+
+	fresh, objects, err := r.buildPlan(ctx, task)
+	if err != nil {
+		// The databases that have a plan do not depend on this one.
+		r.Log.Warn("The databases that have failed cannot be planned again", "err", err.Error())
+		return nil
+	}
+
+	return r.updateRecord(func(next *record) {
+		next.Certificates = max(next.Certificates, len(objects.Secrets.Certificates))
+		thumbprints := slices.Concat(next.Plan.Certificates, fresh.Certificates)
+		next.Plan.Certificates = slices.Compact(slices.Sorted(slices.Values(thumbprints)))
+
+		for _, db := range fresh.Databases {
+			isFailedOne := func(old serverplan.Database) bool { return lacksPlan(old) && old.Name == db.Name }
+			if i := slices.IndexFunc(next.Plan.Databases, isFailedOne); i >= 0 {
+				next.Plan.Databases[i] = db
+			}
+		}
+	})
 }
 
 // loadObjects reads the source's logins, jobs and certificates that the plan has chosen from the archive. A standby
