@@ -136,6 +136,8 @@ func TestFluxStopsWaitingForAFaultThatLastsAndWaitsForItsRevert(t *testing.T) {
 		"a Secret is missing":             {fault: podFault(v1alpha1.ReasonSecretMissing), grace: long},
 		"new settings stop the rollout":   {fault: failedTrial, grace: long},
 		"a replica is fenced":             {fault: fenced, grace: short},
+		"a restore cannot begin":          {fault: fault{onGroup: restoring(v1alpha1.ReasonServerRestoreBlocked)}, grace: long},
+		"the original keeps writing":      {fault: fault{onGroup: restoring(v1alpha1.ReasonArchiveInUse)}, grace: long},
 		"a secondary is no longer seeded": {fault: fault{onGroup: giveUpSeeding}, grace: short},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -42,6 +42,7 @@ func (s serverStatus) lastingFault(soFar summary, now time.Time) cause {
 		s.timedFaultOf(v1alpha1.ConditionImageReady),
 		s.timedFaultOf(v1alpha1.ConditionConfigured),
 		s.stoppedRollout(),
+		s.waitingRestore(),
 	}
 	if soFar.fault.isSet() && !soFar.change.isSet() {
 		faults = append(faults, s.holds.fault)
@@ -84,6 +85,20 @@ func (s serverStatus) stoppedRollout() timedFault {
 	return timedFault{
 		cause:       cause{reason: v1alpha1.ReasonRolloutWaits, message: s.trialFailure},
 		since:       s.transitionTime(v1alpha1.ConditionHealthy),
+		gracePeriod: longGracePeriod,
+	}
+}
+
+// waitingRestore returns what keeps the restore of a new server from beginning, such as a wrong bucket.
+func (s serverStatus) waitingRestore() timedFault {
+	if s.restore == nil || s.restore.Phase != v1alpha1.ServerRestorePending {
+		return timedFault{}
+	}
+
+	return timedFault{
+		cause: s.causeIfFalse(v1alpha1.ConditionRestored).
+			onlyIfReason(v1alpha1.ReasonServerRestoreBlocked, v1alpha1.ReasonArchiveInUse),
+		since:       s.transitionTime(v1alpha1.ConditionRestored),
 		gracePeriod: longGracePeriod,
 	}
 }

@@ -29,6 +29,8 @@ type serverStatus struct {
 	holds    holds
 	// trialFailure is why a pod of a group has failed to start with changed settings, or "".
 	trialFailure string
+	// restore is nil unless the server has asked for a restore from backups.
+	restore *v1alpha1.ServerRestoreStatus
 }
 
 // SummarizeGroup sets Progressing, Degraded, Reconciling and Stalled from the rest of a group's status. It also turns
@@ -40,6 +42,7 @@ func SummarizeGroup(
 ) {
 	group := serverStatus{
 		generation:           status.ObservedGeneration,
+		restore:              status.Restore,
 		trialFailure:         cmp.Or(status.Template, &v1alpha1.TemplateStatus{}).Failure,
 		phase:                status.Phase,
 		phaseMessage:         status.Reason,
@@ -87,6 +90,7 @@ func SummarizeInstance(
 	instance := serverStatus{
 		conditions:           status.Conditions,
 		generation:           status.ObservedGeneration,
+		restore:              status.Restore,
 		holds:                holdsOfInstance(resource),
 		phase:                status.Phase,
 		phaseMessage:         status.Reason,
