@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"log/slog"
 	"net/url"
+	"strings"
 )
 
 // Location is a place in an object store. Exactly one member is set. It holds no secret.
@@ -48,6 +49,19 @@ func (l Location) Host() string {
 	}
 
 	return "the backup store"
+}
+
+// URL returns the bucket or container with the prefix, or "" for the zero value.
+func (l Location) URL() string {
+	var base, prefix string
+	switch {
+	case l.S3 != nil:
+		base, prefix = "s3://"+l.S3.Bucket, l.S3.Prefix
+	case l.Azure != nil:
+		base, prefix = l.Azure.ContainerURL, l.Azure.Prefix
+	}
+
+	return strings.TrimRight(strings.TrimRight(base, "/")+"/"+strings.Trim(prefix, "/"), "/")
 }
 
 // Digest returns a short hash that tells locations apart without naming their buckets.

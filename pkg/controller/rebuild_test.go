@@ -147,7 +147,7 @@ func TestARebuildTakesEachConsentFromAnAnnotation(t *testing.T) {
 	l.patch(t, l.instance(t, l.ns, "shop"), `{"spec":{"backup":{"ifArchiveExists":null}},`+
 		`"metadata":{"annotations":{"`+v1alpha1.AnnotationEndRestore+`":"an-earlier-uid"}}}`)
 	l.reports["shop-0 finish"] = restoring(backup.RecoveryDone, backup.DatabaseFailed, backup.DatabaseRestored)
-	l.expect(false, v1alpha1.ReasonRestoreIncomplete)
+	l.expect(false, v1alpha1.ReasonRestoreIncomplete, `no effect with the value "an-earlier-uid"`)
 
 	l.take(v1alpha1.AnnotationEndRestore)
 	l.expect(true, v1alpha1.ReasonServerRestored, "but not db0")

@@ -3,6 +3,7 @@
 package server
 
 import (
+	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -71,6 +72,16 @@ func (v View) AdviceObject() advice.Object {
 	}
 
 	return advice.On(v.Meta().Namespace, kind, v.Meta().Name)
+}
+
+// DescribeUnfitAnnotation returns the end of a sentence if an annotation has none of the values that would act, or "".
+func (v View) DescribeUnfitAnnotation(key string, fitting ...string) string {
+	value, isSet := v.Meta().Annotations[key]
+	if !isSet || slices.Contains(fitting, value) {
+		return ""
+	}
+
+	return fmt.Sprintf("; the annotation %s has no effect with the value %.63q", key, value)
 }
 
 // ReplicaNames returns the names of the pods by ordinal.

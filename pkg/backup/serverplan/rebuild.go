@@ -24,6 +24,10 @@ func (l Lineage) ChooseForRebuild(rebuild backup.Rebuild, key serverset.Key, now
 	}
 
 	chosen, err := candidates.choose(rebuild.Archive)
+	if err == nil {
+		err = l.checkNamedArchive(rebuild.Archive, chosen)
+	}
+
 	if err == nil && rebuild.WithoutKey != chosen.ID {
 		err = chosen.checkKey(key)
 	}
@@ -66,6 +70,22 @@ func (l Lineage) choose(namedID string) (archiveContents, error) {
 	}
 
 	return l[0], nil
+}
+
+// checkNamedArchive refuses if a person has named an archive that the chosen one has replaced with other databases. The
+// name may be meant, or may have stayed in Git since an earlier rebuild.
+func (l Lineage) checkNamedArchive(namedID string, chosen archiveContents) error {
+	i := slices.Index(l.IDs(), namedID)
+	if i < 0 || namedID == chosen.ID || l[i].sharesFamilyWith(chosen) {
+		return nil
+	}
+
+	return &Refusal{Archives: []string{chosen.ID}, Obstacle: backup.Obstacle{
+		Reason:  backup.ObstacleSeveralArchives,
+		Message: fmt.Sprintf("archive %s is asked for, but a later server has replaced it with %s", namedID, chosen),
+		Remedy: "to restore " + namedID + " all the same, delete the server, " +
+			"and create it again with that archive in spec.restoreFrom",
+	}}
 }
 
 // likeliestFirst moves the newest archive that has not begun empty to the front. That is the newest one which shares a

@@ -236,3 +236,21 @@ func TestUnrestored_CountsAGroupThatHadOnlyDatabasesOutsideIt(t *testing.T) {
 		t.Errorf("got %v, want demo-a", got)
 	}
 }
+
+func TestChooseForRebuild_RestoresNoOtherDatabasesThanThoseAskedFor(t *testing.T) {
+	t.Parallel()
+
+	s := newServers(t)
+	s.run("demo-a", "09", "", "orders")
+	s.run("demo-b", "10", backup.OriginRestore, "orders")
+
+	if got := s.rebuild(backup.Rebuild{Archive: "demo-a"}, s.key, "20:00:00"); got != "demo-b" {
+		t.Errorf("with the choice of the last rebuild: got %s", got)
+	}
+
+	s.run("demo-c", "11", backup.OriginEmpty, "stock")
+
+	if got := s.rebuild(backup.Rebuild{Archive: "demo-a"}, s.key, "20:00:00"); got != "SeveralArchives [demo-c]" {
+		t.Errorf("after a confirmed empty start: got %s", got)
+	}
+}

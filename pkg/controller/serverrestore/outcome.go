@@ -108,16 +108,19 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 			Steps:    []advice.Step{advice.Do("To use that data as it is", p.callOffCommand())},
 		})
 	case backup.RecoveryNoArchive:
-		return p.skippedStatus("the store has no earlier backups of " + p.server.Name)
+		return p.skippedStatus(fmt.Sprintf("%s has no earlier backups of %s/%s",
+			p.server.Spec.Backup.Store.Location().URL(), p.server.Namespace, p.server.Name))
 	case backup.RecoveryEmpty:
 		return p.emptyVolumeStatus()
 	case backup.RecoveryIncomplete:
 		return p.explainedStatus(v1alpha1.ReasonRestoreIncomplete, advice.Explanation{
 			Sentence: fmt.Sprintf("%d of %s restored, but not %s",
-				status.RestoredDatabases, humanize.Count(status.TotalDatabases, "database"), describeFailures(status)),
+				status.RestoredDatabases, humanize.Count(status.TotalDatabases, "database"), describeFailures(status)) +
+				p.server.DescribeUnfitAnnotation(v1alpha1.AnnotationEndRestore, string(p.server.UID)),
 			Steps: []advice.Step{
 				advice.Do("To try again", advice.On(p.server.Namespace, "pod", p.firstReplica()).Delete()),
-				advice.Do("To continue without them", p.callOffCommand()),
+				advice.Do("To continue without them", p.callOffCommand()).
+					Losing("applications do not find them; their backups stay in archive " + status.Archive),
 			},
 		})
 	case backup.RecoveryJoining:
@@ -188,7 +191,7 @@ func (p pass) recordProgress(report backup.RecoveryReport) {
 
 	status.Notes = nil
 	if status.Rebuild {
-		status.Notes = []string{noteOnNewSecrets}
+		status.Notes = p.notesOfRebuild(report.Archive)
 	}
 
 	for _, note := range report.Notes[:min(len(report.Notes), maxNotes-len(status.Notes))] {

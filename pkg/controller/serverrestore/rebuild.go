@@ -14,9 +14,19 @@ import (
 
 // This file has what differs for a rebuild, the restore that spec.backup.ifArchiveExists asks for.
 
-// noteOnNewSecrets is the first note of a rebuild, because applications may have copies of the old Secrets.
-const noteOnNewSecrets = "the certificate authority and the passwords that the operator generated are new, " +
-	"unless you have brought their Secrets back"
+// notesOfRebuild returns what a person must know of a rebuild from this archive.
+func (p pass) notesOfRebuild(archive string) []string {
+	notes := []string{
+		"the certificate authority and the passwords that the operator generated are new, " +
+			"unless you have brought their Secrets back",
+	}
+	if unused := p.server.DescribeUnfitAnnotation(v1alpha1.AnnotationRestoreArchive, archive); unused != "" {
+		notes = append(notes, "archive "+archive+" has the server's last data"+unused+
+			"; spec.restoreFrom can restore any archive")
+	}
+
+	return notes
+}
 
 // isCalledOff reports whether a person wants the restore to end with what it has. A rebuild that has begun does not
 // depend on its field any more.
@@ -99,6 +109,7 @@ func (p pass) obstructedRebuildStatus(obstacle backup.Obstacle, archives []strin
 			advice.Do("If this is another server, give it another prefix in spec.backup.store", object.Edit()))
 	case backup.ObstacleSeveralArchives:
 		reason = v1alpha1.ReasonSeveralArchives
+		explanation.Sentence += p.server.DescribeUnfitAnnotation(v1alpha1.AnnotationRestoreArchive, archives...)
 
 		for _, archive := range archives {
 			add(advice.Do("To restore "+archive, object.Annotate(v1alpha1.AnnotationRestoreArchive, archive)))
@@ -107,11 +118,12 @@ func (p pass) obstructedRebuildStatus(obstacle backup.Obstacle, archives []strin
 		explanation.Title = "the recovery key is missing"
 		explanation.Sentence += fmt.Sprintf(", and the entry %q of Secret %s does not have it",
 			v1alpha1.RecoveryKeyPrivate, p.keySecret())
-		add(advice.Do("Create that Secret from your copy of the key, or correct it",
+		add(advice.Do("Create that Secret from your copy of the key. If it exists, save its key and delete it first",
 			advice.SecretFromFile(p.server.Namespace, p.keySecret(), v1alpha1.RecoveryKeyPrivate)))
 
 		if len(archives) > 0 {
 			p.status.Archive = archives[0]
+			explanation.Sentence += p.server.DescribeUnfitAnnotation(v1alpha1.AnnotationRestoreWithoutKey, archives[0])
 			add(advice.Do("If the key is lost", object.Annotate(v1alpha1.AnnotationRestoreWithoutKey, archives[0])).
 				Losing("logins get random passwords; jobs and encrypted databases are not restored"))
 		}
@@ -120,7 +132,7 @@ func (p pass) obstructedRebuildStatus(obstacle backup.Obstacle, archives []strin
 		explanation.Sentence = "cannot look in the store for earlier backups of " + p.server.Name
 		explanation.Error = obstacle.Message
 
-		add(advice.Do("Repair the store, or correct spec.backup.store", object.Edit()), giveUp)
+		add(advice.Do("If spec.backup.store is wrong, correct it", object.Edit()), giveUp)
 	case backup.ObstacleArchive, backup.ObstacleTime, backup.ObstacleDatabase, backup.ObstacleFile,
 		backup.ObstacleCertificate, backup.ObstacleVersion:
 		add(advice.Do("To choose what is restored, delete the server, and create it again with spec.restoreFrom",

@@ -5,6 +5,7 @@ package backups
 import (
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -33,6 +34,8 @@ type predecessorInputs struct {
 	archive        *archive.Archive
 	origin         backup.Origin
 	givenUpArchive string
+	// families counts only while the server lacks databases.
+	families string
 }
 
 // checkPredecessorsIfDue looks for backups of earlier servers with this namespace and name, so that they stay within
@@ -45,6 +48,15 @@ func (m *maintenance) checkPredecessorsIfDue() {
 		origin:         m.policy.Origin,
 		givenUpArchive: m.policy.GivenUpArchive,
 	}
+	var families []string
+	for _, db := range m.inventory.databases {
+		families = append(families, db.Family)
+	}
+
+	if check.found != nil && len(check.found.Unrestored) > 0 {
+		inputs.families = strings.Join(families, " ")
+	}
+
 	if check.job.isRunning || (inputs == check.askedWith && !m.isDue(&check.job)) {
 		return
 	}
@@ -56,11 +68,6 @@ func (m *maintenance) checkPredecessorsIfDue() {
 	check.askedWith = inputs
 	ownStore := m.store.own.Store
 	server := archive.Info{ID: m.policy.Archive, Namespace: m.Config.Namespace, Name: m.Config.Name}
-
-	var families []string
-	for _, db := range m.inventory.databases {
-		families = append(families, db.Family)
-	}
 
 	m.startBackgroundJob(&check.job, oneDay, storeTimeout, func(ctx context.Context) func() {
 		found, err := inputs.compare(ctx, ownStore, server, families)

@@ -14,11 +14,14 @@ func rebuildEntries() []Entry {
 				"Applications can write, but they do not find their data.",
 			Look: look,
 			Do: []string{
-				"To get a database back, stop the applications and restore it: " +
-					"kubectl mssql restore NAME --database DATABASE --archive ARCHIVE --replace",
-				"To get logins and jobs back too, set spec.backup.ifArchiveExists to Restore in the manifest, and " +
-					"put the earlier recovery key into its Secret. Then delete the resource and its PVCs, and apply " +
-					"the manifest again. What was written since the empty start is then only in its backups.",
+				"To get databases, logins and jobs back, stop the applications, and set " +
+					"spec.backup.ifArchiveExists to Restore in the manifest. Save this server's recovery key, and " +
+					"add the earlier server's key as a second line of its Secret. Then delete the resource and its " +
+					"PVCs, and apply the manifest again. What was written since the empty start is then only in " +
+					"its backups.",
+				"To get only a database back, restore it, with --replace if an empty one has its name. Once the " +
+					"server has all databases again, only spec.restoreFrom brings the earlier logins and jobs back. " +
+					"To restore: kubectl mssql restore NAME --database DATABASE --archive ARCHIVE",
 				"If the earlier databases are not wanted, confirm the empty start: " +
 					"kubectl annotate sqlag NAME kubectl-mssql.io/confirm-empty-start=ARCHIVE",
 			},

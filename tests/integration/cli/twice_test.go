@@ -30,7 +30,7 @@ const (
 		image, image-pull-policy, registry, create-pull-secret, edition, sa-secret, storage, storage-class, max-storage, log-storage, log-storage-class, max-log-storage,
 		tempdb-storage, tempdb-storage-class, max-tempdb-storage, backup-storage, backup-storage-class, max-backup-storage,
 		store, endpoint, region, addressing-style, backup-store, backup-endpoint, backup-region, backup-addressing-style, backup-mode, backup-secret,
-		backup-ca-configmap, backup-full-schedule, backup-differential-schedule, backup-recovery-public-key, backup-if-archive-exists, restore-endpoint, restore-region,
+		backup-ca-configmap, backup-full-schedule, backup-differential-schedule, backup-recovery-public-key, backup-if-archive-exists, backup-recovery-key-secret, restore-endpoint, restore-region,
 		restore-addressing-style, restore-secret, restore-ca-configmap, restore-at, restore-jobs, restore-ignore-archive, recovery-key-secret,
 		source-endpoint, source-region, source-addressing-style, source-secret, source-ca-configmap, source-context, source-namespace, source-name,
 		source-certificate-name, restart-window, selector, variables, sql --database`

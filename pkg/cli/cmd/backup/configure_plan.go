@@ -222,13 +222,21 @@ func describeSettings(policy v1alpha1.BackupSpec) []change.Line {
 		plan.Add("diff", "%s", policy.DifferentialSchedule)
 		plan.Add("log", "every %s", humanize.Seconds(int64(policy.LogIntervalSeconds)))
 		plan.Add("keep", "%s", humanize.Count(int(policy.RetentionDays), "day"))
-		plan.Add("key", "%s", cmp.Or(policy.RecoveryPublicKey, "a recovery key that the operator creates"))
+		plan.Add("key", "%s", describeRecoveryKey(policy))
 		plan.Add("rebuild", "%s", cmp.Or(string(policy.IfArchiveExists), none))
 	}
 
 	plan.Add("exclude", "%s", cmp.Or(strings.Join(policy.ExcludedDatabases, ", "), none))
 
 	return plan.Lines
+}
+
+func describeRecoveryKey(policy v1alpha1.BackupSpec) string {
+	if ref := policy.RecoveryKeySecretRef; ref != nil {
+		return cmp.Or(policy.RecoveryPublicKey, "the recovery key in Secret "+ref.Name)
+	}
+
+	return cmp.Or(policy.RecoveryPublicKey, "a recovery key that the operator creates")
 }
 
 // listRisks returns a warning for each protection that the user loses by changing the backup policy. Both policies must
@@ -266,7 +274,7 @@ func listRisks(oldPolicy, newPolicy v1alpha1.BackupSpec) []string {
 			"volume is full", strings.Join(newlyExcluded, ", "))
 	}
 
-	if newPolicy.Store != nil && oldPolicy.RecoveryPublicKey != newPolicy.RecoveryPublicKey {
+	if newPolicy.Store != nil && describeRecoveryKey(oldPolicy) != describeRecoveryKey(newPolicy) {
 		add("keep the present recovery key: the existing backups need it")
 	}
 

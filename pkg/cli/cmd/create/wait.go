@@ -90,6 +90,8 @@ func (o *options) waitUntilUp(ctx context.Context, kube client.Client, object cl
 		case isUp && hasItsData:
 			if wasRestored {
 				o.reportRestored(progress, restore)
+			} else if restore != nil {
+				progress.Done("nothing was restored: %s", restore.Message)
 			}
 
 			progress.Done(

@@ -22,7 +22,7 @@ func (t *textPrinter) printRestore(restore *v1alpha1.ServerRestoreStatus) {
 	}
 
 	finishedLongAgo := restore.CompletedAt != nil && t.options.Now.Sub(restore.CompletedAt.Time) > restoreShownFor
-	if (finishedLongAgo || restore.Reason == v1alpha1.ReasonNothingToRestore) && t.options.Verbose == 0 {
+	if finishedLongAgo && t.options.Verbose == 0 {
 		return
 	}
 

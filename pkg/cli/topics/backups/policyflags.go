@@ -35,7 +35,8 @@ type PolicyFlags struct {
 	retentionDays                      int32
 	keep                               backup.Keep
 	excluded                           []string
-	publicKey, ifArchiveExists         string
+	publicKey, keySecret               string
+	ifArchiveExists                    string
 	encryptBackups                     bool
 	encryptedDatabases                 []string
 }
@@ -66,6 +67,8 @@ func (f *PolicyFlags) AddTo(cmd *cobra.Command) {
 		"Database that is not backed up; can be repeated, and replaces the whole list")
 	flags.StringVar(&f.publicKey, "backup-recovery-public-key", "",
 		"Public half of your own recovery key (age1…); by default the operator creates a key")
+	flags.StringVar(&f.keySecret, "backup-recovery-key-secret", "",
+		"Secret of your own with the recovery key in its entry \"key\"; by default the operator creates a key")
 	flags.StringVar(&f.ifArchiveExists, "backup-if-archive-exists", "",
 		"What a new server does if the store has backups of its namespace and name: Restore, Wait or StartEmpty")
 	flags.BoolVar(&f.encryptBackups, "encrypt-backups", false,
@@ -274,7 +277,7 @@ func (f *PolicyFlags) applySchedules(policy *v1alpha1.BackupSpec) error {
 	return nil
 }
 
-// applyLimits validates and sets the log interval, the retention and the public recovery key.
+// applyLimits validates and sets the log interval, the retention and the recovery key.
 func (f *PolicyFlags) applyLimits(policy *v1alpha1.BackupSpec) error {
 	switch {
 	case f.logInterval < 30*time.Second || f.logInterval > time.Hour || f.logInterval%time.Second != 0:
@@ -298,6 +301,13 @@ func (f *PolicyFlags) applyLimits(policy *v1alpha1.BackupSpec) error {
 
 	if f.store.isGiven("recovery-public-key") {
 		policy.RecoveryPublicKey = f.publicKey
+	}
+
+	if f.store.isGiven("recovery-key-secret") {
+		policy.RecoveryKeySecretRef = nil
+		if f.keySecret != "" {
+			policy.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: f.keySecret}
+		}
 	}
 
 	return nil

@@ -99,21 +99,7 @@ func checkPrefix(prefix string) error {
 }
 
 // URL returns the URL of a store, as [ParseURL] reads it.
-func URL(spec *v1alpha1.StoreSpec) string {
-	var base, prefix string
-	switch {
-	case spec == nil:
-		return ""
-	case spec.S3 != nil:
-		base = "s3://" + spec.S3.Bucket
-		prefix = spec.S3.Prefix
-	case spec.Azure != nil:
-		base = spec.Azure.ContainerURL
-		prefix = spec.Azure.Prefix
-	}
-
-	return strings.TrimRight(strings.TrimRight(base, "/")+"/"+strings.Trim(prefix, "/"), "/")
-}
+func URL(spec *v1alpha1.StoreSpec) string { return spec.Location().URL() }
 
 // Describe names a store for people: its URL and, for S3, a server other than Amazon's.
 func Describe(spec *v1alpha1.StoreSpec) string {

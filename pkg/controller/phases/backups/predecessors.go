@@ -79,14 +79,15 @@ func (f facts) explainUnrestored(found backup.Predecessors) advice.Explanation {
 	commands := advice.For(f.server.Namespace, f.server.Name)
 
 	return advice.Explanation{
-		Title:    "archive " + oldest + " has earlier backups",
-		Sentence: f.server.Name + " lacks databases that an earlier server of its name has backed up",
-		Error:    found.Contents,
+		Title: "archive " + oldest + " has earlier backups",
+		Sentence: f.server.Name + " lacks databases that an earlier server of its name has backed up" +
+			f.server.DescribeUnfitAnnotation(v1alpha1.AnnotationConfirmEmptyStart, newest),
+		Error: found.Contents,
 		Steps: []advice.Step{
-			advice.Do("To get a database back, stop the applications and restore it",
-				commands.RestoreFromArchive("DATABASE", oldest)+" --replace"),
-			advice.Do("To get logins and jobs back too, rebuild the whole server as this explains",
-				advice.Explain(v1alpha1.ReasonStartedEmpty)),
+			advice.Do("To get databases, logins and jobs back, stop the applications, and rebuild the server as "+
+				"this explains", advice.Explain(v1alpha1.ReasonStartedEmpty)),
+			advice.Do("To get only a database back, restore it. Add --replace if an empty one has its name",
+				commands.RestoreFromArchive("DATABASE", oldest)),
 			advice.Do("If the earlier databases are not wanted, confirm the empty start",
 				f.server.AdviceObject().Annotate(v1alpha1.AnnotationConfirmEmptyStart, newest)),
 		},
