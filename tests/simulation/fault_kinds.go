@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -177,6 +178,8 @@ func (i *injector) injectAPIServerFault(f fault, _ *node) bool {
 		c.idle.notifyWatches()
 	case "lease-restore": // an earlier Lease returns, as after a restore of etcd
 		if i.savedLease != nil {
+			saved, _ := kubestore.Decode(i.savedLease, "")
+			i.restoredChangeCount = saved.ChangeCount
 			i.cluster.api.lease = i.savedLease.DeepCopy()
 			i.cluster.api.lease.ResourceVersion = i.cluster.api.nextVersion()
 		}

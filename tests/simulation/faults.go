@@ -34,6 +34,8 @@ type injector struct {
 	// hasManualFailover is true once a person has sent FAILOVER in T-SQL.
 	hasManualFailover bool
 	island            *island
+	// restoredChangeCount is the count of changes in the Lease that was restored last, or 0.
+	restoredChangeCount int64
 	// lastForced is the replica that a person has forced last.
 	lastForced         *node
 	laterReleaseWrites int

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -153,7 +154,7 @@ func (i *injector) cutOffIsland(length time.Duration, replica, peer *node) {
 
 	var noteReconnection func()
 	noteReconnection = func() {
-		if !i.canLearnGrantFromAPI() && !i.canLearnGrantFromPeer(isolated) {
+		if !i.canLearnGrantFromAPI(isolated) && !i.canLearnGrantFromPeer(isolated) {
 			i.cluster.world.runAfter(time.Second, noteReconnection)
 			return
 		}
@@ -163,12 +164,33 @@ func (i *injector) cutOffIsland(length time.Duration, replica, peer *node) {
 	i.applyFor(length, func() {}, noteReconnection)
 }
 
-// canLearnGrantFromAPI reports whether the API server responds, and has a Lease or a role change in the status.
-func (i *injector) canLearnGrantFromAPI() bool {
+// canLearnGrantFromAPI reports whether the API server responds, and has a Lease or a role change in the status. A
+// restored Lease that still names the island's primary shows no later grant, so only a later role change counts then.
+func (i *injector) canLearnGrantFromAPI(l *island) bool {
 	api := i.cluster.api
+
+	if record, isRestored := i.restoredRecord(); isRestored && record.Holder.Replica == l.nodes[0].name {
+		isLater := func(change v1alpha1.RoleChange) bool {
+			return change.Result == ag.ChangeDone && change.Epoch > record.Epoch
+		}
+
+		return api.outageCount == 0 && slices.ContainsFunc(api.group.Status.History, isLater)
+	}
+
 	isRoleChange := func(change v1alpha1.RoleChange) bool { return change.Kind != ag.ChangeBootstrap }
 
 	return api.outageCount == 0 && (api.lease != nil || slices.ContainsFunc(api.group.Status.History, isRoleChange))
+}
+
+// restoredRecord returns the record in the Lease, and whether it is a restored one that nobody has changed since.
+func (i *injector) restoredRecord() (record ag.Authority, isRestored bool) {
+	if i.cluster.api.lease == nil {
+		return record, false
+	}
+
+	record, _ = kubestore.Decode(i.cluster.api.lease, "")
+
+	return record, i.restoredChangeCount > 0 && record.ChangeCount == i.restoredChangeCount
 }
 
 // canLearnGrantFromPeer reports whether the island's primary can learn of a later grant without the API server: from

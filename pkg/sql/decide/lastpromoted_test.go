@@ -182,3 +182,34 @@ func TestAnOlderLeaseIsNeitherUpdatedNorGivesTheLabel(t *testing.T) {
 		t.Errorf("the actions are %v, want none", actions)
 	}
 }
+
+// mssql-0 was cut off while mssql-2 was forced, which is off now. Then mssql-0 has renewed the restored Lease.
+func TestRenewingARestoredLeaseProvesNoContact(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		seenByPrimary          int64
+		isRecreated, isTrusted bool
+	}{
+		"it has missed changes":                   {seenByPrimary: 23},
+		"it has not read the recreated Lease yet": {seenByPrimary: 23, isRecreated: true},
+		"it knows that the Lease is old":          {seenByPrimary: 26, isTrusted: true},
+	} {
+		in := settledInput(t)
+		in.Authority.ChangeCount = 23
+		in.Memory.HighestChangeCount = 26
+		in.Snapshot.Replicas[0].Manager.Contact = ag.ContactUnbroken
+		in.Snapshot.Replicas[0].Manager.HighestChangeCount = c.seenByPrimary
+		in.Snapshot.Replicas[2].Manager = ag.ManagerStatus{}
+		in.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout}
+
+		if c.isRecreated {
+			in.Authority = newView(in).recreatedRecord(nil /* no holder */)
+		}
+
+		isTrusted := !newView(in).withRecreatedRecord().mayHaveSuccessor(&in.Snapshot.Replicas[0])
+		if isTrusted != c.isTrusted {
+			t.Errorf("%s: the primary is trusted: %t, want %t", name, isTrusted, c.isTrusted)
+		}
+	}
+}

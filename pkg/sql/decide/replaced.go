@@ -19,12 +19,27 @@ func MayHaveSuccessor(policy ag.Policy, snapshot ag.Snapshot, memory ag.Memory, 
 // contact with the API server was unbroken, or every replica that could have replaced it responds.
 func (v *view) mayHaveSuccessor(primary *ag.Replica) bool {
 	// Without a write lease, a person cannot end the wait for a missing replica.
-	needsAllReplicas := primary.Manager.Contact == ag.ContactBroken && v.canFenceByWaiting() &&
+	needsAllReplicas := v.hasGapInContact(primary) && v.canFenceByWaiting() &&
 		!v.testOmits(ag.RuleLastPrimaryNeedsProof)
 
 	return (needsAllReplicas && v.silentDataReplica() != "") ||
 		v.laterPrimaryThan(primary) != "" ||
 		v.showsLaterPromotion(primary)
+}
+
+// hasGapInContact reports whether the primary may have missed a grant to another replica. Its instance manager reports
+// an unbroken contact again after each renewal, also of a restored Lease that it cannot tell from the current one. So
+// the report does not count if the manager accepts the stored Lease, and has not seen every known change.
+func (v *view) hasGapInContact(primary *ag.Replica) bool {
+	if primary.Manager.Contact != ag.ContactUnbroken {
+		return primary.Manager.Contact == ag.ContactBroken
+	}
+
+	stored, seen := v.input.Authority, primary.Manager.HighestChangeCount
+	acceptsStoredLease := stored.Exists && seen <= stored.ChangeCount
+	known := max(stored.ChangeCount, v.snapshot.HighestChangeCount(), v.previousMemory.HighestChangeCount)
+
+	return acceptsStoredLease && seen < known
 }
 
 // silentDataReplica returns a replica that can be promoted, and whose server or instance manager does not respond. It
