@@ -262,7 +262,7 @@ func failoverEntries() []Entry {
 				"If the message names a replica that does not respond, bring it back. " +
 					"The operator then continues by itself, if it can prove that no commit is lost.",
 				"If the message asks you to choose, the operator promotes no replica until you do. " +
-					"Commits that only the other replica has are lost: " + force,
+					"Commits that the chosen replica lacks are lost: " + force,
 				"If the message asks you to take a server offline, set the availability group OFFLINE with T-SQL on " +
 					"the one that you give up.",
 			},

@@ -249,7 +249,8 @@ func (v *view) wasNewestPrimary(replica *ag.Replica) bool {
 // replica is a better choice: it can be forced, has more transaction log, and its configuration is not older.
 func (v *view) trailsAfterUnfinishedForce(target *ag.Replica) bool {
 	// Only a forced failover promotes an asynchronous replica. That still holds when the Lease's notes are lost.
-	isUnconfirmedAsynchronous := target.Mode == ag.ModeAsynchronous && target.Name != v.authority.LastPrimary
+	isUnconfirmedAsynchronous := target.Mode == ag.ModeAsynchronous &&
+		target.Name != v.authority.LastPrimary && target.Name != v.lastConfirmedPrimary()
 	if !isUnconfirmedAsynchronous && !v.isForceUnfinished(target.Name) {
 		return false
 	}

@@ -170,6 +170,15 @@ func (v *view) lastPromoted() string {
 	return v.knownTerms().lastPromoted()
 }
 
+// lastConfirmedPrimary is like lastPromoted, but ignores replicas that are only known to have been nominated.
+func (v *view) lastConfirmedPrimary() string {
+	if len(v.possiblePrimaries()) > 0 {
+		return ""
+	}
+
+	return v.knownTerms().newest(func(term knownTerm) bool { return term.isConfirmed }).Primary
+}
+
 // laterPrimaryThan returns a replica that may have been primary after the one whose history this replica has, or "". It
 // is always "" if the Lease names the last primary, and so lists the replicas that are stale.
 func (v *view) laterPrimaryThan(replica *ag.Replica) string {

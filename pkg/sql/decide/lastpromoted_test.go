@@ -213,3 +213,44 @@ func TestRenewingARestoredLeaseProvesNoContact(t *testing.T) {
 		}
 	}
 }
+
+// mssql-2 is asynchronous, and was forced while it lagged. It has restarted since, and shows no recovery fork.
+func TestAnAsynchronousLastPrimaryIsOfferedFirstDespiteItsShorterLog(t *testing.T) {
+	t.Parallel()
+
+	v := viewWithoutLease(t, [3]resolving{{term: 3, log: "7"}, {term: 3, log: "7"}, {term: 2, log: "6"}})
+	v.snapshot.Replicas[2].Mode = ag.ModeAsynchronous
+
+	for i, fork := range []string{"first", "second", ""} {
+		replica := &v.snapshot.Replicas[i]
+		replica.Local.Databases[0].RecoveryFork = fork
+		replica.Manager.Term = termAt(int64(i+1), replica.Name, 10*i)
+	}
+
+	offered := v.withRecreatedRecord().holdElection(electionOptions{}).steps
+	if want := []string{"mssql-2", "mssql-0", "mssql-1"}; !slices.Equal(offered.offer().Targets, want) {
+		t.Errorf("the offer is %v, want %v", offered.offer().Targets, want)
+	}
+
+	// Each choice also loses the commits of the third replica.
+	for _, step := range offered {
+		if want := "the commits that " + step.forced + " lacks are lost"; step.Cost != want {
+			t.Errorf("the cost is %q, want %q", step.Cost, want)
+		}
+	}
+}
+
+// mssql-0 was the primary, and mssql-1 has an older history. The forced failover to mssql-2 may never have happened.
+func TestAChoiceAfterANominationAlsoOffersTheLastConfirmedPrimary(t *testing.T) {
+	t.Parallel()
+
+	v := viewWithoutLease(t, [3]resolving{{term: 2, log: "7"}, {term: 3, log: "6"}, {term: 1, log: "5"}})
+	v.snapshot.Replicas[0].Manager.Term = termAt(4, "mssql-0", 40)
+	v.snapshot.Replicas[1].Manager.Term = termAt(2, "mssql-1", 20)
+	v.snapshot.Replicas[2].Manager.NominatedIn = 5
+
+	offer := v.withRecreatedRecord().refuseIfOfEarlierTerm("mssql-1").steps.offer()
+	if want := []string{"mssql-2", "mssql-1", "mssql-0"}; !slices.Equal(offer.Targets, want) {
+		t.Errorf("the offer is %v, want %v", offer.Targets, want)
+	}
+}

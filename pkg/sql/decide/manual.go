@@ -250,10 +250,6 @@ func (v *view) mayBeAheadOfHolder(promoted *ag.Replica) bool {
 
 // chooseHistorySteps let a person choose between two replicas, each of which may have commits that the other lacks.
 func (v *view) chooseHistorySteps(firstName, secondName string) steps {
-	keep := func(action, name, other string) steps {
-		return v.forceAtCost(action, name, "the commits that only "+other+" has are lost")
-	}
-
 	firstReplica := v.snapshot.Find(firstName)
 	secondReplica := v.snapshot.Find(secondName)
 
@@ -261,17 +257,17 @@ func (v *view) chooseHistorySteps(firstName, secondName string) steps {
 		refused := v.whyCannotForce(firstReplica)
 		if refused.applies() && v.canBeForced(secondReplica) {
 			action := fmt.Sprintf("Keep %s, because %s cannot be promoted now (%s)", secondName, firstName, refused.why)
-			return keep(action, secondName, firstName)
+			return v.keep(action, secondName)
 		}
 	}
 
-	keepFirst := keep("Keep "+firstName, firstName, secondName)
+	keepFirst := v.keep("Keep "+firstName, firstName)
 	if isReachable(secondReplica) {
-		return slices.Concat(keepFirst, keep("Keep "+secondName, secondName, firstName),
+		return slices.Concat(keepFirst, v.keep("Keep "+secondName, secondName),
 			v.otherForkSteps(firstName, secondName))
 	}
 
-	return slices.Concat(keepFirst, keep("Keep "+secondName+", when it is back", secondName, firstName),
+	return slices.Concat(keepFirst, v.keep("Keep "+secondName+", when it is back", secondName),
 		v.otherHistorySteps(firstName))
 }
 
@@ -301,7 +297,13 @@ func (v *view) otherForkSteps(names ...string) steps {
 
 // keepInstead offers one more replica to force. merit says what speaks for it.
 func (v *view) keepInstead(name, merit string) steps {
-	return v.forceAtCost("Keep "+name+", which "+merit, name, "the commits that "+name+" lacks are lost")
+	return v.keep("Keep "+name+", which "+merit, name)
+}
+
+// keep returns the step that chooses a replica's history. That loses the commits of every other history, including
+// those of replicas that the choice does not name.
+func (v *view) keep(action, name string) steps {
+	return v.forceAtCost(action, name, "the commits that "+name+" lacks are lost")
 }
 
 // refuseUntilChosen returns a refusal to promote any replica until a person chooses between the two named ones. Its
@@ -319,6 +321,12 @@ func (v *view) refuseUntilChosen(firstName, secondName, format string, args ...a
 
 	for _, name := range targets[2:] {
 		refused = refused.with(v.keepInstead(name, "may have other commits"))
+	}
+
+	// A later nomination may have had no effect, and then this replica has the newest commits.
+	if name := v.lastConfirmedPrimary(); !refused.steps.mayForce(name) && v.canBeForced(v.snapshot.Find(name)) {
+		refused = refused.with(v.keepInstead(name, "is the last confirmed primary"))
+		refused.forceTargets = append(refused.forceTargets, name)
 	}
 
 	return refused

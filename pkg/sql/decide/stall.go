@@ -131,8 +131,7 @@ func (v *view) reportStallAfterManualPromotion(d *draft, primary *ag.Replica) {
 				explainf("%s was promoted manually, and does not respond: commits are blocked until it is back",
 					entry.Replica).with(
 					instruct("Bring back %s", entry.Replica),
-					v.forceAtCost("If it cannot come back, promote the current primary again", primary.Name,
-						"the commits that only "+entry.Replica+" has are lost")))
+					v.keep("If it cannot come back, promote the current primary again", primary.Name)))
 
 			return
 		}

@@ -225,7 +225,7 @@ func (o *Options) lossText(group *v1alpha1.SQLServerAvailabilityGroup) string {
 	if o.To == group.Status.PrimaryReplica && o.To != "" {
 		// A block offers a second target if another replica was promoted manually and may have commits of its own.
 		if slices.ContainsFunc(o.suggestedForceTargets, func(name string) bool { return name != o.To }) {
-			return "the commits that only the replica has that was promoted manually"
+			return "the commits that it lacks, such as those of a replica that was promoted manually"
 		}
 
 		return "none: it is the last primary and has every acknowledged commit"
