@@ -159,3 +159,40 @@ func TestRepeatedFailovers_BlockNoRollout(t *testing.T) {
 	g.edit(`{"spec":{"timezone":"Europe/Paris"}}`)
 	g.wantStopping("shop-2")
 }
+
+// strandPrimaryWithOldToken replaces the secondaries of a group whose primary then cannot record that commits wait for
+// them again. successor is the replica that takes over when the primary's pod is deleted, or "".
+func (g *changedGroup) strandPrimaryWithOldToken(successor string) {
+	g.deleteAccount(g.t, g.ns, "shop")
+	g.passes(2)
+	g.lose("shop-2")
+	g.start("shop-2")
+	g.lose("shop-1")
+
+	g.decide = func(decision *ag.Decision) {
+		decision.Successor = successor
+		for i := range decision.Readiness {
+			decision.Readiness[i].CanBePromoted = false
+			decision.Readiness[i].Message = "the number of required secondaries is changing"
+		}
+	}
+	g.start("shop-1")
+}
+
+func TestAccount_APrimaryThatCannotRecordItsCommitRuleIsReplaced(t *testing.T) {
+	g := newChangedGroup(t)
+	g.strandPrimaryWithOldToken("shop-1")
+	g.wantStopping("shop-0")
+}
+
+func TestAccount_APrimaryThatDoesNotHandOverIsMovedByAPerson(t *testing.T) {
+	g := newChangedGroup(t)
+	g.strandPrimaryWithOldToken("")
+	g.wantStopping()
+
+	conditions := g.group(t, g.ns, "shop").Status.Conditions
+	message := status.FindCondition(conditions, v1alpha1.ConditionAccountRecreated).Message
+	if !strings.Contains(message, "kubectl mssql failover shop") || !strings.Contains(message, "--to shop-1") {
+		t.Errorf("no switchover is advised: %s", message)
+	}
+}

@@ -34,6 +34,8 @@ type changedGroup struct {
 	ahead time.Duration
 	// observe changes what the engine reports of a healthy group, unless it is nil.
 	observe func(ag.Snapshot)
+	// decide changes the engine's decision, unless it is nil.
+	decide func(*ag.Decision)
 	// refuse returns the error with which a write of the operator fails, unless it is nil.
 	refuse writeFilter
 	// history has the role changes that the engine remembers.
@@ -70,6 +72,10 @@ func (g *changedGroup) passes(count int) {
 	if g.observe != nil {
 		report.Now = time.Now().Add(g.ahead)
 		g.observe(report.Snapshot)
+	}
+
+	if g.decide != nil {
+		g.decide(&report.Decision)
 	}
 
 	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return report, nil }}

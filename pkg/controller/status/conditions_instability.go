@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -73,11 +74,31 @@ func judgeAccountRecreated(f GroupFacts, verdicts map[string]Verdict, stored *[]
 	}
 
 	commands := advice.For(f.Group.Namespace, f.Group.Name)
+
+	step := advice.Look("The operator replaces these pods one at a time. To follow that", commands.Events())
+	if target := targetForStrandedPrimary(f); target != "" {
+		step = advice.Do("Move the primary, so that the operator can replace its pod", commands.FailoverTo(target))
+	}
+
 	verdicts[condition] = explainedVerdict(metav1.ConditionTrue, condition, advice.Explanation{
 		Sentence: fmt.Sprintf("ServiceAccount %s was recreated, so the API server refuses the old token of %s",
 			f.Scope.Account.Name, humanize.Names(f.Scope.OldTokens)),
-		Steps: []advice.Step{
-			advice.Look("The operator replaces these pods one at a time. To follow that", commands.Events()),
-		},
+		Steps: []advice.Step{step},
 	})
+}
+
+// targetForStrandedPrimary returns the replica to which a person must switch over before the rollout can continue, or
+// "". A primary with an old token cannot record its commit rule, so no failover may be possible. Without
+// preStopFailover, no replica then takes over when its pod is deleted.
+func targetForStrandedPrimary(f GroupFacts) string {
+	if f.Report == nil || f.Report.Decision.Successor != "" || !slices.Contains(f.Scope.OldTokens, f.Holder()) {
+		return ""
+	}
+
+	target := f.Group.SynchronousReplica(f.Holder())
+	if slices.Contains(f.Scope.OldTokens, target) || judgeHealthy(f).reason != v1alpha1.ReasonNoSafeCandidate {
+		return ""
+	}
+
+	return target
 }

@@ -111,16 +111,18 @@ func (f GroupFacts) IsOutdated() bool {
 }
 
 // WhyUnhealthy returns why the group is not healthy enough for planned work, or "" if it is. It requires a Report.
-// A group that can never fail over automatically only needs a target for a switchover.
+// A group that can never fail over automatically only needs a target for a switchover. So does one whose primary has an
+// old token: that primary cannot record in the Lease that commits wait for a secondary again, however long it runs.
 func (f GroupFacts) WhyUnhealthy() string {
 	health := judgeHealthy(f)
 
 	isFailoverUnproven := slices.ContainsFunc(f.Report.Setup.Blocks, func(block ag.Block) bool {
 		return block.Reason == ag.ReasonFailoverUnproven
 	})
+	primaryHasOldToken := slices.Contains(f.Scope.OldTokens, f.Holder())
 	lacksOnlyFailover := health.reason == v1alpha1.ReasonNoSafeCandidate && f.Report.Decision.Successor != ""
 
-	if health.reason == v1alpha1.ReasonAllGood || (isFailoverUnproven && lacksOnlyFailover) {
+	if health.reason == v1alpha1.ReasonAllGood || (lacksOnlyFailover && (isFailoverUnproven || primaryHasOldToken)) {
 		return ""
 	}
 
