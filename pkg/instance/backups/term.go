@@ -91,7 +91,7 @@ func (t *termTracker) readTerm(
 			term.Claim = nil
 		}
 
-		term = completeTermFromLease(term, *record, databases)
+		term = t.completeTermFromLease(term, *record, databases)
 	} else {
 		term = t.completeTermFromArchive(ctx, term, arch, databases)
 		err = saveJSON(t.site.Disk, lastTermFile, term.Epoch)
@@ -111,7 +111,7 @@ func (t *termTracker) readTerm(
 //
 // A Lease that was lost names no previous epoch. The term then has a claim instead: either the one that it came with,
 // because the server has stayed PRIMARY, or the term that the operator has found on the server's volume.
-func completeTermFromLease(term chain.Term, record ag.Authority, databases []rules.Opened) chain.Term {
+func (t *termTracker) completeTermFromLease(term chain.Term, record ag.Authority, databases []rules.Opened) chain.Term {
 	// The epochs of the archive differ from those of the Lease by a constant. Zero means "none" in both.
 	toArchiveEpoch := func(leaseEpoch int64) int64 {
 		if leaseEpoch == 0 {
@@ -150,7 +150,7 @@ func completeTermFromLease(term chain.Term, record ag.Authority, databases []rul
 	}
 
 	// A forced failover can have left a term behind that neither this server nor the archive knows.
-	if term.Forced {
+	if term.Forced || t.Omit.Has(ag.FeatureClaimPreviousTerm) {
 		term.Claim = nil
 	}
 

@@ -68,3 +68,9 @@ const (
 	// FeatureRecordTerm records on the volume to which primary's history its data belongs (R23).
 	FeatureRecordTerm = "record term"
 )
+
+// Releases up to 0.7.0 lack this behavior.
+const (
+	// FeatureClaimPreviousTerm lets backups continue after a lost Lease, by naming the term that they follow.
+	FeatureClaimPreviousTerm = "claim previous term"
+)
