@@ -310,6 +310,13 @@ func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 		t.Errorf("got %+v from %+v", s.Backup, s.RestoreFrom)
 	}
 
+	s = spec("--backup-if-archive-exists Wait --backup-recovery-key-secret own")
+	if s.Backup.IfArchiveExists != v1alpha1.IfArchiveExistsWait || s.Backup.RecoveryKeySecret("demo") != "own" {
+		t.Errorf("got %+v", s.Backup)
+	}
+
+	r.create("--backup-same-store --dry-run=client --backup-if-archive-exists restore", exit.Usage, "use Restore, Wait")
+
 	s = spec("--backup-secret writer")
 	if s.Backup.Store.S3.CredentialsSecretRef.Name != "writer" ||
 		s.RestoreFrom.Store.S3.CredentialsSecretRef.Name != "keys" {
