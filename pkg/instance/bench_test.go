@@ -742,6 +742,8 @@ func (a *fixtureAPI) Annotations(ctx context.Context) (map[string]string, error)
 
 func (*fixtureAPI) IsHibernating(context.Context) (bool, error) { return false, nil }
 
+func (*fixtureAPI) IsGroupCreated(context.Context) (bool, error) { return true, nil }
+
 // fixturePeers answer failsafe questions.
 type fixturePeers struct {
 	mu     sync.Mutex

@@ -40,7 +40,7 @@ func (m *manager) checkVolumeOwner() error {
 		m.foreignVolume.Store(&ag.ForeignVolume{Owner: ownership.Owner})
 		m.markForeign()
 	default:
-		m.hasTakenOverVolume = ownership.TakenFrom != ag.VolumeOwner{}
+		m.takeover = ag.Takeover{From: ownership.TakenFrom, Term: ownership.TakenInTerm}
 	}
 
 	// A full volume must not prevent a start.
@@ -127,7 +127,8 @@ func (m *manager) untilStopSignal(ctx context.Context, signals <-chan os.Signal)
 }
 
 // mayTakeOverVolume reports whether the resource's annotation names this volume, and this pod may run a server with
-// databases now. A witness may not, and a fenced replica keeps its server stopped.
+// databases now. A witness may not, and a fenced replica keeps its server stopped. Nor may a replica of
+// a group that exists already: it would join as a secondary, and its databases would be in the way.
 func (m *manager) mayTakeOverVolume(ctx context.Context) bool {
 	if m.api == nil {
 		return false
@@ -152,5 +153,12 @@ func (m *manager) mayTakeOverVolume(ctx context.Context) bool {
 	fence, err := m.findFence(annotations)
 	m.LogOnce("fenced", err)
 
-	return err == nil && fence == nil
+	if err != nil || fence != nil {
+		return false
+	}
+
+	isGroupCreated, err := m.api.IsGroupCreated(ctx)
+	m.LogOnce("whether the group exists", err)
+
+	return err == nil && !isGroupCreated
 }

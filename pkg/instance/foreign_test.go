@@ -256,8 +256,9 @@ func issueCertificate(t *testing.T, authorityName string, names ...string) strin
 
 // takeoverAPI serves any resource with the annotation that names a volume, and counts the reads.
 type takeoverAPI struct {
-	volume atomic.Value
-	reads  atomic.Int64
+	volume         atomic.Value
+	isGroupCreated atomic.Bool
+	reads          atomic.Int64
 }
 
 func (a *takeoverAPI) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
@@ -269,15 +270,22 @@ func (a *takeoverAPI) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 			"uid":         "uid-db",
 			"annotations": map[string]any{v1alpha1.AnnotationTakeOverVolume: a.volume.Load()},
 		},
+		"status": map[string]any{"initializationComplete": a.isGroupCreated.Load()},
 	})
 	a.reads.Add(1)
 }
 
-// annotationsAPI answers the question for the resource's annotations, and no other.
+// annotationsAPI answers the questions for the resource's annotations and its status, and no other.
 type annotationsAPI struct {
 	authority.ControlPlane
 	annotations map[string]string
 	err         error
+	isCreated   bool
+	statusErr   error
+}
+
+func (a annotationsAPI) IsGroupCreated(context.Context) (bool, error) {
+	return a.isCreated, a.statusErr
 }
 
 func (a annotationsAPI) Annotations(context.Context) (map[string]string, error) {
@@ -299,12 +307,14 @@ func TestMayTakeOverVolume_OnlyOnAnAnswerThatNamesIt(t *testing.T) {
 		mode ag.Mode
 		want bool
 	}{
-		"named":         {api: annotationsAPI{annotations: named}, want: true},
-		"no annotation": {},
-		"an error":      {api: annotationsAPI{annotations: named, err: syscall.ECONNREFUSED}},
-		"silence":       {api: annotationsAPI{err: context.DeadlineExceeded}},
-		"fenced":        {api: annotationsAPI{annotations: fenced}},
-		"a witness":     {api: annotationsAPI{annotations: named}, mode: ag.ModeConfigurationOnly},
+		"named":          {api: annotationsAPI{annotations: named}, want: true},
+		"no annotation":  {},
+		"an error":       {api: annotationsAPI{annotations: named, err: syscall.ECONNREFUSED}},
+		"silence":        {api: annotationsAPI{err: context.DeadlineExceeded}},
+		"fenced":         {api: annotationsAPI{annotations: fenced}},
+		"a group exists": {api: annotationsAPI{annotations: named, isCreated: true}},
+		"one may exist":  {api: annotationsAPI{annotations: named, statusErr: context.DeadlineExceeded}},
+		"a witness":      {api: annotationsAPI{annotations: named}, mode: ag.ModeConfigurationOnly},
 	} {
 		m.api = c.api
 		m.Config.Replicas = []config.Replica{{Name: m.Identity.Pod, Mode: c.mode}}
@@ -349,11 +359,30 @@ func TestRun_TakesOverTheNamedVolumeWithoutReachingItsGroup(t *testing.T) {
 				t.Fatal("the server was started, although the annotation names another volume")
 			}
 
+			api.isGroupCreated.Store(!c.asInstance)
 			api.volume.Store(owner.String())
+
+			if !c.asInstance {
+				reads := api.reads.Load()
+				eventually(t, "the status is read, and the annotation again", func() bool {
+					return api.reads.Load() > reads+2 || takeover.out.has("sqlservr: started")
+				})
+
+				if takeover.out.has("sqlservr: started") {
+					t.Fatal("the server was started, although the group exists")
+				}
+
+				api.isGroupCreated.Store(false)
+			}
+
 			eventually(t, "the volume is taken over", func() bool { return takeover.logs.has("Volume was taken over") })
 
 			if code := takeover.ended(); code != 0 || takeover.out.has("only on loopback: false") {
 				t.Errorf("exit code %d, or clients could reach the server", code)
+			}
+
+			if got, _, _ := volume.ReadOwnership(o); got.TakenFrom != owner || got.TakenInTerm.Primary != "old-0" {
+				t.Errorf("the volume has forgotten what it was: %+v", got)
 			}
 
 			next := startRun(t, dir, o, simulatorMode, "db-0")
@@ -410,6 +439,15 @@ func copyVolumeOfGroup(t *testing.T, o config.Options, clusterType string, repli
 	}
 
 	writeOnVolume(t, o, filepath.Join(filepath.Base(o.StateDir()), volume.OwnerFileName), string(ownership))
+	state, err := volume.OpenState(o.StateDir(), "uid-old")
+	if err == nil {
+		_, err = state.Update(func(s *volume.State) { s.Authority.Term = ag.Term{Primary: "old-0", Epoch: 1} })
+	}
+
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	writeOnVolume(t, o, "data/master.mdf", "pages")
 	write(t, o.SAPasswordFile, simserver.SAPassword)
 

@@ -48,7 +48,8 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 	status.ServesUntil = m.CertificateExpiry()
 	status.ServerState = string(view.Phase)
 	status.ForeignVolume = m.foreignVolume.Load()
-	status.HasTakenOverVolume = m.hasTakenOverVolume
+	status.HasTakenOverVolume = m.takeover.From != ag.VolumeOwner{}
+	status.Takeover = m.takeover
 	status.Problems = view.Problems
 	status.Refused = m.RefusedStatements(&view)
 	status.RefusedRequests = m.RefusedRequests()

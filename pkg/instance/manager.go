@@ -102,11 +102,11 @@ type manager struct {
 	// startPlan is that of the last start. isWiped is true while the server runs without the files of master.
 	startPlan atomic.Pointer[sqlservr.Plan]
 	isWiped   atomic.Bool
-	// foreignVolume is nil unless the data volume holds another replica. hasTakenOverVolume is true if it did until an
-	// earlier run took it over. Only the supervisor uses ownership.
-	foreignVolume      atomic.Pointer[ag.ForeignVolume]
-	hasTakenOverVolume bool
-	ownership          volume.Ownership
+	// foreignVolume is nil unless the data volume holds another replica. takeover is set if it did until an earlier
+	// run took it over. Only the supervisor uses ownership.
+	foreignVolume atomic.Pointer[ag.ForeignVolume]
+	takeover      ag.Takeover
+	ownership     volume.Ownership
 	// fenceUpdates carries the newest fence request, or nil if there is none.
 	fenceUpdates chan *fenceRequest
 

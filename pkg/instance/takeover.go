@@ -41,7 +41,11 @@ func (m *manager) takeOverVolume(ctx context.Context) error {
 		return fmt.Errorf("drop the stored availability group: %w", err)
 	}
 
-	return volume.WriteOwnership(m.Options, volume.Ownership{Owner: m.asVolumeOwner(), TakenFrom: m.ownership.Owner})
+	return volume.WriteOwnership(m.Options, volume.Ownership{
+		Owner:       m.asVolumeOwner(),
+		TakenFrom:   m.ownership.Owner,
+		TakenInTerm: m.stateFile.Get().Authority.Term,
+	})
 }
 
 // withPrivateServer starts sqlservr as a server of this kind, calls do with a session of a sysadmin, and stops it. The

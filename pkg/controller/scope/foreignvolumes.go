@@ -3,6 +3,7 @@ package scope
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -12,7 +13,13 @@ import (
 // NoteForeignVolumes records the problems of replicas whose data volume holds another replica. They come first, because
 // they explain why those servers do not run.
 func (s *Scope) NoteForeignVolumes(replicas []ag.Replica) {
-	volumes := foreignVolumes{namespace: s.Server.Namespace, name: s.Server.Name, replicas: replicas}
+	volumes := foreignVolumes{
+		namespace: s.Server.Namespace,
+		name:      s.Server.Name,
+		replicas:  replicas,
+		named:     s.Resource.GetAnnotations()[v1alpha1.AnnotationTakeOverVolume],
+		volumes:   s.Server.Spec.Storage.AllVolumes(),
+	}
 	if group := s.Server.Group; group != nil {
 		volumes.isGroup = true
 		volumes.isInitialized = group.Status.InitializationComplete
@@ -27,18 +34,29 @@ type foreignVolumes struct {
 	// isInitialized is true if the status of a group says that it has been created.
 	isGroup, isInitialized bool
 	replicas               []ag.Replica
+	// named is the value of the annotation that names the volume to take over.
+	named string
+	// volumes are those that each replica has.
+	volumes []v1alpha1.Volume
 }
 
 func isOnForeignVolume(replica ag.Replica) bool { return replica.Manager.ForeignVolume != nil }
 
 func hasTakenOverVolume(replica ag.Replica) bool { return replica.Manager.HasTakenOverVolume }
 
+func isSilent(replica ag.Replica) bool { return replica.Manager.Nonce == "" }
+
+// replicasThat returns the replicas that meet a condition.
+func (v foreignVolumes) replicasThat(meet func(ag.Replica) bool) []ag.Replica {
+	return slices.DeleteFunc(slices.Clone(v.replicas), func(replica ag.Replica) bool { return !meet(replica) })
+}
+
 func (v foreignVolumes) problems() (problems []Problem) {
 	add := func(replica string, explanation advice.Explanation) {
 		problems = append(problems, ProblemOf(v1alpha1.ReasonVolumeOfAnotherServer, replica, explanation))
 	}
 
-	held := slices.DeleteFunc(slices.Clone(v.replicas), func(r ag.Replica) bool { return !isOnForeignVolume(r) })
+	held, takenOver := v.replicasThat(isOnForeignVolume), v.replicasThat(hasTakenOverVolume)
 	beingTakenOver := slices.IndexFunc(held, func(r ag.Replica) bool {
 		return r.Manager.ForeignVolume.IsBeingTakenOver
 	})
@@ -46,10 +64,17 @@ func (v foreignVolumes) problems() (problems []Problem) {
 	switch {
 	case v.hasCopiedStatus():
 		add("", v.explainCopiedStatus())
+	case len(takenOver) > 1 && !v.isInitialized:
+		add("", v.explainSeveralTakeovers(takenOver))
 	case len(held) == 0:
 	case beingTakenOver >= 0:
 		add(held[beingTakenOver].Name, v.explainTakeover(held[beingTakenOver]))
-	case v.isInitialized || slices.ContainsFunc(v.replicas, hasTakenOverVolume):
+	case v.isInitialized || len(takenOver) > 0:
+		if better, found := v.findBetterVolume(held, takenOver); found {
+			add(better.Name, v.explainBetterVolume(better, takenOver[0].Manager.Takeover))
+			break
+		}
+
 		for _, replica := range held {
 			add(replica.Name, v.explainLeftOver(replica))
 		}
@@ -124,8 +149,107 @@ func (v foreignVolumes) explainLeftOver(replica ag.Replica) advice.Explanation {
 
 	rebuild.Action = "When you have checked the data on the primary, rebuild " + replica.Name
 
-	return advice.Say("its volume belongs to "+owner+", so SQL Server is not started: "+
+	explanation := advice.Say("its volume belongs to "+owner+", so SQL Server is not started: "+
 		"it would connect to the replicas of that group", rebuild)
+
+	// Only the replica that has taken over a volume knows whether this one is newer.
+	if slices.ContainsFunc(v.replicas, isSilent) && !slices.ContainsFunc(v.replicas, hasTakenOverVolume) {
+		wait := advice.Look("This volume may have the newest data. Wait until the other replicas respond",
+			advice.For(v.namespace, v.name).Watch())
+		explanation.Steps = []advice.Step{wait, rebuild}
+	}
+
+	return explanation
+}
+
+// findBetterVolume returns a replica whose foreign volume a person may want in place of the one that was taken over:
+// the last primary's, the one that the annotation names by now, or another that may have more commits.
+func (v foreignVolumes) findBetterVolume(held, takenOver []ag.Replica) (better ag.Replica, found bool) {
+	if len(takenOver) == 0 {
+		return ag.Replica{}, false
+	}
+
+	takeover, lastPrimary := takenOver[0].Manager.Takeover, findLastPrimary(held)
+
+	for _, isBetter := range []func(ag.ManagerStatus) bool{
+		func(m ag.ManagerStatus) bool { return m.ForeignVolume.Owner == lastPrimary && mayBeNewer(m, takeover) },
+		func(m ag.ManagerStatus) bool { return m.ForeignVolume.Owner.String() == v.named },
+		func(m ag.ManagerStatus) bool { return mayBeNewer(m, takeover) },
+	} {
+		for _, replica := range held {
+			if replica.Mode != ag.ModeConfigurationOnly && !v.isOfThisGroup(replica) && isBetter(replica.Manager) {
+				return replica, true
+			}
+		}
+	}
+
+	return ag.Replica{}, false
+}
+
+// mayBeNewer reports whether a foreign volume may have commits that the one that was taken over lacks.
+func mayBeNewer(held ag.ManagerStatus, takeover ag.Takeover) bool {
+	return knowsOtherPrimary(held.Term, takeover) || held.NominatedIn > takeover.Term.Epoch
+}
+
+// knowsOtherPrimary reports whether a term shows that the volume that was taken over was not the last primary's.
+func knowsOtherPrimary(term ag.Term, takeover ag.Takeover) bool {
+	return term.Epoch >= takeover.Term.Epoch && term.Primary != "" && term.Primary != takeover.From.Replica
+}
+
+// explainBetterVolume says how to start again from a foreign volume, after another one was taken over.
+func (v foreignVolumes) explainBetterVolume(replica ag.Replica, takeover ag.Takeover) advice.Explanation {
+	owner := replica.Manager.ForeignVolume.Owner
+	sentence := "its volume belongs to " + owner.String() + ", and is untouched. The group has the data of " +
+		takeover.From.String()
+
+	switch term := replica.Manager.Term; {
+	case knowsOtherPrimary(term, takeover):
+		sentence += ", but the last primary was " + owner.Namespace + "/" + term.Primary +
+			", so this volume may have commits that the group lacks"
+	case mayBeNewer(replica.Manager, takeover):
+		sentence += ", but a failover had begun, so this volume may have commits that the group lacks"
+	}
+
+	if v.named == owner.String() {
+		sentence += ". The annotation names this volume, but only one volume is taken over into a group"
+	}
+
+	rebuild := advice.For(v.namespace, v.name).Rebuild(replica.Name)
+	rebuild.Action = "To keep the group as it is, rebuild " + replica.Name
+
+	return advice.Say(sentence, v.startAgainFrom(replica.Name, owner), rebuild)
+}
+
+// explainSeveralTakeovers asks a person to choose again. The operator creates no group until then.
+func (v foreignVolumes) explainSeveralTakeovers(takenOver []ag.Replica) advice.Explanation {
+	explanation := advice.Say("several volumes were taken over, and the group can have the data of only one")
+	for _, replica := range takenOver {
+		explanation.Steps = append(explanation.Steps, v.startAgainFrom(replica.Name, replica.Manager.Takeover.From))
+	}
+
+	return explanation
+}
+
+// startAgainFrom returns the step that deletes the group, and the PVCs of the other replicas whose servers have run in
+// it. It spares those of a silent replica, which may be on a foreign volume.
+func (v foreignVolumes) startAgainFrom(kept string, owner ag.VolumeOwner) advice.Step {
+	var names, claims []string
+
+	for _, replica := range v.replicas {
+		if replica.Name == kept || isOnForeignVolume(replica) || isSilent(replica) {
+			continue
+		}
+
+		names = append(names, replica.Name)
+		for _, volume := range v.volumes {
+			claims = append(claims, volume.Kind.ClaimName(replica.Name))
+		}
+	}
+
+	return advice.Do("To start again from "+owner.String()+", run this, and then apply the manifest with the "+
+		"annotation "+v1alpha1.AnnotationTakeOverVolume+"="+owner.String(),
+		v.resource().Delete()+" && "+advice.On(v.namespace, "pvc", strings.Join(claims, " ")).Delete()).
+		Losing("the data on " + strings.Join(names, " and ") + " is deleted, with the writes since the takeover")
 }
 
 // explainChoice asks a person to name the volume whose data the server is to have. It suggests one without a warning
@@ -146,7 +270,7 @@ func (v foreignVolumes) explainChoice(held []ag.Replica) advice.Explanation {
 	hasItsVolume := slices.ContainsFunc(held, func(r ag.Replica) bool {
 		return r.Manager.ForeignVolume.Owner == lastPrimary
 	})
-	allRespond := !slices.ContainsFunc(v.replicas, func(r ag.Replica) bool { return r.Manager.Nonce == "" })
+	allRespond := !slices.ContainsFunc(v.replicas, isSilent)
 
 	var step advice.Step
 

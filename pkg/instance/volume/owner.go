@@ -20,8 +20,9 @@ const OwnerFileName = "owner.json"
 // Ownership says whose SQL Server is on a data volume.
 type Ownership struct {
 	Owner ag.VolumeOwner `json:"owner"`
-	// TakenFrom is the earlier owner of a volume that was taken over.
-	TakenFrom ag.VolumeOwner `json:"takenFrom,omitzero"`
+	// TakenFrom is the earlier owner of a volume that was taken over, and TakenInTerm the term of its data then.
+	TakenFrom   ag.VolumeOwner `json:"takenFrom,omitzero"`
+	TakenInTerm ag.Term        `json:"takenInTerm,omitzero"`
 	// ToRecover lists the databases that were in the stored group. It is written before a takeover drops that group,
 	// because afterwards nothing tells them from databases that someone is restoring.
 	ToRecover []string `json:"toRecover,omitempty"`

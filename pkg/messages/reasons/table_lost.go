@@ -68,6 +68,8 @@ func lostVolumeEntries() []Entry {
 			Do: []string{
 				"To go on as a separate server, name the volume of the last primary in the annotation " +
 					"kubectl-mssql.io/take-over-volume, as NAMESPACE/REPLICA. You can commit it in Git.",
+				"If you have named the wrong volume, do not rebuild the replica with the right one. " +
+					"The status prints how to start again from it.",
 				"Check the data, and then rebuild each other replica: " + rebuild,
 				"If the volume was mounted by mistake, give the pod its own volume back.",
 			},

@@ -164,6 +164,8 @@ type ManagerStatus struct {
 	// HasTakenOverVolume is true if the volume was such a one. Both are absent in releases before 0.8.0.
 	ForeignVolume      *ForeignVolume `json:"foreignVolume,omitempty"`
 	HasTakenOverVolume bool           `json:"tookOverVolume,omitempty"`
+	// Takeover says what that volume was before.
+	Takeover Takeover `json:"takeover,omitzero"`
 	// Problems are faults in the server's settings or its node that a person must solve, each with what to do. The
 	// server runs despite them.
 	Problems []string `json:"problems,omitempty"`

@@ -57,3 +57,9 @@ type ForeignVolume struct {
 	// Error is why the last attempt at that has failed, or "".
 	Error string `json:"error,omitempty"`
 }
+
+// Takeover is what a volume recorded when it was taken over: its owner, and the term that its data belonged to.
+type Takeover struct {
+	From VolumeOwner `json:"from"`
+	Term Term        `json:"term,omitzero"`
+}

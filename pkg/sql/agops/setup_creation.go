@@ -107,12 +107,18 @@ func isCreationGraceOver(memory ag.Memory, authority ag.Authority, replica strin
 // The group is created on the first replica, unless a person has chosen the data of another by having its volume taken
 // over. Replicas that are still on foreign volumes are then not waited for, and join when they have been rebuilt.
 func planCreation(draft *draftPlan, policy ag.Policy, snapshot ag.Snapshot, authority ag.Authority) {
-	chosen := slices.IndexFunc(snapshot.Replicas, func(r ag.Replica) bool { return r.Manager.HasTakenOverVolume })
+	hasTakenOverVolume := func(r ag.Replica) bool { return r.Manager.HasTakenOverVolume }
+
+	chosen := slices.IndexFunc(snapshot.Replicas, hasTakenOverVolume)
+	if slices.ContainsFunc(snapshot.Replicas[chosen+1:], hasTakenOverVolume) {
+		draft.addWait("several volumes were taken over, and a person must choose one")
+		return
+	}
 
 	allReady := true
 	for i := range snapshot.Replicas {
 		replica := &snapshot.Replicas[i]
-		if chosen >= 0 && replica.Manager.ForeignVolume != nil {
+		if foreign := replica.Manager.ForeignVolume; chosen >= 0 && foreign != nil && !foreign.IsBeingTakenOver {
 			continue
 		}
 

@@ -24,6 +24,10 @@ func TestGroupIsCreatedOnTheVolumeThatWasTakenOver(t *testing.T) {
 	takenOver := empty("ag1-1")
 	takenOver.Manager.HasTakenOverVolume = true
 	foreign := ag.Replica{Name: "ag1-0", Manager: ag.ManagerStatus{ForeignVolume: &ag.ForeignVolume{}}}
+	second := empty("ag1-0")
+	second.Manager.HasTakenOverVolume = true
+	busy := ag.Replica{Name: "ag1-0"}
+	busy.Manager.ForeignVolume = &ag.ForeignVolume{IsBeingTakenOver: true}
 
 	for name, c := range map[string]struct {
 		replicas []ag.Replica
@@ -32,6 +36,8 @@ func TestGroupIsCreatedOnTheVolumeThatWasTakenOver(t *testing.T) {
 		"beside an empty volume":      {[]ag.Replica{empty("ag1-0"), takenOver}, "grant the lease to ag1-1"},
 		"beside a foreign volume":     {[]ag.Replica{foreign, takenOver}, "grant the lease to ag1-1"},
 		"not beside a silent replica": {[]ag.Replica{{Name: "ag1-0"}, takenOver}, ""},
+		"not during another takeover": {[]ag.Replica{busy, takenOver}, ""},
+		"not after another takeover":  {[]ag.Replica{second, takenOver}, ""},
 		"not on an empty volume":      {[]ag.Replica{foreign, empty("ag1-1")}, ""},
 	} {
 		snapshot := ag.Snapshot{Replicas: c.replicas}

@@ -39,6 +39,8 @@ type ControlPlane interface {
 	Annotations(ctx context.Context) (map[string]string, error)
 	// IsHibernating reads whether a hibernation stops the servers of that resource.
 	IsHibernating(ctx context.Context) (bool, error)
+	// IsGroupCreated reads whether the status of that resource says that its availability group exists.
+	IsGroupCreated(ctx context.Context) (bool, error)
 }
 
 // kubeAPI implements ControlPlane with a Kubernetes client.
@@ -169,15 +171,12 @@ func (k *kubeAPI) Annotations(ctx context.Context) (map[string]string, error) {
 // IsHibernating reads whether a hibernation stops the servers. That includes one that has just been ended, because a
 // pod that it has deleted stops all the same.
 func (k *kubeAPI) IsHibernating(ctx context.Context) (bool, error) {
-	var resource unstructured.Unstructured
-	resource.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(k.cfg.Kind))
-
-	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, &resource)
+	resource, err := k.readResource(ctx)
 	if err != nil {
-		return false, fmt.Errorf("read the status of %s: %w", k.cfg.Name, err)
+		return false, err
 	}
 
-	fields, found, err := unstructured.NestedMap(resource.Object, "status", "hibernation")
+	fields, found, err := unstructured.NestedMap(resource, "status", "hibernation")
 	if !found {
 		return false, err
 	}
@@ -188,6 +187,31 @@ func (k *kubeAPI) IsHibernating(ctx context.Context) (bool, error) {
 	}
 
 	return status.HoldsServers() || (status.IsAt(v1alpha1.HibernationWaking) && status.IsStillDown()), nil
+}
+
+// IsGroupCreated reads status.initializationComplete, which a standalone instance does not have.
+func (k *kubeAPI) IsGroupCreated(ctx context.Context) (bool, error) {
+	resource, err := k.readResource(ctx)
+	if err != nil {
+		return false, err
+	}
+
+	isCreated, _, err := unstructured.NestedBool(resource, "status", "initializationComplete")
+
+	return isCreated, err
+}
+
+// readResource reads the custom resource with its status.
+func (k *kubeAPI) readResource(ctx context.Context) (map[string]any, error) {
+	var resource unstructured.Unstructured
+	resource.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(k.cfg.Kind))
+
+	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, &resource)
+	if err != nil {
+		return nil, fmt.Errorf("read the status of %s: %w", k.cfg.Name, err)
+	}
+
+	return resource.Object, nil
 }
 
 // ControlPlaneWithClient returns a ControlPlane that sends its requests through c.
