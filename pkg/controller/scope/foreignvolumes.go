@@ -3,6 +3,7 @@ package scope
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -61,6 +62,12 @@ func (v foreignVolumes) problems() (problems []Problem) {
 		return r.Manager.ForeignVolume.IsBeingTakenOver
 	})
 
+	for _, replica := range takenOver {
+		if database := findDatabaseInTheWay(replica, takenOver); database != "" {
+			add(replica.Name, v.explainLateTakeover(replica, database))
+		}
+	}
+
 	switch {
 	case v.hasCopiedStatus():
 		add("", v.explainCopiedStatus())
@@ -79,7 +86,7 @@ func (v foreignVolumes) problems() (problems []Problem) {
 			add(replica.Name, v.explainLeftOver(replica))
 		}
 	default:
-		add("", v.explainChoice(held))
+		add("", v.answerAnnotation(held))
 	}
 
 	return problems
@@ -230,6 +237,29 @@ func (v foreignVolumes) explainSeveralTakeovers(takenOver []ag.Replica) advice.E
 	return explanation
 }
 
+// findDatabaseInTheWay returns a database that a secondary has kept from its takeover, although the group has one of
+// that name from another takeover. The second takeover has then begun just before the group was created.
+func findDatabaseInTheWay(secondary ag.Replica, takenOver []ag.Replica) string {
+	for _, own := range secondary.Local.UserDatabases {
+		isNamesakeInGroup := func(db ag.UserDatabase) bool { return db.InGroup && db.Name == own.Name }
+		hasNamesake := func(r ag.Replica) bool { return slices.ContainsFunc(r.Local.UserDatabases, isNamesakeInGroup) }
+
+		isOwnData := secondary.Local.Role == ag.RoleSecondary && !own.InGroup && own.State == ag.DatabaseOnline
+		if isOwnData && slices.ContainsFunc(takenOver, hasNamesake) {
+			return own.Name
+		}
+	}
+
+	return ""
+}
+
+func (v foreignVolumes) explainLateTakeover(replica ag.Replica, database string) advice.Explanation {
+	return advice.Say("its database "+database+" comes from "+replica.Manager.Takeover.From.String()+
+		", and may be newer than the group's, which comes from another volume",
+		advice.Look("Do not drop it before you have compared the two",
+			advice.For(v.namespace, v.name).SQL(replica.Name)))
+}
+
 // startAgainFrom returns the step that deletes the group, and the PVCs of the other replicas whose servers have run in
 // it. It spares those of a silent replica, which may be on a foreign volume.
 func (v foreignVolumes) startAgainFrom(kept string, owner ag.VolumeOwner) advice.Step {
@@ -250,6 +280,46 @@ func (v foreignVolumes) startAgainFrom(kept string, owner ag.VolumeOwner) advice
 		"annotation "+v1alpha1.AnnotationTakeOverVolume+"="+owner.String(),
 		v.resource().Delete()+" && "+advice.On(v.namespace, "pvc", strings.Join(claims, " ")).Delete()).
 		Losing("the data on " + strings.Join(names, " and ") + " is deleted, with the writes since the takeover")
+}
+
+// answerAnnotation says what follows from the annotation before a takeover is seen, or why nothing does.
+func (v foreignVolumes) answerAnnotation(held []ag.Replica) advice.Explanation {
+	if v.named == "" || v.isOfThisGroup(held[0]) {
+		return v.explainChoice(held)
+	}
+
+	commands := advice.For(v.namespace, v.name)
+	wait := advice.Look("Wait. To follow the takeover", commands.Watch())
+
+	var expected []string
+
+	for _, replica := range held {
+		switch owner := replica.Manager.ForeignVolume.Owner.String(); {
+		case replica.Mode == ag.ModeConfigurationOnly: // A witness takes over no volume.
+		case owner != v.named:
+			expected = append(expected, owner)
+		case replica.Fenced:
+			return advice.Say(replica.Name+" is fenced, so it does not take over the volume of "+owner,
+				advice.Do("End the fence", commands.Unfence(replica.Name)))
+		default:
+			return advice.Say(replica.Name+" is about to take over the volume of "+owner, wait)
+		}
+	}
+
+	// A container restarts at the end of its takeover, so the named volume may be that of a silent replica.
+	original := held[0].Manager.ForeignVolume.Owner
+	isPlausible := strings.HasPrefix(v.named, original.Namespace+"/"+original.Name+"-")
+
+	if silent := v.replicasThat(isSilent); isPlausible && len(silent) > 0 {
+		return advice.Say("the volume of "+v.named+" is to be taken over, and "+silent[0].Name+
+			" does not respond yet. A replica restarts at the end of its takeover", wait)
+	}
+
+	explanation := v.explainChoice(held)
+	explanation.Sentence += ". The annotation " + v1alpha1.AnnotationTakeOverVolume + " is " + strconv.Quote(v.named) +
+		", expected one of " + cmp.Or(strings.Join(expected, ", "), "the volumes with data, as NAMESPACE/REPLICA")
+
+	return explanation
 }
 
 // explainChoice asks a person to name the volume whose data the server is to have. It suggests one without a warning

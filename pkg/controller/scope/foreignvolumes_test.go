@@ -1,6 +1,7 @@
 package scope
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -160,5 +161,56 @@ func TestForeignVolumes_APersonChoosesBetweenTwoThatWereTakenOver(t *testing.T) 
 
 	if len(got.Steps) != 2 || !strings.HasSuffix(got.Steps[1].Command, "pvc data-shop-0 log-shop-0 -n test") {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestForeignVolumes_WarnOfASecondOneThatHasJoinedTheGroup(t *testing.T) {
+	t.Parallel()
+
+	primary, late := afterTakeover(copyOf("shop-1", "shop-0", 2)), afterTakeover(copyOf("shop-0", "shop-0", 2))
+	primary.Local.UserDatabases = []ag.UserDatabase{{Name: "orders", InGroup: true}}
+	late.Local.Role = ag.RoleSecondary
+	late.Local.UserDatabases = []ag.UserDatabase{{Name: "orders", State: ag.DatabaseOnline}}
+
+	if got := adviceFor(t, "", true, late, primary); got.Replica != "shop-0" || got.Steps[0].LosesData() {
+		t.Errorf("%+v", got)
+	}
+
+	late.Local.UserDatabases[0].Name = "orders_old"
+
+	if got := (foreignVolumes{isInitialized: true, replicas: []ag.Replica{late, primary}}).problems(); len(got) > 0 {
+		t.Errorf("after the database was set aside: %+v", got)
+	}
+}
+
+func TestForeignVolumes_TheAnnotationGetsAnAnswer(t *testing.T) {
+	t.Parallel()
+
+	held := []ag.Replica{copyOf("shop-0", "shop-1", 2), copyOf("shop-1", "shop-1", 2)}
+	restarting := []ag.Replica{held[0], {Name: "shop-1"}}
+	fenced, witness := slices.Clone(held), slices.Clone(held)
+	fenced[1].Fenced = true
+	witness[0].Mode = ag.ModeConfigurationOnly
+
+	const expected = ", expected one of prod/shop-0, prod/shop-1"
+
+	for name, c := range map[string]struct {
+		named         string
+		replicas      []ag.Replica
+		says, command string
+	}{
+		"it is not read yet":     {"prod/shop-1", held, "shop-1 is about to take over", "status shop -w"},
+		"the container restarts": {"prod/shop-1", restarting, "shop-1 does not respond", "status shop -w"},
+		"no namespace":           {"shop-1", held, `is "shop-1"` + expected, "volume=prod/shop-1 "},
+		"no replica":             {"true", held, `is "true"` + expected, "volume=prod/shop-1 "},
+		"no such replica":        {"prod/shop-7", held, `is "prod/shop-7"` + expected, "volume=prod/shop-1 "},
+		"the placeholder":        {"prod/REPLICA", restarting, `is "prod/REPLICA", expected`, "volume=prod/REPLICA "},
+		"a fenced replica":       {"prod/shop-1", fenced, "shop-1 is fenced", "fence off"},
+		"a witness":              {"prod/shop-0", witness, "expected one of prod/shop-1", "volume=prod/shop-1 "},
+	} {
+		got := adviceFor(t, c.named, false, c.replicas...)
+		if !strings.Contains(got.Message, c.says) || !strings.Contains(got.Steps[0].Command, c.command) {
+			t.Errorf("%s: %+v", name, got)
+		}
 	}
 }
