@@ -34,7 +34,7 @@ func (m *manager) checkVolumeOwner() error {
 	}
 
 	switch {
-	case !found || ownership.Owner.IsStandalone:
+	case !found || (ownership.Owner.IsStandalone && ownership.Owner != m.asVolumeOwner()):
 		ownership = volume.Ownership{Owner: m.asVolumeOwner()}
 	case ownership.Owner != m.asVolumeOwner():
 		m.foreignVolume.Store(&ag.ForeignVolume{Owner: ownership.Owner})

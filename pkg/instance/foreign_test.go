@@ -71,6 +71,8 @@ func simulatedServer() int {
 	}
 
 	fmt.Println("sqlservr: started, only on loopback:", strings.Contains(string(conf), "ipaddress = 127.0.0.1"))
+	fmt.Println("sqlservr: with Agent:",
+		strings.Contains(string(conf), "[sqlagent]") || os.Getenv("MSSQL_AGENT_ENABLED") != "")
 	<-signals
 
 	if server.Stop(context.Background()) != nil {
@@ -345,6 +347,8 @@ func TestRun_TakesOverTheNamedVolumeWithoutReachingItsGroup(t *testing.T) {
 				cfg = standalone(t)
 			}
 
+			cfg.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
+
 			dir, o := prepareRun(t, cfg)
 			owner := copyVolumeOfGroup(t, o, c.clusterType, c.replica)
 
@@ -401,6 +405,10 @@ func TestRun_TakesOverTheNamedVolumeWithoutReachingItsGroup(t *testing.T) {
 
 			if sum != 8 || groups != 0 {
 				t.Errorf("the rows add up to %d, want 8, and %d groups are left", sum, groups)
+			}
+
+			if takeover.out.has("with Agent: true") || !next.out.has("with Agent: true") {
+				t.Error("jobs could run during the takeover, or cannot run after it")
 			}
 
 			if takeover.out.has(dialLine) || next.out.has(dialLine) {

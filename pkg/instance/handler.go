@@ -99,6 +99,10 @@ func (m *manager) buildStatus() ag.ManagerStatus {
 	status.ReleasedVolumes = releasedVolumes
 	status.Problems = append(status.Problems, mountProblems...)
 
+	if closedCopies := m.closedCopies.Load(); closedCopies != nil {
+		status.Problems = append(status.Problems, *closedCopies...)
+	}
+
 	if m.isWiped.Load() {
 		status.Problems = append(status.Problems, errFilesDeleted.Error())
 	}

@@ -112,6 +112,7 @@ func (m *manager) allLoops(inGroup bool) []loop {
 			awaited: notAwaited,
 			set:     operatorSupport,
 		},
+		{name: "closed copies", run: m.closedCopiesLoop, enabled: always, awaited: awaited, set: podOnly},
 		{name: "volume usage", run: m.meter.Loop, enabled: always, awaited: notAwaited, set: podOnly},
 		{name: "log held for secondaries", run: m.meter.HeldLogLoop, enabled: inGroup, awaited: awaited, set: podOnly},
 		{

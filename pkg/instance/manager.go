@@ -103,10 +103,12 @@ type manager struct {
 	startPlan atomic.Pointer[sqlservr.Plan]
 	isWiped   atomic.Bool
 	// foreignVolume is nil unless the data volume holds another replica. takeover is set if it did until an earlier
-	// run took it over. Only the supervisor uses ownership.
+	// run took it over. After the start, only the takeover or closedCopiesLoop uses ownership.
 	foreignVolume atomic.Pointer[ag.ForeignVolume]
 	takeover      ag.Takeover
 	ownership     volume.Ownership
+	// closedCopies has a problem for each database that the takeover has left closed.
+	closedCopies atomic.Pointer[[]string]
 	// fenceUpdates carries the newest fence request, or nil if there is none.
 	fenceUpdates chan *fenceRequest
 

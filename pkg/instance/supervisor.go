@@ -11,7 +11,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
@@ -45,7 +44,7 @@ var errKeepSupervising = errors.New("serve again")
 // runServerOnce starts sqlservr and supervises it until it exits. If the instance manager must keep running, it returns
 // errKeepSupervising, together with the fence request if that was the reason for the stop.
 func (m *manager) runServerOnce(ctx context.Context, signals <-chan os.Signal) (*fenceRequest, error) {
-	process, err := m.startServer(func(*config.Config) {})
+	process, err := m.startServer(func(*sqlservr.Plan) {})
 	if err != nil {
 		return nil, err
 	}
@@ -119,8 +118,8 @@ func (m *manager) forwardSignal(process *sqlservr.Process, sig os.Signal) {
 }
 
 // startServer checks the volumes and the version, writes the files that can change between two starts, and starts
-// sqlservr. adjustConf can change the configuration from which mssql.conf is written.
-func (m *manager) startServer(adjustConf func(*config.Config)) (*sqlservr.Process, error) {
+// sqlservr. adjust can change what mssql.conf and the environment are made from.
+func (m *manager) startServer(adjust func(*sqlservr.Plan)) (*sqlservr.Process, error) {
 	// The plan comes first, because a wiped data volume also fails the check of the log volume.
 	plan, err := sqlservr.PlanStart(m.Options, m.Config, m.environ, m.Log)
 	if err != nil {
@@ -159,10 +158,10 @@ func (m *manager) startServer(adjustConf func(*config.Config)) (*sqlservr.Proces
 		return nil, err
 	}
 
-	conf := plan.Config
-	adjustConf(&conf)
+	adjusted := plan
+	adjust(&adjusted)
 
-	if err := sqlservr.InstallConf(m.Options, conf, tlsPaths); err != nil {
+	if err := sqlservr.InstallConf(m.Options, adjusted.Config, tlsPaths); err != nil {
 		return nil, err
 	}
 
@@ -189,7 +188,7 @@ func (m *manager) startServer(adjustConf func(*config.Config)) (*sqlservr.Proces
 
 	// sqlservr inherits the volume's lock, so that the lock is held for as long as either process lives.
 	files := []*os.File{stdin, m.stdout, m.stderr, m.lock}
-	environ := sqlservr.Environment(plan.Environ, plan.Config, saPassword)
+	environ := sqlservr.Environment(adjusted.Environ, adjusted.Config, saPassword)
 
 	process, err := m.reaper.Start(argv, environ, m.Options.DataDir, files)
 	if err != nil {

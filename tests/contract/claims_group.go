@@ -616,7 +616,7 @@ func (b *Bench) leaveGroupUnseen(spec Group) Answer {
 	b.WaitUntil("the database has left the group", func() bool {
 		return b.TryGet(0, "SELECT COUNT(*) FROM sys.databases WHERE replica_id IS NOT NULL") == "0"
 	})
-	b.Do(0, tsql.RecoverCopy(database))
+	b.Do(0, tsql.RecoverCopy(database, true))
 	row := b.TryGet(0, "SELECT n FROM "+tsql.Ident(database)+".dbo.kept")
 
 	return holdsIf(!connectedWhileOff && !connectedWithoutEndpoint && row == "7",

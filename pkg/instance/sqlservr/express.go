@@ -15,6 +15,11 @@ import (
 // of SQL Server Agent, which Express lacks.
 func switchToExpress(cfg config.Config, environ []string) (config.Config, []string) {
 	cfg.Edition = string(v1alpha1.WitnessExpress)
+	return WithoutAgent(cfg, environ)
+}
+
+// WithoutAgent returns copies of a configuration and an environment that leave SQL Server Agent off.
+func WithoutAgent(cfg config.Config, environ []string) (config.Config, []string) {
 	cfg.MSSQLConf = maps.Clone(cfg.MSSQLConf)
 	maps.DeleteFunc(cfg.MSSQLConf, func(key, _ string) bool { return strings.HasPrefix(key, "sqlagent.") })
 

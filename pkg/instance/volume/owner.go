@@ -24,7 +24,8 @@ type Ownership struct {
 	TakenFrom   ag.VolumeOwner `json:"takenFrom,omitzero"`
 	TakenInTerm ag.Term        `json:"takenInTerm,omitzero"`
 	// ToRecover lists the databases that were in the stored group. It is written before a takeover drops that group,
-	// because afterwards nothing tells them from databases that someone is restoring.
+	// because afterwards nothing tells them from databases that someone is restoring. After the takeover, it lists
+	// those that have not opened yet.
 	ToRecover []string `json:"toRecover,omitempty"`
 }
 

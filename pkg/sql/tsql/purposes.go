@@ -54,7 +54,7 @@ var purposes = []Purpose{
 		Step:      "taking over the volume of another replica",
 		Effect:    "the server stays stopped, or a database stays closed",
 		Essential: true,
-		names:     []string{"EndpointNames", "DropEndpoint", "GroupNames", "RecoverCopy"},
+		names:     []string{"EndpointNames", "DropEndpoint", "GroupNames", "ClosedDatabases", "RecoverCopy"},
 	},
 	{
 		Step:      "reading the state of the group",

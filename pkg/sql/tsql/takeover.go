@@ -16,11 +16,22 @@ func GroupNames() string {
 	return namedBatch("GroupNames", "SELECT g.name FROM sys.availability_groups AS g")
 }
 
+// ClosedDatabases reads the name and the state of each database that is neither ONLINE nor in a group.
+func ClosedDatabases() string {
+	return namedBatch("ClosedDatabases",
+		"SELECT d.name, d.state FROM sys.databases AS d WHERE d.state <> 0 AND d.replica_id IS NULL")
+}
+
 // RecoverCopy opens a database that DROP AVAILABILITY GROUP has left RESTORING, and does nothing in any other state
-// (FG 1.7). KEEP_CDC keeps the tables of change data capture, which another server may have created.
-func RecoverCopy(database string) string {
+// (FG 1.7). keepCapture keeps the tables of change data capture, which another server may have created.
+func RecoverCopy(database string, keepCapture bool) string {
+	statement := "RESTORE DATABASE " + Ident(database) + " WITH RECOVERY"
+	if keepCapture {
+		statement += ", KEEP_CDC"
+	}
+
 	isLeftCopy := "EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID(" + Literal(database) +
 		") AND d.replica_id IS NULL AND d.state = 1)"
 
-	return named("RecoverCopy", sqlIf(isLeftCopy, "RESTORE DATABASE "+Ident(database)+" WITH RECOVERY, KEEP_CDC")+";")
+	return named("RecoverCopy", sqlIf(isLeftCopy, statement)+";")
 }

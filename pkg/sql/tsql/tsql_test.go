@@ -140,7 +140,8 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{name: "endpoint names", text: tsql.EndpointNames()},
 		{name: "drop endpoint", text: tsql.DropEndpoint("mirroring")},
 		{name: "group names", text: tsql.GroupNames()},
-		{name: "recover copy", text: tsql.RecoverCopy("orders")},
+		{name: "closed databases", text: tsql.ClosedDatabases()},
+		{name: "recover copy", text: tsql.RecoverCopy("orders", true)},
 		{
 			name: "add replica",
 			text: tsql.AddReplica(tsql.Guard{
