@@ -5,8 +5,8 @@ func EndpointNames() string {
 	return namedBatch("EndpointNames", "SELECT e.name FROM sys.database_mirroring_endpoints AS e")
 }
 
-// DropEndpoint drops the mirroring endpoint. Without one, a server neither accepts nor opens connections to other
-// replicas (FG 2.1).
+// DropEndpoint drops the mirroring endpoint. Microsoft says that every connection to another replica uses it. That a
+// server without one opens none is not measured on a real server; the contract claim leave-unseen tests it.
 func DropEndpoint(name string) string {
 	return namedBatch("DropEndpoint", "DROP ENDPOINT "+Ident(name))
 }
