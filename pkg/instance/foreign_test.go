@@ -447,6 +447,7 @@ func copyVolumeOfGroup(t *testing.T, o config.Options, clusterType string, repli
 	}
 
 	writeOnVolume(t, o, filepath.Join(filepath.Base(o.StateDir()), volume.OwnerFileName), string(ownership))
+
 	state, err := volume.OpenState(o.StateDir(), "uid-old")
 	if err == nil {
 		_, err = state.Update(func(s *volume.State) { s.Authority.Term = ag.Term{Primary: "old-0", Epoch: 1} })

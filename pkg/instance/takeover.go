@@ -88,7 +88,7 @@ func (m *manager) withPrivateServer(
 	select {
 	case <-process.Ended:
 		cancel()
-		_ = <-done // The end of the server is the cause of that error.
+		<-done //nolint:errcheck // The end of the server is the cause of that error.
 		m.killRemainingProcesses(process)
 
 		return errors.New(sqlservr.ExitText(process))

@@ -135,11 +135,13 @@ func TestForeignVolumes_ABetterVolumeIsNotAdvisedAway(t *testing.T) {
 			"", []ag.Replica{nominated, afterTakeover(copyOf("shop-1", "shop-1", 2))}, "may have commits", startAgain,
 		},
 		"the annotation was corrected": {
-			"prod/shop-0", []ag.Replica{copyOf("shop-0", "", 0), afterTakeover(copyOf("shop-1", "", 0))},
+			"prod/shop-0",
+			[]ag.Replica{copyOf("shop-0", "", 0), afterTakeover(copyOf("shop-1", "", 0))},
 			"only one volume is taken over", startAgain,
 		},
 		"the last primary's was taken over": {
-			"prod/shop-1", []ag.Replica{copyOf("shop-0", "shop-1", 2), afterTakeover(copyOf("shop-1", "shop-1", 2))},
+			"prod/shop-1",
+			[]ag.Replica{copyOf("shop-0", "shop-1", 2), afterTakeover(copyOf("shop-1", "shop-1", 2))},
 			"", "kubectl mssql reinit shop shop-0",
 		},
 		"a witness has no data": {
