@@ -44,6 +44,47 @@ func TestPlatform_Copy(t *testing.T) {
 	}
 
 	t.Run("as an instance", func(t *testing.T) { testCopyAsInstance(t, e.namespaceWithStoreKeys(t, "copy-instance")) })
+	t.Run("the wrong volume first", func(t *testing.T) {
+		testWrongTakeover(t, e.namespaceWithStoreKeys(t, "original-wrong"), e.namespaceWithStoreKeys(t, "copy-wrong"))
+	})
+}
+
+// testWrongTakeover takes over the volume of a secondary, and follows the advice to start again from the primary's.
+func testWrongTakeover(t *testing.T, original, copied *env) {
+	t.Helper()
+
+	original.createGroupIfMissing(t, topology{group: copiedGroup, flags: []string{"--replicas", "2"}})
+	source := original.waitGroup(t, copiedGroup, "healthy", 3*time.Minute, healthy)
+	writer := original.startWriter(t, copiedGroup, "original", "")
+	beforeCopy := writer.waitCount(t, 20, time.Minute)
+
+	naming := func(ordinal int) *v1alpha1.SQLServerAvailabilityGroup {
+		group := source.DeepCopy()
+		group.Annotations = map[string]string{
+			v1alpha1.AnnotationTakeOverVolume: original.namespace + "/" + source.ReplicaName(ordinal),
+		}
+
+		return group
+	}
+	waitForPrimary := func(ordinal int) {
+		copied.waitGroup(t, copiedGroup, "writable", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			available := shownCondition(g.Status.Conditions, v1alpha1.ConditionAvailable)
+			return g.Status.PrimaryReplica == source.ReplicaName(ordinal) && available.Status == metav1.ConditionTrue
+		})
+	}
+
+	copied.restoreNamespace(t, original, naming(1))
+	waitForPrimary(1)
+
+	screen := copied.waitForAdvice(t, copiedGroup, "delete pvc")
+	copied.kubectl(t, printedArguments(t, screen, `kubectl (delete sqlag .*) &&`)...).must(t, 0)
+	copied.kubectl(t, printedArguments(t, screen, `&& kubectl (delete pvc .*)`)...).must(t, 0)
+	copied.createRestored(t, naming(0))
+	waitForPrimary(0)
+	copied.waitGroup(t, copiedGroup, "healthy", 3*time.Minute, healthy)
+
+	copied.wantRowsOf(t, copiedGroup, beforeCopy)
+	wantUndisturbed(t, writer, beforeCopy, source)
 }
 
 // testCopyAsInstance opens the databases of a group in a standalone instance of the same namespace.
