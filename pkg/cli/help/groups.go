@@ -24,7 +24,10 @@ func sectionsByVerb() map[string][]section {
 		title: "Connection to the backup store",
 		flags: "backup-endpoint backup-region backup-addressing-style backup-ca-configmap",
 	}
-	encryption := section{title: "Encryption", flags: "encrypt-backups encrypt-databases backup-recovery-public-key backup-recovery-key-secret"}
+	encryption := section{
+		title: "Encryption",
+		flags: "encrypt-backups encrypt-databases backup-recovery-public-key backup-recovery-key-secret",
+	}
 	growth := section{
 		title: "Automatic volume expansion",
 		flags: "max-storage max-log-storage max-tempdb-storage max-backup-storage",
