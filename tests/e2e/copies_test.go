@@ -195,9 +195,22 @@ func (e *env) rebuild(t *testing.T, replica string) {
 	t.Helper()
 
 	args := []string{"reinit", copiedGroup, replica, "-n", e.namespace, "--yes", "--confirm"}
-	if e.plugin(t, 5*time.Minute, append(args, copiedGroup)...).code != 0 {
-		e.plugin(t, 5*time.Minute, append(args, replica)...).must(t, 0)
-	}
+
+	// The command changes nothing if the confirmation is the wrong one, or if the group has changed since its plan.
+	const refused, notConfirmed = 4, 5
+
+	eventually(t, "rebuilding "+replica, time.Second, 5*time.Minute, func() bool {
+		got := e.plugin(t, 5*time.Minute, append(args, copiedGroup)...)
+		if got.code == notConfirmed {
+			got = e.plugin(t, 5*time.Minute, append(args, replica)...)
+		}
+
+		if got.code != refused {
+			got.must(t, 0)
+		}
+
+		return got.code == 0
+	})
 }
 
 // namespaceWithStoreKeys returns the cluster with a new namespace, which has the keys of the backup store.
