@@ -69,3 +69,8 @@ metadata: {name: orders-key, namespace: demo}
 {apiVersion: v1, kind: Namespace, metadata: {name: test}}
 ---
 {apiVersion: kubectl-mssql.io/v1alpha1, kind: SQLServerInstance, metadata: {name: staging, namespace: test}, spec: {acceptEula: "Y"}}
+---
+apiVersion: kubectl-mssql.io/v1alpha1
+kind: SQLServerAvailabilityGroup
+metadata: {name: demo, namespace: test}
+spec: {acceptEula: "Y", replicas: [{}, {}]}
