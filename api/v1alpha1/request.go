@@ -63,6 +63,9 @@ type Request struct {
 	// ExpectedSequence is the primary's configuration sequence number that the author saw;
 	// 0 skips the check.
 	ExpectedSequence int64 `json:"expectedSequence,omitempty"`
+	// ExpectedEpoch belongs to a forced failover. It is the epoch of the group's Lease when the author accepted the
+	// loss, or 0 if the group had no valid Lease. Without it, the check is skipped.
+	ExpectedEpoch *int64 `json:"expectedEpoch,omitempty"`
 	// ResourceVersion of the resource that the author saw, for the record: the API server
 	// itself refuses a patch that carries an older one.
 	ResourceVersion string `json:"resourceVersion,omitempty"`
