@@ -204,6 +204,13 @@ func (r *Reconciler) tryLease(ctx context.Context, report *agops.Report) error {
 		return err
 	}
 
+	// A promotion is given up if its write takes longer than a statement may, and a renewal if it takes longer than a
+	// call. A webhook that is merely slow therefore prevents a failover too.
+	timing := report.Policy.Timing
+
+	ctx, cancel := context.WithTimeout(ctx, min(timing.StatementTimeout, timing.CallTimeout))
+	defer cancel()
+
 	return r.Update(ctx, &lease, client.DryRunAll)
 }
 

@@ -28,9 +28,11 @@ type dryRunWorld struct {
 	facts    status.GroupFacts
 	clock    *clocktesting.FakeClock
 	leaseErr error
-	tries    int
-	tried    *coordinationv1.Lease
-	told     atomic.Pointer[ag.DryRun]
+	// leaseDelay is how long the API server would take for the write.
+	leaseDelay time.Duration
+	tries      int
+	tried      *coordinationv1.Lease
+	told       atomic.Pointer[ag.DryRun]
 }
 
 func newDryRunWorld(t *testing.T) *dryRunWorld {
@@ -39,15 +41,20 @@ func newDryRunWorld(t *testing.T) *dryRunWorld {
 	w := &dryRunWorld{facts: threeInStep()}
 	w.clock = clocktesting.NewFakeClock(w.facts.Now)
 	w.facts.Report.Key = ag.Key{Namespace: "sales", Name: "shop"}
+	w.facts.Report.Policy.Timing = ag.Timing{CallTimeout: 1500 * time.Millisecond, StatementTimeout: 2 * time.Second}
 	w.facts.Report.Snapshot.Replicas[1].Manager.Reach = ag.ReachOK
 
-	update := func(_ context.Context, _ client.WithWatch, lease client.Object, options ...client.UpdateOption) error {
+	update := func(ctx context.Context, _ client.WithWatch, lease client.Object, options ...client.UpdateOption) error {
 		if len((&client.UpdateOptions{}).ApplyOptions(options).DryRun) == 0 {
 			t.Error("the Lease is really written")
 		}
 
 		w.tries++
 		w.tried, _ = lease.(*coordinationv1.Lease)
+
+		if deadline, _ := ctx.Deadline(); time.Until(deadline) < w.leaseDelay {
+			return context.DeadlineExceeded
+		}
 
 		return w.leaseErr
 	}
@@ -191,5 +198,18 @@ func TestDryRun_ALabelThatAdmissionUndoesIsRefused(t *testing.T) {
 
 	if targets := w.passFor(t.Context(), time.Minute); targets != 0 {
 		t.Errorf("%d targets", targets)
+	}
+}
+
+// A webhook with failurePolicy Ignore that does not answer lets each write succeed after its timeout.
+func TestDryRun_AWriteThatIsTooSlowForAFailoverIsRefused(t *testing.T) {
+	for delay, wantTargets := range map[time.Duration]int{0: 2, 1700 * time.Millisecond: 0, 3 * time.Second: 0} {
+		w := newDryRunWorld(t)
+		w.leaseDelay = delay
+
+		targets := w.passFor(t.Context(), 2*dryRunRetry)
+		if told := w.told.Load(); targets != wantTargets || (len(told.Refused) == 0) != (wantTargets > 0) {
+			t.Errorf("after a write of %s, %d replicas count as ready, and check is told %+v", delay, targets, told)
+		}
 	}
 }
