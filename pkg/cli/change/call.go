@@ -104,6 +104,8 @@ type Call struct {
 	LacksOperator bool
 	// WorksWithoutVolume is true if the verb is of use on an instance that has lost its volume.
 	WorksWithoutVolume bool
+	// OnOutdatedStatus is what the verb does if it would stop or discard something on a status that is out of date.
+	OnOutdatedStatus OutdatedStatusPolicy
 
 	// Namespace, Client and View are set by Load and LoadAny. View is the state that the user is shown.
 	Namespace string
@@ -149,7 +151,7 @@ func (c *Call) loadGroup(ctx context.Context) error {
 
 	c.Group = c.storedGroup.DeepCopy()
 	if isChangingVerb := c.Output != nil; isChangingVerb {
-		CatchUpWithLease(ctx, c.Client, c.Group, c.Streams.ErrOut)
+		ReadLease(ctx, c.Client, c.Factory, c.Group).CorrectPrimary(c.Group, c.Streams.ErrOut)
 	}
 
 	return nil

@@ -266,6 +266,7 @@ func TestVerbsPatchOnlyThroughTheCall(t *testing.T) {
 		"../topics/imagepush/pullsecret.go": "pull Secrets",
 	}
 	direct := regexp.MustCompile(`\.(Update\(\s*ctx|Patch\(\s*ctx,\s[^"]*client\.|Apply\(\s*ctx)`)
+	throughCall := regexp.MustCompile(`\.Apply\(\s*ctx,\s+(\w+\.)?result,`)
 	grouped, _ := filepath.Glob("../*/*/*.go")
 
 	shared, _ := filepath.Glob("../*/*.go")
@@ -278,6 +279,7 @@ func TestVerbsPatchOnlyThroughTheCall(t *testing.T) {
 
 		// The installation is applied as a whole, and has no spec to check.
 		text = []byte(strings.ReplaceAll(string(text), "manifests.Apply(", ""))
+		text = throughCall.ReplaceAll(text, nil)
 
 		file = filepath.ToSlash(file)
 		if strings.HasSuffix(file, "_test.go") || strings.HasPrefix(file, "../change/") || !direct.Match(text) {

@@ -47,22 +47,27 @@ func (c *Call) describeLackOfOperator() string {
 
 // WhyStatusIsUnwritten returns why the operator cannot write the status of a server, or "" if that is not known.
 func (c *Call) WhyStatusIsUnwritten(ctx context.Context, object client.Object) string {
-	if refused := c.readStatusNotice(ctx, object); len(refused) > 0 {
-		return "the operator cannot write it (" + refused[0].Message + ")"
-	}
-
-	return ""
+	refused, _ := c.readStatusNotice(ctx, object)
+	return describeStatusNotice(refused)
 }
 
-// readStatusNotice returns the refused requests in a server's status notice, or nil if it cannot be read.
-func (c *Call) readStatusNotice(ctx context.Context, object client.Object) []ag.RefusedRequest {
-	ctx, cancel := context.WithTimeout(ctx, OperatorCheckTimeout)
+func describeStatusNotice(refused []ag.RefusedRequest) string {
+	if len(refused) == 0 {
+		return ""
+	}
+
+	return "the operator cannot write it (" + refused[0].Message + ")"
+}
+
+// readStatusNotice returns the refused requests in a server's status notice, or nil if there is none.
+func (c *Call) readStatusNotice(ctx context.Context, object client.Object) ([]ag.RefusedRequest, error) {
+	ctx, cancel := context.WithTimeout(ctx, evidenceTimeout)
 	defer cancel()
 
-	unwritten, _ := cluster.ReadUnwrittenStatuses(
+	unwritten, err := cluster.ReadUnwrittenStatuses(
 		ctx, c.Client, object.GetNamespace(), object.GetName(), c.Factory.ServerTime)
 
-	return unwritten[object.GetUID()]
+	return unwritten[object.GetUID()], err
 }
 
 // findRefusalsOfObjects returns the server's refused requests that can hold up a database or a login: those for Secrets
@@ -80,7 +85,7 @@ func (c *Call) findRefusalsOfObjects(ctx context.Context) []diagnosis.Finding {
 	view := server.Of(object)
 	refused := view.StatusFields().RefusedRequests
 
-	if noticed := c.readStatusNotice(ctx, object); len(noticed) > 0 || !diagnosis.AreRefusedRequestsCurrent(view) {
+	if noticed, _ := c.readStatusNotice(ctx, object); len(noticed) > 0 || !diagnosis.AreRefusedRequestsCurrent(view) {
 		*refused = nil
 		view.AddRefusedRequests(noticed...)
 	}

@@ -2,6 +2,7 @@ package change
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -54,6 +55,9 @@ type Plan struct {
 	Undo string
 
 	gitNotices []gitops.Notice
+	// admitsOutdatedStatus is true if a line says that the other lines may be wrong.
+	admitsOutdatedStatus bool
+	isConfirmed          bool
 }
 
 // Add appends a line that is always shown.
@@ -116,8 +120,27 @@ func (c *Call) WritePlan(w io.Writer, plan *Plan) {
 }
 
 // Ask shows the plan and asks for the confirmation that its level needs: none, y, or a typed name. It returns an error
-// if the user does not confirm.
-func (c *Call) Ask(plan *Plan) error {
+// if the user does not confirm, or if the plan must not rest on the status, before the prompt or after it.
+func (c *Call) Ask(ctx context.Context, plan *Plan) error {
+	if err := c.CheckMayPlan(ctx, plan); err != nil {
+		return err
+	}
+
+	if err := c.showAndConfirm(plan); err != nil {
+		return err
+	}
+
+	plan.isConfirmed = true
+
+	// A person takes time to answer, and a status that has frozen meanwhile makes no patch conflict.
+	if c.Streams.CanPrompt() {
+		return c.CheckMayPlan(ctx, plan)
+	}
+
+	return nil
+}
+
+func (c *Call) showAndConfirm(plan *Plan) error {
 	c.AddRunningWork(plan)
 
 	if plan.Level == Reversible {

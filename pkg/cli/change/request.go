@@ -90,7 +90,7 @@ func (c *Call) Submit(
 	build := func() v1alpha1.Request { return request }
 	write := func(built v1alpha1.Request) error { return c.WriteRequest(ctx, built) }
 
-	return c.Send(result, plan, build, write)
+	return c.Send(ctx, result, plan, build, write)
 }
 
 // CheckNotPaused returns a Refused error if the resource is paused or hibernated. A request would otherwise stay

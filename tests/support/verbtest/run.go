@@ -23,6 +23,19 @@ type Terminal struct {
 	Context context.Context
 }
 
+// AnswerAfter returns the terminal of a person who types an answer only after something has happened.
+func AnswerAfter(answer string, meanwhile func()) Terminal {
+	return Terminal{Interactive: true, Stdin: io.MultiReader(pause(meanwhile), strings.NewReader(answer+"\n"))}
+}
+
+// pause is an empty input that runs a function when it is read.
+type pause func()
+
+func (p pause) Read([]byte) (int, error) {
+	p()
+	return 0, io.EOF
+}
+
 // Run runs the plugin against the API server, in the namespace prod. The first argument is the verb.
 func (x Terminal) Run(t *testing.T, a *clitest.API, args ...string) Outcome {
 	t.Helper()

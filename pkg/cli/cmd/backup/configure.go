@@ -156,7 +156,7 @@ func (o *configureOptions) run(ctx context.Context, result *change.Result) error
 		preview = fmt.Appendf(preview, ", spec.encryption.databases: %q", newSpec.EncryptedDatabases())
 	}
 
-	if applied, err := o.Apply(result, plan, "spec.backup: "+string(preview), func() error {
+	if applied, err := o.Apply(ctx, result, plan, "spec.backup: "+string(preview), func() error {
 		return o.patchSpec(ctx, newSpec)
 	}); !applied {
 		return err

@@ -123,7 +123,7 @@ func (o *deleteOptions) run(ctx context.Context) error {
 		return nil
 	}
 
-	if err := o.Ask(plan); err != nil {
+	if err := o.Ask(ctx, plan); err != nil {
 		return err
 	}
 

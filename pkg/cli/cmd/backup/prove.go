@@ -99,7 +99,7 @@ func (o *testOptions) requestTest(ctx context.Context, result *change.Result, se
 		cmp.Or(server.Spec.Edition, "Developer"))
 	result.Plan = plan.Lines
 	result.RequestID = change.NewID("test")
-	_, err := o.Apply(result, plan, "", func() error {
+	_, err := o.Apply(ctx, result, plan, "", func() error {
 		return o.Annotate(ctx, "request a restore test of", v1alpha1.AnnotationRestoreTest, result.RequestID)
 	})
 

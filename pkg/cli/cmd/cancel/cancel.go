@@ -118,7 +118,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	result.Request = found.request
 
 	remove := func() error { return o.removeRequest(ctx) }
-	if applied, err := o.Apply(result, plan, v1alpha1.AnnotationRequest+"-", remove); !applied {
+	if applied, err := o.Apply(ctx, result, plan, v1alpha1.AnnotationRequest+"-", remove); !applied {
 		return err
 	}
 

@@ -103,7 +103,7 @@ func (o *Options) cancelDatabaseWork(
 
 	result.Plan = plan.Lines
 
-	applied, err := o.Apply(result, plan, "", func() error {
+	applied, err := o.Apply(ctx, result, plan, "", func() error {
 		// The operator's progress changes the resource version all the time, so the write uses the newest one.
 		current, err := o.rereadUnchanged(ctx, database, phase)
 		if err != nil {

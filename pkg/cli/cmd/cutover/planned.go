@@ -78,7 +78,7 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 	}
 
 	result.Plan = plan.Lines
-	if confirmed, err := o.Propose(result, plan); !confirmed {
+	if confirmed, err := o.Propose(ctx, result, plan); !confirmed {
 		return err
 	}
 

@@ -45,6 +45,7 @@ If the standby may have opened, both servers would take writes, so you must type
 // run carries out the reopen command. After the user has confirmed, it removes the annotation with which a cutover has
 // closed the server, and waits until the server accepts clients again.
 func (o *reopenOptions) run(ctx context.Context, result *change.Result) error {
+	o.OnOutdatedStatus = change.GoOn
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
@@ -67,7 +68,7 @@ func (o *reopenOptions) run(ctx context.Context, result *change.Result) error {
 
 	plan := o.buildPlan(closure)
 	result.Plan = plan.Lines
-	if confirmed, err := o.Propose(result, plan); !confirmed {
+	if confirmed, err := o.Propose(ctx, result, plan); !confirmed {
 		return err
 	}
 

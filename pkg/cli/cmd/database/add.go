@@ -324,7 +324,7 @@ func (o *addOptions) requestJoin(
 	plan := &change.Plan{Title: fmt.Sprintf("Database %s needs your consent", o.database), Level: change.Outage}
 	o.addJoinConsequences(plan, ready)
 
-	if err := o.Ask(plan); err != nil {
+	if err := o.Ask(ctx, plan); err != nil {
 		return "", err
 	}
 

@@ -76,7 +76,7 @@ func (o *cancelOptions) run(ctx context.Context, result *change.Result) error {
 	plan := planCancellation(&o.Call, object)
 	o.PlanDeletion(plan, object)
 	result.Plan = plan.Lines
-	_, err = o.Apply(result, plan, "", func() error { return o.deleteImport(ctx, watch, object) })
+	_, err = o.Apply(ctx, result, plan, "", func() error { return o.deleteImport(ctx, watch, object) })
 
 	return err
 }

@@ -183,7 +183,7 @@ func (o *cutoverOptions) requestCutover(ctx context.Context, object *v1alpha1.SQ
 		Reason:        o.Reason,
 		At:            o.Now(),
 	}
-	sent, err := o.Apply(o.result, plan, request.String(), func() error {
+	sent, err := o.Apply(ctx, o.result, plan, request.String(), func() error {
 		request.By = o.WhoAmI(ctx)
 		return o.writeRequest(ctx, object, request)
 	})

@@ -125,7 +125,7 @@ func (o *dropOptions) run(ctx context.Context, result *change.Result) error {
 	}
 
 	result.Plan = plan.Lines
-	if confirmed, err := o.Propose(result, plan); !confirmed {
+	if confirmed, err := o.Propose(ctx, result, plan); !confirmed {
 		return err
 	}
 

@@ -117,7 +117,7 @@ func (im *importer) applyObject(
 	im.progress.Stop()
 	im.result.Plan = plan.Lines
 
-	applied, err := im.Apply(im.result, plan, "", func() error {
+	applied, err := im.Apply(ctx, im.result, plan, "", func() error {
 		if replacesFailed && !im.Dry() {
 			if err := removeObject(ctx, &im.Call, im.progress, existing); err != nil {
 				return err

@@ -116,7 +116,7 @@ func (o *initOptions) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if confirmed, err := o.Propose(result, plan); !confirmed {
+	if confirmed, err := o.Propose(ctx, result, plan); !confirmed {
 		return err
 	}
 

@@ -104,6 +104,9 @@ func (o *Options) runDirect(ctx context.Context, result *change.Result, pending 
 		if blocked, err := o.finishOperation(ctx, result); !blocked {
 			return err
 		}
+
+		// The plan is about the state that this operation has left.
+		o.evidence.Lease = change.ReadLease(ctx, o.Client, o.Factory, o.Group)
 	}
 
 	drive := func(request *v1alpha1.Request) error {

@@ -54,8 +54,8 @@ type Options struct {
 	observedState *forecast.State
 	// isRecordLost is true if --direct has found no valid Lease. Only a run of the engine recreates it.
 	isRecordLost bool
-	// whyUnwritten is why the operator could not write the status when the call began, or "".
-	whyUnwritten string
+	// evidence is the Lease and the operator's status notice on which the plan rests.
+	evidence change.Evidence
 	// isOutdated is true if a dry run has found that the status may be out of date.
 	isOutdated bool
 }
@@ -71,6 +71,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 			Streams:             s,
 			Verb:                "failover",
 			HintWithoutOperator: "if no operator runs, add --direct to the same command",
+			OnOutdatedStatus:    change.GoOn,
 		},
 		Engine: newLiveEngine,
 		NewID:  func() string { return change.NewID("fo") },
@@ -158,9 +159,12 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		}
 
 		defer o.engine.Close()
+
+		o.evidence.Lease = change.ReadLease(ctx, o.Client, o.Factory, o.Group)
 	} else {
 		o.lookForActiveOperator(ctx)
-		o.correctUnwrittenStatus(ctx)
+		o.evidence = o.ReadEvidence(ctx)
+		o.correctUnwrittenStatus()
 	}
 
 	result.From = o.Group.Status.PrimaryReplica
@@ -289,9 +293,10 @@ func (o *Options) newRequest(ctx context.Context) v1alpha1.Request {
 		Target:         o.requestTarget(),
 		Switchover:     consent,
 		AllowDataLoss:  o.isForced(),
+		ExpectedEpoch:  o.expectedEpoch(),
 		MaxLossSeconds: max(o.maxLossSeconds, 0), // In a request, 0 means no limit.
 	})
-	if o.whyUnwritten != "" {
+	if o.evidence.WhyUnwritten != "" {
 		request.ExpectedSequence = 0 // An old number would refuse every request.
 	}
 
@@ -306,7 +311,11 @@ func (o *Options) confirmAndSend(
 ) error {
 	plan := o.buildPlan(ctx)
 	result.Plan = plan.Lines
-	if err := o.Ask(plan); err != nil {
+	if err := o.Ask(ctx, plan); err != nil {
+		return err
+	}
+
+	if err := o.checkConsentHolds(ctx); err != nil {
 		return err
 	}
 
@@ -323,7 +332,7 @@ func (o *Options) confirmAndSend(
 
 	// Consent to a loss holds only for the state that the user has seen. A status that is not written shows no
 	// newer one.
-	if o.isForced() || o.Direct || o.whyUnwritten != "" {
+	if o.isForced() || o.Direct || o.evidence.WhyUnwritten != "" {
 		return attempt()
 	}
 
@@ -339,7 +348,7 @@ func (o *Options) followRequest(ctx context.Context, result *change.Result, work
 	progress.Track(work, before)
 
 	return o.Follow(ctx, progress, func(group *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
-		if record, _ := o.readRecordIfStatusIsUnwritten(ctx); adoptAnswer(group, record) {
+		if record := o.readRecordIfStatusIsUnwritten(ctx); adoptAnswer(group, record) {
 			group.Status.PrimaryReplica = record.LastPrimary
 
 			progress.StopTracking()

@@ -5,10 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/forecast"
@@ -60,27 +56,14 @@ func (o *Options) whyStatusOutdated(ctx context.Context) string {
 		return fmt.Sprintf("no heartbeat from the operator for %s", humanize.Age(leaderLease.Age))
 	}
 
-	if why := o.WhyStatusIsUnwritten(ctx, o.Group); why != "" {
-		return why
+	if o.evidence.WhyUnwritten != "" {
+		return o.evidence.WhyUnwritten
 	}
 
-	group := o.Group
-	if group.Status.PrimaryReplica == "" || group.Status.TargetPrimary != "" {
-		return "" // the status already says that there is no primary, or that a promotion is in progress
-	}
-
-	var groupLease coordinationv1.Lease
-	key := client.ObjectKey{Namespace: group.Namespace, Name: v1alpha1.LeaseName(group.Name)}
-	if err := o.Client.Get(ctx, key, &groupLease); err != nil {
-		return ""
-	}
-
-	// A is how long a renewal of the Lease proves the primary's authority.
-	proofValidity := group.Spec.AutomaticFailover.Timing.Effective().A
-	maxAge := 2 * proofValidity
-	if age, known := cluster.LeaseAge(&groupLease, o.Factory); known && age > maxAge {
-		return fmt.Sprintf("primary %s has not renewed its Lease for %s",
-			group.Status.PrimaryReplica, humanize.Age(age))
+	// Without a primary, or during a promotion, the status says already that there are no renewals.
+	status := &o.Group.Status
+	if silence := o.evidence.Lease.SilentFor; silence > 0 && status.PrimaryReplica != "" && status.TargetPrimary == "" {
+		return fmt.Sprintf("primary %s has not renewed its Lease for %s", status.PrimaryReplica, humanize.Age(silence))
 	}
 
 	return ""

@@ -475,7 +475,7 @@ func (o *Options) describeConclusion(target string) string {
 		return "would force failover to " + o.To + " after you confirm with the name of the group"
 	}
 
-	if o.whyUnwritten != "" {
+	if o.evidence.WhyUnwritten != "" {
 		return "would ask the operator, which refuses unless the target can take over"
 	}
 

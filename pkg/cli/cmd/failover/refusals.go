@@ -41,12 +41,17 @@ func (o *Options) checkRequest(ctx context.Context, result *change.Result) (pend
 		return pending, nil
 	}
 
+	if err := o.refuseBlindForce(); err != nil {
+		return pending, err
+	}
+
 	return pending, o.refuseImpossibleRequest(ctx, result)
 }
 
 // hasNothingToDo reports whether the target is the primary, and no role change is about to replace it.
 func (o *Options) hasNothingToDo() bool {
-	return o.isAlreadyPrimary() && o.Group.Status.TargetPrimary == ""
+	isPrimaryUnknown := o.evidence.WhyUnwritten != "" && !o.evidence.Lease.Exists
+	return o.isAlreadyPrimary() && o.Group.Status.TargetPrimary == "" && !isPrimaryUnknown
 }
 
 // refuseImpossibleRequest returns a Refused error if the operator is sure to refuse the request, and records the reason
@@ -58,7 +63,7 @@ func (o *Options) refuseImpossibleRequest(ctx context.Context, result *change.Re
 	}
 
 	answer := o.forecastAnswer()
-	if o.whyUnwritten != "" && !answer.RestsOnSpec {
+	if o.evidence.WhyUnwritten != "" && !answer.RestsOnSpec {
 		return nil
 	}
 

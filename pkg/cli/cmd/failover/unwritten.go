@@ -10,20 +10,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// readRecordIfStatusIsUnwritten returns the record of the group's Lease, and why the operator cannot write the status.
-// The record does not exist if the status is written, or if the Lease cannot be read.
-func (o *Options) readRecordIfStatusIsUnwritten(ctx context.Context) (record ag.Authority, why string) {
-	if why = o.WhyStatusIsUnwritten(ctx, o.Group); why == "" {
-		return record, ""
+// readRecordIfStatusIsUnwritten returns the record of the group's Lease. It does not exist if the operator can write the
+// status, or if the Lease cannot be read.
+func (o *Options) readRecordIfStatusIsUnwritten(ctx context.Context) ag.Authority {
+	if o.WhyStatusIsUnwritten(ctx, o.Group) == "" {
+		return ag.Authority{}
 	}
 
-	return change.ReadRecord(ctx, o.Client, o.Group), why
+	return change.ReadLease(ctx, o.Client, o.Factory, o.Group).Authority
 }
 
 // correctUnwrittenStatus updates o.Group from the Lease, in memory only, while the operator cannot write the status.
-func (o *Options) correctUnwrittenStatus(ctx context.Context) {
-	var record ag.Authority
-	if record, o.whyUnwritten = o.readRecordIfStatusIsUnwritten(ctx); !record.Exists {
+func (o *Options) correctUnwrittenStatus() {
+	record := o.evidence.Lease.Authority
+	if o.evidence.WhyUnwritten == "" || !record.Exists {
 		return
 	}
 
@@ -69,13 +69,14 @@ func answerOf(result *ag.Result) v1alpha1.LastRequestStatus {
 
 // addUnwrittenStatus warns in the plan if its other rows rest on a status that the operator cannot write.
 func (o *Options) addUnwrittenStatus(plan *change.Plan) {
-	if o.whyUnwritten == "" {
+	if o.evidence.WhyUnwritten == "" {
 		return
 	}
 
-	plan.Add("checks", "the status is out of date: %s; the operator checks the request itself", o.whyUnwritten)
+	plan.Add("checks", "the status is out of date: %s; the operator checks the request itself", o.evidence.WhyUnwritten)
 
 	if o.isForced() {
+		o.addRenewals(plan)
 		plan.Add("risk", "if the primary does not respond, it may keep accepting writes, and those are lost too. "+
 			"First make sure that it responds or is stopped")
 	}

@@ -2,16 +2,11 @@ package failover_test
 
 import (
 	"testing"
-	"time"
-
-	coordinationv1 "k8s.io/api/coordination/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/verbtest"
 )
@@ -29,21 +24,13 @@ func TestFailover_GoesByTheLeaseWhileTheStatusIsUnwritten(t *testing.T) {
 		group.UID = "sales-uid"
 
 		record := ag.Authority{
-			AGUID:       string(group.UID),
-			Holder:      ag.Run{Replica: "sales-1", PodUID: "pod", Nonce: "run"},
+			Holder:      verbtest.RunOf("sales-1"),
 			LastPrimary: "sales-1",
 			LastRequest: &ag.Result{ID: earlier.ID, Result: v1alpha1.RequestDone},
 		}
-		encode := func(lease *coordinationv1.Lease) {
-			if err := kubestore.Encode(lease, record, time.Minute); err != nil {
-				t.Error(err)
-			}
-		}
-		lease := verbtest.StaleLease(group.Namespace, v1alpha1.LeaseName(group.Name), 0)
-		encode(lease)
 
 		api := clitest.Start(t)
-		api.Add(t, group, lease, verbtest.StatusNotice(group, "frozen by policy"))
+		api.Add(t, group, verbtest.GroupLease(t, group, record, 0), verbtest.StatusNotice(group, "frozen by policy"))
 
 		sent := make(chan *v1alpha1.Request, 1)
 		verbtest.AfterEachWrite(t, api, func(written *v1alpha1.SQLServerAvailabilityGroup) {
@@ -57,9 +44,7 @@ func TestFailover_GoesByTheLeaseWhileTheStatusIsUnwritten(t *testing.T) {
 			}
 
 			record.LastRequest = &ag.Result{ID: request.ID, Target: request.Target, Result: result}
-			api.Change("leases", lease.Namespace, lease.Name, func(stored *unstructured.Unstructured) {
-				verbtest.EditStored(t, stored, encode)
-			})
+			verbtest.SetRecord(t, api, group, record)
 		}()
 
 		outcome := verbtest.Run(t, api, "failover", "sales", "--to", "sales-0", "--yes", "--timeout=20s")

@@ -48,6 +48,7 @@ func (o *Options) run(ctx context.Context, act action) error {
 }
 
 func (o *Options) fence(ctx context.Context, result *change.Result) error {
+	o.OnOutdatedStatus = change.ConfirmByName
 	return o.dispatch(ctx, result, o.fenceReplica, o.fenceInstance)
 }
 
@@ -171,7 +172,7 @@ func (o *Options) applyFence(
 		return false, fmt.Errorf("write the fence: %w", err)
 	}
 
-	return o.Apply(result, plan, v1alpha1.AnnotationFenced+"="+string(entryJSON), func() error {
+	return o.Apply(ctx, result, plan, v1alpha1.AnnotationFenced+"="+string(entryJSON), func() error {
 		return o.PatchServer(ctx, actionText, func(view server.View) error {
 			fences, err := o.readFences(view.Object())
 			if err != nil {
@@ -476,7 +477,7 @@ func (o *Options) applyUnfence(
 ) (applied bool, err error) {
 	result.Plan = plan.Lines
 
-	return o.Apply(result, plan, "", func() error {
+	return o.Apply(ctx, result, plan, "", func() error {
 		return o.PatchServer(ctx, actionText, func(view server.View) error {
 			fences, err := o.readFences(view.Object())
 			if err != nil {

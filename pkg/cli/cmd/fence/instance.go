@@ -49,9 +49,10 @@ func (o *Options) fenceInstance(ctx context.Context, result *change.Result) erro
 	}
 
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Fence %s/%s: %s", o.Namespace, o.Name, o.Target),
-		Level: change.Outage,
-		Undo:  o.Command("fence off", o.Name, o.Target),
+		Title:            fmt.Sprintf("Fence %s/%s: %s", o.Namespace, o.Name, o.Target),
+		Level:            change.Outage,
+		ConfirmationText: o.Target,
+		Undo:             o.Command("fence off", o.Name, o.Target),
 	}
 	plan.Add("effect", "the only server of %s is stopped: no client can connect until you unfence it", o.Name)
 	plan.Add("after", "its volumes and data are kept; SQL Server stays stopped when the pod or the operator restarts")

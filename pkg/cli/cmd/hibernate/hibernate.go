@@ -124,7 +124,7 @@ func (o *hibernateOptions) request(ctx context.Context, result *change.Result) (
 		return nil
 	}
 
-	return o.Apply(result, plan, v1alpha1.AnnotationHibernated+"=true", func() error {
+	return o.Apply(ctx, result, plan, v1alpha1.AnnotationHibernated+"=true", func() error {
 		return o.PatchServer(ctx, "hibernate", annotate)
 	})
 }

@@ -86,7 +86,7 @@ func (o *wakeOptions) withdrawRequest(ctx context.Context, result *change.Result
 	}
 
 	// The preview is written as kubectl annotate writes a removal.
-	return o.Apply(result, plan, v1alpha1.AnnotationHibernated+"-", func() error {
+	return o.Apply(ctx, result, plan, v1alpha1.AnnotationHibernated+"-", func() error {
 		return o.PatchServer(ctx, "wake", removeAnnotations)
 	})
 }

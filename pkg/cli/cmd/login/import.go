@@ -121,7 +121,7 @@ func (o *importOptions) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	if confirmed, err := o.Propose(result, plan); !confirmed {
+	if confirmed, err := o.Propose(ctx, result, plan); !confirmed {
 		return err
 	}
 

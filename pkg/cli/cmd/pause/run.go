@@ -120,7 +120,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 		dryRunText = v1alpha1.AnnotationPaused + "=true"
 	}
 
-	if applied, err := o.Apply(result, plan, dryRunText, func() error {
+	if applied, err := o.Apply(ctx, result, plan, dryRunText, func() error {
 		return o.writeAnnotations(ctx, string(noteJSON))
 	}); !applied {
 		return err

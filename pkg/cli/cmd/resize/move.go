@@ -128,7 +128,7 @@ func (m *move) confirmAndPatchSpec(ctx context.Context, claims []replicaClaim) (
 	}
 
 	m.result.Request = m.mergePatch(m.ServerSpec())
-	confirmed, err = m.Apply(m.result, plan, m.patchText(m.ServerSpec()), func() error {
+	confirmed, err = m.Apply(ctx, m.result, plan, m.patchText(m.ServerSpec()), func() error {
 		// A call that continues an earlier one has nothing to write. A patch would be refused as outdated whenever the
 		// replica that is being rebuilt has just joined or left.
 		isUnmarked := func(claim replicaClaim) bool {

@@ -167,7 +167,7 @@ func (o *Options) confirmAndPatch(
 	result.Plan = plan.Lines
 	result.Request = o.mergePatch(o.ServerSpec())
 
-	return o.Apply(result, plan, o.patchText(o.ServerSpec()), func() error {
+	return o.Apply(ctx, result, plan, o.patchText(o.ServerSpec()), func() error {
 		return o.PatchServer(ctx, "resize", func(s server.View) error {
 			o.applyToSpec(s.ServerSpec())
 			return nil

@@ -160,7 +160,7 @@ func (o *Options) confirmAndSend(
 		return request
 	}
 
-	return o.Send(result, plan, newRequest, func(request v1alpha1.Request) error {
+	return o.Send(ctx, result, plan, newRequest, func(request v1alpha1.Request) error {
 		return o.WriteRequest(ctx, request)
 	})
 }

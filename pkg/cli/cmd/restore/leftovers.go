@@ -146,7 +146,7 @@ func (f *follower) askAboutLeftovers(ctx context.Context, databaseName, restored
 	f.progress.Stop()
 	f.result.Plan = append(f.result.Plan, plan.Lines...)
 
-	return f.Ask(plan)
+	return f.Ask(ctx, plan)
 }
 
 // dropLeftovers drops the old copies of a database on the replicas that the user has confirmed. It first checks that

@@ -65,7 +65,7 @@ func (r *restore) replaceLive(ctx context.Context) error {
 		return err
 	}
 
-	if confirmed, err := r.Propose(r.result, userPlan); !confirmed {
+	if confirmed, err := r.Propose(ctx, r.result, userPlan); !confirmed {
 		return err
 	}
 

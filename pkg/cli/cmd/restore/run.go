@@ -359,7 +359,7 @@ func (r *restore) startRestore(ctx context.Context, name string, plan backup.Res
 
 		return r.writeObject(ctx, existing, desired)
 	}
-	if applied, err := r.Apply(r.result, userPlan, "", write); !applied {
+	if applied, err := r.Apply(ctx, r.result, userPlan, "", write); !applied {
 		return err
 	}
 

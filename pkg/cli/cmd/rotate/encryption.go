@@ -69,7 +69,7 @@ func (o *options) rotateEncryption(ctx context.Context, result *change.Result) e
 	}
 
 	dryRunText := v1alpha1.AnnotationReplaceCertificate + ": " + oldCertificate
-	if applied, err := o.Apply(result, plan, dryRunText, write); !applied {
+	if applied, err := o.Apply(ctx, result, plan, dryRunText, write); !applied {
 		return err
 	}
 

@@ -145,7 +145,7 @@ func (o *options) requestLoginPassword(
 		}
 	}
 
-	return o.Send(result, plan, newRequest, func(request v1alpha1.Request) error {
+	return o.Send(ctx, result, plan, newRequest, func(request v1alpha1.Request) error {
 		return o.Request(ctx, login, request)
 	})
 }

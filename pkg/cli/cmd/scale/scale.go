@@ -223,7 +223,7 @@ func (o *Options) confirmAndApply(
 		dryRunText = fmt.Sprintf("spec.replicas: %d more", more)
 	}
 
-	applied, err := o.Apply(result, plan, dryRunText, func() error {
+	applied, err := o.Apply(ctx, result, plan, dryRunText, func() error {
 		// Only a removal records who has consented.
 		user := ""
 		if o.Replicas < len(before.Replicas()) {

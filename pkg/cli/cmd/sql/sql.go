@@ -227,7 +227,7 @@ func (o *Options) findTarget(ctx context.Context, c client.Client, namespace str
 			return target{}, err
 		}
 
-		change.CatchUpWithLease(ctx, c, &group, o.Streams.ErrOut)
+		change.ReadLease(ctx, c, o.Factory, &group).CorrectPrimary(&group, o.Streams.ErrOut)
 
 		return o.chooseReplica(&group)
 	case meta.IsNoMatchError(err):

@@ -219,7 +219,7 @@ func needsByVerb() map[string]Need {
 		"database drop": {
 			Level: Data,
 			Rules: []Rule{
-				laterPrimaryRule(),
+				statusNoticeRule(), laterPrimaryRule(),
 				readGroup("get"),
 				optional(readInstance("get")),
 				rule("delete the object of the copy", v1alpha1.Group, databases, InNamespace, "list", "delete"),

@@ -148,7 +148,7 @@ func (a Add[T]) planAndApply(ctx context.Context, call *change.Call, result *cha
 
 	const noPreview = ""
 
-	applied, err := call.Apply(result, plan, noPreview, func() error { return a.writeObjects(ctx, call, update) })
+	applied, err := call.Apply(ctx, result, plan, noPreview, func() error { return a.writeObjects(ctx, call, update) })
 	if !applied { // It was a dry run, or it failed.
 		return err
 	}

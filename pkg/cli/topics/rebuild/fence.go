@@ -57,10 +57,8 @@ func (r *rebuilder) confirmAndFence(
 	entry := server.NewRebuildFence(r.Target, string(claim.UID), r.Reason)
 	entry.Since = r.Now()
 
-	if dryRun == change.DryRunNone {
-		if err := r.confirm(plan); err != nil {
-			return true, err
-		}
+	if err := r.confirm(ctx, plan); err != nil {
+		return true, err
 	}
 
 	if dryRun != change.DryRunClient {

@@ -142,7 +142,7 @@ func (r *rebuilder) resumeReinit(
 
 	plan := r.buildPlan(impact, alreadyFenced)
 	result.Plan = plan.Lines
-	if err := r.confirm(plan); err != nil {
+	if err := r.confirm(ctx, plan); err != nil {
 		return true, err
 	}
 

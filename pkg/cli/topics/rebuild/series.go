@@ -144,9 +144,13 @@ func (r *rebuilder) checkActiveWhileSeeding(progress *change.Progress) error {
 
 // confirm asks the user to confirm the plan of one rebuild. In a series it asks nothing, and refuses a loss that the
 // plan of the series has not named.
-func (r *rebuilder) confirm(plan *change.Plan) error {
+func (r *rebuilder) confirm(ctx context.Context, plan *change.Plan) error {
+	if r.Dry() {
+		return r.CheckMayPlan(ctx, plan)
+	}
+
 	if r.series == nil {
-		return r.Ask(plan)
+		return r.Ask(ctx, plan)
 	}
 
 	isBackupRiskAccepted := !r.lostBackups.isCertain && r.series.acceptsUnknownBackupsOn == r.Target
@@ -162,7 +166,7 @@ func (r *rebuilder) confirm(plan *change.Plan) error {
 	case plan.Level == change.Loss && !r.series.AcceptsNoSuccessor:
 		why = "no replica could take over meanwhile"
 	default:
-		return nil
+		return r.CheckMayPlan(ctx, plan)
 	}
 
 	return exit.Errorf(exit.Refused, r.Command("status", r.Name)+" shows every replica",
