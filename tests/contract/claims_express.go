@@ -72,6 +72,20 @@ func expressClaims() []Claim {
 			},
 		},
 		{
+			ID:   "lone-witness",
+			Says: "Can a configuration-only replica join a primary that has no secondary, and be removed again?",
+			Source: docsPage + "*High availability and data protection for availability group configurations* " +
+				"calls that group not valid; no public recording",
+			Servers:   2,
+			Dedicated: true,
+			Readings: []Choice{
+				{Reading: "it joins, and its removal waits", Setting: ""},
+				{Reading: "it joins, and is removed", Setting: ""},
+				{Reading: "it does not join", Setting: ""},
+			},
+			Try: tryLoneWitness,
+		},
+		{
 			ID:       "express-contained",
 			Says:     "Does a configuration-only replica on Express join a contained group?",
 			Source:   "no public answer",
@@ -146,6 +160,29 @@ func (a *AG) tryAdding(i int, mode ag.Mode) Reply {
 	})
 
 	return r
+}
+
+// tryLoneWitness adds a witness to a primary alone, and removes it again.
+func tryLoneWitness(b *Bench) Answer {
+	group := b.NewGroup(Group{Replicas: 1})
+	if r := group.tryAdding(1, ag.ModeConfigurationOnly); !r.OK() {
+		return answerWith("it does not join", "%v", r)
+	}
+
+	b.WaitUntil("the witness has the configuration", func() bool {
+		return group.IsConnected(0, 1) && group.Sequence(1) == group.Sequence(0)
+	})
+
+	removal := b.tryInBackground(0, stepTimeout, tsql.RemoveReplica(group.Name, b.Servers[1].Name()))
+	if !b.Eventually(10*time.Second, func() bool { return len(removal) > 0 }) {
+		return answerWith("it joins, and its removal waits", "")
+	}
+
+	if r := <-removal; !r.OK() {
+		return answerWith("", "%v", r)
+	}
+
+	return answerWith("it joins, and is removed", "")
 }
 
 // answerToWitnessRule says whether a statement was accepted, or refused with Msg 47108.

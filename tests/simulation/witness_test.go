@@ -20,6 +20,14 @@ func TestAWitnessIsNotRemovedFromThePrimaryAlone(t *testing.T) {
 	for name, c := range map[string]scalingCase{
 		"it leaves before a higher replica": {replicas: 1, faults: []fault{scaleAt(0, "1")}},
 		"and comes back":                    {replicas: 3, faults: []fault{scaleAt(0, "1"), scaleAt(50*s, "3")}},
+		"a new witness waits for a secondary with data": {
+			replicas: 3,
+			faults:   []fault{scaleAt(0, "1"), scaleAt(50*s, "2"), scaleAt(90*s, "3")},
+		},
+		"a witness that has never joined leaves at once": {
+			replicas: 1,
+			faults:   []fault{scaleAt(0, "1"), scaleAt(50*s, "2"), scaleAt(90*s, "1")},
+		},
 		"it waits for a second replica": {
 			replicas: 1,
 			faults:   []fault{scaleAt(0, "2"), scaleAt(30*s, "1"), scaleAt(60*s, "3"), scaleAt(120*s, "1")},

@@ -66,6 +66,7 @@ var blockPlaces = map[string]blockPlace{
 	ag.ReasonNotInitialized:                setupNeedsUser,
 	ag.ReasonEditionMismatch:               setupNeedsUser,
 	ag.ReasonFailoverUnproven:              setupNeedsUser,
+	ag.ReasonWitnessWithoutSecondary:       setupNeedsUser,
 	ag.ReasonWitnessNeedsZero:              setupNeedsUser,
 	v1alpha1.ReasonNoPrimary:               setupNeedsUser,
 	v1alpha1.ReasonBootstrapAttemptsUsedUp: setupNeedsUser,

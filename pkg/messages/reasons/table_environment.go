@@ -400,6 +400,20 @@ func environmentEntries() []Entry {
 			},
 		},
 		{
+			Code:  "MSSQL1030",
+			Name:  "WitnessWithoutSecondary",
+			Title: "A witness without a secondary",
+			Summary: "The spec has a witness and only one replica with data. Microsoft calls such a group not valid, " +
+				"and it cannot fail over. The operator does not add the witness. One that has joined already stays.",
+			Look: []string{"kubectl mssql status NAME"},
+			Do: []string{
+				"To get failovers, add a SynchronousCommit replica to spec.replicas.",
+				"To remove a witness that has not joined: kubectl mssql scale NAME --replicas 1",
+				"To remove one that has joined, first add a SynchronousCommit replica, because the removal needs " +
+					"a second vote. When that replica is synchronized, the same command removes both.",
+			},
+		},
+		{
 			Code:  "MSSQL1027",
 			Name:  "OneDatabaseOnly",
 			Title: "Second database on Standard edition",

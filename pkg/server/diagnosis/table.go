@@ -117,6 +117,10 @@ var table = map[string]row{
 	ag.ReasonOneDatabaseOnly: {
 		explains: []string{v1alpha1.ReasonDatabasesMissing, v1alpha1.ReasonOnPrimaryOnly},
 	},
+	ag.ReasonWitnessWithoutSecondary: {
+		impactAsBlock: Impaired,
+		explains:      []string{v1alpha1.ReasonReplicasBehind, v1alpha1.ReasonReplicasMissing, ReasonNotFailoverReady},
+	},
 	ag.ReasonWitnessNeedsZero:          {impactAsBlock: Impaired},
 	ag.ReasonCopyInTheWay:              {mayNeedLoss: true},
 	v1alpha1.ReasonAsynchronousPrimary: {explains: []string{v1alpha1.ReasonReplicasBehind, ReasonNotFailoverReady}},

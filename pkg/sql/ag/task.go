@@ -228,6 +228,8 @@ const (
 	ReasonNoSpace = "NoSpace"
 	// ReasonWitnessNeedsZero means that the spec requires a secondary, which SQL Server refuses beside a witness.
 	ReasonWitnessNeedsZero = "WitnessNeedsZero"
+	// ReasonWitnessWithoutSecondary means that the spec has a witness, and only one replica with data.
+	ReasonWitnessWithoutSecondary = "WitnessWithoutSecondary"
 )
 
 // NewPersonError returns an error that only a person can solve.

@@ -40,6 +40,7 @@ func planMembers(
 	}
 
 	planPrimary(draft, policy, snapshot, primary)
+	checkWitnessHasSecondary(draft, group)
 	checkRequiredBesideWitness(draft, policy, primary)
 	checkEditionFitsGroup(draft, policy, primary)
 	checkFailoverAssumptions(draft, policy, snapshot, authority)

@@ -173,6 +173,10 @@ func planScaling(draft *draftPlan, group scaling.Group, replica *ag.Replica) (ha
 		return true
 	}
 
+	if replica.Name == group.WitnessWithoutSecondary() {
+		return true // checkWitnessHasSecondary reports it.
+	}
+
 	if predecessor := group.ReplicaToAwaitBefore(replica); predecessor != "" {
 		draft.addWait("%s is added when %s has caught up", replica.Name, predecessor)
 		return true

@@ -6,6 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
 // The text of Msg 47108 allows no required secondary beside a witness, while Microsoft's guide allows one. A server may
@@ -39,6 +40,30 @@ func (s *Setup) addWitness(ctx context.Context, report *Report, step SetupStep) 
 	}
 
 	return s.alterReplica(ctx, report, step)
+}
+
+// checkWitnessHasSecondary reports a spec with a witness and only one replica with data.
+func checkWitnessHasSecondary(draft *draftPlan, group scaling.Group) {
+	witness := group.WitnessWithoutSecondary()
+	if witness == "" {
+		return
+	}
+
+	addSecondary := advice.Do("Add a SynchronousCommit replica to spec.replicas", group.Policy.Resource().Edit())
+	if group.Primary.IsMissingFromConfiguration(witness) {
+		draft.addBlock(
+			ag.ReasonWitnessWithoutSecondary,
+			witness,
+			"it is not added: "+scaling.WitnessNeedsSecondary,
+			addSecondary,
+			advice.Look("Or remove the witness. See how", advice.Explain(ag.ReasonWitnessWithoutSecondary)),
+		)
+
+		return
+	}
+
+	draft.addBlock(ag.ReasonWitnessWithoutSecondary, witness, scaling.WitnessNeedsSecondary, addSecondary,
+		advice.Look("The witness can then be removed too. See how", advice.Explain(ag.ReasonWitnessWithoutSecondary)))
 }
 
 // checkRequiredBesideWitness reports a spec that demands a required secondary, which the primary's server refuses.

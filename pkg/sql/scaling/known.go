@@ -98,6 +98,12 @@ func (g Group) findUnrecordedReplicas(firstOrdinal int) []ag.KnownReplica {
 // ReplicaToAwaitBefore returns the name of a replica that must catch up before the newcomer is added to the group, or
 // "". Replicas are seeded one at a time, because each seeding reads every database on the primary.
 func (g Group) ReplicaToAwaitBefore(newcomer *ag.Replica) string {
+	if newcomer.Mode == ag.ModeConfigurationOnly {
+		if name := g.replicaToAwaitBeforeWitness(); name != "" {
+			return name
+		}
+	}
+
 	if len(g.Primary.Local.Databases) == 0 {
 		return ""
 	}
@@ -108,13 +114,7 @@ func (g Group) ReplicaToAwaitBefore(newcomer *ag.Replica) string {
 			continue
 		}
 
-		// A witness is added after the synchronous replicas. With only the primary in the group, adding
-		// it would need its own vote.
 		configured := g.Primary.FindConfigured(other.Name)
-		notYetSynchronous := other.Mode == ag.ModeSynchronous && (configured == nil || configured.Mode != other.Mode)
-		if newcomer.Mode == ag.ModeConfigurationOnly && notYetSynchronous {
-			return other.Name
-		}
 
 		isSecondaryWithData := other != g.Primary && configured != nil && configured.Mode != ag.ModeConfigurationOnly
 		if isSecondaryWithData && other.Local.Reach == ag.ReachOK && g.isCatchingUp(other, configured) {
@@ -123,6 +123,57 @@ func (g Group) ReplicaToAwaitBefore(newcomer *ag.Replica) string {
 	}
 
 	return ""
+}
+
+// replicaToAwaitBeforeWitness returns a replica that the primary must list before a witness, or "". Those are all
+// synchronous replicas that stay, and at least one secondary with data: a primary and a witness alone are no valid
+// group.
+func (g Group) replicaToAwaitBeforeWitness() string {
+	var unlisted string
+
+	listsSecondary := false
+	for i := range g.Snapshot.Replicas {
+		replica := &g.Snapshot.Replicas[i]
+		if replica.Mode == ag.ModeConfigurationOnly || g.Policy.IsBeingRemoved(replica.Name) {
+			continue
+		}
+
+		switch configured := g.Primary.FindConfigured(replica.Name); {
+		case replica.Mode == ag.ModeSynchronous && (configured == nil || configured.Mode != replica.Mode):
+			return replica.Name
+		case configured == nil:
+			unlisted = replica.Name
+		case replica != g.Primary:
+			listsSecondary = true
+		}
+	}
+
+	if listsSecondary {
+		return ""
+	}
+
+	return unlisted
+}
+
+// WitnessWithoutSecondary returns the witness of a spec that has only one replica with data, or "". It is not added.
+func (g Group) WitnessWithoutSecondary() string {
+	witness, withData := "", 0
+
+	for _, replica := range g.Snapshot.Replicas {
+		switch {
+		case g.Policy.IsBeingRemoved(replica.Name):
+		case replica.Mode == ag.ModeConfigurationOnly:
+			witness = replica.Name
+		default:
+			withData++
+		}
+	}
+
+	if withData > 1 {
+		return ""
+	}
+
+	return witness
 }
 
 // isCatchingUp reports whether a replica is still being added: it has not joined, may have an outdated volume, or has
@@ -145,7 +196,9 @@ func (g Group) NextReplicaToAdd() string {
 
 	for i := range g.Snapshot.Replicas {
 		name := g.Snapshot.Replicas[i].Name
-		if g.Primary.IsMissingFromConfiguration(name) && !g.Policy.IsBeingRemoved(name) {
+
+		isWanted := !g.Policy.IsBeingRemoved(name) && name != g.WitnessWithoutSecondary()
+		if isWanted && g.Primary.IsMissingFromConfiguration(name) {
 			return name
 		}
 	}

@@ -430,6 +430,10 @@ func (g Group) checkSynchronized(replica *ag.Replica, configured *ag.ConfiguredR
 	return Removal{}
 }
 
+// WitnessNeedsSecondary is why a group with one replica that has data gets no witness.
+const WitnessNeedsSecondary = "a witness needs a secondary with data, " +
+	"because a primary and a witness alone are no valid availability group"
+
 // LoneWitness is why the witness of a group with one synchronous replica is not removed, and AddVoter is the way out.
 const (
 	LoneWitness = "the removal of a witness needs two synchronous replicas, or it can block commits"

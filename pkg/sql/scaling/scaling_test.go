@@ -482,6 +482,32 @@ func TestAReplicaReturnsUntilItFollowsAndHoldsUpTheNext(t *testing.T) {
 	}
 }
 
+func TestAWitnessIsAddedAfterEverySynchronousReplica(t *testing.T) {
+	t.Parallel()
+
+	for name, databases := range map[string]int{"a new group": 0, "a group with a database": 1} {
+		g := group(3, 3)
+		witnessSecond(g)
+
+		listed := g.Primary.Local.ConfiguredReplicas
+		g.Primary.Local.Databases = g.Primary.Local.Databases[:databases]
+		g.Primary.Local.ConfiguredReplicas = listed[:1]
+
+		if awaited := g.ReplicaToAwaitBefore(at(g, 1)); awaited != "g-2" {
+			t.Errorf("%s: the witness waits for %q", name, awaited)
+		}
+
+		if awaited := g.ReplicaToAwaitBefore(at(g, 2)); awaited != "" {
+			t.Errorf("%s: the secondary waits for %q", name, awaited)
+		}
+
+		g.Primary.Local.ConfiguredReplicas = []ag.ConfiguredReplica{listed[0], listed[2]}
+		if awaited := g.ReplicaToAwaitBefore(at(g, 1)); awaited != "" {
+			t.Errorf("%s: beside a secondary, the witness waits for %q", name, awaited)
+		}
+	}
+}
+
 func TestStandsIn(t *testing.T) {
 	t.Parallel()
 	type G = *scaling.Group

@@ -68,6 +68,10 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 		"six synchronous replicas":   {change: func(o *options) { o.settings.Replicas = 6 }, want: "five synchronous"},
 		"only asynchronous replicas": {change: func(o *options) { o.settings.Async = 3 }, want: "no synchronous"},
 		"a witness beside three":     {change: func(o *options) { o.settings.Witness = true }, want: "47108"},
+		"a witness beside one": {
+			change: func(o *options) { o.settings.Replicas, o.settings.Witness = 1, true },
+			want:   "needs a secondary with data",
+		},
 		"an unknown profile": {
 			change: func(o *options) { o.settings.Profile = "Quick" },
 			want:   "unknown profile",

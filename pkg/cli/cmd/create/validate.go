@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
 var namePattern = regexp.MustCompile(`^[a-z]([-a-z0-9]*[a-z0-9])?$`)
@@ -140,6 +141,8 @@ func (o groupOptions) validateGroupFlags() error {
 	case o.Witness && synchronous > maxSynchronousWithWitness:
 		return usageErrorf("leave out --witness",
 			"a witness is allowed with at most two synchronous replicas (Msg 47108)")
+	case o.Witness && o.Replicas == 1:
+		return usageErrorf("use --replicas 2, or leave out --witness", "%s", scaling.WitnessNeedsSecondary)
 	case o.Witness && o.Replicas >= maxReplicas:
 		return usageErrorf("", "a witness would be the tenth replica")
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
 )
 
@@ -176,12 +177,8 @@ func (o *Options) checkRemoval(ctx context.Context) error {
 			"cannot remove replicas of %s: the operator has not recorded them", o.Name)
 	}
 
-	all := group.Replicas()
-	// The removal of a witness needs two synchronous replicas, or it can block commits.
-	removesWitness := countReplicas(all, isWitness) > countReplicas(o.desiredReplicas(group), isWitness)
-	if removesWitness && countReplicas(all, isSynchronous) < 2 && group.Status.InitializationComplete {
-		return exit.Errorf(exit.Refused, scaling.AddVoter, "cannot scale %s to %d: %s",
-			o.Name, o.Replicas, scaling.LoneWitness)
+	if err := o.checkWitness(); err != nil {
+		return err
 	}
 
 	secondaries := countReplicas(o.desiredReplicas(group), isSynchronous) - 1
@@ -190,6 +187,34 @@ func (o *Options) checkRemoval(ctx context.Context) error {
 			fmt.Sprintf("set spec.requiredSynchronizedSecondariesToCommit to %d or less, or remove it", secondaries),
 			"cannot scale %s to %d: each commit must wait for %d of its synchronous secondaries, and it would have %d",
 			o.Name, o.Replicas, *required, secondaries)
+	}
+
+	return nil
+}
+
+// checkWitness refuses a removal that leaves a witness beside the primary alone, or takes one from there that votes.
+func (o *Options) checkWitness() error {
+	group := o.Group
+	all, staying := group.Replicas(), o.desiredReplicas(group)
+
+	witness := slices.IndexFunc(all, isWitness)
+	if witness < 0 {
+		return nil
+	}
+
+	if witness < len(staying) && len(staying) == 2 {
+		return exit.Errorf(exit.Refused, "keep a secondary, or remove the witness too: "+o.scaleCommand(1),
+			"cannot scale %s to %d: %s", o.Name, o.Replicas, scaling.WitnessNeedsSecondary)
+	}
+
+	hasNotJoined := slices.ContainsFunc(group.Status.ReplicaStatuses, func(replica v1alpha1.ReplicaStatus) bool {
+		return replica.Name == group.ReplicaName(witness) && replica.State == string(ag.StateNotJoined)
+	})
+	removesVoter := witness >= len(staying) && group.Status.InitializationComplete && !hasNotJoined
+
+	if removesVoter && countReplicas(all, isSynchronous) < 2 {
+		return exit.Errorf(exit.Refused, scaling.AddVoter, "cannot scale %s to %d: %s",
+			o.Name, o.Replicas, scaling.LoneWitness)
 	}
 
 	return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/verbtest"
 )
 
@@ -186,6 +187,30 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 			says: "needs two synchronous replicas",
 			spec: 2,
 			has:  2,
+		},
+		"a witness that has never joined": {
+			change: func(g G) {
+				g.Spec.Replicas = g.Spec.Replicas[:2]
+				g.Spec.Replicas[1].AvailabilityMode = v1alpha1.ConfigurationOnly
+				g.Status.ReplicaStatuses[1].State = string(ag.StateNotJoined)
+				verbtest.WithRecordedReplicas(g)
+			},
+			args: "1 --dry-run",
+			code: exit.OK,
+			says: "sales-1",
+			spec: 2,
+			has:  2,
+		},
+		"the last secondary beside a witness": {
+			change: func(g G) {
+				g.Spec.Replicas[1].AvailabilityMode = v1alpha1.ConfigurationOnly
+				verbtest.WithRecordedReplicas(g)
+			},
+			args: "2 --yes --confirm sales",
+			code: exit.Refused,
+			says: "needs a secondary with data",
+			spec: 3,
+			has:  3,
 		},
 		"reordered": {
 			change: func(g G) {
