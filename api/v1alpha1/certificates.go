@@ -24,6 +24,9 @@ const (
 	ReasonRotatingCertificates      = "RotatingCertificates"
 )
 
+// ReasonCertificateRejected means that the operator cannot verify the TDS certificate that a replica's server presents.
+const ReasonCertificateRejected = "CertificateRejected"
+
 // EventAuthorityRenewed reports that the certificate of the authority was issued again, so that clients
 // need a new copy.
 const EventAuthorityRenewed = "CertificateAuthorityRenewed"

@@ -40,6 +40,8 @@ type changedGroup struct {
 	refuse writeFilter
 	// history has the role changes that the engine remembers.
 	history []ag.RoleChange
+	// replaceReport takes the place of the report of a healthy group, unless it is nil.
+	replaceReport *agops.Report
 }
 
 func newChangedGroup(t *testing.T) *changedGroup {
@@ -63,6 +65,11 @@ func (g *changedGroup) passes(count int) {
 	g.t.Helper()
 
 	report := healthyReport("shop-0")
+	if g.replaceReport != nil {
+		report = *g.replaceReport
+		report.Now = time.Now().Add(g.ahead)
+	}
+
 	report.Memory.History = g.history
 
 	for i := range report.Snapshot.Replicas {

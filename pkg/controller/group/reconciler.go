@@ -206,7 +206,10 @@ func (r *Reconciler) runUpkeep(
 
 	// The rollout takes a replica down, so it advances only if no volume was just replaced.
 	if report := latestReport(); report != nil && !replacedLostVolume {
-		expiry.Facts{Scope: sc, Report: report, Now: r.Clock.Now()}.MarkRestarts() // for expiring certificates
+		certificates := expiry.Facts{Scope: sc, Report: report, Now: r.Clock.Now()}
+		certificates.MarkRestarts()
+		certificates.MarkRejected()
+
 		err = errors.Join(err, r.advanceRollout(ctx, sc, group, report))
 	}
 

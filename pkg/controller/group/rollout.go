@@ -75,8 +75,18 @@ func (r *Reconciler) advanceRollout(
 		return r.Phases.ReplacePod(ctx, sc, pod)
 	}
 
-	if pod := podToEndFailovers(facts, outdated); pod != nil {
+	if pod := cmp.Or(podToEndFailovers(facts, outdated), podWithRejectedCertificate(facts, outdated)); pod != nil {
 		sc.Replacing, sc.Trial.IsHeld = pod.Name, true
+		return r.Phases.ReplacePod(ctx, sc, pod)
+	}
+
+	if pod := podToEndOutage(facts, outdated); pod != nil {
+		if mustWait, err := r.Phases.MustWaitForWork(ctx, sc, pod, report.Snapshot.Find(pod.Name)); mustWait {
+			return err
+		}
+
+		sc.Replacing = pod.Name
+
 		return r.Phases.ReplacePod(ctx, sc, pod)
 	}
 

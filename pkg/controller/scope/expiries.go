@@ -20,6 +20,8 @@ type Expiries struct {
 	AuthorityProblem string
 	// Restarts lists the replicas that must restart to serve their renewed TDS certificate.
 	Restarts []string
+	// Rejected lists the replicas whose TDS certificate the operator cannot verify, and whose Secret has another one.
+	Rejected []string
 }
 
 // SecretDates are the dates of the certificates in one replica's Secret. Those that cannot be read are zero.

@@ -260,6 +260,10 @@ func (s *Scope) ReplaceReason(replica string) string {
 		return "a restart was requested by " + cmp.Or(s.Restart.By, "unknown")
 	}
 
+	if slices.Contains(s.Expiries.Rejected, replica) {
+		return "its TDS certificate cannot be verified, and SQL Server reads the new one only when it starts"
+	}
+
 	if slices.Contains(s.Expiries.Restarts, replica) {
 		return "its TDS certificate expires soon, and SQL Server reads the renewed one only when it starts"
 	}

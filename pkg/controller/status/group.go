@@ -402,7 +402,7 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 
 	setCutoverUnfinished(f.Scope, f.Group, &status.Conditions, f.Now)
 	f.fillPlannedWork(before, status)
-	reportNodeFaults(f, status)
+	reportReplicaFaults(f, status)
 
 	// A primary on which no database opens is not in status.primaryReplica, but its databases must be named.
 	primary := cmp.Or(status.PrimaryReplica, f.settledHolder())

@@ -69,10 +69,52 @@ func fillReplicaFromScope(status *v1alpha1.ReplicaStatus, f GroupFacts) {
 	}
 
 	status.Message = cmp.Or(firstProblemMessage(f.Scope.Problems, name), volumeFault(f, name).Fact(),
-		nodeFault(f, status).Sentence)
+		replicaFault(f, status).Sentence)
 	status.Outdated = slices.Contains(f.Scope.Outdated, name)
 	status.Volume = volumeStatus(f.Scope, name, v1alpha1.VolumeData)
 	status.Volumes = otherVolumes(f.Scope, name)
+}
+
+// replicaFault returns the finding of a replica whose node or certificate is at fault, or one without a sentence.
+func replicaFault(f GroupFacts, replica *v1alpha1.ReplicaStatus) diagnosis.Finding {
+	if fault := nodeFault(f, replica); fault.Sentence != "" || f.Report == nil {
+		return fault
+	}
+
+	observed := f.Report.Snapshot.Find(replica.Name)
+	if observed == nil || observed.CertificateFault == "" {
+		return diagnosis.Finding{}
+	}
+
+	return diagnosis.New(v1alpha1.ReasonCertificateRejected, diagnosis.ReplicaOut,
+		"the operator cannot log in, because "+observed.CertificateFault, stepsToValidCertificate(f, replica.Name)...,
+	).Of(replica.Name)
+}
+
+// stepsToValidCertificate say how a server gets a certificate that the operator can verify.
+func stepsToValidCertificate(f GroupFacts, replica string) []advice.Step {
+	if slices.Contains(f.Scope.Expiries.Rejected, replica) {
+		return []advice.Step{advice.Do(
+			"The new certificate needs a restart, and the operator restarts no server that may be taking writes. "+
+				"If "+replica+" is left, delete its pod",
+			advice.On(f.Group.Namespace, "pod", replica).Delete(),
+		).Interrupting("writes stop until there is a new primary")}
+	}
+
+	secret := f.Group.Spec.AuthoritySecretName()
+	if f.Scope.Server.HasOwnCertificate() {
+		secret = f.Group.Spec.TLS.SecretName
+	}
+
+	steps := []advice.Step{
+		advice.Look("See whether SQL Server has loaded its certificate", f.commands().ErrorLog(replica)),
+	}
+	if secret != "" {
+		steps = slices.Insert(steps, 0, advice.Do("Put a valid certificate with its chain into Secret "+secret+
+			". The operator then restarts the servers, and nothing is lost", ""))
+	}
+
+	return steps
 }
 
 // nodeFault returns the finding of a replica whose node is not Ready. Its sentence is "" for any other replica.
@@ -90,11 +132,11 @@ func nodeFault(f GroupFacts, replica *v1alpha1.ReplicaStatus) diagnosis.Finding 
 		"node "+replica.Node+" is not Ready", steps...).Of(replica.Name)
 }
 
-// reportNodeFaults stores a finding for each replica whose node is not Ready, unless a problem of its own says more.
-func reportNodeFaults(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
+// reportReplicaFaults stores the [replicaFault] of each replica, unless a problem of its own says more.
+func reportReplicaFaults(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	for _, replica := range status.ReplicaStatuses {
 		hasOwnProblem := firstProblemMessage(f.Scope.Problems, replica.Name) != "" || f.Scope.Lost[replica.Name] != nil
-		if fault := nodeFault(f, &replica); fault.Sentence != "" && !hasOwnProblem {
+		if fault := replicaFault(f, &replica); fault.Sentence != "" && !hasOwnProblem {
 			diagnosis.Report(&status.Diagnosis, diagnosis.ReplicaSentence(replica), fault)
 		}
 	}

@@ -47,5 +47,20 @@ func certificateEntries() []Entry {
 			Look: []string{"kubectl mssql status NAME"},
 			Do:   []string{"Wait, or bring back the replica that the message names."},
 		},
+		{
+			Code:  "MSSQL3173",
+			Name:  "CertificateRejected",
+			Title: "A server's certificate cannot be verified",
+			Summary: "The operator does not log in to a server whose TDS certificate has expired, has an expired or " +
+				"unknown issuer, or lacks the replica's name. It cannot promote or repair that replica, and clients " +
+				"that verify the certificate fail too. The replica's data is intact, so do not force a failover.",
+			Look: []string{dates, "See whether SQL Server has loaded its certificate: kubectl mssql logs NAME"},
+			Do: []string{
+				"Put a valid certificate with its chain into the Secret that spec.tls names. " +
+					"The operator then restarts the servers, also in a group that has no primary.",
+				"A primary that the operator cannot observe may be taking writes, so it keeps its pod. " +
+					"When the Secret is valid, delete that pod: kubectl delete pod REPLICA",
+			},
+		},
 	}
 }

@@ -50,6 +50,10 @@ func Diagnose(state State, findings []Finding) Diagnosis {
 	slices.SortStableFunc(causes, func(a, b Cause) int { return cmp.Compare(b.Impact, a.Impact) })
 
 	result := Diagnosis{Writes: state.Writes, Causes: causes}
+	if result.Has(v1alpha1.ReasonCertificateRejected) {
+		result.withdrawLossOfData()
+	}
+
 	if state.Writes == WritesOK && result.Impact() == WritesMayFail {
 		result.Writes = WritesInDoubt
 	}
@@ -57,6 +61,17 @@ func Diagnose(state State, findings []Finding) Diagnosis {
 	result.Health = judgeHealth(state, findings)
 
 	return result
+}
+
+// withdrawLossOfData removes the last resorts of an outage. A server with a rejected certificate keeps its commits,
+// and is back as soon as that certificate is replaced.
+func (d Diagnosis) withdrawLossOfData() {
+	for i := range d.Causes {
+		cause := &d.Causes[i]
+		if cause.Impact == WritesDown || cause.Reason() == v1alpha1.ReasonCertificateRejected {
+			cause.Steps = slices.DeleteFunc(cause.Steps, advice.Step.LosesData)
+		}
+	}
 }
 
 // Has reports whether a cause or an effect has the reason.

@@ -112,6 +112,9 @@ var table = map[string]row{
 		explains:    []string{"ReplicaNotJoined", v1alpha1.ReasonSeedingFailed, v1alpha1.ReasonDatabasesMissing},
 		mayNeedLoss: true,
 	},
+	v1alpha1.ReasonCertificateRejected: {explains: []string{
+		v1alpha1.ReasonRolloutWaits, v1alpha1.ReasonAttemptsUsedUp, ag.ReasonPromotionRefused,
+	}},
 	ag.ReasonEditionMismatch:  {impactAsBlock: Impaired},
 	ag.ReasonFailoverUnproven: {impactAsBlock: Impaired, explains: []string{ReasonNotFailoverReady}},
 	ag.ReasonOneDatabaseOnly: {

@@ -11,6 +11,8 @@ import (
 type ErrorCause string
 
 const (
+	// CauseCertificateRejected means that a login has not trusted the server's TDS certificate.
+	CauseCertificateRejected ErrorCause = "CertificateRejected"
 	// CauseCopyLacksLog means that a copy cannot join, because log that it needs was backed up (Msg 1412).
 	CauseCopyLacksLog ErrorCause = "CopyLacksLog"
 	// CauseUnknownTask means that the instance manager is too old for the kind of task.

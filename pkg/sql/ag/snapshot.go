@@ -67,6 +67,9 @@ type Replica struct {
 	ReliesOnFileSurvey bool `json:"reliesOnFileSurvey,omitempty"`
 	// Refused are the observer's own statements that the server keeps refusing. Manager has those of the manager.
 	Refused []RefusedStatement `json:"refused,omitempty"`
+	// CertificateFault is why the last login could not verify the server's TDS certificate, or "". The server may still
+	// respond in an older session, but every action needs a new one.
+	CertificateFault string `json:"certificateFault,omitempty"`
 }
 
 // Pod is a replica's pod, as the kubelet and the API server see it.

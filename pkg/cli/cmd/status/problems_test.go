@@ -97,6 +97,7 @@ var notInBadReasons = map[string]string{
 		"RestoreSkipped NothingToRestore ServerRestored Standby CuttingOver " +
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting RebuildingReplica",
 	"of status.refusedStatements":     "StatementRefused",
+	"of a replica's message":          "CertificateRejected",
 	"of status.refusedRequests":       "APIRequestRefused",
 	"of status.blocks":                "AsynchronousPrimary ModeChangeWaits OneDatabaseOnly",
 	"of a hibernation":                "HibernationWaits Hibernating Hibernated Waking Awake",

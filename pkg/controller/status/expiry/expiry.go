@@ -176,6 +176,31 @@ func (f Facts) MarkRestarts() bool {
 	return len(sc.Expiries.Restarts) > 0
 }
 
+// MarkRejected adds a pod to the outdated ones if the operator cannot verify its TDS certificate, and its Secret has
+// another one than the server was started with. That ends with the restart, even if the new one is no better.
+func (f Facts) MarkRejected() {
+	sc := f.Scope
+
+	for _, name := range sc.Server.Replicas {
+		pod, replica := sc.Pods[name], f.observedReplica(name)
+		if pod == nil || replica.CertificateFault == "" {
+			continue
+		}
+
+		startedWith, inSecret := replica.Manager.ServesUntil, sc.Expiries.Secrets[name].TDS
+
+		areBothKnown := replica.Manager.PodUID == string(pod.UID) && !startedWith.IsZero() && !inSecret.IsZero()
+		if !areBothKnown || startedWith.Equal(inSecret) {
+			continue
+		}
+
+		sc.Expiries.Rejected = append(sc.Expiries.Rejected, name)
+		if !slices.Contains(sc.Outdated, name) {
+			sc.Outdated = append(sc.Outdated, name)
+		}
+	}
+}
+
 // SupersededCertificateExpiry returns when the TDS certificate that a replica's SQL Server presents expires, provided
 // that its Secret already has a renewed one. Otherwise it returns the zero time.
 func (f Facts) SupersededCertificateExpiry(replica string) time.Time {

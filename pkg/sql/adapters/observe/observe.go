@@ -51,6 +51,8 @@ type Observer struct {
 	StrayFiles StrayFilesFunc
 	// Refusals has this process's refused statements, by the UID of the pod. It can be nil.
 	Refusals *mssql.RefusalLog
+	// CertificateFault returns [ag.Replica].CertificateFault for the pod with this UID. It can be nil.
+	CertificateFault func(key ag.Key, replica, podUID string) string
 }
 
 // renewMargin is how much shorter than the renew interval the timeout for one replica is.
@@ -114,6 +116,12 @@ func (o Observer) takeSnapshot(
 	}
 
 	readers.Wait()
+
+	if o.CertificateFault != nil {
+		for i, name := range names {
+			snapshot.Replicas[i].CertificateFault = o.CertificateFault(key, name, pods[i].UID)
+		}
+	}
 
 	o.rereadStrayFiles(ctx, key, policy, snapshot.Replicas)
 	applyPrimaryView(&snapshot, views, holder)

@@ -43,7 +43,7 @@ func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				sessions := newPool(serverConnector{}, clock.RealClock{})
+				sessions := newPool(serverConnector{rejections: &certificateRejections{}}, clock.RealClock{})
 				conn := slowConn{Conn: mssqltest.New(), takes: c.takes}
 				sessions.returnSession("ns/a-0/uid/127.0.0.1", conn)
 				reader := finishingReader{observe.Observer{Servers: sessions, Timeout: limit}}

@@ -102,6 +102,7 @@ func New(options Options) *System {
 		credentials: credentials,
 		appName:     "kubectl-mssql " + options.Identity,
 		refusals:    refusals,
+		rejections:  &certificateRejections{},
 	}
 	sessions := newPool(servers, options.Clock)
 
@@ -122,6 +123,8 @@ func New(options Options) *System {
 		Overdue:    watcher.Overdue,
 		StrayFiles: managers.StrayFiles,
 		Refusals:   refusals,
+
+		CertificateFault: servers.rejections.faultOf,
 	}
 	store := kubestore.Store{Reader: options.Reader, Client: options.Client, Records: &kubestore.RecordCache{}}
 

@@ -146,7 +146,7 @@ func TestSecretsAreReadAgainAfterARefusedLogin(t *testing.T) {
 func TestPoolKeepsOneGoodConnectionAPod(t *testing.T) {
 	t.Parallel()
 	clk := clocktesting.NewFakeClock(now)
-	p := newPool(serverConnector{}, clk)
+	p := newPool(serverConnector{rejections: &certificateRejections{}}, clk)
 	good := mssqltest.New()
 	spare := mssqltest.New()
 	bad := mssqltest.New(mssqltest.Rule{Contains: "x", Answer: mssqltest.Answer{Err: errors.New("lost")}})

@@ -2,7 +2,6 @@ package wiring
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"net"
 	"strconv"
@@ -42,6 +41,7 @@ type serverConnector struct {
 	credentials *credentialCache
 	appName     string
 	refusals    *mssql.RefusalLog
+	rejections  *certificateRejections
 }
 
 // Connect implements agops.Servers. It logs in to the replica's server with the operator's login.
@@ -61,9 +61,21 @@ func (s serverConnector) connectWithPassword(
 	replica string,
 	pod ag.Pod,
 ) (mssql.Conn, string, error) {
-	return s.credentials.logIn(ctx, key, replica, func(creds groupCredentials, password string) (mssql.Conn, error) {
+	open := func(creds groupCredentials, password string) (mssql.Conn, error) {
 		return s.openSession(ctx, key, replica, pod, creds, password)
-	})
+	}
+
+	conn, password, err := s.credentials.logIn(ctx, key, replica, open)
+
+	// A new pod can have a certificate from an issuer that the cached credentials lack.
+	if isCertificateRejected(err) && s.rejections.faultOf(key, replica, pod.UID) == "" {
+		s.credentials.invalidate(key)
+		conn, password, err = s.credentials.logIn(ctx, key, replica, open)
+	}
+
+	s.rejections.noteLogin(key, replica, pod.UID, err)
+
+	return conn, password, err
 }
 
 // openSession makes one attempt to log in. It dials the pod's address but verifies the certificate against the
@@ -90,15 +102,18 @@ func (s serverConnector) openSession(
 		AppName: s.appName,
 	}
 
-	return dialer.Dial(ctx, net.JoinHostPort(pod.IP, strconv.Itoa(int(port))), mssql.Login{
+	check := certificateCheck{roots: creds.serverRoots, hostName: kubestore.HostName(key.Namespace, key.Name, replica)}
+
+	conn, err := dialer.Dial(ctx, net.JoinHostPort(pod.IP, strconv.Itoa(int(port))), mssql.Login{
 		User:     Login,
 		Password: func(context.Context) (string, error) { return password, nil },
-		TLS: &tls.Config{
-			RootCAs:    creds.serverRoots,
-			ServerName: kubestore.HostName(key.Namespace, key.Name, replica),
-			MinVersion: tls.VersionTLS12,
-		},
+		TLS:      check.tlsConfig(),
 	})
+	if rejection := check.rejection.Load(); err != nil && rejection != nil {
+		return nil, rejection
+	}
+
+	return conn, err
 }
 
 // managerConnector calls the instance managers of replicas.
@@ -271,13 +286,20 @@ func newPool(connector serverConnector, clk clock.PassiveClock) *sessionPool {
 // Connect implements observe.Servers. It returns the pod's idle session, or else a new one.
 func (p *sessionPool) Connect(ctx context.Context, key ag.Key, replica string, pod ag.Pod) (mssql.Conn, error) {
 	podID := key.Namespace + "/" + replica + "/" + pod.UID + "/" + pod.IP
-	if conn := p.takeIdleSession(podID); conn != nil {
-		return &pooledConn{Conn: conn, pool: p, podID: podID}, nil
+
+	// Only a new login shows whether a rejected certificate is trusted again.
+	wasRejected := p.connector.rejections.faultOf(key, replica, pod.UID) != ""
+	if !wasRejected {
+		if conn := p.takeIdleSession(podID); conn != nil {
+			return &pooledConn{Conn: conn, pool: p, podID: podID}, nil
+		}
 	}
 
 	conn, err := p.connector.Connect(ctx, key, replica, pod)
 	if err != nil {
-		return nil, err
+		if conn = p.takeIdleSession(podID); conn == nil {
+			return nil, err
+		}
 	}
 
 	return &pooledConn{Conn: conn, pool: p, podID: podID}, nil
