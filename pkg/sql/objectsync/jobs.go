@@ -14,6 +14,7 @@ import (
 var Jobs = ObjectKind[ag.Job]{
 	Name:        func(job ag.Job) string { return job.Name },
 	Differences: jobDifferences,
+	IsEnabled:   func(job ag.Job) bool { return job.Enabled },
 }
 
 // jobDifferences names the parts in which two jobs differ.
@@ -52,6 +53,7 @@ var Messages = ObjectKind[ag.UserMessage]{
 
 		return []string{"text or severity"}
 	},
+	IsEnabled: func(ag.UserMessage) bool { return true },
 }
 
 // scheduleTypeAtAgentStart is the type of a schedule that starts a job whenever SQL Server Agent starts.

@@ -75,6 +75,11 @@ type Record struct {
 	LeftAlone []Ref `json:"left,omitempty"`
 	// Changed are the logins that a person has changed on a primary since. They are copied even if they are in Left.
 	Changed []Ref `json:"changed,omitempty"`
+	// Touched are the objects that were changed in any way on a primary, or created again after a drop. Unlike Changed,
+	// the list decides nothing about copying. It tells a former primary which differences are no lost changes.
+	Touched []Ref `json:"touched,omitempty"`
+	// WasPrimary is true if the server was the primary in Epoch, and has followed no other since.
+	WasPrimary bool `json:"wasPrimary,omitempty"`
 	// Unconfirmed are the logins that were changed here as the primary, and that not every replica has confirmed yet.
 	Unconfirmed []Ref `json:"unsent,omitempty"`
 	// IntendedDatabases are the default databases of logins that this server lacks.
@@ -142,13 +147,16 @@ func IsCopiedLogin(name string) bool {
 type Reading struct {
 	// Before is the previous reading.
 	Before []ag.Login
-	// FirstSinceStart is true if there was no previous reading since the server has started.
+	// FirstSinceStart is true if there was no previous reading since the server has started or become the primary.
+	// Before may then be its last reading as a secondary.
 	FirstSinceStart bool
 	Now             []ag.Login
 	Epoch           int64
 	At              time.Time
 	// HasProofOfAuthority is true if this server has just proven that it is the rightful primary.
 	HasProofOfAuthority bool
+	// IsFinal is true for the reading that a former primary hands to its successor.
+	IsFinal bool
 }
 
 // WithReading returns the primary's record, updated with what has happened to its logins since the previous reading.
@@ -163,8 +171,14 @@ func (r Record) WithReading(reading Reading) (next Record, notPropagated []strin
 	areEqual := func(a, b ag.Login) bool { return len(Differences(a, b)) == 0 }
 
 	next, notPropagated = recordReading(r, reading, reading.Before, reading.Now, newLoginRef, areEqual)
+	next.Touched = touchedAfter(r, reading.Epoch, reading.Before, reading.Now, newLoginRef, areEqual)
 	// IntendedDatabases has the intended default databases of the logins that have master as a substitute.
 	next.IntendedDatabases = keepPendingIntendedDatabases(r.IntendedDatabases, reading.Now)
+
+	// The successor confirms nothing. If it does not get this reading, findLostChanges still finds what it lacks.
+	if reading.IsFinal {
+		next.Unconfirmed = nil
+	}
 
 	return next, notPropagated
 }
@@ -211,6 +225,7 @@ func recordReading[T any](
 	}
 
 	next.CopyingHasBegun = true
+	next.WasPrimary = true
 	next.Epoch = max(record.Epoch, reading.Epoch)
 	next.Known = withRefsTo(next.Known, currentObjects, reading.Epoch, newRef)
 

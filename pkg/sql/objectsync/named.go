@@ -14,6 +14,8 @@ type ObjectKind[T any] struct {
 	Name func(T) string
 	// Differences names the parts in which two objects of the same name differ.
 	Differences func(a, b T) []string
+	// IsEnabled reports the state of an object, which Differences ignores.
+	IsEnabled func(T) bool
 }
 
 // ObjectList is what an instance manager sends to the others about its objects of one kind. The fields other than
@@ -24,6 +26,7 @@ type ObjectList[T any] struct {
 	Dropped   []Ref `json:"dropped,omitempty"`
 	LeftAlone []Ref `json:"left,omitempty"`
 	Changed   []Ref `json:"changed,omitempty"`
+	Touched   []Ref `json:"touched,omitempty"`
 }
 
 // IsZero reports whether the list is empty and not marked complete, as before the first reading of the server. The JSON
@@ -50,7 +53,8 @@ func (k ObjectKind[T]) RecordReading(
 	areEqual := func(a, b T) bool { return len(k.Differences(a, b)) == 0 }
 
 	next, notPropagated = recordReading(record, reading, previousObjects, currentObjects, k.newRef, areEqual)
-	// Unsent tracks changes until the other replicas confirm them, which they do only for logins.
+	next.Touched = touchedAfter(record, reading.Epoch, previousObjects, currentObjects, k.newRef, k.areIdentical)
+	// Unconfirmed tracks changes until the other replicas confirm them, which they do only for logins.
 	next.Unconfirmed = nil
 
 	return next, notPropagated
@@ -65,6 +69,7 @@ func (k ObjectKind[T]) ListForPeers(record Record, objects []T) ObjectList[T] {
 		Dropped:   record.Dropped,
 		LeftAlone: record.LeftAlone,
 		Changed:   record.Changed,
+		Touched:   record.Touched,
 	}
 }
 
@@ -189,6 +194,8 @@ func (k ObjectKind[T]) Plan(
 	next.Known = withRefsTo(next.Known, shared, primaryEpoch, k.newRef)
 	next.Dropped = slices.Clone(primaryList.Dropped)
 	next.Changed = slices.Clone(primaryList.Changed)
+	next.Touched = slices.Clone(primaryList.Touched)
+	next.WasPrimary = false
 
 	return changes, differences, next
 }

@@ -1,6 +1,7 @@
 package objectsync
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -42,6 +43,16 @@ func (r Record) WithNotice(now time.Time, reason string, loginNames []string) Re
 		At:     now.UTC().Truncate(time.Second),
 	})
 	r.Notices = r.Notices[max(0, len(r.Notices)-maxNotices):]
+
+	return r
+}
+
+// WithLostChanges returns the record with notices that name lost changes. Each of them must be repeated by a person, so
+// a long list is spread over several notices.
+func (r Record) WithLostChanges(now time.Time, names []string) Record {
+	for part := range slices.Chunk(names, maxNamesPerNotice) {
+		r = r.WithNotice(now, ag.NoticeChangeLost, part)
+	}
 
 	return r
 }

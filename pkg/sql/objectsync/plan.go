@@ -45,6 +45,8 @@ type List struct {
 	// LeftAlone are logins that the others keep as they are, unless they are Changed (see [Record]).
 	LeftAlone []Ref `json:"left,omitempty"`
 	Changed   []Ref `json:"changed,omitempty"`
+	// Touched is that of the primary's [Record].
+	Touched []Ref `json:"touched,omitempty"`
 	// Revision changes whenever another field does.
 	Revision string `json:"revision,omitempty"`
 }
@@ -96,7 +98,8 @@ type Result struct {
 	// Record must be stored before the actions are carried out. A login that is created without being in the record
 	// would later be mistaken for one that did not come from a primary.
 	Record Record
-	// Lost are the logins that were changed here while this server was the primary, too late to reach the others.
+	// Lost are the logins that were created, changed or dropped here while this server was the primary, too late to
+	// reach the next one.
 	Lost []string
 }
 
@@ -145,6 +148,7 @@ func Plan(primaryList List, server Server, record Record, mode Mode) Result {
 	})
 
 	p.result.Record = p.nextRecord()
+	p.result.Lost = slices.Compact(slices.Sorted(slices.Values(append(p.result.Lost, p.findLostLogins()...))))
 
 	return p.result
 }
@@ -261,7 +265,8 @@ func (p *planner) planLogin(onPrimary ag.Login) {
 
 // reportIfChangeIsLost adds a login to the result's list of lost changes, if a failover has lost a change to it. That
 // is so if the login was changed here while this server was the primary, not every replica confirmed the change, and a
-// newer primary has taken over. The caller has found that the login differs from that primary's.
+// newer primary has taken over. The caller has found that the login differs from that primary's. Unlike
+// findLostChanges, this also finds a login that was changed on both.
 func (p *planner) reportIfChangeIsLost(identity, loginName string) {
 	if p.primaryList.Epoch > p.oldRecord.Epoch && containsRef(p.oldRecord.Unconfirmed, identity) {
 		p.result.Lost = append(p.result.Lost, loginName)
@@ -337,6 +342,7 @@ func (p *planner) nextRecord() Record {
 	record := p.oldRecord
 	record.Epoch = max(record.Epoch, p.primaryList.Epoch)
 	record.Unconfirmed = nil // Only a primary has changes that wait for confirmation.
+	record.WasPrimary = false
 
 	if p.mode == Report {
 		return record // Nothing is copied, so there is nothing more to remember.
@@ -351,6 +357,7 @@ func (p *planner) nextRecord() Record {
 	record.Known = withRefsTo(record.Known, shared, p.primaryList.Epoch, newLoginRef)
 	record.Dropped = slices.Clone(p.primaryList.Dropped)
 	record.Changed = slices.Clone(p.primaryList.Changed)
+	record.Touched = slices.Clone(p.primaryList.Touched)
 	record.IntendedDatabases = p.intendedDatabases
 
 	return record
