@@ -338,6 +338,10 @@ func (m *manager) beginHibernationCheck(ctx context.Context) {
 			m.Log.Info("Cannot tell whether the group hibernates", "err", err.Error())
 		}
 
+		if isHibernating {
+			m.copier.ReadBeforeStop(ctx)
+		}
+
 		m.stopsForHibernation.Store(isHibernating)
 	}()
 }

@@ -86,6 +86,11 @@ var taskKinds = map[ag.TaskKind]taskKind{
 	ag.TaskObjects: {
 		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer { return m.copier.SyncNow(t.ID) },
 	},
+	ag.TaskFinalCopy: {
+		answer: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
+			return task.Finished(ag.TaskAnswer{}, m.copier.TakeOver(ctx, t.FinalCopy.From))
+		},
+	},
 	ag.TaskDryRun: {
 		acceptsOldEpoch: true,
 		answer: func(_ context.Context, m *manager, t ag.Task) ag.TaskAnswer {

@@ -497,6 +497,10 @@ func (fakeManager) Objects(_ context.Context, replica string, r managerapi.Objec
 		return nil, nil
 	}
 
+	if r.Final {
+		return []byte("final"), nil
+	}
+
 	return []byte(replica + " has " + r.Revision), nil
 }
 
@@ -519,6 +523,13 @@ func TestObjects_AreForReplicasOnly(t *testing.T) {
 
 	if list, err := as("stranger").Objects(t.Context(), peer, managerapi.ObjectsRequest{}); err == nil || list != nil {
 		t.Errorf("a stranger got %q", list)
+	}
+
+	final := managerapi.ObjectsRequest{Final: true}
+	for name, want := range map[string]string{"ag-1": "final", managerapi.ControllerName: "", "stranger": ""} {
+		if list, err := as(name).Objects(t.Context(), peer, final); string(list) != want {
+			t.Errorf("%s asked for the final list, and got %q, %v", name, list, err)
+		}
 	}
 
 	for _, name := range []string{"ag-1", "ag-2"} { // the second was added after the manager's start

@@ -15,6 +15,10 @@ import (
 // PathObjects gives the server objects that a group does not copy by itself, its logins above all.
 const PathObjects = "/v1/objects"
 
+// PathFinalObjects gives the same list of a former primary, read after its clients were disconnected. Releases before
+// 0.8.0 lack it.
+const PathFinalObjects = "/v1/objects/final"
+
 // maxObjects bounds that list.
 const maxObjects = 16 << 20
 
@@ -26,6 +30,17 @@ type ObjectsRequest struct {
 	Revision string
 	// Fresh asks for a list that is read now.
 	Fresh bool
+	// Final asks for the list of [PathFinalObjects].
+	Final bool
+}
+
+// route returns the method and the path of the request.
+func (r ObjectsRequest) route() (method, path string) {
+	if r.Final {
+		return http.MethodPost, PathFinalObjects
+	}
+
+	return http.MethodGet, PathObjects
 }
 
 // handleObjects sends the list of server objects to a replica. The list holds password hashes, so not even the
@@ -51,6 +66,7 @@ func (s *Server) handleObjects(w http.ResponseWriter, r *http.Request) {
 		Epoch:    epoch,
 		Revision: r.URL.Query().Get("revision"),
 		Fresh:    r.URL.Query().Has("fresh"),
+		Final:    r.URL.Path == PathFinalObjects,
 	})
 	switch {
 	case err != nil:
@@ -91,7 +107,9 @@ func (c *ObjectsClient) Objects(ctx context.Context, peer Peer, request ObjectsR
 	list, err = c.requestObjects(ctx, peer, request)
 	if err != nil {
 		c.Close()
-		return nil, fmt.Errorf("ask the manager of %s (%s): %w", peer.Name, PathObjects, err)
+		_, path := request.route()
+
+		return nil, fmt.Errorf("ask the manager of %s (%s): %w", peer.Name, path, err)
 	}
 
 	return list, nil
@@ -105,9 +123,9 @@ func (c *ObjectsClient) requestObjects(ctx context.Context, peer Peer, request O
 		query.Set("fresh", "true")
 	}
 
-	req, err := http.NewRequestWithContext(
-		ctx, http.MethodGet, "https://"+peer.Name+PathObjects+"?"+query.Encode(), http.NoBody,
-	)
+	method, path := request.route()
+
+	req, err := http.NewRequestWithContext(ctx, method, "https://"+peer.Name+path+"?"+query.Encode(), http.NoBody)
 	if err != nil {
 		return nil, err
 	}

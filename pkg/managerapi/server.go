@@ -95,6 +95,7 @@ func (s *Server) newMux() *http.ServeMux {
 	mux.HandleFunc("GET "+PathBackupFacts, s.handleBackupFacts)
 	mux.HandleFunc("GET "+PathStrayFiles, s.handleStrayFiles)
 	mux.HandleFunc("GET "+PathObjects, s.handleObjects)
+	mux.HandleFunc("POST "+PathFinalObjects, s.handleObjects)
 	mux.HandleFunc("POST "+PathTask, s.handleTask)
 
 	return mux

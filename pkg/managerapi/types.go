@@ -205,6 +205,10 @@ func (t taskRequest) Validate() error {
 		if t.Reconnect == nil || t.Reconnect.Endpoint == "" {
 			return fmt.Errorf("task: reconnect.endpoint is required")
 		}
+	case ag.TaskFinalCopy:
+		if t.FinalCopy == nil || t.FinalCopy.From == "" {
+			return fmt.Errorf("task: finalCopy.from is required")
+		}
 	case ag.TaskDryRun:
 		if t.DryRun == nil {
 			return fmt.Errorf("task: dryRun is required")

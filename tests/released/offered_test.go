@@ -114,7 +114,7 @@ func managers() Facts {
 	}, " ")
 	for _, path := range []string{
 		managerapi.PathTask, managerapi.PathDatabases, managerapi.PathDatabase, managerapi.PathObjects,
-		managerapi.PathStrayFiles,
+		managerapi.PathStrayFiles, managerapi.PathFinalObjects,
 		managerapi.PathBackupFacts, managerapi.PathReport, managerapi.PathBackups, managerapi.PathDirectory,
 	} {
 		f["path "+path] = "yes"

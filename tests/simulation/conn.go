@@ -55,6 +55,10 @@ func (n *node) openSession(ctx context.Context, from *proc, user, password strin
 			done:        make(chan struct{}),
 		}
 		login := engine.LoginRequest{User: user, Password: password, AppName: from.name}
+		if from != n.cluster.clients {
+			login.AppName = "kubectl-mssql " + from.name // The product knows its own sessions by this prefix.
+		}
+
 		from.world.startGoroutine(func() { c.serveSession(login, respond) })
 	})
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"time"
 
@@ -89,6 +90,15 @@ func (h olderHandler) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error
 	}
 
 	return h.Handler.Task(ctx, t)
+}
+
+// Objects implements managerapi.Handler. The path of the final list came later.
+func (h olderHandler) Objects(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
+	if r.Final {
+		return nil, &managerapi.StatusError{Status: http.StatusNotFound, Message: "no reason given"}
+	}
+
+	return h.Handler.Objects(ctx, replica, r)
 }
 
 func status020(m ag.ManagerStatus) ag.ManagerStatus {

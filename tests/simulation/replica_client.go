@@ -85,7 +85,7 @@ func (l *replicaClient) Task(
 	_ ag.Pod,
 	t ag.Task,
 ) (ag.TaskAnswer, error) {
-	if t.Kind == ag.TaskCertificate || t.Kind == ag.TaskExportCertificate {
+	if t.Kind == ag.TaskCertificate || t.Kind == ag.TaskExportCertificate || t.Kind == ag.TaskFinalCopy {
 		return askManagerBlocking(ctx, l.proc, l.cluster.nodeNamed(replica),
 			func(ctx context.Context, h managerapi.Handler) (ag.TaskAnswer, error) { return h.Task(ctx, t) })
 	}

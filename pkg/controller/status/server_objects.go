@@ -11,12 +11,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // maxNamedDifferences is the number of differences that a condition names.
 const maxNamedDifferences = 5
+
+// maxNamedLostChanges keeps the condition within the length that the API server accepts.
+const maxNamedLostChanges = 100
 
 // copyFailureGracePeriod is how long an instance manager must fail to copy before the condition reports it. SQL Server
 // Agent refuses changes of jobs for up to three minutes after each start of a server.
@@ -70,7 +74,7 @@ func judgeObjectReports(f GroupFacts, reports objectReports) (Verdict, bool) {
 	case len(reports.lostChanges) > 0:
 		return falseVerdict(v1alpha1.ReasonLoginChangeLost,
 			"changed too late before the failover, so that the new primary lacks the change: "+
-				strings.Join(reports.lostChanges, ", ")), true
+				humanize.Some(reports.lostChanges, maxNamedLostChanges)), true
 	case len(reports.idleBackupJobs) > 0:
 		named := reports.idleBackupJobs[:min(len(reports.idleBackupJobs), maxNamedDifferences)]
 

@@ -60,8 +60,9 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3105",
 			Name:  "LoginChangeLost",
 			Title: "Login changes lost in a failover",
-			Summary: "Logins were changed in the last seconds before a failover, and the new primary does not " +
-				"have the change.",
+			Summary: "Logins, jobs or messages were created, changed or dropped in the last seconds before a " +
+				"failover, and the new primary does not have the change. A switchover loses a change only if its " +
+				"final copy fails, or if the client does not connect through a Service.",
 			Look: []string{"kubectl mssql events NAME"},
 			Do:   []string{"Repeat the change on the new primary. The condition is True again after ten minutes."},
 		},

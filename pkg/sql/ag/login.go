@@ -105,8 +105,8 @@ type ServerObjects struct {
 	// IdleBackupJobs are backup jobs, at most fifty, that are enabled on this primary alone and back up nothing,
 	// because the group prefers another replica for backups.
 	IdleBackupJobs []string `json:"idle,omitempty"`
-	// LostLoginChanges are the logins that were changed here, on the last primary, too late to reach the new one. They
-	// are reported for some minutes.
+	// LostLoginChanges are the logins, jobs and messages that were changed here, on the last primary, too late to reach
+	// the new one. They are reported for some minutes.
 	LostLoginChanges []string `json:"lost,omitempty"`
 	// Notices are what else has happened to logins in the last minutes.
 	Notices []LoginNotice `json:"notices,omitempty"`

@@ -37,6 +37,8 @@ type Task struct {
 	MasterKey *MasterKeyTask `json:"masterKey,omitempty"`
 	// Reconnect belongs to [TaskReconnect].
 	Reconnect *ReconnectTask `json:"reconnect,omitempty"`
+	// FinalCopy belongs to [TaskFinalCopy].
+	FinalCopy *FinalCopyTask `json:"finalCopy,omitempty"`
 	// DryRun belongs to [TaskDryRun].
 	DryRun *DryRun `json:"dryRun,omitempty"`
 }
@@ -54,6 +56,9 @@ const (
 	TaskStepAside TaskKind = "step-aside"
 	// TaskObjects compares logins and jobs with the primary's at once. It fails when some differ afterwards.
 	TaskObjects TaskKind = "objects"
+	// TaskFinalCopy copies the logins and jobs of the old primary to the replica that is being promoted. Its answer
+	// comes when the copy has ended.
+	TaskFinalCopy TaskKind = "final-copy"
 	// TaskLogin gives an application its login.
 	TaskLogin TaskKind = "login"
 	// TaskWindowsLogin is TaskLogin for an account or group of Active Directory.
@@ -69,6 +74,14 @@ const (
 	// TaskProof is a step of a restore test.
 	TaskProof TaskKind = "proof"
 )
+
+// FinalCopyTimeout is how long an instance manager works on a [TaskFinalCopy].
+const FinalCopyTimeout = 3 * time.Second
+
+// FinalCopyTask names the old primary of a [TaskFinalCopy].
+type FinalCopyTask struct {
+	From string `json:"from"`
+}
 
 // BackupTask asks for a backup of each database that the manager is responsible for.
 type BackupTask struct {

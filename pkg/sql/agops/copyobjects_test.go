@@ -19,6 +19,15 @@ func (f tasksFunc) Task(_ context.Context, _ ag.Key, replica string, _ ag.Pod, t
 	return f(replica, t), nil
 }
 
+// replicasThatCopy returns a primary, a secondary that has just started, and one of 0.1.0.
+func replicasThatCopy() []ag.Replica {
+	return []ag.Replica{
+		{Name: "ag1-0", Manager: ag.ManagerStatus{Reach: ag.ReachOK, Objects: &ag.ServerObjects{}}},
+		{Name: "ag1-1", Manager: ag.ManagerStatus{Reach: ag.ReachOK, Level: ag.ManagerLevel}},
+		{Name: "ag1-2"},
+	}
+}
+
 func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 	t.Parallel()
 	running := ag.TaskAnswer{State: ag.TaskRunning, Step: "comparing"}
@@ -60,7 +69,7 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 			actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-1"),
 			under:   &ag.Operation{Phase: ag.PhaseDemoting},
 		},
-		"a manager that copies nothing (yet)": {actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-2")},
+		"a manager that copies nothing": {actions: begin(ag.PhaseDemoting, "ag1-0", "ag1-2")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -79,11 +88,8 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 				})
 				e := NewEngine(Options{Clock: clock.RealClock{}, Setup: &Setup{Tasks: tasks, Clock: clock.RealClock{}}})
 				r := Report{Decision: ag.Decision{Actions: x.actions}, Authority: ag.Authority{Operation: x.under}}
-				r.Snapshot.Replicas = []ag.Replica{
-					{Name: "ag1-0"},
-					{Name: "ag1-1", Manager: ag.ManagerStatus{Objects: &ag.ServerObjects{}}},
-					{Name: "ag1-2"},
-				}
+				r.Authority.Holder.Replica = "ag1-0"
+				r.Snapshot.Replicas = replicasThatCopy()
 				began := time.Now()
 				e.copyObjectsBeforeSwitchover(t.Context(), &r)
 
@@ -94,6 +100,87 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 				if got := len(r.Events); (got > 0) != (x.event != "") ||
 					(got > 0 && !strings.Contains(r.Events[0].Message, x.event)) {
 					t.Errorf("events %+v, want %q", r.Events, x.event)
+				}
+			})
+		})
+	}
+}
+
+// slowTasks gives its answer after a delay.
+type slowTasks struct {
+	delay  time.Duration
+	answer ag.TaskAnswer
+}
+
+func (s slowTasks) Task(ctx context.Context, _ ag.Key, _ string, _ ag.Pod, _ ag.Task) (ag.TaskAnswer, error) {
+	select {
+	case <-time.After(s.delay):
+		return s.answer, nil
+	case <-ctx.Done():
+		return ag.TaskAnswer{}, ctx.Err()
+	}
+}
+
+func TestFinalCopy_DelaysNoActionAndIsBounded(t *testing.T) {
+	t.Parallel()
+
+	done := slowTasks{delay: time.Second, answer: ag.TaskAnswer{State: ag.TaskDone}}
+	hangs := slowTasks{delay: time.Hour}
+	tooOld := slowTasks{answer: ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Cause: ag.CauseUnknownTask}}}
+	switchover := ag.Operation{Kind: ag.OperationSwitchover, From: "ag1-0", Target: "ag1-1"}
+
+	for name, x := range map[string]struct {
+		operation ag.Operation
+		tasks     slowTasks
+		failure   *ag.Error // of FAILOVER
+		waits     time.Duration
+		warnings  int
+	}{
+		"a switchover":        {operation: switchover, tasks: done, waits: time.Second},
+		"a copy that hangs":   {operation: switchover, tasks: hangs, waits: finalCopyTimeout, warnings: 1},
+		"a target of 0.7.0":   {operation: switchover, tasks: tooOld},
+		"a refused promotion": {operation: switchover, tasks: hangs, failure: &ag.Error{Kind: ag.ErrMsg}},
+		"a promotion that lasts": {
+			operation: switchover, tasks: done, failure: &ag.Error{Kind: ag.ErrTimeout}, waits: time.Second,
+		},
+		"waking with another primary": {
+			operation: ag.Operation{Kind: ag.OperationFailover, IsWake: true, From: "ag1-0", Target: "ag1-1"},
+			tasks:     done,
+			waits:     time.Second,
+		},
+		"a failover": {
+			operation: ag.Operation{Kind: ag.OperationFailover, From: "ag1-0", Target: "ag1-1"},
+			tasks:     hangs,
+		},
+		"an aborted switchover": {
+			operation: ag.Operation{Kind: ag.OperationSwitchover, From: "ag1-1", Target: "ag1-1"},
+			tasks:     hangs,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				e := NewEngine(
+					Options{Clock: clock.RealClock{}, Setup: &Setup{Tasks: x.tasks, Clock: clock.RealClock{}}},
+				)
+				promotion := ag.Promote{Replica: x.operation.Target}
+
+				var r Report
+				r.Snapshot.Replicas = replicasThatCopy()
+				r.Decision.Actions = []ag.Action{ag.Swap{Next: ag.Authority{Operation: &x.operation}}, promotion}
+
+				began := time.Now()
+				finish := e.startFinalCopy(t.Context(), &r)
+
+				if delay := time.Since(began); delay > 0 {
+					t.Errorf("the actions are delayed by %s", delay)
+				}
+
+				r.Outcomes = []ag.Outcome{{Action: promotion, Err: x.failure}}
+				finish()
+
+				if took := time.Since(began); took != x.waits || len(r.Events) != x.warnings {
+					t.Errorf("waited %s with the events %+v, want %s and %d", took, r.Events, x.waits, x.warnings)
 				}
 			})
 		})

@@ -266,7 +266,10 @@ func (e *Engine) applyDecision(ctx context.Context, report *Report, passBegan ti
 	}
 
 	e.copyObjectsBeforeSwitchover(ctx, report)
+
+	finishFinalCopy := e.startFinalCopy(ctx, report)
 	e.executeActions(ctx, report, report.Decision.Actions)
+	finishFinalCopy()
 
 	withOutcomes := decide.RecordOutcomes(report.Memory, report.Outcomes, report.Now)
 	if err := e.saveMemory(ctx, report, withOutcomes); err != nil {

@@ -18,6 +18,14 @@ WHERE s.is_user_process = 1 AND s.session_id <> @@SPID AND (s.program_name IS NU
   OR s.program_name NOT LIKE N'kubectl-mssql%' AND s.program_name NOT LIKE N'SQLAgent - %' AND s.program_name <> N'SQLServerCEIP')`)
 }
 
+// ApplicationSessions lists the sessions of [ClientSessions] without those of job steps.
+func ApplicationSessions() string {
+	return namedBatch("ApplicationSessions", `SELECT s.session_id
+FROM sys.dm_exec_sessions AS s
+WHERE s.is_user_process = 1 AND s.session_id <> @@SPID AND (s.program_name IS NULL
+  OR s.program_name NOT LIKE N'kubectl-mssql%' AND s.program_name NOT LIKE N'SQLAgent - %' AND s.program_name <> N'SQLServerCEIP')`)
+}
+
 // EndSession rolls back a session's transaction and closes its connection. The session is listed until
 // the rollback has ended.
 func EndSession(id int64) string { return namedBatch("EndSession", "KILL "+strconv.FormatInt(id, 10)) }

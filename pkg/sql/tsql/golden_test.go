@@ -132,6 +132,7 @@ func serverTexts() []goldenText {
 	return []goldenText{
 		{name: "create group contained", text: tsql.CreateGroup(contained, someTime)},
 		{name: "client sessions", text: tsql.ClientSessions()},
+		{name: "application sessions", text: tsql.ApplicationSessions()},
 		{name: "end session", text: tsql.EndSession(77)},
 		{name: "is inside contained group", text: tsql.IsInsideContainedGroup()},
 		{name: "user sids", text: tsql.UserSIDs(oddName)},

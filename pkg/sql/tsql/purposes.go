@@ -272,7 +272,12 @@ var purposes = []Purpose{
 	{
 		Step:   "closing the server for a cutover",
 		Effect: "the cutover cannot finish",
-		names:  []string{"ClientSessions", "EndSession"},
+		names:  []string{"ClientSessions"},
+	},
+	{
+		Step:   "ending the sessions of clients",
+		Effect: "a cutover cannot finish, and a switchover can lose changes of logins and jobs",
+		names:  []string{"ApplicationSessions", "EndSession"},
 	},
 	{
 		Step:   "working inside a database",

@@ -33,6 +33,7 @@ type Copier struct {
 	// roundRequests requests a round now. The loop closes the channel that it receives when that round has ended.
 	roundRequests chan chan struct{}
 	syncRequest   syncRequest
+	handover      handover
 	// loginTasks is a separate queue, so that a login does not wait for a database, which may take hours to join.
 	loginTasks *task.Queue
 	// windowsTasks is a separate queue too, so that no SQL login waits for Active Directory.
@@ -54,10 +55,11 @@ func NewCopier(server *local.Server, leaseState func() lease.State, lister Liste
 		recovery:      recovery,
 		lister:        lister,
 		roundRequests: make(chan chan struct{}),
+		handover:      handover{steps: make(chan func(*local.SysadminSession))},
 		loginTasks:    task.NewQueue(),
 		windowsTasks:  task.NewQueue(),
 	}
-	cp.jobs = jobCopier{Server: server, askOthers: cp.askOthers}
+	cp.jobs = jobCopier{Server: server, askOthers: cp.askOthers, noteLost: cp.noteLostChanges}
 
 	return cp
 }

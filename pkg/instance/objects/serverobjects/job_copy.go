@@ -35,13 +35,15 @@ type jobCopier struct {
 	*local.Server
 	// askOthers returns the lists of the other replicas, and the names of those that do not respond.
 	askOthers func(ctx context.Context, epoch int64) (others []objectsync.List, silent []string)
-	state     jobCopies
+	// noteLost stores the names of jobs and messages whose changes have not reached the new primary.
+	noteLost func(names []string) error
+	state    jobCopies
 }
 
 // jobCopies is the copy loop's state for jobs and messages.
 type jobCopies struct {
-	// lastReading is the result of the last read as the primary, made at readAt. It is valid only if
-	// hasReading is true.
+	// lastReading is the result of the last read in any role, made at readAt. Only if hasReading is true has a job that
+	// is gone since then been dropped on a primary.
 	lastReading serverJobs
 	hasReading  bool
 	readAt      time.Duration
@@ -120,7 +122,9 @@ func (jc *jobCopier) addPrimaryJobsToList(
 		reading.FirstSinceStart = !state.hasReading || jc.mayHaveLostJobsToRestore(ctx, conn, localJobs.jobs)
 
 		jobRecord = updateNamedRecord(
-			jc, objectsync.Jobs, jc.jobMode(), jobRecord, reading, state.lastReading.jobs, localJobs.jobs,
+			jc, objectsync.Jobs, jc.jobMode(), jobRecord, reading,
+			objectsync.JobsForNextPrimary(state.lastReading.jobs, jobRecord),
+			objectsync.JobsForNextPrimary(localJobs.jobs, jobRecord),
 		)
 		messageRecord = updateNamedRecord(
 			jc, objectsync.Messages, jc.LoginMode(), messageRecord, reading, state.lastReading.messages,
@@ -135,13 +139,17 @@ func (jc *jobCopier) addPrimaryJobsToList(
 			)
 		}
 
-		if jobRecord.WasSecondary { // this server was a secondary, and has not enabled all of the primary's jobs yet
+		switch {
+		case jobRecord.WasSecondary && reading.IsFinal: // A former primary enables nothing.
+		case jobRecord.WasSecondary: // This server has not enabled all of the primary's jobs yet.
 			jobRecord.JobsToEnable, err = enableJobs(ctx, conn, &localJobs, jobRecord.JobsToEnable)
 			err = errors.Join(err, jc.setUpChangeCapture(ctx, conn, localJobs))
 			jobRecord.WasSecondary = err != nil // try again in the next round
 			problem = errors.Join(problem, err)
-		} else if err := jc.saveCapture(objectsync.Capture{Known: true, Jobs: localJobs.captureJobs}); err != nil {
-			return err
+		default:
+			if err := jc.saveCapture(objectsync.Capture{Known: true, Jobs: localJobs.captureJobs}); err != nil {
+				return err
+			}
 		}
 
 		if err := jc.saveJobRecords(jobRecord, messageRecord); err != nil {
@@ -306,8 +314,12 @@ func (jc *jobCopier) followJobs(
 		return nil, nil, err
 	}
 
-	// Plan the changes, and save the records before the server is changed.
 	jobRecord, messageRecord := jc.jobRecords()
+	if err := jc.noteLost(jc.findLostChanges(primaryList, localJobs, jobRecord, messageRecord)); err != nil {
+		return nil, nil, err
+	}
+
+	// Plan the changes, and save the records before the server is changed.
 	messageChanges, messageDiffs, messageRecord := objectsync.Messages.Plan(
 		primaryList.Messages, primaryList.Epoch, localJobs.messages, messageRecord, jc.LoginMode(),
 	)
@@ -345,6 +357,9 @@ func (jc *jobCopier) followJobs(
 		}
 	}
 
+	jc.state.lastReading = localJobs
+	jc.state.readAt = jc.Clock.Now().Mono
+
 	// Disable the jobs that must run only on the primary, except in Report mode.
 	jobRecord.Complete = jobRecord.CopyingHasBegun && primaryList.Jobs.Complete
 	messageRecord.Complete = messageRecord.CopyingHasBegun && primaryList.Messages.Complete
@@ -369,6 +384,25 @@ func (jc *jobCopier) followJobs(
 	jobDiffs = append(jobDiffs, jc.compareUncopied(ctx, conn, primaryList, localJobs)...)
 
 	return messageDiffs, jobDiffs, err
+}
+
+// findLostChanges names the jobs and messages whose last changes on this server, as the primary, the present primary
+// lacks.
+func (jc *jobCopier) findLostChanges(
+	primaryList objectsync.List,
+	localJobs serverJobs,
+	jobRecord, messageRecord objectsync.Record,
+) []string {
+	lost := objectsync.Messages.Lost(
+		primaryList.Messages, primaryList.Epoch, localJobs.messages, messageRecord, jc.LoginMode(),
+	)
+
+	jobs := objectsync.JobsForNextPrimary(localJobs.jobs, jobRecord)
+	for _, name := range objectsync.Jobs.Lost(primaryList.Jobs, primaryList.Epoch, jobs, jobRecord, jc.jobMode()) {
+		lost = append(lost, "job "+name)
+	}
+
+	return lost
 }
 
 // compareUncopied describes how this server differs from the primary in the objects that are not copied, such as those

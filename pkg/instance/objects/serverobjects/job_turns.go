@@ -5,6 +5,7 @@ package serverobjects
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -55,6 +56,43 @@ func enableJob(ctx context.Context, conn mssql.Conn, job ag.Job) error {
 	}
 
 	return err
+}
+
+// enableJobsOncePromoted waits until the server is the primary, and enables the jobs that ran on the last one. The next
+// round would do that too, but by then it could undo that a client has disabled one of them. That round is left to
+// enable the jobs that fail here, and those that start with SQL Server Agent, which need their databases at once.
+func (jc *jobCopier) enableJobsOncePromoted(ctx context.Context, conn mssql.Conn) error {
+	jobRecord, messageRecord := jc.jobRecords()
+
+	var names []string
+	for _, job := range jc.state.lastReading.jobs {
+		if slices.Contains(jobRecord.JobsToEnable, job.Name) && !objectsync.StartsWithAgent(job) {
+			names = append(names, job.Name)
+		}
+	}
+
+	if len(names) == 0 {
+		return nil
+	}
+
+	if err := awaitPrimaryRole(ctx, conn, jc.Server); err != nil {
+		return err
+	}
+
+	localJobs, err := readJobs(ctx, conn)
+	if err != nil {
+		return err
+	}
+
+	jc.state.primaryJobsDisabled = false
+	failed, err := enableJobs(ctx, conn, &localJobs, names)
+	jc.state.lastReading = localJobs
+
+	jobRecord.JobsToEnable = slices.DeleteFunc(slices.Clone(jobRecord.JobsToEnable), func(name string) bool {
+		return slices.Contains(names, name) && !slices.Contains(failed, name)
+	})
+
+	return errors.Join(err, jc.saveJobRecords(jobRecord, messageRecord))
 }
 
 // startJob starts a job. It returns no error if the job is already running or SQL Server Agent is not running.

@@ -74,17 +74,19 @@ type loginCopies struct {
 	// primary is too old to send them.
 	comparedSinceStart bool
 
-	// Only the copy loop uses the remaining fields. previousLogins, digest and published come from the last reading as
-	// primary, at readAt.
+	// Only the copy loop uses the remaining fields. previousLogins is the last reading in any role, and wasInterrupted
+	// is true if the server has been a secondary since its last reading as the primary.
 	previousLogins []ag.Login
-	digest         string
-	readAt         time.Duration
-	readDuration   time.Duration // duration of the read in the last round, or 0 if there was none
-	published      objectsync.List
-	serverStart    int64
-	appliedList    objectsync.List
-	appliedAt      time.Duration
-	creator        loginCreator
+	wasInterrupted bool
+	// digest and published come from the last reading as primary, at readAt.
+	digest       string
+	readAt       time.Duration
+	readDuration time.Duration // duration of the read in the last round, or 0 if there was none
+	published    objectsync.List
+	serverStart  int64
+	appliedList  objectsync.List
+	appliedAt    time.Duration
+	creator      loginCreator
 }
 
 type confirmation struct {
@@ -116,7 +118,7 @@ func (cp *Copier) CopyLoop(ctx context.Context) {
 			session.Close()
 		}
 
-		roundDone = cp.awaitRound(ctx, wait)
+		roundDone = cp.awaitRound(ctx, session, wait)
 	}
 }
 
@@ -166,22 +168,23 @@ func (cp *Copier) publishOrFollow(
 		return askInterval, nil
 	}
 
-	if cp.logins.serverStart != cp.Starts.Load() { // SQL Server has restarted
-		cp.logins.serverStart = cp.Starts.Load()
-		cp.logins.previousLogins = nil
-		cp.jobs.state = jobCopies{}
-		cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = false })
-	}
+	cp.forgetReadingsOfEarlierStart()
 
 	if view.Local.Role == ag.RolePrimary {
 		if cp.HasLease() && cp.leaseState().GrantedEpoch == 0 {
 			return askInterval, nil // The group has a Lease, and this primary does not hold it, so it must not publish.
 		}
 
+		cp.handover.promotionDeadline = 0
+
 		return cp.publishAsPrimary(ctx, session, forceRead)
 	}
 
-	cp.logins.previousLogins = nil
+	if cp.isHandoverUnderWay(view) {
+		return handoverPause, nil
+	}
+
+	cp.logins.wasInterrupted = true
 	cp.jobs.state.hasReading = false
 
 	cp.logins.published = objectsync.List{}
@@ -192,6 +195,18 @@ func (cp *Copier) publishOrFollow(
 	}
 
 	return askInterval, errors.Join(jobsErr, cp.followPrimary(ctx, session, view.Local.Primary, forceRead))
+}
+
+// forgetReadingsOfEarlierStart discards what was read before a restart of SQL Server.
+func (cp *Copier) forgetReadingsOfEarlierStart() {
+	if cp.logins.serverStart == cp.Starts.Load() {
+		return
+	}
+
+	cp.logins.serverStart = cp.Starts.Load()
+	cp.logins.previousLogins = nil
+	cp.jobs.state = jobCopies{}
+	cp.logins.withLock(func(l *loginCopies) { l.comparedSinceStart = false })
 }
 
 // saveLoginRecord stores the record of copied logins on the volume, if it has changed. The caller must not act on a

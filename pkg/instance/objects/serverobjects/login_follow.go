@@ -105,21 +105,19 @@ func (cp *Copier) applyPrimaryList(
 
 		record := cp.LoginRecord()
 		mode := cp.LoginMode()
-		if !record.CopyingHasBegun { // this is the first comparison
-			cp.alignSAHash(primaryList.Logins, server.Logins)
 
-			if v := cp.View.Snapshot(); mode == objectsync.Sync && v.Local.Role == ag.RoleNone {
-				mode = objectsync.Overwrite // on a new replica, all existing logins were created by SQL Server
-			}
+		isFirstComparison := !record.CopyingHasBegun
+		if isFirstComparison || record.WasPrimary {
+			cp.alignSAHash(primaryList.Logins, server.Logins)
+		}
+
+		if isFirstComparison && mode == objectsync.Sync && cp.View.Snapshot().Local.Role == ag.RoleNone {
+			mode = objectsync.Overwrite // on a new replica, all existing logins were created by SQL Server
 		}
 
 		plan := objectsync.Plan(primaryList, server, record, mode)
 		plan.Record.Complete = record.Complete
-		if len(plan.Lost) > 0 {
-			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary",
-				"logins", plan.Lost)
-			results.notices[ag.NoticeChangeLost] = plan.Lost
-		}
+		plan.Record = cp.withLostChanges(plan.Record, plan.Lost)
 
 		// Save the notices and the planned record before the server is changed.
 		for _, reason := range slices.Sorted(maps.Keys(results.notices)) {
@@ -160,6 +158,21 @@ func (cp *Copier) applyPrimaryList(
 	return errors.New("the logins do not become equal to the primary's: another client changes them")
 }
 
+// withLostChanges logs the logins, jobs or messages whose changes are lost, and returns the record with their notices.
+func (cp *Copier) withLostChanges(record objectsync.Record, names []string) objectsync.Record {
+	if len(names) > 0 {
+		cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary",
+			"logins", names)
+	}
+
+	return record.WithLostChanges(cp.Clock.Now().Wall, names)
+}
+
+// noteLostChanges stores the notices of lost changes to jobs or messages. All notices are in the record of logins.
+func (cp *Copier) noteLostChanges(names []string) error {
+	return cp.saveLoginRecord(cp.withLostChanges(cp.LoginRecord(), names))
+}
+
 // finishComparison runs once no action on logins is left. It applies the primary's jobs and messages, publishes this
 // server's own list, and records the remaining differences in the status.
 func (cp *Copier) finishComparison(
@@ -173,6 +186,8 @@ func (cp *Copier) finishComparison(
 	slices.SortFunc(differences, func(a, b ag.LoginDifference) int {
 		return strings.Compare(a.Login+a.What, b.Login+b.What)
 	})
+
+	cp.logins.previousLogins = slices.Clone(server.Logins)
 
 	// The record knows a login by its SID, and a role by its name.
 	known := map[string]bool{}
@@ -221,7 +236,7 @@ func (cp *Copier) applyActions(
 	results actionResults,
 ) error {
 	for _, action := range todo {
-		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
+		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary && !cp.handover.isTakingOver {
 			return errors.New("the server has become the primary")
 		}
 

@@ -15,12 +15,19 @@ import (
 // ListFor returns the list of logins and jobs for another replica, or nil if that replica has the current revision. The
 // list contains password hashes and must not be logged.
 func (cp *Copier) ListFor(ctx context.Context, replica string, request managerapi.ObjectsRequest) ([]byte, error) {
-	if request.Fresh {
+	switch {
+	case request.Final:
+		if err := cp.runHandoverStep(ctx, cp.publishFinalList); err != nil {
+			return nil, err
+		}
+	case request.Fresh:
+		cp.handover.announcedUntil.Store(int64(cp.Clock.Now().Mono + announcementValidity))
 		cp.requestRound(ctx, freshReadTimeout)
 	}
 
 	now := cp.Clock.Now().Mono
 	view := cp.View.Snapshot()
+	isPrimary := view.LocalKnown && view.Local.Role == ag.RolePrimary
 	state := &cp.logins
 	state.mu.Lock()
 	defer state.mu.Unlock()
@@ -28,7 +35,7 @@ func (cp *Copier) ListFor(ctx context.Context, replica string, request managerap
 	switch {
 	case state.revision == "":
 		return nil, fmt.Errorf("the logins of %s were not read yet", cp.Identity.Pod)
-	case state.publishesAsPrimary && (!view.LocalKnown || view.Local.Role != ag.RolePrimary):
+	case state.publishesAsPrimary && !isPrimary && !request.Final:
 		return nil, fmt.Errorf("%s is not the primary any more", cp.Identity.Pod)
 	}
 

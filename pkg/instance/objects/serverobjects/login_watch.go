@@ -35,28 +35,19 @@ func (cp *Copier) publishAsPrimary(
 	began := cp.Clock.Now()
 	leaseState := cp.leaseState()
 	reading := objectsync.Reading{
-		Before:          cp.logins.previousLogins,
-		FirstSinceStart: cp.logins.previousLogins == nil,
-		Epoch:           leaseState.GrantedEpoch,
-		At:              began.Wall,
+		Epoch: leaseState.GrantedEpoch,
+		At:    began.Wall,
 		HasProofOfAuthority: leaseState.Proof.Valid &&
 			leaseState.Proof.Epoch == leaseState.GrantedEpoch &&
 			began.Mono-leaseState.Proof.Sent <= cp.Timing().ProofValidity,
 	}
-	list := cp.logins.published
 
-	changed, problem, err := cp.readLoginsIfChanged(ctx, conn, reading, &list, forceRead)
+	problem, err := cp.readAndPublish(ctx, conn, reading, forceRead || !cp.logins.published.Primary)
 	if err != nil {
 		return watchInterval, err
 	}
 
-	// a job error does not stop the logins from being published
-	problem = errors.Join(problem, cp.jobs.addPrimaryJobsToList(ctx, conn, reading, &list, forceRead))
-	if changed || !reflect.DeepEqual(list, cp.logins.published) {
-		cp.publishList(list)
-		cp.logins.published = list
-	}
-
+	list := cp.logins.published
 	cp.recordStatus(len(list.Logins), list.Complete, nil, nil)
 	cp.logins.withLock(func(l *loginCopies) {
 		l.status.RunningJobs = cp.jobs.state.lastReading.longRunning[:min(
@@ -70,6 +61,36 @@ func (cp *Copier) publishAsPrimary(
 	})
 
 	return max(watchInterval, min(readPauseFactor*cp.logins.readDuration, maxReadPause)), problem
+}
+
+// readAndPublish reads the logins and jobs of the present or the last primary, and publishes them if they have changed.
+// After a problem the list is published all the same, and after an error it is not.
+func (cp *Copier) readAndPublish(
+	ctx context.Context,
+	conn mssql.Conn,
+	reading objectsync.Reading,
+	forceRead bool,
+) (problem, err error) {
+	reading.Before = cp.logins.previousLogins
+	reading.FirstSinceStart = reading.Before == nil || cp.logins.wasInterrupted
+	list := cp.logins.published
+
+	changed, problem, err := cp.readLoginsIfChanged(ctx, conn, reading, &list, forceRead)
+	if err != nil {
+		return nil, err
+	}
+
+	// Jobs have no digest, so the final reading always reads them.
+	problem = errors.Join(
+		problem,
+		cp.jobs.addPrimaryJobsToList(ctx, conn, reading, &list, forceRead || reading.IsFinal),
+	)
+	if changed || !reflect.DeepEqual(list, cp.logins.published) {
+		cp.publishList(list)
+		cp.logins.published = list
+	}
+
+	return problem, nil
 }
 
 // readLoginsIfChanged updates list with the primary's logins, and reports whether it has read them. It skips the
@@ -94,7 +115,7 @@ func (cp *Copier) readLoginsIfChanged(
 
 	now := cp.Clock.Now().Mono
 	cp.logins.readDuration = 0
-	if len(record.Unconfirmed) > 0 && cp.isRevisionConfirmed(now) {
+	if len(record.Unconfirmed) > 0 && (reading.IsFinal || cp.isRevisionConfirmed(now)) {
 		record.Unconfirmed = nil // clear it before this read adds changes that no replica has yet
 	}
 
@@ -134,6 +155,7 @@ func (cp *Copier) readLoginsIfChanged(
 
 	// The copy is never nil, because nil means that there was no reading since the start.
 	cp.logins.previousLogins = append([]ag.Login{}, server.Logins...)
+	cp.logins.wasInterrupted = false
 	cp.logins.digest = digest
 	cp.logins.readAt = now
 	list.Epoch = reading.Epoch
@@ -143,6 +165,7 @@ func (cp *Copier) readLoginsIfChanged(
 	list.Dropped = record.Dropped
 	list.LeftAlone = record.LeftAlone
 	list.Changed = record.Changed
+	list.Touched = record.Touched
 
 	return true, recoveryErr, nil
 }
@@ -281,7 +304,12 @@ func (cp *Copier) requestList(
 	replica string,
 	request managerapi.ObjectsRequest,
 ) (objectsync.List, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	timeout := askTimeout
+	if request.Final {
+		timeout += serviceDelay
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	var list objectsync.List

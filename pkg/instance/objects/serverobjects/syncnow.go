@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -21,8 +22,9 @@ const (
 )
 
 // awaitRound waits until the next round of copying is due, or until a caller requests one. For a request it returns a
-// channel, which must be closed after the round. Otherwise it returns nil.
-func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struct{} {
+// channel, which must be closed after the round. Otherwise it returns nil. A step of a handover ends the wait too, and
+// runs before the round.
+func (cp *Copier) awaitRound(ctx context.Context, session *local.SysadminSession, wait time.Duration) chan struct{} {
 	// A short pause is aligned with the other loops. A longer one limits the load on the server, and must not end
 	// early.
 	if wait <= watchInterval {
@@ -37,6 +39,8 @@ func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struc
 	case <-ctx.Done():
 	case asked := <-cp.roundRequests:
 		return asked
+	case step := <-cp.handover.steps:
+		step(session)
 	}
 
 	return nil
@@ -87,8 +91,7 @@ func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	request.id = id
 	request.answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "the logins and jobs of the primary are being compared"}
 	go func() {
-		done := cp.requestRound(context.Background(), syncNowTimeout)
-		answer := cp.syncResult(done)
+		answer := cp.syncResult(cp.compareNow())
 		request.mu.Lock()
 		defer request.mu.Unlock()
 
@@ -98,6 +101,31 @@ func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	}()
 
 	return request.answer
+}
+
+// compareNow requests a round, and reports whether it has ended in time. An instance manager that has just started may
+// not know its server's role or the primary yet, so that a round does nothing. Such a round is repeated.
+func (cp *Copier) compareNow() bool {
+	ctx, cancel := context.WithTimeout(context.Background(), syncNowTimeout)
+	defer cancel()
+
+	for cp.requestRound(ctx, syncNowTimeout) {
+		if cp.Status(cp.Clock.Now(), "") != nil {
+			return true
+		}
+
+		local.Sleep(ctx, firstCopyPoll)
+	}
+
+	return false
+}
+
+// ReadBeforeStop lets a primary that is about to stop record its latest drops. After the next start, a login or job
+// that is missing without such a record is created again from the other replicas.
+func (cp *Copier) ReadBeforeStop(ctx context.Context) {
+	if cp.lister != nil && cp.View.Snapshot().Local.Role == ag.RolePrimary {
+		cp.requestRound(ctx, freshReadTimeout)
+	}
 }
 
 // syncResult returns the answer to a SyncNow request. It is a failure if the comparison has not ended in time, has met
