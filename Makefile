@@ -158,7 +158,7 @@ $(SUITES): export KUBECTL_MSSQL_FOR = $(FOR)
 $(SUITES): e2e-%:
 	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_SUITE=$* $(GOTEST) -count=1 -timeout 120m $(if $(filter exam refusals,$*),-parallel 5) -v -run 'Test(?i:$*)$(if $(filter pairs,$*),/)$(PART)' ./tests/e2e $(ARGS)
 e2e-faults: deps image ## Faults of processes, pods, nodes, networks and control plane on the local cluster (about 40 minutes)
-e2e-changes: cluster-deps build image ## Fence, resize, restart and a move without an operator under a writing client (about fifteen minutes)
+e2e-changes: cluster-deps build image ## Fence, resize, restart and a move without an operator under a writing client (about twenty minutes; PART=_Logins runs one)
 e2e-calm: cluster-deps build image ## Planned operations raise no warning, and hide no killed replica (about ten minutes)
 e2e-pairs: deps build image ## Twenty pairs of changes at once under a writing client (PART=ScriptAndCrash runs one)
 e2e-random: deps build image ## Random changes, wrong edits and faults under a writing client (about twenty minutes; SEEDS=1..12, FOR=75m, PART=_Seeds)

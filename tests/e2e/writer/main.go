@@ -3,7 +3,8 @@
 // GET /report and resets the measurement with POST /reset. POST /server?address=HOST:PORT
 // sends its later connections to another server, and POST /dial?timeout=DURATION limits their TCP handshake. With
 // -binding it is an application that has nothing but the connection Secret of its login, and reads too.
-// POST /try/BATCH runs a batch, given in hexadecimal digits, and answers with its value or its error.
+// POST /try/BATCH runs a batch, given in hexadecimal digits, and answers with its value or its error. POST
+// /master/new/BATCH does the same in master, and POST /master/kept/BATCH in a session there that stays open.
 package main
 
 import (
@@ -108,6 +109,7 @@ func run() error {
 
 		_ = json.NewEncoder(w).Encode(answer)
 	})
+	mux.Handle("POST /master/{session}/{batch}", &masterSessions{settings: s})
 	srv := &http.Server{Addr: listen, Handler: mux, ReadHeaderTimeout: 5 * time.Second}
 	go func() {
 		<-ctx.Done()
