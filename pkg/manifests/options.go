@@ -56,6 +56,24 @@ type Options struct {
 	// Patches are strategic merge patches, each with apiVersion, kind and metadata.name
 	// of a rendered object, applied last and in order.
 	Patches []string `json:"patches,omitempty"`
+	// Built is the image that --push has built last. It has a key of its own in the settings, because older plugins
+	// refuse an option that they do not know.
+	Built BuiltImage `json:"-"`
+}
+
+// BuiltImage is an image whose architectures are known, because the plugin has built it.
+type BuiltImage struct {
+	Name          string
+	Architectures []string
+}
+
+// imageArchitectures returns the architectures of Image, or nil if they are not known.
+func (o *Options) imageArchitectures() []string {
+	if o.Built.Name != o.Image {
+		return nil
+	}
+
+	return o.Built.Architectures
 }
 
 // Default returns the options with which deploy/install.yaml is rendered.

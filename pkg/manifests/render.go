@@ -324,20 +324,39 @@ func newDeployment(o Options) *appsv1.Deployment {
 						RunAsNonRoot:   ptr.To(true),
 						SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 					},
-					Affinity: &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
-						PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
-							Weight: 100,
-							PodAffinityTerm: corev1.PodAffinityTerm{
-								LabelSelector: &metav1.LabelSelector{MatchLabels: controllerSelector()},
-								TopologyKey:   corev1.LabelHostname,
-							},
-						}},
-					}},
+					Affinity:   newAffinity(o),
 					Containers: []corev1.Container{newControllerContainer(o)},
 				},
 			},
 		},
 	}
+}
+
+// newAffinity spreads the operator's pods over the nodes. If the architectures of the image are known, it keeps the
+// pods off all other nodes, which could not pull it.
+func newAffinity(o Options) *corev1.Affinity {
+	affinity := &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
+		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
+			Weight: 100,
+			PodAffinityTerm: corev1.PodAffinityTerm{
+				LabelSelector: &metav1.LabelSelector{MatchLabels: controllerSelector()},
+				TopologyKey:   corev1.LabelHostname,
+			},
+		}},
+	}}
+
+	if architectures := o.imageArchitectures(); len(architectures) > 0 {
+		fitsImage := corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{
+			{Key: corev1.LabelArchStable, Operator: corev1.NodeSelectorOpIn, Values: architectures},
+		}}
+		affinity.NodeAffinity = &corev1.NodeAffinity{
+			RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
+				NodeSelectorTerms: []corev1.NodeSelectorTerm{fitsImage},
+			},
+		}
+	}
+
+	return affinity
 }
 
 // newControllerContainer returns the container of the operator's pods. It runs "controller run" with the options of the

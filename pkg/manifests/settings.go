@@ -3,6 +3,7 @@ package manifests
 import (
 	"fmt"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,6 +20,8 @@ const (
 	settingsKey   = "settings.yaml"
 	versionKey    = "version"
 	requestAPIKey = "requestAPI"
+	// architecturesKey lists those of the image in the options, if they are known.
+	architecturesKey = "architectures"
 )
 
 // RequestAPI is the version of the request annotation that this operator understands.
@@ -60,14 +63,19 @@ func settingsConfigMap(o Options) (*corev1.ConfigMap, error) {
 		return nil, fmt.Errorf("write the settings of the installation: %w", err)
 	}
 
+	data := map[string]string{
+		versionKey:    version.Get().Version,
+		requestAPIKey: strconv.Itoa(RequestAPI),
+		settingsKey:   string(text),
+	}
+	if architectures := o.imageArchitectures(); len(architectures) > 0 {
+		data[architecturesKey] = strings.Join(architectures, " ")
+	}
+
 	return &corev1.ConfigMap{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: objectMeta(o, SettingsName),
-		Data: map[string]string{
-			versionKey:    version.Get().Version,
-			requestAPIKey: strconv.Itoa(RequestAPI),
-			settingsKey:   string(text),
-		},
+		Data:       data,
 	}, nil
 }
 
@@ -94,6 +102,10 @@ func ReadSettings(configMap *corev1.ConfigMap) (Settings, error) {
 	if err := yaml.UnmarshalStrict([]byte(text), &settings.Options); err != nil {
 		return Settings{}, fmt.Errorf("read ConfigMap %s/%s: key %s was written by another version or edited: %w",
 			configMap.Namespace, configMap.Name, settingsKey, err)
+	}
+
+	if architectures := strings.Fields(configMap.Data[architecturesKey]); len(architectures) > 0 {
+		settings.Options.Built = BuiltImage{Name: settings.Options.Image, Architectures: architectures}
 	}
 
 	return settings, nil

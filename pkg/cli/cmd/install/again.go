@@ -33,6 +33,9 @@ func (o *Options) keepEarlierOptions(
 		progress.Warn("%s", installed.UnknownOptions())
 	}
 
+	// This has an effect only if the image stays the same.
+	o.Render.Built = earlier.Built
+
 	// Keep the registry of the earlier image, but move to this plugin's version.
 	earlier.Image, _ = installation.NextImage(earlier.Image)
 	var kept, dropped []string

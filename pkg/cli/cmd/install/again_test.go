@@ -1,6 +1,8 @@
 package install
 
 import (
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -156,6 +158,8 @@ func TestInstall_ListsEachOptionThatItDrops(t *testing.T) {
 	o.Patches = []string{
 		"{apiVersion: v1, kind: ServiceAccount, metadata: {name: " + manifests.Name + ", labels: {a: b}}}",
 	}
+	o.Built = manifests.BuiltImage{Name: o.Image, Architectures: []string{"amd64"}}
+
 	for field, value := range reflect.ValueOf(o).Fields() {
 		if value.IsZero() {
 			t.Errorf("the test lacks the option %s", field.Name)
@@ -172,6 +176,30 @@ func TestInstall_ListsEachOptionThatItDrops(t *testing.T) {
 	if r := call(t, clusterWith(t, o), strings.Fields(dropped)...); r.err != nil ||
 		!strings.Contains(r.errOut, ": --patch=FILE") {
 		t.Errorf("with the flags that it has listed: %v\n%s", r.err, r.errOut)
+	}
+}
+
+func TestInstall_KeepsTheArchitecturesOnlyWithTheirImage(t *testing.T) {
+	t.Parallel()
+
+	earlier := limited("mirror/op:dev")
+	earlier.Built = manifests.BuiltImage{Name: earlier.Image, Architectures: []string{"amd64"}}
+
+	for image, wantsAffinity := range map[string]bool{earlier.Image: true, "mirror/op:other": false} {
+		record := filepath.Join(t.TempDir(), "applied.yaml")
+		r := call(t, clusterWith(t, earlier), "--wait=false", "--image", image, "--record", record)
+
+		applied, err := os.ReadFile(record)
+		if r.err != nil || err != nil {
+			t.Fatal(r.err, err)
+		}
+
+		if hasAffinity := strings.Contains(
+			string(applied),
+			"- key: "+corev1.LabelArchStable,
+		); hasAffinity != wantsAffinity {
+			t.Errorf("%s: the operator is bound to an architecture: %t", image, hasAffinity)
+		}
 	}
 }
 

@@ -123,6 +123,49 @@ func TestUpgrade_OnARealAPIServer(t *testing.T) {
 	}
 
 	conflicts(t, c, call)
+	affinityFollowsTheImage(t, c, call)
+}
+
+// affinityFollowsTheImage checks that the affinity for a built image stays with that image, and ends with another one.
+func affinityFollowsTheImage(t *testing.T, c client.Client, call func(...string) result) {
+	t.Helper()
+
+	pushed := manifests.Default()
+	pushed.Image += "_0123456789ab"
+	pushed.Built = manifests.BuiltImage{Name: pushed.Image, Architectures: []string{"amd64"}}
+
+	objects, err := manifests.Render(pushed)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if _, err := manifests.Apply(t.Context(), c, objects, manifests.ApplyOptions{}); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, step := range []struct {
+		flag          string
+		wantsAffinity bool
+	}{
+		{flag: "--log-level=debug", wantsAffinity: true},
+		{flag: "--image=" + manifests.Default().Image},
+		{flag: "--log-level=info"},
+	} {
+		if r := call("--wait=false", step.flag); r.err != nil {
+			t.Fatalf("%s: %v", step.flag, r.err)
+		}
+
+		var operator appsv1.Deployment
+
+		key := client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: manifests.Name}
+		if err := c.Get(t.Context(), key, &operator); err != nil {
+			t.Fatal(err)
+		}
+
+		if affinity := operator.Spec.Template.Spec.Affinity.NodeAffinity; (affinity != nil) != step.wantsAffinity {
+			t.Errorf("after %s, the operator has the node affinity %v", step.flag, affinity)
+		}
+	}
 }
 
 // conflicts: another tool takes a field over.

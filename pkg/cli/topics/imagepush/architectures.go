@@ -20,7 +20,8 @@ const serverArchitecture = "amd64"
 func isSupported(architecture string) bool { return architecture == "amd64" || architecture == "arm64" }
 
 // chooseArchitectures returns the architectures of the image: those that the user has named, or else those of the nodes
-// that can get a pod with the image.
+// that can get a pod with the image. An image in a registry also has that of SQL Server, whose pods run it, because an
+// autoscaler may add their nodes only when the first such pod waits.
 func (p *Pusher) chooseArchitectures(ctx context.Context, nodeSelector map[string]string) ([]string, error) {
 	if p.local != nil {
 		if len(p.Architectures) > 0 && !slices.Contains(p.Architectures, p.local.architecture) {
@@ -30,10 +31,29 @@ func (p *Pusher) chooseArchitectures(ctx context.Context, nodeSelector map[strin
 		return []string{p.local.architecture}, nil
 	}
 
+	choose := p.checkNodeArchitectures
 	if len(p.Architectures) > 0 {
-		return p.checkNamedArchitectures(ctx, nodeSelector)
+		choose = p.checkNamedArchitectures
 	}
 
+	chosen, err := choose(ctx, nodeSelector)
+	if err != nil {
+		return nil, err
+	}
+
+	return withServerArchitecture(chosen), nil
+}
+
+// withServerArchitecture returns the sorted architectures, with that of SQL Server.
+func withServerArchitecture(architectures []string) []string {
+	all := append([]string{serverArchitecture}, architectures...)
+	slices.Sort(all)
+
+	return slices.Compact(all)
+}
+
+// checkNodeArchitectures returns the architectures of the nodes, unless the operator is not built for one of them.
+func (p *Pusher) checkNodeArchitectures(ctx context.Context, nodeSelector map[string]string) ([]string, error) {
 	needed, err := p.nodeArchitectures(ctx, nodeSelector)
 	if err != nil {
 		return nil, exit.With(exit.Of(err), "name them: "+p.WithFlag("architectures", serverArchitecture),
@@ -66,12 +86,14 @@ func (p *Pusher) checkNamedArchitectures(ctx context.Context, nodeSelector map[s
 	}
 
 	needed, err := p.nodeArchitectures(ctx, nodeSelector)
-	missing := slices.DeleteFunc(slices.Clone(needed), func(a string) bool { return slices.Contains(named, a) })
+	built := withServerArchitecture(named)
+	missing := slices.DeleteFunc(slices.Clone(needed), func(a string) bool { return slices.Contains(built, a) })
+	fitsSomeNode := slices.ContainsFunc(needed, func(a string) bool { return slices.Contains(named, a) })
 
 	switch {
 	case err != nil:
 		p.progress.Warn("cannot tell whether the image fits the nodes: %v", err)
-	case len(missing) == len(needed):
+	case !fitsSomeNode:
 		return nil, p.noNodeFitsError(needed)
 	case len(missing) > 0:
 		p.progress.Warn("the image cannot start on the %s nodes", humanize.Names(missing))
@@ -105,6 +127,11 @@ func (p *Pusher) nodeArchitectures(ctx context.Context, nodeSelector map[string]
 
 	if len(found) == 0 {
 		return nil, fmt.Errorf("context %s has no Linux node for the operator", p.factory.Context().Name)
+	}
+
+	// The operator's nodes may not exist yet.
+	if selected := nodeSelector[corev1.LabelArchStable]; selected != "" {
+		found[selected] = true
 	}
 
 	return slices.Sorted(maps.Keys(found)), nil

@@ -101,32 +101,32 @@ func New(
 	return p, p.registry.checkPushAccess(ctx, findLoginFiles(os.Getenv, home))
 }
 
-// PushOperator builds and delivers the image for an installation, stores the pull Secret, and returns the reference
-// that pods use. It finds the user's mistakes first, so that they are reported within seconds and leave nothing behind.
-func (p *Pusher) PushOperator(ctx context.Context, installation manifests.Options) (string, error) {
+// PushOperator builds and delivers the image for an installation, stores the pull Secret, and returns the image as
+// pods name it. It finds the user's mistakes first, so that they are reported within seconds and leave nothing behind.
+func (p *Pusher) PushOperator(ctx context.Context, installation manifests.Options) (manifests.BuiltImage, error) {
 	secrets, err := p.planPullSecrets(ctx, installation.Namespace, p.factory.Context().Namespace)
 	if err != nil {
-		return "", err
+		return manifests.BuiltImage{}, err
 	}
 
 	architectures, err := p.chooseArchitectures(ctx, installation.NodeSelector)
 	if err != nil {
-		return "", err
+		return manifests.BuiltImage{}, err
 	}
 
 	programs, err := p.choosePrograms(ctx, architectures, installation.NodeSelector)
 	if err != nil {
-		return "", err
+		return manifests.BuiltImage{}, err
 	}
 
 	p.progress.Step("building the image")
 
 	reference, err := p.deliverPrograms(ctx, programs)
 	if err != nil {
-		return "", err
+		return manifests.BuiltImage{}, err
 	}
 
-	return reference, p.storePullSecrets(ctx, secrets)
+	return manifests.BuiltImage{Name: reference, Architectures: architectures}, p.storePullSecrets(ctx, secrets)
 }
 
 // deliverPrograms builds the operator's image from one program for each architecture, and delivers it.

@@ -310,9 +310,23 @@ func TestPush_BuildsForTheNodesThatCanGetAPod(t *testing.T) {
 		nodes       []*corev1.Node
 		flags, want string
 	}{
-		"both":    {nodes: []*corev1.Node{amd64, arm64}, want: "linux/amd64 linux/arm64"},
-		"Windows": {nodes: []*corev1.Node{arm64, node("w", "windows", "amd64")}, want: "linux/arm64"},
-		"named":   {nodes: nil, flags: "--architectures=arm64,amd64", want: "linux/amd64 linux/arm64"},
+		"both": {nodes: []*corev1.Node{amd64, arm64}, want: "linux/amd64 linux/arm64"},
+		"Windows": {
+			nodes: []*corev1.Node{amd64, node("w", "windows", "arm64")},
+			want:  "linux/amd64",
+		},
+		"SQL Server's nodes come later": {nodes: []*corev1.Node{arm64}, want: "linux/amd64 linux/arm64"},
+		"only arm64 is named": {
+			nodes: []*corev1.Node{arm64},
+			flags: "--architectures=arm64",
+			want:  "linux/amd64 linux/arm64",
+		},
+		"the operator's nodes come later": {
+			nodes: []*corev1.Node{amd64},
+			flags: "--node-selector=kubernetes.io/arch=arm64",
+			want:  "linux/amd64 linux/arm64",
+		},
+		"named": {nodes: nil, flags: "--architectures=arm64,amd64", want: "linux/amd64 linux/arm64"},
 		"the operator on amd64": {
 			nodes: []*corev1.Node{amd64, arm64},
 			flags: "--node-selector=kubernetes.io/arch=amd64",
@@ -330,6 +344,56 @@ func TestPush_BuildsForTheNodesThatCanGetAPod(t *testing.T) {
 		if got := platforms(t, s.image(t)); got != c.want {
 			t.Errorf("%s: pushed %s, want %s", what, got, c.want)
 		}
+	}
+}
+
+// allowedArchitectures returns those to which the operator's pods are bound, or "" if they may run on any.
+func (s *site) allowedArchitectures(t *testing.T) string {
+	t.Helper()
+
+	affinity := s.podSpec(t).Affinity.NodeAffinity
+	if affinity == nil {
+		return ""
+	}
+
+	required := affinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms[0].MatchExpressions[0]
+	if required.Key != corev1.LabelArchStable || required.Operator != corev1.NodeSelectorOpIn {
+		t.Fatalf("the operator's pods require %v", required)
+	}
+
+	return strings.Join(required.Values, " ")
+}
+
+func TestPush_TheOperatorStaysOnNodesThatItsImageFits(t *testing.T) {
+	s := newSite(t, amd64Node())
+	push := "upgrade --push --build-from " + s.checkout
+
+	s.install(t).must(t, exit.OK)
+
+	for _, step := range []struct{ command, want string }{
+		{command: "upgrade --dry-run=server", want: "amd64"},
+		{command: "upgrade --log-level debug", want: "amd64"},
+		{command: "install --preflight=false", want: "amd64"},
+		{command: push + " --architectures amd64,arm64", want: "amd64 arm64"},
+	} {
+		s.run(t, strings.Fields(step.command)...).must(t, exit.OK)
+
+		if got := s.allowedArchitectures(t); got != step.want {
+			t.Fatalf("after %s, the operator is bound to %q, want %q", step.command, got, step.want)
+		}
+	}
+}
+
+// Plugins up to 0.7.0 read none of the stored options if one of them is unknown.
+func TestPush_StoresNoOptionThatOlderPluginsRefuse(t *testing.T) {
+	s := newSite(t, amd64Node())
+	s.install(t).must(t, exit.OK)
+
+	settings := s.api.Get("configmaps", manifests.DefaultNamespace, manifests.SettingsName)
+
+	options, _, _ := unstructured.NestedString(settings.Object, "data", "settings.yaml")
+	if options == "" || strings.Contains(options, "amd64") {
+		t.Errorf("the stored options are %q", options)
 	}
 }
 

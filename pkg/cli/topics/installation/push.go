@@ -28,7 +28,7 @@ func (f *Flags) addPushFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.pushOptions.BuildFrom, "build-from", nil,
 		"With --push: Linux binary, release archive or checkout of this version to use instead; can be repeated")
 	flags.StringSliceVar(&f.pushOptions.Architectures, "architectures", nil,
-		"With --push: amd64, arm64 or both; by default those of the nodes")
+		"With --push: amd64, arm64 or both; by default those of the nodes. A registry always gets amd64 too")
 }
 
 // applyPush sets the options that follow from --push. The image gets the plain version as its tag, which is enough for
@@ -131,7 +131,8 @@ func (f *Flags) pushImage(ctx context.Context, options *manifests.Options, run I
 		}
 	}
 
-	options.Image, err = pusher.PushOperator(ctx, *options)
+	options.Built, err = pusher.PushOperator(ctx, *options)
+	options.Image = options.Built.Name
 
 	return err
 }
