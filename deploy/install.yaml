@@ -2464,8 +2464,9 @@ spec:
                     <= 5
                 - message: 'the edition of a replica is immutable: remove the witness
                     with kubectl mssql scale, delete its PVC, and add it to replicas
-                    again. If you did not change it, upgrade the plugin: one before
-                    0.6.0 drops the field'
+                    again. On Standard edition, move to a new group with a standby
+                    (kubectl mssql cutover). If you did not change it, upgrade the
+                    plugin: one before 0.6.0 drops the field'
                   rule: '[0,1,2,3,4,5,6,7,8].all(i, i >= size(self) || i >= size(oldSelf)
                     || has(self[i].edition) == has(oldSelf[i].edition))'
               requiredSynchronizedSecondariesToCommit:
@@ -2706,7 +2707,8 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - message: 'restoreFrom is immutable: to correct it, delete the resource
-                    and create it again'
+                    and create it again. If the restore has begun, use another name,
+                    because volumes with data get no restore'
                   rule: self == oldSelf
                 - message: restoreFrom must have exactly one of archive and server
                   rule: has(self.archive) != has(self.server)
@@ -3471,7 +3473,8 @@ spec:
                   rule: '!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes)
                     && has(self.volumes.log)'
                 - message: 'the log volume cannot be added later: the operator does
-                    not move transaction logs. Create a new resource with restoreFrom'
+                    not move transaction logs. Create a resource of another name with
+                    restoreFrom'
                   rule: '!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes)
                     && has(oldSelf.volumes.log)'
                 - message: growth.maxSize must be at least dataVolumeSize
@@ -3615,14 +3618,24 @@ spec:
                 || self.agName == oldSelf.agName)
             - message: clusterType is immutable
               rule: self.clusterType == oldSelf.clusterType
-            - message: 'contained is immutable: create a new group with restoreFrom'
+            - message: 'contained is immutable: create a group of another name with
+                restoreFrom'
               rule: '!has(self.contained) || !self.contained || has(oldSelf.contained)
                 && oldSelf.contained'
-            - message: 'contained is immutable: create a new group with restoreFrom'
+            - message: 'contained is immutable: create a group of another name with
+                restoreFrom'
               rule: '!has(oldSelf.contained) || !oldSelf.contained || has(self.contained)
                 && self.contained'
-            - message: 'edition is immutable: to change it, delete the group and apply
-                it again. The data stays on its volumes'
+            - message: 'edition is immutable: to or from Standard, move the data with
+                a standby and kubectl mssql cutover. Otherwise delete the group and
+                apply it again'
+              messageExpression: 'self.edition.startsWith(''Standard'') != oldSelf.edition.startsWith(''Standard'')
+                ? ''edition is immutable, and SQL Server cannot convert a group to
+                or from Standard: create a standby with the new edition (kubectl mssql
+                create ag --restore-follow), and move to it with kubectl mssql cutover''
+                : ''edition is immutable: to change it, delete the group and apply
+                it again. The data stays on its volumes. First read: kubectl mssql
+                explain EditionNotForProduction'''
               rule: self.edition == oldSelf.edition
             - message: port and endpointPort are immutable
               rule: self.port == oldSelf.port && self.endpointPort == oldSelf.endpointPort
@@ -8813,7 +8826,8 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - message: 'restoreFrom is immutable: to correct it, delete the resource
-                    and create it again'
+                    and create it again. If the restore has begun, use another name,
+                    because volumes with data get no restore'
                   rule: self == oldSelf
                 - message: restoreFrom must have exactly one of archive and server
                   rule: has(self.archive) != has(self.server)
@@ -9630,7 +9644,8 @@ spec:
                   rule: '!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes)
                     && has(self.volumes.log)'
                 - message: 'the log volume cannot be added later: the operator does
-                    not move transaction logs. Create a new resource with restoreFrom'
+                    not move transaction logs. Create a resource of another name with
+                    restoreFrom'
                   rule: '!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes)
                     && has(oldSelf.volumes.log)'
                 - message: growth.maxSize must be at least dataVolumeSize
@@ -9760,7 +9775,8 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: 'edition is immutable: to change it, delete the instance and
-                apply it again. The data stays on its volume'
+                apply it again. The data stays on its volume. First read: kubectl
+                mssql explain EditionNotForProduction'
               rule: self.edition == oldSelf.edition
             - message: port is immutable
               rule: self.port == oldSelf.port

@@ -3,7 +3,7 @@ package v1alpha1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // Desired state of the instance.
-// +kubebuilder:validation:XValidation:rule="self.edition == oldSelf.edition",message="edition is immutable: to change it, delete the instance and apply it again. The data stays on its volume"
+// +kubebuilder:validation:XValidation:rule="self.edition == oldSelf.edition",message="edition is immutable: to change it, delete the instance and apply it again. The data stays on its volume. First read: kubectl mssql explain EditionNotForProduction"
 // +kubebuilder:validation:XValidation:rule="self.port == oldSelf.port",message="port is immutable"
 // +kubebuilder:validation:XValidation:rule="!has(self.restoreFrom) || has(oldSelf.restoreFrom)",message="restoreFrom cannot be added later: it acts only when the resource is created"
 // +kubebuilder:validation:XValidation:rule="has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)",message="storageClassName is immutable for an instance: move it with a standby (kubectl mssql cutover)"

@@ -4,7 +4,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // Backups from which a new group or instance gets its databases, logins and jobs. It acts once, and never on volumes that
 // already have data. It can be removed later, but not changed or added.
-// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="restoreFrom is immutable: to correct it, delete the resource and create it again"
+// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="restoreFrom is immutable: to correct it, delete the resource and create it again. If the restore has begun, use another name, because volumes with data get no restore"
 // +kubebuilder:validation:XValidation:rule="has(self.archive) != has(self.server)",message="restoreFrom must have exactly one of archive and server"
 // +kubebuilder:validation:XValidation:rule="!has(self.follow) || !self.follow || !has(self.pointInTime)",message="restoreFrom can have only one of follow and pointInTime"
 type ServerRestoreFrom struct {

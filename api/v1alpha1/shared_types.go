@@ -12,7 +12,7 @@ type Edition string
 // Volumes of a server.
 // +kubebuilder:validation:XValidation:rule="has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes) || self.accessModes == oldSelf.accessModes)",message="accessModes is immutable"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes) && has(self.volumes.log)",message="the log volume cannot be removed: it holds the transaction logs of the databases"
-// +kubebuilder:validation:XValidation:rule="!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes) && has(oldSelf.volumes.log)",message="the log volume cannot be added later: the operator does not move transaction logs. Create a new resource with restoreFrom"
+// +kubebuilder:validation:XValidation:rule="!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes) && has(oldSelf.volumes.log)",message="the log volume cannot be added later: the operator does not move transaction logs. Create a resource of another name with restoreFrom"
 // +kubebuilder:validation:XValidation:rule="!has(self.growth) || !has(self.growth.maxSize) || !has(self.dataVolumeSize) || quantity(string(self.growth.maxSize)).compareTo(quantity(string(self.dataVolumeSize))) >= 0",message="growth.maxSize must be at least dataVolumeSize"
 type StorageSpec struct {
 	// Size of the data volume. A volume can grow, but never shrink: a smaller value than it has changes nothing.

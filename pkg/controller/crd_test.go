@@ -503,7 +503,10 @@ spec:
 	own := object(t,
 		"kind: SQLServerAvailabilityGroup\nmetadata: {name: own}\nspec: {acceptEula: \"Y\", contained: "+
 			"true, replicas: [{}]}", ns)
-	for _, o := range []*unstructured.Unstructured{g, i, l, d, r, own} {
+	basic := object(t,
+		"kind: SQLServerAvailabilityGroup\nmetadata: {name: basic}\nspec: {acceptEula: \"Y\", edition: Standard, "+
+			"replicas: [{}, {}, {availabilityMode: ConfigurationOnly}]}", ns)
+	for _, o := range []*unstructured.Unstructured{g, i, l, d, r, own, basic} {
 		if err := a.cli.Create(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -526,6 +529,18 @@ spec:
 			obj:   own,
 			patch: `{"spec":{"contained":null}}`,
 			want:  "contained is immutable",
+		},
+		"to Standard":   {obj: g, patch: `{"spec":{"edition":"Standard"}}`, want: "kubectl mssql cutover"},
+		"from Standard": {obj: basic, patch: `{"spec":{"edition":"Enterprise"}}`, want: "kubectl mssql cutover"},
+		"from one basic edition to the other": {
+			obj:   basic,
+			patch: `{"spec":{"edition":"StandardDeveloper"}}`,
+			want:  "apply it again",
+		},
+		"from one full edition to another": {
+			obj:   g,
+			patch: `{"spec":{"edition":"Enterprise"}}`,
+			want:  "apply it again",
 		},
 		"another edition":              {obj: g, patch: `{"spec":{"edition":"Express"}}`, want: "edition is immutable"},
 		"another port":                 {obj: g, patch: `{"spec":{"port":1500}}`, want: "immutable"},

@@ -2082,7 +2082,8 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - message: 'restoreFrom is immutable: to correct it, delete the resource
-                    and create it again'
+                    and create it again. If the restore has begun, use another name,
+                    because volumes with data get no restore'
                   rule: self == oldSelf
                 - message: restoreFrom must have exactly one of archive and server
                   rule: has(self.archive) != has(self.server)
@@ -2899,7 +2900,8 @@ spec:
                   rule: '!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes)
                     && has(self.volumes.log)'
                 - message: 'the log volume cannot be added later: the operator does
-                    not move transaction logs. Create a new resource with restoreFrom'
+                    not move transaction logs. Create a resource of another name with
+                    restoreFrom'
                   rule: '!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes)
                     && has(oldSelf.volumes.log)'
                 - message: growth.maxSize must be at least dataVolumeSize
@@ -3029,7 +3031,8 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: 'edition is immutable: to change it, delete the instance and
-                apply it again. The data stays on its volume'
+                apply it again. The data stays on its volume. First read: kubectl
+                mssql explain EditionNotForProduction'
               rule: self.edition == oldSelf.edition
             - message: port is immutable
               rule: self.port == oldSelf.port

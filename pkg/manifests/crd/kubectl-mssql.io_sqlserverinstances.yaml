@@ -1866,7 +1866,7 @@ spec:
                 - store
                 type: object
                 x-kubernetes-validations:
-                - message: 'restoreFrom is immutable: to correct it, delete the resource and create it again'
+                - message: 'restoreFrom is immutable: to correct it, delete the resource and create it again. If the restore has begun, use another name, because volumes with data get no restore'
                   rule: self == oldSelf
                 - message: restoreFrom must have exactly one of archive and server
                   rule: has(self.archive) != has(self.server)
@@ -2559,7 +2559,7 @@ spec:
                   rule: has(self.accessModes) == has(oldSelf.accessModes) && (!has(self.accessModes) || self.accessModes == oldSelf.accessModes)
                 - message: 'the log volume cannot be removed: it holds the transaction logs of the databases'
                   rule: '!has(oldSelf.volumes) || !has(oldSelf.volumes.log) || has(self.volumes) && has(self.volumes.log)'
-                - message: 'the log volume cannot be added later: the operator does not move transaction logs. Create a new resource with restoreFrom'
+                - message: 'the log volume cannot be added later: the operator does not move transaction logs. Create a resource of another name with restoreFrom'
                   rule: '!has(self.volumes) || !has(self.volumes.log) || has(oldSelf.volumes) && has(oldSelf.volumes.log)'
                 - message: growth.maxSize must be at least dataVolumeSize
                   rule: '!has(self.growth) || !has(self.growth.maxSize) || !has(self.dataVolumeSize) || quantity(string(self.growth.maxSize)).compareTo(quantity(string(self.dataVolumeSize))) >= 0'
@@ -2672,7 +2672,7 @@ spec:
             - acceptEula
             type: object
             x-kubernetes-validations:
-            - message: 'edition is immutable: to change it, delete the instance and apply it again. The data stays on its volume'
+            - message: 'edition is immutable: to change it, delete the instance and apply it again. The data stays on its volume. First read: kubectl mssql explain EditionNotForProduction'
               rule: self.edition == oldSelf.edition
             - message: port is immutable
               rule: self.port == oldSelf.port

@@ -389,6 +389,8 @@ func checkEntries() []Entry {
 				"spec.edition is immutable. To change it, delete the group or instance and apply it again with the " +
 					"new edition. The data stays on its volumes, and the servers are down in between. " +
 					"If it has spec.deletionProtection, set that to false first.",
+				"Before you delete it, keep the certificate authority that its clients trust: " +
+					`kubectl patch secret NAME-ca --type merge -p '{"metadata":{"ownerReferences":null}}'`,
 				"A group cannot change to or from Standard in this way. It needs a cutover to a new group.",
 			},
 		},
