@@ -49,7 +49,10 @@ func databaseEntries() []Entry {
 			},
 			Do: []string{
 				"To keep it, make that replica the primary: kubectl mssql failover NAME --to REPLICA",
-				"Then add it to the group: kubectl mssql database add NAME DATABASE",
+				"Then, if the group has no database yet or is not on Standard edition, add it: " +
+					"kubectl mssql database add NAME DATABASE",
+				"A group on Standard edition holds one database. To move a second one to a group of its own: " +
+					"kubectl mssql explain OneDatabaseOnly",
 				"If you do not need it, run DROP DATABASE on each replica in the message.",
 				"If it belongs on that server only, add its name to spec.ignoredDatabases.",
 			},

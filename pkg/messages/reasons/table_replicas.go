@@ -196,6 +196,7 @@ func replicaEntries() []Entry {
 			Look: []string{"kubectl mssql database list NAME"},
 			Do: []string{
 				"Add it to the group: kubectl mssql database add NAME DATABASE",
+				"A group on Standard edition takes no second database: kubectl mssql explain OneDatabaseOnly",
 				"If it belongs on one server only, add its name to spec.ignoredDatabases.",
 				"To add such databases automatically, set spec.undeclaredDatabases to Join.",
 				"To switch over and leave it behind: kubectl mssql failover NAME --without DATABASE",
@@ -295,7 +296,10 @@ func replicaEntries() []Entry {
 			Look: []string{"Look at it on the replica in the message: kubectl mssql sql NAME --replica REPLICA"},
 			Do: []string{
 				"To keep it, make that replica the primary: kubectl mssql failover NAME --to REPLICA",
-				"Then add it to the group: kubectl mssql database add NAME DATABASE",
+				"Then, if the group has no database yet or is not on Standard edition, add it: " +
+					"kubectl mssql database add NAME DATABASE",
+				"A group on Standard edition holds one database. To move a second one to a group of its own: " +
+					"kubectl mssql explain OneDatabaseOnly",
 				"If you do not need it, run DROP DATABASE on that replica, or rename it there with ALTER DATABASE … " +
 					"MODIFY NAME = … The new database is then created within a minute.",
 			},
