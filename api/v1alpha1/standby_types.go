@@ -112,6 +112,32 @@ type Closure struct {
 	StandbyContext string `json:"standbyContext,omitempty"`
 	// Scope says which databases must be able to take their last backup. Plugins up to 0.4.0 leave it out.
 	Scope *ClosureScope `json:"scope,omitempty"`
+	// Handover is set with the stage HandedOver. Plugins up to 0.7.0 leave it out.
+	Handover *Handover `json:"handover,omitempty"`
+}
+
+// Handover lists the standbys that may have opened with the last backups of one closure.
+type Handover struct {
+	// Takeovers begins with the standby for which the server was closed. No database is in two of them.
+	Takeovers []Takeover `json:"takeovers"`
+}
+
+// Takeover says which databases of a closed server one standby has taken over.
+type Takeover struct {
+	// Standby is NAMESPACE/NAME of that server, and StandbyUID its UID.
+	Standby    string `json:"standby"`
+	StandbyUID string `json:"standbyUID"`
+	// Databases is empty if the standby follows all of them.
+	Databases []string `json:"databases,omitempty"`
+}
+
+// Takeovers returns what the closure records of the standbys that have taken over.
+func (c Closure) Takeovers() []Takeover {
+	if c.Handover == nil {
+		return nil
+	}
+
+	return c.Handover.Takeovers
 }
 
 // ClosureScope says which databases of its source a standby waits for.

@@ -37,8 +37,12 @@ func closedForCutoverVerdict(sc *scope.Scope, resource server.Object, routeVerdi
 	reopen := advice.Do("To undo that", advice.For(resource.GetNamespace(), resource.GetName()).Reopen())
 
 	if closure.Stage == v1alpha1.ClosureHandedOver {
-		sentence = "closed, because " + standby + " has taken over"
+		sentence = "closed, because " + server.DescribeHandover(*closure)
 		reopen.Action = "Only if that one takes no writes"
+		if len(closure.Takeovers()) > 1 {
+			reopen.Action = "Only if none of them takes writes"
+		}
+
 		reopen = reopen.Losing("this server lacks what was written there")
 	}
 

@@ -66,7 +66,9 @@ func standbyEntries() []Entry {
 			Look: status,
 			Do: []string{
 				"If the cutover was interrupted, run it again in the standby's cluster.",
-				"If the standby has taken over, delete this server when you no longer need it.",
+				"To move a database that no standby has taken over, create a standby with --restore-database, " +
+					"and cut over to it too: kubectl mssql cutover STANDBY --source-context CONTEXT",
+				"If standbys have taken over all databases, delete this server when you no longer need it.",
 				"To use this server again: kubectl mssql reopen NAME",
 			},
 		},
@@ -95,7 +97,8 @@ func standbyEntries() []Entry {
 			Look: []string{"kubectl mssql status NAME", "In the source's cluster: kubectl mssql status NAME"},
 			Do: []string{
 				"If the command has stopped, run it again with the same flags.",
-				"To give up, run this in the source's cluster: kubectl mssql reopen NAME",
+				"To give up, unless another standby has taken over, run this in the source's cluster: " +
+					"kubectl mssql reopen NAME",
 				"If the standby still has the request, remove it: kubectl mssql cancel ID",
 			},
 		},

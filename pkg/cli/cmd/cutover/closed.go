@@ -52,7 +52,7 @@ func (c *plannedCutover) givenUpEarlier() []string {
 	switch {
 	case request != nil && request.Cutover != nil && request.Cutover.Closure == c.closure.ID:
 		return slices.Clone(request.Cutover.Without)
-	case c.closure.Scope != nil:
+	case c.closure.Scope != nil && !c.sharesClosure():
 		return slices.Clone(c.closure.Scope.Without)
 	}
 
@@ -169,6 +169,11 @@ func (c *plannedCutover) warnOfLongOutage(obstacle string) {
 	}
 
 	c.hasWarnedOfLongOutage = true
+	if c.sharesClosure() {
+		c.progress.Warn("waiting can be in vain: %s", backups.Printable(obstacle))
+		return
+	}
+
 	c.progress.Warn("nothing takes writes, and waiting can be in vain: %s. To give up: %s",
 		backups.Printable(obstacle), c.source.Command("reopen", c.source.Name))
 }
@@ -179,19 +184,24 @@ func (c *plannedCutover) explainStop(err error) error {
 	code := exit.Of(err)
 	wayOn := "to continue: " + c.commandWithout()
 
+	isConflict := errors.Is(err, errReopened) || errors.Is(err, errTaken)
+
 	if deadEnd, ok := errors.AsType[deadEndError](err); ok {
 		code = exit.Refused
 		wayOn = deadEnd.wayOn
-	} else if errors.Is(err, errReopened) || (code == exit.Refused && c.closure.Stage == "") {
+	} else if isConflict || (code == exit.Refused && c.closure.Stage == "") {
 		return err // Its own hint says more.
 	}
 
 	waysOut := wayOn + "; to give up: " + c.source.Command("reopen", c.source.Name)
 	hint := "the source stays closed, and nothing takes writes; " + waysOut
 
-	if c.closure.Stage == "" {
+	switch {
+	case c.sharesClosure():
+		hint = "the databases of " + c.Name + " stay down; " + wayOn
+	case c.closure.Stage == "":
 		hint = "the source was not closed; " + wayOn
-	} else if c.closure.Stage == v1alpha1.ClosureBegun {
+	case c.closure.Stage == v1alpha1.ClosureBegun:
 		hint = "the source is closed, or can still close; " + waysOut
 	}
 

@@ -49,6 +49,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		Short: "Open a standby, so that it takes the place of its source",
 		Long: `Open a standby: recover its databases, restore the newest logins and jobs, and create the group.
 With --source-context, the source is closed first, and the standby opens only when it has the source's last backups.
+Standbys that follow different databases of one source can be opened one after the other in this way.
 If the source is lost, use --allow-data-loss: the standby opens with the backups that the store has.
 If the command is interrupted, run it again; it continues where it stopped.`,
 		Example: fmt.Sprintf(`  %[1]s cutover demo --source-context east

@@ -23,6 +23,8 @@ import (
 // cutoverSites is the standby prod/sales and its source east/sales, with the operators of both.
 type cutoverSites struct {
 	standby, source *v1alpha1.SQLServerAvailabilityGroup
+	// moreStandbys follow the same source.
+	moreStandbys []*v1alpha1.SQLServerAvailabilityGroup
 
 	// refusal is what the source's operator answers to a closure.
 	refusal string
@@ -100,6 +102,11 @@ func (s *cutoverSites) start(t *testing.T, waiting string) *clitest.API {
 	t.Helper()
 	a := clitest.Start(t)
 	a.Add(t, s.standby, s.source)
+
+	for _, standby := range s.moreStandbys {
+		a.Add(t, standby)
+	}
+
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		var g v1alpha1.SQLServerAvailabilityGroup
 		if u.GetKind() != s.source.Kind || runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g) != nil {

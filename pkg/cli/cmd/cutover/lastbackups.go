@@ -76,6 +76,8 @@ func (c *plannedCutover) hintForUnready(obstacle backup.Unready) string {
 		return statusHint
 	case obstacle.Kind == backup.UnreadyFails:
 		return c.hintToExclude()
+	case obstacle.Kind == backup.UnreadyMissing && c.wayToKeep(obstacle.Database) != "":
+		return c.wayToKeep(obstacle.Database) + "; to give it up: " + c.commandWithout(obstacle.Database)
 	case obstacle.Kind == backup.UnreadyMissing:
 		return "if it was dropped or renamed, give it up: " + c.commandWithout(obstacle.Database)
 	}
@@ -112,7 +114,7 @@ func (c *plannedCutover) withdrawRefusedClosure(ctx context.Context, refusal clo
 	// The state that a patch starts from must have the refusal, or the closure would count as that of another command.
 	err := c.source.LoadAny(ctx)
 	if err == nil {
-		err = setClosure(ctx, c.source, "reopen", "", func(object client.Object) error {
+		err = removeClosure(ctx, c.source, func(object client.Object) error {
 			return c.checkClosureUnchanged(backups.OfServer(object))
 		})
 	}
@@ -135,7 +137,7 @@ func (c *plannedCutover) withdrawUnansweredClosure(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawTimeout)
 	defer cancel()
 
-	err := setClosure(ctx, c.source, "reopen", "", func(object client.Object) error {
+	err := removeClosure(ctx, c.source, func(object client.Object) error {
 		source := backups.OfServer(object)
 		if v1alpha1.IsClosed(source.GetAnnotations(), &source.Status) {
 			return errors.New("its operator has accepted it")

@@ -16,15 +16,32 @@ type loss struct {
 	includesUnlisted bool
 }
 
-// planItems returns what the plan lists as left behind on the source: the names of the databases, or a description if
-// no name is known.
-func (l loss) planItems() []string {
-	if len(l.databases) == 0 && l.includesUnlisted {
+// describeLeftBehind returns what the plan lists as left behind on the source: the names of the databases that no
+// standby has taken over, or a description if no name is known.
+func (c *plannedCutover) describeLeftBehind() []string {
+	if len(c.loss.databases) == 0 && c.loss.includesUnlisted {
 		return []string{"the databases that spec.restoreFrom.databases does not name"}
 	}
 
-	return l.databases
+	return slices.DeleteFunc(slices.Clone(c.loss.databases), c.isTakenByAnother)
 }
+
+// databasesForOtherStandbys returns the databases that stay on the source although they get their last backups, so that
+// another standby can take them over.
+func (c *plannedCutover) databasesForOtherStandbys() []string {
+	own := takeoverBy(backups.Of(&c.Call))
+
+	return slices.DeleteFunc(slices.Clone(c.loss.databases), func(name string) bool {
+		isOwn := shareDatabase(own, v1alpha1.Takeover{Databases: []string{name}})
+		isUnready := c.report.LastBackups != nil && !slices.Contains(c.report.LastBackups.Ready, name)
+
+		return isOwn || isUnready || c.isExcludedAtSource(name) || c.isTakenByAnother(name)
+	})
+}
+
+// wayToMoveOthers says how a database that the standby does not follow opens again.
+const wayToMoveOthers = "To open such a database with its last backup, " +
+	"cut over to a standby that names it with --restore-database"
 
 // findLeftBehind returns the databases that stay on the closed source, so that the user can consent to their loss.
 // These are the databases of --without, those that the standby does not follow, and those that get no backups.
@@ -76,10 +93,50 @@ func (c *plannedCutover) checkLossUnchanged(standby backups.Server) error {
 		return nil
 	}
 
+	wayOn := "to continue without that data: " + c.commandWithout(unnamed...)
+	if wayToKeep := c.wayToKeep(unnamed...); wayToKeep != "" {
+		wayOn = wayToKeep + "; " + wayOn
+	}
+
 	return deadEndError{
 		why:   "the standby gets no last backup of " + serverplan.ListNames(unnamed) + ", which the plan did not say",
-		wayOn: "to continue without that data: " + c.commandWithout(unnamed...),
+		wayOn: wayOn,
 	}
+}
+
+// strandedDatabases returns the databases that only a secondary of the source has, because they were outside the group
+// at a failover. Only the primary takes last backups.
+func (c *plannedCutover) strandedDatabases() (stranded []v1alpha1.OutsideDatabase) {
+	if c.source.Group == nil {
+		return nil
+	}
+
+	for _, database := range c.source.Group.Status.OutsideDatabases {
+		if database.Reason == v1alpha1.ReasonStranded && len(database.Replicas) > 0 {
+			stranded = append(stranded, database)
+		}
+	}
+
+	return stranded
+}
+
+// wayToKeep says how the first stranded one of these databases reaches the standby, or returns "" if none is stranded.
+func (c *plannedCutover) wayToKeep(databases ...string) string {
+	for _, stranded := range c.strandedDatabases() {
+		if replica := stranded.Replicas[0]; slices.Contains(databases, stranded.Name) {
+			return "to keep " + backups.Printable(
+				stranded.Name,
+			) + ", which only " + replica + " has, run this first, " +
+				"and cut over again: " + c.source.Command(
+				"failover",
+				c.source.Name,
+				"--to",
+				replica,
+			)
+		}
+	}
+
+	return ""
 }
 
 // groupDatabases returns the databases of the source's group, from its spec and from its primary's report. A name can

@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -84,49 +85,86 @@ func (o *options) planForcedCutover() *change.Plan {
 	return plan
 }
 
-// planLosslessCutover returns the plan for a cutover that closes the source first. leftBehind describes the databases
-// that the standby does not get.
-func (o *options) planLosslessCutover(source *change.Call, leftBehind []string) *change.Plan {
-	standby := backups.Of(&o.Call)
-	sourceName := source.Namespace + "/" + source.Name
+// planLosslessCutover returns the plan for a cutover with the last backups of a closed source.
+func (c *plannedCutover) planLosslessCutover() *change.Plan {
+	standby := backups.Of(&c.Call)
+	sourceName := c.source.Namespace + "/" + c.source.Name
 	plan := &change.Plan{
-		Title: fmt.Sprintf("Cut over from %s in context %s to %s/%s", sourceName, o.sourceContext, o.Namespace, o.Name),
+		Title: fmt.Sprintf("Cut over from %s in context %s to %s/%s", sourceName, c.sourceContext, c.Namespace, c.Name),
 		Level: change.Outage,
 	}
-	plan.Add("effect",
-		"writes stop until %s is open, usually for under a minute. A database in SIMPLE recovery adds the time of a "+
-			"full backup and its restore", o.Name)
-	plan.Add("source",
-		"%s stays closed: its Services route to no pod, and the sessions of clients and jobs are ended, "+
-			"also those of sysadmins", sourceName)
 
-	if len(leftBehind) > 0 {
-		plan.Level = change.Loss
-		plan.ConfirmationText = o.Name
-		plan.Add("loss", "all of %s: left behind on the closed source",
-			backups.Printable(serverplan.ListNames(leftBehind)))
-		plan.Add("kept",
-			"what was committed through those Services in the databases of %s, which opens only when it has "+
-				"their last backups", o.Name)
+	if c.sharesClosure() {
+		plan.Add("effect", "%s opens with the last backups that the source took when it was closed", c.Name)
+		plan.Add("source", "%s stays closed: %s", sourceName, backups.Printable(server.DescribeHandover(c.closure)))
 	} else {
-		plan.Add("loss",
-			"none of what was committed through those Services: %s opens only when it has the last backups",
-			o.Name)
+		plan.Add(
+			"effect",
+			"writes stop until %s is open, usually for under a minute. A database in SIMPLE recovery adds the time "+
+				"of a full backup and its restore",
+			c.Name,
+		)
+		plan.Add("source",
+			"%s stays closed: its Services route to no pod, and the sessions of clients and jobs are ended, "+
+				"also those of sysadmins", sourceName)
 	}
 
+	c.addLoss(plan)
 	plan.Add("limit",
 		"a client that connects straight to a pod of the source, a job or a Service Broker procedure can "+
 			"still commit there "+
 			"before its session is ended. Such a commit can be lost, so stop them first")
 
-	if names := standby.Spec.RestoreFrom.Databases; len(names) > 0 {
+	if closing := c.report.Closing; closing != nil && closing.Late != "" {
+		plan.Add("late", "%s, after the last backups; %s may lack what it has committed",
+			backups.Printable(closing.Late), c.Name)
+	}
+
+	if names := standby.Spec.RestoreFrom.Databases; len(names) > 0 && !c.sharesClosure() {
 		plan.Add("missing", "all databases of the source except %s", backups.Printable(serverplan.ListNames(names)))
 	}
 
-	o.addStandbyEffects(plan, standby)
-	plan.Add("undo", "until the standby opens: %s", source.Command("reopen", source.Name))
+	c.addStandbyEffects(plan, standby)
+
+	if c.sharesClosure() {
+		plan.Add("undo", "none: an open database takes no more backups of the source")
+	} else {
+		plan.Add("undo", "until the standby opens: %s", c.source.Command("reopen", c.source.Name))
+	}
 
 	return plan
+}
+
+// addLoss adds to the plan which databases of the source the standby does not get, and what can keep them.
+func (c *plannedCutover) addLoss(plan *change.Plan) {
+	stranded := c.strandedDatabases()
+
+	switch leftBehind := c.describeLeftBehind(); {
+	case len(leftBehind) > 0:
+		plan.Level = change.Loss
+		plan.ConfirmationText = c.Name
+		plan.Add("loss", "all of %s: left behind on the closed source",
+			backups.Printable(serverplan.ListNames(leftBehind)))
+		plan.Add("kept",
+			"what was committed through those Services in the databases of %s, which opens only when it has "+
+				"their last backups", c.Name)
+	case len(stranded) > 0 || c.sharesClosure():
+		plan.Add("loss", "none of what was committed through the source's Services in the databases of %s, "+
+			"which opens only when it has their last backups", c.Name)
+	default:
+		plan.Add("loss",
+			"none of what was committed through those Services: %s opens only when it has the last backups", c.Name)
+	}
+
+	if names := c.databasesForOtherStandbys(); len(names) > 0 {
+		plan.Add("down", "%s: not in %s, and down while the source is closed. %s",
+			backups.Printable(serverplan.ListNames(names)), c.Name, wayToMoveOthers)
+	}
+
+	for _, database := range stranded {
+		plan.Add("stranded", "%s gets no last backup, and stays on the closed source; %s",
+			backups.Printable(database.Name), c.wayToKeep(database.Name))
+	}
 }
 
 // addStandbyEffects adds to a cutover's plan what happens on the standby: the databases that are dropped, the notes of

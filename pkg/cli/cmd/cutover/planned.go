@@ -8,9 +8,10 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
@@ -70,7 +71,7 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 		return err
 	}
 
-	plan := o.planLosslessCutover(c.source, c.loss.planItems())
+	plan := c.planLosslessCutover()
 	if isCheckIncomplete {
 		plan.Add("risk",
 			"not checked in full: whether the source can take its last backups. Its primary does not respond, "+
@@ -97,19 +98,29 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 	if err := c.handOver(ctx); err != nil {
 		result.Result = change.ResultFailed
 
-		if c.closure.Stage == "" || errors.Is(err, errReopened) {
+		// A held request makes status advise reopen, which is wrong once another standby has taken over.
+		if c.closure.Stage == "" || errors.Is(err, errReopened) || (c.sharesClosure() && !c.hasTakenOver()) {
 			c.withdrawOwnRequest(ctx)
 		}
 
 		return c.explainStop(err)
 	}
 
-	return o.waitUntilOpen(ctx, result, c.progress, c.closure.Since.Time)
+	if err := o.waitUntilOpen(ctx, result, c.progress, c.closure.Since.Time); err != nil {
+		return err
+	}
+
+	if names := c.databasesForOtherStandbys(); len(names) > 0 {
+		c.progress.Warn("still down on the closed source: %s. %s",
+			backups.Printable(serverplan.ListNames(names)), wayToMoveOthers)
+	}
+
+	return nil
 }
 
 // handOver closes the source, and tells the standby to open. It withdraws a closure that does not take effect.
 func (c *plannedCutover) handOver(ctx context.Context) (err error) {
-	if c.closure.Stage != v1alpha1.ClosureHandedOver {
+	if !c.hasTakenOver() {
 		err = c.closeSource(ctx)
 	}
 
@@ -159,8 +170,8 @@ func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 }
 
 // checkSource refuses a source that cannot hand over to this standby. It returns the closure, which is the record of
-// how far the source has been closed to clients. That is the one from an interrupted run if there is one, and otherwise
-// a new one without a stage.
+// how far the source has been closed to clients. That is the one of an interrupted run or of another standby if there
+// is one, and otherwise a new one without a stage.
 func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, error) {
 	standby := backups.Of(&c.Call)
 
@@ -180,9 +191,7 @@ func (c *plannedCutover) checkSource(ctx context.Context) (v1alpha1.Closure, err
 			"%s is not the source of %s: it writes archive %s, and the standby follows %s",
 			sourceName, c.Name, cmp.Or(source.Status.Archive, "none"), standby.Restore.Archive)
 	case closure != nil && (closure.StandbyUID != string(standby.GetUID()) || closure.Since == nil):
-		return v1alpha1.Closure{}, exit.Errorf(exit.Conflict, statusHint,
-			"%s is already closed for another standby: %s",
-			sourceName, cmp.Or(closure.Standby, "unknown"))
+		return c.checkCanShare(ctx, *closure)
 	case closure != nil:
 		return *closure, nil
 	case standby.Restore.Reason != v1alpha1.ReasonStandby && len(c.abandonedDatabases) == 0:
@@ -260,7 +269,7 @@ func (c *plannedCutover) closeSource(ctx context.Context) error {
 
 	c.progress.Done("%s has the last backups of the source", c.Name)
 
-	return c.setClosureStage(ctx, v1alpha1.ClosureHandedOver)
+	return c.recordTakeover(ctx)
 }
 
 // sendRequest writes a cutover request to the standby. With hold, the standby only restores the last backups; without
@@ -292,23 +301,43 @@ func (c *plannedCutover) checkClosureUnchanged(source backups.Server) error {
 	return exit.With(exit.Conflict, "see "+c.source.Command("status", c.source.Name), errReopened)
 }
 
-// setClosureStage records on the source, and in c.closure, how far the closing of the source has come. It fails if the
-// source was recreated, or if another command has changed the record.
+// setClosureStage records how far the closing of the source has come.
 func (c *plannedCutover) setClosureStage(ctx context.Context, stage v1alpha1.ClosureStage) error {
+	return c.updateClosure(ctx, func(next, _ *v1alpha1.Closure) error {
+		next.Stage = stage
+		return nil
+	})
+}
+
+// updateClosure changes the closure on the source, and in c.closure. edit gets a copy of c.closure, and the closure
+// that the source has, which is nil while it is open. It fails if the source was recreated, or if another command has
+// reopened or closed it.
+func (c *plannedCutover) updateClosure(ctx context.Context, edit func(next, stored *v1alpha1.Closure) error) error {
 	uid := backups.Of(c.source).GetUID()
 	if err := c.source.LoadAny(ctx); err != nil { // the primary can have changed
 		return err
 	}
 
-	next := c.closure
+	var next v1alpha1.Closure
 
-	next.Stage = stage
-	err := setClosure(ctx, c.source, "close", next.String(), func(object client.Object) error {
-		if object.GetUID() != uid {
-			return fmt.Errorf("%s was deleted and created again", object.GetName())
+	err := c.source.PatchServer(ctx, "close", func(view server.View) error {
+		source := backups.OfServer(view.Object())
+		if source.GetUID() != uid {
+			return fmt.Errorf("%s was deleted and created again", source.GetName())
 		}
 
-		return c.checkClosureUnchanged(backups.OfServer(object))
+		if err := c.checkClosureUnchanged(source); err != nil {
+			return err
+		}
+
+		next = c.closure
+		if err := edit(&next, unrefusedClosure(source)); err != nil {
+			return err
+		}
+
+		metav1.SetMetaDataAnnotation(view.Meta(), v1alpha1.AnnotationClosed, next.String())
+
+		return nil
 	})
 
 	// An interrupted first write may have reached the API server, so the source counts as closed.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -72,7 +71,7 @@ func (o *reopenOptions) run(ctx context.Context, result *change.Result) error {
 		return err
 	}
 
-	err := setClosure(ctx, &o.Call, "reopen", "", func(current client.Object) error {
+	err := removeClosure(ctx, &o.Call, func(current client.Object) error {
 		if current.GetAnnotations()[v1alpha1.AnnotationClosed] != annotationsAtPlan[v1alpha1.AnnotationClosed] {
 			return exit.Errorf(exit.Conflict, "run the command again",
 				"the cutover of %s has moved on since the plan was shown", o.Name)
@@ -115,9 +114,16 @@ func (o *reopenOptions) buildPlan(closure *v1alpha1.Closure) *change.Plan {
 	plan.Level = change.Loss
 	plan.ConfirmationText = o.Name
 	plan.Add("danger",
-		"%s has taken over, so there would be two writers. %s lacks all that was committed there, "+
-			"and nothing merges the two", standby, o.Name)
+		"%s, so there would be two writers. %s lacks all that was committed there, and nothing merges the two",
+		backups.Printable(server.DescribeHandover(*closure)), o.Name)
 	plan.Add("instead", "to move back without data loss, create a standby of %s here, and cut over to that", standby)
+
+	if server.HasHandedOverOnlySome(*closure) {
+		plan.Add(
+			"others",
+			"a database that no standby has taken over needs no reopen: cut over to a standby of its own",
+		)
+	}
 
 	return plan
 }
@@ -142,25 +148,15 @@ func (o *reopenOptions) waitUntilAvailable(
 	})
 }
 
-// setClosure writes closureText to the annotation that closes a source to clients. An empty text removes the
-// annotation, which reopens the source. Nothing is written if precondition returns an error for the current object.
-// verb is "close" or "reopen", for error messages.
-func setClosure(
-	ctx context.Context,
-	call *change.Call,
-	verb, closureText string,
-	precondition func(client.Object) error,
-) error {
-	return call.PatchServer(ctx, verb, func(view server.View) error {
+// removeClosure removes the annotation that closes a source to clients. Nothing is written if precondition returns an
+// error for the current object.
+func removeClosure(ctx context.Context, call *change.Call, precondition func(client.Object) error) error {
+	return call.PatchServer(ctx, "reopen", func(view server.View) error {
 		if err := precondition(view.Object()); err != nil {
 			return err
 		}
 
 		delete(view.Meta().Annotations, v1alpha1.AnnotationClosed)
-
-		if closureText != "" {
-			metav1.SetMetaDataAnnotation(view.Meta(), v1alpha1.AnnotationClosed, closureText)
-		}
 
 		return nil
 	})

@@ -58,6 +58,10 @@ func (c *plannedCutover) hintForStandbyObstacle(restore *v1alpha1.ServerRestoreS
 		return "see " + c.Command("status", c.Name)
 	}
 
+	if wayToKeep := c.wayToKeep(database.Name); wayToKeep != "" {
+		return wayToKeep + "; to give it up: " + c.commandWithout(database.Name)
+	}
+
 	backUp := c.source.Command("backup", "create", c.source.Name, "--database", database.Name)
 
 	return "try again after this backup: " + backUp + "; or give the database up: " + c.commandWithout(database.Name)

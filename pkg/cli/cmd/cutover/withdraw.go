@@ -2,12 +2,10 @@ package cutover
 
 import (
 	"context"
-	"errors"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
@@ -32,7 +30,7 @@ func withdrawRequest(ctx context.Context, standby *change.Call, isOurs func(*v1a
 	})
 }
 
-// withdrawOwnRequest removes the request of a cutover that has ended with the source open.
+// withdrawOwnRequest removes the request of a cutover that has ended without a closure of its own.
 func (c *plannedCutover) withdrawOwnRequest(ctx context.Context) {
 	isOurs := func(request *v1alpha1.Request) bool { return request.ID == c.result.RequestID }
 
@@ -45,21 +43,13 @@ func (c *plannedCutover) withdrawOwnRequest(ctx context.Context) {
 // withdrawFromStandby removes the request that belongs to the closure of a reopened source. If it cannot, it prints the
 // command for that.
 func (o *reopenOptions) withdrawFromStandby(ctx context.Context, closure *v1alpha1.Closure, progress *change.Progress) {
-	namespace, name, isNamed := strings.Cut(closure.Standby, "/")
+	namespace, _, isNamed := strings.Cut(closure.Standby, "/")
 	if !isNamed {
 		return
 	}
 
-	err := errors.New("its context is not known")
-
-	if kube, ok := o.Factory.(*factory.Kube); ok && closure.StandbyContext != "" {
-		standby := &change.Call{
-			Flags:   o.Flags,
-			Factory: kube.Other(closure.StandbyContext, namespace),
-			Streams: o.Streams,
-			Verb:    o.Verb,
-			Name:    name,
-		}
+	standby, err := callToStandby(&o.Call, *closure)
+	if err == nil {
 		err = withdrawRequest(ctx, standby, func(request *v1alpha1.Request) bool {
 			return request.Cutover != nil && request.Cutover.Hold && request.Cutover.Closure == closure.ID
 		})

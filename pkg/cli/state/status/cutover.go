@@ -27,10 +27,20 @@ func closureFindings(view server.View, in CommonInput) (findings []diagnosis.Fin
 	standby := cmp.Or(closure.Standby, "a standby")
 	reopen := in.Self.Command("reopen", view.Meta().Name)
 
-	closed := diagnosis.New(available.Reason, diagnosis.WritesDown, "closed, because "+standby+" has taken over",
-		advice.Look("See what this means", in.Self.Name+" explain "+reasons.Code(available.Reason)),
-		advice.Do("Only if "+standby+" takes no writes, reopen this server", reopen).
-			Losing("it lacks what was written there"))
+	look := "See what this means"
+	if server.HasHandedOverOnlySome(*closure) {
+		look = "See how to move another database of this server"
+	}
+
+	idle := standby + " takes no writes"
+	if len(closure.Takeovers()) > 1 {
+		idle = "none of them takes writes"
+	}
+
+	closed := diagnosis.New(available.Reason, diagnosis.WritesDown,
+		"closed, because "+server.DescribeHandover(*closure),
+		advice.Look(look, in.Self.Name+" explain "+reasons.Code(available.Reason)),
+		advice.Do("Only if "+idle+", reopen this server", reopen).Losing("it lacks what was written there"))
 
 	if closure.Stage != v1alpha1.ClosureHandedOver {
 		namespace, name := splitQualifiedName(closure.Standby)
