@@ -298,6 +298,10 @@ func TestChart_HasAValueForEveryOptionOfInstall(t *testing.T) {
 			name = other
 		}
 
+		if isChosenByUser := name != "-"; !isChosenByUser {
+			continue
+		}
+
 		if _, ok := values[name]; name != "" && !ok {
 			t.Errorf("the chart has no value for the option %s", f.Name)
 		}

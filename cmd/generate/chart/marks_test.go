@@ -13,8 +13,8 @@ func TestMarked_MarksEveryOption(t *testing.T) {
 
 	o := reflect.ValueOf(markedOptions())
 	for i := range o.NumField() {
-		// Patches change what they like: no value can stand for them.
-		if name := o.Type().Field(i).Name; name != "Patches" && o.Field(i).IsZero() {
+		// Patches change what they like: no value can stand for them. Built is no choice, and a chart builds no image.
+		if name := o.Type().Field(i).Name; name != "Patches" && name != "Built" && o.Field(i).IsZero() {
 			t.Errorf("option %s has no mark: the chart would not render it", name)
 		}
 	}
