@@ -42,6 +42,23 @@ func TestThePlanOfEveryVerbThatMovesThePrimaryNamesWhatStaysBehind(t *testing.T)
 	}
 }
 
+func TestNoPlanAdvisesASecondDatabaseOnStandardEdition(t *testing.T) {
+	t.Parallel()
+
+	for _, blocksSwitchover := range []bool{false, true} {
+		got := verbtest.RunOnSales(t, "failover sales --dry-run", verbtest.WithLeftBehindObjects,
+			func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Spec.Edition = "Standard"
+				g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}}
+				g.Status.OutsideDatabases[0].BlocksSwitchover = blocksSwitchover
+			})
+
+		if got.WantNo(t, "database add"); !got.Says("explain OneDatabaseOnly") {
+			t.Error(got)
+		}
+	}
+}
+
 func TestADryRunShowsEveryLineOfThePlan(t *testing.T) {
 	t.Parallel()
 

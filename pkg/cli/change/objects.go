@@ -24,6 +24,8 @@ func (c *Call) AddLeftBehind(plan *Plan) {
 	toAdd := server.LeftBehindAmong(slices.DeleteFunc(slices.Clone(group.Status.OutsideDatabases), isJoining))
 
 	switch left := DescribeDatabasesLeftBehind(group); {
+	case slices.ContainsFunc(toAdd, c.hasNoRoomFor):
+		plan.Add("missing", "%s; %s", left, c.wayToOwnGroup())
 	case len(toAdd) > 0:
 		plan.Add("missing", "%s; add them first: %s", left, c.Command("database add", group.Name, "DATABASE"))
 	case left != "":
@@ -95,6 +97,10 @@ func (c *Call) DatabasesNeedingConsent() (names []string) {
 func (c *Call) RefuseToLeaveBehind(action string, databases []string, failoverFlags ...string) error {
 	hint := "wait for a database that is joining, list it in spec.ignoredDatabases, or add it: " +
 		c.Command("database add", c.Name, databases[0])
+	if c.hasNoRoomFor(databases[0]) {
+		hint = c.wayToOwnGroup()
+	}
+
 	if object := c.findReplacementOf(databases[0]); object != nil {
 		hint = databases[0] + " belongs to the running replacement of " + object.DatabaseName() +
 			"; wait for it, or cancel it: " + c.Command("cancel", object.Status.Replacement.ID)
@@ -104,6 +110,16 @@ func (c *Call) RefuseToLeaveBehind(action string, databases []string, failoverFl
 
 	return exit.Errorf(exit.Refused, hint, "cannot %s: databases outside the group would stay behind on %s: %s",
 		action, c.Group.Status.PrimaryReplica, strings.Join(databases, ", "))
+}
+
+// hasNoRoomFor reports whether the group is on Standard edition, and has another database.
+func (c *Call) hasNoRoomFor(database string) bool {
+	only := c.OnlyDatabase()
+	return only != "" && !strings.EqualFold(only, database)
+}
+
+func (c *Call) wayToOwnGroup() string {
+	return "a group on Standard edition holds one database; see " + c.Factory.Name() + " explain " + ag.ReasonOneDatabaseOnly
 }
 
 // findReplacementOf returns the object whose running replacement has a database of this name, before or after its

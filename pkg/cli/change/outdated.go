@@ -82,7 +82,7 @@ func (c *Call) whyOutdated(evidence Evidence) string {
 // needsCurrentStatus reports whether a plan stops a server, or gives up data or a copy of it, and trusts the status.
 func (c *Call) needsCurrentStatus(plan *Plan) bool {
 	kind := c.intent.change.Kind
-	stopsOrDiscards := plan.Level >= Copy || (kind != "" && kind != running.Pause)
+	stopsOrDiscards := plan.Level >= Copy || plan.StopsWrites || (kind != "" && kind != running.Pause)
 	hasServer := c.Group != nil || c.Instance != nil
 
 	return hasServer && stopsOrDiscards && c.OnOutdatedStatus != GoOn && !plan.admitsOutdatedStatus

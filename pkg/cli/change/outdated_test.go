@@ -82,8 +82,10 @@ func TestOutdatedStatus_EachChangingVerbIsClassed(t *testing.T) {
 	t.Parallel()
 
 	others := []string{
+		// This has a test in its package.
+		"cutover",
 		// These ask for a typed name, so the same check refuses them.
-		"cutover", "database drop", "backup release",
+		"database drop", "backup release",
 		// These can be needed in an outage.
 		"failover", "fence on", "fence off", "reopen", "wake", "resume", "pause", "cancel",
 		"maintenance on", "maintenance off",

@@ -51,6 +51,8 @@ type Plan struct {
 	ConfirmationText string
 	// KeepsAllCommits is true at the level Loss if the change stops rather than lose a commit.
 	KeepsAllCommits bool
+	// StopsWrites is true if the change stops writes for good, although the verb declares no change of replicas.
+	StopsWrites bool
 	// Undo is the command that undoes the change, at level Reversible.
 	Undo string
 

@@ -391,6 +391,25 @@ func TestCutover_NeedsTheOperatorOfTheSource(t *testing.T) {
 	}
 }
 
+func TestCutover_ClosesNothingWhileAStatusIsFrozen(t *testing.T) {
+	t.Parallel()
+
+	for _, isOfSource := range []bool{true, false} {
+		sites := newCutoverSites("")
+		a := sites.start(t, "")
+
+		frozen := sites.standby
+		if isOfSource {
+			frozen = sites.source
+		}
+
+		a.Add(t, verbtest.StatusNotice(frozen, "frozen by policy"))
+
+		runLine(t, a, "cutover sales --source-context test --yes").Want(t, exit.Refused, "frozen by policy")
+		sites.wantSteps(t, "")
+	}
+}
+
 func TestCutover_FindsAnOperatorInAnotherNamespace(t *testing.T) {
 	t.Parallel()
 

@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -124,15 +125,8 @@ func (c *plannedCutover) strandedDatabases() (stranded []v1alpha1.OutsideDatabas
 func (c *plannedCutover) wayToKeep(databases ...string) string {
 	for _, stranded := range c.strandedDatabases() {
 		if replica := stranded.Replicas[0]; slices.Contains(databases, stranded.Name) {
-			return "to keep " + backups.Printable(
-				stranded.Name,
-			) + ", which only " + replica + " has, run this first, " +
-				"and cut over again: " + c.source.Command(
-				"failover",
-				c.source.Name,
-				"--to",
-				replica,
-			)
+			return fmt.Sprintf("to keep %s, which only %s has, run this first, and cut over again: %s",
+				backups.Printable(stranded.Name), replica, c.source.Command("failover", c.source.Name, "--to", replica))
 		}
 	}
 

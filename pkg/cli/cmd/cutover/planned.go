@@ -78,6 +78,13 @@ func (o *options) runPlanned(ctx context.Context, result *change.Result) (err er
 				"is starting, or runs an older instance manager")
 	}
 
+	// The command follows the closure in both statuses. With a frozen one, the source would stay closed in vain.
+	if plan.StopsWrites = c.closure.Stage == ""; plan.StopsWrites {
+		if err := c.source.CheckMayPlan(ctx, plan); err != nil {
+			return err
+		}
+	}
+
 	result.Plan = plan.Lines
 	if confirmed, err := o.Propose(ctx, result, plan); !confirmed {
 		return err
