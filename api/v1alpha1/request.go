@@ -66,6 +66,10 @@ type Request struct {
 	// ExpectedEpoch belongs to a forced failover. It is the epoch of the group's Lease when the author accepted the
 	// loss, or 0 if the group had no valid Lease. Without it, the check is skipped.
 	ExpectedEpoch *int64 `json:"expectedEpoch,omitempty"`
+	// ExpectedRenewal goes with ExpectedEpoch, because a primary can also return within an epoch. It is "ongoing" if
+	// the Lease showed a primary that renews it. Otherwise it is the Lease's renewTime, or "none". Empty skips the
+	// check.
+	ExpectedRenewal string `json:"expectedRenewal,omitempty"`
 	// ResourceVersion of the resource that the author saw, for the record: the API server
 	// itself refuses a patch that carries an older one.
 	ResourceVersion string `json:"resourceVersion,omitempty"`

@@ -180,6 +180,10 @@ const (
 	// earlier one abandoned.
 	RuleNoReturnToAbandonedHistory = "abandoned history"
 
+	// RuleConsentEndsWithOutage says that a forced failover is refused if the Lease shows that a primary has returned
+	// since a person accepted the loss.
+	RuleConsentEndsWithOutage = "consent"
+
 	// RuleLagReportsFromPeers says that the lag reports that the primary has left with its peers count like the one in
 	// the Lease.
 	RuleLagReportsFromPeers = "lag failsafe"

@@ -199,6 +199,10 @@ type Request struct {
 	At               time.Time `json:"at,omitempty"`
 	// Without selects the databases outside the group that a switchover may leave behind.
 	Without NameList `json:"without,omitempty"`
+	// ExpectedEpoch is the epoch of the Lease for which a loss was accepted, or 0 if there was no valid Lease.
+	// ExpectedRenewal is what [Authority.DescribeRenewal] returned then. A plugin up to 0.7.0 sets neither.
+	ExpectedEpoch   *int64 `json:"expectedEpoch,omitempty"`
+	ExpectedRenewal string `json:"expectedRenewal,omitempty"`
 }
 
 // Memory has the facts that should survive a restart of the operator. It is saved before any action runs, if the API

@@ -241,7 +241,7 @@ func TestConsentToALossStandsWhenARefusedPromotionIsDueAgain(t *testing.T) {
 			in.Memory.Refusals = append(in.Memory.Refusals, refusal)
 		}
 
-		if why := newView(in).whyConsentIsOutdated(nil); (why != "") != configurationHasChanged {
+		if why := newView(in).whyConsentIsOutdated(&ag.Request{}, nil); (why != "") != configurationHasChanged {
 			t.Errorf("changed configuration %v: the reason to refuse is %q", configurationHasChanged, why)
 		}
 	}

@@ -21,7 +21,7 @@ const (
 
 // ruleWaitingRequest keeps a failover request from waiting for long, because it would then be carried out by surprise.
 // It ends a request that has not started within a few seconds. It also refuses a request that accepts data loss if the
-// group has changed since the request was first seen.
+// group has changed since its author saw it, or since the request was first seen.
 func ruleWaitingRequest(v *view, d *draft) verdict {
 	request := v.unansweredFailoverRequest()
 	if request == nil {
@@ -56,6 +56,10 @@ func ruleWaitingRequest(v *view, d *draft) verdict {
 			reason, why := v.whyRequestCannotStart()
 			d.dismissRequest(request, ResultFailed, reason, "the failover was interrupted: "+why)
 		}
+	case request.AllowDataLoss && v.hasPrimaryReturned(request):
+		d.dismissRequest(request, ResultRefused, ag.ReasonStaleView,
+			v.authority.Holder.Replica+" has taken up the primary role since the loss was accepted. "+
+				checkGroupAdvice(v))
 	case request.AllowDataLoss && sighting.Situation != v.situationFingerprint():
 		d.dismissRequest(request, ResultRefused, ag.ReasonStaleView,
 			"the primary or the set of replicas that respond has changed since the loss was accepted. "+
@@ -68,6 +72,27 @@ func ruleWaitingRequest(v *view, d *draft) verdict {
 	d.nextWatch.Request = sighting
 
 	return tryNextRule
+}
+
+// hasPrimaryReturned reports whether the Lease has a primary that the author of a forced failover has not seen in it.
+//
+// A new epoch alone does not end the consent. Failed promotions and a recreated Lease raise the epoch too, and a person
+// must be able to force a failover then.
+func (v *view) hasPrimaryReturned(request *ag.Request) bool {
+	if request.ExpectedEpoch == nil || v.whyRecordIsLost() != "" || v.testOmits(ag.RuleConsentEndsWithOutage) {
+		return false
+	}
+
+	// A promotion can take effect after its operation has ended. The Lease confirms it only at the end of this pass.
+	isLatePrimary := v.authority.Operation == nil && v.confirmedPrimary() != nil
+	hasPrimary := v.authority.HasConfirmedHolder() || isLatePrimary
+
+	// Forcing that primary itself loses none of its commits.
+	if !hasPrimary || request.Target == v.authority.Holder.Replica {
+		return false
+	}
+
+	return v.authority.Epoch != *request.ExpectedEpoch || v.authority.HasRenewalResumed(request.ExpectedRenewal)
 }
 
 // firstSightingOfRequest notes the state of the group when this process first sees a failover request.
@@ -198,7 +223,7 @@ func (v *view) statusShowedNoSafeCandidate() bool {
 // whyConsentIsOutdated returns why a new request for a forced failover must be refused, or "". The person
 // accepted data loss after reading the stored status, and the group may have recovered since. primary is
 // nil if the group has no confirmed primary.
-func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
+func (v *view) whyConsentIsOutdated(request *ag.Request, primary *ag.Replica) string {
 	if primary == nil {
 		// The status said that no replica can be promoted without data loss, but now one can.
 		if winner := v.losslessWinner(); winner != "" && v.statusShowedNoSafeCandidate() {
@@ -208,8 +233,13 @@ func (v *view) whyConsentIsOutdated(primary *ag.Replica) string {
 		return ""
 	}
 
-	// There is a primary now. The consent is outdated if the status showed none that worked.
-	if stale := v.input.StaleStatus; stale != nil && (!stale.NoPrimarySince.IsZero() || !stale.BlockedSince.IsZero()) {
+	// There is a primary now. The consent is outdated if the status showed none that worked. A frozen status shows that
+	// forever, so it does not count if the person has seen this primary at work in the Lease.
+	stale := v.input.StaleStatus
+	isFrozenInOutage := stale != nil && (!stale.NoPrimarySince.IsZero() || !stale.BlockedSince.IsZero())
+	sawPrimaryAtWork := request.ExpectedEpoch != nil && request.ExpectedRenewal == ag.RenewalOngoing
+
+	if isFrozenInOutage && !sawPrimaryAtWork {
 		return "the status still shows an outage because it cannot be saved, and " +
 			primary.Name + " is the primary now"
 	}

@@ -44,7 +44,7 @@ func ruleRequest(v *view, d *draft) verdict {
 
 	if request.AllowDataLoss {
 		// The person accepted data loss after reading the stored status. The group may have recovered since.
-		if why := v.whyConsentIsOutdated(primary); why != "" {
+		if why := v.whyConsentIsOutdated(request, primary); why != "" {
 			d.nextMemory.Blocks = nil // The check reads the stored blocks, and would refuse the next request too.
 			return d.answerRequest(request, ResultRefused, ag.ReasonStaleView, "%s. %s", why, checkGroupAdvice(v))
 		}

@@ -33,7 +33,7 @@ func TestConsentToALoss_IsOutdatedWhileTheStatusShowsAnEndedOutage(t *testing.T)
 	t.Parallel()
 
 	v := newView(Input{StaleStatus: &ag.Memory{BlockedSince: time.Unix(1, 0)}})
-	if v.whyConsentIsOutdated(&ag.Replica{Name: "db-0"}) == "" {
+	if v.whyConsentIsOutdated(&ag.Request{}, &ag.Replica{Name: "db-0"}) == "" {
 		t.Error("the consent still counts")
 	}
 }
