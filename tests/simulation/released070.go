@@ -13,7 +13,9 @@ import (
 
 // dutiesSince070 names what managers have learned to do since 0.7.0. A new duty asks ag.Omit for its name and is
 // entered here. Managers of all earlier releases then run without it.
-func dutiesSince070() []string { return []string{ag.FeatureClaimPreviousTerm} }
+func dutiesSince070() []string {
+	return []string{ag.FeatureKeepNominations, ag.FeatureClaimPreviousTerm}
+}
 
 // manager070 has the members of /v1/status in that release, and is never changed. Their values are passed on as
 // they are.

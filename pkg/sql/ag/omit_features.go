@@ -69,8 +69,11 @@ const (
 	FeatureRecordTerm = "record term"
 )
 
-// Releases up to 0.7.0 lack this behavior.
+// Releases up to 0.7.0 lack these behaviors.
 const (
+	// FeatureKeepNominations keeps a nomination of unknown outcome when the replica is nominated again (R23).
+	FeatureKeepNominations = "keep nominations"
+
 	// FeatureClaimPreviousTerm lets backups continue after a lost Lease, by naming the term that they follow.
 	FeatureClaimPreviousTerm = "claim previous term"
 )

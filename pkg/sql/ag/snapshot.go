@@ -151,6 +151,8 @@ type ManagerStatus struct {
 	// be promoted, or 0. Both outlive the custom resource (R23), and are absent in releases before 0.7.0.
 	Term        Term  `json:"term,omitzero"`
 	NominatedIn int64 `json:"nominatedIn,omitempty"`
+	// EarlierNominations are the epochs of its other nominations since Term. They are absent up to 0.7.0.
+	EarlierNominations []int64 `json:"earlierNominations,omitempty"`
 	// Contact says whether this run can rule out a successor without the Lease.
 	Contact Contact `json:"contact,omitempty"`
 	// GrantedAgo is how long ago it first saw that it holds the Lease in this epoch. It is zero if it is not the

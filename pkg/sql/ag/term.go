@@ -1,6 +1,9 @@
 package ag
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Term is one replica's time as the primary. Each data volume records the term that its data belongs to, so that the
 // last primary is still known when the Lease is lost (R23).
@@ -27,5 +30,10 @@ const (
 
 // HighestKnownEpoch returns the highest epoch that the instance manager has seen, also under an earlier custom resource.
 func (m ManagerStatus) HighestKnownEpoch() int64 {
-	return max(m.HighestEpoch, m.Term.Epoch, m.NominatedIn)
+	return max(m.HighestEpoch, m.Term.Epoch, slices.Max(m.Nominations()))
+}
+
+// Nominations returns each epoch since its term in which the replica may have been promoted. An entry of 0 means none.
+func (m ManagerStatus) Nominations() []int64 {
+	return append(slices.Clone(m.EarlierNominations), m.NominatedIn)
 }

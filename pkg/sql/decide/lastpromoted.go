@@ -38,11 +38,14 @@ func collectTerms(snapshot ag.Snapshot, history []ag.RoleChange) knownTerms {
 			continue
 		}
 
+		terms = append(terms, knownTerm{Term: replica.Manager.Term, isConfirmed: true})
+
+		for _, epoch := range replica.Manager.Nominations() {
+			terms = append(terms, knownTerm{Term: ag.Term{Epoch: epoch, Primary: replica.Name}})
+		}
+
 		terms = append(terms,
-			knownTerm{Term: replica.Manager.Term, isConfirmed: true},
-			knownTerm{Term: ag.Term{Epoch: replica.Manager.NominatedIn, Primary: replica.Name}},
-			knownTerm{Term: ag.Term{Epoch: replica.Manager.HighestEpoch, Primary: lastHolderSeenBy(replica)}},
-		)
+			knownTerm{Term: ag.Term{Epoch: replica.Manager.HighestEpoch, Primary: lastHolderSeenBy(replica)}})
 	}
 
 	confirmed := slices.Clone(terms)

@@ -73,10 +73,7 @@ func (s State) dropLostSeal(record ag.Authority, sentAt time.Duration) State {
 	// epoch rules out the old primary anyway.
 	if record.Epoch < seal.Epoch && record.Version != seal.Version {
 		s.Persisted.Seal = nil
-
-		if s.Persisted.NominatedIn == seal.Epoch {
-			s.Persisted.NominatedIn = 0
-		}
+		s.Persisted = s.Persisted.withoutNomination(seal.Epoch)
 	}
 
 	return s

@@ -1,6 +1,7 @@
 package lease
 
 import (
+	"reflect"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -24,26 +25,15 @@ type Persisted struct {
 	// be promoted, or 0. It is stored before the promotion, which this run may not live to see (R23).
 	Term        ag.Term `json:"term,omitzero"`
 	NominatedIn int64   `json:"nominatedIn,omitempty"`
+	// EarlierNominations are the epochs that NominatedIn had before, in their order, while their outcome is unknown.
+	// The replica may have been primary in one of them, even if the newest nomination comes to nothing.
+	EarlierNominations []int64 `json:"earlierNominations,omitempty"`
 	// Damaged is true if what earlier runs stored is lost, including any seal. The replica then confirms no holder.
 	Damaged bool `json:"damaged,omitempty"`
 }
 
 // Equal reports whether both have the same content. It compares the seals by value.
-func (p Persisted) Equal(other Persisted) bool {
-	if (p.Seal == nil) != (other.Seal == nil) {
-		return false
-	}
-
-	if p.Seal != nil && *p.Seal != *other.Seal {
-		return false
-	}
-
-	// Clear the pointers in these local copies, because == would compare their addresses.
-	p.Seal = nil
-	other.Seal = nil
-
-	return p == other
-}
+func (p Persisted) Equal(other Persisted) bool { return reflect.DeepEqual(p, other) }
 
 // Proof is evidence that this run had the authority to write: a renewal of the Lease, or a failsafe confirmation.
 type Proof struct {
@@ -124,7 +114,7 @@ func NewState(self ag.Run, agUID string, timing ag.Timing, started Instant, pers
 		Timing:           timing,
 		Started:          started.Mono,
 		StartedAt:        started.Wall.Round(0).UTC(),
-		Persisted:        persisted.OwnedBy(agUID),
+		Persisted:        persisted.OwnedBy(agUID).withoutSettledNominations(),
 		LastClockReading: started,
 	}
 }
@@ -298,6 +288,7 @@ func (s State) ManagerStatus(now time.Duration) ag.ManagerStatus {
 		LastHolder:         s.Persisted.Holder.Replica,
 		Term:               s.Persisted.Term,
 		NominatedIn:        s.Persisted.NominatedIn,
+		EarlierNominations: s.Persisted.EarlierNominations,
 		Contact:            s.contact(now),
 		LastFailsafeAgo:    -1, // never
 		BootID:             s.Self.BootID,

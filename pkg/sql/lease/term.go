@@ -16,7 +16,7 @@ func (p Persisted) OwnedBy(agUID string) Persisted {
 		return p
 	}
 
-	return Persisted{AGUID: agUID, Term: p.Term, NominatedIn: p.NominatedIn}
+	return Persisted{AGUID: agUID, Term: p.Term, NominatedIn: p.NominatedIn, EarlierNominations: p.EarlierNominations}
 }
 
 // recordTerm stores the term of a credible record, if its holder is the confirmed primary and this replica has that
@@ -38,6 +38,7 @@ func (s State) recordTerm(record ag.Authority, sentAt time.Duration) State {
 
 	term.At = s.LastClockReading.Wall.Add(sentAt - s.LastClockReading.Mono).Truncate(time.Second).UTC()
 	s.Persisted.Term = term
+	s.Persisted.EarlierNominations = nil
 
 	// A seal may already have announced the next epoch. Any other nomination is over.
 	if s.Persisted.NominatedIn != record.Epoch+1 {
@@ -77,21 +78,61 @@ func (s State) contact(now time.Duration) ag.Contact {
 	return ag.ContactBroken
 }
 
+// maxEarlierNominations limits what a replica stores whose promotions keep failing.
+const maxEarlierNominations = 16
+
 // RecordNomination records that a seal names this replica as the one to be promoted. The caller must write the returned
 // state's Persisted to the volume before it accepts the seal.
 func (s State) RecordNomination(nominee string, epoch int64) State {
-	if nominee == s.Self.Replica && !s.Omit.Has(ag.FeatureRecordTerm) {
-		s.Persisted.NominatedIn = epoch
+	if nominee != s.Self.Replica || s.Omit.Has(ag.FeatureRecordTerm) {
+		return s
 	}
+
+	if open := s.Persisted.NominatedIn; open != 0 && open != epoch && !s.Omit.Has(ag.FeatureKeepNominations) {
+		earlier := append(slices.Clone(s.Persisted.EarlierNominations), open)
+
+		// The operator needs the last nomination before the loss of the Lease. A long series of failed promotions
+		// ends or begins there, so its middle is dropped.
+		if len(earlier) > maxEarlierNominations {
+			earlier = slices.Delete(earlier, maxEarlierNominations/2, maxEarlierNominations/2+1)
+		}
+
+		s.Persisted.EarlierNominations = earlier
+	}
+
+	s.Persisted.NominatedIn = epoch
 
 	return s
 }
 
 // dropLostNomination forgets a nomination whose epoch was granted to another replica.
 func (s State) dropLostNomination(record ag.Authority) State {
-	if s.Persisted.NominatedIn == record.Epoch && record.Holder.Replica != s.Self.Replica {
-		s.Persisted.NominatedIn = 0
+	if record.Holder.Replica != s.Self.Replica {
+		s.Persisted = s.Persisted.withoutNomination(record.Epoch)
 	}
 
 	return s
+}
+
+// withoutNomination forgets the newest nomination if it has this epoch. The one before it takes its place.
+func (p Persisted) withoutNomination(epoch int64) Persisted {
+	if p.NominatedIn != epoch {
+		return p
+	}
+
+	p.NominatedIn = 0
+	if last := len(p.EarlierNominations) - 1; last >= 0 {
+		p.NominatedIn, p.EarlierNominations = p.EarlierNominations[last], p.EarlierNominations[:last]
+	}
+
+	return p
+}
+
+// withoutSettledNominations forgets the earlier nominations that the term has overtaken. Release 0.7.0 leaves them in
+// the file when it records a term.
+func (p Persisted) withoutSettledNominations() Persisted {
+	isSettled := func(epoch int64) bool { return epoch <= p.Term.Epoch }
+	p.EarlierNominations = slices.DeleteFunc(slices.Clone(p.EarlierNominations), isSettled)
+
+	return p
 }

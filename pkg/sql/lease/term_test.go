@@ -1,6 +1,7 @@
 package lease
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -97,6 +98,61 @@ func TestNomination_LastsUntilItsOutcomeIsKnown(t *testing.T) {
 		if got := state.Persisted.NominatedIn; got != c.want {
 			t.Errorf("%s: nominated in epoch %d, want %d", name, got, c.want)
 		}
+	}
+}
+
+func TestNomination_OutlastsLaterOnes(t *testing.T) {
+	t.Parallel()
+
+	nominated := stateOfA(Persisted{})
+	for _, epoch := range []int64{4, 6, 6, 8} {
+		nominated = nominated.RecordNomination("a", epoch)
+	}
+
+	apply := func(record ag.Authority) State {
+		sealed, _ := nominated.TakeSeal(Seal{AGUID: "uid", Epoch: 8, Version: "0"}, time.Second)
+		state, _ := sealed.ApplyRecord(record, time.Minute)
+
+		return state
+	}
+	unsettled := func(epoch int64) ag.Authority {
+		record := settledRecord(runOfB, epoch)
+		record.Operation = &ag.Operation{}
+
+		return record
+	}
+
+	// Release 0.7.0 keeps the member that it does not know, and records a term beside it.
+	rewritten := Persisted{Term: ag.Term{Epoch: 5}, NominatedIn: 8, EarlierNominations: []int64{4, 6}}
+
+	for name, c := range map[string]struct {
+		state State
+		want  []int64
+	}{
+		"a third nomination":           {state: nominated, want: []int64{4, 6, 8}},
+		"a new resource":               {state: stateOfA(nominated.Persisted.OwnedBy("b")), want: []int64{4, 6, 8}},
+		"the newest grant has failed":  {state: apply(unsettled(7)), want: []int64{4, 6}},
+		"another replica got it":       {state: apply(unsettled(8)), want: []int64{4, 6}},
+		"a term is recorded":           {state: apply(settledRecord(runOfA, 8)), want: []int64{0}},
+		"an older release recorded it": {state: stateOfA(rewritten), want: []int64{6, 8}},
+	} {
+		if got := c.state.ManagerStatus(time.Hour).Nominations(); !slices.Equal(got, c.want) {
+			t.Errorf("%s: nominated in the epochs %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestNomination_ALongSeriesKeepsBothEnds(t *testing.T) {
+	t.Parallel()
+
+	state := stateOfA(Persisted{})
+	for epoch := range int64(100) {
+		state = state.RecordNomination("a", epoch+1)
+	}
+
+	got := state.Persisted.EarlierNominations
+	if len(got) != maxEarlierNominations || got[0] != 1 || got[len(got)-1] != 99 {
+		t.Errorf("the earlier nominations are %v", got)
 	}
 }
 
