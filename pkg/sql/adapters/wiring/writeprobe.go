@@ -53,6 +53,9 @@ type writableGroup struct {
 	// usualDuration is how long a pass takes in which every replica responds and nothing is done. It is at most
 	// probeDelay, or one pass with a slow API server would keep the primary from being read during the next ones.
 	usualDuration time.Duration
+	// unreportedDoubt is what an outdated pass has seen of the primary, or nil. No status is built from such a pass, so
+	// the probe reports it when the next one begins.
+	unreportedDoubt *ag.Writes
 }
 
 // NewWriteProbe adds a write probe to an engine. reportDoubt is called at most once during a pass. With nil, the engine
@@ -114,6 +117,8 @@ func (p *WriteProbe) Step(ctx context.Context, key ag.Key) (agops.Report, error)
 	// A pass during which the Lease changed has decided nothing, so the previous pass remains the one to compare with.
 	if !report.IsOutdated() {
 		p.recordPass(&report, err, group.usualDuration, p.clock.Since(began))
+	} else if wasWritable {
+		p.recordOutdatedPass(&report, group)
 	}
 
 	// "Writes OK" needs a recent reading of the primary, so the next pass must come before this one is too old.
@@ -190,6 +195,37 @@ func (p *WriteProbe) recordPass(report *agops.Report, passErr error, usualDurati
 	p.writableGroups[report.Key] = writableGroup{lastPass: report.Pass(), usualDuration: usualDuration}
 }
 
+// recordOutdatedPass keeps a doubt about the primary from a pass that has decided nothing. Otherwise "writes OK" would
+// stay until the next pass has waited for a silent primary once more.
+func (p *WriteProbe) recordOutdatedPass(report *agops.Report, group writableGroup) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if _, isKnown := p.writableGroups[report.Key]; isKnown {
+		group.unreportedDoubt = group.findDoubt(report.Snapshot)
+		p.writableGroups[report.Key] = group
+	}
+}
+
+// findDoubt judges the last pass again with a newer snapshot, and returns nil if commits still succeed.
+func (g writableGroup) findDoubt(snapshot ag.Snapshot) *ag.Writes {
+	pass := g.lastPass
+	pass.Snapshot = snapshot
+
+	// A database that joins the group has no secondary at first. The pass reports that.
+	writes := pass.WritesTo(g.lastPass.ServedDatabases())
+
+	// Only a whole pass can tell that writes are down, so the probe says at most that they are unknown or slow.
+	switch {
+	case writes.State == ag.WritesOK:
+		return nil
+	case writes.PrimaryUp():
+		return &ag.Writes{State: ag.WritesSlow, Why: writes.Why}
+	}
+
+	return &ag.Writes{State: ag.WritesUnknown, Why: writes.Why}
+}
+
 // probeResult is what the write probe saw during one pass.
 type probeResult struct {
 	// doubtfulWrites is the state of writes that the probe has reported, or nil.
@@ -231,13 +267,18 @@ func (r probeResult) addToReport(report *agops.Report) {
 // usual, and then reads the primary at intervals. It returns when the pass ends and cancels ctx, or after it has
 // reported a doubt.
 func (p *WriteProbe) probePrimary(ctx context.Context, key ag.Key, group writableGroup) probeResult {
+	if doubt := group.unreportedDoubt; doubt != nil {
+		p.reportDoubt(ctx, key, *doubt, nil)
+		return probeResult{doubtfulWrites: doubt}
+	}
+
 	var confirmedAt time.Time
 
 	pause := group.usualDuration + probeDelay
 	for p.sleepUnlessCanceled(ctx, pause) {
 		askedAt := p.clock.Now()
 
-		// The last pass is judged again, with a new reading of the primary in its snapshot.
+		// The snapshot of the last pass gets a new reading of the primary.
 		pass := group.lastPass
 
 		pass.Snapshot = p.reader.RereadPrimary(ctx, key, pass.Policy, pass.Snapshot, pass.Holder())
@@ -246,23 +287,16 @@ func (p *WriteProbe) probePrimary(ctx context.Context, key ag.Key, group writabl
 			return probeResult{isPrimaryLate: p.clock.Since(askedAt) >= pause, confirmedAt: confirmedAt}
 		}
 
-		// A database that joins the group has no secondary at first. The pass reports that.
-		writes := pass.WritesTo(group.lastPass.ServedDatabases())
-		if writes.State == ag.WritesOK {
+		doubt := group.findDoubt(pass.Snapshot)
+		if doubt == nil {
 			confirmedAt = askedAt
 			continue
 		}
 
-		// Only a whole pass can tell that writes are down, so the probe says at most that they are unknown or slow.
-		doubt := ag.Writes{State: ag.WritesUnknown, Why: writes.Why}
-		if writes.PrimaryUp() {
-			doubt.State = ag.WritesSlow
-		}
-
 		unready := pass.NoLongerReady()
-		p.reportDoubt(ctx, key, doubt, unready)
+		p.reportDoubt(ctx, key, *doubt, unready)
 
-		return probeResult{doubtfulWrites: &doubt, noLongerPromotable: unready}
+		return probeResult{doubtfulWrites: doubt, noLongerPromotable: unready}
 	}
 
 	return probeResult{confirmedAt: confirmedAt}
