@@ -177,6 +177,20 @@ func (h *history) endsBeyondForkPoint(set *Set, fork string) bool {
 	return isAncestor && limit.Less(set.LastLSN)
 }
 
+// firstEpochBeyondForkPoint returns the earliest epoch, up to that of lastSet, with log that a recovery fork has left
+// behind. A forced replica can have missed several terms.
+func (h *history) firstEpochBeyondForkPoint(lastSet *Set, fork string) int64 {
+	first := lastSet.Epoch
+
+	for _, set := range h.sets {
+		if set.Database == lastSet.Database && set.Epoch > 0 && h.endsBeyondForkPoint(set, fork) {
+			first = min(first, set.Epoch)
+		}
+	}
+
+	return first
+}
+
 // findLossAtTermStart returns the span of time whose commits one forced failover can have lost, and reports whether a
 // restore's moment lies in it. The span runs from the last moment known to have survived until the failover. The
 // restore ends with lastSet, and start is where the database stood on the new primary.
@@ -200,8 +214,8 @@ func (h *history) findLossAtTermStart(lastSet *Set, at time.Time, forcedEpoch in
 	isOfEarlierTerm := lastSet.Epoch > 0 && lastSet.Epoch < forcedEpoch
 	if lossStart.IsZero() && isOfEarlierTerm && h.endsBeyondForkPoint(lastSet, start.fork) {
 		// The surviving line has no backup from before the failover, but the fork shows that lastSet is not on that
-		// line. Any commit of its term can be lost.
-		lossStart = h.terms[lastSet.Epoch].since
+		// line. Any commit since the start of the term in which the two parted can be lost.
+		lossStart = h.terms[h.firstEpochBeyondForkPoint(lastSet, start.fork)].since
 	}
 
 	if lossStart.IsZero() || !at.After(lossStart) {
