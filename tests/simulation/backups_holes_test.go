@@ -3,11 +3,13 @@
 package simulation
 
 import (
+	"log/slog"
 	"testing"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 )
 
 func TestTheHoleOfALostFirstLogBeginsAtTheDateOfItsTerm(t *testing.T) {
@@ -37,6 +39,23 @@ func TestTheHoleOfALostFirstLogBeginsAtTheDateOfItsTerm(t *testing.T) {
 		window := new(backups).windowOfHole(lost, sets, rewritten)
 		if got := windowsCover([]backup.Window{window}, test.firstRefused); got != test.isExcused {
 			t.Errorf("a gap %s: excused is %t, want %t", name, got, test.isExcused)
+		}
+	}
+}
+
+func TestOnlyABackupThatAHoleHasCausedMayHaveClosedIt(t *testing.T) {
+	t.Parallel()
+
+	for cause, want := range map[rules.Why]bool{rules.Hole: true, rules.Scheduled: false} {
+		n := &node{manager: &manager{}}
+		sets := []chain.Set{{Kind: chain.Full}, {Kind: chain.Full, Run: n.runNonce()}}
+
+		started := slog.Record{}
+		started.Add("database", database, "why", cause.String())
+		n.manager.noteHoleBackup(started)
+
+		if got := n.mayHaveClosedHole(database, sets); got != want {
+			t.Errorf("a full backup with the cause %q may have closed a hole: %t", cause, got)
 		}
 	}
 }

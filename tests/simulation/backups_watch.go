@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"time"
@@ -221,16 +222,39 @@ func (b *backups) waitsForNextHour() bool {
 	return slices.ContainsFunc(p.backupSummary().Problems, func(x backup.Problem) bool {
 		asksForBackup := x.Reason == rules.ReasonHole && strings.Contains(x.Remedy, "kubectl mssql backup create")
 
-		return asksForBackup && mayHaveClosedHole(p.runNonce(), b.listSets(p.backupSummary().Archive, x.Database))
+		return asksForBackup && p.mayHaveClosedHole(x.Database, b.listSets(p.backupSummary().Archive, x.Database))
 	})
 }
 
-// mayHaveClosedHole reports whether a run of an instance manager has taken a data backup besides a database's first. It
-// closes a hole with a differential backup, or with a full one if a differential has no usable base.
-func mayHaveClosedHole(run string, sets []chain.Set) bool {
-	first := slices.IndexFunc(sets, func(s chain.Set) bool { return s.Kind == chain.Full })
+// mayHaveClosedHole reports whether the replica's instance manager has started a data backup because of a hole, and the
+// store has a data backup of that run besides the database's first. A scheduled backup alone does not count.
+func (n *node) mayHaveClosedHole(database string, sets []chain.Set) bool {
+	_, isCausedByHole := n.manager.holeBackups.Load(database)
 
-	return slices.ContainsFunc(sets[first+1:], func(s chain.Set) bool { return s.Kind != chain.Log && s.Run == run })
+	first := slices.IndexFunc(sets, func(s chain.Set) bool { return s.Kind == chain.Full })
+	isDataBackupOfRun := func(s chain.Set) bool { return s.Kind != chain.Log && s.Run == n.runNonce() }
+
+	return isCausedByHole && slices.ContainsFunc(sets[first+1:], isDataBackupOfRun)
+}
+
+// noteHoleBackup records a backup that a hole has caused. Only the fields of the log tell a backup's cause.
+func (m *manager) noteHoleBackup(record slog.Record) {
+	var name string
+
+	isForHole := false
+
+	for field := range record.Attrs {
+		switch field.Key {
+		case "database":
+			name = field.Value.String()
+		case "why":
+			isForHole = field.Value.String() == rules.Hole.String()
+		}
+	}
+
+	if isForHole {
+		m.holeBackups.Store(name, true)
+	}
 }
 
 // readDocuments reads the JSON objects in a folder of the store.

@@ -27,6 +27,7 @@ type checker struct {
 	violations     []string
 	finished       bool
 	commitCount    int
+	toleratedCount int // commits that an old primary has acknowledged beside a forced one
 	lastAck        time.Duration
 	// lastProtectedAck is the time of the newest acknowledged commit that must not be lost.
 	lastProtectedAck time.Duration
@@ -47,6 +48,7 @@ type checker struct {
 	destroyedValues     map[int64]bool                 // acknowledged values of which a fault has destroyed the only copy
 	commands            commandTally                   // that the person has run
 	harmlessForce       string                         // ID of the person's newest forced failover for which no loss was announced
+	outdatedForce       string                         // ID of the newest request whose outage had ended before it
 	explanations        map[string]*advice.Explanation // of the setup's blocks, by message
 	shownDownAt         time.Duration                  // when a check first found the present outage in the status
 	steps               stepChecks
@@ -118,6 +120,7 @@ func (k *checker) recordCommit(replica *node, value int64) {
 	for _, other := range k.cluster.nodes {
 		if other.promotionNumber > replica.promotionNumber && !hardenedValues(other.disk)[value] {
 			if k.isToleratedSecondWriter(replica) || k.wasJustForcedByHand(other) {
+				k.toleratedCount++
 				delete(k.acked, value)
 				k.recordForcedLoss(value)
 

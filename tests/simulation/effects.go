@@ -128,6 +128,8 @@ func (k *checker) requestFailover(o offer) error {
 	case "":
 	case "unlimited":
 		request.AllowDataLoss = true
+		request = k.cluster.readLeaseAsPlugin(request)
+
 		if err := k.acceptAnnouncedForce(o, k.cluster.nodeNamed(request.Target)); err != nil {
 			return err
 		}

@@ -5,6 +5,7 @@ package simulation
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
@@ -31,7 +32,15 @@ func lostLeasePlan(seed uint64) plan {
 		boundsAPIRequests:        true,
 	}
 
+	if seed > seedsBeforeConsent && p.diceFor("edition").IntN(4) == 0 {
+		p.topology = standardTopology()
+	}
+
 	drawLostLease(&p, p.diceFor("lost Lease").Rand)
+
+	if seed > seedsBeforeConsent {
+		drawFrozenStatus(&p, p.diceFor("frozen status"))
+	}
 
 	if seed > seedsBeforeBackups && seed%3 != 0 {
 		p = withBackups(p)
@@ -44,12 +53,15 @@ func lostLeasePlan(seed uint64) plan {
 func drawLostLease(p *plan, r *rand.Rand) {
 	d := dice{Rand: r, topology: p.topology, seed: p.seed}
 
-	p.settings.areDrawn = true
 	p.readings.ResolvingHidesFork = p.seed%2 == 1
 	p.readings.FlatSequence = d.IntN(4) == 0
 	p.readings.HardenedIsLeast = d.IntN(2) == 0
 
 	moves := []func(*story){forceBesideIsland, forceBackFormerPrimary, forceLaggingSecondary, crashOrSwitchOver}
+	if p.seed > seedsBeforeConsent {
+		moves = append(moves, forceAfterReturn)
+	}
+
 	s := story{dice: d, now: settledAt}
 
 	for range 1 + d.IntN(3)/2 {
@@ -58,6 +70,71 @@ func drawLostLease(p *plan, r *rand.Rand) {
 		loseLease(&s)
 	}
 
+	s.writeTo(p)
+}
+
+// drawFrozenStatus lets the API server refuse the status in one schedule of three, until the faults end. In half of
+// those, that begins while the group is healthy.
+func drawFrozenStatus(p *plan, d dice) {
+	if d.IntN(3) > 0 {
+		return
+	}
+
+	at := settledAt - time.Second
+	if d.IntN(2) == 0 {
+		at = drawDuration(d.Rand, settledAt, p.faultsEnd)
+	}
+
+	answer := d.oneOf("forbidden", "error", "no-answer")
+	p.addFaults(fault{at: at, kind: refusedStatus, argument: answer, length: p.faultsEnd - at})
+}
+
+// drawSecondNomination forces a replica, which commits and is lost before it has recorded its term. The status misses
+// that, and the Lease is lost. Once or twice, a person forces that replica again, and it restarts before FORCE is sent.
+func drawSecondNomination(p *plan, r *rand.Rand) {
+	p.topology = standardTopology()
+	p.readings.ResolvingHidesFork = true
+	p.boundsAPIRequests = true
+
+	s := story{dice: dice{Rand: r, topology: p.topology, seed: p.seed}, now: settledAt}
+	s.begin(fault{kind: "poweroff", target: "node:0"})
+	s.wait(55, 65)
+	s.add(fault{kind: "kill", target: "node:1"}) // It is promoted again, and so outranks its successor.
+	s.wait(55, 65)
+	s.end(10)
+
+	s.begin(fault{kind: "poweroff", target: "node:1"})
+	s.begin(fault{kind: "poweroff", target: "node:2"})
+	s.wait(50, 55)
+	s.add(fault{kind: refusedStatus, argument: "forbidden", length: 90 * time.Second})
+	s.add(fault{kind: "order-force", target: "node:0"})
+	s.wait(19, 21)
+	s.add(fault{kind: refusedManagers, argument: "error", length: time.Minute})
+	s.wait(21, 23)
+	s.add(fault{kind: "poweroff", target: "node:0", length: 68 * time.Second})
+	s.wait(35, 40)
+	s.add(fault{kind: "kill-controller"})
+	s.wait(10, 12)
+	s.add(fault{kind: "lease-delete"})
+
+	for range 1 + s.IntN(2) {
+		s.wait(55, 60)
+		s.add(fault{kind: "order-force", target: "node:0"})
+		s.wait(10, 15)
+		s.add(fault{kind: "kill", target: "node:0"})
+		s.wait(20, 30)
+	}
+
+	s.end(10)
+	s.wait(150, 180)
+	s.writeTo(p)
+}
+
+// writeTo gives the plan the story's faults, and ends them now.
+func (s *story) writeTo(p *plan) {
+	s.end(1)
+
+	p.settings.areDrawn = true
 	p.faults = s.faults
 	p.faultsEnd = s.now
 	p.earliestEnd = p.faultsEnd + 30*time.Second
@@ -106,8 +183,12 @@ func (s *story) end(within int) {
 // forceBesideIsland forces a replica while the primary is cut off with a peer, and so keeps its role.
 func forceBesideIsland(s *story) {
 	peer := "secondary:0"
-	if len(s.topology.modes) == 2 {
+
+	switch {
+	case len(s.topology.modes) == 2:
 		peer = "primary"
+	case s.seed > seedsBeforeConsent && slices.Contains(s.topology.modes, witness):
+		peer = "node:2"
 	}
 
 	s.begin(fault{kind: "island", target: "primary", argument: peer})

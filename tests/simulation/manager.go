@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"maps"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
@@ -24,6 +25,8 @@ type manager struct {
 	node    *node
 	loops   *instance.Loops
 	handler managerapi.Handler
+	// holeBackups has, as keys, the databases of which this run has started a data backup because of a hole.
+	holeBackups sync.Map
 }
 
 // dutiesOfLaterReleases returns what managers have learned to do since the release of this node's manager.
@@ -97,7 +100,7 @@ func (n *node) startManager() (*manager, error) {
 		CountsChanges: n.cluster.faults.plan.idleInterval > 0 && !n.hasManager010 && !n.hasManager020,
 		Remembered:    n.copyManagerFiles(),
 		Remember:      n.writeManagerFile,
-		Log:           slog.New(traceHandler{world: w, source: m.name}),
+		Log:           slog.New(traceHandler{world: w, source: m.name, onRecord: m.noteHoleBackup}),
 	}
 	if connect := n.cluster.faults.plan.connectManager; connect != nil {
 		connect(m, &ports)
@@ -435,15 +438,25 @@ type traceHandler struct {
 	world  *world
 	source string
 	attrs  []slog.Attr
+	// onRecord, if set, gets each record, also in a run without a trace.
+	onRecord func(slog.Record)
 }
 
 // Enabled implements slog.Handler.
 func (t traceHandler) Enabled(_ context.Context, l slog.Level) bool {
-	return t.world.tracing && l >= slog.LevelInfo
+	return (t.world.tracing || t.onRecord != nil) && l >= slog.LevelInfo
 }
 
 // Handle implements slog.Handler.
 func (t traceHandler) Handle(_ context.Context, r slog.Record) error {
+	if t.onRecord != nil {
+		t.onRecord(r)
+	}
+
+	if !t.world.tracing {
+		return nil
+	}
+
 	var b strings.Builder
 	b.WriteString(r.Message)
 	r.Attrs(func(a slog.Attr) bool {

@@ -3,7 +3,6 @@
 package simulation
 
 import (
-	"fmt"
 	"maps"
 	"time"
 
@@ -62,14 +61,7 @@ func (i *injector) forceAndConfirm(replica *node) {
 			k.chooseReplica(replica)
 		}
 
-		i.requestCount++
-		i.cluster.api.annotateGroup(v1alpha1.AnnotationRequest, v1alpha1.Request{
-			ID:            fmt.Sprintf("force-%d", i.requestCount),
-			Kind:          v1alpha1.RequestFailover,
-			Target:        replica.name,
-			AllowDataLoss: true,
-			By:            "somebody",
-		}.String())
+		i.cluster.api.annotateGroup(v1alpha1.AnnotationRequest, i.planForce(replica).String())
 	})
 }
 

@@ -73,3 +73,45 @@ func TestSlow_ConsentToALossLapses(t *testing.T) {
 		})
 	}
 }
+
+// The status is frozen while the group is healthy. The primary is back at work when the request arrives.
+func TestConsentEndsWithItsOutageBehindAFrozenStatus(t *testing.T) {
+	t.Parallel()
+
+	const s = time.Second
+
+	for name, faults := range map[string][]fault{
+		"in a new epoch": {
+			{at: 50 * s, kind: "poweroff", target: "node:0", length: 40 * s},
+			{at: 80 * s, kind: lateForce, target: "node:1", length: 60 * s},
+		},
+		"in the same epoch": {
+			{at: 50 * s, kind: "isolate", target: "node:0", length: 13 * s},
+			{at: 62 * s, kind: lateForce, target: "node:1", length: 60 * s},
+		},
+		"under a recreated Lease": {
+			{at: 50 * s, kind: "poweroff", target: "node:0", length: 40 * s},
+			{at: 60 * s, kind: "lease-delete"},
+			{at: 80 * s, kind: lateForce, target: "node:1", length: 60 * s},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			p := blockedPlan(twoSync, 170*s, append(faults,
+				fault{kind: refusedStatus, argument: "forbidden", length: forGood},
+				fault{at: 5 * s, kind: "cast-off", target: "node:1", length: forGood})...)
+			p.boundsAPIRequests = true
+
+			r := simulate(t, p, writePasswordFiles(t), testing.Verbose())
+			if answer := r.status.LastRequest; r.hasFailed() || answer == nil || answer.Reason != ag.ReasonStaleView {
+				t.Errorf("the answer is %+v\n%s", answer, r.fullReport())
+			}
+
+			p.omittedRules = []string{ag.RuleConsentEndsWithOutage}
+			if r := simulate(t, p, writePasswordFiles(t), testing.Verbose()); !r.hasFailed() {
+				t.Errorf("the checker accepts the forced failover\n%s", r.fullReport())
+			}
+		})
+	}
+}

@@ -106,14 +106,9 @@ func (i *injector) injectRuleFault(f fault, n *node) bool {
 		c.api.group = group
 	case "force": // a person accepts the loss
 		c.checker.chooseReplica(n)
-		i.requestCount++
-		c.api.annotateGroup(v1alpha1.AnnotationRequest, v1alpha1.Request{
-			ID:            fmt.Sprintf("force-%d", i.requestCount),
-			Kind:          v1alpha1.RequestFailover,
-			Target:        n.name,
-			AllowDataLoss: true,
-			By:            "somebody",
-		}.String())
+		c.api.annotateGroup(v1alpha1.AnnotationRequest, i.planForce(n).String())
+	case lateForce:
+		i.forceLate(n, f.length)
 	default:
 		return i.injectBlockFault(f, n)
 	}

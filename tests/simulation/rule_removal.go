@@ -374,10 +374,24 @@ func ruleRemovals() []ruleRemoval {
 			drawSchedule: onTopologies(addAbandonedHistory, twoSync, threeSync),
 		},
 		{
+			rule:         "FORCE, consent",
+			description:  "the consent to a loss ends when the Lease shows that a primary has returned",
+			otherTests:   "pkg/sql/decide TestConsent_EndsOnlyWithAPrimaryThatThePersonHasNotSeen",
+			omit:         []string{ag.RuleConsentEndsWithOutage},
+			drawSchedule: onTopologies(drawReturnBehindFrozenStatus, twoSync),
+		},
+		{
 			rule:         "R23",
 			description:  "without the Lease, only the history of the last primary is continued",
 			omit:         []string{ag.RuleLastPrimaryNeedsProof},
 			drawSchedule: onTopologies(drawLostLease, threeSync),
+		},
+		{
+			rule:         "R23, nominations",
+			description:  "a nomination does not erase an earlier one",
+			otherTests:   "pkg/sql/lease TestNomination_OutlastsLaterOnes",
+			omit:         []string{ag.FeatureKeepNominations},
+			drawSchedule: onTopologies(drawSecondNomination, withWitness),
 		},
 		{
 			rule:         "Failover off",

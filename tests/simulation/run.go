@@ -27,6 +27,7 @@ type result struct {
 	trace             []string
 	digest            uint64
 	commits           int
+	toleratedCommits  int // of a second writer
 	promotions        int
 	handovers         int // of the controllers' lock
 	forced            forcedTally
@@ -147,6 +148,7 @@ func runPlan(w *world, p plan, options config.Options) result {
 	r.forced = c.checker.histories.tally
 	r.commands = c.checker.commands
 	r.commits = c.checker.commitCount
+	r.toleratedCommits = c.checker.toleratedCount
 	r.promotions = c.checker.promotionCount
 	r.handovers = len(c.handovers.times)
 	r.longestWritePause = c.checker.longestWritePause

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
@@ -59,6 +60,46 @@ func TestAStandardGroupPromotesOnlyWhatIsProvenComplete(t *testing.T) {
 
 			if r.hasFailed() || wasPromoted != c.promotes {
 				t.Errorf("the secondary was promoted: %t\n%s", wasPromoted, r.fullReport())
+			}
+		})
+	}
+}
+
+// The primary is cut off together with the witness, and a person forces the secondary.
+func TestAWitnessExcusesNoSecondWriter(t *testing.T) {
+	t.Parallel()
+
+	const s = time.Second
+
+	for name, c := range map[string]struct {
+		lacksWriteLease, losesLease bool
+		omit                        []string
+		hasSecondWriter, fails      bool
+	}{
+		"the write lease stops the old primary": {losesLease: true},
+		"the operator does not wait for that":   {omit: []string{ag.RuleFullFailoverWait}, fails: true},
+		"the Lease says that there is none":     {lacksWriteLease: true},
+		"the known limit":                       {lacksWriteLease: true, losesLease: true, hasSecondWriter: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			faults := []fault{
+				{kind: "island", target: "node:0", argument: "node:2", length: 80 * s},
+				{at: 2 * s, kind: "order-force", target: "node:1"},
+			}
+			if c.losesLease {
+				faults = append(faults, fault{at: s, kind: "lease-delete"})
+			}
+
+			p := blockedPlan(withWitness, 90*s, faults...)
+			p.topology = standardTopology()
+			p.readings.BasicLacksWriteLease = c.lacksWriteLease
+			p.omittedRules = c.omit
+
+			r := simulate(t, p, writePasswordFiles(t), testing.Verbose())
+			if r.hasFailed() != c.fails || (r.toleratedCommits > 0) != c.hasSecondWriter {
+				t.Errorf("%d commits of a second writer were tolerated\n%s", r.toleratedCommits, r.fullReport())
 			}
 		})
 	}

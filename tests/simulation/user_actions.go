@@ -237,17 +237,29 @@ func (i *injector) requestForcedFailover(n *node) {
 	i.injectRuleFault(fault{kind: "force"}, n)
 }
 
-// isToleratedSecondWriter reports whether the replica is an old primary that is cut off with a peer, while a person
-// has forced another replica. docs/reference/limitations.md lists that case. The old primary's last proof of authority
-// may date from the moment at which it is reached again.
+// isToleratedSecondWriter reports whether the replica is an old primary that is cut off and that nothing can
+// stop, while a person has forced another replica. The old primary's last proof of authority may date from the moment
+// at which it is reached again.
 func (k *checker) isToleratedSecondWriter(replica *node) bool {
 	cutOff := k.cluster.faults.island
 	isCutOffPrimary := cutOff.hasReplica(replica) && replica == cutOff.nodes[0]
-	if !isCutOffPrimary || !cutOff.forced {
+	if !isCutOffPrimary || !cutOff.forced || !k.isBeyondFencing(cutOff) {
 		return false
 	}
 
 	return cutOff.reconnectedAt == 0 || k.cluster.world.now()-cutOff.reconnectedAt < authorityProofLifetime
+}
+
+// isBeyondFencing reports whether docs/reference/limitations.md says that a forced failover does not stop the island's
+// primary. Either a synchronous secondary confirms it, which a witness cannot do, or it has no write lease. The
+// operator knows the latter from the Lease, and then forces nothing unless the cluster type is NONE.
+func (k *checker) isBeyondFencing(l *island) bool {
+	c := k.cluster
+
+	hasSecondary := len(l.nodes) > 1 && c.topology.modes[l.nodes[1].index] == synchronous
+	lacksWriteLease := c.topology.isStandard && c.readings.BasicLacksWriteLease
+
+	return hasSecondary || c.topology.isClusterTypeNone || (lacksWriteLease && k.recordLost)
 }
 
 // authorityProofLifetime is how long a server may write after the last proof of its authority (R7): A + q + L.
@@ -294,6 +306,10 @@ func (k *checker) recordOperation(op *ag.Operation) {
 	k.lag.byPolicy = op.RequestID == ""
 	// a person's request may begin long after it was given, when other promotions have come between
 	if op.RequestID != "" {
+		if op.RequestID == k.outdatedForce {
+			k.reportViolation("I2: %s is forced for an outage that had ended before the request was sent", op.Target)
+		}
+
 		cutOff := k.cluster.faults.island
 		if cutOff != nil && cutOff.reconnectedAt == 0 && !cutOff.hasReplica(k.cluster.nodeNamed(op.Target)) {
 			cutOff.forced = true
