@@ -500,6 +500,7 @@ spec:
 	r := object(t,
 		"kind: SQLServerDatabase\nmetadata: {name: copy}\nspec: {serverRef: {name: shop}, restoreFrom: "+
 			"{database: orders}}", ns)
+
 	own := object(t,
 		"kind: SQLServerAvailabilityGroup\nmetadata: {name: own}\nspec: {acceptEula: \"Y\", contained: "+
 			"true, replicas: [{}]}", ns)

@@ -47,6 +47,7 @@ func (n *node) openSession(ctx context.Context, from *proc, user, password strin
 		return n.server.proc
 	}, func(respond replyFunc) {
 		s := n.server
+
 		c := &conn{
 			from:        from,
 			server:      s,

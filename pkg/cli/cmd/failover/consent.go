@@ -26,14 +26,12 @@ func (o *Options) refuseBlindForce() error {
 	return nil
 }
 
-// expectedEpoch returns the epoch for which the user accepts a loss, or nil if the failover is not forced or the Lease
-// is unreadable.
-func (o *Options) expectedEpoch() *int64 {
+// addConsent names in a forced request the state of the Lease for which the user accepts a loss, if that is known.
+func (o *Options) addConsent(request *v1alpha1.Request) {
 	if lease := o.evidence.Lease; o.isForced() && lease.Err == nil {
-		return &lease.Epoch
+		request.ExpectedEpoch = &lease.Epoch
+		request.ExpectedRenewal = lease.DescribeRenewal(lease.SilentFor > 0)
 	}
-
-	return nil
 }
 
 // addRenewals says in the plan of a forced failover what the Lease shows of the primary.
@@ -50,12 +48,12 @@ func (o *Options) addRenewals(plan *change.Plan) {
 
 // checkConsentHolds reads the Lease again, and returns a Refused error if a primary may have returned since the plan of
 // a forced failover was made. The status cannot tell that, because it may be frozen.
-func (o *Options) checkConsentHolds(ctx context.Context) error {
-	if o.expectedEpoch() == nil {
+func (o *Options) checkConsentHolds(ctx context.Context, request *v1alpha1.Request) error {
+	if request.ExpectedEpoch == nil {
 		return nil
 	}
 
-	why := describeReturn(o.evidence.Lease, change.ReadLease(ctx, o.Client, o.Factory, o.Group))
+	why := describeReturn(request, change.ReadLease(ctx, o.Client, o.Factory, o.Group))
 	if why == "" {
 		return nil
 	}
@@ -65,24 +63,19 @@ func (o *Options) checkConsentHolds(ctx context.Context) error {
 		"the failover was not forced: %s", why)
 }
 
-// describeReturn says why a primary may have returned between two readings of the Lease, or returns "".
-func describeReturn(shown, now change.Lease) string {
-	holder := now.Holder.Replica
-	wasSilent := shown.SilentFor > 0 || shown.RenewalStamp == ""
-	hasResumed := wasSilent && holder != "" && now.RenewalStamp != shown.RenewalStamp
-	isPromotionOver := shown.Operation != nil && now.Operation == nil && holder != ""
+// describeReturn says why a primary may have returned since the state that a request names, or returns "".
+func describeReturn(request *v1alpha1.Request, now change.Lease) string {
+	hasOtherEpoch := now.Epoch != *request.ExpectedEpoch
 
 	switch {
 	case now.Err != nil:
 		return fmt.Sprintf("the Lease cannot be read again: %v", now.Err)
-	case now.Epoch != shown.Epoch && holder != "":
-		return holder + " was granted the Lease after the plan was made"
-	case now.Epoch != shown.Epoch:
+	case hasOtherEpoch && !now.Holder.IsEmpty():
+		return now.Holder.Replica + " was granted the Lease after the plan was made"
+	case hasOtherEpoch:
 		return "the Lease has changed after the plan was made"
-	case isPromotionOver:
-		return holder + " has become the primary after the plan was made"
-	case hasResumed:
-		return holder + " renews its Lease again"
+	case now.HasConfirmedHolder() && now.HasRenewalResumed(request.ExpectedRenewal):
+		return now.Holder.Replica + " is the primary now, and renews its Lease"
 	}
 
 	return ""

@@ -38,7 +38,7 @@ func sentRequest(api *clitest.API) *v1alpha1.Request {
 func TestForce_ConsentEndsWhenAPrimaryReturnsDuringThePrompt(t *testing.T) {
 	t.Parallel()
 
-	shown := ag.Authority{Epoch: 3, Holder: verbtest.RunOf("sales-0")}
+	shown := ag.Authority{Epoch: 3, Holder: verbtest.RunOf("sales-0"), LastPrimary: "sales-0"}
 
 	for name, c := range map[string]struct {
 		silentFor time.Duration
@@ -46,7 +46,7 @@ func TestForce_ConsentEndsWhenAPrimaryReturnsDuringThePrompt(t *testing.T) {
 		refusal   string
 	}{
 		"it is promoted again":    {time.Minute, ag.Authority{Epoch: 4, Holder: shown.Holder}, "was granted the Lease"},
-		"it renews again":         {time.Minute, shown, "renews its Lease again"},
+		"it renews again":         {time.Minute, shown, "renews its Lease"},
 		"it has never stopped":    {0, shown, ""},
 		"its grant is taken away": {time.Minute, ag.Authority{Epoch: 3}, ""},
 	} {
@@ -59,17 +59,21 @@ func TestForce_ConsentEndsWhenAPrimaryReturnsDuringThePrompt(t *testing.T) {
 			person := verbtest.AnswerAfter("sales", func() { verbtest.SetRecord(t, api, group, c.meanwhile) })
 			outcome := person.Run(t, api, strings.Fields(forceSales)...)
 
-			request := sentRequest(api)
 			if c.refusal != "" {
 				outcome.Want(t, exit.Refused, c.refusal)
 			}
 
+			request := sentRequest(api)
 			if (request == nil) != (c.refusal != "") {
 				t.Fatalf("the request is %v\n%s", request, outcome)
 			}
 
 			if request != nil && (request.ExpectedEpoch == nil || *request.ExpectedEpoch != shown.Epoch) {
 				t.Errorf("the request does not name epoch %d: %s", shown.Epoch, request)
+			}
+
+			if request != nil && (request.ExpectedRenewal == ag.RenewalOngoing) != (c.silentFor == 0) {
+				t.Errorf("after %s of silence, the request is %s", c.silentFor, request)
 			}
 		})
 	}
@@ -123,7 +127,7 @@ func TestForce_ConsentEndsWhenABlockedPromotionSucceeds(t *testing.T) {
 			Message: advice.For("prod", "sales").ForceFailover("sales-1"),
 		})
 	})
-	promoted := ag.Authority{Epoch: 4, Holder: verbtest.RunOf("sales-2")}
+	promoted := ag.Authority{Epoch: 4, Holder: verbtest.RunOf("sales-2"), LastPrimary: "sales-2"}
 
 	promoting := promoted
 	promoting.Operation = &ag.Operation{
@@ -135,5 +139,5 @@ func TestForce_ConsentEndsWhenABlockedPromotionSucceeds(t *testing.T) {
 	api.Add(t, verbtest.GroupLease(t, group, promoting, 0))
 
 	person := verbtest.AnswerAfter("sales", func() { verbtest.SetRecord(t, api, group, promoted) })
-	person.Run(t, api, strings.Fields(forceSales)...).Want(t, exit.Refused, "sales-2 has become the primary")
+	person.Run(t, api, strings.Fields(forceSales)...).Want(t, exit.Refused, "sales-2 is the primary now")
 }

@@ -293,9 +293,10 @@ func (o *Options) newRequest(ctx context.Context) v1alpha1.Request {
 		Target:         o.requestTarget(),
 		Switchover:     consent,
 		AllowDataLoss:  o.isForced(),
-		ExpectedEpoch:  o.expectedEpoch(),
 		MaxLossSeconds: max(o.maxLossSeconds, 0), // In a request, 0 means no limit.
 	})
+	o.addConsent(&request)
+
 	if o.evidence.WhyUnwritten != "" {
 		request.ExpectedSequence = 0 // An old number would refuse every request.
 	}
@@ -315,14 +316,14 @@ func (o *Options) confirmAndSend(
 		return err
 	}
 
-	if err := o.checkConsentHolds(ctx); err != nil {
-		return err
-	}
-
 	attempt := func() error {
 		result.Reason, result.Message = "", "" // An earlier attempt has left its refusal here.
 
 		request := o.newRequest(ctx)
+		if err := o.checkConsentHolds(ctx, &request); err != nil {
+			return err
+		}
+
 		if err := o.WriteRequest(ctx, request); err != nil {
 			return err
 		}
