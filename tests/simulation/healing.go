@@ -225,7 +225,12 @@ func (h *healingCheck) whyNotSynchronized() (lacks string, required int) {
 			continue
 		}
 
+		// A witness is added after all synchronous replicas, and a forced primary that is alone cannot become one.
 		mode := c.topology.modes[replica.index]
+		if mode == witness && !view.listed[replica.name] && view.isAsynchronousAndAlone() {
+			continue
+		}
+
 		states, connected := view.connected[replica.name]
 		if !connected || !replica.isContainerRunning() || replica.isPodTerminating {
 			return fmt.Sprintf("%s is not connected to the primary %s", replica.name, primary.name), 0
@@ -260,7 +265,11 @@ type groupView struct {
 	asynchronous bool
 	// connected has the synchronization states of the copies of each connected replica.
 	connected map[string][]string
+	// listed has the replicas of the primary's configuration.
+	listed map[string]bool
 }
+
+func (v groupView) isAsynchronousAndAlone() bool { return v.asynchronous && len(v.connected) < 2 }
 
 // readGroupView reads the system views through an open session that may see them. It reports false if there is none.
 func (s *server) readGroupView() (groupView, bool) {
@@ -273,10 +282,15 @@ func (s *server) readGroupView() (groupView, bool) {
 			continue
 		}
 
-		view := groupView{required: groups[0].RequiredSecondariesToCommit, connected: map[string][]string{}}
+		view := groupView{
+			required:  groups[0].RequiredSecondariesToCommit,
+			connected: map[string][]string{},
+			listed:    map[string]bool{},
+		}
 		names := map[engine.GUID]string{}
 		for _, r := range s.instance.AvailabilityReplicas(s.localTime(), id) {
 			names[r.ReplicaID] = strings.ToLower(r.ReplicaServerName)
+			view.listed[names[r.ReplicaID]] = true
 			view.asynchronous = view.asynchronous ||
 				(names[r.ReplicaID] == s.node.name && r.AvailabilityModeDesc == "ASYNCHRONOUS_COMMIT")
 		}

@@ -181,7 +181,7 @@ func (h *healingCheck) whyNotScaled(view groupView) string {
 		case group.Leaves(n.index) && !slices.ContainsFunc(c.nodes, blocksRemoval):
 			return n.name + " has not been removed"
 		// a forced primary that is alone cannot change its own mode
-		case n == c.currentPrimary() && view.asynchronous && len(view.connected) < 2:
+		case n == c.currentPrimary() && view.isAsynchronousAndAlone():
 		case stays && c.topology.modes[n.index] == synchronous && !h.record.CommitRule.Has(n.name):
 			return n.name + " is not in the recorded set"
 		}
