@@ -102,6 +102,10 @@ type Call struct {
 	HintWithoutOperator string
 	// LacksOperator is true if no operator was running when the verb began. See [Call.LookForOperator].
 	LacksOperator bool
+	// ActsWithoutOperator is true if the instance managers carry out the change by themselves.
+	ActsWithoutOperator bool
+	// FollowsLease is true if the verb reads its result from the Lease while the operator cannot write the status.
+	FollowsLease bool
 	// WorksWithoutVolume is true if the verb is of use on an instance that has lost its volume.
 	WorksWithoutVolume bool
 	// OnOutdatedStatus is what the verb does if it would stop or discard something on a status that is out of date.

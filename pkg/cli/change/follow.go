@@ -112,7 +112,18 @@ type DoneFunc func(g *v1alpha1.SQLServerAvailabilityGroup) (done bool, err error
 // FollowServer polls the group or instance until isDone returns true or an error, and keeps Group up to date. The
 // timeout and Ctrl-C stop the polling, but never the operation in the cluster.
 func (c *Call) FollowServer(ctx context.Context, progress *Progress, isDone func(server.View) (bool, error)) error {
-	err := pollUntilDone(ctx, c, progress, c.Meta().UID, c.readServer, func(object client.Object) (bool, error) {
+	// A status that froze before the change can look like its result, so it counts only once it is written again.
+	mayBeFrozen := !c.FollowsLease
+	read := func(ctx context.Context) (client.Object, error) {
+		mayBeFrozen = mayBeFrozen && c.WhyStatusIsUnwritten(ctx, c.Object()) != ""
+		return c.readServer(ctx)
+	}
+
+	err := pollUntilDone(ctx, c, progress, c.Meta().UID, read, func(object client.Object) (bool, error) {
+		if mayBeFrozen {
+			return false, nil
+		}
+
 		view := server.Of(object)
 		c.Group = view.Group
 

@@ -37,6 +37,10 @@ func (c *Call) LookForOperator(ctx context.Context) {
 
 // describeLackOfOperator says what it means for the verb that no operator runs.
 func (c *Call) describeLackOfOperator() string {
+	if c.ActsWithoutOperator {
+		return "no operator is running: the pod obeys all the same, but the status shows that only when one does"
+	}
+
 	text := "no operator is running, and nothing happens until one does"
 	if c.HintWithoutOperator != "" {
 		text += "; " + c.HintWithoutOperator

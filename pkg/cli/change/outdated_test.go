@@ -208,3 +208,47 @@ func TestReleased_AFrozenStatusHidesNoStopAndNoReturn(t *testing.T) {
 		}
 	})
 }
+
+// The status froze before the fence, and still shows the replica as synchronized.
+func TestOutdatedStatus_ProvesNoChangeDone(t *testing.T) {
+	t.Parallel()
+
+	group := verbtest.Sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		g.UID = "sales-uid"
+		g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2"}]`}
+	})
+
+	api := clitest.Start(t)
+	api.Add(t, group, verbtest.StatusNotice(group, frozenByPolicy))
+
+	outcome := verbtest.Run(t, api, strings.Fields("fence off sales sales-2 --timeout=1s")...)
+	outcome.Want(t, exit.Timeout, "sales-2 unfenced", frozenByPolicy)
+	outcome.WantNo(t, "is back")
+}
+
+func TestOutdatedStatus_IsNoProofThatARequestHasNotStarted(t *testing.T) {
+	t.Parallel()
+
+	group := verbtest.Sales(verbtest.WithRequest(v1alpha1.Request{ID: "fo-1", Kind: v1alpha1.RequestFailover}))
+	group.UID = "sales-uid"
+
+	api := clitest.Start(t)
+	api.Add(t, group, verbtest.StatusNotice(group, frozenByPolicy))
+
+	outcome := verbtest.Run(t, api, "cancel", "fo-1", "--dry-run")
+	outcome.Want(t, exit.OK, frozenByPolicy)
+	outcome.WantNo(t, "has not started")
+}
+
+func TestOutdatedStatus_APlanSaysWhatTheLackOfAnOperatorMeans(t *testing.T) {
+	t.Parallel()
+
+	api, _ := startInEpoch3(t)
+	api.Add(t, operatorDeployment(0))
+
+	verbtest.Run(t, api, strings.Fields("scale sales --replicas 2 --dry-run")...).Want(t, exit.OK, "may be out of date")
+
+	for _, verb := range []string{"on", "off"} {
+		verbtest.Run(t, api, "fence", verb, "sales", "sales-2", "--dry-run").WantNo(t, "nothing happens")
+	}
+}

@@ -137,6 +137,10 @@ func (c *Call) AddRunningWork(plan *Plan) {
 	linesBefore := len(plan.Lines)
 	if c.LacksOperator {
 		plan.Add("waits", "%s", c.describeLackOfOperator())
+
+		if c.needsCurrentStatus(plan) {
+			plan.Add("risk", "the other rows rest on the operator's last status, which may be out of date")
+		}
 	}
 
 	for _, work := range c.runningWork() {

@@ -112,7 +112,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 			"cannot cancel %s: the failover has started; it succeeds in time or is aborted", o.ID)
 	}
 
-	plan := o.buildPlan(found)
+	plan := o.buildPlan(ctx, found)
 
 	result.Plan = plan.Lines
 	result.Request = found.request
@@ -225,7 +225,7 @@ func (o *Options) requestWithID(object client.Object) *v1alpha1.Request {
 }
 
 // buildPlan returns the plan that says what the cancellation does, which depends on how far the request is.
-func (o *Options) buildPlan(found foundRequest) *change.Plan {
+func (o *Options) buildPlan(ctx context.Context, found foundRequest) *change.Plan {
 	plan := &change.Plan{
 		Title: fmt.Sprintf("Cancel the %s of %s/%s: %s", found.request.Kind, o.Namespace, o.Name, o.ID),
 		Level: change.Reversible,
@@ -234,9 +234,12 @@ func (o *Options) buildPlan(found foundRequest) *change.Plan {
 		plan.Add("request", "sent by %s", found.request.By)
 	}
 
-	switch {
+	switch whyUnwritten := o.WhyStatusIsUnwritten(ctx, o.Object()); {
 	case found.request.Cutover != nil && found.request.Cutover.Hold:
 		plan.Add("effect", "the standby keeps following; a source that is closed stays closed until you reopen it")
+	case whyUnwritten != "":
+		plan.Add("effect", "the request is removed, and what it has done stays; "+
+			"the status does not show how far it is, because %s", whyUnwritten)
 	case found.answer == nil:
 		plan.Add("effect", "the operator has not started it: nothing has changed")
 	case found.request.Kind == v1alpha1.RequestRotateCertificates:

@@ -110,10 +110,22 @@ func TestFailover_DoesNotTakeThePrimaryFromAFrozenStatusAlone(t *testing.T) {
 	t.Parallel()
 
 	api, _ := startFrozen(t)
-	api.Forbid("get", "leases")
 
-	verbtest.Run(t, api, strings.Fields("failover sales --to sales-0 --yes --timeout=50ms")...).
-		WantNo(t, "already the primary")
+	for _, resource := range []string{"leases", "events"} {
+		api.Forbid("*", resource)
+
+		verbtest.Run(t, api, strings.Fields("failover sales --to sales-0 --dry-run")...).
+			Want(t, exit.OK, "would ask the operator")
+		verbtest.Run(t, api, strings.Fields("failover sales --to sales-0 --allow-data-loss --confirm=sales")...).
+			Want(t, exit.Forbidden)
+	}
+}
+
+func TestForce_PromisesNoSuccessorFromAFrozenStatus(t *testing.T) {
+	t.Parallel()
+
+	api, _ := startFrozen(t)
+	verbtest.Run(t, api, strings.Fields(forceSales+" --confirm=sales")...).WantNo(t, "can take over")
 }
 
 // The epoch rises with the grant, and stays the same when the promotion ends.

@@ -56,7 +56,7 @@ type Options struct {
 	isRecordLost bool
 	// evidence is the Lease and the operator's status notice on which the plan rests.
 	evidence change.Evidence
-	// isOutdated is true if a dry run has found that the status may be out of date.
+	// isOutdated is true if the status may be out of date.
 	isOutdated bool
 }
 
@@ -72,6 +72,7 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 			Verb:                "failover",
 			HintWithoutOperator: "if no operator runs, add --direct to the same command",
 			OnOutdatedStatus:    change.GoOn,
+			FollowsLease:        true,
 		},
 		Engine: newLiveEngine,
 		NewID:  func() string { return change.NewID("fo") },
@@ -164,6 +165,7 @@ func (o *Options) run(ctx context.Context, result *change.Result) error {
 	} else {
 		o.lookForActiveOperator(ctx)
 		o.evidence = o.ReadEvidence(ctx)
+		o.isOutdated = o.evidence.WhyUnwritten != "" || o.evidence.IsBlind()
 		o.correctUnwrittenStatus()
 	}
 

@@ -60,6 +60,10 @@ func (o *Options) whyStatusOutdated(ctx context.Context) string {
 		return o.evidence.WhyUnwritten
 	}
 
+	if o.evidence.IsBlind() {
+		return "neither the events nor the Lease can be read"
+	}
+
 	// Without a primary, or during a promotion, the status says already that there are no renewals.
 	status := &o.Group.Status
 	if silence := o.evidence.Lease.SilentFor; silence > 0 && status.PrimaryReplica != "" && status.TargetPrimary == "" {

@@ -408,7 +408,7 @@ func (o *Options) dryRun(ctx context.Context, result *change.Result, refusal err
 	result.To = o.expectedTarget(result.Replicas)
 	result.UnderWay = currentActivity(o.Group)
 	result.Outdated = o.whyStatusOutdated(ctx)
-	o.isOutdated = result.Outdated != "" || o.LacksOperator
+	o.isOutdated = o.isOutdated || result.Outdated != "" || o.LacksOperator
 
 	request := o.newRequest(ctx)
 	plan := o.buildPlan(ctx)

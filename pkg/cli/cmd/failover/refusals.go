@@ -50,7 +50,8 @@ func (o *Options) checkRequest(ctx context.Context, result *change.Result) (pend
 
 // hasNothingToDo reports whether the target is the primary, and no role change is about to replace it.
 func (o *Options) hasNothingToDo() bool {
-	isPrimaryUnknown := o.evidence.WhyUnwritten != "" && !o.evidence.Lease.Exists
+	isPrimaryUnknown := o.evidence.IsBlind() || (o.evidence.WhyUnwritten != "" && !o.evidence.Lease.Exists)
+
 	return o.isAlreadyPrimary() && o.Group.Status.TargetPrimary == "" && !isPrimaryUnknown
 }
 
@@ -58,7 +59,9 @@ func (o *Options) hasNothingToDo() bool {
 // in the result. In doubt a real run sends the request, because it may be the one that ends an outage.
 func (o *Options) refuseImpossibleRequest(ctx context.Context, result *change.Result) error {
 	isAdvised := o.maxLossSeconds == unlimitedLoss && o.isTargetSuggestedByBlock()
-	if isAdvised || o.isRecordLost {
+	mayNotBePrimary := o.isAlreadyPrimary() && o.evidence.IsBlind()
+
+	if isAdvised || mayNotBePrimary || o.isRecordLost {
 		return nil
 	}
 

@@ -77,7 +77,7 @@ func (o *Options) dispatch(ctx context.Context, result *change.Result, onGroup, 
 		}
 	}
 
-	o.WorksWithoutVolume = true
+	o.WorksWithoutVolume, o.ActsWithoutOperator = true, true
 	if err := o.CheckMayStopReplicas(); err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	appName                = "kubectl-mssql login import"
+	appName                = "kubectl mssql login import"
 	targetPasswordVariable = "MSSQL_PASSWORD"
 )
 

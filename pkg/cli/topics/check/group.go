@@ -109,9 +109,14 @@ func (ch *Checker) readSharedFacts(
 		s.addNote(CodeCannotCheck, "declared logins", "cannot be checked: "+err.Error(), "")
 	}
 
-	unwritten, err := cluster.ReadUnwrittenStatuses(ctx, ch.Client, namespace, "", apiServer.ServerTime)
-	if apierrors.IsForbidden(err) && hasServers {
-		s.addAdvice(CodeCannotCheck, "status", "whether the operator can write it is unknown: "+err.Error(), "")
+	unwritten, unwrittenErr := cluster.ReadUnwrittenStatuses(ctx, ch.Client, namespace, "", apiServer.ServerTime)
+	if apierrors.IsForbidden(unwrittenErr) && hasServers {
+		s.addAdvice(
+			CodeCannotCheck,
+			"status",
+			"whether the operator can write it is unknown: "+unwrittenErr.Error(),
+			"",
+		)
 	}
 
 	operators, operatorsErr := installation.Find(ctx, ch.Client)
@@ -134,6 +139,7 @@ func (ch *Checker) readSharedFacts(
 		databases:    databases.Items,
 		logins:       logins.Items,
 		unwritten:    unwritten,
+		unwrittenErr: unwrittenErr,
 		operators:    operators,
 		operatorsErr: operatorsErr,
 		leaderLeases: leaderLeases,
@@ -150,6 +156,8 @@ type sharedFacts struct {
 	logins    []v1alpha1.SQLServerLogin
 	operators []installation.Installation
 	unwritten cluster.UnwrittenStatuses
+	// unwrittenErr is the error from reading the status notices.
+	unwrittenErr error
 	// leaderLeases has the leader Lease of each operator, by its namespace.
 	leaderLeases map[string]cluster.LeaderLease
 	// dryRuns has the operator's latest dry run of each group that is checked, by UID, if it is known.
@@ -302,6 +310,12 @@ func judgeGroup(s *section, group *v1alpha1.SQLServerAvailabilityGroup, program 
 
 	doc := status.Build(status.Input{Group: group, CommonInput: input, LeaseHolder: shared.leaseHolder})
 	s.recordDoubt(doc.Doubt, input.Operator)
+
+	isUnconfirmed := apierrors.IsForbidden(shared.unwrittenErr) && shared.leaseHolder == ""
+	if isUnconfirmed && doc.ExpectsServers() {
+		s.isStatusOutdated = true
+	}
+
 	judgeVerdict(s, status.Snapshot{Group: &doc}.Verdict(), doc.Reason, group.Status.Conditions, statusCommand)
 	judgeHibernation(s, doc.Hibernation)
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
@@ -58,6 +59,26 @@ func TestRowsFromTheStatus_PassOnlyWhileAnOperatorKeepsItUp(t *testing.T) {
 			if isOK != tt.wantOK {
 				t.Errorf("%s: the row %q passes: %t", name, row, isOK)
 			}
+		}
+	}
+}
+
+func TestRowsFromTheStatus_NeedTheEventsOrTheLease(t *testing.T) {
+	t.Parallel()
+
+	running := installation.Installation{Namespace: "mssql-system"}
+	running.Deployment.Status.ReadyReplicas = 1
+
+	for _, eventsErr := range []error{nil, apierrors.NewForbidden(corev1.Resource("events"), "", nil)} {
+		checker := &Checker{Client: fake.NewFakeClient()}
+		shared := checker.readSharedFacts(t.Context(), &section{}, APIServerInfo{Date: now}, "", true /* hasServers */)
+		shared.operators, shared.unwrittenErr = []installation.Installation{running}, eventsErr
+
+		rows := checker.checkGroup(t.Context(), group(v1alpha1.PhaseHealthy), shared)
+
+		isOK := slices.ContainsFunc(rows, func(r Row) bool { return r.Name == "failover" && r.Status == OK })
+		if isOK != (eventsErr == nil) {
+			t.Errorf("with the error %v, the row passes: %t", eventsErr, isOK)
 		}
 	}
 }
