@@ -255,11 +255,17 @@ func (r *reader) splitMergedLogs(ctx context.Context, history *outline, within s
 
 	for i := 0; i < len(history.pieces); i++ {
 		merged := history.pieces[i]
-		if !hasCutBetween(cuts, merged.first.lastLSN, merged.last.lastLSN) {
+		builder := &outlineBuilder{
+			reader: r,
+			scope:  scope{mergeLogs: true, checkFiles: within.checkFiles},
+			cuts:   cuts,
+			terms:  history.terms,
+		}
+
+		if !builder.isDivided(&merged.first, &merged.last) {
 			continue
 		}
 
-		builder := &outlineBuilder{reader: r, scope: scope{mergeLogs: true, checkFiles: within.checkFiles}, cuts: cuts}
 		folder := listedFolder{name: merged.first.folder}
 		if err := builder.scanFolder(ctx, folder, merged.first.stem, merged.last.stem); err != nil {
 			return err
@@ -270,6 +276,15 @@ func (r *reader) splitMergedLogs(ctx context.Context, history *outline, within s
 	}
 
 	return nil
+}
+
+// isDivided reports whether a failover has divided the history between the ends of two log backups of one primary.
+func (b *outlineBuilder) isDivided(earlier, later *listedSet) bool {
+	isUnproven := func(log *listedSet) bool {
+		return crossesUnprovenFailover(&chain.Set{Kind: chain.Log, Epoch: log.epoch, End: log.endTime()}, b.terms)
+	}
+
+	return hasCutBetween(b.cuts, earlier.lastLSN, later.lastLSN) || isUnproven(earlier) != isUnproven(later)
 }
 
 // hasCutBetween reports whether one of the sorted cuts is at or above low, and below high.
@@ -283,7 +298,9 @@ type outlineBuilder struct {
 	*reader
 	scope
 	// cuts are the sorted LSNs across which log backups must not be merged.
-	cuts   []chain.LSN
+	cuts []chain.LSN
+	// terms keep a log backup across an unproven failover from being merged into those before it.
+	terms  []chain.Term
 	pieces []piece
 	// sampleManifests has one manifest for each writer and fork. The other manifests of that writer repeat its database
 	// and its term, and so need not be read.
@@ -455,8 +472,7 @@ func (b *outlineBuilder) continuesLastLog(next *listedSet) bool {
 }
 
 // mergeIntoLastLog extends the last log backup of the history by the one that continues it, and reports whether it did.
-// Merging saves memory. It does not merge across the end of a day, or across an LSN at which a failover divided the
-// history.
+// Merging saves memory. It does not merge across the end of a day, or where a failover divided the history.
 func (b *outlineBuilder) mergeIntoLastLog(next *listedSet) bool {
 	merged := &b.pieces[b.lastLogPiece]
 	if !merged.mergeable {
@@ -464,7 +480,7 @@ func (b *outlineBuilder) mergeIntoLastLog(next *listedSet) bool {
 	}
 
 	sameDay := strings.HasPrefix(next.stem, merged.last.stem[:len("20060102")])
-	if !sameDay || hasCutBetween(b.cuts, merged.last.lastLSN, next.lastLSN) {
+	if !sameDay || b.isDivided(&merged.last, next) {
 		return false
 	}
 

@@ -153,3 +153,44 @@ func TestTail_DoesNotCountOnTheBackupsOfAReplacedPrimary(t *testing.T) {
 	expect(t, "until", until, hour(2).Add(-time.Millisecond))
 	expect(t, "its plan", ids(must(f.plan("orders", until)).Restore), "f1 l1 l2")
 }
+
+// A term that names no predecessor can follow a primary of which the archive knows nothing. The log backup that the
+// replaced primary took across the start of that term then lacks commits from before it.
+func TestRestorableTime_EndsBeforeABackupAcrossAnUnprovenFailover(t *testing.T) {
+	t.Parallel()
+
+	for name, tt := range map[string]struct {
+		previousEpoch int64
+		want          time.Time
+	}{
+		"the term follows the replaced primary": {previousEpoch: 1, want: hour(4).Add(-time.Millisecond)},
+		"its predecessor is unknown":            {previousEpoch: 0, want: hour(3)},
+		"its predecessor has no document":       {previousEpoch: 2, want: hour(3)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := empty(t)
+
+			for _, s := range []chain.Set{
+				set("f1", "orders", "a", 0, 1, 1),
+				set("l1", "orders", "a", 1, 1, 2),
+				set("l2", "orders", "a", 2, 2, 3),
+				set("l3", "orders", "a", 3, 3, 4),
+				set("l4", "orders", "a", 5, 4, 5),
+				set("l5", "orders", "a", 6, 5, 6),
+			} {
+				s.Epoch, s.TermSince = 1, hour(-1)
+				f.put(s)
+			}
+
+			start := chain.TermDatabase{Database: "orders", Family: "a", Fork: "b"}
+			check(f.PutTerm(t.Context(), chain.Term{
+				Epoch: 3, PreviousEpoch: tt.previousEpoch, Since: hour(4), Databases: []chain.TermDatabase{start},
+			}))
+
+			orders := archive.Database{Name: "orders", Family: "a"}
+			expect(t, "the tail", must(f.Tail(t.Context(), orders)).Until(), tt.want)
+			expect(t, "the span", must(f.Span(t.Context(), orders, nil)).Until, tt.want)
+		})
+	}
+}

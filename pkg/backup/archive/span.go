@@ -42,6 +42,8 @@ func (a *Archive) Span(ctx context.Context, database Database, damagedObjects []
 		}
 	}
 
+	span.Until = history.withoutUnprovenEnd(span.Until)
+
 	// Remember the log backup that ends the span, so that the next one can extend it without a listing.
 	for i := range history.pieces {
 		if listed := &history.pieces[i]; listed.set.Kind == chain.Log &&
@@ -52,6 +54,31 @@ func (a *Archive) Span(ctx context.Context, database Database, damagedObjects []
 	}
 
 	return span, nil
+}
+
+// withoutUnprovenEnd returns the end of a span. If the span ends inside a backup across an unproven failover, it
+// returns the end of the last backup before that one.
+func (o *outline) withoutUnprovenEnd(until time.Time) time.Time {
+	endsAtFailover := slices.ContainsFunc(o.terms, func(term chain.Term) bool {
+		return term.Since.Sub(until) == time.Millisecond
+	})
+	isUnproven := slices.ContainsFunc(o.pieces, func(p piece) bool {
+		return p.set.End.After(until) && crossesUnprovenFailover(&p.set, o.terms)
+	})
+
+	if !endsAtFailover || !isUnproven {
+		return until
+	}
+
+	var lastEnd time.Time
+
+	for i := range o.pieces {
+		if end := o.pieces[i].set.RestorableUntil(); !end.After(until) {
+			lastEnd = laterOf(lastEnd, end)
+		}
+	}
+
+	return lastEnd
 }
 
 // foldersOfFamily returns those of the folders that belong to the same family as member.

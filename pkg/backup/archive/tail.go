@@ -213,6 +213,10 @@ func (t *Tail) markRestorable(set chain.Set) {
 	t.restorable = insertKeepingNewest(t.restorable, set)
 
 	// A replaced primary can go on taking backups, but no restore follows it beyond the start of the next term.
+	if crossesUnprovenFailover(&set, t.terms) {
+		return
+	}
+
 	until := set.RestorableUntil()
 	for _, term := range t.terms {
 		if term.Epoch > set.Epoch && !term.Since.After(until) {
@@ -221,6 +225,21 @@ func (t *Tail) markRestorable(set chain.Set) {
 	}
 
 	t.restorableUntil = laterOf(t.restorableUntil, until)
+}
+
+// crossesUnprovenFailover reports whether a set reaches into a later term that does not name the set's term as its
+// previous one. A primary that the archive does not know can have had commits before that term, which the set lacks.
+func crossesUnprovenFailover(set *chain.Set, terms []chain.Term) bool {
+	hasBegun, isProven := false, false
+
+	for _, term := range terms {
+		if term.Epoch > set.Epoch && !term.Since.After(set.RestorableUntil()) {
+			hasBegun = true
+			isProven = isProven || term.PreviousEpoch == set.Epoch
+		}
+	}
+
+	return hasBegun && !isProven
 }
 
 // insertKeepingNewest inserts a set into sets, which are sorted by age, and drops the oldest beyond maxTailSets.

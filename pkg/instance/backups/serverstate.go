@@ -33,6 +33,8 @@ type serverState struct {
 	// unbrokenTerm is this server's latest term, as long as the server has been PRIMARY ever since. It outlasts the
 	// Lease.
 	unbrokenTerm *chain.Claim
+	// unbrokenTermSince is the start of unbrokenTerm.
+	unbrokenTermSince time.Time
 	// lastNotPrimaryAt is when the server was last known not to be the primary. It is zero once a term has begun.
 	lastNotPrimaryAt time.Time
 	// disruption names the shutdown or the change of primary that backups must not delay (B4), or is empty.
@@ -168,12 +170,17 @@ func (s *Scheduler) updatePrimaryTerm(leaseState lease.State, now lease.Instant)
 			newTerm.PreviousEpoch = newTerm.Epoch - 1
 		}
 
+		if s.followsOwnUnrecordedTerm(leaseState.GrantedEpoch) {
+			newTerm.Since = server.unbrokenTermSince
+		}
+
 		// The time is unknown if the role has not changed since the last grant, or was not seen before this grant.
 		if newTerm.Since.IsZero() {
 			newTerm.Since = server.earliestStartOfGrant(leaseState, now)
 		}
 
 		newTerm.Claim = server.unbrokenTerm
+		server.unbrokenTermSince = newTerm.Since
 		server.unbrokenTerm = &chain.Claim{LeaseEpoch: leaseState.GrantedEpoch, Replica: newTerm.Replica, At: now.Wall}
 	}
 
@@ -185,6 +192,17 @@ func (s *Scheduler) updatePrimaryTerm(leaseState lease.State, now lease.Instant)
 	server.primaryTerm = newTerm
 	server.primaryTermSeenAt = now.Mono
 	server.lastNotPrimaryAt = time.Time{}
+}
+
+// followsOwnUnrecordedTerm reports whether a grant directly follows a term of this server that has got no document,
+// while the server has stayed PRIMARY. The commits of that term then belong to the new one.
+func (s *Scheduler) followsOwnUnrecordedTerm(grantedEpoch int64) bool {
+	last := s.serverState.unbrokenTerm
+	if last == nil || grantedEpoch < last.LeaseEpoch || grantedEpoch > last.LeaseEpoch+1 {
+		return false
+	}
+
+	return backup.LeaseEpoch(s.archiver.terms.current.Epoch) != last.LeaseEpoch
 }
 
 // earliestStartOfGrant returns the start of a term for which no change of the role was seen. It never lies in this

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
@@ -162,6 +163,34 @@ func TestPrimary_WhoseTermStaysUnknownIsFailing(t *testing.T) {
 		w.primary().fault("N'refuse', @on = N'0'")
 		w.caughtUp(2 * time.Minute)
 		w.noProblem()
+	})
+}
+
+// No other document says that the server was the primary before its second grant.
+func TestPrimary_WithANewGrantBeforeItsTermIsKnownKeepsItsStart(t *testing.T) {
+	inWorld(t, setup{replicas: 1}, func(w *world) {
+		w.create("orders")
+		w.primary().fault("N'refuse', @text = N'PromotionPoints'")
+		w.begin()
+		firstCommit := w.writeFor(time.Minute, "orders")[0]
+
+		w.change(func() {
+			w.record.Epoch++
+			w.record.Notes = &ag.Notes{}
+		})
+		w.writeFor(time.Minute, "orders")
+		w.primary().fault("N'refuse', @on = N'0'")
+		w.caughtUp(2 * time.Minute)
+
+		a, err := archive.Open(w.t.Context(), w.store, w.policy.Archive)
+		if err != nil {
+			w.t.Fatal(err)
+		}
+
+		term, err := a.LastTerm(w.t.Context())
+		if err != nil || term.Since.After(firstCommit) {
+			w.t.Errorf("the term begins at %v, after the commit at %v (%v)", term.Since, firstCommit, err)
+		}
 	})
 }
 
