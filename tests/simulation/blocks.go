@@ -67,7 +67,10 @@ func (k *checker) needsPerson(block ag.Block) bool {
 
 	hasInterfered := k.remediesApplied > 0 || k.manuallyForced || faults.hasManualFailover
 	mayInterfere := faults.plan.settings.areDrawn && !faults.plan.strictHealing
-	if hasInterfered || k.recordLost || mayInterfere {
+	// With clusterType NONE the operator changes no role by itself, so only a person promotes a blocked primary again.
+	needsPromotion := k.cluster.topology.isClusterTypeNone && block.Reason == ag.ReasonCommitPending
+
+	if hasInterfered || k.recordLost || mayInterfere || needsPromotion {
 		return true
 	}
 

@@ -182,6 +182,56 @@ func TestWithClusterTypeNoneAPersonCanPromoteThePrimaryPastARival(t *testing.T) 
 	}
 }
 
+// A former primary that restarts is PRIMARY again, and can tell the real one of a newer configuration. A rejoin then
+// erases the higher sequence number on the replicas, but the primary still accepts none of them.
+func TestWithClusterTypeNoneAPrimaryThatNoRepairHelpsNamesItsPromotion(t *testing.T) {
+	t.Parallel()
+
+	for name, tt := range map[string]struct {
+		attempts   int32
+		cutOffFrom string
+		connected  bool
+		want       bool
+	}{
+		"repairs have not helped":  {attempts: repairStepsBeforeSelfPromotion, want: true},
+		"repairs have only begun":  {attempts: 1},
+		"the network is the cause": {attempts: repairStepsBeforeSelfPromotion, cutOffFrom: "mssql-0"},
+		"they are connected":       {attempts: repairStepsBeforeSelfPromotion, connected: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			in := settledInput(t)
+			in.Policy.IsClusterTypeExternal = false
+
+			primary := in.Snapshot.Find("mssql-0")
+			primary.Local.RequiredToCommit = 2
+
+			for _, name := range []string{"mssql-1", "mssql-2"} {
+				in.Memory.Recoveries = append(in.Memory.Recoveries, ag.Recovery{Replica: name, Attempts: tt.attempts})
+				in.Snapshot.Find(name).SeenByPrimary = &ag.Remote{Connected: tt.connected}
+				in.Snapshot.Find(name).Manager.CutOffFrom = tt.cutOffFrom
+			}
+
+			v := newView(in)
+			d := newDraft(v)
+
+			if ruleSelfPromotion(v, d) == claimPass {
+				t.Error("the operator has changed a role by itself")
+			}
+
+			if got := d.hasBlock(ag.ReasonCommitPending); got != tt.want {
+				t.Errorf("blocked: %v, want %v", got, tt.want)
+			}
+
+			request := &ag.Request{ID: "r1", Kind: "failover", Target: "mssql-0", AllowDataLoss: true}
+			if got := v.handleRequestForCurrentPrimary(newDraft(v), request, primary) == claimPass; got != tt.want {
+				t.Errorf("the request has started a promotion: %v, want %v", got, tt.want)
+			}
+		})
+	}
+}
+
 // Whatever makes the primary wait, the command that its block names is carried out, and not answered
 // with "is primary already".
 func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {

@@ -107,8 +107,8 @@ func (v *view) whyExpectationIsOutdated(request *ag.Request, primary *ag.Replica
 func (v *view) handleRequestForCurrentPrimary(d *draft, request *ag.Request, primary *ag.Replica) verdict {
 	newPromotionHelps := v.commitsMayNeedSelfPromotion(primary) || v.hasUnsettledManualPromotion()
 	if !v.policy.IsClusterTypeExternal {
-		// With clusterType NONE, ruleSelfPromotion suggests this command in only one case.
-		newPromotionHelps = v.commitsWaitForRival(primary)
+		// With clusterType NONE, ruleSelfPromotion suggests this command in fewer cases.
+		newPromotionHelps = v.causeForRequestedSelfPromotion(primary) != ""
 	}
 
 	if request.AllowDataLoss && (newPromotionHelps || v.isAloneAndSuperseded(primary)) {

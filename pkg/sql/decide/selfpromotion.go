@@ -61,8 +61,8 @@ func ruleSelfPromotion(v *view, d *draft) verdict {
 
 	// With clusterType NONE the operator changes no role by itself.
 	if !v.policy.IsClusterTypeExternal {
-		if v.commitsWaitForRival(primary) {
-			v.reportBlockedCommits(d, primary, rivalCause)
+		if cause := v.causeForRequestedSelfPromotion(primary); cause != "" {
+			v.reportBlockedCommits(d, primary, cause)
 		}
 
 		return tryNextRule
@@ -158,18 +158,51 @@ func (v *view) causeForSelfPromotion(primary *ag.Replica) (cause, whyItHelps str
 	return "", ""
 }
 
-// commitsWaitForRival reports whether the primary's commits are blocked while a replica refuses to follow it, because
-// that replica's configuration looks newer. This happens after a person has chosen the primary over that replica (the
-// rival) in a forced failover. No repair step ends it, only another promotion of the primary.
-func (v *view) commitsWaitForRival(primary *ag.Replica) bool {
+// causeForRequestedSelfPromotion returns what blocks the primary's commits in a group with clusterType NONE, if a
+// person may end that by promoting the primary again. Otherwise it returns "".
+//
+// A primary that has heard of a newer configuration accepts no secondary, and no repair step ends that. The
+// configuration can be that of a replica that a forced failover passed over, or of a former primary that has restarted.
+// A rejoin erases it there, and then the only sign is that the repairs fail.
+func (v *view) causeForRequestedSelfPromotion(primary *ag.Replica) string {
+	commitsWait := primary.Local.RequiredToCommit >= 1 || v.commitsStallWithoutCause(primary)
+	if !commitsWait || len(v.connectedSynchronousSecondaries(primary)) > 0 {
+		return ""
+	}
+
 	hasRival := slices.ContainsFunc(v.snapshot.Replicas, func(replica ag.Replica) bool {
 		return v.looksNewerThanChosenPrimary(&replica, primary) && v.hadRoundOfRepairs(&replica)
 	})
-	if !hasRival || len(v.connectedSynchronousSecondaries(primary)) > 0 {
-		return false
+
+	switch {
+	case hasRival:
+		return rivalCause
+	case v.noRepairMakesAnyFollow(primary):
+		return "no secondary follows despite repairs, and one may have told it of a newer configuration"
 	}
 
-	return primary.Local.RequiredToCommit >= 1 || v.commitsStallWithoutCause(primary)
+	return ""
+}
+
+// noRepairMakesAnyFollow reports whether some replicas respond and are not cut off from the primary, and each of them
+// is still disconnected after a round of repairs.
+func (v *view) noRepairMakesAnyFollow(primary *ag.Replica) bool {
+	anyWasTried := false
+
+	for i := range v.snapshot.Replicas {
+		replica := &v.snapshot.Replicas[i]
+		if !respondsAsNonPrimary(replica) || replica.Local.Role == ag.RoleNone || repair.IsCutOff(replica, primary) {
+			continue
+		}
+
+		if replica.SeenByPrimary == nil || replica.SeenByPrimary.Connected || !v.hadRoundOfRepairs(replica) {
+			return false
+		}
+
+		anyWasTried = true
+	}
+
+	return anyWasTried
 }
 
 // holdBackSelfPromotion limits how often the primary is promoted again when that has not unblocked its commits. It
@@ -222,9 +255,12 @@ func (v *view) reportBlockedCommits(d *draft, primary *ag.Replica, cause string)
 		why = why.with(instruct("Bring back the secondaries that are missing"))
 	}
 
-	// A promotion alone ends no wait for secondaries that the spec requires.
+	// A promotion alone ends no wait for secondaries that the spec requires. With clusterType NONE it is offered only
+	// for secondaries that respond, and makes them follow.
 	promote := "If nothing else helps, promote the current primary again"
-	if v.durabilityIsFixed() && primary.Local.RequiredToCommit > 0 && v.missingVotersText(primary) != "" {
+	mayLackSecondaries := v.policy.IsClusterTypeExternal && v.durabilityIsFixed()
+
+	if mayLackSecondaries && primary.Local.RequiredToCommit > 0 && v.missingVotersText(primary) != "" {
 		why = why.with(v.lowerDurabilitySteps(primary))
 		promote = "If writes still wait after that, also promote the current primary again"
 	}
