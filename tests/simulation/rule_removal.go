@@ -353,7 +353,7 @@ func ruleRemovals() []ruleRemoval {
 			rule:         "FORCE, stale",
 			description:  "after a forced failover all others are stale",
 			omit:         []string{ag.RuleForceMakesOthersStale},
-			drawSchedule: onTopologies(drawEqualSequenceNumbers, threeSyncRequired, fourSync, fiveSync),
+			drawSchedule: onTopologies(drawLossRightAfterForce, threeSyncRequired, fourSync, fiveSync),
 		},
 		{
 			rule:         "FORCE, left out",

@@ -258,11 +258,9 @@ func drawPausedPrimary(p *plan, r *rand.Rand) {
 	)
 }
 
-// drawEqualSequenceNumbers forces a replica that has missed a switchover, and restarts it before the others learn of
-// the FORCE. Another replica may then have the same sequence number and be marked as synchronized, yet
-// lack the forced one's commits. It counts only where the forced replica cannot lower k to 0, because an election
-// would otherwise need the stale old primary too.
-func drawEqualSequenceNumbers(p *plan, r *rand.Rand) {
+// drawLossRightAfterForce forces a replica that has missed a switchover, and powers it off before it has lowered k. The
+// others then suffice for an election, but have the commits that the forced failover has abandoned.
+func drawLossRightAfterForce(p *plan, r *rand.Rand) {
 	p.readings.ThreeReplicasCommitAlone = true
 	p.readings.FlatSequence = r.IntN(2) == 0
 	p.settings.areDrawn = true
@@ -273,8 +271,17 @@ func drawEqualSequenceNumbers(p *plan, r *rand.Rand) {
 	p.addFaults(
 		fault{at: at, kind: "cast-off", target: "node:2", length: drawDuration(r, 150*time.Second, 180*time.Second)},
 		fault{at: at + drawDuration(r, 15*time.Second, 20*time.Second), kind: "move", target: "node:1"},
-		fault{at: at + drawDuration(r, 60*time.Second, 70*time.Second), kind: "order-force", target: "node:2"},
-		fault{at: at + drawDuration(r, 85*time.Second, 110*time.Second), kind: "kill", target: "node:2"},
+	)
+
+	at += drawDuration(r, 60*time.Second, 70*time.Second)
+	p.addFaults(
+		fault{at: at, kind: "order-force", target: "node:2"},
+		fault{
+			at:     at + drawDuration(r, 4*time.Second, 8*time.Second),
+			kind:   "poweroff",
+			target: "node:2",
+			length: drawDuration(r, 60*time.Second, 80*time.Second),
+		},
 	)
 }
 
