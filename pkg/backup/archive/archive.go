@@ -32,6 +32,8 @@ type Info struct {
 	Created   time.Time `json:"created,omitzero"`
 	// Release is the version of kubectl-mssql.
 	Release string `json:"release,omitempty"`
+
+	lacksChecksum bool
 }
 
 // Archive is the history of one server in a store. It keeps no state between calls, and is safe for concurrent use.
@@ -121,12 +123,15 @@ func isDamage(err error) bool {
 
 // Summary describes an archive in a store.
 type Summary struct {
+	// Info has a Created that is not after Oldest, because archive.json can be damaged, or have been written again.
 	Info
-	// Databases counts every name and family, and Newest is the finish of the newest set.
+	// Databases counts every name and family, also those that have backup files and no manifest.
 	Databases int
-	Newest    time.Time
-	// UserDatabases is Databases without the system databases.
+	// Oldest and Newest are the times of its first and its last backup.
+	Oldest, Newest time.Time
+	// UserDatabases is Databases without the system databases, and UserFolders has their folders.
 	UserDatabases int
+	UserFolders   []string
 	// Err is set for an archive that this release cannot read.
 	Err error
 }
@@ -164,23 +169,70 @@ func ListSome(ctx context.Context, objectStore store.Store, isWanted func(id str
 			return nil, err
 		}
 
-		databases, err := archive.newReader().listAllFolderEnds(ctx)
+		summary, err := archive.summarize(ctx)
 		if err != nil {
 			return nil, err
-		}
-
-		summary := Summary{Info: archive.info, Databases: len(databases)}
-		for _, ends := range databases {
-			summary.Newest = laterOf(summary.Newest, ends.last.finishTime())
-			if !isSystemDatabaseFolder(ends.last.folder) {
-				summary.UserDatabases++
-			}
 		}
 
 		summaries = append(summaries, summary)
 	}
 
 	return summaries, nil
+}
+
+// summarize describes the archive from listings alone.
+func (a *Archive) summarize(ctx context.Context) (Summary, error) {
+	summary := Summary{Info: a.info}
+
+	databases, err := a.newReader().listAllFolderEnds(ctx)
+	if err != nil {
+		return Summary{}, err
+	}
+
+	for _, ends := range databases {
+		summary.addDatabase(ends.last.folder, ends.first.finishTime(), ends.last.finishTime())
+	}
+
+	// A database that has lost its manifests still shows that the archive had data.
+	folders, err := a.listFolders(ctx, dataFolder)
+	if err != nil {
+		return Summary{}, err
+	}
+
+	for _, folder := range folders {
+		if slices.Contains(summary.UserFolders, folder) || isSystemDatabaseFolder(folder) {
+			continue
+		}
+
+		files, err := a.listFilesAfter(ctx, folder, time.Time{})
+		if err != nil {
+			return Summary{}, err
+		}
+
+		if len(files) > 0 {
+			summary.addDatabase(folder, files[0].End, files[len(files)-1].End)
+		}
+	}
+
+	if summary.Databases > 0 && summary.Created.After(summary.Oldest) {
+		summary.Created = summary.Oldest
+	}
+
+	return summary, nil
+}
+
+func (s *Summary) addDatabase(folder string, first, last time.Time) {
+	if s.Databases == 0 || first.Before(s.Oldest) {
+		s.Oldest = first
+	}
+
+	s.Newest = laterOf(s.Newest, last)
+	s.Databases++
+
+	if !isSystemDatabaseFolder(folder) {
+		s.UserDatabases++
+		s.UserFolders = append(s.UserFolders, folder)
+	}
 }
 
 func isSystemDatabaseFolder(folder string) bool {

@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
@@ -21,7 +22,12 @@ func (a *Archive) Origin(ctx context.Context) (backup.Origin, error) {
 		return "", nil
 	}
 
-	return document.Origin, err
+	known := []backup.Origin{backup.OriginRestore, backup.OriginSameDatabases, backup.OriginEmpty}
+	if !slices.Contains(known, document.Origin) {
+		return "", err
+	}
+
+	return document.Origin, nil
 }
 
 // PutOrigin records how the archive's server began, unless the archive has such a record.

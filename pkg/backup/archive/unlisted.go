@@ -64,3 +64,25 @@ func (a *Archive) hasBackupBy(ctx context.Context, at time.Time, prefixes ...str
 
 	return false, nil
 }
+
+// listFilesAfter lists the files of a folder's backups that ended after a time, with or without a manifest. Only Key,
+// Modified and the fields from a file's name are set.
+func (a *Archive) listFilesAfter(ctx context.Context, folder string, after time.Time) (files []Stray, err error) {
+	query := store.Query{Prefix: dataFolder + folder + "/"}
+	if !after.IsZero() {
+		query.StartAfter = dataPrefix(folder, formatTime(after.Add(time.Millisecond)))
+	}
+
+	for object, err := range a.listSorted(ctx, query) {
+		if err != nil {
+			return nil, err
+		}
+
+		if file, ok := parseStem(stemOfFile(folder, object.Key)); ok {
+			file.Key, file.Modified = object.Key, object.Modified
+			files = append(files, file)
+		}
+	}
+
+	return files, nil
+}

@@ -1,6 +1,7 @@
 package serverplan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,7 +27,7 @@ func chooseArchive(all []archive.Summary, request Request) (archive.Summary, err
 		return archive.Summary{}, newRefusal(backup.ObstacleArchive,
 			"the store has no archive "+request.Archive+" under that prefix", remedyListingArchives(all))
 	case all[i].Err != nil:
-		return archive.Summary{}, newRefusal(backup.ObstacleArchive, all[i].Err.Error(), "update kubectl-mssql")
+		return archive.Summary{}, newRefusal(backup.ObstacleArchive, all[i].Err.Error(), remedyForNewerFormat)
 	}
 
 	return all[i], nil
@@ -44,30 +45,37 @@ func chooseArchiveOfServer(all []archive.Summary, request Request) (archive.Summ
 	// An archive that cannot be read may be the wanted one. Only its ID, which begins with the server's
 	// name, shows that.
 	for _, s := range all {
-		if s.Err != nil && strings.HasPrefix(s.ID, archive.IDPrefix(name)) {
-			return s, newRefusal(backup.ObstacleArchive, s.Err.Error(), "update kubectl-mssql, or name another archive")
+		if s.Err != nil && mayBelongTo(s, namespace, name) {
+			return s, newRefusal(backup.ObstacleArchive, s.Err.Error(), remedyForNewerFormat+"; or name another archive")
 		}
 	}
 
-	found := archivesWithUserData(all, func(s archive.Summary) bool {
+	owned := archivesWithUserData(all, func(s archive.Summary) bool {
 		return s.Name == name && s.Namespace == namespace
 	})
-	if len(found) == 0 && !hasNamespace {
-		found = archivesWithUserData(all, func(s archive.Summary) bool { return s.Name == name })
+	if len(owned) == 0 && !hasNamespace {
+		owned = archivesWithUserData(all, func(s archive.Summary) bool { return s.Name == name })
 	}
 
+	if slices.ContainsFunc(owned, func(s archive.Summary) bool { return s.Namespace != owned[0].Namespace }) {
+		return archive.Summary{}, newRefusal(backup.ObstacleArchive, "several namespaces had a server "+name,
+			remedyListingArchives(owned))
+	}
+
+	if len(owned) > 0 {
+		namespace = owned[0].Namespace
+	}
+
+	found := archivesWithUserData(withoutDoubtfulOwners(all, namespace, name), func(s archive.Summary) bool {
+		return mayBelongTo(s, namespace, name)
+	})
 	if len(found) == 0 {
 		return archive.Summary{}, newRefusal(backup.ObstacleArchive,
 			"the store has no backups of a server "+request.Server+" under that prefix", remedyListingArchives(all))
 	}
 
-	if slices.ContainsFunc(found, func(s archive.Summary) bool { return s.Namespace != found[0].Namespace }) {
-		return archive.Summary{}, newRefusal(backup.ObstacleArchive, "several namespaces had a server "+name,
-			remedyListingArchives(found))
-	}
-
 	existedAtRequestedTime := func(s archive.Summary) bool {
-		return request.At.IsZero() || !s.Created.After(request.At)
+		return request.At.IsZero() || !cmp.Or(s.Created, s.Oldest).After(request.At)
 	}
 
 	i := slices.IndexFunc(found, existedAtRequestedTime)
@@ -76,8 +84,15 @@ func chooseArchiveOfServer(all []archive.Summary, request Request) (archive.Summ
 	}
 
 	chosen := found[i]
+	if chosen.Name == "" {
+		return archive.Summary{}, newRefusal(backup.ObstacleArchive,
+			fmt.Sprintf("archive %[1]s may have the wanted backups of %[2]s, but does not say whose it is: "+
+				"%[1]s/archive.json is missing, damaged or in an archive tier", chosen.ID, request.Server),
+			"with --restore-archive or restoreFrom.archive, "+remedyListingArchives(found))
+	}
+
 	for _, older := range found[i+1:] {
-		if older.Newest.Sub(chosen.Created) > maxArchiveOverlap {
+		if older.Newest.Sub(chosen.Created) > maxArchiveOverlap || beganAfterEndOf(older, chosen) {
 			return archive.Summary{}, newRefusal(backup.ObstacleArchive,
 				"two servers with the name "+request.Server+" wrote to the store at the same time",
 				remedyListingArchives([]archive.Summary{chosen, older}))
@@ -92,7 +107,7 @@ func archivesWithUserData(all []archive.Summary, match func(archive.Summary) boo
 	found := slices.DeleteFunc(slices.Clone(all), func(s archive.Summary) bool {
 		return s.UserDatabases == 0 || !match(s)
 	})
-	slices.SortStableFunc(found, func(a, b archive.Summary) int { return b.Created.Compare(a.Created) })
+	slices.SortStableFunc(found, func(a, b archive.Summary) int { return orderingTime(b).Compare(orderingTime(a)) })
 
 	return found
 }
@@ -102,7 +117,12 @@ func archivesWithUserData(all []archive.Summary, match func(archive.Summary) boo
 func remedyListingArchives(all []archive.Summary) string {
 	var texts []string
 	for _, s := range archivesWithUserData(all, func(archive.Summary) bool { return true }) {
-		texts = append(texts, fmt.Sprintf("%s (%s/%s, until %s)", s.ID, s.Namespace, s.Name, humanize.Exact(s.Newest)))
+		owner := s.Namespace + "/" + s.Name
+		if s.Name == "" {
+			owner = "no usable archive.json"
+		}
+
+		texts = append(texts, fmt.Sprintf("%s (%s, until %s)", s.ID, owner, humanize.Exact(s.Newest)))
 	}
 
 	if len(texts) == 0 {
@@ -121,11 +141,16 @@ func checkNoNewerArchive(
 	unrelated []archiveContents,
 	request Request,
 ) error {
-	newer := archivesWithUserData(all, func(s archive.Summary) bool {
-		isOfNewServer := s.Name == request.Name && s.Namespace == request.Namespace
-
-		return isOfNewServer && s.ID != chosen.ID && s.Created.After(chosen.Created)
+	all = slices.DeleteFunc(withoutDoubtfulOwners(all, request.Namespace, request.Name), func(s archive.Summary) bool {
+		return s.ID == chosen.ID || !mayBelongTo(s, request.Namespace, request.Name)
 	})
+
+	// The age of an archive in another format is unknown.
+	newer := slices.DeleteFunc(slices.Clone(all), func(s archive.Summary) bool { return s.Err == nil })
+	newer = append(newer, archivesWithUserData(all, func(s archive.Summary) bool {
+		return orderingTime(s).After(cmp.Or(chosen.Created, chosen.Oldest)) || beganAfterEndOf(s, chosen)
+	})...)
+
 	// Unrelated archives are skipped, because they have no later state of the chosen databases.
 	for len(newer) > 0 &&
 		newer[0].ID != request.IgnoredArchive &&
@@ -137,13 +162,17 @@ func checkNoNewerArchive(
 		return nil
 	}
 
-	return &Refusal{
-		Newer: newer[0].ID,
-		Obstacle: backup.Obstacle{
-			Reason: backup.ObstacleNewerArchive,
-			Message: fmt.Sprintf(
-				"%s has a newer archive than %s: %s has backups until %s",
-				request.Name, chosen.ID, newer[0].ID, humanize.Exact(newer[0].Newest)),
-		},
+	message := fmt.Sprintf("%s has a newer archive than %s: %s has backups until %s",
+		request.Name, chosen.ID, newer[0].ID, humanize.Exact(newer[0].Newest))
+
+	switch {
+	case newer[0].Err != nil:
+		message = fmt.Sprintf("%s may have a newer archive than %s: %v", request.Name, chosen.ID, newer[0].Err)
+	case newer[0].Name == "":
+		message = fmt.Sprintf("%s may have a newer archive than %s: %s has backups until %s, "+
+			"and no usable archive.json that says whose it is",
+			request.Name, chosen.ID, newer[0].ID, humanize.Exact(newer[0].Newest))
 	}
+
+	return &Refusal{Newer: newer[0].ID, Obstacle: backup.Obstacle{Reason: backup.ObstacleNewerArchive, Message: message}}
 }

@@ -1,6 +1,7 @@
 package serverplan
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,6 +28,8 @@ type archiveContents struct {
 	// userDatabases are its user databases, and groupSystemDatabases counts the system databases of a contained group.
 	userDatabases        []archive.Listed
 	groupSystemDatabases int
+	// unusableFolders are those of the user databases that have backups, but no usable manifest.
+	unusableFolders []string
 	// hasFirstBackups is true if it still has its first backups.
 	hasFirstBackups bool
 	// objects is its newest server set, without the secrets.
@@ -56,6 +59,10 @@ func readContents(ctx context.Context, s store.Store, summary archive.Summary) (
 	if _, unreadable := errors.AsType[*Refusal](err); unreadable {
 		err = nil
 	}
+
+	contents.unusableFolders = slices.DeleteFunc(slices.Clone(summary.UserFolders), func(folder string) bool {
+		return slices.ContainsFunc(listed, func(database archive.Listed) bool { return database.Folder() == folder })
+	})
 
 	for _, database := range listed {
 		contents.hasFirstBackups = contents.hasFirstBackups || database.First.Sub(summary.Created) <= firstBackupWithin
@@ -93,6 +100,10 @@ func (c archiveContents) String() string {
 
 	slices.Sort(names)
 
+	for _, folder := range c.unusableFolders {
+		names = append(names, "data/"+folder+" without a usable manifest")
+	}
+
 	if len(names) == 0 {
 		return c.ID + " (no backups of user databases)"
 	}
@@ -100,7 +111,7 @@ func (c archiveContents) String() string {
 	return fmt.Sprintf(
 		"%s (%s to %s, %s: %s)",
 		c.ID,
-		humanize.Exact(c.firstWrite().Truncate(time.Second)),
+		humanize.Exact(cmp.Or(c.Created, c.Oldest).Truncate(time.Second)),
 		humanize.Exact(c.Newest.Truncate(time.Second)),
 		humanize.Size(bytes),
 		ListNames(names),
@@ -114,7 +125,8 @@ func readArchivesOfServer(
 	all []archive.Summary,
 	server archive.Info,
 ) (found []archiveContents, err error) {
-	isOfServer := func(a archive.Summary) bool { return a.Name == server.Name && a.Namespace == server.Namespace }
+	isOfServer := func(a archive.Summary) bool { return mayBelongTo(a, server.Namespace, server.Name) }
+	all = withoutDoubtfulOwners(all, server.Namespace, server.Name)
 
 	for _, summary := range archivesWithUserData(all, isOfServer) {
 		contents, err := readContents(ctx, s, summary)
@@ -144,6 +156,14 @@ func checkDescent(
 		return nil, err
 	}
 
+	if request.Archive == "" && len(archives[chosenIndex].userDatabases) == 0 {
+		return nil, newRefusal(backup.ObstacleArchive,
+			fmt.Sprintf("archive %s of %s has backups of user databases, but no usable manifest of them",
+				chosen.ID, chosen.Name),
+			"put the manifests back into its folder catalog, or choose another archive with --restore-archive or "+
+				"restoreFrom.archive: "+Lineage(archives[chosenIndex:]).String())
+	}
+
 	// The archives are sorted newest first, so the previous archive is at the next index.
 	if request.Archive == "" &&
 		chosenIndex+1 < len(archives) &&
@@ -157,10 +177,38 @@ func checkDescent(
 	}
 
 	for _, c := range archives[:chosenIndex] {
-		if c.hasFirstBackups && !c.sharesFamilyWith(archives[chosenIndex]) {
+		if c.hasFirstBackups && len(c.unusableFolders) == 0 && !c.sharesFamilyWith(archives[chosenIndex]) {
 			unrelated = append(unrelated, c)
 		}
 	}
 
 	return unrelated, nil
+}
+
+// noteNewerServersWithoutBackups names the later archives of the chosen server that list user databases, and have no
+// backup of one. Either that server was lost before its first backups, or they have vanished from the store.
+func (p *planner) noteNewerServersWithoutBackups(
+	ctx context.Context,
+	s store.Store,
+	all []archive.Summary,
+	chosen archive.Summary,
+) error {
+	for _, summary := range all {
+		isLater := mayBelongTo(summary, chosen.Namespace, chosen.Name) && orderingTime(summary).After(chosen.Newest)
+		if !isLater || summary.UserDatabases > 0 || !p.request.At.IsZero() {
+			continue
+		}
+
+		contents, err := readContents(ctx, s, summary)
+		if err != nil {
+			return err
+		}
+
+		if contents.hadDatabases() {
+			p.addLack("the server of the newer archive %s had databases, but the store has no backup of them, "+
+				"so the restore lacks any commits that it made", summary.ID)
+		}
+	}
+
+	return nil
 }

@@ -29,16 +29,13 @@ func ReadLineage(ctx context.Context, s store.Store, server archive.Info) (Linea
 	}
 
 	var lineage Lineage
-	for _, summary := range summaries {
-		isOfServer := summary.Name == server.Name && summary.Namespace == server.Namespace
-		mayBeOfServer := summary.Name == "" && !strings.Contains(summary.ID[len(prefix):], "-")
-
-		if !isOfServer && !mayBeOfServer {
+	for _, summary := range withoutDoubtfulOwners(summaries, server.Namespace, server.Name) {
+		if !mayBelongTo(summary, server.Namespace, server.Name) {
 			continue
 		}
 
 		if summary.Err != nil {
-			return nil, newRefusal(backup.ObstacleVersion, summary.Err.Error(), "")
+			return nil, newRefusal(backup.ObstacleVersion, summary.Err.Error(), remedyForNewerFormat)
 		}
 
 		contents, err := readContents(ctx, s, summary)
@@ -57,12 +54,6 @@ func ReadLineage(ctx context.Context, s store.Store, server archive.Info) (Linea
 // place returns the time by which an archive is ordered among others. Without archive.json, its beginning is unknown.
 func (c archiveContents) place() time.Time { return cmp.Or(c.Created, c.lastWrite()) }
 
-// firstWrite returns when the archive began, or else the time of its oldest backup. It must have user databases.
-func (c archiveContents) firstWrite() time.Time {
-	oldest := slices.MinFunc(c.userDatabases, func(a, b archive.Listed) int { return a.First.Compare(b.First) })
-	return cmp.Or(c.Created, oldest.First)
-}
-
 // lastWrite returns when the archive's server has last written to it.
 func (c archiveContents) lastWrite() time.Time {
 	return slices.MaxFunc([]time.Time{c.Created, c.Newest, c.objects.Time}, time.Time.Compare)
@@ -70,10 +61,16 @@ func (c archiveContents) lastWrite() time.Time {
 
 // hadDatabases reports whether the archive's server had user databases, even if none of their backups is there.
 func (c archiveContents) hadDatabases() bool {
-	return len(c.userDatabases) > 0 || slices.ContainsFunc(c.objects.Databases, func(d serverset.Database) bool {
-		return !d.Excluded && !c.objects.Containment().IsSystemDatabase(d.Name)
-	})
+	return c.hasUserData() || slices.ContainsFunc(c.objects.Databases, c.getsBackups)
 }
+
+// getsBackups reports whether an entry of the archive's server set is a user database that is backed up.
+func (c archiveContents) getsBackups(d serverset.Database) bool {
+	return !d.Excluded && !c.objects.Containment().IsSystemDatabase(d.Name)
+}
+
+// hasUserData reports whether the archive has backups of user databases, even if none of them can be used.
+func (c archiveContents) hasUserData() bool { return len(c.userDatabases)+len(c.unusableFolders) > 0 }
 
 // candidates returns the archives that may hold the server's last data, the newest first.
 func (l Lineage) candidates() (found Lineage) {
@@ -127,7 +124,7 @@ func (l Lineage) Before(moment time.Time) Lineage {
 
 // WithBackups returns the archives that have backups of user databases.
 func (l Lineage) WithBackups() Lineage {
-	return slices.DeleteFunc(slices.Clone(l), func(c archiveContents) bool { return len(c.userDatabases) == 0 })
+	return slices.DeleteFunc(slices.Clone(l), func(c archiveContents) bool { return !c.hasUserData() })
 }
 
 // Unrestored returns the archives that may hold the server's last data, and whose databases a server with these
@@ -138,6 +135,16 @@ func (l Lineage) Unrestored(families []string) Lineage {
 
 // isContinuedBy reports whether a server with these families has the databases that the archive's server had last.
 func (c archiveContents) isContinuedBy(families []string) bool {
+	// Only the server set can say which databases those without a usable manifest were.
+	isLacking := func(d serverset.Database) bool {
+		isItsFamily := func(family string) bool { return strings.EqualFold(family, d.Family) }
+		return c.getsBackups(d) && !c.hasFamily(d.Family) && !slices.ContainsFunc(families, isItsFamily)
+	}
+	if len(c.unusableFolders) > 0 &&
+		(len(c.objects.Databases) == 0 || slices.ContainsFunc(c.objects.Databases, isLacking)) {
+		return false
+	}
+
 	var hasOne, lacksOneOutsideGroup bool
 
 	for _, database := range c.userDatabases {

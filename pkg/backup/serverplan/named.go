@@ -20,7 +20,7 @@ func findArchiveWithBackup(
 	backupName string,
 ) (archive.Summary, error) {
 	isOfServer := func(s archive.Summary) bool {
-		return s.Name == newestArchive.Name && s.Namespace == newestArchive.Namespace
+		return mayBelongTo(s, newestArchive.Namespace, newestArchive.Name)
 	}
 
 	var found []archive.Summary
@@ -40,10 +40,13 @@ func findArchiveWithBackup(
 		}
 	}
 
-	switch len(found) {
-	case 0:
+	switch {
+	case len(found) == 0:
 		return newestArchive, nil
-	case 1:
+	case len(found) == 1 && found[0].Name == "":
+		return newestArchive, newRefusal(backup.ObstacleArchive,
+			"backup "+backupName+" is in an archive that does not say whose it is", remedyListingArchives(found))
+	case len(found) == 1:
 		return found[0], nil
 	}
 

@@ -48,7 +48,9 @@ type Plan struct {
 	Databases []Database `json:"databases"`
 	// Excluded are the databases that existed, and were excluded from backups or not online.
 	Excluded []archive.Database `json:"excluded,omitempty"`
-	Notes    []string           `json:"notes,omitempty"`
+	// Lacks says what the restore lacks because objects in the store cannot be used. Notes begins with the same texts.
+	Lacks []string `json:"lacks,omitempty"`
+	Notes []string `json:"notes,omitempty"`
 }
 
 // Database is the plan for one database.
@@ -134,16 +136,14 @@ func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects
 		return Plan{}, Objects{}, err
 	}
 
+	var own []archive.Summary
 	if request.OwnStore != nil {
-		own, err := listArchives(ctx, request.OwnStore)
-		if err != nil {
+		if own, err = listArchives(ctx, request.OwnStore); err != nil {
 			return Plan{}, Objects{}, fmt.Errorf("cannot look for a newer archive in the store of spec.backup: %w", err)
 		}
-
-		all = slices.Concat(all, own)
 	}
 
-	if err := checkNoNewerArchive(all, chosen, unrelated, request); err != nil {
+	if err := checkNoNewerArchive(slices.Concat(all, own), chosen, unrelated, request); err != nil {
 		return Plan{}, Objects{}, err
 	}
 
@@ -171,6 +171,10 @@ func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects
 		p.addNote("a newer archive has other databases, which are not restored: %s", c)
 	}
 
+	if err := p.noteNewerServersWithoutBackups(ctx, from, all, chosen); err != nil {
+		return Plan{}, Objects{}, err
+	}
+
 	p.noteContainment()
 
 	if err := planDatabases(ctx); err != nil {
@@ -181,7 +185,7 @@ func Make(ctx context.Context, from store.Store, request Request) (Plan, Objects
 		return Plan{}, Objects{}, err
 	}
 
-	return p.Plan, p.objects, nil
+	return p.result(), p.objects, nil
 }
 
 // refuseSecondDatabase refuses a plan in which several databases would join a basic group.
@@ -223,6 +227,18 @@ type planner struct {
 
 func (p *planner) addNote(format string, args ...any) {
 	p.Notes = append(p.Notes, fmt.Sprintf(format, args...))
+}
+
+func (p *planner) addLack(format string, args ...any) {
+	p.Lacks = append(p.Lacks, fmt.Sprintf(format, args...))
+}
+
+// result returns the plan, whose notes begin with what it lacks.
+func (p *planner) result() Plan {
+	plan := p.Plan
+	plan.Notes = slices.Concat(p.Lacks, p.Notes)
+
+	return plan
 }
 
 // ListNames lists the first names, and counts the others.

@@ -42,7 +42,7 @@ func (l Lineage) ChooseForRebuild(rebuild backup.Rebuild, key serverset.Key, now
 
 	// The plan refuses an archive that has a newer one, unless it is told that this was seen.
 	recovery := backup.Recovery{Archive: chosen.ID}
-	if i := slices.IndexFunc(l, func(c archiveContents) bool { return c.UserDatabases > 0 && c.Name != "" }); i >= 0 {
+	if i := slices.IndexFunc(l, archiveContents.hasUserData); i >= 0 {
 		recovery.IgnoredArchive = l[i].ID
 	}
 

@@ -14,6 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 )
 
+var demoServer = archive.Info{Namespace: "data", Name: "demo"}
+
 // servers writes the archives of servers that follow each other, with one recovery key.
 type servers struct {
 	t     *testing.T
@@ -60,7 +62,7 @@ func (s servers) run(id, hour string, origin backup.Origin, databases ...string)
 func (s servers) lineage() Lineage {
 	s.t.Helper()
 
-	lineage, err := ReadLineage(s.t.Context(), s.store, archive.Info{Namespace: "data", Name: "demo"})
+	lineage, err := ReadLineage(s.t.Context(), s.store, demoServer)
 	if err != nil {
 		s.t.Fatal(err)
 	}

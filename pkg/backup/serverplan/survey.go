@@ -50,7 +50,7 @@ func Survey(ctx context.Context, source *archive.Archive, request Request) (Plan
 			ListNames(excluded))
 	}
 
-	return p.Plan, p.objects, nil
+	return p.result(), p.objects, nil
 }
 
 // CompareWithEarlier checks whether a database from an earlier survey of the archive still exists in this plan, and
