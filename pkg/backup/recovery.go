@@ -65,7 +65,9 @@ type RecoveryReport struct {
 	Certificates int `json:"certificates,omitempty"`
 	// Databases has those with problems first.
 	Databases []RecoveredDatabase `json:"databases,omitempty"`
-	Notes     []string            `json:"notes,omitempty"`
+	// Lacks says what the restore lacks because objects in the store cannot be used. Notes begins with the same texts.
+	Lacks []string `json:"lacks,omitempty"`
+	Notes []string `json:"notes,omitempty"`
 	// Standby is set for [Recovery.Follow].
 	Standby *StandbyReport `json:"standby,omitempty"`
 }

@@ -202,6 +202,31 @@ func obstacle(reason backup.ObstacleReason) backup.RecoveryReport {
 	}
 }
 
+func TestARecoveryWarnsOnceOfWhatItLacks(t *testing.T) {
+	t.Parallel()
+
+	const lack = "db0 lacks any commits after noon"
+
+	report := restoring(backup.RecoveryRestoring, backup.DatabaseRestoring)
+	report.Lacks = []string{lack}
+	report.Notes = []string{"another note", lack}
+
+	l := newRestoringServer(t, desired.KindInstance, fromArchive)
+	for range 2 {
+		report.Bytes++
+		l.reports["shop-0 restore"] = report
+		l.step()
+	}
+
+	if notes := l.instance(t, l.ns, "shop").Status.Restore.Notes; len(notes) != 2 || notes[0] != lack {
+		t.Errorf("the notes are %q", notes)
+	}
+
+	if events := strings.Join(l.events.all(), "\n"); strings.Count(events, lack) != 1 {
+		t.Errorf("the events are:\n%s", events)
+	}
+}
+
 func TestAnInstanceStaysClosedUntilItsDataIsBack(t *testing.T) {
 	t.Parallel()
 	l := newRestoringServer(t, desired.KindInstance, fromArchive)

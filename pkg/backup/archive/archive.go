@@ -204,7 +204,7 @@ func (a *Archive) summarize(ctx context.Context) (Summary, error) {
 			continue
 		}
 
-		files, err := a.listFilesAfter(ctx, folder, time.Time{})
+		files, err := a.listFilesBetween(ctx, folder, time.Time{}, time.Time{})
 		if err != nil {
 			return Summary{}, err
 		}

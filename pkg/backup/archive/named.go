@@ -208,6 +208,16 @@ func (a *Archive) noSuchNameError(ctx context.Context, name string) error {
 		return err
 	}
 
+	wasGiven, err := a.RemembersName(ctx, name)
+	if err != nil {
+		return err
+	}
+
+	if wasGiven {
+		return newUnknownNameError(names, "archive %s has no backup named %s any more: it was released, or %s is lost",
+			a.info.ID, name, a.Key(namedKey(name)))
+	}
+
 	return newUnknownNameError(names, "archive %s has no backup named %s", a.info.ID, name)
 }
 

@@ -61,6 +61,13 @@ func (a *Archive) readNameIndex(ctx context.Context) (nameIndex, error) {
 	}
 }
 
+// RemembersName reports whether the index has the name of a backup. A name stays there until the next retention after
+// its document has gone.
+func (a *Archive) RemembersName(ctx context.Context, name string) (bool, error) {
+	index, err := a.readNameIndex(ctx)
+	return slices.Contains(index.Names, name), err
+}
+
 // updateNameIndex writes the index that follows another, unless it would have the same names.
 func (a *Archive) updateNameIndex(ctx context.Context, previous nameIndex, names []string) error {
 	next := nameIndex{FormatVersion: FormatVersion, Names: slices.Compact(slices.Sorted(slices.Values(names)))}

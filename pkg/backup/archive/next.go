@@ -1,8 +1,10 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
@@ -47,7 +49,48 @@ func (a *Archive) Next(ctx context.Context, position chain.Position, refusedIDs 
 		}
 	}
 
-	return reader.planContinuation(ctx, history, position, refusedIDs)
+	next, err := reader.planContinuation(ctx, history, position, refusedIDs)
+	if err != nil {
+		return chain.Continuation{}, err
+	}
+
+	reader.refusedIDs = refusedIDs
+
+	return reader.explainContinuation(ctx, next)
+}
+
+// explainContinuation adds which object keeps a database from its newest backup.
+func (r *reader) explainContinuation(ctx context.Context, next chain.Continuation) (chain.Continuation, error) {
+	head := &next.Head
+
+	// A backup whose manifest cannot be read is not in the history. It matters if it is of the kind that comes next.
+	nextKind := chain.Log
+	if head.RecoveryModel == chain.Simple {
+		nextKind = chain.Full
+	}
+
+	for _, problem := range r.sortedProblems() {
+		backup, _ := parseBackupKey(problem.Key)
+		isOfNextKind := strings.HasPrefix(problem.Key, r.Key(kindFolder(DatabaseOf(*head).Folder(), nextKind)))
+
+		if isOfNextKind && backup.Epoch >= head.Epoch && backup.End.After(head.RestorableUntil()) {
+			next.Newer = laterOf(next.Newer, backup.End)
+			next.Reason = cmp.Or(next.Reason, chain.MissingLog)
+		}
+	}
+
+	if next.Newer.IsZero() {
+		return next, nil
+	}
+
+	end := restoreEnd{database: DatabaseOf(*head), epoch: head.Epoch, until: head.RestorableUntil(), newer: next.Newer}
+
+	shortfall, err := r.findShortfall(ctx, end)
+	if shortfall != nil && len(shortfall.Problems) > 0 {
+		next.Lack = shortfall.String()
+	}
+
+	return next, err
 }
 
 // hasSetAfter reports whether a folder has a set that can bring a database further than lastRestored. It is a cheap

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,6 +31,24 @@ type Plan struct {
 	chain.Restore
 	// Problems are the objects that the plan avoids because they cannot be used.
 	Problems []*Problem
+	// Shortfall is set if the plan ends early because later backups cannot be used. It is then the first of the notes.
+	Shortfall *Shortfall
+}
+
+// OtherProblems returns the problems that the note on the shortfall does not name.
+func (p Plan) OtherProblems() []*Problem {
+	return slices.DeleteFunc(slices.Clone(p.Problems), func(problem *Problem) bool {
+		return p.Shortfall != nil && slices.Index(p.Shortfall.Problems, problem) == 0
+	})
+}
+
+// NotesWithoutShortfall returns all notes but that on the shortfall.
+func (p Plan) NotesWithoutShortfall() []string {
+	if p.Shortfall == nil {
+		return p.Notes
+	}
+
+	return p.Notes[1:]
 }
 
 // PlanError says why there is no plan. It wraps a [*chain.Unreachable] and each [*Problem].
@@ -101,11 +120,53 @@ func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 		return Plan{}, err
 	}
 
-	if best.failure != nil {
-		return Plan{}, &PlanError{Unreachable: best.failure, Problems: r.sortedProblems()}
+	// A name alone can mean a later database than the one that was found.
+	var namesakes []*Problem
+	if (best.hasPlan() && req.Family == "") || len(attempts) == 0 {
+		if namesakes, err = r.findNamesakesWithoutManifests(ctx, req, folders, best.restore.Until); err != nil {
+			return Plan{}, err
+		}
 	}
 
-	return Plan{Restore: best.restore, Problems: r.sortedProblems()}, nil
+	problems := slices.Concat(r.sortedProblems(), namesakes)
+	if best.hasPlan() {
+		return r.addShortfall(ctx, Plan{Restore: best.restore, Problems: problems}, best.database, req.At)
+	}
+
+	inTheWay, err := r.findFilesInTheWay(ctx, best.database, best.failure)
+	if err != nil {
+		return Plan{}, err
+	}
+
+	return Plan{}, &PlanError{Unreachable: best.failure, Problems: append(problems, inTheWay...)}
+}
+
+// addShortfall completes a plan with what it lacks of the requested moment, which is zero for the latest.
+func (r *reader) addShortfall(ctx context.Context, plan Plan, database Database, at time.Time) (_ Plan, err error) {
+	if plan.Until.Equal(at) {
+		return plan, nil
+	}
+
+	plan.Shortfall, err = r.findShortfall(ctx, restoreEnd{
+		database: database,
+		epoch:    plan.Steps[len(plan.Steps)-1].Set.Epoch,
+		until:    plan.Until,
+		wanted:   at,
+		newer:    plan.Newer,
+	})
+	if err != nil {
+		return Plan{}, err
+	}
+
+	if plan.Shortfall != nil {
+		plan.Shortfall.From = cmp.Or(plan.UnprovenAfter, plan.Until)
+
+		// The shortfall says all that the note on newer backups does.
+		others := slices.DeleteFunc(plan.Notes, func(note string) bool { return note == plan.NoteOnNewer(database.Name) })
+		plan.Notes = append([]string{plan.Shortfall.String()}, others...)
+	}
+
+	return plan, nil
 }
 
 // attempt is the result of planning for one of the databases that have had the requested name.

@@ -88,11 +88,6 @@ func (a *Archive) readSavedSet(ctx context.Context, object ServerObject) (savedS
 		return saved, err
 	}
 
-	// Only the hash in the name shows damage in the encrypted part.
-	if !strings.HasSuffix(object.Key, serverKeyEnding(data)) {
-		return saved, nil
-	}
-
 	set, err := serverset.Decode(data)
 	saved.recipient = set.Recipient
 	saved.thumbprints = set.Thumbprints

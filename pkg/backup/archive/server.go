@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -82,5 +83,9 @@ func (a *Archive) ServerAt(ctx context.Context, at time.Time) (ServerObject, err
 // a [*Problem].
 func (a *Archive) GetServer(ctx context.Context, object ServerObject) ([]byte, error) {
 	data, err := a.store.Get(ctx, a.Key(object.Key), maxServerBytes)
+	if err == nil && !strings.HasSuffix(object.Key, serverKeyEnding(data)) {
+		return nil, a.newProblem(object.Key, errors.New("it is damaged: its content does not match its name"))
+	}
+
 	return data, a.asProblemOfObject(object.Key, err)
 }

@@ -44,6 +44,23 @@ func (a *Archive) FoldersWithoutManifests(ctx context.Context, at time.Time, kno
 	return found, nil
 }
 
+// ProblemsOfUnlisted returns those of the problems that concern backups by a moment of a user database which is not
+// listed. The zero time means now.
+func (a *Archive) ProblemsOfUnlisted(problems []*Problem, listed []Listed, at time.Time) []*Problem {
+	return slices.DeleteFunc(slices.Clone(problems), func(problem *Problem) bool {
+		folder := a.FolderOf(problem.Key)
+		backup, isOfBackup := parseBackupKey(problem.Key)
+
+		// A renamed database is listed under one of its names.
+		isListed := slices.ContainsFunc(listed, func(database Listed) bool {
+			return familyOf(database.Folder()) == familyOf(folder)
+		})
+		isLater := !at.IsZero() && backup.End.After(at)
+
+		return !isOfBackup || isListed || isLater || isSystemDatabaseFolder(folder)
+	})
+}
+
 // hasBackupBy reports whether the first object below one of the prefixes is of a backup that had ended by a moment. The
 // zero time means now.
 func (a *Archive) hasBackupBy(ctx context.Context, at time.Time, prefixes ...string) (bool, error) {
@@ -65,9 +82,11 @@ func (a *Archive) hasBackupBy(ctx context.Context, at time.Time, prefixes ...str
 	return false, nil
 }
 
-// listFilesAfter lists the files of a folder's backups that ended after a time, with or without a manifest. Only Key,
-// Modified and the fields from a file's name are set.
-func (a *Archive) listFilesAfter(ctx context.Context, folder string, after time.Time) (files []Stray, err error) {
+// listFilesBetween lists the files of a folder's backups that ended in a span of time, with or without a manifest. A
+// zero time is no limit.
+func (a *Archive) listFilesBetween(ctx context.Context, folder string, after, until time.Time) ([]Stray, error) {
+	var files []Stray
+
 	query := store.Query{Prefix: dataFolder + folder + "/"}
 	if !after.IsZero() {
 		query.StartAfter = dataPrefix(folder, formatTime(after.Add(time.Millisecond)))
@@ -78,8 +97,13 @@ func (a *Archive) listFilesAfter(ctx context.Context, folder string, after time.
 			return nil, err
 		}
 
-		if file, ok := parseStem(stemOfFile(folder, object.Key)); ok {
-			file.Key, file.Modified = object.Key, object.Modified
+		file, ok := parseStem(stemOfFile(folder, object.Key))
+		if ok && !until.IsZero() && file.End.After(until) {
+			break
+		}
+
+		if ok {
+			file.Key, file.Bytes, file.Modified = object.Key, object.Size, object.Modified
 			files = append(files, file)
 		}
 	}

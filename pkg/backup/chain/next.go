@@ -24,6 +24,8 @@ type Continuation struct {
 	// the database has commits that are not known to be on that set's line, or NoLogs.
 	Newer  time.Time
 	Reason Reason
+	// Lack can say which commits the database lacks because of Newer, and which object in the store is to blame.
+	Lack string
 }
 
 // NoLogs is the reason of a [Continuation] that cannot reach a full or differential backup of a database

@@ -330,6 +330,12 @@ const unprovenNoteEnd = "which were made while its last backup ran"
 // IsUnprovenNote reports whether a note is the one for [Restore.UnprovenAfter].
 func IsUnprovenNote(note string) bool { return strings.HasSuffix(note, unprovenNoteEnd) }
 
+// NoteOnNewer returns the note for [Restore.Newer].
+func (r Restore) NoteOnNewer(database string) string {
+	return fmt.Sprintf("the backups of %s after %s, until %s, cannot be restored: a backup that they need is missing",
+		database, humanize.Exact(r.Until), humanize.Exact(r.Newer))
+}
+
 // restoreNotes returns the sentences that say how a restore differs from a plain restore to the requested moment.
 func restoreNotes(restore Restore, database string, at time.Time, failoverNotes []string) []string {
 	var notes []string
@@ -345,9 +351,7 @@ func restoreNotes(restore Restore, database string, at time.Time, failoverNotes 
 	}
 
 	if !restore.Newer.IsZero() {
-		notes = append(notes,
-			fmt.Sprintf("the backups of %s after %s, until %s, cannot be restored: a backup that they need is missing",
-				database, humanize.Exact(restore.Until), humanize.Exact(restore.Newer)))
+		notes = append(notes, restore.NoteOnNewer(database))
 	}
 
 	notes = append(notes, failoverNotes...)

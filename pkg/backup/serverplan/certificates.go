@@ -67,7 +67,7 @@ func affectsOnlyOneSet(err error) bool {
 	_, refused := errors.AsType[*Refusal](err)
 	_, unusable := errors.AsType[*archive.Problem](err)
 
-	return refused || unusable || errors.Is(err, serverset.ErrDamaged)
+	return refused || unusable
 }
 
 // loadNeededCertificates adds the certificates that the planned backups need to the objects, and refuses the plan if

@@ -3,6 +3,7 @@ package serverplan
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,9 +25,9 @@ type candidate struct {
 	Database
 	// endsWithLog is true if its last step is a log, so that it can stop at an earlier moment.
 	endsWithLog bool
-	// hasUnusableLaterBackups is true if it has later backups that cannot be restored.
-	hasUnusableLaterBackups bool
-	notes                   []string
+	// shortfall is set if it has later backups that cannot be restored.
+	shortfall *archive.Shortfall
+	notes     []string
 	// certificates has the thumbprints that its steps name, and hasTDE is true if one of them is for TDE.
 	certificates []string
 	hasTDE       bool
@@ -34,7 +35,7 @@ type candidate struct {
 	lastSet     chain.Set
 	warnsOfLoss bool
 	// unreachable is why the requested moment cannot be restored.
-	unreachable *chain.Unreachable
+	unreachable *archive.PlanError
 }
 
 // planFromNewestBackups plans the restore of the requested databases to the requested moment, or to the latest one if
@@ -44,12 +45,11 @@ func (p *planner) planFromNewestBackups(ctx context.Context) error {
 		return err
 	}
 
-	listed, _, err := p.archive.DatabasesAt(ctx, p.request.At)
+	listed, err := p.listUserDatabases(ctx)
 	if err != nil {
 		return err
 	}
 
-	listed = slices.DeleteFunc(listed, p.isSystemDatabase)
 	if len(listed) == 0 {
 		return p.explainNoDatabase(ctx)
 	}
@@ -63,6 +63,10 @@ func (p *planner) planFromNewestBackups(ctx context.Context) error {
 		return p.planDatabaseAt(ctx, c, p.request.At)
 	})
 	if err != nil {
+		return err
+	}
+
+	if err := p.explainDatabasesWithoutBackup(ctx, candidates); err != nil {
 		return err
 	}
 
@@ -86,17 +90,62 @@ func (p *planner) planFromNewestBackups(ctx context.Context) error {
 	return p.finishPlan(ctx, candidates)
 }
 
+// listUserDatabases returns the user databases that had backups by the requested moment. If all are requested, it notes
+// those of which no manifest can be read.
+func (p *planner) listUserDatabases(ctx context.Context) ([]archive.Listed, error) {
+	listed, problems, err := p.archive.DatabasesAt(ctx, p.request.At)
+
+	problems = p.archive.ProblemsOfUnlisted(problems, listed, p.request.At)
+	if len(problems) > 0 && len(p.request.Databases) == 0 {
+		p.addLack("a database without a usable manifest is not restored: %s", archive.DescribeProblems(problems))
+	}
+
+	return slices.DeleteFunc(listed, p.isSystemDatabase), err
+}
+
+// explainDatabasesWithoutBackup adds the objects that are to blame to the failures of those databases that only the
+// server set shows.
+func (p *planner) explainDatabasesWithoutBackup(ctx context.Context, candidates []*candidate) error {
+	for _, c := range candidates {
+		if c.Failure == "" {
+			continue
+		}
+
+		_, err := p.archive.Plan(ctx, archive.Request{Database: c.Name, Family: c.Family, At: p.request.At})
+		if failure, ok := errors.AsType[*archive.PlanError](err); ok {
+			c.Failure = withProblems(c.Failure, failure.Problems)
+		} else if err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// withProblems returns the text of a failure, and the objects that can have caused it.
+func withProblems(failure string, problems []*archive.Problem) string {
+	if len(problems) == 0 {
+		return failure
+	}
+
+	return failure + "; " + archive.DescribeProblems(problems)
+}
+
+func (c *candidate) describeUnreachable() string {
+	return withProblems(c.unreachable.Unreachable.Error(), c.unreachable.Problems)
+}
+
 // explainNoDatabase says why the archive has no database at the requested moment.
 func (p *planner) explainNoDatabase(ctx context.Context) error {
-	all, _, err := p.archive.Databases(ctx)
+	all, problems, err := p.archive.Databases(ctx)
 	if err != nil {
 		return err
 	}
 
 	all = slices.DeleteFunc(all, p.isSystemDatabase)
 	if len(all) == 0 {
-		return newRefusal(backup.ObstacleArchive, "archive "+p.Archive+" has no backup of any database",
-			"name another archive")
+		return newRefusal(backup.ObstacleArchive,
+			withProblems("archive "+p.Archive+" has no backup of any database", problems), "name another archive")
 	}
 
 	first := slices.MinFunc(all, func(a, b archive.Listed) int { return a.First.Compare(b.First) }).First
@@ -312,13 +361,14 @@ func (p *planner) finishPlan(ctx context.Context, candidates []*candidate) error
 
 	for _, c := range candidates {
 		if c.unreachable != nil {
-			c.Failure = c.unreachable.Error()
+			c.Failure = c.describeUnreachable()
 		}
 
 		p.Databases = append(p.Databases, c.Database)
 		p.Notes = append(p.Notes, c.notes...)
 	}
 
+	p.noteShortfalls(candidates)
 	p.prependSummaryNotes(candidates)
 
 	switch {
@@ -334,6 +384,30 @@ func (p *planner) finishPlan(ctx context.Context, candidates []*candidate) error
 	return p.loadNeededCertificates(ctx, candidates)
 }
 
+// noteShortfalls says which commits the databases lack because of unusable backups. A rule of the bucket can have hit
+// all databases, so only the first few get a sentence each.
+func (p *planner) noteShortfalls(candidates []*candidate) {
+	const maxSentences = 5
+
+	var sentences, others []string
+	for _, c := range candidates {
+		switch {
+		case c.shortfall == nil || c.Failure != "":
+		case len(sentences) < maxSentences:
+			sentences = append(sentences, c.shortfall.String())
+		default:
+			others = append(others, fmt.Sprintf("%s (%s)", c.Name, humanize.Exact(c.shortfall.From)))
+		}
+	}
+
+	if len(others) > 0 {
+		sentences = append(sentences, "these databases have unusable backups too, which backup list names, "+
+			"and lack any commits after the given time: "+ListNames(others))
+	}
+
+	p.Lacks = append(sentences, p.Lacks...)
+}
+
 // prependSummaryNotes begins the notes with the databases that are encrypted, end early or late, or are excluded.
 func (p *planner) prependSummaryNotes(candidates []*candidate) {
 	var unproven, later, simple, withoutLogs, encrypted, excluded []string
@@ -344,12 +418,13 @@ func (p *planner) prependSummaryNotes(candidates []*candidate) {
 		withCertainEnd := fmt.Sprintf("%s (%s)", c.Name, humanize.Exact(c.lastSet.End))
 		withEnd := fmt.Sprintf("%s (%s)", c.Name, humanize.Exact(c.Until))
 
-		if c.Failure == "" && c.Until.After(p.Until) && p.request.Backup == "" {
+		endsLater := c.Failure == "" && c.Until.After(p.Until) && p.request.Backup == ""
+		if endsLater && c.shortfall == nil {
 			later = append(later, withEnd)
 		}
 
 		switch {
-		case !endsEarly, c.hasUnusableLaterBackups: // A gap has a note of its own.
+		case !endsEarly, c.shortfall != nil: // A shortfall has a note of its own.
 		case c.lastSet.RecoveryModel == chain.Simple:
 			simple = append(simple, withCertainEnd)
 		case !c.endsWithLog:

@@ -211,7 +211,7 @@ func (p *planner) noteMissingDatabases(ctx context.Context, listed []archive.Lis
 	}
 
 	if len(names) > 0 {
-		p.addNote("the archive shows databases of which it has no whole backup from that time, "+
+		p.addLack("the archive shows databases of which it has no whole backup from that time, "+
 			"and which are not restored: %s", ListNames(names))
 	}
 

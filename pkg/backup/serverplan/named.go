@@ -35,7 +35,15 @@ func findArchiveWithBackup(
 			return summary, err
 		}
 
-		if slices.Contains(names, backupName) {
+		// An older backup of that name must not stand in for one that has lost its document.
+		hasName := slices.Contains(names, backupName)
+		if !hasName && len(found) == 0 {
+			if hasName, err = opened.RemembersName(ctx, backupName); err != nil {
+				return summary, err
+			}
+		}
+
+		if hasName {
 			found = append(found, summary)
 		}
 	}

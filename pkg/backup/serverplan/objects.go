@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // Objects are the logins, jobs and certificates of a server at one time. The zero value has none.
@@ -61,15 +61,21 @@ func (p *planner) loadServerObjects(ctx context.Context) error {
 		return err
 	}
 
+	var unusable []*archive.Problem
 	for i, set := range slices.Backward(all) {
 		if at := p.request.At; i > 0 && !at.IsZero() && set.Time.After(at) {
 			continue
 		}
 
 		p.objects, err = readSetWithLaterCertificates(ctx, p.archive, all[i:], p.request.Key)
-		if errors.Is(err, serverset.ErrDamaged) {
-			p.addNote("%s is damaged, so older logins and jobs are restored", set.Key)
+		if problem, ok := errors.AsType[*archive.Problem](err); ok {
+			unusable = append(unusable, problem)
 			continue
+		}
+
+		if len(unusable) > 0 {
+			p.addLack("older logins and jobs are restored, those of %s, and later certificates can be missing: %s",
+				humanize.Exact(set.Time), archive.DescribeProblems(unusable))
 		}
 
 		p.Set = set.Key
@@ -78,6 +84,11 @@ func (p *planner) loadServerObjects(ctx context.Context) error {
 		}
 
 		return err
+	}
+
+	if len(unusable) > 0 {
+		p.addLack("no logins, jobs or certificates are restored: %s", archive.DescribeProblems(unusable))
+		return nil
 	}
 
 	p.addNote("archive %s has no logins, jobs or certificates, so only databases are restored", p.Archive)
@@ -129,9 +140,7 @@ func readSetWithLaterCertificates(
 		}
 
 		later, err := readSet(ctx, a, sets[i], key)
-		_, refused := errors.AsType[*Refusal](err)
-
-		if err != nil && !refused && !errors.Is(err, serverset.ErrDamaged) {
+		if err != nil && !affectsOnlyOneSet(err) {
 			return Objects{}, err
 		}
 
@@ -146,15 +155,11 @@ func readSetWithLaterCertificates(
 }
 
 // readSet reads one server set, and decrypts its secrets if there is a key. A wrong key and a newer format give a
-// [*Refusal].
+// [*Refusal], and a set that is missing, damaged or cold gives an [*archive.Problem].
 func readSet(ctx context.Context, a *archive.Archive, set archive.ServerObject, key serverset.Key) (Objects, error) {
 	objects := Objects{Time: set.Time}
 
 	data, err := a.GetServer(ctx, set)
-	if store.ReasonOf(err) == store.ReasonDamaged {
-		err = serverset.ErrDamaged
-	}
-
 	if err == nil {
 		objects.Set, err = serverset.Decode(data)
 	}
@@ -174,7 +179,7 @@ func readSet(ctx context.Context, a *archive.Archive, set archive.ServerObject, 
 			backup.ObstacleVersion, fmt.Sprintf("cannot read %s: %v", set.Key, err), "update kubectl-mssql",
 		)
 	case errors.Is(err, serverset.ErrDamaged):
-		err = fmt.Errorf("cannot read %s: %w", set.Key, err)
+		err = &archive.Problem{Key: a.Key(set.Key), Err: err}
 	}
 
 	return Objects{}, err

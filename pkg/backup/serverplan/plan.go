@@ -31,6 +31,8 @@ type Request struct {
 	ExistingCertificates []string
 	// OwnStore is the store that the new server will back up to, if that is another one.
 	OwnStore store.Store
+	// UploadedBy, if set, makes [Survey] take a later file without a manifest for an upload in progress.
+	UploadedBy time.Time
 }
 
 func (r *Request) lacksKey() bool { return r.Key == nil && !r.ServerHasKey }

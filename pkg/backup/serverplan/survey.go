@@ -17,12 +17,10 @@ func Survey(ctx context.Context, source *archive.Archive, request Request) (Plan
 		return Plan{}, Objects{}, err
 	}
 
-	listed, _, err := source.DatabasesAt(ctx, request.At)
+	listed, err := p.listUserDatabases(ctx)
 	if err != nil {
 		return Plan{}, Objects{}, err
 	}
-
-	listed = slices.DeleteFunc(listed, p.isSystemDatabase)
 
 	candidates, err := p.selectRequested(p.existingDatabases(listed), listed)
 	if err != nil {
@@ -32,6 +30,10 @@ func Survey(ctx context.Context, source *archive.Archive, request Request) (Plan
 	for _, c := range candidates {
 		p.Databases = append(p.Databases, c.Database)
 		p.Notes = append(p.Notes, c.notes...)
+	}
+
+	if err := p.noteFilesWithoutManifests(ctx, candidates, listed); err != nil {
+		return Plan{}, Objects{}, err
 	}
 
 	p.noteContainment()
@@ -51,6 +53,33 @@ func Survey(ctx context.Context, source *archive.Archive, request Request) (Plan
 	}
 
 	return p.result(), p.objects, nil
+}
+
+// noteFilesWithoutManifests names the newest backups that have lost their manifests. A standby's polls list only
+// manifests, and so cannot see them.
+func (p *planner) noteFilesWithoutManifests(ctx context.Context, candidates []*candidate, listed []archive.Listed) error {
+	err := forEachCandidate(ctx, candidates, func(ctx context.Context, c *candidate) error {
+		database := archive.Database{Name: c.Name, Family: c.Family, Server: c.Server}
+		i := slices.IndexFunc(listed, func(l archive.Listed) bool { return l.Database == database })
+
+		shortfall, err := p.archive.ShortfallOf(ctx, listed[i])
+		if shortfall != nil && (p.request.UploadedBy.IsZero() || !shortfall.UploadedAt.After(p.request.UploadedBy)) {
+			c.shortfall = shortfall
+		}
+
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	p.noteShortfalls(candidates)
+
+	if len(p.request.Databases) > 0 {
+		return nil
+	}
+
+	return p.noteMissingDatabases(ctx, listed, nil)
 }
 
 // CompareWithEarlier checks whether a database from an earlier survey of the archive still exists in this plan, and

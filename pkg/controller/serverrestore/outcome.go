@@ -189,12 +189,21 @@ func (p pass) recordProgress(report backup.RecoveryReport) {
 		})
 	}
 
-	status.Notes = nil
+	*p.lacks = report.Lacks
+
+	notes := slices.Clone(report.Lacks)
 	if status.Rebuild {
-		status.Notes = p.notesOfRebuild(report.Archive)
+		notes = append(notes, p.notesOfRebuild(report.Archive)...)
 	}
 
-	for _, note := range report.Notes[:min(len(report.Notes), maxNotes-len(status.Notes))] {
+	for _, note := range report.Notes {
+		if !slices.Contains(report.Lacks, note) {
+			notes = append(notes, note)
+		}
+	}
+
+	status.Notes = nil
+	for _, note := range notes[:min(len(notes), maxNotes)] {
 		status.Notes = append(status.Notes, humanize.Shorten(note, maxTextBytes))
 	}
 }

@@ -15,7 +15,8 @@ func TestStatusFromReport_GivesTheRangeOfMomentsThatDiffer(t *testing.T) {
 	common := time.Date(2027, time.January, 3, 1, 22, 14, 0, time.UTC)
 
 	for _, stage := range []backup.RecoveryStage{backup.RecoveryRestoring, backup.RecoveryJoining} {
-		status := pass{status: &v1alpha1.ServerRestoreStatus{}}.statusFromReport(backup.RecoveryReport{
+		p := pass{status: &v1alpha1.ServerRestoreStatus{}, lacks: new([]string)}
+		status := p.statusFromReport(backup.RecoveryReport{
 			Stage: stage,
 			Until: common,
 			Total: 2,

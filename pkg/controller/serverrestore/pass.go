@@ -33,6 +33,8 @@ type pass struct {
 	status *v1alpha1.ServerRestoreStatus
 	// finding receives the parts of the result's message, if that holds advice.
 	finding *diagnosis.Finding
+	// lacks receives what the restore lacks because of unusable objects in the store.
+	lacks *[]string
 }
 
 func (p pass) firstReplica() string { return p.server.Replicas[0] }

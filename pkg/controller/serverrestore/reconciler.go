@@ -2,6 +2,7 @@ package serverrestore
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -93,6 +94,7 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object clie
 	stored := *status
 
 	var finding diagnosis.Finding
+	var lacks []string
 
 	if stored == nil {
 		// The status comes before any task, so that a removal of the field cannot open a server that is being restored.
@@ -104,6 +106,7 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object clie
 	} else {
 		p := pass{Reconciler: r, server: server, annotations: object.GetAnnotations(), status: stored.DeepCopy()}
 		p.finding = &finding
+		p.lacks = &lacks
 		p.status.Obstacle = ""
 		p.status.Remedy = ""
 		*status = p.nextStatus(ctx)
@@ -136,6 +139,11 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object clie
 		r.RecordEvent(object, corev1.EventTypeNormal, v1alpha1.ReasonRestoringServer, "Restore",
 			"restoring %s from archive %s to %s",
 			humanize.Count(next.TotalDatabases, "database"), next.Archive, describeRestoredTo(next))
+	}
+
+	// The first of them stands for all, and is announced once.
+	if len(lacks) > 0 && !slices.Contains(stored.Notes, next.Notes[0]) {
+		r.RecordEvent(object, corev1.EventTypeWarning, v1alpha1.ReasonRestoringServer, "Restore", "%s", next.Notes[0])
 	}
 
 	return delay, nil

@@ -386,7 +386,7 @@ func (a *assessment) usePlan(plan archive.Plan) {
 
 // notesOf returns what a user should know about a plan: its notes, and the archive's objects that it cannot use.
 func notesOf(plan archive.Plan) []string {
-	return slices.Concat(plan.Notes, describeProblems(plan.Problems))
+	return slices.Concat(plan.Notes, describeProblems(plan.OtherProblems()))
 }
 
 // describeProblems returns the texts of the first maxNamed problems, and a count of the others.

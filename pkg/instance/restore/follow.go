@@ -50,9 +50,10 @@ type FollowStatus struct {
 	// poll has ended in this run.
 	PolledAt time.Time
 	Round    string
-	// Newer and Reason are those of a [chain.Continuation]: there are newer backups to which no way leads.
+	// Newer, Reason and Lack are those of a [chain.Continuation]: there are newer backups to which no way leads.
 	Newer  time.Time
 	Reason chain.Reason
+	Lack   string
 	// Problem says why the last poll has failed.
 	Problem string
 }

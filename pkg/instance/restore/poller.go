@@ -150,9 +150,10 @@ func (p *poller) statusAfter(err error) FollowStatus {
 	// The database can be recovered if it has its full backup (Position), and no set is partly applied (Applying).
 	status := FollowStatus{
 		Usable: following.Position != nil && following.Applying == nil,
-		// These two describe newer backups that do not continue the database, if there are any.
+		// These describe newer backups that do not continue the database, if there are any.
 		Newer:  p.lastContinuation.Newer,
 		Reason: p.lastContinuation.Reason,
+		Lack:   p.lastContinuation.Lack,
 	}
 	if following.Position != nil {
 		status.Last = following.Position.Last
@@ -326,6 +327,11 @@ func (p *poller) createFromPlan(ctx context.Context, plan archive.Plan) error {
 
 	// plan.Newer is set if the archive has later backups that a gap in the log chain keeps out of reach.
 	p.lastContinuation = chain.Continuation{Newer: plan.Newer, Reason: chain.MissingLog}
+	if lost := plan.Shortfall; lost != nil && lost.UploadedAt.IsZero() {
+		p.lastContinuation.Newer = lost.Until
+		p.lastContinuation.Lack = lost.String()
+	}
+
 	p.logRejected = false
 	if err := p.checkAndApply(ctx, plan.Steps); err != nil {
 		return err

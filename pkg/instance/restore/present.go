@@ -143,6 +143,10 @@ func (a *assessment) usePlanToPresent(latestPlan archive.Plan) {
 
 // usePlanWithNewBackup uses a plan that a new backup of the live database will extend to a later moment.
 func (a *assessment) usePlanWithNewBackup(plan archive.Plan, until time.Time) {
+	// The restore begins only once the new backup has led past whatever the plan lacks.
+	plan.Notes = plan.NotesWithoutShortfall()
+	plan.Shortfall = nil
+
 	a.usePlan(plan)
 	a.LogFirst = true
 	a.Until = until

@@ -19,7 +19,8 @@ func (w *world) copyArchive(id, namespace string) {
 		}
 	}
 
-	w.memory.Poke(id+"/archive.json", fmt.Appendf(nil, `{"formatVersion":1,"namespace":%q,"name":"ag1"}`, namespace))
+	w.memory.Poke(id+"/archive.json", fmt.Appendf(nil,
+		`{"formatVersion":1,"id":%q,"namespace":%q,"name":"ag1","created":"2026-12-17T12:00:00Z"}`, id, namespace))
 }
 
 func TestRestore_ReadsAnUnlistedArchiveOnlyIfItIsOfTheSameNamespaceAndName(t *testing.T) {

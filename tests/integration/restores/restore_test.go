@@ -17,7 +17,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -354,6 +356,39 @@ func TestRestore_NeverSettlesForLessThanThePlan(t *testing.T) {
 	wants(t, w.Restore(Task("orders", time.Time{}, "orders", ag.RestoreOrdinary)), ag.TaskFailed, w.key(2),
 		"the latest restorable time is")
 	w.clean("orders")
+}
+
+func TestRestore_NamesALostLastLogInItsPlan(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, ".L.L")
+	w.Drop("orders")
+	w.memory.Remove(w.key(2))
+
+	plan, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", Name: "orders"})
+	w.Must(err)
+
+	lostUntil := humanize.Exact(w.Sets[2].End.Truncate(time.Millisecond))
+	if len(plan.Notes) != 1 || !strings.Contains(plan.Notes[0], w.key(2)) || !strings.Contains(plan.Notes[0], lostUntil) {
+		t.Errorf("the notes %q do not name the file and the time until %s", plan.Notes, lostUntil)
+	}
+}
+
+func TestRestore_ToThePresentLacksNothingAfterALostLastLog(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, ".L.L")
+	w.memory.Remove(w.key(2))
+
+	plan, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", Name: "copy"})
+	w.Must(err)
+
+	report := w.Restored(Task("orders", time.Time{}, "copy", ag.RestoreBeside))
+	if notes := fmt.Sprint(plan.Notes, report.Notes); strings.Contains(notes, "lacks") {
+		t.Error(notes)
+	}
+
+	if got, want := w.Rows("copy"), w.Rows("orders"); !slices.Equal(got, want) {
+		t.Errorf("got the rows %v, want %v", got, want)
+	}
 }
 
 func TestRestore_ContinuesAfterARestart(t *testing.T) {

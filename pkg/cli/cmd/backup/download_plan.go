@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
@@ -109,17 +108,17 @@ func (o *downloadOptions) planDownload(
 		return nil, o.explainPlanError(ctx, source, o.explainReplicaError(err))
 	}
 
-	for _, problem := range plan.Problems {
+	for _, problem := range plan.OtherProblems() {
 		progress.Warn("%s", backups.Printable(problem.Error()))
 	}
 
 	if o.request.Backup != "" {
 		o.warnOfNamesakes(ctx, source, progress)
-	} else if moment.At.IsZero() && o.endsBeforeNewestBackup(ctx, source, plan) {
+	} else if moment.At.IsZero() && o.endsBeforeNewestBackup(plan) {
 		return nil, exit.Errorf(exit.Refused,
 			"to download it without the later commits, add --at "+backups.Exact(plan.Until.UTC()),
-			"cannot download the latest state of %s: a backup after %s is missing or unusable",
-			backups.Printable(o.request.Database), humanize.Exact(plan.Until))
+			"cannot download the latest state of %s: a backup after %s is missing or unusable; %s",
+			backups.Printable(o.request.Database), humanize.Exact(plan.Until), backups.Printable(plan.Shortfall.String()))
 	}
 
 	planned := &download.Download{Request: o.request, Plan: plan.Restore}
@@ -127,41 +126,12 @@ func (o *downloadOptions) planDownload(
 	return planned, o.checkZone(moment, cmp.Or(planned.LastBackup().Zone, "UTC"), progress)
 }
 
-// endsBeforeNewestBackup reports whether a plan for the latest moment stops at a gap, or may.
-func (o *downloadOptions) endsBeforeNewestBackup(ctx context.Context, source *archive.Archive, plan archive.Plan) bool {
-	if !plan.Newer.IsZero() || o.hasLaterFileWithoutManifest(ctx, source, plan) {
-		return true
-	}
-
-	if len(plan.Problems) == 0 {
-		return false
-	}
-
-	// The object that cannot be used may be the newest backup itself.
-	last := plan.Steps[len(plan.Steps)-1].Set
-	listed, _, err := source.Databases(ctx)
-
-	return err != nil || slices.ContainsFunc(listed, func(database archive.Listed) bool {
-		return database.Name == last.Database && database.Server == last.Server && database.Last.After(last.Finish)
-	})
-}
-
-// hasLaterFileWithoutManifest reports whether a backup after the end of a plan has lost its manifest, or may have.
-func (o *downloadOptions) hasLaterFileWithoutManifest(
-	ctx context.Context,
-	source *archive.Archive,
-	plan archive.Plan,
-) bool {
+// endsBeforeNewestBackup reports whether a plan stops at a gap, and not just before an upload in progress.
+func (o *downloadOptions) endsBeforeNewestBackup(plan archive.Plan) bool {
 	// A manifest is written after its file.
 	const manifestDelay = 5 * time.Minute
 
-	last := plan.Steps[len(plan.Steps)-1].Set
-	strays, err := source.Strays(ctx, archive.DatabaseOf(last), plan.Until)
-
-	return err != nil || slices.ContainsFunc(strays, func(stray archive.Stray) bool {
-		isLater := stray.End.After(plan.Until) && stray.Epoch >= last.Epoch
-		return isLater && o.Factory.Clock().Now().Sub(stray.Modified) > manifestDelay
-	})
+	return plan.Shortfall != nil && o.Factory.Clock().Now().Sub(plan.Shortfall.UploadedAt) > manifestDelay
 }
 
 func (o *downloadOptions) planRestore(

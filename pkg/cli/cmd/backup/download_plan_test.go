@@ -35,7 +35,7 @@ func TestReleased_ADownloadEndedAtAGap(t *testing.T) {
 			command := "backup download sales-k3v9x2 -d db0 --to " + t.TempDir() + b.flags
 			beforeGap := "--at " + plan.Steps[lost-1].Set.RestorableUntil().UTC().Format(time.RFC3339Nano)
 
-			run(t, nil, command).want(t, exit.Refused, beforeGap)
+			run(t, nil, command).want(t, exit.Refused, beforeGap, plan.Steps[lost].Set.Files[0].Key)
 			run(t, nil, command+" "+beforeGap).want(t, exit.OK)
 		}
 

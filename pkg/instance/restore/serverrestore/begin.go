@@ -107,8 +107,18 @@ func (r *Recoverer) beginRecovery(ctx context.Context, task ag.RecoverTask) (bac
 	r.objects = &objects
 	r.Log.Info("Restore of the server was started",
 		"archive", plan.Archive, "until", plan.Until, "databases", len(plan.Databases))
+	r.logNewLacks(nil, plan.Lacks)
 
 	return r.buildReport(), nil
+}
+
+// logNewLacks logs each thing that the restore lacks, unless it is known already.
+func (r *Recoverer) logNewLacks(known, lacks []string) {
+	for _, lack := range lacks {
+		if !slices.Contains(known, lack) {
+			r.Log.Warn("Restore lacks data, because the store has unusable objects", "detail", lack)
+		}
+	}
 }
 
 // chooseForRebuild searches the store for the backups of a server with this namespace and name.

@@ -82,8 +82,10 @@ func (r *Recoverer) openIfReady() error {
 	}
 
 	until := r.follower.dataTime(rec)
+	lacks := r.listLacks(rec)
 	err := r.updateRecord(func(next *record) {
 		next.Standby.Opened = true
+		next.Plan.Lacks = lacks
 		next.Plan.Until = until
 		if !cutover.request.AllowDataLoss {
 			next.Standby.Closure = cutover.request.Closure

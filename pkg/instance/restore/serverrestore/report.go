@@ -9,6 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // The limits of a report.
@@ -34,6 +35,7 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 		return planningReport("")
 	}
 
+	lacks := r.listLacks(rec)
 	report := backup.RecoveryReport{
 		Stage:        rec.Stage,
 		Archive:      rec.Plan.Archive,
@@ -41,7 +43,8 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 		Started:      rec.Started,
 		Total:        len(rec.Results),
 		Certificates: rec.Certificates,
-		Notes:        slices.Concat(rec.Notes, rec.Plan.Notes),
+		Lacks:        lacks,
+		Notes:        slices.Concat(lacks, rec.Notes, rec.Plan.Notes),
 	}
 	// Describe each database, and add up the totals.
 	failed := 0
@@ -93,6 +96,18 @@ func (r *Recoverer) buildReport() backup.RecoveryReport {
 	report.Notes = report.Notes[:min(len(report.Notes), maxNotes)]
 
 	return report
+}
+
+// listLacks returns what the restore lacks because of unusable objects. A standby also learns that from its polls.
+func (r *Recoverer) listLacks(rec *record) []string {
+	var lacks []string
+	for _, db := range rec.Plan.Databases {
+		if lack := r.follower.statuses[db.Name].Lack; lack != "" && rec.isFollowing() {
+			lacks = append(lacks, lack)
+		}
+	}
+
+	return withoutRepeats(append(humanize.First(lacks, maxNotes/2), rec.Plan.Lacks...))
 }
 
 // limitDatabases cuts the list to maxDatabases from its end. It spares the databases with the earliest and the latest

@@ -137,7 +137,11 @@ func (r *Recoverer) planFailedAgain(ctx context.Context, task ag.RecoverTask) er
 		return nil
 	}
 
+	r.logNewLacks(rec.Plan.Lacks, fresh.Lacks)
+
 	return r.updateRecord(func(next *record) {
+		// What the first plan lacks stays true of the databases that it has restored.
+		next.Plan.Lacks = withoutRepeats(slices.Concat(next.Plan.Lacks, fresh.Lacks))
 		next.Certificates = max(next.Certificates, len(objects.Secrets.Certificates))
 		thumbprints := slices.Concat(next.Plan.Certificates, fresh.Certificates)
 		next.Plan.Certificates = slices.Compact(slices.Sorted(slices.Values(thumbprints)))

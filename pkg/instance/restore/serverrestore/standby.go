@@ -178,10 +178,13 @@ func (r *Recoverer) surveySource(ctx context.Context, task ag.RecoverTask) error
 		Contained:    r.Config.Containment(),
 		IsBasicGroup: r.isBasicGroup(),
 		Key:          key,
+		UploadedBy:   follower.uploadsEndedBy(r.now()),
 	})
 	if err != nil {
 		return err
 	}
+
+	r.logNewLacks(rec.Plan.Lacks, plan.Lacks)
 
 	if err := objects.AddCertificates(ctx, source, key, thumbprints); err != nil {
 		return err
@@ -221,6 +224,16 @@ func (r *Recoverer) surveySource(ctx context.Context, task ag.RecoverTask) error
 	follower.sourceDatabases = userDatabasesOf(objects.Set)
 
 	return nil
+}
+
+// uploadsEndedBy returns the time before which a file without a manifest is worth a note. The first survey and that for
+// a cutover name every such file, and get the zero time.
+func (f *follower) uploadsEndedBy(now time.Time) time.Time {
+	if f.surveyedAt.IsZero() || f.cutover.request != nil {
+		return time.Time{}
+	}
+
+	return now.Add(-time.Minute)
 }
 
 // isSurveyDue reports whether a standby must read the source's databases and server objects again. newestSetKey
@@ -266,6 +279,7 @@ func (r *record) withSurvey(currentPlan serverplan.Plan, objects serverplan.Obje
 
 	next.Plan.Set = currentPlan.Set
 	next.Plan.Excluded = currentPlan.Excluded
+	next.Plan.Lacks = currentPlan.Lacks
 	next.Plan.Notes = currentPlan.Notes
 	next.Objects = objects.Set.Objects
 	next.Certificates = len(objects.Secrets.Certificates)
@@ -376,6 +390,10 @@ func (r *Recoverer) askToFollow(rec *record, i int) ag.TaskAnswer {
 	})
 	if answer.State == ag.TaskFailed {
 		status = restore.FollowStatus{}
+	}
+
+	if status.Lack != "" && follower.statuses[db.Name].Lack == "" {
+		r.logNewLacks(nil, []string{status.Lack})
 	}
 
 	follower.statuses[db.Name] = status

@@ -4,6 +4,8 @@ package serverrestore
 
 import (
 	"fmt"
+	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,7 +15,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -30,6 +34,45 @@ func TestRecovery_SaysThatARestoreIsStalled(t *testing.T) {
 
 	if step := r.buildReport().Step; !strings.Contains(step, stalled.Stall.Message) {
 		t.Errorf("the step is %q", step)
+	}
+}
+
+func TestStandby_ReportsWhatItLacksFirstAlsoAfterItsCutover(t *testing.T) {
+	t.Parallel()
+
+	const ofPoll, ofPlan = "orders lacks commits", "older logins are restored"
+
+	r := &Recoverer{
+		Server: &local.Server{Log: slog.New(slog.DiscardHandler)},
+		deps:   Deps{Site: &spool.Site{Ports: spool.Ports{Disk: spool.Directory(t.TempDir())}}},
+	}
+	r.follower.cutover.request = &backup.Cutover{AllowDataLoss: true}
+	r.record.Store(&record{
+		From:    backup.Recovery{Follow: true},
+		Stage:   backup.RecoveryRestoring,
+		Notes:   []string{"a login was refused"},
+		Results: make([]databaseResult, 1),
+		Plan: serverplan.Plan{
+			Databases: []serverplan.Database{{Name: "orders"}},
+			Lacks:     []string{ofPlan},
+			Notes:     []string{ofPlan},
+		},
+	})
+	r.follower.statuses = map[string]restore.FollowStatus{"orders": {Usable: true, Lack: ofPoll}}
+
+	want := []string{ofPoll, ofPlan, "a login was refused"}
+	if got := r.buildReport().Notes; !slices.Equal(got, want) {
+		t.Errorf("before the cutover: %q", got)
+	}
+
+	if err := r.openIfReady(); err != nil || !r.record.Load().Standby.Opened {
+		t.Fatalf("the standby has not opened: %v", err)
+	}
+
+	clear(r.follower.statuses)
+
+	if got := r.buildReport().Notes; !slices.Equal(got, want) {
+		t.Errorf("after the cutover: %q", got)
 	}
 }
 
