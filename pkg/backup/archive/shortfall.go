@@ -34,15 +34,15 @@ type Shortfall struct {
 func (s *Shortfall) String() string {
 	why := "a backup is missing"
 	if len(s.Problems) > 0 {
-		why = DescribeProblems(s.Problems)
+		why = SummarizeProblems(s.Problems)
 	}
 
 	return fmt.Sprintf("%s lacks any commits between %s and %s: %s",
 		s.Database, humanize.Exact(s.From), humanize.Exact(s.Until), why)
 }
 
-// DescribeProblems names the first of some problems, and counts the others.
-func DescribeProblems(problems []*Problem) string {
+// SummarizeProblems names the first of some problems, and counts the others.
+func SummarizeProblems(problems []*Problem) string {
 	if len(problems) == 1 {
 		return problems[0].Error()
 	}

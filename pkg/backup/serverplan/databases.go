@@ -97,7 +97,7 @@ func (p *planner) listUserDatabases(ctx context.Context) ([]archive.Listed, erro
 
 	problems = p.archive.ProblemsOfUnlisted(problems, listed, p.request.At)
 	if len(problems) > 0 && len(p.request.Databases) == 0 {
-		p.addLack("a database without a usable manifest is not restored: %s", archive.DescribeProblems(problems))
+		p.addLack("a database without a usable manifest is not restored: %s", archive.SummarizeProblems(problems))
 	}
 
 	return slices.DeleteFunc(listed, p.isSystemDatabase), err
@@ -128,7 +128,7 @@ func withProblems(failure string, problems []*archive.Problem) string {
 		return failure
 	}
 
-	return failure + "; " + archive.DescribeProblems(problems)
+	return failure + "; " + archive.SummarizeProblems(problems)
 }
 
 func (c *candidate) describeUnreachable() string {

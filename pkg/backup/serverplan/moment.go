@@ -57,7 +57,7 @@ func (c *candidate) applyPlan(plan archive.Plan, targetTime time.Time) {
 
 	notes := slices.Clone(plan.NotesWithoutShortfall())
 	if problems := plan.OtherProblems(); len(problems) > 0 {
-		notes = append(notes, archive.DescribeProblems(problems))
+		notes = append(notes, archive.SummarizeProblems(problems))
 	}
 
 	for _, note := range notes {

@@ -75,7 +75,7 @@ func (p *planner) loadServerObjects(ctx context.Context) error {
 
 		if len(unusable) > 0 {
 			p.addLack("older logins and jobs are restored, those of %s, and later certificates can be missing: %s",
-				humanize.Exact(set.Time), archive.DescribeProblems(unusable))
+				humanize.Exact(set.Time), archive.SummarizeProblems(unusable))
 		}
 
 		p.Set = set.Key
@@ -87,7 +87,7 @@ func (p *planner) loadServerObjects(ctx context.Context) error {
 	}
 
 	if len(unusable) > 0 {
-		p.addLack("no logins, jobs or certificates are restored: %s", archive.DescribeProblems(unusable))
+		p.addLack("no logins, jobs or certificates are restored: %s", archive.SummarizeProblems(unusable))
 		return nil
 	}
 
