@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -219,6 +220,13 @@ func (o *listOptions) readFromStore(ctx context.Context, progress *ui.Progress) 
 			return list, backups.Explain(cmp.Or(refuseServerName(ctx, opened, id), err))
 		} else if err != nil {
 			return list, backups.Explain(err)
+		} else if entry.Name == "" {
+			entry.Unusable = slices.Insert(
+				entry.Unusable,
+				0,
+				"cannot use "+id+"/archive.json, which says whose archive "+
+					"this is: it is missing, damaged or in an archive tier",
+			)
 		}
 
 		list.Archives = append(list.Archives, entry)
