@@ -162,7 +162,10 @@ func (r *reader) addShortfall(ctx context.Context, plan Plan, database Database,
 		plan.Shortfall.From = cmp.Or(plan.UnprovenAfter, plan.Until)
 
 		// The shortfall says all that the note on newer backups does.
-		others := slices.DeleteFunc(plan.Notes, func(note string) bool { return note == plan.NoteOnNewer(database.Name) })
+		others := slices.DeleteFunc(
+			plan.Notes,
+			func(note string) bool { return note == plan.NoteOnNewer(database.Name) },
+		)
 		plan.Notes = append([]string{plan.Shortfall.String()}, others...)
 	}
 

@@ -48,7 +48,10 @@ func TestPlan_NamesALaterNamesakeWithoutManifest(t *testing.T) {
 	f.put(set("f1", "db", "B", 1, 5, 10))
 	f.store.Remove(f.key("catalog", "f1"))
 
-	if problems := must(f.plan("db", time.Time{})).Problems; len(problems) != 1 || problems[0].Key != f.key("data", "f1") {
+	if problems := must(
+		f.plan("db", time.Time{}),
+	).Problems; len(problems) != 1 ||
+		problems[0].Key != f.key("data", "f1") {
 		t.Errorf("the problems are %v", problems)
 	}
 

@@ -46,7 +46,11 @@ func chooseArchiveOfServer(all []archive.Summary, request Request) (archive.Summ
 	// name, shows that.
 	for _, s := range all {
 		if s.Err != nil && mayBelongTo(s, namespace, name) {
-			return s, newRefusal(backup.ObstacleArchive, s.Err.Error(), remedyForNewerFormat+"; or name another archive")
+			return s, newRefusal(
+				backup.ObstacleArchive,
+				s.Err.Error(),
+				remedyForNewerFormat+"; or name another archive",
+			)
 		}
 	}
 
@@ -174,5 +178,8 @@ func checkNoNewerArchive(
 			request.Name, chosen.ID, newer[0].ID, humanize.Exact(newer[0].Newest))
 	}
 
-	return &Refusal{Newer: newer[0].ID, Obstacle: backup.Obstacle{Reason: backup.ObstacleNewerArchive, Message: message}}
+	return &Refusal{
+		Newer:    newer[0].ID,
+		Obstacle: backup.Obstacle{Reason: backup.ObstacleNewerArchive, Message: message},
+	}
 }

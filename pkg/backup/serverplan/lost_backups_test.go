@@ -67,7 +67,12 @@ func TestMake_TakesNoIntactDatabaseBackForALostFile(t *testing.T) {
 	h.set("12:02:00", "orders", "crm", "shop")
 	h.store.Remove(newestKey(t, h.store, "demo-a/data/orders"))
 
-	if got := outcome(h.plan(backup.Recovery{})); !strings.HasPrefix(got, "demo-a 14:00:41: orders=14:00:01 shop crm;") {
+	if got := outcome(
+		h.plan(backup.Recovery{}),
+	); !strings.HasPrefix(
+		got,
+		"demo-a 14:00:41: orders=14:00:01 shop crm;",
+	) {
 		t.Error(got)
 	}
 }

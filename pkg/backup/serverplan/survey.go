@@ -57,7 +57,11 @@ func Survey(ctx context.Context, source *archive.Archive, request Request) (Plan
 
 // noteFilesWithoutManifests names the newest backups that have lost their manifests. A standby's polls list only
 // manifests, and so cannot see them.
-func (p *planner) noteFilesWithoutManifests(ctx context.Context, candidates []*candidate, listed []archive.Listed) error {
+func (p *planner) noteFilesWithoutManifests(
+	ctx context.Context,
+	candidates []*candidate,
+	listed []archive.Listed,
+) error {
 	err := forEachCandidate(ctx, candidates, func(ctx context.Context, c *candidate) error {
 		database := archive.Database{Name: c.Name, Family: c.Family, Server: c.Server}
 		i := slices.IndexFunc(listed, func(l archive.Listed) bool { return l.Database == database })

@@ -19,9 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // world is a rig with the database orders, whose row i was the newest at moments[i].
@@ -368,7 +368,8 @@ func TestRestore_NamesALostLastLogInItsPlan(t *testing.T) {
 	w.Must(err)
 
 	lostUntil := humanize.Exact(w.Sets[2].End.Truncate(time.Millisecond))
-	if len(plan.Notes) != 1 || !strings.Contains(plan.Notes[0], w.key(2)) || !strings.Contains(plan.Notes[0], lostUntil) {
+	if len(plan.Notes) != 1 || !strings.Contains(plan.Notes[0], w.key(2)) ||
+		!strings.Contains(plan.Notes[0], lostUntil) {
 		t.Errorf("the notes %q do not name the file and the time until %s", plan.Notes, lostUntil)
 	}
 }

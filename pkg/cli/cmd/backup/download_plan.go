@@ -115,10 +115,16 @@ func (o *downloadOptions) planDownload(
 	if o.request.Backup != "" {
 		o.warnOfNamesakes(ctx, source, progress)
 	} else if moment.At.IsZero() && o.endsBeforeNewestBackup(plan) {
-		return nil, exit.Errorf(exit.Refused,
+		return nil, exit.Errorf(
+			exit.Refused,
 			"to download it without the later commits, add --at "+backups.Exact(plan.Until.UTC()),
 			"cannot download the latest state of %s: a backup after %s is missing or unusable; %s",
-			backups.Printable(o.request.Database), humanize.Exact(plan.Until), backups.Printable(plan.Shortfall.String()))
+			backups.Printable(
+				o.request.Database,
+			),
+			humanize.Exact(plan.Until),
+			backups.Printable(plan.Shortfall.String()),
+		)
 	}
 
 	planned := &download.Download{Request: o.request, Plan: plan.Restore}
