@@ -132,6 +132,10 @@ func (a *Archive) FindIntruder(ctx context.Context, writer Writer) (*Intruder, e
 
 	for _, database := range writer.Databases {
 		for _, kind := range []chain.Kind{chain.Log, chain.Full} {
+			if kind == chain.Log && database.IsSystem() { // No server backs up such a log.
+				continue
+			}
+
 			for set, err := range r.listSets(ctx, database.Folder(), kind, listingStartAt(writer.Since)) {
 				if err != nil {
 					return nil, err
