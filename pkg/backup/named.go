@@ -44,4 +44,6 @@ type Named struct {
 type Listing struct {
 	Timeline
 	Named []Named `json:"named,omitempty"`
+	// Unusable describes the objects that are missing or damaged. Instance managers up to 0.7.0 leave it out.
+	Unusable []string `json:"unusable,omitempty"`
 }

@@ -38,31 +38,61 @@ type Info struct {
 type Archive struct {
 	store store.Store
 	info  Info
+	// knownNotes is set only in a view whose readers need not list the damage notes.
+	knownNotes damageNotes
 }
 
 // Info returns archive.json. If that object is missing or damaged, only the ID is set.
 func (a *Archive) Info() Info { return a.info }
 
-// Create opens an archive for writing. It writes archive.json and RESTORE.txt where they are missing.
+// Create opens an archive for writing. It writes archive.json and RESTORE.txt where they are missing. If an archive
+// has lost its archive.json, its oldest objects say when it was created.
 func Create(ctx context.Context, objectStore store.Store, info Info) (*Archive, error) {
-	archive, err := loadArchive(ctx, objectStore, info.ID)
-	if errors.Is(err, store.ErrNotFound) {
+	archive, loadErr := loadArchive(ctx, objectStore, info.ID)
+	if loadErr != nil && !isDamage(loadErr) {
+		return nil, loadErr
+	}
+
+	// An archive.json in an archive tier is not lost.
+	if loadErr != nil && store.ReasonOf(loadErr) != store.ReasonArchived {
+		var err error
+		if info.Created, err = archive.estimateCreation(ctx, info.Created); err != nil {
+			return nil, err
+		}
+
 		info.FormatVersion = FormatVersion
-		info.Created = info.Created.UTC()
 		archive.info = info
-		err = putJSON(ctx, archive, infoKey, maxInfoBytes, info)
 	}
 
-	// An archive.json that is damaged, or that another replica has just written, must not stop the backups.
-	if err != nil && !errors.Is(err, ErrExists) && !isDamage(err) {
+	return archive.putMissingObjects(ctx, loadErr)
+}
+
+// Reopen is [Create] for a server that has kept the [Archive.Info] of an earlier call.
+func Reopen(ctx context.Context, objectStore store.Store, original Info) (*Archive, error) {
+	archive, loadErr := loadArchive(ctx, objectStore, original.ID)
+	if loadErr != nil && !isDamage(loadErr) {
+		return nil, loadErr
+	}
+
+	archive.info = original
+
+	return archive.putMissingObjects(ctx, loadErr)
+}
+
+// putMissingObjects writes archive.json and RESTORE.txt where they are missing, and returns the archive. An object that
+// is damaged or cold, or that another replica has just written, must not stop the backups.
+func (a *Archive) putMissingObjects(ctx context.Context, loadErr error) (*Archive, error) {
+	if errors.Is(loadErr, store.ErrNotFound) {
+		if err := putJSON(ctx, a, infoKey, maxInfoBytes, a.info); !isStored(err) {
+			return nil, err
+		}
+	}
+
+	if err := a.putOnce(ctx, guideKey, guide); !isStored(err) {
 		return nil, err
 	}
 
-	if err := archive.putOnce(ctx, guideKey, guide); err != nil && !errors.Is(err, ErrExists) {
-		return nil, err
-	}
-
-	return archive, nil
+	return a, nil
 }
 
 // Open opens an archive and writes nothing. The error matches [store.ErrNotFound] if the archive has no object. A

@@ -26,6 +26,18 @@ type Census struct {
 	// since and until bound the ends of the sets. since is zero if the tail must be read again.
 	since, until time.Time
 	setCount     int
+	// notes are the damage notes at the time of the count. [Archive.ReviewDamage] notices when they change.
+	notes damageNotes
+	// base is the full backup on which differentials are based, and baseManifest is its manifest or nil.
+	base         listedSet
+	baseManifest *chain.Set
+}
+
+// WithoutManifest returns the census without the manifest that it remembers. A comparison then reads that manifest,
+// even if the listing shows no change.
+func (c Census) WithoutManifest() Census {
+	c.baseManifest = nil
+	return c
 }
 
 // FolderOf returns the [Database.Folder] in a key or prefix of the store, or "" if the key is not below
@@ -58,13 +70,14 @@ func (a *Archive) withoutSets(problems []*Problem) *Archive {
 }
 
 // CheckedTail reads the newest backups of a database, and checks that the store has their files. Sets that cannot be
-// used are left out. The caller passes the objects whose download has failed, because no listing shows that damage.
-func (a *Archive) CheckedTail(
-	ctx context.Context,
-	database Database,
-	failedDownloads []*Problem,
-) (*CheckedTail, error) {
-	view := a.withoutSets(failedDownloads)
+// used are left out.
+func (a *Archive) CheckedTail(ctx context.Context, database Database) (*CheckedTail, error) {
+	notes, err := a.newReader().listDamageNotes(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	view := a.withNotes(notes)
 
 	tail, err := view.Tail(ctx, database)
 	if err != nil {
@@ -72,18 +85,23 @@ func (a *Archive) CheckedTail(
 	}
 
 	checked := &CheckedTail{Tail: tail}
-	problems := slices.Concat(failedDownloads, tail.Problems)
-	reader := a.newReader()
+	problems := slices.Clone(tail.Problems)
+	reader := view.newReader()
 
 	// Count the complete sets of the newest chain. A later count then shows cheaply whether any has disappeared.
 	if checked.Full != nil {
 		dataEnd := checked.lastDataBackupEnd()
-		checked.Census = Census{folder: database.Folder(), since: dataEnd.Add(-logOverlap), until: dataEnd}
+		checked.Census = Census{
+			folder: database.Folder(),
+			since:  dataEnd.Add(-logOverlap),
+			until:  dataEnd,
+			notes:  notes,
+		}
 		if checked.Log != nil {
 			checked.Census.until = laterOf(dataEnd, checked.Log.End)
 		}
 
-		if checked.Census.setCount, err = reader.countCompleteSets(ctx, checked.Census); err != nil {
+		if checked.Census.setCount, err = reader.countCompleteSets(ctx, &checked.Census); err != nil {
 			return nil, err
 		}
 	}
@@ -166,21 +184,22 @@ func (t *CheckedTail) IsBehind(earlierReading *CheckedTail) bool {
 }
 
 // MatchesCensus reports whether the store still has as many sets in a database's newest chain as were counted before.
-// It is a cheap check for deleted backups: five requests, and two more for each 1,000 log backups. After an error, or
-// without an earlier count, it returns false.
+// It is a cheap check for deleted backups: four or five requests, and two more for each 1,000 log backups. After an
+// error, or without an earlier count, it returns false.
 func (a *Archive) MatchesCensus(ctx context.Context, census Census) bool {
 	if census.since.IsZero() {
 		return false
 	}
 
-	sets, err := a.newReader().countCompleteSets(ctx, census)
+	sets, err := a.withNotes(census.notes).newReader().countCompleteSets(ctx, &census)
 
 	return err == nil && sets == census.setCount
 }
 
 // countCompleteSets returns a count that changes when an object of a database's newest chain disappears from the store.
-// A set is complete if it has its manifest and its files. Each incomplete set is reported as a problem.
-func (r *reader) countCompleteSets(ctx context.Context, census Census) (int, error) {
+// A set is complete if it has its manifest and its files. Each incomplete set is reported as a problem. The
+// census remembers the manifest of the base.
+func (r *reader) countCompleteSets(ctx context.Context, census *Census) (int, error) {
 	dataBackups, err := r.listDataBackups(ctx, census.folder)
 	if err != nil {
 		return 0, err
@@ -195,12 +214,16 @@ func (r *reader) countCompleteSets(ctx context.Context, census Census) (int, err
 			continue
 		}
 
-		base, err := r.readVerifiedManifest(ctx, &set)
-		if err != nil {
+		if set == census.base && census.baseManifest != nil {
+			r.cacheManifest(set.key, census.baseManifest)
+		}
+
+		census.base = set
+		if census.baseManifest, err = r.readVerifiedManifest(ctx, &set); err != nil {
 			return 0, err
 		}
 
-		if base != nil {
+		if census.baseManifest != nil {
 			count++
 		}
 

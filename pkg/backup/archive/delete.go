@@ -140,7 +140,7 @@ func (d *deleter) waitAndAddTo(total *Pruned) error {
 func (a *Archive) Delete(ctx context.Context) (objects int, bytes int64, err error) {
 	var done Pruned
 	for _, prefix := range []string{
-		namedFolder, setsFolder, dataFolder, serverFolder, termsFolder, guideKey, originKey, infoKey,
+		namedFolder, setsFolder, dataFolder, damageFolder, serverFolder, termsFolder, guideKey, originKey, infoKey,
 	} {
 		if err := a.deleteBelow(ctx, prefix, &done); err != nil {
 			return done.Objects, done.Bytes, fmt.Errorf("cannot delete archive %s: %w", a.info.ID, err)

@@ -2,7 +2,7 @@
 // docs/internals/backup-format.md. Begin reading at [Archive.PutSet] and [Archive.Plan].
 //
 // A backup, called a set, consists of its files and a manifest. It counts only once the manifest exists, which is
-// written last, and no object is ever changed (B1). The name of a manifest carries what pkg/backup/chain needs to
+// written last, and no backup is ever changed (B1). The name of a manifest carries what pkg/backup/chain needs to
 // choose a restore, so that a listing shows a database's history and few manifests are read.
 //
 // Nothing in the store is trusted. An object that is damaged becomes a [Problem] and is avoided, while a failure of the

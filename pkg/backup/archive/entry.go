@@ -15,6 +15,9 @@ import (
 type listedSet struct {
 	key, folder, stem string
 	nameFacts
+	// These say what the listing shows of the manifest itself. The date is the store's, in Unix milliseconds.
+	manifestDate                    int64
+	manifestIsEmpty, manifestIsCold bool
 }
 
 // nameFacts are the fields of a manifest's name. The GUIDs and the run are tags.

@@ -27,7 +27,8 @@ func (a *Archive) PutSet(ctx context.Context, set chain.Set) error {
 		return fmt.Errorf("cannot record backup %s of %s: %w", set.ID, set.Database, err)
 	}
 
-	if err := a.verifyFiles(ctx, set.Files); err != nil {
+	// A file that has just been uploaded has no damage note.
+	if err := a.withNotes(damageNotes{}).newReader().verifyFiles(ctx, set.Files); err != nil {
 		return err
 	}
 
@@ -90,7 +91,17 @@ func checkSet(set *chain.Set) error {
 
 // readSet reads a manifest and checks that its content matches its name.
 func (a *Archive) readSet(ctx context.Context, listed *listedSet) (*chain.Set, error) {
-	set, err := getJSON[chain.Set](ctx, a, listed.key, maxManifestBytes)
+	data, err := a.store.Get(ctx, a.Key(listed.key), maxManifestBytes)
+	if err != nil {
+		return nil, a.asProblemOfObject(listed.key, err)
+	}
+
+	return a.decodeSet(listed, data)
+}
+
+// decodeSet decodes a manifest. The error is a [*Problem].
+func (a *Archive) decodeSet(listed *listedSet, data []byte) (*chain.Set, error) {
+	set, err := decodeJSON[chain.Set](a, listed.key, data)
 	if err != nil {
 		return nil, err
 	}
@@ -114,9 +125,9 @@ func (a *Archive) readSet(ctx context.Context, listed *listedSet) (*chain.Set, e
 }
 
 // verifyFiles checks files in turn, and returns the first error.
-func (a *Archive) verifyFiles(ctx context.Context, files []chain.File) error {
+func (r *reader) verifyFiles(ctx context.Context, files []chain.File) error {
 	for _, file := range files {
-		if err := a.verifyFile(ctx, file); err != nil {
+		if err := r.verifyFile(ctx, file); err != nil {
 			return err
 		}
 	}
@@ -124,18 +135,18 @@ func (a *Archive) verifyFiles(ctx context.Context, files []chain.File) error {
 	return nil
 }
 
-// verifyFile returns a [*Problem] if a file is not in the store with its size.
-func (a *Archive) verifyFile(ctx context.Context, file chain.File) error {
-	object, err := a.store.Stat(ctx, a.Key(file.Key))
+// verifyFile returns a [*Problem] if a file is not in the store with its size, or is noted as damaged.
+func (r *reader) verifyFile(ctx context.Context, file chain.File) error {
+	object, err := r.store.Stat(ctx, r.Key(file.Key))
 	if err != nil {
-		return a.asProblemOfObject(file.Key, err)
+		return r.asProblemOfObject(file.Key, err)
 	}
 
 	if object.Size != file.Bytes {
-		return a.newProblem(file.Key, newWrongSizeError(object.Size, file.Bytes))
+		return r.newProblem(file.Key, newWrongSizeError(object.Size, file.Bytes))
 	}
 
-	return nil
+	return r.checkNotNoted(ctx, file, object)
 }
 
 func newWrongSizeError(got, want int64) error {
@@ -151,7 +162,7 @@ func (a *Archive) Verify(ctx context.Context, steps []chain.Step) ([]*Problem, e
 
 	r := a.newReader()
 	err := forEachInParallel(ctx, files, func(ctx context.Context, _ int, file chain.File) error {
-		return r.reportIfProblem(a.verifyFile(ctx, file))
+		return r.reportIfProblem(r.verifyFile(ctx, file))
 	})
 
 	return r.sortedProblems(), err

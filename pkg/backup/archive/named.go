@@ -119,7 +119,7 @@ func (a *Archive) putNamedWithSets(ctx context.Context, named Named, sets []chai
 		})
 	}
 
-	if err := a.verifyNamed(ctx, named); err != nil {
+	if err := a.newReader().verifyNamed(ctx, named); err != nil {
 		return err
 	}
 
@@ -252,17 +252,21 @@ func (a *Archive) Named(ctx context.Context, name string) (Named, error) {
 // PlanNamed returns the one step that restores a database of a named backup. No other set can take its place. If that
 // set is missing or unusable, the error is a [*NamedError].
 func (a *Archive) PlanNamed(ctx context.Context, named Named, database string) (Plan, error) {
+	return a.newReader().planNamed(ctx, named, database)
+}
+
+func (r *reader) planNamed(ctx context.Context, named Named, database string) (Plan, error) {
 	i := slices.IndexFunc(named.Sets, func(set NamedSet) bool { return set.Name == database })
 	if i < 0 {
 		return Plan{}, newUnknownNameError(named.databaseNames(), "backup %s has no database %s", named.Name, database)
 	}
 
-	full, err := a.readSet(ctx, &named.Sets[i].entry)
+	full, err := r.readSet(ctx, &named.Sets[i].entry)
 	if err != nil {
 		return Plan{}, asNamedError(err)
 	}
 
-	if err := a.verifyFiles(ctx, full.Files); err != nil {
+	if err := r.verifyFiles(ctx, full.Files); err != nil {
 		return Plan{}, asNamedError(err)
 	}
 
@@ -270,9 +274,9 @@ func (a *Archive) PlanNamed(ctx context.Context, named Named, database string) (
 }
 
 // verifyNamed checks that the store has the manifest and the files of each database of a named backup.
-func (a *Archive) verifyNamed(ctx context.Context, named Named) error {
+func (r *reader) verifyNamed(ctx context.Context, named Named) error {
 	return forEachInParallel(ctx, named.Sets, func(ctx context.Context, _ int, set NamedSet) error {
-		_, err := a.PlanNamed(ctx, named, set.Name)
+		_, err := r.planNamed(ctx, named, set.Name)
 		return err
 	})
 }

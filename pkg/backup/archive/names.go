@@ -23,6 +23,7 @@ const (
 	dataFolder   = "data/"
 	serverFolder = "server/"
 	namedFolder  = "named/"
+	damageFolder = "damaged/"
 )
 
 const timeLayout = "20060102T150405.000Z"

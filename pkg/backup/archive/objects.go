@@ -26,6 +26,16 @@ type Problem struct {
 func (p *Problem) Error() string { return fmt.Sprintf("cannot use %s: %v", p.Key, p.Err) }
 func (p *Problem) Unwrap() error { return p.Err }
 
+// DescribeProblems returns the text of each problem. The result is never nil.
+func DescribeProblems(problems []*Problem) []string {
+	texts := []string{}
+	for _, problem := range problems {
+		texts = append(texts, problem.Error())
+	}
+
+	return texts
+}
+
 // NewerFormat is the failure to read what a later release wrote.
 type NewerFormat struct{ Version int }
 
@@ -83,6 +93,11 @@ func (a *Archive) putOnce(ctx context.Context, key string, data []byte) error {
 	return putErr
 }
 
+// isStored reports whether the result of putOnce proves that the key has an object, with whatever content.
+func isStored(putErr error) bool {
+	return putErr == nil || errors.Is(putErr, ErrExists) || store.ReasonOf(putErr) == store.ReasonArchived
+}
+
 // putJSON writes a document of at most maxBytes as JSON. It never overwrites an object: if one exists with other
 // content, the error is [ErrExists].
 func putJSON[T any](ctx context.Context, archive *Archive, key string, maxBytes int, document T) error {
@@ -106,6 +121,11 @@ func getJSON[T any](ctx context.Context, archive *Archive, key string, limit int
 		return document, archive.asProblemOfObject(key, err)
 	}
 
+	return decodeJSON[T](archive, key, data)
+}
+
+// decodeJSON decodes the content of a document. If that is damaged or of a newer format, the error is a [*Problem].
+func decodeJSON[T any](archive *Archive, key string, data []byte) (document T, err error) {
 	damaged := func(cause error) error {
 		return archive.newProblem(key, fmt.Errorf("it is damaged: %.200s", cause.Error()))
 	}

@@ -311,6 +311,8 @@ type outlineBuilder struct {
 	lastLogPiece int
 	// rechecks counts the files that the listing lacked, and that were asked for by name.
 	rechecks int
+	// needlessDoubts counts the manifests that looked wrong in the listing, and were whole.
+	needlessDoubts int
 }
 
 // writerKey identifies the sets that one process wrote in one term and on one fork.
@@ -382,7 +384,7 @@ func (b *outlineBuilder) checkListedFiles(ctx context.Context, set *listedSet, c
 	}
 
 	if size == set.bytes {
-		return nil
+		return b.checkIfDoubtful(ctx, set, files)
 	}
 
 	key := dataPrefix(set.folder, set.stem) + fileExtension(set.kind())

@@ -36,6 +36,10 @@ type reader struct {
 	termsLock       chan struct{}
 	cachedTermNames []termName
 	cachedTerms     map[string]chain.Term
+
+	// notesLock guards cachedNotes in the same way.
+	notesLock   chan struct{}
+	cachedNotes damageNotes
 }
 
 func (a *Archive) newReader() *reader {
@@ -47,6 +51,8 @@ func (a *Archive) newReader() *reader {
 		wholeFulls:       map[string]bool{},
 		cachedTerms:      map[string]chain.Term{},
 		termsLock:        make(chan struct{}, 1),
+		notesLock:        make(chan struct{}, 1),
+		cachedNotes:      a.knownNotes,
 	}
 }
 

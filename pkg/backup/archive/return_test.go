@@ -89,7 +89,7 @@ func TestPlan_SeesAReturnFromEveryMoment(t *testing.T) {
 func TestSpan_BeginsAfterWhatAnAbandonedPrimaryDidNotBackUp(t *testing.T) {
 	t.Parallel()
 
-	span := must(withReturn(t).Span(t.Context(), archive.Database{Name: "orders", Family: "a"}, nil))
+	span := must(withReturn(t).Span(t.Context(), archive.Database{Name: "orders", Family: "a"}))
 
 	expect(t, "from", span.From, hour(40))
 	expect(t, "until", span.Until, hour(43))
@@ -190,7 +190,7 @@ func TestRestorableTime_EndsBeforeABackupAcrossAnUnprovenFailover(t *testing.T) 
 
 			orders := archive.Database{Name: "orders", Family: "a"}
 			expect(t, "the tail", must(f.Tail(t.Context(), orders)).Until(), tt.want)
-			expect(t, "the span", must(f.Span(t.Context(), orders, nil)).Until, tt.want)
+			expect(t, "the span", must(f.Span(t.Context(), orders)).Until, tt.want)
 		})
 	}
 }

@@ -35,7 +35,14 @@ func (r *reader) listSets(
 			set, err := parseManifestKey(object.Key)
 			if err != nil {
 				r.reportProblem(r.newProblem(object.Key, err))
-			} else if !yield(set, nil) {
+				continue
+			}
+
+			set.manifestDate = object.Modified.UnixMilli()
+			set.manifestIsEmpty = object.Size == 0
+			set.manifestIsCold = object.Cold
+
+			if !yield(set, nil) {
 				return
 			}
 		}

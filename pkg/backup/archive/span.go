@@ -17,8 +17,8 @@ type Span struct {
 }
 
 // Span returns the newest stretch of time in which a database can be restored to every moment. It lists the database's
-// whole history, and ignores the sets of the damaged objects.
-func (a *Archive) Span(ctx context.Context, database Database, damagedObjects []*Problem) (Span, error) {
+// whole history.
+func (a *Archive) Span(ctx context.Context, database Database) (Span, error) {
 	folders, err := a.listFolders(ctx, setsFolder)
 	if err != nil {
 		return Span{}, err
@@ -26,7 +26,7 @@ func (a *Archive) Span(ctx context.Context, database Database, damagedObjects []
 
 	family := foldersOfFamily(folders, database.Folder())
 
-	history, err := a.withoutSets(damagedObjects).newReader().readWholeOutline(ctx, family)
+	history, err := a.newReader().readWholeOutline(ctx, family)
 	if err != nil {
 		return Span{}, err
 	}

@@ -43,6 +43,13 @@ func (a *Archive) PutTerm(ctx context.Context, term chain.Term) error {
 		}
 	}
 
+	key, document := storedFormOf(term)
+
+	return putJSON(ctx, a, key, maxTermBytes, document)
+}
+
+// storedFormOf returns the key and the content of a term's document.
+func storedFormOf(term chain.Term) (string, chain.Term) {
 	term.FormatVersion = FormatVersion
 	term.Since = term.Since.UTC().Truncate(time.Millisecond)
 	term.Earlier = nil
@@ -52,7 +59,7 @@ func (a *Archive) PutTerm(ctx context.Context, term chain.Term) error {
 	key := fmt.Sprintf("%s%012d_%s_%s_%s.json",
 		termsFolder, term.Epoch, formatTime(term.Since), hashTagOf(term.Run), contentHash)
 
-	return putJSON(ctx, a, key, maxTermBytes, term)
+	return key, term
 }
 
 // termName is what the name of a term document says.

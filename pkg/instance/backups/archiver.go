@@ -293,6 +293,7 @@ func (a *archiver) startBackgroundJobs() {
 
 	if a.isManaged() && a.ownsArchive() && a.store.isReady() {
 		a.maintenance.checkPredecessorsIfDue()
+		a.maintenance.repairIfDue()
 		a.maintenance.runHooks()
 		a.certificates.saveIfDue()
 		a.keeper.nameKeptBackupsIfDue()

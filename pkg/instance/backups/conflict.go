@@ -250,6 +250,7 @@ func (c *conflictDetector) uploadOldestTerm() {
 			c.recordConflictCheck(term.Epoch, err)
 
 			if err == nil {
+				c.terms.lastStored = term
 				c.outbox.forgetOldestTerm()
 				c.store.clearFailure()
 			}

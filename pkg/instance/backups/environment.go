@@ -31,6 +31,8 @@ type environment struct {
 	deps           Deps
 	failureCounter *prometheus.CounterVec
 	timeline       timelineCache
+	// findings is the damage that this run has found in the server's own store.
+	findings archive.Findings
 	// publishedReport is what other goroutines read.
 	publishedReport atomic.Pointer[report]
 	// editionLacksCompression is true once the edition has refused compression.

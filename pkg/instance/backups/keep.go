@@ -196,6 +196,12 @@ func (k *keeper) recordNaming(request archive.KeepRequest, kept archive.Kept, er
 // searchForLostBackupsIfDue looks for lost kept backups as soon as this server is in charge of the archive. The first
 // retention would find them only minutes later, and the backups would count as healthy until then.
 func (k *keeper) searchForLostBackupsIfDue() {
+	// A kept backup can have become damaged, or whole again.
+	if review := &k.reader.damageReview; review.hasNewsForKeeper && !k.lostKeptJob.isRunning {
+		review.hasNewsForKeeper = false
+		k.isLostSearchOver = false
+	}
+
 	if k.isLostSearchOver || !k.isDue(&k.lostKeptJob) {
 		return
 	}

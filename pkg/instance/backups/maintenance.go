@@ -20,8 +20,8 @@ const (
 	startupDelay = 10 * time.Minute
 )
 
-// maintenance does the small recurring jobs: it sets a trace flag, cleans msdb, runs the hooks of other packages, and
-// looks for the archives of earlier servers with the same name.
+// maintenance does the small recurring jobs: it sets a trace flag, cleans msdb, runs the hooks of other packages,
+// repairs the archive's small objects, and looks for the archives of earlier servers with the same name.
 type maintenance struct {
 	*loopState
 
@@ -31,6 +31,7 @@ type maintenance struct {
 
 	traceFlagJob, historyJob, hooksJob backgroundJob
 	predecessors                       predecessorCheck
+	repair                             repairState
 	// startCountAtTraceFlag is the number of the start of sqlservr in which trace flag 3226 was set.
 	startCountAtTraceFlag int64
 	// historyDeletedUntil is the end of the last slice of history that was deleted from msdb.

@@ -3,6 +3,7 @@
 package backups
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -28,6 +29,8 @@ type predecessorCheck struct {
 	askedWith predecessorInputs
 	// found is nil until the store was read for the current archive.
 	found *backup.Predecessors
+	// origin is what origin.json has said first, or was to say. It is empty if the archive needs none.
+	origin backup.Origin
 }
 
 type predecessorInputs struct {
@@ -70,7 +73,7 @@ func (m *maintenance) checkPredecessorsIfDue() {
 	server := archive.Info{ID: m.policy.Archive, Namespace: m.Config.Namespace, Name: m.Config.Name}
 
 	m.startBackgroundJob(&check.job, oneDay, storeTimeout, func(ctx context.Context) func() {
-		found, err := inputs.compare(ctx, ownStore, server, families)
+		found, origin, err := inputs.compare(ctx, ownStore, server, families)
 
 		return func() {
 			m.recordProblem(reasonPredecessorsUnread, backup.SeverityNote,
@@ -81,6 +84,7 @@ func (m *maintenance) checkPredecessorsIfDue() {
 			}
 
 			if err == nil && inputs.archive == m.store.archive {
+				check.origin = cmp.Or(check.origin, origin)
 				m.recordPredecessors(found)
 			}
 		}
@@ -100,25 +104,26 @@ func (m *maintenance) recordPredecessors(found backup.Predecessors) {
 }
 
 // compare reads the earlier archives, and returns those whose databases the server lacks. Once that question is
-// settled, it writes the answer into the server's own archive, where the next rebuild finds it.
+// settled, it writes the answer into the server's own archive, where the next rebuild finds it, and returns
+// that origin too.
 func (in predecessorInputs) compare(
 	ctx context.Context,
 	s store.Store,
 	server archive.Info,
 	families []string,
-) (backup.Predecessors, error) {
+) (backup.Predecessors, backup.Origin, error) {
 	lineage, err := serverplan.ReadLineage(ctx, s, server)
 	if began := in.archive.Info().Created; !began.IsZero() {
 		lineage = lineage.Before(began)
 	}
 
 	if err != nil || len(lineage) == 0 {
-		return backup.Predecessors{}, err
+		return backup.Predecessors{}, "", err
 	}
 
 	found := backup.Predecessors{Archives: lineage.WithBackups().IDs()}
 	if recorded, err := in.archive.Origin(ctx); err != nil || recorded != "" {
-		return found, err
+		return found, recorded, err
 	}
 
 	origin := in.origin
@@ -132,8 +137,8 @@ func (in predecessorInputs) compare(
 		found.Unrestored = unrestored.IDs()
 		found.Contents = unrestored.String()
 
-		return found, nil
+		return found, "", nil
 	}
 
-	return found, in.archive.PutOrigin(ctx, origin)
+	return found, origin, in.archive.PutOrigin(ctx, origin)
 }

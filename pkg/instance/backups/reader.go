@@ -34,6 +34,9 @@ type archiveReader struct {
 
 	// runningReadings counts the workers that read the archive, up to maxParallelReadings.
 	runningReadings int
+	damageReview    damageReview
+	// lostObjects has the latest findings of unusable objects in the archive. The status names the last.
+	lostObjects []error
 }
 
 // archiveReading holds what was read from the archive about one database.
@@ -56,6 +59,8 @@ type archiveReading struct {
 // the archive if it is unknown, is outdated or has a hole. Otherwise it only checks, at intervals, that the store still
 // has the files.
 func (r *archiveReader) beginTailReadings() {
+	r.reviewDamageIfDue()
+
 	for _, db := range r.inventory.databases {
 		if r.runningReadings >= maxParallelReadings {
 			return
@@ -84,7 +89,6 @@ func (r *archiveReader) beginTailReadings() {
 func (r *archiveReader) readTail(db *database) {
 	arch := r.store.archive
 	id := r.archiveIdentityOf(db)
-	damaged := db.damagedObjects
 
 	var hole *chain.Hole
 	var pause time.Duration
@@ -107,7 +111,7 @@ func (r *archiveReader) readTail(db *database) {
 	r.startBackgroundJob(&db.readJob, pause, storeTimeout, func(ctx context.Context) func() {
 		var strays []archive.Stray
 
-		tail, err := arch.CheckedTail(ctx, id, damaged)
+		tail, err := arch.CheckedTail(ctx, id)
 		if err == nil && r.Omit.Has(ag.FeatureCheckBackupFiles) {
 			tail.Tail, err = arch.Tail(ctx, id)
 		}

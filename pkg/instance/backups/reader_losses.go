@@ -22,11 +22,14 @@ const reasonObjectsLost = "ObjectsLost"
 // within 15 minutes, and this leaves three of them for the work.
 const fileCheckInterval = 12 * time.Minute
 
+// checksPerBaseReading says that only one in so many checks reads the manifest of the full backup while the listing
+// shows it unchanged.
+const checksPerBaseReading = 5
+
 // lossState tracks whether the store has lost files of one database.
 type lossState struct {
 	nextFileCheckAt time.Duration
-	// damagedObjects has the objects that a restore could not download.
-	damagedObjects []*archive.Problem
+	fileCheckCount  int
 	// lastLoss is the last loss that was found. The database's field Lost has its time.
 	lastLoss error
 }
@@ -37,6 +40,12 @@ type lossState struct {
 func (r *archiveReader) checkFiles(db *database) {
 	arch := r.store.archive
 	census := db.tail.Census
+
+	db.fileCheckCount++
+	if db.fileCheckCount%checksPerBaseReading == 0 {
+		census = census.WithoutManifest()
+	}
+
 	r.runningReadings++
 	db.nextFileCheckAt = r.monotonicNow() + fileCheckInterval
 	r.startBackgroundJob(&db.readJob, 0, storeTimeout, func(ctx context.Context) func() {
@@ -54,6 +63,8 @@ func (r *archiveReader) checkFiles(db *database) {
 // wait for the result.
 func (s *Scheduler) RecheckFiles() {
 	s.postToLoop(func() {
+		s.archiver.reader.damageReview.isRequested = true
+
 		for _, db := range s.archiver.inventory.databases {
 			db.nextFileCheckAt = 0
 		}
@@ -61,8 +72,8 @@ func (s *Scheduler) RecheckFiles() {
 }
 
 // recheckDatabaseOf finds the database to which an object in the store belongs, and has its newest backups read again
-// at once. If downloadErr is not nil, a restore could not download the object, and the object is remembered as damaged.
-func (r *archiveReader) recheckDatabaseOf(key string, downloadErr error) {
+// at once.
+func (r *archiveReader) recheckDatabaseOf(key string) {
 	folder := r.store.archive.FolderOf(key)
 
 	i := slices.IndexFunc(r.inventory.databases, func(db *database) bool {
@@ -76,10 +87,6 @@ func (r *archiveReader) recheckDatabaseOf(key string, downloadErr error) {
 
 	db.tailIsOutdated = true
 	db.readJob.dueAt = 0
-	if downloadErr != nil &&
-		!slices.ContainsFunc(db.damagedObjects, func(p *archive.Problem) bool { return p.Key == key }) {
-		db.damagedObjects = append(db.damagedObjects, &archive.Problem{Key: key, Err: downloadErr})
-	}
 }
 
 // detectLoss compares a new reading of a database's newest backups (its tail) with the previous reading. If the store
@@ -117,9 +124,36 @@ func (r *archiveReader) detectLoss(db *database, tail *archive.CheckedTail) {
 	r.recordLostObject(db.lastLoss)
 }
 
+// maxLostObjects is how many unusable objects are remembered for the status.
+const maxLostObjects = 16
+
 // recordLostObject shows in the status that an object in the archive is missing or unusable. The problem stays until
 // retention has next listed the whole archive, and calls this with a nil error if nothing is lost.
 func (r *archiveReader) recordLostObject(lossErr error) {
+	if lossErr == nil {
+		r.lostObjects = nil
+	} else {
+		r.lostObjects = append(r.lostObjects[max(0, len(r.lostObjects)+1-maxLostObjects):], lossErr)
+	}
+
+	r.showLostObjects()
+}
+
+// forgetLostObject takes an object out of the status, because it is whole again or has expired.
+func (r *archiveReader) forgetLostObject(key string) {
+	r.lostObjects = slices.DeleteFunc(r.lostObjects, func(lossErr error) bool {
+		problem, ok := errors.AsType[*archive.Problem](lossErr)
+		return ok && problem.Key == key
+	})
+	r.showLostObjects()
+}
+
+func (r *archiveReader) showLostObjects() {
+	var lossErr error
+	if len(r.lostObjects) > 0 {
+		lossErr = r.lostObjects[len(r.lostObjects)-1]
+	}
+
 	r.timeline.discardListing()
 	r.recordProblem(reasonObjectsLost, backup.SeverityNote, "the archive has holes",
 		"check the bucket for a rule that deletes or archives objects; "+

@@ -205,17 +205,17 @@ func TestLoss_CostOfTheCheck(t *testing.T) {
 				time.Sleep(32 * time.Minute)
 				w.store.ResetRequests()
 				w.writeFor(time.Hour, names...)
-				// A log backup takes five requests, and the search for another writer one and two for
-				// each database, also the system's.
+				// A log backup takes five requests, and the search for another writer one, two for each
+				// user database and one for each of the system's. The hourly check of the small objects takes four.
 				r := w.store.Requests()
 				n := len(names)
-				others := 1 + 2*(n+3)
-				all := 24 * (r.Total() - 5*r.Upload - others) / n
-				lists := 24 * (r.List - others) / n
+				search := 1 + 2*n + 3
+				all := 24 * (r.Total() - 5*r.Upload - search - 4) / n
+				lists := 24 * (r.List - search - 2) / n
 				w.t.Logf("a day: %d requests for one database, %d of them listings; %d for 800", all, lists, 800*all)
 
-				if all != 600 {
-					w.t.Errorf("%d requests a day, want 600; in an hour: %+v", all, r)
+				if all != 504 {
+					w.t.Errorf("%d requests a day, want 504; in an hour: %+v", all, r)
 				}
 
 				if lists != 360 {

@@ -36,7 +36,6 @@ func (r *archiveReader) beginSpanReadings() {
 func (r *archiveReader) readSpan(db *database) {
 	arch := r.store.archive
 	id := r.archiveIdentityOf(db)
-	damaged := db.damagedObjects
 	lastLossAt := db.ObjectLostAt
 
 	r.runningReadings++
@@ -44,7 +43,7 @@ func (r *archiveReader) readSpan(db *database) {
 	readCertificateUses := r.certificates.prepareReadingOfUses(db)
 
 	r.startBackgroundJob(&db.span.readJob, 0, storeTimeout, func(ctx context.Context) func() {
-		span, err := arch.Span(ctx, id, damaged)
+		span, err := arch.Span(ctx, id)
 
 		groupHasSameName := false
 		if err == nil {

@@ -72,7 +72,7 @@ type Scheduler struct {
 
 // NewScheduler returns a scheduler whose loops the caller starts.
 func NewScheduler(server *local.Server, site *spool.Site, deps Deps) *Scheduler {
-	return &Scheduler{
+	s := &Scheduler{
 		environment: &environment{
 			Server:         server,
 			site:           site,
@@ -82,6 +82,11 @@ func NewScheduler(server *local.Server, site *spool.Site, deps Deps) *Scheduler 
 		},
 		tasks: task.NewQueue(),
 	}
+	s.findings.OnFinding = func() {
+		s.postToLoop(func() { s.archiver.reader.damageReview.isRequested = true })
+	}
+
+	return s
 }
 
 // Loop runs the scheduler until ctx ends. It does one step after another, and sleeps in between until the next step is

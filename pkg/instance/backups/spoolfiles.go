@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -63,7 +64,7 @@ func (f *spoolFiles) saveManifest(set chain.Set) error {
 }
 
 // saveJSON writes a value as a JSON file in the spool, and creates its folder if needed.
-func saveJSON[T chain.Set | chain.Term | int64](disk spool.Disk, name string, value T) error {
+func saveJSON[T chain.Set | chain.Term | archive.Info | int64](disk spool.Disk, name string, value T) error {
 	text, err := json.Marshal(value)
 	if err == nil {
 		err = disk.Prepare(path.Dir(name))

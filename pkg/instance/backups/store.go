@@ -4,6 +4,7 @@ package backups
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -136,7 +137,7 @@ func (s *storeConnection) openArchive() {
 		Release:   version.Get().Version,
 	}
 	s.startBackgroundJob(&s.openJob, 0, storeTimeout, func(ctx context.Context) func() {
-		arch, err := archive.Create(ctx, ownStore.Store, info)
+		arch, err := s.createOrReopen(ctx, s.findings.Watch(ownStore.Store), info)
 		if err == nil {
 			// This lists no terms, since none has such an epoch, but proves that the credentials may list.
 			_, err = arch.Terms(ctx, math.MaxInt64)
@@ -155,6 +156,31 @@ func (s *storeConnection) openArchive() {
 			}
 		}
 	})
+}
+
+// archiveInfoFile is this server's copy of archive.json. The choice among archives depends on the time of creation in
+// that object, so a lost one must be written again as it was.
+const archiveInfoFile = spool.TermFolder + "/archive.json"
+
+// createOrReopen opens the archive for writing, and keeps a copy of its archive.json on the volume.
+func (e *environment) createOrReopen(
+	ctx context.Context,
+	objectStore store.Store,
+	info archive.Info,
+) (*archive.Archive, error) {
+	var original archive.Info
+
+	text, _ := e.site.Disk.Read(archiveInfoFile) // Without a copy, the archive says what it can.
+	if json.Unmarshal(text, &original) == nil && original.ID == info.ID {
+		return archive.Reopen(ctx, objectStore, original)
+	}
+
+	arch, err := archive.Create(ctx, objectStore, info)
+	if err == nil && !arch.Info().Created.IsZero() {
+		e.LogOnce("backups: copy of archive.json", saveJSON(e.site.Disk, archiveInfoFile, arch.Info()))
+	}
+
+	return arch, err
 }
 
 // hasConflict reports whether another cluster was found to write to this server's archive.

@@ -32,6 +32,8 @@ type termTracker struct {
 
 	// current is the term in which the group's databases are backed up now.
 	current chain.Term
+	// lastStored is the last term whose document this run has written to the archive.
+	lastStored chain.Term
 	// lastForced is the newest term that began with a forced failover, or nil.
 	lastForced *chain.Term
 }

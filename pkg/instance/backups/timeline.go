@@ -167,7 +167,8 @@ func (s *Scheduler) listTimeline(database string) <-chan struct{} {
 	s.postToLoop(func() {
 		droppedCertificates := slices.Collect(maps.Keys(s.archiver.certificates.droppedAt))
 		s.archiver.startWorker(time.Hour, func(ctx context.Context) func() {
-			timeline, _, err := arch.Listing(ctx, database, droppedCertificates...)
+			timeline, problems, err := arch.Listing(ctx, database, droppedCertificates...)
+			timeline.Unusable = archive.DescribeProblems(problems)
 			text, _ := json.Marshal(timeline) // cannot fail
 
 			cache.mu.Lock()

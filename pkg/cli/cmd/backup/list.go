@@ -158,7 +158,7 @@ func (o *listOptions) readFromServer(ctx context.Context, progress *ui.Progress)
 		Archive:   timeline.Archive,
 		Namespace: o.Namespace,
 		Name:      o.Name,
-		Unusable:  []string{},
+		Unusable:  append([]string{}, timeline.Unusable...),
 		Databases: databasesOf(timeline, o.database, server.Retention(o.Factory.Clock().Now())),
 		Named:     namedBackupsOf(timeline, o.database),
 	})
@@ -243,9 +243,7 @@ func (o *listOptions) readArchive(ctx context.Context, opened store.Store, id st
 
 	listed.Databases = databasesOf(contents, o.database, backups.UnknownRetention(o.Factory.Clock().Now()))
 	listed.Named = namedBackupsOf(contents, o.database)
-	for _, problem := range problems {
-		listed.Unusable = append(listed.Unusable, problem.Error())
-	}
+	listed.Unusable = archive.DescribeProblems(problems)
 
 	return listed, err
 }

@@ -30,7 +30,7 @@ type listedArchive struct {
 	Name      string `json:"name"`
 	// Error is why the archive cannot be read, or empty.
 	Error string `json:"error"`
-	// Unusable describes objects that are missing or damaged. It is filled only with --store.
+	// Unusable describes objects that are missing or damaged.
 	Unusable  []string         `json:"unusable"`
 	Databases []listedDatabase `json:"databases"`
 	Named     []backup.Named   `json:"named"`

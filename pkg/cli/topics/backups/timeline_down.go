@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
@@ -33,7 +34,8 @@ func TimelineWhileDown(ctx context.Context, call *change.Call, database string) 
 			"%s is %s, and its store cannot be read from here: %w", call.Name, hold.State, err)
 	}
 
-	listing, _, err := source.Listing(ctx, database)
+	listing, problems, err := source.Listing(ctx, database)
+	listing.Unusable = archive.DescribeProblems(problems)
 
 	return listing, Explain(err)
 }

@@ -28,6 +28,9 @@ const saveTimeout = 2 * time.Minute
 // checkInterval is the least time between two checks that the last set is still in the store.
 const checkInterval = 9 * time.Minute
 
+// readInterval is the least time between two of those checks that read the set. A store bills each byte of them.
+const readInterval = 40 * time.Minute
+
 // Deps holds what a Saver needs from the rest of the instance manager.
 type Deps struct {
 	// Epoch returns the epoch of this server's grant to be the primary, or zero.
@@ -69,9 +72,11 @@ type archiveCache struct {
 	lastSetDigest [sha256.Size]byte
 	// exportErr names the certificates that the last set lacks.
 	exportErr error
-	// lastSetKey is the key of the last set in the store, and lastSetSeenAt is when the store last had it.
-	lastSetKey    string
-	lastSetSeenAt time.Duration
+	// lastSetKey is the key of the last set in the store, and lastSetSum is the SHA-256 of that object.
+	lastSetKey string
+	lastSetSum [sha256.Size]byte
+	// lastSetSeenAt is when the store last had it, and lastSetReadAt is when it was last known to be whole.
+	lastSetSeenAt, lastSetReadAt time.Duration
 	// thumbprints identify the certificates of the last set, which are encrypted for recipient.
 	thumbprints []string
 	recipient   string
@@ -195,6 +200,7 @@ func (s *Saver) Save(ctx context.Context, ownStore spool.OwnStore) error {
 	}
 
 	cache.rememberSet(set, secrets, cache.archive.Key(stored.Key))
+	cache.lastSetSum = sha256.Sum256(data)
 	cache.lastSetDigest = digest
 	cache.exportErr = exportErr
 
@@ -208,6 +214,7 @@ func (c *archiveCache) rememberSet(set serverset.Set, secrets serverset.Secrets,
 	c.recipient = set.Recipient
 	c.lastSetKey = key
 	c.lastSetSeenAt = c.confirmedAt
+	c.lastSetReadAt = c.confirmedAt
 
 	c.thumbprints = nil
 	for _, certificate := range secrets.Certificates {
@@ -230,13 +237,13 @@ func computeDigest(set serverset.Set, secrets serverset.Secrets, contained conta
 }
 
 // forgetSetIfLost checks, at intervals, that the store still has the last saved copy of the server's objects. If the
-// copy is lost, the cache forgets it, so that the next Save writes a new one.
+// copy is lost or damaged, the cache forgets it, so that the next Save writes a new one.
 func (c *archiveCache) forgetSetIfLost(ctx context.Context, objectStore store.Store) {
 	if c.lastSetKey == "" || c.confirmedAt-c.lastSetSeenAt < checkInterval {
 		return
 	}
 
-	if _, err := objectStore.Stat(ctx, c.lastSetKey); err == nil {
+	if err := c.checkLastSet(ctx, objectStore); err == nil {
 		c.lastSetSeenAt = c.confirmedAt
 	} else if isLostObject(err) {
 		c.lastSetKey = ""
@@ -245,9 +252,31 @@ func (c *archiveCache) forgetSetIfLost(ctx context.Context, objectStore store.St
 	}
 }
 
-// isLostObject reports whether an error of the store means that an object is deleted, or is in cold storage.
+// checkLastSet returns an error if the store lacks the last set. Now and then it also compares the content.
+func (c *archiveCache) checkLastSet(ctx context.Context, objectStore store.Store) error {
+	if c.confirmedAt-c.lastSetReadAt < readInterval {
+		_, err := objectStore.Stat(ctx, c.lastSetKey)
+		return err
+	}
+
+	sum := sha256.New()
+	if _, err := objectStore.Download(ctx, c.lastSetKey, sum, nil); err != nil {
+		return err
+	}
+
+	if [sha256.Size]byte(sum.Sum(nil)) != c.lastSetSum {
+		return serverset.ErrDamaged
+	}
+
+	c.lastSetReadAt = c.confirmedAt
+
+	return nil
+}
+
+// isLostObject reports whether an error means that an object is deleted, damaged or in cold storage.
 func isLostObject(err error) bool {
-	return errors.Is(err, store.ErrNotFound) || store.ReasonOf(err) == store.ReasonArchived
+	return errors.Is(err, store.ErrNotFound) || errors.Is(err, serverset.ErrDamaged) ||
+		store.ReasonOf(err) == store.ReasonArchived
 }
 
 // isCurrent reports whether the cache still applies: the archive, the credentials and the primary's epoch are

@@ -1,0 +1,85 @@
+//go:build linux
+
+package backups
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+)
+
+// noteRetryPause follows a review of the damage notes that has failed, or could not write a note.
+const noteRetryPause = time.Minute
+
+// damageReview is the state of the recurring review of the archive's damage notes.
+type damageReview struct {
+	job backgroundJob
+	// isRequested is true if the next review must not wait for its time.
+	isRequested bool
+	// hasFailed is true if the last review could not read the archive.
+	hasFailed bool
+	// problems are the noted objects that the last review has found unusable.
+	problems []*archive.Problem
+	// hasNewsForKeeper is true if problems has changed since the kept backups were last checked.
+	hasNewsForKeeper bool
+}
+
+// reviewDamageIfDue writes the notes of the damage that this server has found, learns of the notes that other replicas
+// have written, and deletes those that are obsolete. A secondary does so at rest only while it knows of damage.
+func (r *archiveReader) reviewDamageIfDue() {
+	review := &r.damageReview
+
+	isRecurring := r.ownsArchive() || len(review.problems) > 0 || review.hasFailed
+	isDue := review.isRequested || (isRecurring && r.isDue(&review.job))
+	if review.job.isRunning || !isDue {
+		return
+	}
+
+	review.isRequested = false
+	arch := r.store.archive
+
+	r.startBackgroundJob(&review.job, repairInterval, storeTimeout, func(ctx context.Context) func() {
+		result, err := arch.ReviewDamage(ctx, &r.findings)
+		r.LogOnce("backups: notes about damage", errors.Join(err, result.WriteErr))
+
+		return func() {
+			if err != nil || result.WriteErr != nil {
+				review.job.dueAt = r.monotonicNow() + noteRetryPause
+			}
+
+			review.hasFailed = err != nil
+			if err == nil {
+				r.recordNotedDamage(result.Problems)
+			}
+		}
+	})
+}
+
+// recordNotedDamage has the backups of each database read again in which damage has appeared or ended.
+func (r *archiveReader) recordNotedDamage(problems []*archive.Problem) {
+	review := &r.damageReview
+
+	for _, ended := range problemsNotIn(review.problems, problems) {
+		r.forgetLostObject(ended.Key)
+		r.recheckDatabaseOf(ended.Key)
+		review.hasNewsForKeeper = true
+	}
+
+	for _, found := range problemsNotIn(problems, review.problems) {
+		r.recordLostObject(found)
+		r.recheckDatabaseOf(found.Key)
+		review.hasNewsForKeeper = true
+	}
+
+	review.problems = problems
+}
+
+// problemsNotIn returns the problems whose objects have none among others.
+func problemsNotIn(problems, others []*archive.Problem) []*archive.Problem {
+	return slices.DeleteFunc(slices.Clone(problems), func(problem *archive.Problem) bool {
+		return slices.ContainsFunc(others, func(other *archive.Problem) bool { return other.Key == problem.Key })
+	})
+}
