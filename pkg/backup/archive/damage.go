@@ -173,3 +173,27 @@ func (r *reader) examineNotedSet(ctx context.Context, noted notedSet) (_ *Proble
 
 	return nil, true, nil
 }
+
+// appendSmallObjectProblems adds the problems of archive.json and of the server sets. They leave no hole in a timeline,
+// but a recovery needs them.
+func (a *Archive) appendSmallObjectProblems(
+	ctx context.Context,
+	problems []*Problem,
+	saved SavedCertificates,
+) ([]*Problem, error) {
+	r := a.newReader()
+
+	_, err := getJSON[Info](ctx, a, infoKey, maxInfoBytes)
+	if err := r.reportIfProblem(err); err != nil {
+		return nil, err
+	}
+
+	// The retention can have deleted a set since it was listed.
+	for _, set := range saved.sets {
+		if set.problem != nil && !errors.Is(set.problem, store.ErrNotFound) {
+			r.reportProblem(set.problem)
+		}
+	}
+
+	return append(problems, r.sortedProblems()...), nil
+}

@@ -134,3 +134,32 @@ func TestDamageNote_GoesWithItsArchive(t *testing.T) {
 		t.Errorf("these objects stay: %s", f.store.Keys())
 	}
 }
+
+func TestListing_NamesUnusableSmallObjects(t *testing.T) {
+	t.Parallel()
+
+	for name, harm := range map[string]func(f fixture, key string){
+		"emptied": func(f fixture, key string) { f.store.Poke(key, nil) },
+		"cold": func(f fixture, key string) {
+			f.store.SetFaults(storetest.Faults{Cold: func(other string) bool { return other == key }})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			for _, kind := range []string{"archive.json", "server/"} {
+				f, _ := withChain(t)
+				must(f.PutServer(t.Context(), hour(0), []byte("{}")))
+
+				keys := f.store.Keys()
+				key := keys[slices.IndexFunc(keys, func(key string) bool { return strings.Contains(key, kind) })]
+				harm(f, key)
+
+				_, problems, err := f.Listing(t.Context(), "")
+				if err != nil || len(problems) != 1 || problems[0].Key != key {
+					t.Errorf("for %s, the problems are %v, and the error is %v", key, problems, err)
+				}
+			}
+		})
+	}
+}

@@ -312,6 +312,10 @@ func (a *Archive) Listing(
 
 	listing.Timeline = timeline
 
+	if problems, err = a.appendSmallObjectProblems(ctx, problems, saved); err != nil {
+		return listing, nil, err
+	}
+
 	certificates := obtainableCertificates{saved: saved, droppedByServer: droppedCertificates}
 	for _, name := range names {
 		described, err := r.describeNamed(ctx, name, certificates)

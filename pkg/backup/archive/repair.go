@@ -94,7 +94,10 @@ func repairDocument[T any](ctx context.Context, r *repairer, key string, documen
 			return isDamage(err)
 		}
 
-		return differInOneBit(stored, original)
+		// An earlier release can have written the document without its last members.
+		members := bytes.TrimSuffix(stored, []byte("}\n"))
+
+		return differInOneBit(members, original[:min(len(members), len(original))])
 	})
 }
 

@@ -29,6 +29,8 @@ type savedSet struct {
 	// mayHaveUnlisted is true if the set may have certificates that it does not name: it is from release 0.4.0 or
 	// before, or it cannot be read for now.
 	mayHaveUnlisted bool
+	// problem is why the set cannot be used, or nil.
+	problem *Problem
 }
 
 func (s savedSet) listsCertificate(thumbprint string) bool {
@@ -78,6 +80,8 @@ func (a *Archive) readSavedSet(ctx context.Context, object ServerObject) (savedS
 	saved := savedSet{key: object.Key}
 
 	data, err := a.GetServer(ctx, object)
+	saved.problem, _ = errors.AsType[*Problem](err)
+
 	switch reason := store.ReasonOf(err); {
 	case reason == store.ReasonArchived, reason == store.ReasonDenied:
 		saved.mayHaveUnlisted = true
@@ -90,6 +94,7 @@ func (a *Archive) readSavedSet(ctx context.Context, object ServerObject) (savedS
 
 	// Only the hash in the name shows damage in the encrypted part.
 	if !strings.HasSuffix(object.Key, serverKeyEnding(data)) {
+		saved.problem = a.newProblem(object.Key, errors.New("it is damaged"))
 		return saved, nil
 	}
 
