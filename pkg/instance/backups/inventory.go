@@ -72,6 +72,16 @@ type database struct {
 // requestSurvey makes the next survey due at once.
 func (inv *inventory) requestSurvey() { inv.surveyJob.dueAt = 0 }
 
+// requestSurveyWithin makes the next survey due after a pause, unless it is due sooner.
+func (inv *inventory) requestSurveyWithin(pause time.Duration) {
+	inv.surveyJob.dueAt = min(inv.surveyJob.dueAt, inv.monotonicNow()+pause)
+}
+
+// hasAllDatabases reports whether the last survey covers the databases of the group, or the server has no group.
+func (inv *inventory) hasAllDatabases() bool {
+	return inv.Config.Group == "" || inv.surveyedScope.asPrimary
+}
+
 // paceSurveys sets when the server's databases are surveyed next. A slow survey gets a longer pause, so that surveys
 // put little load on the server. The pause always ends by the time that the next log backups are due.
 func (inv *inventory) paceSurveys(surveyDuration time.Duration) {
@@ -125,7 +135,7 @@ func (inv *inventory) updateTemporarilySkipped() {
 func (inv *inventory) whySkipped(db *database, busyNames, neverJoiningNames []string) string {
 	switch {
 	case db.System && (!inv.isManaged() || !inv.ownsArchive()):
-		return "it is a system database"
+		return skippedAsSystem
 	case inv.containsName(inv.policy.Excluded, db.Name):
 		return "it is in spec.backup.excludedDatabases"
 	case db.State == stateRestoring, db.State == stateStandby:
@@ -148,11 +158,29 @@ func (inv *inventory) whySkipped(db *database, busyNames, neverJoiningNames []st
 	return ""
 }
 
+const skippedAsSystem = "it is a system database"
+
 // These reasons only delay the first backup of a database outside the group.
 const (
 	skippedAsNew  = "it is new and may join the group"
 	skippedAsBusy = "a task is working on it"
 )
+
+// whyInUse returns the work that keeps a database from getting a backup until it has ended, or "".
+func (inv *inventory) whyInUse(name string) string {
+	db := inv.databasesByName[name]
+
+	switch {
+	case db != nil && db.skipReason == skippedAsBusy:
+		return skippedAsBusy
+	case db != nil && db.isScheduledOrNew(), inv.containsName(inv.policy.Excluded, name):
+		return ""
+	case inv.hasAllDatabases() && slices.Contains(inv.temporarilySkipped, name):
+		return "it is being replaced"
+	}
+
+	return ""
+}
 
 // containsName reports whether a list has a database name. It ignores case if the server does.
 func (inv *inventory) containsName(list []string, name string) bool {

@@ -15,6 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 var errPolicyChanged = errors.New("spec.backup has changed the mode, the store or the archive")
@@ -38,6 +40,8 @@ type request struct {
 	awaitsRestorable bool
 	// isNamed is true if the backups get a name.
 	isNamed bool
+	// asPrimary is true if a request for all databases must include those of the group.
+	asPrimary bool
 	// forGroup files the backup of a database outside the group with those of the group, in the current term.
 	forGroup bool
 	progress func(step string, percent int)
@@ -45,9 +49,14 @@ type request struct {
 
 	// minSurveyNumber is the number of the first survey that began after the request.
 	minSurveyNumber int
+	// undecidedNames has the databases of which it is not known yet whether they get a backup. resolvedAt is when the
+	// request began to wait for them.
+	undecidedNames []string
+	resolvedAt     time.Duration
 	// waitingDatabases has the databases whose backup has not begun.
 	waitingDatabases []*database
-	// backupCount counts the backups of the request, and endedCount those that are in the store or have failed.
+	// backupCount counts the databases of the request, and endedCount those whose backup is in the store, has failed
+	// or is left out.
 	backupCount, endedCount int
 	// lastUnblockedAt is the last time at which the request's next backup was allowed to begin.
 	lastUnblockedAt time.Duration
@@ -57,6 +66,9 @@ type request struct {
 	lastSet  chain.Set
 	sets     []chain.Set
 	failures []error
+	// coverage has the databases that are in the store or left out, and missingNames all others of a request for all.
+	coverage     backup.Coverage
+	missingNames []string
 }
 
 // kindFor returns the kind of backup that the request takes of a database. The last backups before a deletion or a
@@ -91,7 +103,7 @@ func (s *Scheduler) BackUp(
 // BackUpLast takes the last backups of a server, and returns them once the store has every commit. It backs up the log
 // of each user database that gets scheduled backups. One without a log chain gets a full backup instead.
 func (s *Scheduler) BackUpLast(ctx context.Context) ([]chain.Set, error) {
-	req := &request{ctx: ctx, kind: chain.Log, isFinal: true}
+	req := &request{ctx: ctx, kind: chain.Log, isFinal: true, asPrimary: true}
 	if _, err := s.submitAndWait(req); err != nil {
 		return nil, err
 	}
@@ -117,10 +129,12 @@ func (s *Scheduler) TaskLoop(ctx context.Context) {
 			kind:                   chain.Full,
 			copyOnly:               true,
 			awaitsRestorable:       asked.AwaitRestorable,
+			asPrimary:              asked.AsPrimary || asked.Named != nil,
 			progress:               progress,
 		}
 		if asked.Named != nil {
-			return task.Finished(ag.TaskAnswer{}, s.runNamedTask(ctx, req, *asked.Named))
+			coverage, err := s.runNamedTask(ctx, req, *asked.Named)
+			return task.Finished(ag.TaskAnswer{Coverage: coverage}, err)
 		}
 
 		if asked.Log {
@@ -129,13 +143,16 @@ func (s *Scheduler) TaskLoop(ctx context.Context) {
 		}
 
 		_, err := s.submitAndWait(req)
+		if ctx.Err() != nil { // The request may still be open, and then belongs to the loop.
+			return task.Finished(ag.TaskAnswer{}, ctx.Err())
+		}
 
-		return task.Finished(ag.TaskAnswer{}, err)
+		return task.Finished(ag.TaskAnswer{Coverage: &req.coverage}, err)
 	})
 }
 
 // submitAndWait hands a request for backups to the loop, and waits until each of them is in the store or has failed. It
-// returns the backup that ended last. After several failures, the error has the first and counts the others.
+// returns the backup that ended last.
 func (s *Scheduler) submitAndWait(req *request) (chain.Set, error) {
 	if policy := s.site.Policy(); policy == nil || policy.Mode != backup.ModeManaged {
 		return chain.Set{}, spool.ErrNoStore
@@ -150,11 +167,30 @@ func (s *Scheduler) submitAndWait(req *request) (chain.Set, error) {
 	case <-req.done:
 	}
 
-	if more := len(req.failures) - 1; more > 0 {
-		return req.lastSet, fmt.Errorf("%w; %d more backups failed", req.failures[0], more)
+	return req.lastSet, req.failure()
+}
+
+// failure returns the error of a closed request, or nil. For a request for all databases, it names those that got no
+// backup, and has the first cause.
+func (r *request) failure() error {
+	switch {
+	case len(r.failures) == 0:
+		return nil
+	case len(r.missingNames) == 0:
+		return r.failures[0]
 	}
 
-	return req.lastSet, errors.Join(req.failures...)
+	// A task's answer would have only the text of a wrapped error of SQL Server, so the cause is not wrapped.
+	return &ag.Error{
+		Kind: mssql.AsError(r.failures[0]).Kind,
+		Message: fmt.Sprintf("no backup of %s: %v",
+			humanize.Some(r.missingNames, backup.MaxDatabaseNames), r.failures[0]),
+	}
+}
+
+// accountFor notes that a database is not missing, because the store has its backup or it is left out on purpose.
+func (r *request) accountFor(name string) {
+	r.missingNames = slices.DeleteFunc(r.missingNames, func(other string) bool { return other == name })
 }
 
 // requestList holds the requests whose callers are still waiting, the oldest first.

@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // requestTracker accepts requests for backups, chooses their databases, and ends each request when its backups have
@@ -64,8 +65,16 @@ func (t *requestTracker) recordRequestResult(req *request, set chain.Set, err er
 	req.lastSet = set
 	if err != nil {
 		req.failures = append(req.failures, err)
+	} else {
+		req.coverage.Stored.Add(set.Database)
+		req.accountFor(set.Database)
 	}
 
+	t.countEnded(req)
+}
+
+// countEnded notes that a request is done with one more database, and finishes the request after the last one.
+func (t *requestTracker) countEnded(req *request) {
 	req.endedCount++
 	req.lastEndedAt = t.monotonicNow()
 
@@ -80,12 +89,20 @@ func (t *requestTracker) recordRequestResult(req *request, set chain.Set, err er
 	t.finishRequest(req)
 }
 
-// requestTimeout is how long a request waits while no backup may begin.
-const requestTimeout = 2 * time.Minute
+const (
+	// requestTimeout is how long a request waits while no backup may begin, and for a database that is in use.
+	requestTimeout = 2 * time.Minute
+	// undecidedSurveyPause is the pause between two surveys while a request waits for such a database.
+	undecidedSurveyPause = 2 * time.Second
+)
 
 // reviewRequests closes the requests whose caller has left, those that have nothing more to wait for, and those that
 // could not begin a backup for requestTimeout.
 func (t *requestTracker) reviewRequests() {
+	for _, req := range slices.Clone(t.openRequests.all) {
+		t.decideDatabases(req)
+	}
+
 	for _, req := range slices.Clone(t.openRequests.all) {
 		switch {
 		case req.ctx.Err() != nil:
@@ -114,9 +131,11 @@ func (t *requestTracker) canAdvance(req *request) bool {
 	return t.inventory.currentSurveyNumber != 0 && t.outbox.wasScanned && t.mayBeginBackup(req.kind, nextIsGrouped)
 }
 
-// resolveDatabases decides which databases a request backs up, and puts them into req.waitingDatabases. It closes the
+// resolveDatabases finds the databases of a request, and queues those that can get their backup now. It closes the
 // request if there are none.
 func (t *requestTracker) resolveDatabases(req *request) {
+	req.resolvedAt = t.monotonicNow()
+
 	switch {
 	case req.onlySurveys:
 		t.reporter.publishReport()
@@ -126,11 +145,12 @@ func (t *requestTracker) resolveDatabases(req *request) {
 	default:
 		t.resolveOneDatabase(req)
 	}
+
+	t.decideDatabases(req)
 }
 
-// resolveAllDatabases queues the databases for a request that names none: all that get scheduled backups and can have
-// this kind of backup. If there are none, the request succeeds at once. It fails if the replica's role does not allow a
-// complete list.
+// resolveAllDatabases lists the databases for a request that names none. If there are none, the request succeeds at
+// once. It fails if the replica's role does not allow a complete list.
 func (t *requestTracker) resolveAllDatabases(req *request) {
 	isReplica := t.Config.Group != ""
 
@@ -142,26 +162,105 @@ func (t *requestTracker) resolveAllDatabases(req *request) {
 		return
 	}
 
-	// A named backup must have the group's databases, which only the primary backs up.
-	if req.isNamed && isReplica && !t.inventory.surveyedScope.asPrimary {
+	if req.asPrimary && !t.inventory.hasAllDatabases() {
 		t.openRequests.closeRequest(req, errors.New(t.Identity.Pod+" is not the primary"))
 		return
 	}
 
 	for _, db := range t.inventory.databases {
-		isPossible := db.State != rules.StateOffline && (req.kindFor(db) != chain.Log || db.HasLogs())
-		// A request with isFinal covers only the user databases.
-		isLeftOut := req.isFinal && db.System
-
-		if db.isScheduledOrNew() && isPossible && !isLeftOut {
-			req.waitingDatabases = append(req.waitingDatabases, db)
+		// The system databases are the primary's business, and no standby restores them.
+		if db.skipReason != skippedAsSystem && (!db.System || !req.isFinal) {
+			req.undecidedNames = append(req.undecidedNames, db.Name)
 		}
 	}
 
-	req.backupCount = len(req.waitingDatabases)
+	// During a replacement, the server can have no database of that name for a moment.
+	for _, name := range t.inventory.temporarilySkipped {
+		if t.inventory.databasesByName[name] == nil && t.inventory.whyInUse(name) != "" {
+			req.undecidedNames = append(req.undecidedNames, name)
+		}
+	}
+
+	req.missingNames = slices.Clone(req.undecidedNames)
+
+	req.backupCount = len(req.undecidedNames)
 	if req.backupCount == 0 {
 		t.openRequests.closeRequest(req, nil)
 	}
+}
+
+// decideDatabases queues, leaves out or fails each undecided database of a request. One that is in use stays undecided
+// for at most requestTimeout, and the server is surveyed often in that time.
+func (t *requestTracker) decideDatabases(req *request) {
+	mayWait := t.monotonicNow()-req.resolvedAt <= requestTimeout
+	if len(req.undecidedNames) == 0 || (mayWait && t.inventory.currentSurveyNumber == 0) {
+		return
+	}
+
+	names := req.undecidedNames
+	req.undecidedNames = nil
+
+	for _, name := range names {
+		if mayWait && t.inventory.whyInUse(name) != "" {
+			req.undecidedNames = append(req.undecidedNames, name)
+		} else {
+			t.decideDatabase(req, name)
+		}
+	}
+
+	if len(req.undecidedNames) == 0 {
+		return
+	}
+
+	t.inventory.requestSurveyWithin(undecidedSurveyPause)
+
+	if req.progress != nil && req.endedCount+len(req.undecidedNames) == req.backupCount {
+		name := req.undecidedNames[0]
+		req.progress("waiting for "+name+": "+t.inventory.whyInUse(name), 100*req.endedCount/req.backupCount)
+	}
+}
+
+// decideDatabase queues the backup of a database for which a request waits no longer, or records why it gets none.
+func (t *requestTracker) decideDatabase(req *request, name string) {
+	fail := func(why string) {
+		t.recordRequestResult(req, chain.Set{}, fmt.Errorf("cannot back up %s: %s", name, why))
+	}
+
+	if why := t.inventory.whyInUse(name); why != "" {
+		fail(why + ", and that has not ended within " + humanize.Duration(requestTimeout) + "; try again once it has")
+		return
+	}
+
+	db := t.inventory.databasesByName[name]
+	if db == nil {
+		fail(databaseIsGone)
+		return
+	}
+
+	switch why := req.whyLeftOut(db); {
+	case why == "":
+		req.waitingDatabases = append(req.waitingDatabases, db)
+	case req.database != "":
+		fail(why)
+	default:
+		req.coverage.LeaveOut(name, why)
+		req.accountFor(name)
+		t.countEnded(req)
+	}
+}
+
+// whyLeftOut returns why a request for all databases takes no backup of one on purpose, or "".
+func (r *request) whyLeftOut(db *database) string {
+	switch {
+	case !db.isScheduledOrNew():
+		return db.skipReason
+	case db.State == rules.StateOffline:
+		return "it is " + db.State
+	case r.kindFor(db) == chain.Log && !db.HasLogs():
+		return "it has no log backups"
+	}
+
+	return ""
 }
 
 // resolveOneDatabase finds the database that a request names, and queues it for its backup. It fails the request if
@@ -174,15 +273,17 @@ func (t *requestTracker) resolveOneDatabase(req *request) {
 			continue
 		}
 
-		if req.onlyScheduledDatabases && !db.isScheduledOrNew() {
+		switch {
+		case !req.onlyScheduledDatabases || db.isScheduledOrNew():
+			req.waitingDatabases = append(req.waitingDatabases, db)
+		case t.inventory.whyInUse(db.Name) != "":
+			req.undecidedNames = append(req.undecidedNames, db.Name)
+		default:
 			whySkipped = ": " + db.skipReason
-			continue
 		}
-
-		req.waitingDatabases = append(req.waitingDatabases, db)
 	}
 
-	req.backupCount = len(req.waitingDatabases)
+	req.backupCount = len(req.waitingDatabases) + len(req.undecidedNames)
 	if req.backupCount > 0 {
 		return
 	}
@@ -190,13 +291,14 @@ func (t *requestTracker) resolveOneDatabase(req *request) {
 	err := fmt.Errorf("%s does not back up a database named %s%s", t.Identity.Pod, req.database, whySkipped)
 
 	// A former primary does not see the group's databases, so the new primary may still find this one.
-	seesAllDatabases := t.Config.Group == "" || t.inventory.surveyedScope.asPrimary
-	if req.isNamed && (whySkipped != "" || seesAllDatabases) {
+	if req.isNamed && (whySkipped != "" || t.inventory.hasAllDatabases()) {
 		err = asRefusal(err)
 	}
 
 	t.openRequests.closeRequest(req, err)
 }
+
+const databaseIsGone = "it was dropped or renamed, or the primary has changed"
 
 // whyImpossible returns the reason why the requested backup of a database cannot be taken, or "".
 func (t *requestTracker) whyImpossible(req *request, db *database, situation rules.Situation) string {
@@ -208,7 +310,7 @@ func (t *requestTracker) whyImpossible(req *request, db *database, situation rul
 
 	switch {
 	case t.inventory.databasesByName[db.Name] != db:
-		return "it was dropped or renamed, or the primary has changed"
+		return databaseIsGone
 	case db.State != "" && !req.isTailLog:
 		return "it is " + db.State
 	case isLog && !db.HasLogs():

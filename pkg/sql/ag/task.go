@@ -91,6 +91,9 @@ type BackupTask struct {
 	Log bool `json:"log,omitempty"`
 	// AwaitRestorable lets the task succeed only once its backups can be restored. Up to release 0.4.0 it is ignored.
 	AwaitRestorable bool `json:"awaitRestorable,omitempty"`
+	// AsPrimary makes a task for all databases fail on a replica that is not the primary, and so would leave out those
+	// of the group. Up to release 0.7.0 it is ignored.
+	AsPrimary bool `json:"asPrimary,omitempty"`
 	// Named must be sent only to a manager of [LevelNamedBackups].
 	Named *NamedBackupTask `json:"named,omitempty"`
 }
@@ -192,6 +195,8 @@ type TaskAnswer struct {
 	// Backup is a file that the task has left on the data volume, because the log chain has no other backup to start
 	// from.
 	Backup string `json:"backup,omitempty"`
+	// Coverage is what a backup task for all databases has done, also if it has failed. It is nil up to release 0.7.0.
+	Coverage *backup.Coverage `json:"coverage,omitempty"`
 	// Restore is the progress of a restore.
 	Restore *backup.RestoreReport `json:"restore,omitempty"`
 	// Replace is the progress of a replacement.

@@ -42,7 +42,7 @@ func (r *Reconciler) BackUpLogs(
 		Kind:   ag.TaskBackup,
 		AGUID:  string(sc.Server.UID),
 		Epoch:  view.Epoch,
-		Backup: &ag.BackupTask{Log: true, AwaitRestorable: true},
+		Backup: &ag.BackupTask{Log: true, AwaitRestorable: true, AsPrimary: true},
 	})
 
 	switch {
