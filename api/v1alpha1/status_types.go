@@ -232,6 +232,32 @@ type LastRequestStatus struct {
 	Message string `json:"message,omitempty"`
 	// When the request was completed.
 	CompletedAt *metav1.Time `json:"completedAt,omitempty"`
+	// What a backup of all databases has done. Set once it has succeeded or failed.
+	Backup *RequestedBackupStatus `json:"backup,omitempty"`
+}
+
+// What a requested backup has done with the databases. The request's message names those whose backup has failed.
+type RequestedBackupStatus struct {
+	// Databases whose backups the request has put into the store.
+	Stored []DatabasesOnReplica `json:"stored,omitempty"`
+	// Databases that were left out on purpose.
+	LeftOut []DatabasesOnReplica `json:"leftOut,omitempty"`
+	// Replicas that have taken backups, but whose instance managers are too old to name the databases.
+	OlderReplicas []string `json:"olderReplicas,omitempty"`
+	// Secondaries that were not asked, because there is no report from them. They may have databases outside the group.
+	UncheckedReplicas []string `json:"uncheckedReplicas,omitempty"`
+}
+
+// Some databases of one replica.
+type DatabasesOnReplica struct {
+	// Replica that has them.
+	Replica string `json:"replica"`
+	// Their names, at most 20.
+	Names []string `json:"names,omitempty"`
+	// How many there are.
+	Count int32 `json:"count"`
+	// Why each was left out, for people.
+	Why string `json:"why,omitempty"`
 }
 
 // Results of a request.

@@ -385,6 +385,68 @@ spec:
               lastRequest:
                 description: Result of the newest request in the annotation kubectl-mssql.io/request.
                 properties:
+                  backup:
+                    description: What a backup of all databases has done. Set once it has succeeded or failed.
+                    properties:
+                      leftOut:
+                        description: Databases that were left out on purpose.
+                        items:
+                          properties:
+                            count:
+                              description: How many there are.
+                              format: int32
+                              type: integer
+                            names:
+                              description: Their names, at most 20.
+                              items:
+                                type: string
+                              type: array
+                            replica:
+                              description: Replica that has them.
+                              type: string
+                            why:
+                              description: Why each was left out, for people.
+                              type: string
+                          required:
+                          - count
+                          - replica
+                          type: object
+                        type: array
+                      olderReplicas:
+                        description: Replicas that have taken backups, but whose instance managers are too old to name the databases.
+                        items:
+                          type: string
+                        type: array
+                      stored:
+                        description: Databases whose backups the request has put into the store.
+                        items:
+                          properties:
+                            count:
+                              description: How many there are.
+                              format: int32
+                              type: integer
+                            names:
+                              description: Their names, at most 20.
+                              items:
+                                type: string
+                              type: array
+                            replica:
+                              description: Replica that has them.
+                              type: string
+                            why:
+                              description: Why each was left out, for people.
+                              type: string
+                          required:
+                          - count
+                          - replica
+                          type: object
+                        type: array
+                      uncheckedReplicas:
+                        description: Secondaries that were not asked, because there is no report from them. They may have databases outside the group.
+                        items:
+                          type: string
+                        type: array
+                    type: object
                   completedAt:
                     description: When the request was completed.
                     format: date-time

@@ -137,7 +137,7 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 		code         exit.Code
 		says         string
 	}{
-		{line: "sales", result: v1alpha1.RequestDone, code: exit.OK, says: "answer for all"},
+		{line: "sales", result: v1alpha1.RequestDone, code: exit.OK, says: "does not say which databases"},
 		{line: "one --database Orders", result: v1alpha1.RequestDone, code: exit.OK, says: "answer for Orders"},
 		{line: "sales", result: v1alpha1.RequestFailed, code: exit.Unexpected, says: "the backup failed: answer"},
 		{line: "sales", result: v1alpha1.RequestRefused, code: exit.Refused, says: "refused the backup: answer"},
@@ -600,10 +600,11 @@ func TestANameIsGivenAndReleased(t *testing.T) {
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest])
 		said := string(q.Kind) + " " + q.Backup.Name + " " + q.Backup.KeepUntil.Format(time.DateTime)
-		set(t, u, map[string]any{"id": q.ID, "result": v1alpha1.RequestDone, "message": said}, "status", "lastRequest")
+		answer := map[string]any{"id": q.ID, "result": v1alpha1.RequestDone, "message": said, "backup": map[string]any{}}
+		set(t, u, answer, "status", "lastRequest")
 	})
 	run(t, a,
-		"backup create sales --name old --keep-until 2999-01-01").want(t, exit.OK,
+		"backup create sales --name old --keep-until 2999-01-01 -o json").want(t, exit.OK,
 		"named-backup old 2999-01-01 23:59:59")
 	run(t, a,
 		"backup create sales --name old --keep-until 9999-12-31T23:59:59-05:00 --dry-run").want(t, exit.OK,

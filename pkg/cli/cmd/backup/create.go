@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/complete"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
 // createOptions holds the flags of `backup create` and `backup release`, which both send a request about backups.
@@ -41,7 +42,10 @@ func newCreateCommand(f factory.Factory, s *iostreams.IOStreams) *cobra.Command 
 	cmd := &cobra.Command{
 		Use:   "create NAME",
 		Short: "Take a full backup now, and wait until it is in the store",
-		Long: `Take a full backup of every database now, and wait until it is in the store.
+		Long: `Take a full backup of each database now, and wait until it is in the store.
+
+The last lines name the databases that are in the store, and those that were left out on purpose, such as excluded
+and offline ones. If any other database gets no backup, the command names it and fails.
 
 The backup is copy-only: the schedule and the differential backups continue as before. Clients keep writing.
 If the command is interrupted, the backup continues; run it again to follow it.
@@ -175,7 +179,7 @@ func (o *createOptions) run(ctx context.Context, result *change.Result) error {
 
 func (o *createOptions) describeDatabases() string {
 	if o.database == "" {
-		return "every database"
+		return "each database"
 	}
 
 	return "database " + backups.Printable(o.database)
@@ -235,6 +239,46 @@ func (o *createOptions) suggestNextStep(outcome v1alpha1.LastRequestStatus) stri
 	return hint
 }
 
+// reportSuccess prints what a request has done.
+func (o *createOptions) reportSuccess(
+	progress *change.Progress,
+	result *change.Result,
+	outcome v1alpha1.LastRequestStatus,
+) {
+	if o.database != "" || o.kind == v1alpha1.RequestReleaseBackup {
+		progress.Done("%s", cmp.Or(outcome.Message, "the "+o.requestNoun+" has ended"))
+		return
+	}
+
+	if o.kind == v1alpha1.RequestNamedBackup {
+		progress.Done("backup %s is kept until %s", o.namedBackup.Name, backups.Exact(o.namedBackup.KeepUntil.Time))
+	}
+
+	reportDatabases(progress, outcome.Backup)
+
+	// Operators up to 0.7.0 say "every database" in their message, without having checked that.
+	if outcome.Backup == nil {
+		result.Message = "the backup has ended, but the operator does not say which databases it has"
+		progress.Warn("%s", result.Message)
+	}
+
+	if outcome.Backup == nil || len(outcome.Backup.OlderReplicas) > 0 {
+		progress.Warn("to see what the store has: %s", o.Command("backup list", o.Name))
+	}
+}
+
+// reportDatabases prints which databases a backup has, and which it has left out. report can be nil.
+func reportDatabases(progress *change.Progress, report *v1alpha1.RequestedBackupStatus) {
+	stored, caveats := server.DescribeRequestedBackup(report)
+	for _, sentence := range stored {
+		progress.Done("%s", backups.Printable(sentence))
+	}
+
+	for _, sentence := range caveats {
+		progress.Warn("%s", backups.Printable(sentence))
+	}
+}
+
 // waitForRequest shows the progress of the request until the operator has finished with it.
 func (o *createOptions) waitForRequest(ctx context.Context, result *change.Result, request *v1alpha1.Request) error {
 	progress := o.StartProgress(result)
@@ -250,7 +294,7 @@ func (o *createOptions) waitForRequest(ctx context.Context, result *change.Resul
 
 		switch {
 		case outcome.Result == v1alpha1.RequestDone:
-			progress.Done("%s", cmp.Or(outcome.Message, "the full backup of "+o.describeDatabases()+" is in the store"))
+			o.reportSuccess(progress, result, outcome)
 			return true, nil
 		case outcome.Result == v1alpha1.RequestRefused:
 			return true, exit.Errorf(exit.Refused, hint, "the operator refused the %s: %s",
@@ -260,6 +304,7 @@ func (o *createOptions) waitForRequest(ctx context.Context, result *change.Resul
 				exit.Conflict, "run the command again", "the %s %s was canceled", o.requestNoun, request.ID,
 			)
 		case outcome.Result != v1alpha1.RequestRunning:
+			reportDatabases(progress, outcome.Backup)
 			return true, exit.Errorf(exit.Unexpected, hint, "the %s failed: %s", o.requestNoun, outcome.Message)
 		case !o.Wait:
 			progress.Done("accepted; the %s continues in the background", o.requestNoun)

@@ -1,7 +1,6 @@
 package backups
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -94,6 +93,11 @@ func namedBackupDoneText(task *ag.NamedBackupTask, database, replica string) str
 		return "backup " + task.Name + " is released; its files now expire like those of any other backup"
 	}
 
-	return fmt.Sprintf("backup %s has %s on %s, and is kept until %s", task.Name,
-		cmp.Or(database, "every database that is online and not excluded"), replica, humanize.RFC3339(task.KeepUntil))
+	contents := "was taken"
+	if database != "" {
+		contents = "has " + database
+	}
+
+	return fmt.Sprintf("backup %s %s on %s, and is kept until %s",
+		task.Name, contents, replica, humanize.RFC3339(task.KeepUntil))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -134,18 +135,23 @@ func (p *progress) followTasks(f facts) (v1alpha1.LastRequestStatus, []taskCall)
 // its final status.
 // failures has one text for each task that has failed.
 func (p *progress) finishAfterTasks(f facts, replicas []*ag.Replica, failures []string) v1alpha1.LastRequestStatus {
-	if len(failures) > 0 {
-		return p.finishRequest(f, v1alpha1.RequestFailed, v1alpha1.ReasonBackupFailed, strings.Join(failures, "; "))
-	}
-
 	const noReason = ""
 
-	if named := p.namedTask(); named != nil {
-		message := namedBackupDoneText(named, p.request.Target, replicas[0].Name)
-		return p.finishRequest(f, v1alpha1.RequestDone, noReason, message)
+	report := p.reportDatabases(f, replicas)
+
+	var final v1alpha1.LastRequestStatus
+	if len(failures) > 0 {
+		final = p.finishRequest(f, v1alpha1.RequestFailed, v1alpha1.ReasonBackupFailed, strings.Join(failures, "; "))
+	} else {
+		stored, caveats := server.DescribeRequestedBackup(report)
+		sentences := slices.Concat([]string{p.doneText(f, replicas[0].Name)}, stored, caveats)
+		final = p.finishRequest(f, v1alpha1.RequestDone, noReason, strings.Join(sentences, "; "))
 	}
 
-	return p.finishRequest(f, v1alpha1.RequestDone, noReason, f.doneText(p.request.Target))
+	final.Backup = report
+	p.result = &final
+
+	return final
 }
 
 // newStatus returns status.lastRequest for this backup request, with the given result and message.
@@ -185,7 +191,11 @@ func (p *progress) callFor(f facts, replica *ag.Replica) taskCall {
 			Kind:   ag.TaskBackup,
 			AGUID:  string(f.server.UID),
 			Epoch:  f.Epoch,
-			Backup: &ag.BackupTask{Database: p.request.Target, Named: p.namedTask()},
+			Backup: &ag.BackupTask{
+				Database:  p.request.Target,
+				AsPrimary: replica.Name == f.Primary,
+				Named:     p.namedTask(),
+			},
 		},
 	}
 }
@@ -245,8 +255,12 @@ func (f facts) responsibleReplicas(database string) []*ag.Replica {
 
 	for _, replica := range f.dataReplicas() {
 		summary := f.summaryOf(replica)
-		// summary.Databases is the number of databases that the replica backs up.
-		if replica == primary || summary == nil || summary.Databases <= 0 {
+		if replica == primary || summary == nil {
+			continue
+		}
+
+		// summary.Databases counts the databases that the replica backs up, without those that it has yet to notice.
+		if summary.Databases <= 0 && !slices.ContainsFunc(replica.Local.UserDatabases, isOnlineOutsideGroup) {
 			continue
 		}
 
@@ -265,23 +279,23 @@ func (f facts) responsibleReplicas(database string) []*ag.Replica {
 	return secondaries
 }
 
-// doneText returns the message for a finished backup of one database, or of all if the name is "".
-func (f facts) doneText(database string) string {
-	text := f.Policy.Store.Host() + " has a copy-only full backup of " + cmp.Or(database, "every database")
-	if database != "" {
-		return text
+func isOnlineOutsideGroup(database ag.UserDatabase) bool {
+	return !database.InGroup && database.State == ag.DatabaseOnline
+}
+
+// doneText returns how the message of a request that has succeeded begins. It has a database only if the request names
+// one.
+func (p *progress) doneText(f facts, primary string) string {
+	database := p.request.Target
+
+	switch named := p.namedTask(); {
+	case named != nil:
+		return namedBackupDoneText(named, database, primary)
+	case database != "":
+		return f.Policy.Store.Host() + " has a copy-only full backup of " + database
 	}
 
-	text += " that is online and not excluded"
-
-	unchecked := slices.DeleteFunc(f.sumSummaries().uncheckedReplicas, func(name string) bool {
-		return name == f.Primary
-	})
-	if len(unchecked) > 0 {
-		text += ", except any outside the group on " + strings.Join(unchecked, ", ") + ", from which there is no report"
-	}
-
-	return text
+	return "the copy-only full backup to " + f.Policy.Store.Host() + " has ended"
 }
 
 // stepText describes a running task. Percentages are rounded, because each change is a write of the status.

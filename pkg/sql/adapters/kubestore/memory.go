@@ -149,6 +149,8 @@ func SetMemory(status *v1alpha1.SQLServerAvailabilityGroupStatus, memory ag.Memo
 		})
 	}
 
+	previous := status.LastRequest
+
 	status.LastRequest = nil
 	if result := memory.LastResult; result != nil {
 		status.LastRequest = &v1alpha1.LastRequestStatus{
@@ -159,6 +161,11 @@ func SetMemory(status *v1alpha1.SQLServerAvailabilityGroupStatus, memory ag.Memo
 			Reason:      result.Reason,
 			Message:     result.Message,
 			CompletedAt: toOptionalTime(result.CompletedAt),
+		}
+
+		// The engine does not answer requests for backups, so its memory lacks their report.
+		if previous != nil && previous.ID == result.ID {
+			status.LastRequest.Backup = previous.Backup
 		}
 	}
 }
