@@ -143,6 +143,7 @@ func (s *Scheduler) TaskLoop(ctx context.Context) {
 		}
 
 		_, err := s.submitAndWait(req)
+
 		if ctx.Err() != nil { // The request may still be open, and then belongs to the loop.
 			return task.Finished(ag.TaskAnswer{}, ctx.Err())
 		}

@@ -600,7 +600,12 @@ func TestANameIsGivenAndReleased(t *testing.T) {
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest])
 		said := string(q.Kind) + " " + q.Backup.Name + " " + q.Backup.KeepUntil.Format(time.DateTime)
-		answer := map[string]any{"id": q.ID, "result": v1alpha1.RequestDone, "message": said, "backup": map[string]any{}}
+		answer := map[string]any{
+			"id":      q.ID,
+			"result":  v1alpha1.RequestDone,
+			"message": said,
+			"backup":  map[string]any{},
+		}
 		set(t, u, answer, "status", "lastRequest")
 	})
 	run(t, a,

@@ -187,10 +187,10 @@ func (p *progress) callFor(f facts, replica *ag.Replica) taskCall {
 		key: taskKey{replica: replica.Name, nonce: replica.Manager.Nonce, task: id},
 		pod: replica.Pod,
 		task: ag.Task{
-			ID:     id,
-			Kind:   ag.TaskBackup,
-			AGUID:  string(f.server.UID),
-			Epoch:  f.Epoch,
+			ID:    id,
+			Kind:  ag.TaskBackup,
+			AGUID: string(f.server.UID),
+			Epoch: f.Epoch,
 			Backup: &ag.BackupTask{
 				Database:  p.request.Target,
 				AsPrimary: replica.Name == f.Primary,
