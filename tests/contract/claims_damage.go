@@ -9,9 +9,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// damageClaims returns the claims on which the replacement of a damaged database relies.
+// damageClaims returns the claims on which the cure and the replacement of a damaged database relies.
 func damageClaims() []Claim {
 	return []Claim{
+		{
+			ID: "simple-cures-damaged-log",
+			Says: "With a damaged log (3049), a full backup and CHECKDB succeed; after SIMPLE, CHECKPOINT, FULL and " +
+				"a differential backup, log backups succeed too, and no row is lost",
+			Source:    "inferred from https://www.sqlskills.com/blogs/paul/how-can-a-log-backup-fail-but-a-full-backup-succeed/",
+			Dedicated: true,
+			Try: func(b *Bench) Answer {
+				db := b.NewDatabase(0)
+				backUp := func(what, file, options string) string {
+					return "BACKUP " + what + " " + db + " TO DISK = " + tsql.Literal(b.filePath(0, db+file)) +
+						" WITH CHECKSUM" + options
+				}
+
+				b.damageLog(db)
+				b.Do(0, "INSERT INTO "+db+".dbo.t VALUES (1)")
+
+				cure := b.TryInSession(0,
+					backUp("DATABASE", "-before.bak", ", COPY_ONLY"),
+					tsql.CheckDatabaseManually(db),
+					tsql.RestartLogChainManually(db),
+					backUp("DATABASE", "-after.bak", ", DIFFERENTIAL"),
+					backUp("LOG", "-after.trn", ""))
+				rows := b.GetInt(0, "SELECT COUNT(*) FROM "+db+".dbo.t")
+
+				return holdsIf(cure.OK() && rows == 1, "%v; %d of 1 rows", cure, rows)
+			},
+		},
 		{
 			ID:        "rename-with-damaged-log",
 			Says:      "Can a database with a damaged log (3049) leave its group, be renamed and made read-only?",

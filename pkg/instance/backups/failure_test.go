@@ -334,25 +334,6 @@ func TestFullBackup_WithoutSpaceOrWithDamagedPages(t *testing.T) {
 	})
 }
 
-func TestLogBackup_TheRemedyForDamageRepairsTheDatabase(t *testing.T) {
-	for name, replicas := range map[string]int{"instance": 0, "group": 2} {
-		t.Run(name, func(t *testing.T) {
-			inWorld(t, setup{replicas: replicas}, func(w *world) {
-				w.create("orders")
-				w.begin()
-				w.caughtUp(5 * time.Minute)
-				w.write("orders")
-				w.nodes[0].fault("'damagelog', @database = 'orders'")
-
-				remedy := w.problem(time.Hour, backup.SeverityFailing, rules.ReasonDamagedPages).Remedy
-				if !strings.Contains(remedy, " --replace") || strings.Contains(remedy, "fail over") != (replicas > 0) {
-					w.t.Errorf("the remedy is %q", remedy)
-				}
-			})
-		})
-	}
-}
-
 // running counts the BACKUP statements on a server.
 func (n *node) running(what string) string {
 	return n.ask("SELECT COUNT(*) FROM sys.dm_exec_requests WHERE command = N'BACKUP " + what + "'")

@@ -344,16 +344,7 @@ func (r *jobRunner) explainFailure(job *job, err error) *explainedError {
 			message: what + " was canceled because " + string(canceled),
 		}
 	case hasMessage(err, msgDamagedPage, msgDamagedLog):
-		damage := "damaged pages"
-		if hasMessage(err, msgDamagedLog) {
-			damage = "a damaged transaction log"
-		}
-
-		return &explainedError{
-			reason:  rules.ReasonDamagedPages,
-			message: job.facts.Name + " has " + damage + ", so " + what + " fails",
-			steps:   stepsAfterDamage(commands, job),
-		}
+		return r.explainDamage(job, hasMessage(err, msgDamagedLog))
 	case hasMessage(err, msgCertificateExpired):
 		return &explainedError{
 			reason:  rules.ReasonBackupFailed,
@@ -379,19 +370,6 @@ func (r *jobRunner) explainFailure(job *job, err error) *explainedError {
 		message: what + " fails: " + cause,
 		steps:   []advice.Step{advice.Look("Read the error log", commands.Logs())},
 	}
-}
-
-// stepsAfterDamage returns the ways to an intact database. None is a safe cure, which would hide the restore.
-func stepsAfterDamage(commands advice.Server, job *job) []advice.Step {
-	steps := []advice.Step{advice.Look("Run DBCC CHECKDB", "")}
-	if job.facts.InGroup {
-		steps = append(steps, advice.Do("Fail over, if a secondary is intact", "").Interrupting("it loses nothing"))
-	}
-
-	restore := advice.Do("Restore the database from the backups before the damage",
-		commands.ReplaceDatabase(job.facts.Name))
-
-	return append(steps, restore.Losing("commits that the backups lack are lost"))
 }
 
 // beginRequests starts as many of the requested backups as there is capacity for. Within one request, the databases are

@@ -35,6 +35,8 @@ func backupEntries() []Entry {
 				"If the store is unreachable or full, repair it. " +
 					"Log backups wait on the data volume and are uploaded afterwards.",
 				"If the volume has no space for a full backup, enlarge it: kubectl mssql resize NAME --storage SIZE",
+				"If a transaction log is damaged, take the steps that status prints, in their order. " +
+					"They keep the commits, which a restore would lose.",
 				"If the primary runs an older instance manager: kubectl mssql restart NAME",
 			},
 		},

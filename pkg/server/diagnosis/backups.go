@@ -35,6 +35,7 @@ func OfBackupProblem(view server.View, reason string, problem backup.Problem) Fi
 	finding.Since = problem.Since
 	finding.Title = backupTitles[problem.Reason]
 	finding.backupsOf = problem.Database
+	finding.mayNeedLoss = problem.Reason == backup.ReasonDamagedPages
 
 	if len(finding.Steps) == 0 {
 		finding.Steps = advice.Legacy(problem.Remedy).Steps()
@@ -47,7 +48,7 @@ func OfBackupProblem(view server.View, reason string, problem backup.Problem) Fi
 var backupTitles = map[string]string{
 	backup.ReasonNoSpace:      "a volume lacks space",
 	backup.ReasonLogFull:      "a transaction log lacks space",
-	backup.ReasonDamagedPages: "damaged pages",
+	backup.ReasonDamagedPages: "a database is damaged",
 	backup.ReasonBackupFailed: "a backup fails",
 }
 
@@ -89,6 +90,7 @@ func OfBackups(view server.View) []Finding {
 			finding.Impact = impactOnBackups(view, problem.Reason)
 			finding.Topic = TopicBackups
 			finding.backupsOf = problem.Database
+			finding.mayNeedLoss = problem.Reason == backup.ReasonDamagedPages
 
 			if condition != nil && condition.Status == metav1.ConditionFalse {
 				finding.Since = condition.LastTransitionTime.Time

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -61,5 +62,31 @@ func TestBackupFailureDecidesVerdictWhileItIsInTheStatus(t *testing.T) {
 				t.Errorf("the diagnosis stays: %+v", status.Diagnosis)
 			}
 		})
+	}
+}
+
+func TestTheCureOfADamagedLogKeepsItsOrderAndItsLastResort(t *testing.T) {
+	commands := advice.For("sales", "shop")
+	steps := []advice.Step{
+		advice.Do("Save the commits in a full backup", commands.BackUpDatabase("orders")),
+		advice.Do("Then check the data", commands.Query("", "DBCC CHECKDB (orders)")),
+		advice.Do("If that fails, restore the database", commands.ReplaceDatabase("orders")).Losing("commits are lost"),
+	}
+	problem := backup.Problem{Reason: rules.ReasonDamagedPages, Message: "orders has a damaged log", Steps: steps}
+
+	instance := &v1alpha1.SQLServerInstance{}
+	status := &instance.Status
+	status.Phase = v1alpha1.PhaseRunning
+	status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
+	status.Backup = &v1alpha1.BackupStatus{
+		Problems: []v1alpha1.BackupProblem{{Reason: problem.Reason, Message: problem.Message}},
+	}
+
+	view := server.Of(instance)
+	Report(&status.Diagnosis, problem.Message, OfBackupProblem(view, "", problem))
+	Store(view, time.Time{})
+
+	if found := Of(view); len(found.Causes) != 1 || !slices.Equal(found.Causes[0].Steps, steps) {
+		t.Errorf("%+v", found.Causes)
 	}
 }

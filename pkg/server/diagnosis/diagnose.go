@@ -213,7 +213,7 @@ func (c *Cause) complete(writes Writes) {
 
 	// No step that loses data is offered while applications work and something safer helps.
 	needsLoss := slices.ContainsFunc(slices.Concat(c.Findings, c.Effects), func(f Finding) bool {
-		return table[f.Reason].mayNeedLoss
+		return f.mayNeedLoss || table[f.Reason].mayNeedLoss
 	})
 
 	if writes == WritesOK && !needsLoss && slices.ContainsFunc(c.Steps, isSafeCure) {

@@ -43,6 +43,8 @@ type Finding struct {
 	backupsOf string
 	// isFailedBackup is true for the refusal of the statement that takes a backup.
 	isFailedBackup bool
+	// mayNeedLoss is true if the safe steps can fail, so that the one that loses data must stay.
+	mayNeedLoss bool
 }
 
 // Subject returns the beginning of the finding's sentence, such as "shop-1 and shop-2: ", or "".

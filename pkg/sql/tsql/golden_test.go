@@ -146,6 +146,8 @@ func serverTexts() []goldenText {
 			text: tsql.ChangeEncryptionCertificateAsOwner("c]").ConfinedText(),
 		},
 		{name: "error log", text: tsql.ErrorLog(0)},
+		{name: "check database manually", text: tsql.CheckDatabaseManually(oddName)},
+		{name: "restart log chain manually", text: tsql.RestartLogChainManually(oddName)},
 		{name: "failover manually", text: tsql.FailoverManually("ag1")},
 		{name: "force failover manually", text: tsql.ForceFailoverManually("ag1")},
 		{name: "create init login", text: tsql.CreateInitLogin("in]it", "p'w").Text()},

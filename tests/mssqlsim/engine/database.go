@@ -697,6 +697,11 @@ func (in *Instance) Checkpoint(now time.Time, s SessionID) error {
 		member.shipLog()
 	}
 
+	// In SIMPLE recovery the checkpoint frees the log, and its damaged part with it (claim simple-cures-damaged-log).
+	if db.state.DamagedLog && db.state.Recovery == RecoverySimple {
+		in.setState(db, func(state *DatabaseState) { state.DamagedLog = false })
+	}
+
 	in.checkpointDatabase(db, evenIfLogIsShort)
 
 	return nil

@@ -75,7 +75,7 @@ func (in *Instance) SetDiskFull(full bool) { in.faults.diskFull = full }
 //	slowbackup @rate = '1048576'      backups and restores move so many bytes a second, running ones too (0: off)
 //	nohistory @on                     backups succeed without a row in msdb, and answer 3009
 //	damage @database, @on             a damaged page, which a restart keeps: 3043 WITH CHECKSUM, 8928 at CHECKDB
-//	damagelog @database, @on          damaged log, likewise: 3049
+//	damagelog @database, @on          damaged log, likewise: 3049, until a CHECKPOINT in SIMPLE recovery
 //	suspect @database, @on            SUSPECT
 //	pending @database, @on            RECOVERY_PENDING
 //	recovering @database, @on         RECOVERING, as during a long recovery

@@ -1,0 +1,81 @@
+//go:build linux
+
+package backups
+
+import (
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// damagedLogSteps is the section of the manual on a damaged transaction log.
+const damagedLogSteps = "docs/troubleshooting/README.md#a-transaction-log-is-damaged"
+
+// explainDamage describes a backup that has failed because the log or the pages of its database are damaged.
+func (r *jobRunner) explainDamage(job *job, isInLog bool) *explainedError {
+	commands := advice.For(r.Config.Namespace, r.Config.Name)
+
+	damage := "damaged pages"
+	if isInLog {
+		damage = "a damaged transaction log"
+	}
+
+	// A data backup reads only the log that a recovery needs, so damage that fails it cannot be discarded.
+	steps := stepsAfterDamage(commands, job.facts)
+	if isInLog && job.Kind == chain.Log {
+		steps = r.stepsAfterLogDamage(commands, job.facts)
+	}
+
+	return &explainedError{
+		reason:  rules.ReasonDamagedPages,
+		message: job.facts.Name + " has " + damage + ", so " + job.String() + " fails",
+		steps:   steps,
+	}
+}
+
+// stepsAfterDamage returns the ways to an intact database if no data backup of it can be taken.
+func stepsAfterDamage(commands advice.Server, db rules.Facts) []advice.Step {
+	steps := []advice.Step{advice.Look("Run DBCC CHECKDB", "")}
+	if db.InGroup {
+		steps = append(steps, advice.Do("Fail over, if a secondary is intact", "").Interrupting("it loses nothing"))
+	}
+
+	return append(steps, restoreStep(commands, db, "Restore the database from the backups before the damage"))
+}
+
+// stepsAfterLogDamage returns the steps, to take in this order, for a database whose log backups fail because of
+// damage. Its pages can be intact, and then have every commit.
+func (r *jobRunner) stepsAfterLogDamage(commands advice.Server, db rules.Facts) []advice.Step {
+	replica := ""
+	if r.Config.Group != "" && !db.InGroup {
+		replica = r.Identity.Pod
+	}
+
+	backUp := commands.BackUpDatabase(db.Name)
+	steps := []advice.Step{
+		advice.Do("Save the commits in a full backup", backUp),
+		advice.Do("Then check the data", commands.Query(replica, tsql.CheckDatabaseManually(db.Name))),
+	}
+
+	if db.InGroup { // SQL Server refuses SIMPLE recovery in a group.
+		steps = append(steps,
+			advice.Do("Then fail over, because a secondary has its own log", commands.Failover()).
+				Interrupting("it loses nothing"),
+			advice.Do("If no secondary has an intact log, discard the damaged one as "+damagedLogSteps+" shows", "").
+				Interrupting("every commit stays, but the database leaves the group for a while"))
+	} else {
+		discard := advice.Do("If both succeed, discard the damaged log",
+			commands.Query(replica, tsql.RestartLogChainManually(db.Name)))
+		discard.Cost = "every commit stays, but you cannot restore to a time since the last log backup"
+
+		// A screen shows the same command only once, so this one has a reason.
+		steps = append(steps, discard, advice.Do("Then take another full backup", backUp+" --reason 'new log chain'"))
+	}
+
+	return append(steps, restoreStep(commands, db, "If the full backup or the check fails, restore the database"))
+}
+
+func restoreStep(commands advice.Server, db rules.Facts, action string) advice.Step {
+	return advice.Do(action, commands.ReplaceDatabase(db.Name)).Losing("commits that the backups lack are lost")
+}
