@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/keep"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
 // keepRequest is the [Named.Request] of the weekly, monthly and yearly backups.
@@ -21,6 +22,9 @@ type KeepRequest struct {
 	Databases []keep.Database
 	// ChecksDates also extends the backups that were kept under a lower count. That reads all their documents.
 	ChecksDates bool
+	// SparesIfRefused makes it no failure that the store refuses a name. The backups then count as [Kept.Unnamed], so
+	// that the retention can make room for their name.
+	SparesIfRefused bool
 	// Confirm is called before each name is written. It must prove that the caller is still the primary.
 	Confirm func(context.Context) error
 }
@@ -94,6 +98,8 @@ type namer struct {
 	// fullsByFolder caches the listings of full backups.
 	fullsByFolder map[string][]keep.Full
 	result        Kept
+	// wasRefused is true once the store has refused a name. No other follows, because it would close that period.
+	wasRefused bool
 }
 
 // openPeriod is a period that can still get a name.
@@ -149,7 +155,28 @@ func (n *namer) namePeriod(ctx context.Context, period openPeriod) error {
 		return nil
 	}
 
-	return n.giveName(ctx, period.Period, sets)
+	if !n.wasRefused {
+		if err := n.giveName(ctx, period.Period, sets); !n.putOffIfRefused(err) {
+			return err
+		}
+	}
+
+	n.result.Unnamed = append(n.result.Unnamed, choice.Fulls...)
+
+	return nil
+}
+
+// putOffIfRefused reports whether err is a refusal of the store that leaves a name for a later call, and records that.
+func (n *namer) putOffIfRefused(err error) bool {
+	reason := store.ReasonOf(err)
+	if !n.SparesIfRefused || (reason != store.ReasonFull && reason != store.ReasonUnavailable) {
+		return false
+	}
+
+	n.wasRefused = true
+	n.result.IsSettled = false
+
+	return true
 }
 
 // giveName writes the document of a new kept backup.

@@ -28,7 +28,11 @@ func (n *namer) extendKeptBackups(ctx context.Context, kinds []keep.Kind) error 
 			}
 
 			for _, document := range documents {
-				if err := n.extendBackup(ctx, period, document, dates); err != nil {
+				err := n.extendBackup(ctx, period, document, dates)
+
+				// The later date can wait only while the retention that follows still honors the earlier one.
+				canWait := document.KeepUntil.After(n.Now.Add(day)) && n.putOffIfRefused(err)
+				if err != nil && !canWait {
 					return fmt.Errorf("cannot extend %s: %w", document.Name, err)
 				}
 			}

@@ -1,10 +1,14 @@
 package archive_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 )
 
 // extendMonths returns how many names a policy adds on 13 November.
@@ -27,6 +31,48 @@ func TestKept_AHigherCountKeepsABackupLonger(t *testing.T) {
 	expect(t, "lost", f.lostNames(200), "")
 	expect(t, "names", f.names(), "monthly-2026-11.3 d0x0 2027-12-01")
 	expect(t, "overwrites", f.store.Requests().Overwrites, 0)
+}
+
+// refuseWrites makes the store full for the keys that contain a text.
+func (f fixture) refuseWrites(text string) {
+	f.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
+		if op == storetest.OpPut && strings.Contains(key, text) {
+			return &store.Error{Reason: store.ReasonFull, Message: "no space left"}
+		}
+
+		return nil
+	}})
+}
+
+func TestKept_ARefusedExtensionWaitsUnlessTheBackupWouldExpire(t *testing.T) {
+	t.Parallel()
+
+	f := filled(t, 12)
+	f.keepMonths(1, 1)
+	f.refuseWrites("")
+
+	// The backup is kept until day 61.
+	for days, wantsError := range map[int]bool{59: false, 60: true, 70: true} {
+		request := keepRequest(days, 12)
+		request.ChecksDates = true
+		request.SparesIfRefused = true
+
+		_, err := f.NameKeptBackups(t.Context(), request)
+		expect(t, fmt.Sprint("an error on day ", days), err != nil, wantsError)
+	}
+}
+
+func TestKept_NoNameFollowsARefusedOne(t *testing.T) {
+	t.Parallel()
+
+	f := filled(t, 70)
+	f.refuseWrites("monthly-2026-12")
+
+	request := keepRequest(70, 3)
+	request.SparesIfRefused = true
+
+	expect(t, "spared", len(must(f.NameKeptBackups(t.Context(), request)).Unnamed), 2)
+	expect(t, "names", f.names(), "")
 }
 
 func TestKept_IsExtendedOnlyOnce(t *testing.T) {
