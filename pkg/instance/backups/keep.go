@@ -31,6 +31,7 @@ type keeper struct {
 	queue        *jobQueue
 
 	namingJob, lostKeptJob, retentionJob backgroundJob
+	retentionTiming                      retentionTiming
 	// namedFor is what the last naming was started for.
 	namedFor namingScope
 	// datesCheckedFor is the policy to which the dates of the existing backups were last extended.
