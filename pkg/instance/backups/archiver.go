@@ -291,12 +291,19 @@ func (a *archiver) startBackgroundJobs() {
 	a.maintenance.deleteHistoryIfDue()
 	a.certificates.inspectIfDue()
 
-	if a.isManaged() && a.ownsArchive() && a.store.isReady() {
+	if !a.isManaged() || !a.ownsArchive() {
+		return
+	}
+
+	if a.store.isReady() {
 		a.maintenance.checkPredecessorsIfDue()
 		a.maintenance.runHooks()
 		a.certificates.saveIfDue()
 		a.keeper.nameKeptBackupsIfDue()
 		a.keeper.searchForLostBackupsIfDue()
+	}
+
+	if a.store.isReady() || a.store.mayBeFull() {
 		a.keeper.expireIfDue()
 	}
 }

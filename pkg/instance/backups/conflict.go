@@ -156,7 +156,17 @@ func (c *conflictDetector) searchForOtherWriterIfDue() {
 	}
 
 	arch := c.store.archive
+	self := c.describeSelf()
 
+	c.startBackgroundJob(search, writerSearchInterval, writerSearchInterval, func(ctx context.Context) func() {
+		err := c.searchForOtherWriter(ctx, arch, self)
+
+		return func() { c.recordConflictCheck(self.Epoch, err) }
+	})
+}
+
+// describeSelf returns what a search must know to tell this server's objects from those of another writer.
+func (c *conflictDetector) describeSelf() archive.Writer {
 	// The search begins at the latest of three times: the start of this run, the start of the term, and
 	// two intervals ago.
 	self := archive.Writer{Run: c.Run.Nonce, Epoch: c.terms.current.Epoch, Since: c.deps.LeaseState().StartedAt}
@@ -173,19 +183,22 @@ func (c *conflictDetector) searchForOtherWriterIfDue() {
 		}
 	}
 
-	c.startBackgroundJob(search, writerSearchInterval, writerSearchInterval, func(ctx context.Context) func() {
-		object, err := arch.FindIntruder(ctx, self)
-		if object != nil {
-			// The object may be from this server's successor. It is another cluster's only if this server is still the
-			// primary.
-			err = c.confirmAuthority(ctx, self.Epoch, acceptFailsafeProof)
-			if err == nil {
-				err = otherWriterError("it wrote " + object.Key)
-			}
-		}
+	return self
+}
 
-		return func() { c.recordConflictCheck(self.Epoch, err) }
-	})
+// searchForOtherWriter returns an otherWriterError if another server has written to the archive.
+func (c *conflictDetector) searchForOtherWriter(ctx context.Context, arch *archive.Archive, self archive.Writer) error {
+	object, err := arch.FindIntruder(ctx, self)
+	if object == nil {
+		return err
+	}
+
+	// The object may be from this server's successor. It is another cluster's only if this server is still the primary.
+	if err := c.confirmAuthority(ctx, self.Epoch, acceptFailsafeProof); err != nil {
+		return err
+	}
+
+	return otherWriterError("it wrote " + object.Key)
 }
 
 // claimTimeout bounds how long the check of a claim holds up the uploads of a new primary.

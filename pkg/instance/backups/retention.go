@@ -5,6 +5,7 @@ package backups
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,29 +20,24 @@ const (
 	reasonRetentionHeld   = "RetentionHeld"
 )
 
-// expireIfDue deletes expired backups from the archive, once a day and in a worker. It deletes only those that are
-// proven to be unneeded for the retention period (B10), and only while this server can prove that it is in charge of
-// the archive.
+// expireIfDue deletes expired backups from the archive, in a worker. It deletes only those that are proven to be
+// unneeded for the retention period (B10), and only while this server can prove that it is in charge of the archive.
 func (k *keeper) expireIfDue() {
-	// The first run waits until the archive has been checked for backups of another cluster.
-	if k.retentionJob.dueAt == 0 {
-		k.retentionJob.dueAt = k.monotonicNow() + startupDelay + time.Minute
-	}
-
-	if !k.isDue(&k.retentionJob) || k.conflicts.searchJob.isRunning || k.lostKeptJob.isRunning {
+	if !k.isRetentionDue() || k.conflicts.searchJob.isRunning || k.lostKeptJob.isRunning {
 		return
 	}
 
 	// Each run first names the backups that spec.backup.keep asks for, so that it deletes none of them.
-	if k.namingJob.isRunning || (k.keepsBackups() && !k.canNameBackups()) {
+	if k.namingJob.isRunning || (k.keepsBackups() && !k.canNameBackups()) || k.holdRetentionForForcedTerm() {
 		return
 	}
 
 	keepRequest := k.newKeepRequest()
 	keepRequest.ChecksDates = true
+	keepRequest.SparesIfRefused = k.store.mayBeFull() || !k.store.fullSince().IsZero()
 
 	knownCertificates := k.certificates.inArchive
-	arch := k.store.archive
+	openArchive := k.prepareOpening()
 	policy := k.policy
 	epoch := k.terms.current.Epoch
 
@@ -50,9 +46,15 @@ func (k *keeper) expireIfDue() {
 		oldestInSpool = max(oldestInSpool, k.now().Sub(entry.set.Start))
 	}
 
-	k.isLostSearchOver = true
+	k.isLostSearchOver = k.isLostSearchOver || k.store.isReady()
+	k.recordRetentionStart()
 	k.startBackgroundJob(&k.retentionJob, oneDay, oneDay/2, func(ctx context.Context) func() {
 		const includePeers = true
+
+		arch, err := openArchive(ctx)
+		if err != nil {
+			return func() { k.recordRetentionResult(archive.Pruned{}, err) }
+		}
 
 		kept, err := arch.NameKeptBackups(ctx, keepRequest)
 		if err != nil {
@@ -107,6 +109,40 @@ func (k *keeper) expireIfDue() {
 	})
 }
 
+// prepareOpening returns the function with which a worker gets the archive for the retention. While the store is full,
+// the archive may never have been opened for writing, and the checks for another writer (B2) rest. So the function then
+// opens the archive without a write, and makes those checks itself.
+func (k *keeper) prepareOpening() func(context.Context) (*archive.Archive, error) {
+	if k.store.isReady() {
+		arch := k.store.archive
+		return func(context.Context) (*archive.Archive, error) { return arch, nil }
+	}
+
+	objectStore, id := k.store.own.Store, k.policy.Archive
+	self := k.conflicts.describeSelf()
+	term := k.terms.current
+	isTermUnchecked := len(k.outbox.pendingTerms) > 0
+
+	return func(ctx context.Context) (*archive.Archive, error) {
+		const isCurrent = true
+
+		arch, err := archive.Open(ctx, objectStore, id)
+		if err == nil && isTermUnchecked {
+			err = k.conflicts.checkTerms(ctx, arch, term, isCurrent)
+		}
+
+		if err == nil {
+			err = k.conflicts.searchForOtherWriter(ctx, arch, self)
+		}
+
+		if evidence, foundWriter := errors.AsType[otherWriterError](err); foundWriter {
+			err = fmt.Errorf("another server uses the archive: %w", evidence)
+		}
+
+		return arch, err
+	}
+}
+
 // newIsGoneCheck returns a function that reports whether a database of the archive no longer exists on any replica.
 // Retention uses it to delete the backups of dropped databases, so in doubt a database counts as existing. The system
 // databases and the excluded ones always do.
@@ -141,6 +177,11 @@ func (k *keeper) recordRetentionResult(pruned archive.Pruned, err error) {
 
 	if err != nil {
 		k.retentionJob.dueAt = k.monotonicNow() + time.Hour
+	}
+
+	// Uploads that wait for space need not sit out their pause.
+	if pruned.Objects > 0 {
+		k.store.clearRetryPauses()
 	}
 
 	// Notes say which old backups stay, and why. Problems are objects in the store that are missing or unusable.
