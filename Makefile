@@ -156,7 +156,7 @@ $(SUITES): SEEDS = 1..12
 $(SUITES): export KUBECTL_MSSQL_SEEDS = $(SEEDS)
 $(SUITES): export KUBECTL_MSSQL_FOR = $(FOR)
 $(SUITES): e2e-%:
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_SUITE=$* $(GOTEST) -count=1 -timeout 120m $(if $(filter exam refusals,$*),-parallel 5) -v -run 'Test(?i:$*)$(if $(filter pairs,$*),/)$(PART)' ./tests/e2e $(ARGS)
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_SUITE=$* $(GOTEST) -count=1 -timeout 120m $(if $(filter exam refusals backups,$*),-parallel 5) -v -run 'Test(?i:$*)$(if $(filter pairs,$*),/)$(PART)' ./tests/e2e $(ARGS)
 e2e-faults: deps image ## Faults of processes, pods, nodes, networks and control plane on the local cluster (about 40 minutes)
 e2e-changes: cluster-deps build image ## Fence, resize, restart and a move without an operator under a writing client (about twenty minutes; PART=_Logins runs one)
 e2e-calm: cluster-deps build image ## Planned operations raise no warning, and hide no killed replica (about ten minutes)
@@ -165,7 +165,7 @@ e2e-random: deps build image ## Random changes, wrong edits and faults under a w
 e2e-exam: cluster-deps build image ## What status says in 22 incidents, and whether its first step ends them (about twenty minutes; PART=/quota runs one, ARGS=-update rewrites the screens)
 e2e-refusals: cluster-deps build image ## Admission policies, a quota and a deleted ServiceAccount under writing clients (about five minutes; PART=/lease runs one)
 e2e-nodeloss: deps image ## Instances leave nodes that are killed, frozen, cut off or deleted, under writing clients (about fifteen minutes)
-e2e-backups: cluster-deps image ## Failovers during backups, restores, a restore test, a lost group and the retention (about thirty minutes; PART=ForYears runs one)
+e2e-backups: cluster-deps image ## Failovers during backups, restores, a restore test, a lost group, the retention and a changed store (about thirty-five minutes; PART=ForYears or PART=InAChangedStore runs one)
 e2e-daytwo: cluster-deps image ## Drains, full disks, pod options, upgrades, scaling, lost volumes and rotations under a writing client (about forty minutes; PART=Drain runs one)
 e2e-options: cluster-deps image ## Contained groups, server settings, preferred primaries, conditions and translated examples (about twenty minutes; PART=Contained runs one)
 e2e-features: cluster-deps image ## Ten pairs of features, such as TDE in a contained group and a standby through a replacement (about six minutes)

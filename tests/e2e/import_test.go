@@ -58,18 +58,12 @@ func TestImportStore(t *testing.T) {
 func (e *env) openStore(t *testing.T, prefix string) store.Store {
 	t.Helper()
 
-	var pods corev1.PodList
-	if err := e.client.List(t.Context(), &pods, client.InNamespace(storeNamespace)); err != nil ||
-		len(pods.Items) != 1 {
-		t.Fatalf("%d pods of the store: %v", len(pods.Items), err)
-	}
-
 	place := backup.Location{
 		S3: &backup.S3{
 			Bucket:   "backups",
 			Prefix:   prefix,
 			Region:   "us-east-1",
-			Endpoint: "http://" + net.JoinHostPort(pods.Items[0].Status.PodIP, "9000"),
+			Endpoint: "http://" + e.storeAddress(t),
 		},
 	}
 
@@ -83,6 +77,19 @@ func (e *env) openStore(t *testing.T, prefix string) store.Store {
 	}
 
 	return s
+}
+
+// storeAddress returns the host and port of the store's pod.
+func (e *env) storeAddress(t *testing.T) string {
+	t.Helper()
+
+	var pods corev1.PodList
+	if err := e.client.List(t.Context(), &pods, client.InNamespace(storeNamespace)); err != nil ||
+		len(pods.Items) != 1 {
+		t.Fatalf("%d pods of the store: %v", len(pods.Items), err)
+	}
+
+	return net.JoinHostPort(pods.Items[0].Status.PodIP, "9000")
 }
 
 func (m *migration) put(t *testing.T, key string, content []byte) {

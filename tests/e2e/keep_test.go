@@ -23,8 +23,8 @@ const (
 	retentionWait = 14 * time.Minute
 )
 
-// auditedArchive is the archive of the instance audited, as a tool with the store's keys sees it.
-type auditedArchive struct {
+// storedArchive is the archive of an instance, as a tool with the store's keys sees it.
+type storedArchive struct {
 	*archive.Archive
 	store store.Store
 }
@@ -90,7 +90,7 @@ func TestBackupsForYears(t *testing.T) {
 
 // startAuditedInstance creates an instance whose database has one row, and turns its backups on. It returns when the
 // first full backups are in the store.
-func (e *env) startAuditedInstance(t *testing.T) auditedArchive {
+func (e *env) startAuditedInstance(t *testing.T) storedArchive {
 	t.Helper()
 	e.plugin(t, 4*time.Minute, e.smallInstanceCommand(audited)...).must(t, 0)
 	e.query(t, audited, "master", "CREATE DATABASE orders")
@@ -108,17 +108,26 @@ func (e *env) startAuditedInstance(t *testing.T) auditedArchive {
 		t.Error("the backup policy has restarted the server")
 	}
 
-	instance := e.waitInstance(t, namespace, audited, "with an archive", func(i *v1alpha1.SQLServerInstance) bool {
+	return e.archiveOf(t, audited)
+}
+
+// archiveOf waits until an instance has created its archive, and opens it.
+func (e *env) archiveOf(t *testing.T, name string) storedArchive {
+	t.Helper()
+
+	instance := e.waitInstance(t, namespace, name, "with an archive", func(i *v1alpha1.SQLServerInstance) bool {
 		return i.Status.Backup != nil && i.Status.Backup.Archive != ""
 	})
 
 	objects := e.openStore(t, instance.Spec.Backup.Store.S3.Prefix)
-	opened, err := archive.Open(t.Context(), objects, instance.Status.Backup.Archive)
-	if err != nil {
-		t.Fatal(err)
-	}
 
-	return auditedArchive{Archive: opened, store: objects}
+	var opened *archive.Archive
+	eventually(t, "with the archive in the store", time.Second, 2*time.Minute, func() bool {
+		opened, _ = archive.Open(t.Context(), objects, instance.Status.Backup.Archive)
+		return opened != nil
+	})
+
+	return storedArchive{Archive: opened, store: objects}
 }
 
 func (e *env) smallInstanceCommand(name string) []string {
@@ -179,7 +188,7 @@ func (e *env) usableBackupNames(t *testing.T, server string) (names []string) {
 func monthlyName(at time.Time) string { return fmt.Sprintf("monthly-%d-%02d", at.Year(), at.Month()) }
 
 // firstFull waits for the first full backup of orders, and returns its manifest.
-func (a auditedArchive) firstFull(t *testing.T) chain.Set {
+func (a storedArchive) firstFull(t *testing.T) chain.Set {
 	t.Helper()
 
 	var plan archive.Plan
@@ -196,15 +205,12 @@ func (a auditedArchive) firstFull(t *testing.T) chain.Set {
 }
 
 // putOlderCopy stores a full backup once more, as if it had also been taken at an earlier time.
-func (a auditedArchive) putOlderCopy(t *testing.T, original chain.Set, at time.Time) chain.Set {
+func (a storedArchive) putOlderCopy(t *testing.T, original chain.Set, at time.Time) chain.Set {
 	t.Helper()
 
 	file := original.Files[0]
 
-	content, err := a.store.Get(t.Context(), a.Key(file.Key), file.Bytes)
-	if err != nil {
-		t.Fatal(err)
-	}
+	content := a.read(t, a.Key(file.Key))
 
 	older := original
 	older.ID = fmt.Sprint("older", at.Day())
@@ -217,9 +223,7 @@ func (a auditedArchive) putOlderCopy(t *testing.T, original chain.Set, at time.T
 	file.Key = archive.DataKey(older)
 	older.Files = []chain.File{file}
 
-	if err := a.store.Put(t.Context(), a.Key(file.Key), content); err != nil {
-		t.Fatal(err)
-	}
+	a.write(t, a.Key(file.Key), content)
 
 	if err := a.PutSet(t.Context(), older); err != nil {
 		t.Fatal(err)
@@ -229,7 +233,7 @@ func (a auditedArchive) putOlderCopy(t *testing.T, original chain.Set, at time.T
 }
 
 // lacksFile reports whether the store says that it does not have the file of a backup.
-func (a auditedArchive) lacksFile(t *testing.T, set chain.Set) bool {
+func (a storedArchive) lacksFile(t *testing.T, set chain.Set) bool {
 	t.Helper()
 
 	_, err := a.store.Stat(t.Context(), a.Key(set.Files[0].Key))
