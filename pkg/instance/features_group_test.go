@@ -121,7 +121,7 @@ func (g *featureGroup) startLoops() {
 			m.guard.WriteLeaseLoop, m.guard.LeaseLoop, m.commitRule.RuleLoop, m.taskLoop, m.databases.RecordLoop,
 			m.backups.Loop, m.restorer.Loop, m.recoverer.Loop, m.replacer.Loop, m.seeder.Loop,
 			m.copier.CopyLoop, m.copier.ContainedGroupLoop, m.copier.WindowsTaskLoop,
-			m.keys.Loop, m.encryptor.Loop, m.closer.Loop,
+			m.keys.Loop, m.encryptor.Loop, m.closer.Loop, m.backups.TaskLoop,
 		} {
 			running.Go(func() { loop(ctx) })
 		}

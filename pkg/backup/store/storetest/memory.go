@@ -45,6 +45,14 @@ type object struct {
 // New returns an empty store.
 func New() *Memory { return &Memory{} }
 
+// Clone returns a healthy store with the same objects and dates.
+func (m *Memory) Clone() *Memory {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	return &Memory{Length: m.Length, objects: maps.Clone(m.objects)}
+}
+
 // Keys returns all keys in order. It is for a test's own checks, so it counts as no request and ignores faults.
 func (m *Memory) Keys() []string {
 	m.mu.Lock()
