@@ -128,7 +128,7 @@ func liveSweptHistory(t *testing.T) *sweptGroup {
 	}})
 	g.writeRound()
 
-	time.Sleep(time.Until(sweptMidnight))
+	time.Sleep(time.Until(sweptMidnight) + 2*time.Second)
 	g.addLogin()
 	g.writeRound()
 
@@ -214,7 +214,11 @@ func (g *sweptGroup) writeRound() {
 	g.t.Helper()
 	g.writeRows()
 
+	// The round ends at a fixed time, so that each run of the history has the same backups.
 	written := time.Now()
+	interval := g.backups.LogInterval()
+	time.Sleep(time.Until(written.Truncate(interval).Add(interval + 2*time.Second)))
+
 	g.awaitSummary("the log backups", func(s *backup.Summary) bool {
 		return s.Until.After(written) && s.SpoolFiles == 0
 	})
