@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -74,11 +75,13 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 	}
 
 	pruning := newPruner(policy)
+	pruning.asItIs = a
 
 	// A backup in an archive tier can be made readable again, so it stays for as long as any other.
 	treatAsReadable := func(object *store.Object) bool {
 		if object.Cold {
 			object.Cold = false
+			pruning.sawColdObject.Store(true)
 			pruning.reportProblem(&Problem{Key: object.Key, Err: errInArchiveTier})
 		}
 
@@ -97,6 +100,10 @@ type pruner struct {
 	*reader
 	Retention
 	goneNotes
+	// asItIs is the archive as a restore sees it. The reader takes objects in an archive tier for readable.
+	asItIs *Archive
+	// sawColdObject is true once a listing of the present database has shown an object in an archive tier.
+	sawColdObject atomic.Bool
 	// latestNow is the time of the clock that is ahead. Now has that of the other one.
 	latestNow time.Time
 	// restorableFrom is the oldest moment that must stay restorable.
@@ -191,29 +198,48 @@ func (p *pruner) pruneArchive(ctx context.Context) error {
 
 // pruneServerSets deletes old server sets, which are the copies of the server's logins, jobs and certificates. It keeps
 // the one that was current when the oldest kept backup was taken, and all later ones. It also keeps those that a named
-// backup needs, and the last one with a certificate that some backup needs.
+// backup needs, those that stand in for an unreadable one, and the last one with a certificate that some backup needs.
 func (p *pruner) pruneServerSets(ctx context.Context) error {
 	serverSets, err := p.ServerObjects(ctx)
 	if err != nil {
 		return err
 	}
 
-	// A named backup keeps the server set of its time, and the next one, which can have its certificates.
-	neededByNamedBackup := map[int]bool{}
-	for _, at := range p.namedTimes {
-		current := 0
+	indexAt := func(at time.Time) (current int) {
 		for current+1 < len(serverSets) && !serverSets[current+1].Time.After(at) {
 			current++
 		}
 
-		neededByNamedBackup[current] = true
-		neededByNamedBackup[current+1] = true
+		return current
 	}
 
 	// A server set has expired if the next one had replaced it by the time of the oldest kept backup.
+	firstUnexpired := indexAt(p.oldestKeptSetEnd)
+	needed := map[int]bool{}
+
+	// A named backup keeps the server set of its time, and the next one, which can have its certificates.
+	for _, at := range p.namedTimes {
+		needed[indexAt(at)] = true
+		needed[indexAt(at)+1] = true
+	}
+
+	isExpired := func(i int) bool { return i < firstUnexpired && !needed[i] }
+
+	// A recovery takes an older server set in the place of one that it cannot read.
+	for _, at := range slices.Concat(p.namedTimes, []time.Time{p.oldestKeptSetEnd}) {
+		if current := indexAt(at); current > 0 && isExpired(current-1) {
+			standIn, err := p.findNewestReadable(ctx, serverSets[:current+1])
+			if err != nil {
+				return err
+			}
+
+			needed[standIn] = true
+		}
+	}
+
 	var expired []ServerObject
-	for i := 0; i+1 < len(serverSets) && !serverSets[i+1].Time.After(p.oldestKeptSetEnd); i++ {
-		if !neededByNamedBackup[i] {
+	for i := range serverSets {
+		if isExpired(i) {
 			expired = append(expired, serverSets[i])
 		}
 	}
@@ -229,6 +255,17 @@ func (p *pruner) pruneServerSets(ctx context.Context) error {
 	}
 
 	return deletes.waitAndAddTo(&p.result)
+}
+
+// findNewestReadable returns the index of the newest of the server sets that can be read, or -1.
+func (p *pruner) findNewestReadable(ctx context.Context, serverSets []ServerObject) (int, error) {
+	for i, object := range slices.Backward(serverSets) {
+		if _, err := p.GetServer(ctx, object); !isDamage(err) {
+			return i, err
+		}
+	}
+
+	return -1, nil
 }
 
 // findObjectOfLaterRelease returns the problem of an object in the folders that a later release may have

@@ -17,12 +17,15 @@ import (
 func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	defer p.forgetManifests(folders)
 
+	p.sawColdObject.Store(false)
+
 	history, err := p.readWholeOutline(ctx, folders)
 	if err != nil {
 		return err
 	}
 
-	kept := chain.Keep(history.chainArchive(), p.databasesOfPeriod(ctx, history), p.restorableFrom)
+	databases := p.databasesOfPeriod(ctx, history)
+	kept := chain.Keep(history.chainArchive(), databases, p.restorableFrom)
 
 	reasonToKeep, err := p.findReasonToKeepFamily(ctx, history, kept, folders)
 	if err != nil {
@@ -41,6 +44,10 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 		p.result.Notes = append(p.result.Notes, fmt.Sprintf("old backups of %s stay: %v", why.Database, why))
 	}
 
+	if err := p.keepDetours(ctx, history, kept, databases, folders); err != nil {
+		return err
+	}
+
 	for _, folder := range folders {
 		if err := p.pruneFolder(ctx, folder, history, kept); err != nil {
 			return err
@@ -48,6 +55,56 @@ func (p *pruner) pruneFamily(ctx context.Context, folders []string) error {
 	}
 
 	return nil
+}
+
+// keepDetours adds to kept the older backups that restores take while a newer one is in an archive tier.
+func (p *pruner) keepDetours(
+	ctx context.Context,
+	history *outline,
+	kept chain.Kept,
+	databases, folders []string,
+) error {
+	if !p.sawColdObject.Load() {
+		return nil
+	}
+
+	readable, err := p.asItIs.newReader().readWholeOutline(ctx, folders)
+	if err != nil {
+		return err
+	}
+
+	detours := chain.Keep(readable.chainArchive(), databases, p.restorableFrom)
+	if len(detours.KeptWhole) > 0 { // No older backups lead around it.
+		return nil
+	}
+
+	var needed []*piece
+	for i := range readable.pieces {
+		if detours.IDs[readable.pieces[i].set.ID] {
+			needed = append(needed, &readable.pieces[i])
+		}
+	}
+
+	// The two outlines can merge the log backups of a day differently, so pieces are compared by their spans.
+	keptBefore := len(kept.IDs)
+	for i := range history.pieces {
+		listed := &history.pieces[i]
+		if slices.ContainsFunc(needed, func(other *piece) bool { return piecesOverlap(listed, other) }) {
+			kept.IDs[listed.set.ID] = true
+		}
+	}
+
+	if len(kept.IDs) > keptBefore {
+		p.result.Notes = append(p.result.Notes, fmt.Sprintf(
+			"some old backups in %s stay, because restores need them while a later one is in an archive tier",
+			p.Key(setsFolder+folders[0])))
+	}
+
+	return nil
+}
+
+func piecesOverlap(a, b *piece) bool {
+	return anyPieceContains([]*piece{a}, &b.first) || anyPieceContains([]*piece{b}, &a.first)
 }
 
 // findReasonToKeepFamily returns a reason to delete none of a database's backups, or nil. One reason is that restores

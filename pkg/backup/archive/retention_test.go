@@ -107,6 +107,59 @@ func TestPrune_KeepsTheOlderChainIfAFullIsCutShort(t *testing.T) {
 	expect(t, "the oldest moment", strings.HasPrefix(f.steps("db0", hour(240)), "d0x0 d0x24 l0x25 "), true)
 }
 
+func TestPrune_KeepsTheOlderChainIfOnlyItCanBeReadAtOnce(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		cold     []string
+		wantSets int
+	}{
+		"the full backup is cold":    {cold: []string{"d0x28"}, wantSets: 24 + 6},
+		"both full backups are cold": {cold: []string{"d0x0", "d0x28"}, wantSets: 35 + 8},
+	} {
+		f := filled(t, 12)
+
+		var coldKeys []string
+		for _, id := range c.cold {
+			coldKeys = append(coldKeys, f.key("data", id))
+		}
+
+		f.store.SetFaults(storetest.Faults{Cold: func(key string) bool { return slices.Contains(coldKeys, key) }})
+		before := f.steps("db0", hour(240))
+
+		done := must(f.Prune(t.Context(), twoDays()))
+		expect(t, name+": sets", done.Sets, c.wantSets)
+
+		if len(c.cold) == 1 {
+			expect(t, name+": the oldest moment", f.steps("db0", hour(240)), before)
+			expect(t, name+": notes", len(done.Notes), 1)
+		}
+
+		f.store.SetFaults(storetest.Faults{})
+		expect(t, name+": once it is readable", strings.HasPrefix(f.steps("db0", hour(240)), "d0x28 d0x36 "), true)
+	}
+}
+
+func TestPrune_KeepsTheServerSetThatStandsInForAnUnreadableOne(t *testing.T) {
+	t.Parallel()
+
+	f := filled(t, 12)
+	ctx := t.Context()
+
+	var sets []archive.ServerObject
+	for _, at := range []int{0, 50, 100, 250} {
+		sets = append(sets, must(f.PutServer(ctx, hour(at), []byte{byte(at)})))
+	}
+
+	f.store.SetFaults(storetest.Faults{Cold: func(key string) bool { return key == f.Key(sets[2].Key) }})
+	must(f.Prune(ctx, twoDays()))
+	expect(t, "the oldest set", must(f.ServerObjects(ctx))[0].Key, sets[1].Key)
+
+	f.store.SetFaults(storetest.Faults{})
+	must(f.Prune(ctx, twoDays()))
+	expect(t, "once it is readable", must(f.ServerObjects(ctx))[0].Key, sets[2].Key)
+}
+
 func TestPrune_OnlyADatabaseThatIsGoneLosesItsLastChain(t *testing.T) {
 	t.Parallel()
 	f := filled(t, 12)
