@@ -164,9 +164,7 @@ func (e *env) damageLog(t *testing.T) {
 	awaitOffer("listed", true)
 
 	good := stored.read(t, middle)
-	flipped := bytes.Clone(good)
-	flipped[len(flipped)/2] ^= 1
-	stored.write(t, middle, flipped)
+	stored.flipBit(t, middle)
 
 	e.restoreOrders(t, name, "failed").mustFail(t).mustName(t, path.Base(middle))
 	awaitOffer("in a hole", false)
@@ -393,6 +391,14 @@ func (a storedArchive) write(t *testing.T, key string, content []byte) {
 	if err := a.store.Put(t.Context(), key, content); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func (a storedArchive) flipBit(t *testing.T, key string) {
+	t.Helper()
+
+	content := a.read(t, key)
+	content[len(content)/2] ^= 1
+	a.write(t, key, content)
 }
 
 func (a storedArchive) delete(t *testing.T, key string) {

@@ -196,6 +196,13 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 		})
 	}
 
+	isLastRelease := r == releases[len(releases)-1]
+	if wholeUpgrade() && isLastRelease {
+		step("the present build writes an archive with a damage note", func(t *testing.T) {
+			e.writeArchiveWithDamageNote(t, "noted")
+		})
+	}
+
 	step("the way back", func(t *testing.T) {
 		s.quietly(t, func() {
 			goBack(t)
@@ -209,6 +216,13 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 
 		s.goThrough(t, old, s.rested(t))
 	})
+
+	if wholeUpgrade() && isLastRelease {
+		step("the release recovers a server from that archive", func(t *testing.T) {
+			old.recoverInstance(t, "back", "--restore-server", "noted", "--backup-mode", "DiscardLog").must(t, 0)
+			old.wantEntries(t, "back", "orders", "1", "2", "3")
+		})
+	}
 }
 
 // makeOlder has the release make a group and an instance. Servers say external where the
