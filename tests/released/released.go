@@ -97,7 +97,7 @@ var Areas = []string{
 	"wiped volumes", "copied volumes",
 	"orphaned users",
 	"express witness", "grants", "server identities", "templates", "template trials",
-	"standard edition", "stored findings", "frozen status",
+	"standard edition", "stored findings", "frozen status", "archive owners", "backup create",
 }
 
 // Release is the folder of one release, in the hands of one check.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
 )
 
 // harms are the ways in which a store makes an object unusable.
@@ -223,4 +224,16 @@ func TestChooseForRebuild_TrustsNoDamagedOrigin(t *testing.T) {
 	if got := s.rebuild(backup.Rebuild{}, s.key, "20:00:00"); got != "SeveralArchives [demo-b demo-a]" {
 		t.Error(got)
 	}
+}
+
+func TestReleased_ARecoveryPassesOverNoArchiveWithoutOwner(t *testing.T) {
+	s := restoredOnce(t)
+	s.store.Remove("demo-b/archive.json")
+	got := s.recover("copy", backup.Recovery{Server: "demo"})
+
+	released.CheckSince(t, "0.3.0", "archive owners", func(_ *testing.T, r *released.Release) {
+		if !strings.HasPrefix(got, "demo-a ") {
+			r.Broken("a recovery passes over an archive without archive.json", got)
+		}
+	})
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
 )
 
 // withBusyDatabase starts a server that has backups of orders. It then creates the database fresh, and lets
@@ -238,6 +239,18 @@ func TestRequest_DoesNotReportABackupThatTheStoreRefused(t *testing.T) {
 
 		if slices.Contains(answer.Coverage.Stored.Names, "orders") {
 			w.t.Errorf("%+v", answer.Coverage)
+		}
+	})
+}
+
+func TestReleased_ARequestSkipsNoBusyDatabase(t *testing.T) {
+	var failure error
+
+	inWorld(t, setup{}, func(w *world) { failure = requestsForAll["plain"](w.withBusyDatabase(time.Hour)) })
+
+	released.CheckSince(t, "0.3.0", "backup create", func(_ *testing.T, r *released.Release) {
+		if failure != nil {
+			r.Broken("it succeeds without a database that a task works on", failure.Error())
 		}
 	})
 }
