@@ -11,7 +11,7 @@ import (
 )
 
 // The sweep of the store harms each kind of object in the archives of a group, and judges the real readers by the rows
-// and logins that they bring back. docs/contributing/tests.md has the rules.
+// and logins that they bring back. docs/contributing/store-sweep.md has the rules.
 
 var storeReaders = map[string]func(sweepCase){
 	"list":      sweepCase.list,
