@@ -13,6 +13,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -302,10 +303,18 @@ func (e *env) removeInstance(t *testing.T, name string) {
 		v1alpha1.LabelInstance+"="+name).must(t, 0)
 }
 
+// namingOfObjects keeps two commands from choosing the same free name for the objects of their databases.
+var namingOfObjects sync.Mutex
+
 // addEntries adds a database whose table has the row 1.
 func (e *env) addEntries(t *testing.T, server, database string) {
 	t.Helper()
-	e.plugin(t, storeStepTimeout, "database", "add", server, database, "-n", namespace, "--yes").must(t, 0)
+
+	namingOfObjects.Lock()
+	added := e.plugin(t, storeStepTimeout, "database", "add", server, database, "-n", namespace, "--yes")
+	namingOfObjects.Unlock()
+
+	added.must(t, 0)
 	e.query(t, server, database, "CREATE TABLE dbo.entries (n int); INSERT dbo.entries VALUES (1)")
 }
 
