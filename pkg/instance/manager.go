@@ -213,6 +213,7 @@ func (m *manager) assembleBackups() {
 		BusyDatabases:   m.tasks.Databases,
 		Keys:            m.keys.Status,
 		SaveCertificate: m.saver.SaveCertificate,
+		NewestServerSet: m.saver.NewestSetIn,
 		Hooks: []backups.Hook{
 			{Reason: "ServerObjectsNotSaved", What: "save the logins, jobs and certificates", Run: m.saver.Save},
 		},

@@ -106,6 +106,17 @@ func listHarms(t *testing.T, s *storetest.Memory) (harms []storeHarm) {
 	return harms
 }
 
+func findHarm(t *testing.T, harms []storeHarm, title string) storeHarm {
+	t.Helper()
+
+	i := slices.IndexFunc(harms, func(h storeHarm) bool { return h.title == title })
+	if i < 0 {
+		t.Fatal("this run of the history has no object for " + title)
+	}
+
+	return harms[i]
+}
+
 func randomOf(title string) *rand.Rand {
 	return rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE([]byte(title))), 0)) //nolint:gosec // a seeded choice
 }
@@ -120,7 +131,10 @@ func membersToFlip(content []byte, title string) []string {
 	}
 
 	// No flipped bit leaves true or false valid.
-	maps.DeleteFunc(members, func(_ string, value json.RawMessage) bool { return !bytes.ContainsAny(value, `"0123456789`) })
+	maps.DeleteFunc(
+		members,
+		func(_ string, value json.RawMessage) bool { return !bytes.ContainsAny(value, `"0123456789`) },
+	)
 
 	names := slices.Sorted(maps.Keys(members))
 	if len(names) <= membersOfShortDocument {
@@ -212,5 +226,5 @@ func (h storeHarm) isNamedIn(text string) bool {
 
 // showsOnlyInDownload reports whether the harm is a difference between a backup file and its checksum.
 func (h storeHarm) showsOnlyInDownload() bool {
-	return h.how == harmFlipped && h.backupID() != "" && (path.Ext(h.Key) != ".json" || h.member == "files")
+	return h.how == harmFlipped && h.backupID() != "" && path.Ext(h.Key) != ".json"
 }

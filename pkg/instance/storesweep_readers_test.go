@@ -103,7 +103,13 @@ func (o listedOffer) hasName(name string) bool {
 	return slices.ContainsFunc(o.Named, func(n backup.Named) bool { return n.Name == name && n.Problem == "" })
 }
 
-func planRow(ctx context.Context, s *storetest.Memory, archiveID string, row ledgerEntry, refused ...string) (archive.Plan, error) {
+func planRow(
+	ctx context.Context,
+	s *storetest.Memory,
+	archiveID string,
+	row ledgerEntry,
+	refused ...string,
+) (archive.Plan, error) {
 	opened, err := archive.Open(ctx, s, archiveID)
 	if err != nil {
 		return archive.Plan{}, err
@@ -354,7 +360,8 @@ func (c sweepCase) rebuild() {
 
 // standby begins to follow when the newer archive is young. The later objects then arrive, and the standby is opened.
 func (c sweepCase) standby() {
-	const twoLooks = 70 * time.Second
+	// A standby looks for objects that have left no manifest every five minutes.
+	const oneSurvey = 6 * time.Minute
 
 	var later []string
 
@@ -381,7 +388,7 @@ func (c sweepCase) standby() {
 		c.harm.apply(c.harmed)
 	}
 
-	time.Sleep(twoLooks)
+	time.Sleep(oneSurvey)
 	r.await(hasLoaded)
 
 	r.task.Cutover = &backup.Cutover{ID: "open", AllowDataLoss: true}

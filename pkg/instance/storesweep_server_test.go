@@ -44,15 +44,10 @@ func sweepRunningServer(t *testing.T, title string) {
 	t.Helper()
 
 	g := liveSweptHistory(t)
-	harms := listHarms(t, g.store)
-
-	i := slices.IndexFunc(harms, func(h storeHarm) bool { return h.title == title })
-	if i < 0 {
-		t.Fatal("this run of the history has no such object")
-	}
+	harm := findHarm(t, listHarms(t, g.store), title)
 
 	c := runningCase{
-		sweepCase: sweepCase{T: t, sweptHistory: &g.history, harm: harms[i], harmed: g.store},
+		sweepCase: sweepCase{T: t, sweptHistory: &g.history, harm: harm, harmed: g.store},
 		group:     g,
 		harmedAt:  time.Now(),
 	}

@@ -74,6 +74,17 @@ func sweepStore(t *testing.T, history *sweptHistory, harms []storeHarm) {
 	}
 }
 
+// harmsWithOwnRules are those that only one rule of a reader covers, so the sample always has them.
+var harmsWithOwnRules = []string{
+	"newer,archive.json/newest/deleted",
+	"newer,origin.json/newest/deleted",
+	"newer,server,X.json/newest/deleted",
+	"newer,named,release.json/newest/deleted",
+	"newer,catalog,crm-X,l,XL_X.json/oldest/deleted",
+	"newer,catalog,stock-X,l,XL_X.json/newest/deleted",
+	"newer,data,crm-X,X,X.bak/newest/flipped",
+}
+
 func TestStoreSweep_ASample(t *testing.T) {
 	t.Parallel()
 
@@ -82,7 +93,11 @@ func TestStoreSweep_ASample(t *testing.T) {
 
 	// Without a harm, no object can be named, so each reader must bring back everything.
 	sample := []storeHarm{{title: "intact"}}
-	for _, i := range randomOf("sample").Perm(len(harms))[:6] {
+	for _, title := range harmsWithOwnRules {
+		sample = append(sample, findHarm(t, harms, title))
+	}
+
+	for _, i := range randomOf("sample").Perm(len(harms))[:3] {
 		sample = append(sample, harms[i])
 	}
 

@@ -134,7 +134,7 @@ func loadArchive(ctx context.Context, objectStore store.Store, id string) (*Arch
 	}
 
 	a := &Archive{store: objectStore, info: Info{ID: id}}
-	info, err := getJSON[Info](ctx, a, infoKey, maxInfoBytes)
+	info, err := a.readInfo(ctx)
 	if err == nil {
 		info.ID = id // The folder can have been copied under another name.
 		a.info = info

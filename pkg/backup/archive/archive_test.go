@@ -63,7 +63,9 @@ func TestPlan_NamesEachBadObject(t *testing.T) {
 	t.Parallel()
 
 	replace := func(old, with string) func([]byte) []byte {
-		return func(b []byte) []byte { return bytes.Replace(b, []byte(old), []byte(with), 1) }
+		return func(b []byte) []byte {
+			return bytes.Replace(archivetest.WithoutChecksum(b), []byte(old), []byte(with), 1)
+		}
 	}
 	for _, c := range []struct {
 		folder, want string
@@ -152,7 +154,7 @@ func TestPlan_IgnoresWhatLaterReleasesAdd(t *testing.T) {
 	data, _ := f.store.Peek(key)
 	f.store.Remove(key)
 	key = strings.NewReplacer(".json", "_more.json", "_L_", "_Lz_").Replace(key)
-	f.store.Poke(key, bytes.Replace(data, []byte("{"), []byte(`{"later":[1],`), 1))
+	f.store.Poke(key, bytes.Replace(archivetest.WithoutChecksum(data), []byte("{"), []byte(`{"later":[1],`), 1))
 	f.store.Remove(f.Key("archive.json"))
 	f.Archive = must(archive.Open(t.Context(), f.store, f.Info().ID))
 	expect(t, "steps", f.steps("db0", hour(5)), "d0x0 l0x1")

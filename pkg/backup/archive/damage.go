@@ -183,7 +183,7 @@ func (a *Archive) appendSmallObjectProblems(
 ) ([]*Problem, error) {
 	r := a.newReader()
 
-	_, err := getJSON[Info](ctx, a, infoKey, maxInfoBytes)
+	_, err := a.readInfo(ctx)
 	if err := r.reportIfProblem(err); err != nil {
 		return nil, err
 	}

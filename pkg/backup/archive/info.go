@@ -1,59 +1,37 @@
 package archive
 
 import (
-	"encoding/json"
+	"context"
 	"errors"
-	"fmt"
 	"regexp"
 	"strings"
 )
 
 var ownerPattern = regexp.MustCompile(`^[a-z0-9-]+/[a-z0-9.-]+$`)
 
-// infoMembers is [Info] without its JSON methods.
-type infoMembers Info
-
-// infoDocument is archive.json. Its checksum covers the members by which a recovery chooses among archives, because a
-// changed character in one of them leaves valid JSON.
-type infoDocument struct {
-	infoMembers
-	Checksum string `json:"checksum,omitempty"`
-}
-
-func (i Info) checksum() string {
-	return shortHash(fmt.Sprintf("%s/%s/%s", i.Namespace, i.Name, formatTime(i.Created)), 8)
-}
-
-// MarshalJSON adds the checksum.
-func (i Info) MarshalJSON() ([]byte, error) {
-	return json.Marshal(infoDocument{infoMembers: infoMembers(i), Checksum: i.checksum()})
-}
-
-// UnmarshalJSON fails if the document has changed since it was written. Without a checksum, it can only check that the
-// document is plausible, and that the archive's ID begins with the server's name.
-func (i *Info) UnmarshalJSON(data []byte) error {
-	var document infoDocument
-	if err := json.Unmarshal(data, &document); err != nil {
-		return err
+// readInfo reads archive.json. Without a checksum, it checks that the document is plausible, because a recovery chooses
+// among archives by it. If the object is missing, damaged or of a newer format, the error is a [*Problem].
+func (a *Archive) readInfo(ctx context.Context) (Info, error) {
+	content, err := a.store.Get(ctx, a.Key(infoKey), maxInfoBytes)
+	if err != nil {
+		return Info{}, a.asProblemOfObject(infoKey, err)
 	}
 
-	info := Info(document.infoMembers)
-	info.lacksChecksum = document.Checksum == ""
+	info, err := decodeJSON[Info](a, infoKey, content)
+	if _, _, hasChecksum := cutChecksum(content); err != nil || hasChecksum {
+		return info, err
+	}
+
+	info.lacksChecksum = true
 
 	switch {
-	case !info.lacksChecksum:
-		if document.Checksum != info.checksum() {
-			return errors.New("its content does not match its checksum")
-		}
 	case !ownerPattern.MatchString(info.Namespace+"/"+info.Name) || info.Created.IsZero():
-		return errors.New("its namespace, name or date is missing or not possible")
+		return Info{}, a.newDamage(infoKey, errors.New("its namespace, name or date is missing or not possible"))
 	case !strings.HasPrefix(info.ID, IDPrefix(info.Name)):
-		return errors.New("its name does not match its id")
+		return Info{}, a.newDamage(infoKey, errors.New("its name does not match its id"))
 	}
 
-	*i = info
-
-	return nil
+	return info, nil
 }
 
 // LacksChecksum reports whether archive.json is of release 0.7.0 or earlier, so that damage to its namespace, its date

@@ -150,7 +150,14 @@ func (a *Archive) ReleaseNamed(ctx context.Context, name string) error {
 		return err
 	}
 
-	return a.store.Delete(ctx, a.Key(namedKey(name)))
+	if err := a.store.Delete(ctx, a.Key(namedKey(name))); err != nil {
+		return err
+	}
+
+	// If the index cannot be written, the next retention removes the name.
+	_ = a.removeFromNameIndex(ctx, name)
+
+	return nil
 }
 
 // readNamed reads the document of a named backup. If it is missing or damaged, the error is a [*Problem].
@@ -325,6 +332,18 @@ func (a *Archive) Listing(
 	if problems, err = a.appendSmallObjectProblems(ctx, problems, saved); err != nil {
 		return listing, nil, err
 	}
+
+	lostManifests, err := r.findLostManifests(ctx, timeline, database)
+	if err != nil {
+		return listing, nil, err
+	}
+
+	lostNames, err := a.findLostNames(ctx, names)
+	if err != nil {
+		return listing, nil, err
+	}
+
+	problems = slices.Concat(problems, lostManifests, lostNames)
 
 	certificates := obtainableCertificates{saved: saved, droppedByServer: droppedCertificates}
 	for _, name := range names {

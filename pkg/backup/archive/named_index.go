@@ -61,8 +61,8 @@ func (a *Archive) readNameIndex(ctx context.Context) (nameIndex, error) {
 	}
 }
 
-// RemembersName reports whether the index has the name of a backup. A name stays there until the next retention after
-// its document has gone.
+// RemembersName reports whether the index has the name of a backup. A name whose document is lost stays there until the
+// next retention.
 func (a *Archive) RemembersName(ctx context.Context, name string) (bool, error) {
 	index, err := a.readNameIndex(ctx)
 	return slices.Contains(index.Names, name), err
@@ -92,6 +92,18 @@ func (a *Archive) addToNameIndex(ctx context.Context, name string) error {
 	}
 
 	return err
+}
+
+// removeFromNameIndex records that a name was released, so that its document does not seem lost.
+func (a *Archive) removeFromNameIndex(ctx context.Context, name string) error {
+	index, err := a.readNameIndex(ctx)
+	if err != nil {
+		return err
+	}
+
+	isReleased := func(other string) bool { return other == name }
+
+	return a.updateNameIndex(ctx, index, slices.DeleteFunc(slices.Clone(index.Names), isReleased))
 }
 
 // findUnlistedNames returns the names of the index that a listing omits, although their documents exist.

@@ -93,3 +93,25 @@ func TestNamed_ALostFileShows_AndTheNameGoesWithTheArchive(t *testing.T) {
 	check(err)
 	expect(t, "objects", len(f.store.Keys()), 0)
 }
+
+func TestListing_CallsOnlyALostNameLost(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		end    func(fixture)
+		isLost bool
+	}{
+		"released": {end: func(f fixture) { check(f.ReleaseNamed(f.t.Context(), "old")) }},
+		"expired":  {end: func(f fixture) { f.pruneOnDay(201, allAreGone) }},
+		"deleted":  {end: func(f fixture) { f.store.Remove(f.Key("named/old.json")) }, isLost: true},
+	} {
+		f := withName(t)
+		c.end(f)
+
+		listing, problems, err := f.Listing(t.Context(), "")
+		check(err)
+
+		expect(t, name+": names", len(listing.Named), 0)
+		expect(t, name+": said to be lost", strings.Contains(fmt.Sprint(problems), "named/old.json"), c.isLost)
+	}
+}

@@ -51,6 +51,10 @@ func (a *Archive) newProblem(key string, err error) *Problem {
 	return &Problem{Key: a.Key(key), Err: err}
 }
 
+func (a *Archive) newDamage(key string, cause error) *Problem {
+	return a.newProblem(key, fmt.Errorf("it is damaged: %.200s", cause.Error()))
+}
+
 // asProblemOfObject turns an error that concerns only one object into a [*Problem]. It returns a failure of the store,
 // and nil, unchanged.
 func (a *Archive) asProblemOfObject(key string, err error) error {
@@ -101,8 +105,8 @@ func isStored(putErr error) bool {
 // putJSON writes a document of at most maxBytes as JSON. It never overwrites an object: if one exists with other
 // content, the error is [ErrExists].
 func putJSON[T any](ctx context.Context, archive *Archive, key string, maxBytes int, document T) error {
-	data, err := json.Marshal(document)
-	if err == nil && len(data) >= maxBytes {
+	content, withoutChecksum, err := encodeJSON(document)
+	if err == nil && len(content) > maxBytes {
 		err = fmt.Errorf("it has more than %d bytes", maxBytes)
 	}
 
@@ -110,7 +114,12 @@ func putJSON[T any](ctx context.Context, archive *Archive, key string, maxBytes 
 		return fmt.Errorf("cannot write %s: %w", archive.Key(key), err)
 	}
 
-	return archive.putOnce(ctx, key, append(data, '\n'))
+	err = archive.putOnce(ctx, key, content)
+	if errors.Is(err, ErrExists) { // An earlier release can have written the same document.
+		return archive.putOnce(ctx, key, withoutChecksum)
+	}
+
+	return err
 }
 
 // getJSON reads a document of at most limit bytes. If the object is missing, damaged or of a newer
@@ -126,16 +135,16 @@ func getJSON[T any](ctx context.Context, archive *Archive, key string, limit int
 
 // decodeJSON decodes the content of a document. If that is damaged or of a newer format, the error is a [*Problem].
 func decodeJSON[T any](archive *Archive, key string, data []byte) (document T, err error) {
-	damaged := func(cause error) error {
-		return archive.newProblem(key, fmt.Errorf("it is damaged: %.200s", cause.Error()))
+	if hasWrongChecksum(data) {
+		return document, archive.newDamage(key, errWrongChecksum)
 	}
 
-	// The version is read first, because a newer format need not fit T.
+	// The version is read before the rest, because a newer format need not fit T.
 	var header struct {
 		FormatVersion int `json:"formatVersion"`
 	}
 	if err := json.Unmarshal(data, &header); err != nil {
-		return document, damaged(err)
+		return document, archive.newDamage(key, err)
 	}
 
 	if header.FormatVersion > FormatVersion {
@@ -143,11 +152,11 @@ func decodeJSON[T any](archive *Archive, key string, data []byte) (document T, e
 	}
 
 	if header.FormatVersion < 1 {
-		return document, damaged(errors.New("formatVersion is missing"))
+		return document, archive.newDamage(key, errors.New("formatVersion is missing"))
 	}
 
 	if err := json.Unmarshal(data, &document); err != nil {
-		return document, damaged(err)
+		return document, archive.newDamage(key, err)
 	}
 
 	return document, nil

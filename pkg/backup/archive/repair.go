@@ -3,11 +3,9 @@ package archive
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"math/bits"
 	"slices"
 	"strconv"
 	"strings"
@@ -82,41 +80,25 @@ func (r *repairer) repairInfo(ctx context.Context) error {
 }
 
 // repairDocument repairs a JSON document. It leaves one of a newer format, and a valid one with other content, which
-// another writer can have meant. A difference of a single bit is damage.
+// another writer can have meant. Without a checksum, a difference of a single bit is damage.
 func repairDocument[T any](ctx context.Context, r *repairer, key string, document T) error {
-	original, err := json.Marshal(document)
+	original, withoutChecksum, err := encodeJSON(document)
 	if err != nil {
 		return err
 	}
 
-	return r.repairObject(ctx, key, append(original, '\n'), func(stored, original []byte) bool {
+	return r.repairObject(ctx, key, original, func(stored, _ []byte) bool {
 		if _, err := decodeJSON[T](r.Archive, key, stored); err != nil {
 			return isDamage(err)
 		}
 
-		// An earlier release can have written the document without its last members.
-		members := bytes.TrimSuffix(stored, []byte("}\n"))
-
-		return differInOneBit(members, original[:min(len(members), len(original))])
+		return DifferInOneBit(string(stored), string(withoutChecksum))
 	})
 }
 
 // isDamagedGuide reports whether RESTORE.txt is cut short or altered. A text of another length is another release's.
 func isDamagedGuide(stored, original []byte) bool {
 	return !bytes.Equal(stored, original) && (len(stored) == len(original) || bytes.HasPrefix(original, stored))
-}
-
-func differInOneBit(a, b []byte) bool {
-	if len(a) != len(b) {
-		return false
-	}
-
-	count := 0
-	for i := range a {
-		count += bits.OnesCount8(a[i] ^ b[i])
-	}
-
-	return count == 1
 }
 
 // repairObject writes an object again if it is missing or cold, or if isDamaged says so of its content.

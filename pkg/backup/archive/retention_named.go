@@ -47,11 +47,14 @@ func (p *pruner) pruneNamedBackups(ctx context.Context) error {
 	return deletes.waitAndAddTo(&p.result)
 }
 
-// rememberNames brings the index up to date. A failure does not end the run, because a full store needs the deletions.
+// rememberNames gives the index the names that have not expired. A failure does not end the run, because a full store
+// needs the deletions.
 func (p *pruner) rememberNames(ctx context.Context, documents []Named) {
 	var names []string
 	for i := range documents {
-		names = append(names, documents[i].Name)
+		if !documents[i].KeepUntil.Before(p.Now) {
+			names = append(names, documents[i].Name)
+		}
 	}
 
 	if err := p.updateNameIndex(ctx, p.index, names); err != nil && !errors.Is(err, ErrExists) {

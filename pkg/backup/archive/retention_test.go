@@ -114,7 +114,7 @@ func TestPrune_KeepsTheOlderChainIfOnlyItCanBeReadAtOnce(t *testing.T) {
 		cold     []string
 		wantSets int
 	}{
-		"the full backup is cold":    {cold: []string{"d0x28"}, wantSets: 24 + 6},
+		"the full backup is cold":    {cold: []string{"d0x28"}, wantSets: 23 + 5},
 		"both full backups are cold": {cold: []string{"d0x0", "d0x28"}, wantSets: 35 + 8},
 	} {
 		f := filled(t, 12)

@@ -50,13 +50,22 @@ func (a *Archive) ServerObjects(ctx context.Context) (all []ServerObject, err er
 			return nil, err
 		}
 
-		stamp, _, _ := strings.Cut(object.Key[len(serverFolder):], "_")
-		if at, err := time.Parse(timeLayout, stamp); err == nil && strings.HasSuffix(object.Key, ".json") {
-			all = append(all, ServerObject{Key: object.Key, Time: at, Bytes: object.Size})
+		if set, ok := ParseServerKey(object.Key); ok {
+			set.Bytes = object.Size
+			all = append(all, set)
 		}
 	}
 
 	return all, nil
+}
+
+// ParseServerKey returns the server set with a key that is relative to its archive, and whether the key is that of one.
+func ParseServerKey(key string) (ServerObject, bool) {
+	name, isInFolder := strings.CutPrefix(key, serverFolder)
+	stamp, _, _ := strings.Cut(name, "_")
+	at, err := time.Parse(timeLayout, stamp)
+
+	return ServerObject{Key: key, Time: at}, isInFolder && err == nil && strings.HasSuffix(key, ".json")
 }
 
 // ServerAt returns the newest saved copy of the server's logins, jobs and certificates that is not after a time. The

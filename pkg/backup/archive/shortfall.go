@@ -69,9 +69,20 @@ type restoreEnd struct {
 // findShortfall returns what a restore lacks, or nil. It rests on the problems that the reader has met, and on a
 // listing of the later files.
 func (r *reader) findShortfall(ctx context.Context, end restoreEnd) (*Shortfall, error) {
+	shortfall, err := r.findShortfallAfter(ctx, end, end.until)
+	if shortfall == nil || len(shortfall.Problems) > 0 {
+		return shortfall, err
+	}
+
+	// The log backup that continues a full backup can have ended just before that.
+	return r.findShortfallAfter(ctx, end, end.until.Add(-logOverlap))
+}
+
+// findShortfallAfter blames only backups that ended after a time.
+func (r *reader) findShortfallAfter(ctx context.Context, end restoreEnd, after time.Time) (*Shortfall, error) {
 	folder := end.database.Folder()
 
-	files, err := r.listUnusableFiles(ctx, folder, end.until, end.wanted)
+	files, err := r.listUnusableFiles(ctx, folder, after, end.wanted)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +95,7 @@ func (r *reader) findShortfall(ctx context.Context, end restoreEnd) (*Shortfall,
 
 	for _, problem := range problems {
 		backup, ok := parseBackupKey(problem.Key)
-		isWanted := backup.End.After(end.until) && (end.wanted.IsZero() || !backup.End.After(end.wanted))
+		isWanted := backup.End.After(after) && (end.wanted.IsZero() || !backup.End.After(end.wanted))
 
 		// A backup of an earlier epoch is that of a primary which had been replaced.
 		if ok && isWanted && backup.Epoch >= end.epoch && r.FolderOf(problem.Key) == folder {
@@ -162,7 +173,7 @@ func (r *reader) problemsOfFiles(files []Stray) (problems []*Problem) {
 	return problems
 }
 
-// findFilesInTheWay returns the files without a manifest that may be why a database cannot be restored.
+// findFilesInTheWay returns the refused files, and those without a manifest, that may be why a database cannot be restored.
 func (r *reader) findFilesInTheWay(ctx context.Context, database Database, why *chain.Unreachable) ([]*Problem, error) {
 	var files []Stray
 	var err error
@@ -172,10 +183,9 @@ func (r *reader) findFilesInTheWay(ctx context.Context, database Database, why *
 		files, err = r.listUnusableFiles(ctx, database.Folder(), why.Before, cmp.Or(why.After, why.At))
 	case chain.NoFullBackup, chain.TooEarly:
 		files, err = r.listUnusableFiles(ctx, database.Folder(), time.Time{}, why.At)
+	case chain.TooLate:
+		files, err = r.listUnusableFiles(ctx, database.Folder(), why.Before, time.Time{})
 	}
-
-	// The caller knows the sets that it has refused.
-	files = slices.DeleteFunc(files, func(file Stray) bool { return slices.Contains(r.refusedIDs, file.ID) })
 
 	return r.problemsOfFiles(files), err
 }

@@ -79,7 +79,7 @@ func (g manyFoldersStore) Get(ctx context.Context, key string, limit int64) ([]b
 	data, err := g.Store.Get(ctx, key, limit)
 	text := strings.NewReplacer(
 		originalFolder, folder, original.Family, g.copies[folder].Family, original.Name, g.copies[folder].Name,
-	).Replace(string(data))
+	).Replace(string(archivetest.WithoutChecksum(data)))
 
 	return []byte(text), err
 }

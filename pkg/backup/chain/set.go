@@ -57,6 +57,9 @@ type Set struct {
 	Replica       string    `json:"replica,omitempty"`
 	// Run identifies the process of the instance manager that took the backup.
 	Run string `json:"run,omitempty"`
+	// ServerSet is the key, relative to the archive, of the newest copy of the logins and jobs when the backup began.
+	// It shows a recovery that this copy is lost.
+	ServerSet string `json:"serverSet,omitempty"`
 	// Quiet is set behind a hole. It keeps the idle time before the hole restorable, which no log backup covers.
 	Quiet Quiet `json:"quiet,omitzero"`
 

@@ -368,6 +368,15 @@ func (p *planner) finishPlan(ctx context.Context, candidates []*candidate) error
 		p.Notes = append(p.Notes, c.notes...)
 	}
 
+	var newestServerSet string
+	for _, c := range candidates {
+		newestServerSet = max(newestServerSet, c.lastSet.ServerSet)
+	}
+
+	if err := p.noteLostServerSet(ctx, newestServerSet); err != nil {
+		return err
+	}
+
 	p.noteShortfalls(candidates)
 	p.prependSummaryNotes(candidates)
 

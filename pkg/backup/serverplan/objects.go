@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -94,6 +95,30 @@ func (p *planner) loadServerObjects(ctx context.Context) error {
 	p.addNote("archive %s has no logins, jobs or certificates, so only databases are restored", p.Archive)
 
 	return nil
+}
+
+// noteLostServerSet names a server set that a manifest proves to have existed, if the plan has taken an older one for
+// lack of it.
+func (p *planner) noteLostServerSet(ctx context.Context, key string) error {
+	set, ok := archive.ParseServerKey(key)
+
+	isWanted := p.request.At.IsZero() || !set.Time.After(p.request.At)
+	if !ok || !isWanted || !set.Time.After(p.objects.Time) {
+		return nil
+	}
+
+	// A source that still runs can have saved it since the sets were listed.
+	_, err := p.archive.GetServer(ctx, set)
+	if errors.Is(err, store.ErrNotFound) {
+		p.addLack("the logins and jobs of %s are not restored, and later certificates can be missing: %v",
+			humanize.Exact(set.Time), err)
+	}
+
+	if _, isOfObject := errors.AsType[*archive.Problem](err); isOfObject {
+		return nil
+	}
+
+	return err
 }
 
 // noteMissingKey adds notes to the plan about what cannot be restored without the recovery key: passwords, jobs and

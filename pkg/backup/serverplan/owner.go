@@ -2,7 +2,6 @@ package serverplan
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
 	"strings"
 	"time"
@@ -42,7 +41,7 @@ func beganAfterEndOf(later, earlier archive.Summary) bool {
 func withoutDoubtfulOwners(all []archive.Summary, namespace, name string) []archive.Summary {
 	result := slices.Clone(all)
 	for i, s := range all {
-		if !s.LacksChecksum() || !differByOneBit(s.Namespace+"/"+s.Name, namespace+"/"+name) {
+		if !s.LacksChecksum() || !archive.DifferInOneBit(s.Namespace+"/"+s.Name, namespace+"/"+name) {
 			continue
 		}
 
@@ -59,17 +58,4 @@ func withoutDoubtfulOwners(all []archive.Summary, namespace, name string) []arch
 	}
 
 	return result
-}
-
-func differByOneBit(a, b string) bool {
-	if len(a) != len(b) {
-		return false
-	}
-
-	count := 0
-	for i := range len(a) {
-		count += bits.OnesCount8(a[i] ^ b[i])
-	}
-
-	return count == 1
 }

@@ -33,6 +33,8 @@ type Request struct {
 	OwnStore store.Store
 	// UploadedBy, if set, makes [Survey] take a later file without a manifest for an upload in progress.
 	UploadedBy time.Time
+	// NamedServerSet is, for a survey, the newest server set that the manifests of the restored backups name.
+	NamedServerSet string
 }
 
 func (r *Request) lacksKey() bool { return r.Key == nil && !r.ServerHasKey }

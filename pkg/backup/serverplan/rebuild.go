@@ -61,6 +61,10 @@ func (l Lineage) choose(namedID string) (archiveContents, error) {
 	}
 
 	switch {
+	case len(l) > 1 && l[0].unusableRecord() != "":
+		return archiveContents{}, l.likeliestFirst().refuse(backup.ObstacleSeveralArchives,
+			"without a readable %s, nothing shows that the newest archive of this server has replaced "+
+				"the earlier ones: %s", l[0].unusableRecord(), l)
 	case len(l) > 1:
 		return archiveContents{}, l.likeliestFirst().refuse(backup.ObstacleSeveralArchives,
 			"nothing shows that the newest archive of this server has replaced the earlier ones: %s", l)
@@ -70,6 +74,18 @@ func (l Lineage) choose(namedID string) (archiveContents, error) {
 	}
 
 	return l[0], nil
+}
+
+// unusableRecord returns the key of the object that should say whose archive this is or how it began, but does not.
+func (c archiveContents) unusableRecord() string {
+	switch {
+	case c.Name == "":
+		return c.ID + "/archive.json"
+	case c.origin == "":
+		return c.ID + "/origin.json"
+	}
+
+	return ""
 }
 
 // checkNamedArchive refuses if a person has named an archive that the chosen one has replaced with other databases. The

@@ -17,6 +17,10 @@ func Survey(ctx context.Context, source *archive.Archive, request Request) (Plan
 		return Plan{}, Objects{}, err
 	}
 
+	if err := p.noteLostServerSet(ctx, request.NamedServerSet); err != nil {
+		return Plan{}, Objects{}, err
+	}
+
 	listed, err := p.listUserDatabases(ctx)
 	if err != nil {
 		return Plan{}, Objects{}, err

@@ -219,6 +219,10 @@ func (r *jobRunner) draftManifest(db *database, choice rules.Choice) chain.Set {
 		copyTermInto(&set, r.terms.current)
 	}
 
+	if r.deps.NewestServerSet != nil {
+		set.ServerSet = r.deps.NewestServerSet(r.policy.Archive)
+	}
+
 	return set
 }
 

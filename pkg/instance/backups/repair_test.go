@@ -187,7 +187,7 @@ func TestRepair_DatesTheArchiveByItsObjectsOnANewVolume(t *testing.T) {
 func TestRepair_LeavesWhatOthersHaveWritten(t *testing.T) {
 	for name, content := range map[string]string{
 		"a newer format": `{"formatVersion":2,"id":7}`,
-		"another owner":  `{"formatVersion":1,"id":"ag1-test01","namespace":"other","name":"ag1",` +
+		"another owner": `{"formatVersion":1,"id":"ag1-test01","namespace":"other","name":"ag1",` +
 			`"created":"1999-01-01T00:00:00Z"}`,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -37,6 +37,8 @@ type Deps struct {
 	Keys func() *ag.Keys
 	// SaveCertificate returns nil once the archive has the certificate with a thumbprint.
 	SaveCertificate func(ctx context.Context, own spool.OwnStore, thumbprint string) error
+	// NewestServerSet returns the key of the last copy of the logins and jobs in an archive, or "". It can be nil.
+	NewestServerSet func(archiveID string) string
 	Hooks           []Hook
 	Encryption      Encryption
 	Seeding         Seeding

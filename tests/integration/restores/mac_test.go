@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive/archivetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -19,6 +20,7 @@ import (
 func (w *world) removeMAC(s chain.Set) {
 	for _, key := range w.memory.Keys() {
 		if text, _ := w.memory.Peek(key); strings.Contains(key, "/catalog/") && strings.Contains(key, s.ID) {
+			text = archivetest.WithoutChecksum(text)
 			w.memory.Poke(key, bytes.Replace(text, []byte(`,"mac":"`+s.MAC+`"`), nil, 1))
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -54,6 +55,8 @@ type Saver struct {
 	saving chan struct{}
 	// cache is nil until the archive was opened.
 	cache *archiveCache
+	// newestKey is the store's key of the last set that was written.
+	newestKey atomic.Pointer[string]
 }
 
 // archiveCache is what the Saver knows about the archive and its last set. It is valid only while no other server can
@@ -200,11 +203,23 @@ func (s *Saver) Save(ctx context.Context, ownStore spool.OwnStore) error {
 	}
 
 	cache.rememberSet(set, secrets, cache.archive.Key(stored.Key))
+	s.newestKey.Store(new(cache.lastSetKey))
 	cache.lastSetSum = sha256.Sum256(data)
 	cache.lastSetDigest = digest
 	cache.exportErr = exportErr
 
 	return exportErr
+}
+
+// NewestSetIn returns the key, relative to an archive, of the last set that was written to it, or "". It does not wait.
+func (s *Saver) NewestSetIn(archiveID string) string {
+	if key := s.newestKey.Load(); key != nil {
+		if relative, isInArchive := strings.CutPrefix(*key, archiveID+"/"); isInArchive {
+			return relative
+		}
+	}
+
+	return ""
 }
 
 // rememberSet records what a set that was just stored under key contains, so that later calls can tell which

@@ -82,9 +82,11 @@ func (r *Recoverer) openIfReady() error {
 	}
 
 	until := r.follower.dataTime(rec)
+
 	lacks := r.listLacks(rec)
 	err := r.updateRecord(func(next *record) {
 		next.Standby.Opened = true
+
 		next.Plan.Lacks = lacks
 		next.Plan.Until = until
 		if !cutover.request.AllowDataLoss {

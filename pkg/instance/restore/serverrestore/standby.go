@@ -173,12 +173,13 @@ func (r *Recoverer) surveySource(ctx context.Context, task ag.RecoverTask) error
 	}
 
 	plan, objects, err := serverplan.Survey(ctx, source, serverplan.Request{
-		Recovery:     task.From,
-		Name:         r.Config.Name,
-		Contained:    r.Config.Containment(),
-		IsBasicGroup: r.isBasicGroup(),
-		Key:          key,
-		UploadedBy:   follower.uploadsEndedBy(r.now()),
+		Recovery:       task.From,
+		Name:           r.Config.Name,
+		Contained:      r.Config.Containment(),
+		IsBasicGroup:   r.isBasicGroup(),
+		Key:            key,
+		UploadedBy:     follower.uploadsEndedBy(r.now()),
+		NamedServerSet: follower.namedServerSet(),
 	})
 	if err != nil {
 		return err
@@ -234,6 +235,15 @@ func (f *follower) uploadsEndedBy(now time.Time) time.Time {
 	}
 
 	return now.Add(-time.Minute)
+}
+
+// namedServerSet returns the newest server set that the manifests of the restored backups name, or "".
+func (f *follower) namedServerSet() (key string) {
+	for _, status := range f.statuses {
+		key = max(key, status.Last.ServerSet)
+	}
+
+	return key
 }
 
 // isSurveyDue reports whether a standby must read the source's databases and server objects again. newestSetKey
