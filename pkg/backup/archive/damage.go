@@ -18,6 +18,8 @@ const (
 	noteExtension = ".txt"
 	// manifestTag is the tag of a note about a manifest. Such a note only makes readers read that manifest.
 	manifestTag = "manifest"
+	// suspectTag is the tag of a note with which a secondary asks the primary to check a backup.
+	suspectTag = "suspect"
 )
 
 // notedSet identifies the set that a damage note is about.
@@ -143,8 +145,12 @@ func (r *reader) verifySet(ctx context.Context, listed *listedSet) error {
 }
 
 // examineNotedSet returns why a set with a damage note cannot be used, if it cannot. The note is obsolete if the set
-// is whole again, or has been deleted.
-func (r *reader) examineNotedSet(ctx context.Context, noted notedSet) (_ *Problem, isObsolete bool, _ error) {
+// is whole again, or has been deleted. If downloadInto is not nil, a download of the files adds to these findings.
+func (r *reader) examineNotedSet(
+	ctx context.Context,
+	noted notedSet,
+	downloadInto *Findings,
+) (_ *Problem, isObsolete bool, _ error) {
 	for _, kind := range []chain.Kind{chain.Log, chain.Full} {
 		query := store.Query{Prefix: kindFolder(noted.folder, kind) + noted.stem + "_"}
 		for manifest, err := range r.listSorted(ctx, query) {
@@ -160,6 +166,10 @@ func (r *reader) examineNotedSet(ctx context.Context, noted notedSet) (_ *Proble
 			err = r.verifySet(ctx, &listed)
 			if problem, ok := errors.AsType[*Problem](err); ok {
 				return problem, false, nil
+			}
+
+			if err == nil && downloadInto != nil {
+				err = r.checkSuspectedSet(ctx, &listed, downloadInto)
 			}
 
 			return nil, err == nil, err

@@ -26,7 +26,7 @@ func (f fixture) noteDamage(damaged chain.Set) server {
 	file := damaged.Files[0]
 	file.Key = f.Key(file.Key)
 	findings.AddFile(file, must(f.store.Stat(ctx, file.Key)))
-	expect(f.t, "noted objects", len(must(own.ReviewDamage(ctx, findings)).Problems), 1)
+	expect(f.t, "noted objects", len(must(own.ReviewDamage(ctx, findings, true)).Problems), 1)
 
 	return server{Archive: own, findings: findings}
 }
@@ -70,7 +70,7 @@ func TestDamageNote_WorksWhateverItHolds(t *testing.T) {
 
 			next := must(f.Next(t.Context(), chain.Position{Last: sets[1]}, nil))
 			expect(t, "the steps of a standby", len(next.Steps), 0)
-			expect(t, "noted objects", len(must(own.ReviewDamage(t.Context(), own.findings)).Problems), 1)
+			expect(t, "noted objects", len(must(own.ReviewDamage(t.Context(), own.findings, true)).Problems), 1)
 		})
 	}
 }
@@ -102,7 +102,7 @@ func TestDamageNote_KeepsTheOlderFullBackupUntilBothExpire(t *testing.T) {
 	f.put(set("f3", "a", "a", 201, 10, 11))
 	f.put(set("l6", "a", "a", 400, 9, 12))
 	must(f.Prune(t.Context(), retention(hour(400), 2)))
-	must(own.ReviewDamage(t.Context(), own.findings))
+	must(own.ReviewDamage(t.Context(), own.findings, true))
 	expect(t, "the damaged file", f.key("data", "f2"), "")
 	expect(t, "its note", f.key("damaged", "f2"), "")
 }
@@ -116,7 +116,7 @@ func TestDamageNote_IsDeletedOnlyOnceIfTheStoreRefuses(t *testing.T) {
 	f.store.SetFaults(storetest.Faults{RefuseDeletes: true})
 
 	for range 3 {
-		must(own.ReviewDamage(t.Context(), own.findings))
+		must(own.ReviewDamage(t.Context(), own.findings, true))
 	}
 
 	expect(t, "deletes", f.store.Requests().Delete, 1)

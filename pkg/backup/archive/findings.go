@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 )
 
-const noteText = "kubectl-mssql has found the backup with this name damaged, and offers it to no restore.\n" +
+const noteText = "kubectl-mssql has found signs of damage in the backup with this name.\n" +
 	"It deletes this note when the backup is whole again. If the note is wrong, delete it.\n"
 
 // Findings is the damage that one process has found in its own store. A finding counts for that process at once, and
@@ -83,6 +83,10 @@ func (f *Findings) forgetIf(isObsolete func(key string, state noteState) bool) {
 	maps.DeleteFunc(f.states, isObsolete)
 }
 
+func (f *Findings) forget(key string) {
+	f.forgetIf(func(other string, _ noteState) bool { return other == key })
+}
+
 // unwrittenBelow returns the keys of the notes with a prefix that are still to be written.
 func (f *Findings) unwrittenBelow(prefix string) (keys []string) {
 	f.mu.Lock()
@@ -150,12 +154,20 @@ type DamageReview struct {
 	Problems []*Problem
 	// WriteErr is why a note is not in the store yet.
 	WriteErr error
+	// AwaitsOwner is true if the archive's owner has yet to check a backup that a secondary suspects.
+	AwaitsOwner bool
 }
 
 // ReviewDamage examines each backup that has a damage note. It writes the notes of new findings, and deletes those of
 // backups that are whole again or gone. Without any note it takes one request. The archive's store must come from
-// [Findings.Watch].
-func (a *Archive) ReviewDamage(ctx context.Context, findings *Findings) (DamageReview, error) {
+// [Findings.Watch]. isOwner is true for a primary or an instance, and only their findings count for other readers.
+func (a *Archive) ReviewDamage(ctx context.Context, findings *Findings, isOwner bool) (DamageReview, error) {
+	if !isOwner {
+		if err := a.reportSuspicions(ctx, findings); err != nil {
+			return DamageReview{}, err
+		}
+	}
+
 	r := a.newReader()
 
 	notes, err := r.listDamageNotes(ctx)
@@ -175,13 +187,25 @@ func (a *Archive) ReviewDamage(ctx context.Context, findings *Findings) (DamageR
 
 	var review DamageReview
 	for _, set := range slices.SortedFunc(maps.Keys(notes), byName) {
-		problem, isObsolete, err := r.examineNotedSet(ctx, set)
+		var downloadInto *Findings
+
+		isSuspected := slices.Contains(notes[set], set.noteKey(suspectTag))
+		if isSuspected && isOwner {
+			downloadInto = findings
+		}
+
+		problem, isObsolete, err := r.examineNotedSet(ctx, set, downloadInto)
 		if err != nil {
 			return DamageReview{}, err
 		}
 
 		if problem != nil {
 			r.reportProblem(problem)
+		}
+
+		if !isOwner {
+			review.AwaitsOwner = review.AwaitsOwner || isSuspected
+			continue
 		}
 
 		for _, key := range notes[set] {
@@ -228,5 +252,5 @@ func (a *Archive) deleteNote(ctx context.Context, findings *Findings, key string
 	case noteUnwritten:
 	}
 
-	findings.forgetIf(func(other string, _ noteState) bool { return other == key })
+	findings.forget(key)
 }

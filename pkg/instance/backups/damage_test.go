@@ -194,6 +194,27 @@ func TestDamage_ThatASecondaryFindsIsClosedByThePrimary(t *testing.T) {
 	})
 }
 
+func TestDamage_ThatOnlyASecondarySeesCondemnsNoBackup(t *testing.T) {
+	inWorld(t, setup{replicas: 2}, func(w *world) {
+		log, moment, putBack := w.withDamagedLog()
+		_ = w.nodes[1].download(log)
+		time.Sleep(time.Minute)
+
+		if err := w.primary().planRestore(moment); err != nil || len(w.keysWith("/damaged/", "_suspect")) != 1 {
+			t.Errorf("the notes are %s, and the plan ends with %v", w.keysWith("/damaged/"), err)
+		}
+
+		putBack()
+		time.Sleep(time.Hour)
+		w.wantData("orders", "F")
+		w.noProblem()
+
+		if notes := w.keysWith("/damaged/"); len(notes) > 0 {
+			t.Errorf("these notes stay: %s", notes)
+		}
+	})
+}
+
 func TestDamage_IsForgottenWhenAPersonDeletesItsNote(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		log, moment, _ := w.withDamagedLog()

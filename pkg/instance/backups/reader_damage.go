@@ -19,30 +19,31 @@ type damageReview struct {
 	job backgroundJob
 	// isRequested is true if the next review must not wait for its time.
 	isRequested bool
-	// hasFailed is true if the last review could not read the archive.
-	hasFailed bool
+	// isUnfinished is true if the last review has failed, or the primary has yet to check a suspected backup.
+	isUnfinished bool
 	// problems are the noted objects that the last review has found unusable.
 	problems []*archive.Problem
 	// hasNewsForKeeper is true if problems has changed since the kept backups were last checked.
 	hasNewsForKeeper bool
 }
 
-// reviewDamageIfDue writes the notes of the damage that this server has found, learns of the notes that other replicas
-// have written, and deletes those that are obsolete. A secondary does so at rest only while it knows of damage.
+// reviewDamageIfDue writes the notes of the damage that this server has found, checks the backups that secondaries
+// suspect, and deletes obsolete notes. A secondary reviews at rest only while it knows of damage.
 func (r *archiveReader) reviewDamageIfDue() {
 	review := &r.damageReview
 
-	isRecurring := r.ownsArchive() || len(review.problems) > 0 || review.hasFailed
+	isRecurring := r.ownsArchive() || len(review.problems) > 0 || review.isUnfinished
 	isDue := review.isRequested || (isRecurring && r.isDue(&review.job))
 	if review.job.isRunning || !isDue {
 		return
 	}
 
 	review.isRequested = false
-	arch := r.store.archive
+	arch, isOwner := r.store.archive, r.ownsArchive()
 
-	r.startBackgroundJob(&review.job, repairInterval, storeTimeout, func(ctx context.Context) func() {
-		result, err := arch.ReviewDamage(ctx, &r.findings)
+	// A review can download a backup of any size.
+	r.startBackgroundJob(&review.job, repairInterval, noTimeout, func(ctx context.Context) func() {
+		result, err := arch.ReviewDamage(ctx, &r.findings, isOwner)
 		r.LogOnce("backups: notes about damage", errors.Join(err, result.WriteErr))
 
 		return func() {
@@ -50,7 +51,7 @@ func (r *archiveReader) reviewDamageIfDue() {
 				review.job.dueAt = r.monotonicNow() + noteRetryPause
 			}
 
-			review.hasFailed = err != nil
+			review.isUnfinished = err != nil || result.AwaitsOwner
 			if err == nil {
 				r.recordNotedDamage(result.Problems)
 			}

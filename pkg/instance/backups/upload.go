@@ -26,6 +26,8 @@ const (
 	maxParallelLogUploads = 4
 	// storeTimeout limits work that consists of a few small requests.
 	storeTimeout = 5 * time.Minute
+	// noTimeout is for a transfer of any size, whose deadline is on its progress.
+	noTimeout = math.MaxInt64
 	// uploadStallTimeout ends an upload that does not advance. It is long, because a store shows no progress
 	// while it joins the parts.
 	uploadStallTimeout = 48 * time.Hour
@@ -93,8 +95,6 @@ func (u *uploader) startUpload(entry *spooledBackup) {
 	var untilEvicted context.Context
 	untilEvicted, entry.stopUpload = context.WithCancel(context.Background())
 	saveCertificates := u.certificates.prepareSaving(u.certificates.filterToSave(thumbprintsOf(&set)))
-
-	const noTimeout = math.MaxInt64
 
 	u.startWorker(noTimeout, func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
