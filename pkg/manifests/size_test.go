@@ -4,10 +4,12 @@ import (
 	"os"
 	"testing"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/kubectl-mssql/kubectl-mssql/deploy/dashboards"
 )
 
-// kubectl apply stores a copy of the object in an annotation, and annotations are limited to 256 KiB.
+// kubectl apply stores the object as JSON in an annotation, and annotations are limited to 256 KiB.
 func TestCRDs_FitIntoKubectlApply(t *testing.T) {
 	t.Parallel()
 
@@ -18,6 +20,10 @@ func TestCRDs_FitIntoKubectlApply(t *testing.T) {
 
 	for _, e := range entries {
 		text, err := os.ReadFile("crd/" + e.Name())
+		if err == nil {
+			text, err = yaml.YAMLToJSON(text)
+		}
+
 		if err != nil || len(text) >= 256<<10 {
 			t.Errorf("%s has %d KiB, and must stay under 256 (%v)", e.Name(), len(text)>>10, err)
 		}
