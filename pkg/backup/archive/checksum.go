@@ -31,7 +31,7 @@ func encodeJSON[T any](document T) (content, withoutChecksum []byte, err error) 
 		append(object, '\n'), nil
 }
 
-// cutChecksum splits the content of a document. One that a tool has formatted anew counts as having no checksum.
+// cutChecksum splits the content of a document. One that a tool has reformatted counts as having no checksum.
 func cutChecksum(content []byte) (members []byte, checksum string, found bool) {
 	rest, hasEnd := bytes.CutSuffix(content, []byte(checksumEnd))
 	if !hasEnd || len(rest) < checksumDigits {

@@ -3,8 +3,8 @@ package archive
 import (
 	"cmp"
 	"context"
+	"path"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
@@ -69,9 +69,12 @@ func (r *reader) explainContinuation(ctx context.Context, next chain.Continuatio
 		nextKind = chain.Full
 	}
 
+	folderOfNextKind := r.Key(kindFolder(DatabaseOf(*head).Folder(), nextKind))
+
 	for _, problem := range r.sortedProblems() {
 		backup, _ := parseBackupKey(problem.Key)
-		isOfNextKind := strings.HasPrefix(problem.Key, r.Key(kindFolder(DatabaseOf(*head).Folder(), nextKind)))
+		folder, _ := path.Split(problem.Key)
+		isOfNextKind := folder == folderOfNextKind
 
 		if isOfNextKind && backup.Epoch >= head.Epoch && backup.End.After(head.RestorableUntil()) {
 			next.Newer = laterOf(next.Newer, backup.End)

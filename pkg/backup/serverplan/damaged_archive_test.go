@@ -219,7 +219,7 @@ func TestChooseForRebuild_TrustsNoDamagedOrigin(t *testing.T) {
 	s := newServers(t)
 	s.run("demo-a", "10", "", "orders")
 	s.run("demo-b", "11", backup.OriginRestore, "orders")
-	s.store.Poke("demo-b/origin.json", []byte(`{"formatVersion":1,"origin":"Restord"}`))
+	s.store.Poke("demo-b/origin.json", []byte(`{"formatVersion":1,"origin":"Sestore"}`))
 
 	if got := s.rebuild(backup.Rebuild{}, s.key, "20:00:00"); got != "SeveralArchives [demo-b demo-a]" {
 		t.Error(got)

@@ -41,6 +41,7 @@ var unconfined = map[string]string{
 	"pkg/sql/tsql OwnDatabase": "it makes the owner that a confined session needs; " +
 		"docs/concepts/security.md names the limit",
 	"pkg/sql/tsql grantConnectOnForeignEndpoint": "its EXEC runs a GRANT in master",
+	"pkg/sql/tsql RestartLogChainManually":       "a person runs it, and CHECKPOINT is no event for triggers",
 	"pkg/sql/tsql CloseSourceManually":           "a person runs it, in master of another server",
 	"pkg/sql/tsql restore_script.go":             "a person runs it, in master of another server",
 	"pkg/sql/tsql OpenSourceManually":            "a person runs it, in master of another server",

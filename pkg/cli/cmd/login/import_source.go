@@ -178,7 +178,7 @@ func (s *source) readLogins(ctx context.Context, streams *iostreams.IOStreams) (
 
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	dialer := &mssql.Dialer{AppName: appName}
+	dialer := newDialer()
 
 	conn, err := dialer.Dial(ctx, s.address, mssql.Login{User: s.login, Password: fixedPassword(password), TLS: s.tls})
 	if err != nil {

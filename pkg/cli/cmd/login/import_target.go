@@ -21,10 +21,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
-const (
-	appName                = "kubectl mssql login import"
-	targetPasswordVariable = "MSSQL_PASSWORD"
-)
+const targetPasswordVariable = "MSSQL_PASSWORD"
+
+func newDialer() *mssql.Dialer { return &mssql.Dialer{AppName: "kubectl mssql login import"} }
 
 // fixedPassword wraps a known password in the callback that mssql.Login expects.
 func fixedPassword(password string) func(context.Context) (string, error) {
@@ -131,7 +130,7 @@ func (t *target) withSession(ctx context.Context, replica string, use func(mssql
 		login.Database = t.contained.Master()
 	}
 
-	conn, err := (&mssql.Dialer{AppName: appName}).Dial(ctx, tunnel.Addr(), login)
+	conn, err := newDialer().Dial(ctx, tunnel.Addr(), login)
 	if err != nil {
 		return exit.With(exit.Of(err), "--target-login names another login",
 			fmt.Errorf("cannot log in to %s as %s: %w", replica, t.login, err))
