@@ -4061,6 +4061,10 @@ spec:
                               command:
                                 description: Command for it.
                                 type: string
+                              continues:
+                                description: Whether the step is taken after the one
+                                  before it, and not in its place.
+                                type: boolean
                               cost:
                                 description: What the risk amounts to.
                                 type: string
@@ -6333,6 +6337,10 @@ spec:
                               command:
                                 description: Command for it.
                                 type: string
+                              continues:
+                                description: Whether the step is taken after the one
+                                  before it, and not in its place.
+                                type: boolean
                               cost:
                                 description: What the risk amounts to.
                                 type: string
@@ -10188,6 +10196,10 @@ spec:
                               command:
                                 description: Command for it.
                                 type: string
+                              continues:
+                                description: Whether the step is taken after the one
+                                  before it, and not in its place.
+                                type: boolean
                               cost:
                                 description: What the risk amounts to.
                                 type: string
@@ -11465,6 +11477,10 @@ spec:
                               command:
                                 description: Command for it.
                                 type: string
+                              continues:
+                                description: Whether the step is taken after the one
+                                  before it, and not in its place.
+                                type: boolean
                               cost:
                                 description: What the risk amounts to.
                                 type: string

@@ -48,6 +48,8 @@ type FindingStep struct {
 	Cost string `json:"cost,omitempty"`
 	// Whether the command only shows more.
 	OnlyLooks bool `json:"onlyLooks,omitempty"`
+	// Whether the step is taken after the one before it, and not in its place.
+	Continues bool `json:"continues,omitempty"`
 }
 
 // ReplicaStateMissing is the state of a replica that has no pod.

@@ -326,6 +326,7 @@ func TestRecovery(t *testing.T) {
 		"a rebuild finds the archive by the server's name":       rebuildComesBack,
 		"a backup that arrives late is restored by the next run": lateBackup,
 		"a failed database is named and never replaced":          failedDatabase,
+		"a database stops before a damaged log that was removed": removedDamagedLog,
 		"a volume grows for the databases":                       volumeGrows,
 		"a named backup has no later rows":                       namedComesBack,
 		"a group takes the restored databases without a person":  groupComesBack,
@@ -553,6 +554,32 @@ func lateBackup(t *testing.T, lost lostServer) {
 	n.restart()
 	n.recover(0, lost.task(), backup.RecoveryDone)
 	n.expect(map[string]string{"SELECT COUNT(*) FROM stock.dbo.t": "2"})
+}
+
+func removedDamagedLog(t *testing.T, lost lostServer) {
+	t.Helper()
+
+	var newestLog string
+	for _, key := range lost.store.Keys() {
+		if strings.Contains(key, "/data/stock-") && strings.HasSuffix(key, ".trn") {
+			newestLog = key
+		}
+	}
+
+	content, _ := lost.store.Peek(newestLog)
+	lost.store.Poke(newestLog, make([]byte, len(content)))
+
+	n := startNewServers(t, lost.store, 1, nil)
+	n.recover(0, lost.task(), backup.RecoveryIncomplete)
+
+	lost.store.Remove(newestLog)
+	n.restart()
+
+	if report := n.recover(0, lost.task(), backup.RecoveryDone); !strings.Contains(report.Notes[0], newestLog) {
+		t.Errorf("the first note does not name the lost backup: %q", report.Notes)
+	}
+
+	n.expect(map[string]string{"SELECT COUNT(*) FROM stock.dbo.t": "0", "SELECT COUNT(*) FROM orders.dbo.t": "1"})
 }
 
 func failedDatabase(t *testing.T, lost lostServer) {

@@ -359,6 +359,10 @@ spec:
                               command:
                                 description: Command for it.
                                 type: string
+                              continues:
+                                description: Whether the step is taken after the one
+                                  before it, and not in its place.
+                                type: boolean
                               cost:
                                 description: What the risk amounts to.
                                 type: string

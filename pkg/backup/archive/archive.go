@@ -110,7 +110,7 @@ func Open(ctx context.Context, objectStore store.Store, id string) (*Archive, er
 	}
 
 	// One object with any of these prefixes proves that the archive exists.
-	for _, prefix := range []string{infoKey, setsFolder, termsFolder} {
+	for _, prefix := range []string{infoKey, setsFolder, termsFolder, dataFolder, serverFolder} {
 		for _, err := range archive.listSorted(ctx, store.Query{Prefix: prefix}) {
 			if err != nil {
 				return nil, err

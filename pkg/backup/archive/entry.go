@@ -241,7 +241,10 @@ func (f *nameFacts) arePossible() bool {
 	sizeIsValid := f.bytes >= 0 && f.bytes <= maxSetBytes
 	endsAfterStart := f.finish >= f.end && !f.lastLSN.Less(f.firstLSN)
 
-	return identityIsValid && sizeIsValid && endsAfterStart
+	// The last field is where a program marks its copy of a file, as in "NAME (1).json".
+	endsWithTag := strings.Trim(f.baseGUID, "0123456789abcdef") == ""
+
+	return identityIsValid && sizeIsValid && endsAfterStart && endsWithTag
 }
 
 // outlineSet builds a set from the name of its manifest, which saves reading the manifest. The name lacks the database,

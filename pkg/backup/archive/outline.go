@@ -389,6 +389,8 @@ func (b *outlineBuilder) checkListedFiles(ctx context.Context, set *listedSet, c
 
 	key := dataPrefix(set.folder, set.stem) + fileExtension(set.kind())
 	switch {
+	case len(files) > 1: // One of them can be a copy, which the manifest does not name.
+		return b.verifySet(ctx, set)
 	case len(files) > 0:
 		return b.newProblem(key, newWrongSizeError(size, set.bytes))
 	case cursor.ended && b.rechecks < extraSetsToExamine: // The set can be newer than the listing of the files.

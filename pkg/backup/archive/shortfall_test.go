@@ -71,3 +71,29 @@ func TestPlan_LacksNothingForAFileThatLaterBackupsMakeNeedless(t *testing.T) {
 		t.Errorf("the plan lacks %v, and has the problems %v", plan.Shortfall, plan.Problems)
 	}
 }
+
+func TestPlan_LosesNothingToACopyBesideAnObject(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct{ folder, ending, copiedEnding string }{
+		"a numbered manifest": {folder: "catalog", ending: ".json", copiedEnding: " (1).json"},
+		"a saved file":        {folder: "data", ending: ".trn", copiedEnding: ".trn.orig"},
+	} {
+		f := empty(t)
+		f.put(set("f0", "db", "A", 0, 5, 10))
+		f.put(set("l1", "db", "A", 1, 5, 20))
+		f.put(set("l2", "db", "A", 2, 20, 30))
+
+		key := f.key(c.folder, "l2")
+		content, _ := f.store.Peek(key)
+		f.store.Poke(strings.TrimSuffix(key, c.ending)+c.copiedEnding, content)
+
+		plan := must(f.plan("db", time.Time{}))
+		expect(t, name+": steps", ids(plan.Restore), "f0 l1 l2")
+		expect(t, name+": lacks something", plan.Shortfall != nil, false)
+
+		timeline, _, err := f.Timeline(t.Context())
+		check(err)
+		expect(t, name+": the end of the timeline", timeline.Databases[0].Windows[0].Until, hour(2))
+	}
+}

@@ -237,3 +237,15 @@ func TestReleased_ARecoveryPassesOverNoArchiveWithoutOwner(t *testing.T) {
 		}
 	})
 }
+
+func TestMake_NamesANewerArchiveThatHasOnlyItsFiles(t *testing.T) {
+	s := restoredOnce(t)
+
+	for _, key := range s.store.Keys() {
+		if strings.HasPrefix(key, "demo-b/") && !strings.HasPrefix(key, "demo-b/data/") {
+			s.store.Remove(key)
+		}
+	}
+
+	s.expectNotPassedOver("without any document")
+}

@@ -118,7 +118,8 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 				status.RestoredDatabases, humanize.Count(status.TotalDatabases, "database"), describeFailures(status)) +
 				p.server.DescribeUnfitAnnotation(v1alpha1.AnnotationEndRestore, string(p.server.UID)),
 			Steps: []advice.Step{
-				advice.Do("To try again", advice.On(p.server.Namespace, "pod", p.firstReplica()).Delete()),
+				advice.Do("Put a damaged backup back, or move it out of the store to stop before it. To try again",
+					advice.On(p.server.Namespace, "pod", p.firstReplica()).Delete()),
 				advice.Do("To continue without them", p.callOffCommand()).
 					Losing("applications do not find them; their backups stay in archive " + status.Archive),
 			},

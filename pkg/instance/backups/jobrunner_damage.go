@@ -55,22 +55,22 @@ func (r *jobRunner) stepsAfterLogDamage(commands advice.Server, db rules.Facts) 
 	backUp := commands.BackUpDatabase(db.Name)
 	steps := []advice.Step{
 		advice.Do("Save the commits in a full backup", backUp),
-		advice.Do("Then check the data", commands.Query(replica, tsql.CheckDatabaseManually(db.Name))),
+		advice.Then("Check the data", commands.Query(replica, tsql.CheckDatabaseManually(db.Name))),
 	}
 
 	if db.InGroup { // SQL Server refuses SIMPLE recovery in a group.
 		steps = append(steps,
-			advice.Do("Then fail over, because a secondary has its own log", commands.Failover()).
-				Interrupting("it loses nothing"),
+			advice.Then("Fail over, because a secondary has its own log", commands.Failover()).
+				Interrupting("it loses nothing; afterwards rebuild "+r.Identity.Pod+", whose log stays damaged"),
 			advice.Do("If no secondary has an intact log, discard the damaged one as "+damagedLogSteps+" shows", "").
 				Interrupting("every commit stays, but the database leaves the group for a while"))
 	} else {
-		discard := advice.Do("If both succeed, discard the damaged log",
+		discard := advice.Then("If both succeed, discard the damaged log",
 			commands.Query(replica, tsql.RestartLogChainManually(db.Name)))
 		discard.Cost = "every commit stays, but you cannot restore to a time since the last log backup"
 
 		// A screen shows the same command only once, so this one has a reason.
-		steps = append(steps, discard, advice.Do("Then take another full backup", backUp+" --reason 'new log chain'"))
+		steps = append(steps, discard, advice.Then("Take another full backup", backUp+" --reason 'new log chain'"))
 	}
 
 	return append(steps, restoreStep(commands, db, "If the full backup or the check fails, restore the database"))

@@ -118,7 +118,7 @@ func (k *keeper) prepareOpening() func(context.Context) (*archive.Archive, error
 		return func(context.Context) (*archive.Archive, error) { return arch, nil }
 	}
 
-	objectStore, id := k.store.own.Store, k.policy.Archive
+	objectStore, id := k.findings.Watch(k.store.own.Store), k.policy.Archive
 	self := k.conflicts.describeSelf()
 	term := k.terms.current
 	isTermUnchecked := len(k.outbox.pendingTerms) > 0

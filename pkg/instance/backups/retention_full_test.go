@@ -195,6 +195,27 @@ func TestRetention_RunsOnceWhenTheStoreBecomesFull(t *testing.T) {
 	}
 }
 
+func TestRetention_InAFullStoreHonorsDamageThatHasNoNote(t *testing.T) {
+	inWorld(t, setup{}, func(w *world) {
+		limited := w.limitStore()
+		n := w.withThreeFullBackups()
+		limited.leaveFree(0)
+		w.writeUntilRefused(store.ReasonFull)
+
+		fulls := slices.DeleteFunc(w.sets("orders"), func(set chain.Set) bool { return set.Kind != chain.Full })
+		w.flipBit(archiveID+"/"+fulls[2].Files[0].Key, middleByte)
+		_ = n.download(fulls[2])
+
+		w.setRetention(2)
+		w.until("a deletion", 3*time.Minute, func() bool { return len(w.keysWith(fulls[0].Files[0].Key)) == 0 })
+		time.Sleep(time.Minute)
+
+		if len(w.keysWith(fulls[1].Files[0].Key)) == 0 {
+			w.t.Error("the last whole full backup is deleted")
+		}
+	})
+}
+
 func TestRetention_RunsOnceAfterItIsLowered(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		w.withThreeFullBackups()

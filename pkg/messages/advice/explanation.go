@@ -31,6 +31,8 @@ type Step struct {
 	Cost string `json:"cost,omitempty"`
 	// OnlyLooks is true if the command changes nothing, and the action names no certain cure.
 	OnlyLooks bool `json:"onlyLooks,omitempty"`
+	// Continues is true if the step is taken after the one before it, and not in its place.
+	Continues bool `json:"continues,omitempty"`
 	// Owner names the GitOps tool that would undo the command, and says how to keep the change. The plugin sets it.
 	Owner string `json:"owner,omitempty"`
 }
@@ -51,6 +53,11 @@ func Do(action, command string) Step { return Step{Action: action, Command: comm
 // Look returns a step that shows more about a fault.
 func Look(action, command string) Step {
 	return Step{Action: action, Command: command, OnlyLooks: true}
+}
+
+// Then returns a safe step that continues the one before it.
+func Then(action, command string) Step {
+	return Step{Action: action, Command: command, Continues: true}
 }
 
 // Losing returns the step with the data that it loses.

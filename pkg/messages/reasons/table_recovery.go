@@ -64,6 +64,8 @@ func recoveryEntries() []Entry {
 			Look: follow,
 			Do: []string{
 				"To try again, remove the cause and delete the pod of the first replica. Restored databases are kept.",
+				"If a backup is damaged and you have no copy, move it out of the store before you try again. " +
+					"A restore to the latest moment then stops before that backup, and says what it lacks.",
 				"To continue without these databases, remove spec.restoreFrom. " + endRebuild +
 					" No empty database is created in their place.",
 			},

@@ -69,7 +69,7 @@ func TestTheCureOfADamagedLogKeepsItsOrderAndItsLastResort(t *testing.T) {
 	commands := advice.For("sales", "shop")
 	steps := []advice.Step{
 		advice.Do("Save the commits in a full backup", commands.BackUpDatabase("orders")),
-		advice.Do("Then check the data", commands.Query("", "DBCC CHECKDB (orders)")),
+		advice.Then("Check the data", commands.Query("", "DBCC CHECKDB (orders)")),
 		advice.Do("If that fails, restore the database", commands.ReplaceDatabase("orders")).Losing("commits are lost"),
 	}
 	problem := backup.Problem{Reason: rules.ReasonDamagedPages, Message: "orders has a damaged log", Steps: steps}

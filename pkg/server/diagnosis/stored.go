@@ -59,6 +59,7 @@ func toStored(finding Finding, digest string) v1alpha1.ReportedFinding {
 			Risk:      string(step.Risk),
 			Cost:      step.Cost,
 			OnlyLooks: step.OnlyLooks,
+			Continues: step.Continues,
 		})
 	}
 
@@ -95,6 +96,7 @@ func findingsFor(all []v1alpha1.ReportedFinding, message string) []Finding {
 				Risk:      advice.Risk(step.Risk),
 				Cost:      step.Cost,
 				OnlyLooks: step.OnlyLooks,
+				Continues: step.Continues,
 			})
 		}
 

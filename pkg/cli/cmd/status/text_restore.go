@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -73,7 +74,8 @@ func (t *textPrinter) printUnfinishedDatabases(restore *v1alpha1.ServerRestoreSt
 	for _, database := range restore.Databases {
 		switch name := backups.Printable(database.Name); backup.DatabaseState(database.State) {
 		case backup.DatabaseFailed:
-			t.printWrappedRow("Not restored", name+": "+backups.Printable(database.Message))
+			inOneLine := strings.ReplaceAll(database.Message, "\n", "; ")
+			t.printWrappedRow("Not restored", name+": "+backups.Printable(inOneLine))
 		case backup.DatabaseRestoring:
 			t.printWrappedRow("In progress", name+": "+backups.Printable(database.Message))
 		case backup.DatabaseRestored, backup.DatabaseWaiting:

@@ -81,7 +81,7 @@ func labelOfStep(steps []advice.Step, i int) string {
 	switch {
 	case i > 0 && steps[i].OnlyLooks:
 		return "More"
-	case i > 0 && steps[i-1].OnlyLooks:
+	case i > 0 && (steps[i-1].OnlyLooks || steps[i].Continues):
 		return "Then"
 	}
 

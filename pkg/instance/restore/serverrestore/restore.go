@@ -118,12 +118,16 @@ func (r *Recoverer) restorePrerequisites(ctx context.Context, task ag.RecoverTas
 }
 
 // planFailedAgain takes a new plan for each database that had none, because the missing backups or the key may have
-// arrived since. A standby does that by itself.
+// arrived since. It also does for one whose restore has failed, if its backups now end earlier, because a person has
+// removed a damaged one. A standby does that by itself.
 func (r *Recoverer) planFailedAgain(ctx context.Context, task ag.RecoverTask) error {
 	rec := r.record.Load()
 
 	lacksPlan := func(db serverplan.Database) bool { return db.Failure != "" }
-	if rec.From.Follow || !slices.ContainsFunc(rec.Plan.Databases, lacksPlan) {
+	hasFailed := func(result databaseResult) bool { return result.Failures > 0 && !result.isRestored() }
+
+	needsPlan := slices.ContainsFunc(rec.Plan.Databases, lacksPlan) || slices.ContainsFunc(rec.Results, hasFailed)
+	if rec.From.Follow || !needsPlan {
 		return nil
 	}
 
@@ -147,8 +151,13 @@ func (r *Recoverer) planFailedAgain(ctx context.Context, task ag.RecoverTask) er
 		next.Plan.Certificates = slices.Compact(slices.Sorted(slices.Values(thumbprints)))
 
 		for _, db := range fresh.Databases {
-			isFailedOne := func(old serverplan.Database) bool { return lacksPlan(old) && old.Name == db.Name }
-			if i := slices.IndexFunc(next.Plan.Databases, isFailedOne); i >= 0 {
+			i := next.indexOf(db.Name)
+			if i < 0 {
+				continue
+			}
+
+			endsEarlier := !lacksPlan(db) && db.Until.Before(next.Plan.Databases[i].Until)
+			if lacksPlan(next.Plan.Databases[i]) || (hasFailed(next.Results[i]) && endsEarlier) {
 				next.Plan.Databases[i] = db
 			}
 		}
