@@ -67,6 +67,11 @@ func sweepRunningServer(t *testing.T, title string) {
 		c.checkDamageIsShared("after a restart")
 	}
 
+	// A new process must get past the damage that it meets at its start.
+	if c.harm.backupID() == "" && c.harm.how == harmFlipped {
+		g.restartManagers()
+	}
+
 	c.checkRepair()
 
 	if isFound {

@@ -79,6 +79,7 @@ var harmsWithOwnRules = []string{
 	"newer,archive.json/newest/deleted",
 	"newer,origin.json/newest/deleted",
 	"newer,server,X.json/newest/deleted",
+	"newer,server,X.json/newest/flipped",
 	"newer,named,release.json/newest/deleted",
 	"newer,catalog,crm-X,l,XL_X.json/oldest/deleted",
 	"newer,catalog,stock-X,l,XL_X.json/newest/deleted",

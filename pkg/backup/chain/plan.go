@@ -360,8 +360,8 @@ func restoreNotes(restore Restore, database string, at time.Time, failoverNotes 
 	for _, step := range slices.Backward(restore.Steps) {
 		if set := step.Set; set.Database != database {
 			return append(notes,
-				fmt.Sprintf("this database still had the name %s at %s",
-					set.Database, humanize.Exact(set.RestorableUntil())))
+				fmt.Sprintf("%s still had the name %s at %s",
+					database, set.Database, humanize.Exact(set.RestorableUntil())))
 		}
 	}
 

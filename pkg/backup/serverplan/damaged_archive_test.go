@@ -203,13 +203,20 @@ func TestMake_NamesANewerArchiveWhoseOnlyManifestIsUnusable(t *testing.T) {
 func TestMake_NotesANewerServerThatLeftNoBackup(t *testing.T) {
 	t.Parallel()
 
-	s := newServers(t)
-	s.run("demo-a", "10", "", "orders")
-	s.begin("demo-b", "11", backup.OriginRestore).set("11:00:30", "orders")
+	for evidence, leave := range map[string]func(servers){
+		"a server set": func(s servers) { s.begin("demo-b", "11", "").set("11:00:30", "orders") },
+		"its origin":   func(s servers) { s.begin("demo-b", "11", backup.OriginRestore) },
+	} {
+		s := newServers(t)
+		s.run("demo-a", "10", "", "orders")
+		leave(s)
 
-	got := s.recover("copy", backup.Recovery{Server: "demo"})
-	if !strings.HasPrefix(got, "demo-a ") || !strings.Contains(got, "demo-b") {
-		t.Error(got)
+		// A rebuild names the archive that it has chosen.
+		for _, from := range []backup.Recovery{{Server: "demo"}, {Archive: "demo-a"}} {
+			if got := s.recover("demo", from); !strings.HasPrefix(got, "demo-a ") || !strings.Contains(got, "demo-b") {
+				t.Errorf("with only %s: %s", evidence, got)
+			}
+		}
 	}
 }
 
@@ -248,4 +255,8 @@ func TestMake_NamesANewerArchiveThatHasOnlyItsFiles(t *testing.T) {
 	}
 
 	s.expectNotPassedOver("without any document")
+
+	if got := s.recover("demo", backup.Recovery{Archive: "demo-b"}); !strings.Contains(got, "has backup files") {
+		t.Errorf("the refusal does not point to the files: %s", got)
+	}
 }

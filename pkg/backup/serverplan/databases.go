@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -135,6 +136,24 @@ func (c *candidate) describeUnreachable() string {
 	return withProblems(c.unreachable.Unreachable.Error(), c.unreachable.Problems)
 }
 
+// explainEmptyArchive says why no database can be restored from the archive at any moment.
+func (p *planner) explainEmptyArchive(ctx context.Context, problems []*archive.Problem) error {
+	folders, err := p.archive.FoldersWithoutManifests(ctx, time.Time{}, nil)
+	if err != nil {
+		return err
+	}
+
+	if len(folders) > 0 {
+		return newRefusal(backup.ObstacleArchive,
+			"archive "+p.Archive+" has backup files, but has lost their manifests: "+ListNames(folders),
+			"put its folder catalog/ back from a version or a copy of the bucket; or name another archive, "+
+				"and then download the files in its folder data/, and give them to the command database import")
+	}
+
+	return newRefusal(backup.ObstacleArchive,
+		withProblems("archive "+p.Archive+" has no backup of any database", problems), "name another archive")
+}
+
 // explainNoDatabase says why the archive has no database at the requested moment.
 func (p *planner) explainNoDatabase(ctx context.Context) error {
 	all, problems, err := p.archive.Databases(ctx)
@@ -144,8 +163,7 @@ func (p *planner) explainNoDatabase(ctx context.Context) error {
 
 	all = slices.DeleteFunc(all, p.isSystemDatabase)
 	if len(all) == 0 {
-		return newRefusal(backup.ObstacleArchive,
-			withProblems("archive "+p.Archive+" has no backup of any database", problems), "name another archive")
+		return p.explainEmptyArchive(ctx, problems)
 	}
 
 	first := slices.MinFunc(all, func(a, b archive.Listed) int { return a.First.Compare(b.First) }).First

@@ -185,7 +185,7 @@ func checkDescent(
 	return unrelated, nil
 }
 
-// noteNewerServersWithoutBackups names the later archives of the chosen server that list user databases, and have no
+// noteNewerServersWithoutBackups names the later archives of the chosen server that had user databases, and have no
 // backup of one. Either that server was lost before its first backups, or they have vanished from the store.
 func (p *planner) noteNewerServersWithoutBackups(
 	ctx context.Context,
@@ -204,7 +204,8 @@ func (p *planner) noteNewerServersWithoutBackups(
 			return err
 		}
 
-		if contents.hadDatabases() {
+		beganWithData := contents.origin == backup.OriginRestore || contents.origin == backup.OriginSameDatabases
+		if contents.hadDatabases() || beganWithData {
 			p.addLack("the server of the newer archive %s had databases, but the store has no backup of them, "+
 				"so the restore lacks any commits that it made", summary.ID)
 		}

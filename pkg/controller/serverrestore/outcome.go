@@ -121,7 +121,7 @@ func (p pass) statusFromReport(report backup.RecoveryReport) *v1alpha1.ServerRes
 				advice.Do("Put a damaged backup back, or move it out of the store to stop before it. To try again",
 					advice.On(p.server.Namespace, "pod", p.firstReplica()).Delete()),
 				advice.Do("To continue without them", p.callOffCommand()).
-					Losing("applications do not find them; their backups stay in archive " + status.Archive),
+					Losing("applications do not find them; no backup is deleted from archive " + status.Archive),
 			},
 		})
 	case backup.RecoveryJoining:

@@ -290,7 +290,9 @@ func (c *archiveCache) checkLastSet(ctx context.Context, objectStore store.Store
 
 // isLostObject reports whether an error means that an object is deleted, damaged or in cold storage.
 func isLostObject(err error) bool {
-	return errors.Is(err, store.ErrNotFound) || errors.Is(err, serverset.ErrDamaged) ||
+	_, isUnusable := errors.AsType[*archive.Problem](err)
+
+	return isUnusable || errors.Is(err, store.ErrNotFound) || errors.Is(err, serverset.ErrDamaged) ||
 		store.ReasonOf(err) == store.ReasonArchived
 }
 
