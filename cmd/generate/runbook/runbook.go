@@ -20,7 +20,8 @@ const indexPreface = notice + "# Reason codes\n\n" +
 	"(or the reason, its title, a rule such as R12, or an error such as Msg 976).\n"
 
 const topicPreface = "In the commands, `NAME` is the availability group or instance, " +
-	"and `REPLICA` one of its replicas.\nThe [index](README.md) lists the reasons of all topics.\n"
+	"`KIND` is `sqlag` or `sqlserverinstance`, and `REPLICA` is one of its replicas.\n" +
+	"`OBJECT` is the name of a `SQLServerDatabase` or a `SQLServerLogin`.\nThe [index](README.md) lists the reasons of all topics.\n"
 
 // Markdown returns the generated files of docs/runbooks by name: README.md, and the page of each topic.
 func Markdown() map[string]string {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/kubestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -104,15 +105,12 @@ func (f GroupFacts) placeBlocks(blocks []ag.Block) []v1alpha1.CurrentBlock {
 // one that needs a person.
 func (f GroupFacts) explainBlocks(blocks []ag.Block) (explained []explainedBlock) {
 	for _, block := range blocks {
-		place, known := blockPlaces[block.Reason]
-		if !known {
-			place.waitsFor = v1alpha1.WaitsForUser
-		}
+		row := reasons.Of(block.Reason)
 
 		current := explainedBlock{CurrentBlock: v1alpha1.CurrentBlock{
 			Reason:   cmp.Or(block.Reason, ag.ReasonNoSafeCandidate),
-			Topic:    place.topic,
-			WaitsFor: place.waitsFor,
+			Topic:    row.BlockTopic,
+			WaitsFor: cmp.Or(row.EndedBy, v1alpha1.WaitsForUser),
 			Replica:  block.Replica,
 			Message:  humanize.Shorten(block.Message, maxBlockBytes),
 		}}
@@ -120,15 +118,29 @@ func (f GroupFacts) explainBlocks(blocks []ag.Block) (explained []explainedBlock
 			current.explanation = *block.Explanation
 		}
 
-		if place.suggest != nil {
-			place.suggest(f, &current)
-		}
+		f.addSteps(&current)
 
 		current.ForceOffer = kubestore.OfferToStatus(block.ForceOffer, current.Message)
 		explained = append(explained, current)
 	}
 
 	return explained
+}
+
+// addSteps adds the steps to a block that rest on what only the controller knows.
+func (f GroupFacts) addSteps(block *explainedBlock) {
+	switch block.Reason {
+	case ag.ReasonPaused:
+		block.suggest("", advice.Do("Let the operator act again", f.Scope.Hold().Command))
+	case ag.ReasonOldPrimaryNotFenced, ag.ReasonWriteLeaseUnusable:
+		suggestTaint(f, block)
+	case ag.ReasonDataLossNotBounded:
+		suggestUnlimitedLoss(f, block)
+	case ag.ReasonAttemptsUsedUp:
+		suggestRebuild(f, block)
+	case ag.ReasonCopySuspended:
+		suggestResume(f, block)
+	}
 }
 
 // reportBlocks stores the findings of the blocks that come with an explanation.

@@ -51,19 +51,23 @@ func declaredReasons(t *testing.T) (declared []string) {
 	return declared
 }
 
+func rowsOfBlocks() []reasons.Entry {
+	return slices.DeleteFunc(reasons.All(), func(row reasons.Entry) bool { return row.BlockTopic == "" })
+}
+
 func TestBlocks_EachReasonHasAPlace(t *testing.T) {
 	t.Parallel()
 
 	declared := declaredReasons(t)
 	for _, reason := range declared {
-		if _, hasPlace := blockPlaces[reason]; !hasPlace && !slices.Contains(reasonsOfNoBlock, reason) {
-			t.Errorf("%s has no row in blockPlaces", reason)
+		if reasons.Of(reason).BlockTopic == "" && !slices.Contains(reasonsOfNoBlock, reason) {
+			t.Errorf("the row of %s has no BlockTopic", reason)
 		}
 	}
 
-	for reason := range blockPlaces {
-		if !slices.Contains(declared, reason) {
-			t.Errorf("blockPlaces has a row for %s, which no package declares", reason)
+	for _, row := range rowsOfBlocks() {
+		if !slices.Contains(declared, row.Name) {
+			t.Errorf("the row of %s has a BlockTopic, but no package declares it", row.Name)
 		}
 	}
 }
@@ -71,15 +75,10 @@ func TestBlocks_EachReasonHasAPlace(t *testing.T) {
 func TestBlocks_NoRunbookTellsAPersonWhoMustActToDoNothing(t *testing.T) {
 	t.Parallel()
 
-	for reason, place := range blockPlaces {
-		entry, found := reasons.Find(reason)
-		if !found {
-			t.Errorf("%s has no runbook", reason)
-		}
-
+	for _, entry := range rowsOfBlocks() {
 		advised := strings.ToLower(strings.Join(entry.Do, " "))
-		if place.waitsFor != v1alpha1.WaitsForOperator && strings.Contains(advised, "no action") {
-			t.Errorf("%s may need a person, but its runbook says: %s", reason, advised)
+		if entry.EndedBy != v1alpha1.WaitsForOperator && strings.Contains(advised, "no action") {
+			t.Errorf("%s may need a person, but its runbook says: %s", entry.Name, advised)
 		}
 	}
 }
@@ -92,7 +91,8 @@ func factsOfHealthyGroup() GroupFacts {
 func TestBlocks_EachOneReachesTheStatus(t *testing.T) {
 	t.Parallel()
 
-	for reason := range blockPlaces {
+	for _, row := range rowsOfBlocks() {
+		reason := row.Name
 		f := factsOfHealthyGroup()
 		f.Report.Decision.Blocks = []ag.Block{{Reason: reason, Replica: "shop-1", Message: "decided"}}
 		f.Report.Setup.Blocks = []ag.Block{{Reason: reason, Message: "set up"}}

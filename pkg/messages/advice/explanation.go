@@ -33,6 +33,8 @@ type Step struct {
 	OnlyLooks bool `json:"onlyLooks,omitempty"`
 	// Continues is true if the step is taken after the one before it, and not in its place.
 	Continues bool `json:"continues,omitempty"`
+	// IsUsual is true for a step from the row of a reason, which its source has not chosen.
+	IsUsual bool `json:"-"`
 	// Owner names the GitOps tool that would undo the command, and says how to keep the change. The plugin sets it.
 	Owner string `json:"owner,omitempty"`
 }

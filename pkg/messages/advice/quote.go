@@ -10,6 +10,9 @@ import (
 // Quote quotes an argument, if necessary, so that a POSIX shell passes it on unchanged.
 func Quote(text string) string { return cmp.Or(quoteUnlessPlain(text, "_-.@:/%+="), "''") }
 
+// QuoteArgument is [Quote] that also leaves the commas of a list, as in "pod,pvc", without quotes.
+func QuoteArgument(text string) string { return cmp.Or(quoteUnlessPlain(text, "_-.@:/%+=,"), "''") }
+
 // quoteWord quotes a name or a statement for a shell, unless it has only letters, digits and the characters "_-.". An
 // empty text stays empty.
 func quoteWord(text string) string { return quoteUnlessPlain(text, "_-.") }

@@ -1,6 +1,6 @@
-// Package reasons is the one source of what users are told about problems: a stable code, a
-// title, a summary, how to look, what to do. `kubectl mssql explain` prints it, status and
-// check name the codes, and docs/runbooks is generated from it.
+// Package reasons has one row for each reason, with all that it means: its code, its runbook, its usual steps, what it
+// costs and explains, and whether GitOps stops waiting. The diagnosis, the conditions, `kubectl mssql explain` and
+// docs/runbooks all read these rows.
 //
 // A new reason of a condition, an event or a check gets an [Entry] in the table of its
 // subject (table_*.go) with the next free number of that table. A code never changes its
@@ -8,9 +8,12 @@
 package reasons
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // Area of a code: its first digit.
@@ -37,11 +40,39 @@ type Entry struct {
 	Title string `json:"title"`
 	// Summary says in whole sentences what it means for the user.
 	Summary string `json:"summary"`
-	// Look are commands or sentences that show more; Do is what ends the problem. A command is the
-	// whole line, or follows the line's last colon. NAME is the availability group or instance,
-	// REPLICA one of its replicas.
+	// Steps are the usual ways out, which a screen shows unless the source of a finding knows better ones.
+	Steps []Step `json:"-"`
+	// Look and Do are the further lines of the runbook, for rarer cases. [All] puts the steps in front of them. A
+	// command is the whole line, or follows the line's last colon.
 	Look []string `json:"look"`
 	Do   []string `json:"do"`
+
+	Meaning `json:"-"`
+}
+
+// Meaning is what programs must know about a reason.
+type Meaning struct {
+	Standing Standing
+	// Impact is what a finding usually costs. Its source can know that it costs more or less.
+	Impact Impact
+	// EndedBy says who ends it.
+	EndedBy v1alpha1.WaitsFor
+	// BlockTopic is its topic in status.blocks. It is empty if neither the decision nor the setup blocks with it.
+	BlockTopic string
+	GitOps     GitOps
+	Pod        PodTrouble
+
+	Role Role
+	// Explains lists the reasons that follow from this one, whatever their subject.
+	Explains []string
+	// KeepsPodsAway is true if the operator creates no pod meanwhile.
+	KeepsPodsAway bool
+	// MayNeedLoss is true if the safe steps only prepare or postpone the one that discards a copy, which so must stay.
+	MayNeedLoss bool
+	// Effect is what it costs as a root cause, unless the finding's sentence says so.
+	Effect string
+	// AsEffect stands for it under another cause. Without one, that cause says all.
+	AsEffect string
 }
 
 // Area returns the subject area of the entry, which is the first digit of its code: 2 for MSSQL2012.
@@ -77,15 +108,8 @@ func All() []Entry {
 		standbyEntries(),
 	)
 
-	// In JSON, an empty list must be [] and not null.
 	for i := range all {
-		if all[i].Look == nil {
-			all[i].Look = []string{}
-		}
-
-		if all[i].Do == nil {
-			all[i].Do = []string{}
-		}
+		all[i] = all[i].withStepsInRunbook()
 	}
 
 	slices.SortStableFunc(all, func(a, b Entry) int { return strings.Compare(a.Code, b.Code) })
@@ -95,6 +119,20 @@ func All() []Entry {
 
 // catalog is All, built once: the status of a fleet looks up thousands of codes.
 var catalog = sync.OnceValue(All)
+
+var rowsByName = sync.OnceValue(func() map[string]*Entry {
+	all := catalog()
+
+	rows := make(map[string]*Entry, len(all))
+	for i := range all {
+		rows[all[i].Name] = &all[i]
+	}
+
+	return rows
+})
+
+// Of returns the row of a reason. It is zero for a reason that this release does not know.
+func Of(reason string) Entry { return *cmp.Or(rowsByName()[reason], &Entry{}) }
 
 // Find looks up an explanation by its code ("MSSQL2012" or "2012"), its name ("PromiseMissing" or "R12") or its title
 // ("Secondaries not detached"). It ignores case, and the spaces in a title.

@@ -39,6 +39,9 @@ func backupEntries() []Entry {
 					"They keep the commits, which a restore would lose.",
 				"If the primary runs an older instance manager: kubectl mssql restart NAME",
 			},
+			Meaning: Meaning{
+				AsEffect: "Backups fail meanwhile.",
+			},
 		},
 		{
 			Code:  "MSSQL3062",

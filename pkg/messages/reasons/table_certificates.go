@@ -61,6 +61,9 @@ func certificateEntries() []Entry {
 				"A primary that the operator cannot observe may be taking writes, so it keeps its pod. " +
 					"When the Secret is valid, delete that pod: kubectl delete pod REPLICA",
 			},
+			Meaning: Meaning{
+				Explains: []string{"RolloutWaits", "AttemptsUsedUp", "PromotionRefused"},
+			},
 		},
 	}
 }

@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // healthyEntries explains the reasons that mean that nothing is wrong, or that a change is in progress.
 func healthyEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME -w"}
@@ -47,6 +49,9 @@ func healthyEntries() []Entry {
 			Summary: "The operator is creating the availability group.",
 			Look:    follow,
 			Do:      wait,
+			Meaning: Meaning{
+				GitOps: InProgress,
+			},
 		},
 		{
 			Code:    "MSSQL0012",
@@ -56,6 +61,11 @@ func healthyEntries() []Entry {
 			Look:    follow,
 			Do: []string{
 				"If status names a cause, follow its steps. Otherwise the operator continues by itself.",
+			},
+			Meaning: Meaning{
+				Impact:     ReplicaOut,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicSetup,
 			},
 		},
 		{
@@ -92,6 +102,14 @@ func healthyEntries() []Entry {
 				"Resume when the work is done: kubectl mssql resume NAME",
 				"Until then there is no failover and no repair, and pods that terminate are not recreated.",
 			},
+			Meaning: Meaning{
+				Impact:        ReplicaOut,
+				EndedBy:       v1alpha1.WaitsForUser,
+				BlockTopic:    v1alpha1.TopicPause,
+				Explains:      []string{"RolloutWaits", "DrainWaits", "ScalingWaits"},
+				KeepsPodsAway: true,
+				Effect:        "There is no failover and no repair, and pods that end are not recreated.",
+			},
 		},
 		{
 			Code:    "MSSQL0016",
@@ -108,6 +126,10 @@ func healthyEntries() []Entry {
 			Summary: "Some pods are outdated, and the message says why the next one cannot be replaced yet.",
 			Look:    follow,
 			Do:      []string{"Remove the cause in the message. To correct a bad change, change the spec again."},
+			Meaning: Meaning{
+				Role:     Consequence,
+				AsEffect: "The rollout waits, and the remaining pods keep their settings.",
+			},
 		},
 		{
 			Code:  "MSSQL0019",
@@ -152,6 +174,10 @@ func healthyEntries() []Entry {
 				"To call off the drain: kubectl uncordon NODE",
 				"To take the pod off its node at once, even if writes stop: kubectl delete pod REPLICA",
 			},
+			Meaning: Meaning{
+				Role:     Consequence,
+				AsEffect: "The drain of a node waits.",
+			},
 		},
 	}
 }
@@ -184,6 +210,11 @@ func environmentEntries() []Entry {
 				"Remove the cause.",
 				`Then start again: kubectl annotate sqlag NAME kubectl-mssql.io/request='{"id":"again-1","kind":"rebootstrap"}' --overwrite`,
 			},
+			Meaning: Meaning{
+				Impact:     ReplicaOut,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicSetup,
+			},
 		},
 		{
 			Code:  "MSSQL1088",
@@ -205,6 +236,11 @@ func environmentEntries() []Entry {
 			Summary: "The operator cannot apply the spec. The message names the field.",
 			Look:    status,
 			Do:      []string{"Correct the field."},
+			Meaning: Meaning{
+				GitOps:        StallsAtOnce,
+				Explains:      []string{"RolloutWaits"},
+				KeepsPodsAway: true,
+			},
 		},
 		{
 			Code:    "MSSQL1004",
@@ -228,6 +264,11 @@ func environmentEntries() []Entry {
 				"A pod that has been running since before the loss still has the password of sa: " +
 					"kubectl exec REPLICA -c mssql -- cat /etc/kubectl-mssql/sa/password",
 			},
+			Meaning: Meaning{
+				GitOps:        AwaitsDependency,
+				Explains:      []string{"RolloutWaits"},
+				KeepsPodsAway: true,
+			},
 		},
 		{
 			Code:    "MSSQL1006",
@@ -236,6 +277,11 @@ func environmentEntries() []Entry {
 			Summary: "A Secret exists, but does not have the key that the spec refers to.",
 			Look:    []string{"kubectl describe secret SECRET"},
 			Do:      []string{"Add the key to the Secret, or correct the key in the spec."},
+			Meaning: Meaning{
+				GitOps:        AwaitsDependency,
+				Explains:      []string{"RolloutWaits"},
+				KeepsPodsAway: true,
+			},
 		},
 		{
 			Code:  "MSSQL1007",
@@ -246,6 +292,9 @@ func environmentEntries() []Entry {
 				"digits, symbols.",
 			Look: nil,
 			Do:   []string{"Change the password in the Secret."},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL1025",
@@ -272,6 +321,11 @@ func environmentEntries() []Entry {
 				"Correct spec.image, or name a pull secret in spec.imagePullSecrets that exists in the group's " +
 					"namespace. The operator then replaces the pod.",
 			},
+			Meaning: Meaning{
+				GitOps:   StallsSoon,
+				Pod:      PodFails,
+				Explains: []string{"RolloutWaits"},
+			},
 		},
 		{
 			Code:    "MSSQL1009",
@@ -280,6 +334,10 @@ func environmentEntries() []Entry {
 			Summary: "The kubelet cannot create the container, usually because a Secret or ConfigMap is missing.",
 			Look:    []string{"kubectl describe pod REPLICA"},
 			Do:      []string{"Create the object that the message names."},
+			Meaning: Meaning{
+				GitOps: StallsSoon,
+				Pod:    PodFails,
+			},
 		},
 		{
 			Code:    "MSSQL1010",
@@ -294,6 +352,11 @@ func environmentEntries() []Entry {
 				"Add a suitable node, lower the resource requests, or correct spec.nodeSelector, " +
 					"spec.tolerations or spec.affinity.",
 			},
+			Meaning: Meaning{
+				GitOps:   AwaitsDependency,
+				Pod:      PodFails,
+				Explains: []string{"RolloutWaits"},
+			},
 		},
 		{
 			Code:    "MSSQL1011",
@@ -307,6 +370,10 @@ func environmentEntries() []Entry {
 					"spec.storage.storageClassName. An instance must be created again for that.",
 				"If the PVC has the wrong StorageClass, correct the spec in the same way, " +
 					"then delete the PVC while it is Pending: kubectl delete pvc data-REPLICA",
+			},
+			Meaning: Meaning{
+				GitOps: AwaitsDependency,
+				Pod:    PodWaits,
 			},
 		},
 		{
@@ -324,6 +391,9 @@ func environmentEntries() []Entry {
 					"free space on that node.",
 				"Otherwise move a group to another StorageClass: kubectl mssql resize NAME --storage-class CLASS",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:    "MSSQL1013",
@@ -335,6 +405,12 @@ func environmentEntries() []Entry {
 				"If Velero has restored the pods, wait until it has finished, and delete them. Their volumes stay.",
 				"Otherwise choose another name.",
 				"Remove that object only if nothing uses it. Never remove one that belongs to another server.",
+			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
+				GitOps:     StallsAtOnce,
 			},
 		},
 		{
@@ -374,6 +450,9 @@ func environmentEntries() []Entry {
 					"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 				nodeGone,
 			},
+			Meaning: Meaning{
+				Pod: PodWaits,
+			},
 		},
 		{
 			Code:    "MSSQL1015",
@@ -382,6 +461,13 @@ func environmentEntries() []Entry {
 			Summary: "SQL Server exits at startup. The message quotes its last lines.",
 			Look:    []string{"kubectl mssql logs NAME REPLICA --previous"},
 			Do:      []string{"Fix the cause in the message: memory, disk, or a setting in spec.mssqlConf."},
+			Meaning: Meaning{
+				Impact:     ReplicaOut,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicSetup,
+				GitOps:     StallsAtOnce,
+				Pod:        PodFails,
+			},
 		},
 		{
 			Code:  "MSSQL1026",
@@ -398,6 +484,11 @@ func environmentEntries() []Entry {
 				"To keep the witness, set spec.durability to Preferred, " +
 					"and remove spec.requiredSynchronizedSecondariesToCommit.",
 			},
+			Meaning: Meaning{
+				Impact:     Impaired,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicSetup,
+			},
 		},
 		{
 			Code:  "MSSQL1030",
@@ -411,6 +502,12 @@ func environmentEntries() []Entry {
 				"To remove a witness that has not joined: kubectl mssql scale NAME --replicas 1",
 				"To remove one that has joined, first add a SynchronousCommit replica, because the removal needs " +
 					"a second vote. When that replica is synchronized, the same command removes both.",
+			},
+			Meaning: Meaning{
+				Impact:     Impaired,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicSetup,
+				Explains:   []string{"ReplicasBehind", "ReplicasMissing", "NotFailoverReady"},
 			},
 		},
 		{
@@ -429,6 +526,12 @@ func environmentEntries() []Entry {
 					"and list it in spec.ignoredDatabases. A failover leaves it behind.",
 				"For several databases on one server, use a standalone instance, or a group on Enterprise edition.",
 			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
+				Explains:   []string{"DatabasesMissing", "OnPrimaryOnly"},
+			},
 		},
 		{
 			Code:  "MSSQL1028",
@@ -442,6 +545,11 @@ func environmentEntries() []Entry {
 				"Delete the resource, and apply it with its earlier edition and replicas. The data stays on its volumes.",
 				"To change the edition, create a standby group with the new one, and cut over. " +
 					"docs/tasks/disaster-recovery.md shows how.",
+			},
+			Meaning: Meaning{
+				Impact:     Impaired,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicSetup,
 			},
 		},
 		{
@@ -458,6 +566,12 @@ func environmentEntries() []Entry {
 				"If that stays so, report it with the version of SQL Server, and use Enterprise edition " +
 					"or an instance that moves for automatic recovery.",
 			},
+			Meaning: Meaning{
+				Impact:     Impaired,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicSetup,
+				Explains:   []string{"NotFailoverReady"},
+			},
 		},
 		{
 			Code:  "MSSQL1016",
@@ -472,6 +586,11 @@ func environmentEntries() []Entry {
 				"It cannot if the server is in a group under the other name. Restore the pod's own volume, or run: " +
 					"kubectl mssql reinit NAME REPLICA",
 			},
+			Meaning: Meaning{
+				Impact:     ReplicaOut,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicSetup,
+			},
 		},
 		{
 			Code:    "MSSQL1017",
@@ -483,6 +602,11 @@ func environmentEntries() []Entry {
 				"Restart the pod, the instance manager then sets the login's password again: " +
 					"kubectl delete pod REPLICA",
 				"Do not change the Secret NAME-operator yourself.",
+			},
+			Meaning: Meaning{
+				Impact:     ReplicaOut,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicSetup,
 			},
 		},
 		{

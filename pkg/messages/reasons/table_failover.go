@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // failoverEntries explains why a primary may not write, why a replica may not be promoted, and why a request is
 // refused.
 func failoverEntries() []Entry {
@@ -40,6 +42,13 @@ func failoverEntries() []Entry {
 					"kubectl mssql database import NEW ./DB.bak",
 				"The file has no logins and jobs: keep the old volume until you have copied them.",
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicFailover,
+				Role:       Consequence,
+				AsEffect:   "No replica can take over without losing commits.",
+			},
 		},
 		{
 			Code:  "MSSQL2002",
@@ -53,6 +62,11 @@ func failoverEntries() []Entry {
 				"If the operator cannot reach the primary either, " +
 					"it fails over after spec.automaticFailover.failsafeHoldOffSeconds. To do it now: " +
 					"kubectl mssql failover NAME",
+			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicPrimary,
 			},
 		},
 		{
@@ -68,6 +82,10 @@ func failoverEntries() []Entry {
 				"If each new primary becomes RESOLVING within seconds, its instance manager cannot renew the Lease. " +
 					"Remove the cause that its log names.",
 			},
+			Meaning: Meaning{
+				Effect:   "Each failover closes all sessions, and interrupts writes.",
+				AsEffect: "The group keeps failing over.",
+			},
 		},
 		{
 			Code:  "MSSQL2051",
@@ -80,6 +98,10 @@ func failoverEntries() []Entry {
 			Do: []string{
 				"Wait for the rollout.",
 				"Find out what has deleted the ServiceAccount NAME-mssql, such as a GitOps tool that prunes it.",
+			},
+			Meaning: Meaning{
+				Explains: []string{"PrimaryCutOffFromAPI", "RepeatedFailovers"},
+				Effect:   "A replica with an old token cannot stay primary after a failover.",
 			},
 		},
 		{
@@ -99,6 +121,14 @@ func failoverEntries() []Entry {
 					"--allow-data-loss=unlimited",
 				"With durability Required, that alone brings no writes back. Set spec.durability to Preferred first.",
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicPrimary,
+				Role:       Consequence,
+				Explains:   []string{"CommitsWaitForSecondaries"},
+				AsEffect:   "Commits wait until enough secondaries are synchronized.",
+			},
 		},
 		{
 			Code:  "MSSQL2004",
@@ -116,6 +146,13 @@ func failoverEntries() []Entry {
 					force,
 				noneToForce,
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicFailover,
+				Role:       Consequence,
+				AsEffect:   "No replica can take over safely: those that respond may lack commits.",
+			},
 		},
 		{
 			Code:    "MSSQL2005",
@@ -132,6 +169,13 @@ func failoverEntries() []Entry {
 				"If the old primary's node is powered off: " + taint,
 				nodeGone,
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicFailover,
+				Role:       Consequence,
+				AsEffect:   "The failover waits for proof that the old primary has stopped.",
+			},
 		},
 		{
 			Code:    "MSSQL2006",
@@ -144,6 +188,13 @@ func failoverEntries() []Entry {
 				"If its volume is lost, restore a backup, or accept data loss: " +
 					"kubectl mssql failover NAME --to REPLICA --allow-data-loss",
 				noneToForce,
+			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicFailover,
+				Role:       Consequence,
+				AsEffect:   "SQL Server refuses to promote the other replicas: they may lack commits.",
 			},
 		},
 		{
@@ -159,6 +210,13 @@ func failoverEntries() []Entry {
 					"that is possible.",
 				"Or set spec.automaticFailover.enabled: true.",
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicFailover,
+				Role:       Consequence,
+				AsEffect:   "No replica takes over by itself, because automatic failover is off.",
+			},
 		},
 		{
 			Code:  "MSSQL2008",
@@ -173,6 +231,13 @@ func failoverEntries() []Entry {
 				nodeGone,
 				"For the long term, create a new group on a newer SQL Server and move the data.",
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicFailover,
+				Role:       Consequence,
+				AsEffect:   "The failover waits for proof that the old primary has stopped.",
+			},
 		},
 		{
 			Code:  "MSSQL2009",
@@ -182,6 +247,13 @@ func failoverEntries() []Entry {
 				"too few responded [R22].",
 			Look: nil,
 			Do:   []string{"Make port 8443 of the pods reachable from the operator and from each other."},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicFailover,
+				Role:       Consequence,
+				AsEffect:   "Too few replicas respond to agree on a failover.",
+			},
 		},
 		{
 			Code:    "MSSQL2010",
@@ -194,6 +266,11 @@ func failoverEntries() []Entry {
 					"without progress, and gives the next attempt twice the time. " +
 					"A switchover is aborted after maxSwitchoverDelaySeconds.",
 				"If the message names replicas that do not respond, bring them back: SQL Server may need their votes.",
+			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForOperator,
+				BlockTopic: v1alpha1.TopicFailover,
 			},
 		},
 		{
@@ -208,6 +285,11 @@ func failoverEntries() []Entry {
 					"and after a minute and a half also tries any other safe replica.",
 				"Or bring back the last primary.",
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicFailover,
+			},
 		},
 		{
 			Code:    "MSSQL2011",
@@ -216,6 +298,10 @@ func failoverEntries() []Entry {
 			Summary: "Clients can write, but if the primary is lost now, writes stop.",
 			Look:    dry,
 			Do:      []string{"Wait until the refused replicas are synchronized before you take anything down."},
+			Meaning: Meaning{
+				Role:     Consequence,
+				AsEffect: "If the primary fails now, writes stop: no replica can take over safely.",
+			},
 		},
 		{
 			Code:  "MSSQL2012",
@@ -227,6 +313,13 @@ func failoverEntries() []Entry {
 			Do: []string{
 				"Bring back the synchronous replicas that do not respond.",
 				"If they cannot come back, accept data loss and force the replica that the message names: " + force,
+			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicFailover,
+				Role:       Consequence,
+				AsEffect:   "The failover waits until more secondaries stop following the old primary.",
 			},
 		},
 		{
@@ -248,6 +341,11 @@ func failoverEntries() []Entry {
 				"If several servers report PRIMARY, set the availability group OFFLINE with T-SQL on all but the one " +
 					"that you keep.",
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicFailover,
+			},
 		},
 		{
 			Code:  "MSSQL2014",
@@ -266,6 +364,11 @@ func failoverEntries() []Entry {
 				"If the message asks you to take a server offline, set the availability group OFFLINE with T-SQL on " +
 					"the one that you give up.",
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicPrimary,
+			},
 		},
 		{
 			Code:    "MSSQL2015",
@@ -276,6 +379,11 @@ func failoverEntries() []Entry {
 			Do: []string{
 				"Confirm the new primary: kubectl mssql failover NAME --to REPLICA --allow-data-loss",
 				"Then resume or reseed the other replicas.",
+			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicPrimary,
 			},
 		},
 		{
@@ -288,6 +396,11 @@ func failoverEntries() []Entry {
 				"Remove the cause that the message names, for example a replica that does not respond.",
 				"To keep the new primary all the same, or to choose another replica, accept that the commits it " +
 					"lacks are lost: " + force,
+			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicPrimary,
 			},
 		},
 		{
@@ -304,6 +417,12 @@ func failoverEntries() []Entry {
 				"SQL Server refuses that statement on a replica that is asynchronous or not synchronized (Msg " +
 					"41142), and with clusterType NONE (Msg 47122). The condition also says how to force it, " +
 					"which loses every commit that this replica lacks.",
+			},
+			Meaning: Meaning{
+				Impact:     ReplicaOut,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicSetup,
+				Role:       Summary,
 			},
 		},
 		{
@@ -363,6 +482,13 @@ func failoverEntries() []Entry {
 				"If status then names outdated pods, restart them, because no rollout begins while a " +
 					"replica is missing: kubectl delete pod REPLICA",
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicPrimary,
+				Role:       Consequence,
+				AsEffect:   "Commits wait until enough secondaries are synchronized.",
+			},
 		},
 		{
 			Code:  "MSSQL2021",
@@ -378,6 +504,9 @@ func failoverEntries() []Entry {
 				"If secondaries are down, bring them back. With durability Preferred, commits continue without them " +
 					"after spec.relaxAfterSeconds, as long as a majority of the replicas is connected.",
 			},
+			Meaning: Meaning{
+				Role: Summary,
+			},
 		},
 		{
 			Code:  "MSSQL2022",
@@ -392,6 +521,10 @@ func failoverEntries() []Entry {
 				"If it recurs, check the disks of all replicas, and the network between the pods on port 5022 " +
 					"(spec.endpointPort).",
 			},
+			Meaning: Meaning{
+				Role:     Summary,
+				AsEffect: "Commits are slow, because they wait for a secondary.",
+			},
 		},
 		{
 			Code:  "MSSQL2040",
@@ -404,6 +537,13 @@ func failoverEntries() []Entry {
 				"Wait: the primary takes its role again, or another replica is promoted when the delay is over.",
 				"Or fail over now: kubectl mssql failover NAME",
 			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForOperator,
+				BlockTopic: v1alpha1.TopicFailover,
+				Role:       Consequence,
+				AsEffect:   "The operator waits for the primary to restart before it fails over.",
+			},
 		},
 		{
 			Code:  "MSSQL2101",
@@ -415,6 +555,11 @@ func failoverEntries() []Entry {
 			Do: []string{
 				"Wait for the old primary, or accept any loss: kubectl mssql failover NAME --to REPLICA " +
 					"--allow-data-loss=unlimited",
+			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicFailover,
 			},
 		},
 		{
@@ -429,6 +574,11 @@ func failoverEntries() []Entry {
 				"Bring the last primary back. That loses nothing.",
 				"If that is not possible, choose a history, and run the command that the message has for it: " +
 					"kubectl mssql status NAME",
+			},
+			Meaning: Meaning{
+				Impact:     WritesDown,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicFailover,
 			},
 		},
 		{

@@ -20,6 +20,9 @@ func importEntries() []Entry {
 				"Only the plugin sends them. After a failover they must be sent again.",
 			Look: []string{status},
 			Do:   []string{"Send the files: kubectl mssql database import NAME FILE", cancel},
+			Meaning: Meaning{
+				GitOps: InProgress,
+			},
 		},
 		{
 			Code:  "MSSQL3551",
@@ -30,6 +33,9 @@ func importEntries() []Entry {
 				"After a failover the import starts again on the new primary.",
 			Look: []string{status},
 			Do:   []string{"Wait.", cancel},
+			Meaning: Meaning{
+				GitOps: InProgress,
+			},
 		},
 		{
 			Code:  "MSSQL3552",
@@ -82,6 +88,9 @@ func importEntries() []Entry {
 				"Correct what the message names. Then remove spec.importFrom and add it again, " +
 					"or run the import command again.",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL3554",
@@ -94,6 +103,9 @@ func importEntries() []Entry {
 			Do: []string{
 				"To close the source and open this database: kubectl mssql database cutover NAME DATABASE",
 				cancel,
+			},
+			Meaning: Meaning{
+				GitOps: InProgress,
 			},
 		},
 		{
@@ -123,6 +135,9 @@ func importEntries() []Entry {
 					"DATABASE --allow-data-loss",
 				"To go back, first withdraw the cutover, and then open the source again: " +
 					"kubectl annotate sqldb OBJECT kubectl-mssql.io/request-",
+			},
+			Meaning: Meaning{
+				GitOps: InProgress,
 			},
 		},
 		{

@@ -32,6 +32,9 @@ func initScriptEntries() []Entry {
 					"kubectl mssql database init NAME DATABASE --again",
 				"To use the database as it is, remove spec.initScripts.",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 	}
 }

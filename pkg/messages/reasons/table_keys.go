@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // encryptionKeyEntries explains the problems with the certificates and master keys of encrypted
 // databases. Codes from 3620 to 3629.
 func encryptionKeyEntries() []Entry {
@@ -22,6 +24,11 @@ func encryptionKeyEntries() []Entry {
 					"with the statement in the message.",
 				"Otherwise create the certificate on one replica from your backup of it: " +
 					"CREATE CERTIFICATE … FROM FILE … WITH PRIVATE KEY (…). The operator copies it to the others.",
+			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForRepair,
+				BlockTopic: v1alpha1.TopicDatabase,
 			},
 		},
 		{
@@ -51,6 +58,9 @@ func encryptionKeyEntries() []Entry {
 				"whatever uses it fails now with Msg 15581. No data is lost.",
 			Look: []string{"The condition EncryptionKeysInSync names each database, the replicas and the statement."},
 			Do:   []string{"Give every replica the password: kubectl mssql explain MasterKeyPasswordMissing"},
+			Meaning: Meaning{
+				AsEffect: "Data that the master key protects may be unreadable.",
+			},
 		},
 		{
 			Code:  "MSSQL3629",
@@ -64,6 +74,12 @@ func encryptionKeyEntries() []Entry {
 			Do: []string{
 				"Do what the condition MasterKeyReady says. The operator tries again every minute.",
 				"The Secret needs the key masterKeyPassword and the label kubectl-mssql.io/usable=true.",
+			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
+				Explains:   []string{"MasterKeyMayNotOpen"},
 			},
 		},
 		{

@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // loginEntries explains what keeps applications from logging in after a failover.
 func loginEntries() []Entry {
 	differences := []string{
@@ -93,6 +95,9 @@ func loginEntries() []Entry {
 			Summary: "The operator creates or changes a login, or waits until every replica that responds has it.",
 			Look:    []string{"kubectl get sqllogin LOGIN -w"},
 			Do:      []string{"No action is needed: it finishes by itself."},
+			Meaning: Meaning{
+				GitOps: InProgress,
+			},
 		},
 		{
 			Code:  "MSSQL3108",
@@ -104,6 +109,9 @@ func loginEntries() []Entry {
 			Do: []string{
 				"Create the database: kubectl mssql database add NAME DATABASE",
 				"If its name is wrong, correct spec.databases of the SQLServerLogin.",
+			},
+			Meaning: Meaning{
+				GitOps: InProgress,
 			},
 		},
 		{
@@ -132,6 +140,9 @@ func loginEntries() []Entry {
 				`If the operator created the login and its password was changed later, set a new one: kubectl mssql rotate password NAME LOGIN`,
 				"If it belongs to another application, choose another name in spec.name of a new object.",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL3110",
@@ -146,6 +157,9 @@ func loginEntries() []Entry {
 				"Grant EXECUTE on the procedures that you trust to a role of your own, and declare that role.",
 				"If the login should have the rights of the orphaned user, map it yourself with ALTER USER.",
 				"If the database does not need it, set TRUSTWORTHY OFF there.",
+			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
 			},
 		},
 		{
@@ -214,6 +228,9 @@ func loginEntries() []Entry {
 				"If the message says that the login is sa, an earlier release has adopted it. " +
 					"Delete the object and its connection Secret, and change the password of sa.",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL3116",
@@ -229,6 +246,9 @@ func loginEntries() []Entry {
 				"If the message names the connection Secret, create the object again with another " +
 					"connection.secretName.",
 				"If the message names spec.connection, label the Secret with the password as it says.",
+			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
 			},
 		},
 		{
@@ -276,6 +296,12 @@ func loginEntries() []Entry {
 				"If its owner is not known, as after a restore, check its DDL triggers and then run the statement at " +
 					"the end of the message.",
 				"The operator tries again within a minute.",
+			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
+				GitOps:     StallsAtOnce,
 			},
 		},
 	}

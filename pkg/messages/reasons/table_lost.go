@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // lostVolumeEntries explains what to do about volumes that are lost or damaged. Codes from 3190 to 3199.
 func lostVolumeEntries() []Entry {
 	const rebuild = "kubectl mssql reinit NAME REPLICA"
@@ -27,6 +29,12 @@ func lostVolumeEntries() []Entry {
 					"PersistentVolume has the reclaim policy Retain, or you have a backup. With a backup store: " +
 					"kubectl mssql backup create NAME",
 			},
+			Meaning: Meaning{
+				Impact:     ReplicaOut,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicRepair,
+				Explains:   []string{"RolloutWaits"},
+			},
 		},
 		{
 			Code:  "MSSQL3191",
@@ -44,6 +52,11 @@ func lostVolumeEntries() []Entry {
 				"Rebuild the replica on a new volume: " + rebuild,
 				"If the error was transient and DBCC CHECKDB finds nothing on that replica, " +
 					"delete the rows from msdb.dbo.suspect_pages there.",
+			},
+			Meaning: Meaning{
+				Impact:     ReplicaOut,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicRepair,
 			},
 		},
 		{
@@ -72,6 +85,9 @@ func lostVolumeEntries() []Entry {
 					"The status prints how to start again from it.",
 				"Check the data, and then rebuild each other replica: " + rebuild,
 				"If the volume was mounted by mistake, give the pod its own volume back.",
+			},
+			Meaning: Meaning{
+				GitOps: StallsSoon,
 			},
 		},
 	}

@@ -15,6 +15,10 @@ func podEntries() []Entry {
 			Do: []string{
 				"Correct the spec or the policy that the message names. The rollout then continues by itself.",
 			},
+			Meaning: Meaning{
+				Explains:      []string{"RolloutWaits"},
+				KeepsPodsAway: true,
+			},
 		},
 		{
 			Code:  "MSSQL1061",
@@ -24,6 +28,11 @@ func podEntries() []Entry {
 				"does not exist. The operator keeps the running pods, and creates no new ones.",
 			Look: status,
 			Do:   []string{"Create the object, or remove it from the spec."},
+			Meaning: Meaning{
+				GitOps:        AwaitsDependency,
+				Explains:      []string{"RolloutWaits"},
+				KeepsPodsAway: true,
+			},
 		},
 		{
 			Code:  "MSSQL1062",
@@ -48,6 +57,12 @@ func podEntries() []Entry {
 				"If it names a column or the syntax, send a bug report. " +
 					"This archive has the statement, without secrets: kubectl mssql report NAME",
 			},
+			Meaning: Meaning{
+				Explains: []string{
+					"AttemptsUsedUp", "BootstrapAttemptsUsedUp", "ReplicaNotJoined", "ReplicasBehind",
+					"ScalingWaits", "DatabasesMissing", "PromotionRefused",
+				},
+			},
 		},
 		{
 			Code:  "MSSQL1099",
@@ -68,6 +83,9 @@ func podEntries() []Entry {
 				"If there is no answer, look for a webhook that is down, " +
 					"or a NetworkPolicy that blocks the API server.",
 			},
+			Meaning: Meaning{
+				Explains: []string{"ControllerError", "RolloutWaits"},
+			},
 		},
 		{
 			Code:  "MSSQL1063",
@@ -86,6 +104,9 @@ func podEntries() []Entry {
 				"The other pods keep their old settings until it runs. SQL Server is not affected.",
 			Look: []string{"kubectl mssql status NAME", "kubectl mssql logs NAME REPLICA"},
 			Do:   []string{"Correct the sidecar in spec.sidecars, or remove it."},
+			Meaning: Meaning{
+				Explains: []string{"RolloutWaits"},
+			},
 		},
 		{
 			Code:    "MSSQL1064",

@@ -37,6 +37,9 @@ func rebuildEntries() []Entry {
 				"To restore the backups, set spec.backup.ifArchiveExists to Restore.",
 				"To start without the earlier data, set it to StartEmpty. The backups stay in the store.",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL3702",
@@ -62,6 +65,9 @@ func rebuildEntries() []Entry {
 			Look: look,
 			Do: []string{
 				"Choose the archive to restore: kubectl annotate sqlag NAME kubectl-mssql.io/restore-archive=ARCHIVE",
+			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
 			},
 		},
 		{

@@ -53,6 +53,9 @@ func recoveryEntries() []Entry {
 				"To restore the older one: " +
 					"kubectl annotate sqlag NAME kubectl-mssql.io/ignore-newer-archive=NEWER-ARCHIVE",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL3093",
@@ -68,6 +71,9 @@ func recoveryEntries() []Entry {
 					"A restore to the latest moment then stops before that backup, and says what it lacks.",
 				"To continue without these databases, remove spec.restoreFrom. " + endRebuild +
 					" No empty database is created in their place.",
+			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
 			},
 		},
 		{

@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // replicaEntries explains the problems of a single replica and of its copies of the databases.
 func replicaEntries() []Entry {
 	return []Entry{
@@ -22,6 +24,13 @@ func replicaEntries() []Entry {
 				"If the message says that the replica may have been promoted manually, save the data that only this " +
 					"replica has, then drop the group there.",
 			},
+			Meaning: Meaning{
+				Impact:      ReplicaOut,
+				EndedBy:     v1alpha1.WaitsForUser,
+				BlockTopic:  v1alpha1.TopicRepair,
+				Explains:    []string{"ReplicaNotJoined", "SeedingFailed", "DatabasesMissing"},
+				MayNeedLoss: true,
+			},
 		},
 		{
 			Code:    "MSSQL3002",
@@ -33,6 +42,9 @@ func replicaEntries() []Entry {
 				"Free disk space on that replica, or remove a database of the same name there. " +
 					"The operator then retries.",
 			},
+			Meaning: Meaning{
+				Explains: []string{"LogHeld"},
+			},
 		},
 		{
 			Code:    "MSSQL3003",
@@ -41,6 +53,9 @@ func replicaEntries() []Entry {
 			Summary: "A replica does not work as it should. The message says why.",
 			Look:    []string{"kubectl mssql logs NAME REPLICA"},
 			Do:      []string{"Follow the message."},
+			Meaning: Meaning{
+				Role: Symptom,
+			},
 		},
 		{
 			Code:  "MSSQL3004",
@@ -54,6 +69,10 @@ func replicaEntries() []Entry {
 				"Bring that replica back, or unfence it: kubectl mssql fence off NAME REPLICA",
 				"If it will be away for long, grow the volumes before the log fills them (Msg 9002): " +
 					"kubectl mssql resize NAME --storage SIZE",
+			},
+			Meaning: Meaning{
+				Role:     Consequence,
+				AsEffect: "The primary's transaction log grows, because it cannot be truncated.",
 			},
 		},
 		{
@@ -76,6 +95,11 @@ func replicaEntries() []Entry {
 					"until then the primary sends nothing. " +
 					"That can resume the secondaries too, so after a forced failover save their data before.",
 			},
+			Meaning: Meaning{
+				Impact:     ReplicaOut,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicRepair,
+			},
 		},
 		{
 			Code:    "MSSQL3006",
@@ -84,6 +108,9 @@ func replicaEntries() []Entry {
 			Summary: "A database in spec.databases is not in the group on every replica yet.",
 			Look:    []string{"See the progress of seeding: kubectl mssql status NAME"},
 			Do:      []string{"Follow the message."},
+			Meaning: Meaning{
+				Role: Consequence,
+			},
 		},
 		{
 			Code:    "MSSQL3007",
@@ -92,6 +119,9 @@ func replicaEntries() []Entry {
 			Summary: "A replica has no pod, or does not respond.",
 			Look:    []string{"kubectl mssql status NAME -w", "kubectl mssql events NAME"},
 			Do:      []string{"Follow the message. Often the replica is still starting."},
+			Meaning: Meaning{
+				Role: Symptom,
+			},
 		},
 		{
 			Code:  "MSSQL3008",
@@ -104,6 +134,9 @@ func replicaEntries() []Entry {
 				"If status names another cause, follow its steps: the replica does not catch up before.",
 				"Otherwise it catches up by itself. If it stays behind, check its network, disk and processors.",
 			},
+			Meaning: Meaning{
+				Role: Symptom,
+			},
 		},
 		{
 			Code:  "MSSQL3030",
@@ -115,6 +148,9 @@ func replicaEntries() []Entry {
 			Do: []string{
 				"Set its availabilityMode to SynchronousCommit, with the patch that status prints or in your manifest.",
 				"When the group is healthy, you can switch over and undo that change.",
+			},
+			Meaning: Meaning{
+				Explains: []string{"ReplicasBehind", "NotFailoverReady"},
 			},
 		},
 		{
@@ -158,6 +194,12 @@ func replicaEntries() []Entry {
 				"If a volume is full, expand it and restart. If a secondary has an intact copy, fail over to it.",
 				"Otherwise restore it: kubectl mssql restore NAME --database DATABASE --replace",
 			},
+			Meaning: Meaning{
+				Explains: []string{
+					"CommitsBlocked", "NoPrimary", "NoSafeCandidate", "AutomaticFailoverOff", "RolloutWaits",
+					"ReplicasBehind",
+				},
+			},
 		},
 		{
 			Code:  "MSSQL3011",
@@ -169,6 +211,12 @@ func replicaEntries() []Entry {
 			Do: []string{
 				"At a quiet time, run the statement in the message on the primary.",
 				"To leave the database outside the group, remove it from spec.databases.",
+			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
+				GitOps:     StallsAtOnce,
 			},
 		},
 		{
@@ -185,6 +233,13 @@ func replicaEntries() []Entry {
 				"If you need it, rename it there with ALTER DATABASE … MODIFY NAME = …",
 				"If a forced failover lost commits that may be in it, save what you need from it, " +
 					"then rebuild the replica: kubectl mssql reinit NAME REPLICA",
+			},
+			Meaning: Meaning{
+				Impact:      ChangeWaits,
+				EndedBy:     v1alpha1.WaitsForUser,
+				BlockTopic:  v1alpha1.TopicDatabase,
+				GitOps:      StallsAtOnce,
+				MayNeedLoss: true,
 			},
 		},
 		{
@@ -209,6 +264,9 @@ func replicaEntries() []Entry {
 			Summary: "A database is being added to the group, or copied to a replica.",
 			Look:    []string{"kubectl mssql status NAME -w"},
 			Do:      []string{"No action is needed: it finishes by itself."},
+			Meaning: Meaning{
+				GitOps: InProgress,
+			},
 		},
 		{
 			Code:    "MSSQL3015",
@@ -219,6 +277,11 @@ func replicaEntries() []Entry {
 			Do: []string{
 				"To add it again: kubectl mssql database add NAME DATABASE",
 				"If it belongs on one server only, add its name to spec.ignoredDatabases.",
+			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
 			},
 		},
 		{
@@ -239,6 +302,12 @@ func replicaEntries() []Entry {
 				"To create it again, empty: kubectl mssql database add NAME DATABASE",
 				`To create a login again, with a new password: kubectl mssql rotate password NAME LOGIN`,
 			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
+				GitOps:     StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL3017",
@@ -248,6 +317,9 @@ func replicaEntries() []Entry {
 				"login. The older one counts.",
 			Look: []string{"kubectl get sqldb,sqllogin"},
 			Do:   []string{"Delete one of them. The database or login stays."},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL3018",
@@ -262,6 +334,11 @@ func replicaEntries() []Entry {
 				"To keep it, set deletionPolicy to Retain: kubectl patch sqldb DATABASE --type merge -p " +
 					"'{\"spec\":{\"deletionPolicy\":\"Retain\"}}'",
 			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
+			},
 		},
 		{
 			Code:    "MSSQL3019",
@@ -270,6 +347,9 @@ func replicaEntries() []Entry {
 			Summary: "The server of a database or login has no primary now, or does not respond.",
 			Look:    []string{"kubectl mssql status NAME"},
 			Do:      []string{"Follow the status. The operator continues when the server responds."},
+			Meaning: Meaning{
+				GitOps: InProgress,
+			},
 		},
 		{
 			Code:  "MSSQL3020",
@@ -284,6 +364,11 @@ func replicaEntries() []Entry {
 				"Bring that replica back: then the database is created.",
 				"On new servers, restore the database from a backup.",
 				"To create it now: kubectl mssql database add NAME DATABASE",
+			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
 			},
 		},
 		{
@@ -303,6 +388,11 @@ func replicaEntries() []Entry {
 				"If you do not need it, run DROP DATABASE on that replica, or rename it there with ALTER DATABASE … " +
 					"MODIFY NAME = … The new database is then created within a minute.",
 			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
+			},
 		},
 		{
 			Code:  "MSSQL3022",
@@ -315,6 +405,11 @@ func replicaEntries() []Entry {
 				"Grow the volumes: kubectl mssql resize NAME --storage SIZE",
 				"Or take a full backup of the database to another place, not COPY_ONLY. " +
 					"The operator then needs no backup of its own.",
+			},
+			Meaning: Meaning{
+				Impact:     ChangeWaits,
+				EndedBy:    v1alpha1.WaitsForUser,
+				BlockTopic: v1alpha1.TopicDatabase,
 			},
 		},
 		{

@@ -15,6 +15,9 @@ func restoreEntries() []Entry {
 				"Wait. To follow it, run the restore command again.",
 				"To cancel it, delete the object or remove its spec.restoreFrom. The unfinished database is dropped.",
 			},
+			Meaning: Meaning{
+				GitOps: InProgress,
+			},
 		},
 		{
 			Code:  "MSSQL3081",
@@ -46,6 +49,9 @@ func restoreEntries() []Entry {
 					"or choose a time that does not need it.",
 				"To try again: kubectl mssql restore NAME --database DATABASE",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL3083",
@@ -60,6 +66,9 @@ func restoreEntries() []Entry {
 					"SQLServerDatabase.",
 				"To restore beside it: kubectl mssql restore NAME --database DATABASE --new-name OTHER",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL3084",
@@ -72,6 +81,9 @@ func restoreEntries() []Entry {
 			Do: []string{
 				"Wait. To follow it, run the restore command again.",
 				"To cancel it before the swap: kubectl mssql cancel ID",
+			},
+			Meaning: Meaning{
+				GitOps: InProgress,
 			},
 		},
 	}

@@ -200,6 +200,10 @@ func pluginEntries() []Entry {
 				"If its pods run but are not ready, it may lack a permission: kubectl mssql check",
 				"If the primary has failed: kubectl mssql failover NAME --direct",
 			},
+			Meaning: Meaning{
+				Explains: []string{"StatusOutdated"},
+				Effect:   "There is no failover and no repair, and what is shown here may be out of date.",
+			},
 		},
 	}
 }

@@ -25,6 +25,10 @@ func scalingEntries() []Entry {
 				"Remove the cause in the message.",
 				"To keep the replica instead, scale the group back to its former size.",
 			},
+			Meaning: Meaning{
+				Role:     Consequence,
+				AsEffect: "The change of the number of replicas waits.",
+			},
 		},
 		{
 			Code:  "MSSQL0033",
@@ -37,6 +41,9 @@ func scalingEntries() []Entry {
 				"To remove them, run the scale command in the message, or set spec.scaleDown to Allowed.",
 				"To keep them, list them in spec.replicas again.",
 			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
+			},
 		},
 		{
 			Code:  "MSSQL0034",
@@ -48,6 +55,9 @@ func scalingEntries() []Entry {
 			Do: []string{
 				"Restore the order. Replicas can be added and removed only at the end of the list.",
 				"To exchange two names, first give one of the entries a new name.",
+			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
 			},
 		},
 	}

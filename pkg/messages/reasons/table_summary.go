@@ -45,6 +45,9 @@ func summaryEntries() []Entry {
 				"but can use the other databases.",
 			Look: []string{"See the progress: kubectl mssql logs NAME --errorlog"},
 			Do:   []string{"Wait. A restart begins the recovery again."},
+			Meaning: Meaning{
+				GitOps: InProgress,
+			},
 		},
 		{
 			Code:    "MSSQL1024",
@@ -64,6 +67,10 @@ func summaryEntries() []Entry {
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
 				"Expand the volumes, which also works while they are full: kubectl mssql resize NAME --storage SIZE",
+			},
+			Meaning: Meaning{
+				Explains: []string{"VolumeFilling", "GrowthLimitReached"},
+				Effect:   "Writes fail as soon as a file has to grow.",
 			},
 		},
 	}

@@ -25,6 +25,10 @@ func versionEntries() []Entry {
 				"Set spec.image to the image in the message, or to a newer one.",
 				"To go back to an older major version, restore backups from before the upgrade on new servers.",
 			},
+			Meaning: Meaning{
+				GitOps:   StallsAtOnce,
+				Explains: []string{"RolloutWaits"},
+			},
 		},
 		{
 			Code:  "MSSQL1072",
@@ -35,6 +39,10 @@ func versionEntries() []Entry {
 			Look: image,
 			Do: []string{
 				"Correct spec.image. The operator checks an image again only after spec.image has changed.",
+			},
+			Meaning: Meaning{
+				GitOps:   StallsAtOnce,
+				Explains: []string{"RolloutWaits"},
 			},
 		},
 		{
@@ -48,6 +56,9 @@ func versionEntries() []Entry {
 			Do: []string{
 				"Set spec.image back.",
 				"To upgrade, change to another edition first: docs/tasks/upgrade-sql-server.md says how.",
+			},
+			Meaning: Meaning{
+				GitOps: StallsAtOnce,
 			},
 		},
 		{

@@ -41,7 +41,7 @@ func OfBackupProblem(view server.View, reason string, problem backup.Problem) Fi
 		finding.Steps = advice.Legacy(problem.Remedy).Steps()
 	}
 
-	return withRunbook(finding)
+	return withStepsOfRow(finding, placesOf(view))
 }
 
 // backupTitles name the problems of the backups that are not about the store.

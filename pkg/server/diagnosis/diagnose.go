@@ -6,6 +6,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
 // Diagnosis is all that a screen says about the trouble of a server.
@@ -142,9 +143,9 @@ func (c Cause) Consequences() []string {
 
 		isRoot := finding.Reason == c.Reason()
 
-		sentence := table[finding.Reason].consequence
+		sentence := reasons.Of(finding.Reason).AsEffect
 		if isRoot {
-			sentence = table[finding.Reason].ownConsequence
+			sentence = reasons.Of(finding.Reason).Effect
 		}
 
 		if sentence != "" && !slices.Contains(sentences, sentence) {
@@ -196,13 +197,13 @@ func (c *Cause) complete(writes Writes) {
 
 	for _, effect := range c.Effects {
 		c.Impact = max(c.Impact, effect.Impact)
-		hasCommand := slices.ContainsFunc(
-			effect.Steps,
-			func(s advice.Step) bool { return isSafeCure(s) && s.Command != "" },
-		)
+
+		// The usual steps of an effect are for the case that its cause is not known.
+		steps := slices.DeleteFunc(slices.Clone(effect.Steps), func(s advice.Step) bool { return s.IsUsual })
+		hasCommand := slices.ContainsFunc(steps, func(s advice.Step) bool { return isSafeCure(s) && s.Command != "" })
 		endsOutage := effect.Topic == v1alpha1.TopicFailover && !knowsCure && !hasCommand
 
-		for _, step := range effect.Steps {
+		for _, step := range steps {
 			if !step.OnlyLooks && (step.Command != "" || endsOutage) {
 				add(step)
 			}
@@ -213,7 +214,7 @@ func (c *Cause) complete(writes Writes) {
 
 	// No step that loses data is offered while applications work and something safer helps.
 	needsLoss := slices.ContainsFunc(slices.Concat(c.Findings, c.Effects), func(f Finding) bool {
-		return f.mayNeedLoss || table[f.Reason].mayNeedLoss
+		return f.mayNeedLoss || reasons.Of(f.Reason).MayNeedLoss
 	})
 
 	if writes == WritesOK && !needsLoss && slices.ContainsFunc(c.Steps, isSafeCure) {

@@ -172,8 +172,10 @@ func TestDiagnose_FindsNoCycle_AndDropsNoFinding(t *testing.T) {
 	t.Parallel()
 
 	var findings []Finding
-	for reason := range table {
-		findings = append(findings, New(reason, WritesDown, reason).Of("shop-1"))
+	for _, row := range reasons.All() {
+		if row.Role != reasons.Fact || len(row.Explains) > 0 || row.KeepsPodsAway || row.AsEffect != "" {
+			findings = append(findings, New(row.Name, WritesDown, row.Name).Of("shop-1"))
+		}
 	}
 
 	for range findings {

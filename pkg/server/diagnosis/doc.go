@@ -3,6 +3,6 @@
 //
 // The code that knows a fact describes it as a [Finding]. The operator keeps those that have steps in the status with
 // [Report]. [Collect] returns all findings of a status, the plugin adds what only it can see, and [Diagnose] reduces
-// them to root causes. table.go says what follows from what. Every screen, and the column of kubectl get, is a view of
+// them to root causes. The rows of pkg/messages/reasons say what follows from what. Every screen, and the column of kubectl get, is a view of
 // the resulting [Diagnosis].
 package diagnosis

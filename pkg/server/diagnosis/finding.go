@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -29,9 +30,9 @@ type Finding struct {
 	// Topic names its row in the output of check.
 	Topic string
 
-	// role overrides the role that the table gives the reason.
-	role role
-	// explains adds to the reason's row in the table. explainedBy lists reasons that explain it.
+	// role overrides the role in the reason's row.
+	role reasons.Role
+	// explains adds to the reason's row. explainedBy lists reasons that explain it.
 	explains, explainedBy []string
 	// mayKeepPodsAway is true if the finding explains a missing pod, unless another one does.
 	mayKeepPodsAway bool
@@ -106,45 +107,3 @@ func mergeIf(findings []Finding, test func(a, b Finding) bool) []Finding {
 
 	return merged
 }
-
-// Impact is what a finding costs. A higher one is worse.
-type Impact int
-
-const (
-	NoImpact Impact = iota
-	ChangeWaits
-	BackupsAtRisk
-	// NotRestored means that the server runs without data that an earlier server of its name has backed up.
-	NotRestored
-	ReplicaOut
-	// SpecRefused means that the operator does not carry out a part of the spec.
-	SpecRefused
-	// Impaired means that something besides the replicas does not work, such as the operator or a sidecar.
-	Impaired
-	NoFailover
-	DatabaseDown
-	WritesMayFail
-	WritesDown
-)
-
-// impacts has the name of each impact in JSON, and the words that follow "Writes OK, but" in a verdict.
-var impacts = map[Impact]struct{ name, caveat string }{
-	NoImpact:      {name: "None"},
-	ChangeWaits:   {name: "ChangeWaits", caveat: "a change waits"},
-	BackupsAtRisk: {name: "BackupsAtRisk", caveat: "backups are at risk"},
-	NotRestored:   {name: "NotRestored", caveat: "the earlier data is not restored"},
-	ReplicaOut:    {name: "ReplicaOut", caveat: "a replica is out"},
-	SpecRefused:   {name: "SpecRefused", caveat: "the spec is not applied"},
-	Impaired:      {name: "Impaired", caveat: "the server is degraded"},
-	NoFailover:    {name: "NoFailover", caveat: "no failover is possible"},
-	DatabaseDown:  {name: "DatabaseDown", caveat: "a database is not usable"},
-	WritesMayFail: {name: "WritesMayFail"},
-	WritesDown:    {name: "WritesDown"},
-}
-
-// String returns the name that JSON has for the impact.
-func (i Impact) String() string { return impacts[i].name }
-
-// degrades reports whether the impact makes a server unhealthy although its phase is good. The phase already accounts
-// for replicas and failovers.
-func (i Impact) degrades() bool { return i == SpecRefused || i == Impaired || i >= DatabaseDown }

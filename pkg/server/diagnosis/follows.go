@@ -5,25 +5,14 @@ import (
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-)
-
-// role says what can explain a finding.
-type role int
-
-const (
-	// A fact is explained only by a reason whose row lists it.
-	fact role = iota
-	// A symptom says that a replica is unwell. Any fact about that replica explains it.
-	symptom
-	// A consequence is what happens while replicas are out. Whatever keeps one out explains it.
-	consequence
-	// A summary only says that the server is unwell. Any other trouble explains it.
-	summary
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
 const noParent = -1
 
-func roleOf(finding Finding) role { return cmp.Or(finding.role, table[finding.Reason].role) }
+func roleOf(finding Finding) reasons.Role {
+	return cmp.Or(finding.role, reasons.Of(finding.Reason).Role)
+}
 
 // explanations holds, for each finding, the index of the one that it follows from, or noParent.
 type explanations struct {
@@ -42,7 +31,7 @@ func findParents(findings []Finding) []int {
 	})
 	e.explain(fact, e.explainsBackups)
 
-	for _, each := range []role{fact, symptom, consequence, summary} {
+	for _, each := range []reasons.Role{fact, symptom, consequence, summary} {
 		e.explain(each, e.isListedAsCause)
 	}
 
@@ -50,7 +39,7 @@ func findParents(findings []Finding) []int {
 		return e.keepsServerOut(cause) && findings[cause].sharesReplicaWith(findings[effect])
 	})
 
-	for _, each := range []role{consequence, summary} {
+	for _, each := range []reasons.Role{consequence, summary} {
 		e.explain(each, func(cause, _ int) bool { return e.keepsServerOut(cause) })
 	}
 
@@ -63,7 +52,7 @@ func findParents(findings []Finding) []int {
 }
 
 // explain gives each unexplained finding of this role the first other finding that passes the test as its parent.
-func (e explanations) explain(effects role, explains func(cause, effect int) bool) {
+func (e explanations) explain(effects reasons.Role, explains func(cause, effect int) bool) {
 	for effect, finding := range e.findings {
 		if e.parents[effect] != noParent || roleOf(finding) != effects {
 			continue
@@ -95,7 +84,7 @@ func (e explanations) isFactAboutSameReplica(cause, effect int) bool {
 
 func (e explanations) isAboutAnyReplica(cause, effect int) bool {
 	finding := e.findings[cause]
-	keepsPodsAway := table[finding.Reason].keepsPodsAway && finding.Impact != NoImpact
+	keepsPodsAway := reasons.Of(finding.Reason).KeepsPodsAway && finding.Impact != NoImpact
 	stopsServer := roleOf(finding) == fact && finding.Impact == WritesDown && len(finding.Replicas) == 0
 
 	return finding.hidesReplicas || (keepsPodsAway && e.findings[effect].hasNoPod) ||
@@ -113,7 +102,7 @@ func (e explanations) explainsBackups(cause, effect int) bool {
 
 func (e explanations) isListedAsCause(cause, effect int) bool {
 	why, what := e.findings[cause], e.findings[effect]
-	explained := slices.Concat(table[why.Reason].explains, why.explains)
+	explained := slices.Concat(reasons.Of(why.Reason).Explains, why.explains)
 
 	return slices.Contains(what.explainedBy, why.Reason) ||
 		(why.Impact != NoImpact && slices.Contains(explained, what.Reason))

@@ -45,7 +45,7 @@ func OfObject(object v1alpha1.Declaration) (findings []Finding) {
 			finding.WaitsFor = v1alpha1.WaitsForUser
 		}
 
-		findings = append(findings, withRunbook(finding))
+		findings = append(findings, finding)
 	}
 
 	return findings
@@ -91,18 +91,29 @@ func OfObjects(
 	databases []v1alpha1.SQLServerDatabase,
 	logins []v1alpha1.SQLServerLogin,
 ) (findings []Finding) {
-	addFindingsOf := func(namespace string, object v1alpha1.Declaration) {
-		if namespace == view.Meta().Namespace && object.Server == view.Meta().Name {
-			findings = append(findings, OfObject(object)...)
+	addFindingsOf := func(resource metav1.Object, object v1alpha1.Declaration) {
+		if resource.GetNamespace() != view.Meta().Namespace || object.Server != view.Meta().Name {
+			return
+		}
+
+		places := placesOf(view)
+		places.Object = resource.GetName()
+
+		if _, isDatabase := resource.(*v1alpha1.SQLServerDatabase); isDatabase {
+			places.Database = object.Name
+		}
+
+		for _, finding := range OfObject(object) {
+			findings = append(findings, withStepsOfRow(finding, places))
 		}
 	}
 
 	for i := range databases {
-		addFindingsOf(databases[i].Namespace, databases[i].Declaration())
+		addFindingsOf(&databases[i], databases[i].Declaration())
 	}
 
 	for i := range logins {
-		addFindingsOf(logins[i].Namespace, logins[i].Declaration())
+		addFindingsOf(&logins[i], logins[i].Declaration())
 	}
 
 	return findings

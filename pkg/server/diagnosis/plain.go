@@ -8,18 +8,13 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // This file is the adapter for a message that has no stored findings. It is either one plain sentence, or is from an
 // operator before 0.7.0. It stays whole, because a command within it may be part of a name that a user has chosen.
-
-// podTroubles are the reasons with which the condition Configured reports a pod that cannot start.
-var podTroubles = []string{
-	v1alpha1.ReasonUnschedulable, v1alpha1.ReasonImagePullFailed, v1alpha1.ReasonContainerConfigError,
-	v1alpha1.ReasonServerDoesNotStart, v1alpha1.ReasonVolumePending, v1alpha1.ReasonEndNotProven,
-}
 
 func plainCondition(view server.View, condition *metav1.Condition) Finding {
 	finding := New(condition.Reason, NoImpact, condition.Message)
@@ -39,7 +34,7 @@ func plainCondition(view server.View, condition *metav1.Condition) Finding {
 		}
 	case v1alpha1.ConditionConfigured, v1alpha1.ConditionRecoveryBlocked:
 		finding.hidesReplicas = condition.Type == v1alpha1.ConditionRecoveryBlocked ||
-			slices.Contains(podTroubles, condition.Reason)
+			reasons.Of(condition.Reason).Pod != 0
 		finding.Steps = stepsForPod(view, condition.Reason)
 	}
 

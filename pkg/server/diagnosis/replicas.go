@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -32,7 +33,7 @@ func blockFindings(view server.View) (findings []Finding) {
 		}
 
 		for _, finding := range reported {
-			finding.Impact = cmp.Or(table[block.Reason].impactAsBlock, impactOfBlocks[block.Topic], ReplicaOut)
+			finding.Impact = impactOfBlock(block)
 			finding.WaitsFor = block.WaitsFor
 			finding.Topic = block.Topic
 			findings = append(findings, finding)
@@ -42,11 +43,21 @@ func blockFindings(view server.View) (findings []Finding) {
 	return findings
 }
 
-// impactOfBlocks has the impact of each topic whose blocks are not about a single replica.
-var impactOfBlocks = map[string]Impact{
-	v1alpha1.TopicFailover: WritesDown,
-	v1alpha1.TopicPrimary:  WritesDown,
-	v1alpha1.TopicDatabase: ChangeWaits,
+// impactOfBlock returns the impact in the row of a block's reason. Only the topic tells it for a reason of a newer
+// operator, and for one that the setup shares with the repair.
+func impactOfBlock(block v1alpha1.CurrentBlock) Impact {
+	row := reasons.Of(block.Reason)
+
+	switch block.Topic {
+	case row.BlockTopic:
+		return cmp.Or(row.Impact, ReplicaOut)
+	case v1alpha1.TopicFailover, v1alpha1.TopicPrimary:
+		return WritesDown
+	case v1alpha1.TopicDatabase:
+		return ChangeWaits
+	}
+
+	return ReplicaOut
 }
 
 // isProblem reports whether a block needs attention. The annotation reports a pause.

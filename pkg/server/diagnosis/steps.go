@@ -15,15 +15,36 @@ import (
 )
 
 // withUsualSteps adds the steps that follow from the reason and the rest of the status, which the source of the finding
-// does not know. A finding without any step gets its runbook.
+// does not know. A finding without any step gets those of its row.
 func withUsualSteps(view server.View, finding Finding) Finding {
 	finding.Steps = slices.Concat(usualSteps(view, finding), finding.Steps)
 
-	return withRunbook(finding)
+	return withStepsOfRow(finding, placesOf(view))
 }
 
-func withRunbook(finding Finding) Finding {
-	if len(finding.Steps) == 0 {
+// placesOf returns what the commands about a server have in common.
+func placesOf(view server.View) reasons.Places {
+	places := reasons.Places{Namespace: view.Meta().Namespace, Server: view.Meta().Name, Kind: kindOf(view)}
+	if names := view.ReplicaNames(); len(names) == 1 {
+		places.Replica = names[0]
+	}
+
+	return places
+}
+
+// withStepsOfRow gives a finding without steps the usual ones of its reason.
+func withStepsOfRow(finding Finding, places reasons.Places) Finding {
+	if len(finding.Steps) > 0 {
+		return finding
+	}
+
+	places.Database = cmp.Or(finding.Database, finding.backupsOf, places.Database)
+	if len(finding.Replicas) > 0 {
+		places.Replica = finding.Replicas[0]
+	}
+
+	finding.Steps = reasons.Of(finding.Reason).StepsAt(places)
+	if len(finding.Steps) == 0 { // The reason is that of a newer operator.
 		code := cmp.Or(reasons.Code(finding.Reason), finding.Reason)
 		finding.Steps = []advice.Step{advice.Look("See what this means, and what to do", advice.Explain(code))}
 	}
@@ -38,9 +59,11 @@ func usualSteps(view server.View, finding Finding) []advice.Step {
 		return stepsBackToImage(view, image.Accepted)
 	}
 
-	switch finding.Reason {
-	case v1alpha1.ReasonUnschedulable, v1alpha1.ReasonServerDoesNotStart, v1alpha1.ReasonContainerConfigError:
+	if reasons.Of(finding.Reason).Pod == reasons.PodFails {
 		return stepsBackFromRollout(view, finding)
+	}
+
+	switch finding.Reason {
 	case ReasonNotFailoverReady:
 		return []advice.Step{advice.Look("See why no replica can take over", commands.Failover()+" --dry-run")}
 	case ag.ReasonNoSafeCandidate, ag.ReasonAutomaticFailoverOff:
@@ -75,13 +98,16 @@ func usualSteps(view server.View, finding Finding) []advice.Step {
 	return nil
 }
 
-func resourceOf(view server.View) advice.Object {
-	kind := "sqlserverinstance"
+func kindOf(view server.View) string {
 	if view.Group != nil {
-		kind = "sqlag"
+		return "sqlag"
 	}
 
-	return advice.On(view.Meta().Namespace, kind, view.Meta().Name)
+	return "sqlserverinstance"
+}
+
+func resourceOf(view server.View) advice.Object {
+	return advice.On(view.Meta().Namespace, kindOf(view), view.Meta().Name)
 }
 
 // stepsBackToImage takes a refused image back, if the servers run another one.

@@ -111,7 +111,7 @@ func IsChangingRoles(phase v1alpha1.Phase) bool {
 
 // judgeHealth derives the health from the state of writes and from the impacts.
 func judgeHealth(state State, findings []Finding) Health {
-	isDegraded := slices.ContainsFunc(findings, func(f Finding) bool { return f.Impact.degrades() })
+	isDegraded := slices.ContainsFunc(findings, func(f Finding) bool { return f.Impact.Degrades() })
 	hasFault := slices.ContainsFunc(findings, func(f Finding) bool { return f.Impact >= ReplicaOut })
 
 	switch {
@@ -137,7 +137,7 @@ func (d Diagnosis) Impact() Impact {
 
 // Caveat returns what is wrong although writes work, such as ", but no failover is possible", or "".
 func (d Diagnosis) Caveat() string {
-	if caveat := impacts[d.Impact()].caveat; caveat != "" && d.Writes == WritesOK {
+	if caveat := d.Impact().Caveat(); caveat != "" && d.Writes == WritesOK {
 		return ", but " + caveat
 	}
 

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
@@ -66,6 +67,29 @@ func TestAdvice_IsParsedByTheCommandTree(t *testing.T) {
 				t.Errorf("%s: %s: %v", name, line, err)
 			} else if cmd.Flags().Arg(0) != "sales" || cmd.Flag("namespace").Value.String() != "prod" {
 				t.Errorf("%s: %s does not address prod/sales", name, line)
+			}
+		}
+	}
+}
+
+func TestAdvice_OfEachRowIsParsedWithItsPlacesFilled(t *testing.T) {
+	t.Parallel()
+
+	places := reasons.Places{
+		Namespace: "prod", Server: "sales", Kind: "sqlag", Replica: "sales-1", Database: "it's [old]", Object: "old",
+	}
+	unfilled := regexp.MustCompile(`\b(NAME|KIND|REPLICA|OBJECT)\b|\[DATABASE\]|\x00`)
+
+	for _, row := range reasons.All() {
+		for _, step := range row.StepsAt(places) {
+			if unfilled.MatchString(step.Command) {
+				t.Errorf("%s: a place is not filled in %s", row.Name, step.Command)
+			}
+
+			if arguments, isOfPlugin := strings.CutPrefix(step.Command, "kubectl mssql "); isOfPlugin {
+				if why := refused(words(arguments), true); why != "" {
+					t.Errorf("%s: %s: %s", row.Name, step.Command, why)
+				}
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 )
@@ -151,9 +152,4 @@ func CannotStart(group *v1alpha1.SQLServerAvailabilityGroup, replica *v1alpha1.R
 }
 
 // keepsPodFromStarting reports whether a reason of the condition Configured is about a pod that cannot start.
-func keepsPodFromStarting(reason string) bool {
-	return slices.Contains([]string{
-		v1alpha1.ReasonUnschedulable, v1alpha1.ReasonImagePullFailed, v1alpha1.ReasonContainerConfigError,
-		v1alpha1.ReasonServerDoesNotStart,
-	}, reason)
-}
+func keepsPodFromStarting(reason string) bool { return reasons.Of(reason).Pod == reasons.PodFails }

@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
 // SummarizeDeclared sets Progressing, Degraded, Reconciling and Stalled of a database or a login object,
@@ -18,8 +19,8 @@ func SummarizeDeclared(declaration v1alpha1.Declaration, now time.Time) {
 	readyUnknown := existing.causeWithStatus(v1alpha1.ConditionReady, metav1.ConditionUnknown)
 
 	result := summary{
-		change:         cmp.Or(readyUnknown, notReady.onlyIfReason(inProgressReasons()...)),
-		fault:          notReady.unlessReason(inProgressReasons()...),
+		change:         cmp.Or(readyUnknown, notReady.onlyIfGitOps(reasons.InProgress, reasons.AwaitsDependency)),
+		fault:          notReady.unlessGitOps(reasons.InProgress, reasons.AwaitsDependency),
 		permanentFault: notReady.onlyIfPermanent(),
 	}
 	result.writeConditions(declaration.Conditions, *declaration.ObservedGeneration, now)

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
 // Flux applies no further commit while it waits for a resource, not even the one that would repair it. So a fault that
@@ -62,12 +63,11 @@ func (s serverStatus) lastingFault(soFar summary, now time.Time) cause {
 func (s serverStatus) timedFaultOf(conditionType string) timedFault {
 	fault := timedFault{cause: s.causeIfFalse(conditionType), since: s.transitionTime(conditionType)}
 
-	switch {
-	case fault.onlyIfReason(v1alpha1.ReasonImagePullFailed, v1alpha1.ReasonContainerConfigError,
-		v1alpha1.ReasonServerDoesNotStart, v1alpha1.ReasonVolumeOfAnotherServer).isSet():
-		fault.gracePeriod = shortGracePeriod
-	case fault.onlyIfReason(dependencyReasons()...).isSet():
+	switch row := reasons.Of(fault.reason); {
+	case row.GitOps == reasons.AwaitsDependency:
 		fault.gracePeriod = longGracePeriod
+	case row.GitOps == reasons.StallsSoon, row.Pod == reasons.PodFails:
+		fault.gracePeriod = shortGracePeriod
 	default:
 		return timedFault{}
 	}

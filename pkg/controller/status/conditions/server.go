@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
@@ -272,7 +273,7 @@ func (s serverStatus) failedDatabases() cause {
 func (s serverStatus) specFault() cause {
 	configured := s.causeIfFalse(v1alpha1.ConditionConfigured).unlessReason(v1alpha1.ReasonControllerError)
 	if !s.hasEverStarted || s.plannedReason != "" || s.phase == v1alpha1.PhaseWaking {
-		configured = configured.unlessReason(dependencyReasons()...)
+		configured = configured.unlessGitOps(reasons.AwaitsDependency)
 	}
 
 	return cmp.Or(configured, s.causeIfFalse(v1alpha1.ConditionImageReady))

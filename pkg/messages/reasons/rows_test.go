@@ -1,0 +1,90 @@
+package reasons
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"unicode"
+)
+
+// canBeRootCause includes symptoms and consequences, which stand alone while their cause is not known.
+func canBeRootCause(row Entry) bool {
+	isOfServer := slices.Contains([]Area{AreaEnvironment, AreaFailover, AreaReplica}, row.Area())
+	return isOfServer && row.Standing != NoFinding
+}
+
+func TestRows_EachRootCauseHasAnImpactAndAStepThatEndsIt(t *testing.T) {
+	t.Parallel()
+
+	const maxSteps = 3
+
+	for _, row := range slices.DeleteFunc(All(), func(row Entry) bool { return !canBeRootCause(row) }) {
+		t.Run(row.Name, func(t *testing.T) {
+			t.Parallel()
+
+			if (row.Impact == NoImpact) != (row.Standing == Warning) {
+				t.Error("a problem needs an impact, and a warning has none")
+			}
+
+			if row.EndedBy == "" {
+				t.Error("the row does not say who ends it")
+			}
+
+			endsIt := func(step Step) bool { return !step.OnlyLooks }
+			if !slices.ContainsFunc(row.Steps, endsIt) || len(row.Steps) > maxSteps {
+				t.Errorf("it needs a step that ends it, and at most %d steps", maxSteps)
+			}
+		})
+	}
+}
+
+func TestRows_EachStepHasACommandOrSaysWhyNot(t *testing.T) {
+	t.Parallel()
+
+	for _, row := range All() {
+		for _, step := range row.Steps {
+			command := step.At(Places{}).Command
+
+			if (command == "") == (step.WhyNoCommand == "") {
+				t.Errorf("%s: %q needs either a command or the reason why it has none", row.Name, step.Action)
+			}
+
+			if !unicode.IsUpper([]rune(step.Action)[0]) || strings.HasSuffix(step.Action, ".") {
+				t.Errorf("%s: %q must begin in upper case, and have no period", row.Name, step.Action)
+			}
+
+			if strings.Contains(step.Action, "kubectl ") || strings.HasPrefix(command, "kubectl mssql explain") {
+				t.Errorf("%s: %q has a command in its text, or only leads to a runbook", row.Name, step.Action)
+			}
+		}
+	}
+}
+
+func TestRows_ExplainOnlyReasonsThatExist(t *testing.T) {
+	t.Parallel()
+
+	for _, row := range All() {
+		for _, explained := range row.Explains {
+			if Of(explained).Name == "" {
+				t.Errorf("%s explains %s, which has no row", row.Name, explained)
+			}
+		}
+	}
+}
+
+func TestStep_FillsItsPlacesOrPrintsPlaceholders(t *testing.T) {
+	t.Parallel()
+
+	step := do("Set it online", plugin("sql", atServer, "-Q", "ALTER DATABASE "+atIdentifier+" SET ONLINE"))
+
+	for want, places := range map[string]Places{
+		`kubectl mssql sql NAME -Q 'ALTER DATABASE [DATABASE] SET ONLINE'`: {},
+		`kubectl mssql sql shop -Q 'ALTER DATABASE [it'\''s]]] SET ONLINE' -n sales`: {
+			Namespace: "sales", Server: "shop", Database: "it's]",
+		},
+	} {
+		if got := step.At(places).Command; got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
