@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // certificateEntries explains the expiry and rotation of certificates. Codes from 3170 to 3179.
 func certificateEntries() []Entry {
 	dates := "See all dates: kubectl mssql status NAME -v"
@@ -9,32 +11,51 @@ func certificateEntries() []Entry {
 			Code:  "MSSQL3170",
 			Name:  "CertificateExpires",
 			Title: "A certificate expires within 30 days",
-			Summary: "The message names the certificate that expires first. Open connections stay after that day, " +
-				"but new ones fail: of clients for a TDS certificate or a CA, of replicas for an endpoint " +
-				"certificate, and of the operator for an instance manager's. " +
-				"The operator renews its own certificates earlier, unless the resource is paused.",
+			Summary: "The message names the certificate that expires first. " +
+				"After that day, open connections stay, but new ones fail. " +
+				"A TDS certificate or a CA affects clients, an endpoint certificate affects replication, and the " +
+				"certificate of an instance manager affects the operator. " +
+				"The operator renews its own certificates in time, unless the resource is paused.",
+			Steps: []Step{
+				byHand("If the certificate or its CA is your own, put a renewed one into the Secret that spec.tls "+
+					"names",
+					inOwnSystems),
+				do("If the operator has issued it, have it replaced now", plugin("rotate", "certificates", atServer)),
+				do("For a TDS certificate, restart the servers so that they load the renewed one",
+					plugin("restart", atServer)).then().interrupting("the primary's sessions are closed"),
+			},
 			Look: []string{dates},
 			Do: []string{
-				"TDS: SQL Server reads a renewed certificate when it starts, and the operator restarts it 7 days " +
-					"before the expiry. To choose the time: kubectl mssql restart NAME",
-				"A certificate of your own: put a renewed one into the Secret in spec.tls.secretName.",
-				"Endpoint: bring back the replica that the rotation is waiting for.",
-				"PreviousCA: give clients the ca.crt in ConfigMap NAME-ca. Then end the warning: " +
+				"If a renewed TDS certificate is not loaded 7 days before the expiry, the operator restarts the " +
+					"servers by itself.",
+				"For an endpoint certificate, bring back the replica that the rotation is waiting for.",
+				"For the previous CA, give all clients the ca.crt in ConfigMap NAME-ca. Then end the warning: " +
 					"kubectl annotate secret NAME-ca kubectl-mssql.io/previous-expiry-",
 				"If the resource is paused: kubectl mssql resume NAME",
+			},
+			Meaning: Meaning{
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForRepair,
 			},
 		},
 		{
 			Code:  "MSSQL3171",
 			Name:  "CertificateRotationFailed",
 			Title: "An endpoint certificate was not replaced",
-			Summary: "SQL Server refused a statement, or a replica did not connect with the new certificate and uses " +
-				"the old one again. No data is at risk. The operator tries again every hour.",
-			Look: []string{dates, "Look for failed handshakes: kubectl mssql logs NAME"},
+			Summary: "The operator could not replace the certificate of a mirroring endpoint. " +
+				"Either SQL Server refused a statement, or a replica could not connect with the new certificate and " +
+				"went back to the old one. No data is at risk. The operator tries again every hour.",
+			Steps: []Step{
+				look("Look for refused statements and failed handshakes", plugin("logs", atServer)),
+				do("Remove the cause, and try again", plugin("rotate", "certificates", atServer)),
+			},
+			Look: []string{dates},
 			Do: []string{
-				"Correct what the message names. A node whose clock is more than a day behind rejects a " +
-					"new certificate.",
-				"To try again at once: kubectl mssql rotate certificates NAME",
+				"Check the clocks of the nodes. One that is more than a day behind rejects a new certificate.",
+			},
+			Meaning: Meaning{
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForRepair,
 			},
 		},
 		{
@@ -42,26 +63,39 @@ func certificateEntries() []Entry {
 			Name:  "RotatingCertificates",
 			Title: "Certificates are being rotated",
 			Summary: "The operator replaces the certificates of the mirroring endpoints, one replica at a time. " +
-				"It continues only while every replica follows the primary, or when a certificate has less " +
-				"than 7 days left.",
+				"It pauses while a replica does not replicate from the primary, unless a certificate has less than 7 " +
+				"days left.",
 			Look: []string{"kubectl mssql status NAME"},
-			Do:   []string{"Wait, or bring back the replica that the message names."},
+			Do: []string{
+				"No action needed, unless the message names a replica that is down. Then bring that replica back.",
+			},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:  "MSSQL3173",
 			Name:  "CertificateRejected",
 			Title: "A server's certificate cannot be verified",
-			Summary: "The operator does not log in to a server whose TDS certificate has expired, has an expired or " +
-				"unknown issuer, or lacks the replica's name. It cannot promote or repair that replica, and clients " +
-				"that verify the certificate fail too. The replica's data is intact, so do not force a failover.",
-			Look: []string{dates, "See whether SQL Server has loaded its certificate: kubectl mssql logs NAME"},
+			Summary: "The operator cannot verify the TDS certificate of a server, and so does not log in. " +
+				"The certificate has expired, has an expired or unknown issuer, or lacks the replica's name. " +
+				"The operator cannot promote or repair that replica, and clients that verify the certificate fail " +
+				"too. The replica's data is intact, so do not force a failover.",
+			Steps: []Step{
+				look("See whether SQL Server has loaded its certificate",
+					plugin("logs", atServer, atReplica, "--errorlog")),
+				byHand("Put a valid certificate with its chain into the Secret that spec.tls names. "+
+					"The operator then restarts the servers, even if the group has no primary",
+					inOwnSystems),
+			},
+			Look: []string{dates},
 			Do: []string{
-				"Put a valid certificate with its chain into the Secret that spec.tls names. " +
-					"The operator then restarts the servers, also in a group that has no primary.",
-				"A primary that the operator cannot observe may be taking writes, so it keeps its pod. " +
-					"When the Secret is valid, delete that pod: kubectl delete pod REPLICA",
+				"The operator does not restart a primary that it cannot log in to, because that server may be taking " +
+					"writes. When the Secret is valid, delete its pod: kubectl delete pod REPLICA",
 			},
 			Meaning: Meaning{
+				Impact:   ReplicaOut,
+				EndedBy:  v1alpha1.WaitsForUser,
 				Explains: []string{"RolloutWaits", "AttemptsUsedUp", "PromotionRefused"},
 			},
 		},

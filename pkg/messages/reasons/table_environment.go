@@ -14,7 +14,6 @@ func healthyEntries() []Entry {
 			Name:    "AllGood",
 			Title:   "All replicas healthy",
 			Summary: "Every replica is synchronized, and another one can take over if the primary is lost.",
-			Look:    nil,
 			Do:      nothing,
 		},
 		{
@@ -22,7 +21,6 @@ func healthyEntries() []Entry {
 			Name:    "AsExpected",
 			Title:   "As expected",
 			Summary: "The state matches the spec.",
-			Look:    nil,
 			Do:      nothing,
 		},
 		{
@@ -30,17 +28,16 @@ func healthyEntries() []Entry {
 			Name:    "NotBlocked",
 			Title:   "Nothing is blocked",
 			Summary: "No failover and no recovery of a replica is blocked.",
-			Look:    nil,
 			Do:      nothing,
 		},
 		{
 			Code:  "MSSQL0004",
 			Name:  "ResizeComplete",
 			Title: "Volumes resized",
-			Summary: "Every volume has at least the size that the spec asks for. The message names larger ones, " +
-				"and the PVCs of removed volumes.",
-			Look: nil,
-			Do:   nothing,
+			Summary: "Every volume has at least the size that the spec asks for. " +
+				"The message names volumes that are larger, and PVCs that are left from volumes that the spec no " +
+				"longer has.",
+			Do: nothing,
 		},
 		{
 			Code:    "MSSQL0011",
@@ -60,7 +57,7 @@ func healthyEntries() []Entry {
 			Summary: "The availability group does not exist yet, or a replica cannot join it.",
 			Look:    follow,
 			Do: []string{
-				"If status names a cause, follow its steps. Otherwise the operator continues by itself.",
+				"If the status names a cause, follow its steps. Otherwise the operator continues by itself.",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -80,7 +77,7 @@ func healthyEntries() []Entry {
 			Code:    "MSSQL0014",
 			Name:    "ResizeInProgress",
 			Title:   "Volumes growing",
-			Summary: "Data volumes are growing. The message names each one and what it is waiting for.",
+			Summary: "Volumes are being expanded. The message names each one and what it is waiting for.",
 			Look:    []string{"kubectl describe pvc data-REPLICA"},
 			Do: []string{
 				"No action needed: the operator continues by itself.",
@@ -120,12 +117,16 @@ func healthyEntries() []Entry {
 			Do:      wait,
 		},
 		{
-			Code:    "MSSQL0017",
-			Name:    "RolloutWaits",
-			Title:   "Rollout waiting",
-			Summary: "Some pods are outdated, and the message says why the next one cannot be replaced yet.",
-			Look:    follow,
-			Do:      []string{"Remove the cause in the message. To correct a bad change, change the spec again."},
+			Code:  "MSSQL0017",
+			Name:  "RolloutWaits",
+			Title: "Rollout waiting",
+			Summary: "Some pods do not match the spec yet, and the operator cannot replace the next one. " +
+				"The message says why.",
+			Look: follow,
+			Do: []string{
+				"Remove the cause that the message names. The rollout then continues by itself.",
+				"If a change of the spec is the cause, correct it or take it back: kubectl edit KIND NAME",
+			},
 			Meaning: Meaning{
 				Role:     Consequence,
 				AsEffect: "The rollout waits, and the remaining pods keep their settings.",
@@ -135,12 +136,12 @@ func healthyEntries() []Entry {
 			Code:  "MSSQL0019",
 			Name:  "RestartScheduled",
 			Title: "Restart waits for its window",
-			Summary: "A change of an instance needs a restart, and is not applied until spec.restartWindow opens. " +
-				"The server runs with its previous settings.",
+			Summary: "A change to an instance needs a restart, which waits until spec.restartWindow opens. " +
+				"Until then the server runs with its previous settings.",
 			Look: follow,
 			Do: []string{
-				"Wait, or apply the change now with the restart command in the message. " +
-					"The server is down while it restarts.",
+				"No action needed: the operator restarts the server in the window.",
+				"To apply the change now, with downtime during the restart: kubectl mssql restart NAME",
 			},
 		},
 		{
@@ -148,7 +149,6 @@ func healthyEntries() []Entry {
 			Name:    "RolloutComplete",
 			Title:   "Rollout complete",
 			Summary: "Every pod is up to date with the spec.",
-			Look:    nil,
 			Do:      nothing,
 		},
 		{
@@ -164,12 +164,13 @@ func healthyEntries() []Entry {
 			Code:  "MSSQL0042",
 			Name:  "DrainWaits",
 			Title: "Drain blocked",
-			Summary: "The primary cannot leave a node that is being drained, or the disruption budget allows no " +
-				"eviction. The message says why. No data is at risk. The operator blocks evictions for at most 10 " +
-				"minutes for one cause, but always protects the last synchronized replica.",
+			Summary: "A node cannot be drained yet: the primary cannot move off it, or the PodDisruptionBudget " +
+				"allows no eviction. The message says why. No data is at risk. " +
+				"The operator blocks evictions for at most 10 minutes for the same cause, but it always protects the " +
+				"last synchronized replica.",
 			Look: []string{"kubectl mssql status NAME -v", "kubectl describe pdb NAME"},
 			Do: []string{
-				"Wait, or fix the replica that the message names.",
+				"If the message names a replica that is unhealthy, repair it. The drain then continues.",
 				"If the primary moves only on request: kubectl mssql failover NAME --to REPLICA",
 				"To call off the drain: kubectl uncordon NODE",
 				"To take the pod off its node at once, even if writes stop: kubectl delete pod REPLICA",
@@ -188,27 +189,36 @@ const nodeGone = "If the Node no longer exists and its machine is certainly gone
 
 // environmentEntries explains the problems with a spec, its Secrets, and the cluster around it.
 func environmentEntries() []Entry {
-	status := []string{"kubectl mssql status NAME -v"}
+	retrySetup := kubectl("annotate", "sqlag", atServer,
+		`kubectl-mssql.io/request={"id":"again-1","kind":"rebootstrap"}`, "--overwrite")
 
 	return []Entry{
 		{
 			Code:    "MSSQL1001",
 			Name:    "NotConfigured",
 			Title:   "Configuration incomplete",
-			Summary: "An object or setting in the spec is missing or cannot be used.",
-			Look:    status,
-			Do:      []string{"Correct what the message names. Its reason has a code of its own."},
+			Summary: "An object or a setting that the spec names is missing or cannot be used.",
+			Steps: []Step{
+				do("Create the missing object, or correct the setting in the spec", kubectl("edit", atKind, atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME -v"},
+			Meaning: Meaning{
+				Impact:  ChangeWaits,
+				EndedBy: v1alpha1.WaitsForUser,
+			},
 		},
 		{
 			Code:  "MSSQL1002",
 			Name:  "BootstrapAttemptsUsedUp",
 			Title: "Group could not be created",
-			Summary: "A step of creating the availability group failed three times. " +
+			Summary: "A step in the creation of the availability group has failed three times. " +
 				"The message names the step and the error.",
-			Look: []string{"kubectl mssql logs NAME --level error"},
+			Steps: []Step{
+				look("Find the cause in the logs", plugin("logs", atServer, "--level", "error")),
+				do("Remove the cause, and have the operator try again", retrySetup),
+			},
 			Do: []string{
-				"Remove the cause.",
-				`Then start again: kubectl annotate sqlag NAME kubectl-mssql.io/request='{"id":"again-1","kind":"rebootstrap"}' --overwrite`,
+				"The operator carries out each request once. For a further try, change the id in the annotation.",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -221,12 +231,20 @@ func environmentEntries() []Entry {
 			Name:  "ReplicaNotJoined",
 			Title: "Secondary does not join",
 			Summary: "The availability group exists, but SQL Server has refused three times to let a secondary join. " +
-				"The message has its last error. The operator keeps trying, every 30 seconds.",
-			Look: []string{"kubectl mssql logs NAME --level error"},
+				"The message has the last error. The operator tries again every 30 seconds.",
+			Steps: []Step{
+				look("Find the cause in the logs", plugin("logs", atServer, "--level", "error")),
+				do("For Msg 47106 or 41158, check that NetworkPolicies and DNS let the replicas reach each other on "+
+					"spec.endpointPort",
+					kubectl("describe", "networkpolicies")),
+				do("When the cause is removed, have the operator try again at once", retrySetup).then(),
+			},
 			Do: []string{
-				"Remove the cause. Msg 47106 and 41158 usually mean that the replicas cannot reach each other's " +
-					"spec.endpointPort: check NetworkPolicies and DNS.",
-				`To try again at once: kubectl annotate sqlag NAME kubectl-mssql.io/request='{"id":"again-1","kind":"rebootstrap"}' --overwrite`,
+				"The operator carries out each request once. For a further try, change the id in the annotation.",
+			},
+			Meaning: Meaning{
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForRepair,
 			},
 		},
 		{
@@ -234,37 +252,59 @@ func environmentEntries() []Entry {
 			Name:    "InvalidSpec",
 			Title:   "Invalid spec",
 			Summary: "The operator cannot apply the spec. The message names the field.",
-			Look:    status,
-			Do:      []string{"Correct the field."},
+			Steps: []Step{
+				do("Correct the invalid field", kubectl("edit", atKind, atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME -v"},
+			Do: []string{
+				"If the field belongs to a SQLServerLogin, correct that object: kubectl edit sqlserverlogin OBJECT",
+			},
 			Meaning: Meaning{
+				Impact:        SpecRefused,
+				EndedBy:       v1alpha1.WaitsForUser,
 				GitOps:        StallsAtOnce,
 				Explains:      []string{"RolloutWaits"},
 				KeepsPodsAway: true,
 			},
 		},
 		{
-			Code:    "MSSQL1004",
-			Name:    "InvalidAnnotation",
-			Title:   "Invalid annotation",
-			Summary: "An annotation of the resource cannot be read. The message names it.",
-			Look:    status,
-			Do:      []string{"Correct the annotation, or remove it: kubectl annotate sqlag NAME KEY-"},
+			Code:  "MSSQL1004",
+			Name:  "InvalidAnnotation",
+			Title: "Invalid annotation",
+			Summary: "The operator cannot read an annotation, or does not support the request in it. " +
+				"The message names the annotation.",
+			Steps: []Step{
+				do("Correct the annotation, or remove it", kubectl("edit", atKind, atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME -v"},
+			Do: []string{
+				"If the annotation is on a SQLServerDatabase or a SQLServerLogin, edit that object instead.",
+			},
+			Meaning: Meaning{
+				Impact:  SpecRefused,
+				EndedBy: v1alpha1.WaitsForUser,
+			},
 		},
 		{
 			Code:  "MSSQL1005",
 			Name:  "SecretMissing",
 			Title: "Secret missing",
 			Summary: "A Secret that the spec refers to, or the Secret with the password of sa, does not exist. " +
-				"Servers that have a password keep it.",
-			Look: []string{"kubectl get secrets"},
+				"A password that is already set in SQL Server stays valid.",
+			Steps: []Step{
+				look("Check the name against the Secrets of the namespace", kubectl("get", "secrets")),
+				byHand("Restore the Secret from your copy, or create it with the expected keys", inOwnSystems),
+			},
 			Do: []string{
-				"For a new group or instance, create the Secret, or leave the field out: " +
-					"the operator then creates one.",
-				"Otherwise restore the Secret, or create it again. The login gets the password that you put into it.",
-				"A pod that has been running since before the loss still has the password of sa: " +
+				"If you create the Secret of a password again, the login gets the password that you put into it.",
+				"For a new group or instance, you can remove spec.saPasswordSecretRef instead. " +
+					"The operator then generates the password of sa.",
+				"A pod that started before the Secret was lost still has the password of sa: " +
 					"kubectl exec REPLICA -c mssql -- cat /etc/kubectl-mssql/sa/password",
 			},
 			Meaning: Meaning{
+				Impact:        SpecRefused,
+				EndedBy:       v1alpha1.WaitsForUser,
 				GitOps:        AwaitsDependency,
 				Explains:      []string{"RolloutWaits"},
 				KeepsPodsAway: true,
@@ -275,9 +315,14 @@ func environmentEntries() []Entry {
 			Name:    "SecretKeyMissing",
 			Title:   "Secret key missing",
 			Summary: "A Secret exists, but does not have the key that the spec refers to.",
-			Look:    []string{"kubectl describe secret SECRET"},
-			Do:      []string{"Add the key to the Secret, or correct the key in the spec."},
+			Steps: []Step{
+				look("See which keys the Secret has", kubectl("describe", "secret", "SECRET")),
+				do("Add the missing key to the Secret, with its value in base64", kubectl("edit", "secret", "SECRET")),
+			},
+			Do: []string{"If the spec names the wrong key, correct the spec instead."},
 			Meaning: Meaning{
+				Impact:        SpecRefused,
+				EndedBy:       v1alpha1.WaitsForUser,
 				GitOps:        AwaitsDependency,
 				Explains:      []string{"RolloutWaits"},
 				KeepsPodsAway: true,
@@ -290,25 +335,36 @@ func environmentEntries() []Entry {
 			Summary: "SQL Server does not accept the password of sa or of a login. " +
 				"It needs 8 to 128 characters from three of these classes: uppercase letters, lowercase letters, " +
 				"digits, symbols.",
-			Look: nil,
-			Do:   []string{"Change the password in the Secret."},
+			Steps: []Step{
+				do("Put a stronger password into the Secret, in base64", kubectl("edit", "secret", "SECRET")),
+			},
 			Meaning: Meaning{
-				GitOps: StallsAtOnce,
+				Impact:  SpecRefused,
+				EndedBy: v1alpha1.WaitsForUser,
+				GitOps:  StallsAtOnce,
 			},
 		},
 		{
 			Code:  "MSSQL1025",
 			Name:  "InvisibleCharacter",
 			Title: "Invisible character in a password",
-			Summary: "The password of sa or of a login has a byte order mark, a space at one end, " +
-				"or another character that " +
-				"an editor does not show. SQL Server has it as part of the password, so the password fails when a " +
-				"person types it. The operator does not remove it, because applications read the same Secret.",
-			Look: nil,
+			Summary: "The password of sa or of a login has a character that editors do not show, such as a byte " +
+				"order mark or a space at one end. That character is part of the password in SQL Server, so a person " +
+				"who types the password cannot log in. " +
+				"The operator does not remove it, because applications read the same Secret.",
+			Steps: []Step{
+				do("Put the password into the Secret again without that character, as UTF-8 in base64",
+					kubectl("edit", "secret", "SECRET")),
+				byHand("Restart the applications that have read the old password, because the login gets the new one",
+					inOwnSystems).then(),
+			},
 			Do: []string{
-				"Run the command in the message, or write the password into the Secret again as one line of UTF-8. " +
-					"If Git or a vault has the Secret, correct it there.",
-				"The login then gets the corrected password. Restart applications that have read the old one.",
+				"If the message has a command, that command corrects the Secret for you.",
+				"If the Secret comes from Git or a vault, correct it there.",
+			},
+			Meaning: Meaning{
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForUser,
 			},
 		},
 		{
@@ -316,12 +372,15 @@ func environmentEntries() []Entry {
 			Name:    "ImagePullFailed",
 			Title:   "Image cannot be pulled",
 			Summary: "The node cannot pull the container image.",
-			Look:    []string{"kubectl describe pod REPLICA"},
-			Do: []string{
-				"Correct spec.image, or name a pull secret in spec.imagePullSecrets that exists in the group's " +
-					"namespace. The operator then replaces the pod.",
+			Steps: []Step{
+				do("Correct spec.image, or add a pull secret of this namespace to spec.imagePullSecrets",
+					kubectl("edit", atKind, atServer)),
 			},
+			Look: []string{"See the error of the registry: kubectl describe pod REPLICA"},
+			Do:   []string{"After a change of the spec, the operator replaces the pod by itself."},
 			Meaning: Meaning{
+				Impact:   ReplicaOut,
+				EndedBy:  v1alpha1.WaitsForUser,
 				GitOps:   StallsSoon,
 				Pod:      PodFails,
 				Explains: []string{"RolloutWaits"},
@@ -332,27 +391,35 @@ func environmentEntries() []Entry {
 			Name:    "ContainerConfigError",
 			Title:   "Container cannot be created",
 			Summary: "The kubelet cannot create the container, usually because a Secret or ConfigMap is missing.",
-			Look:    []string{"kubectl describe pod REPLICA"},
-			Do:      []string{"Create the object that the message names."},
+			Steps: []Step{
+				look("See what the container lacks", kubectl("describe", "pod", atReplica)),
+				do("Create the missing Secret or ConfigMap, or correct its name in the spec",
+					kubectl("edit", atKind, atServer)),
+			},
 			Meaning: Meaning{
-				GitOps: StallsSoon,
-				Pod:    PodFails,
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForUser,
+				GitOps:  StallsSoon,
+				Pod:     PodFails,
 			},
 		},
 		{
-			Code:    "MSSQL1010",
-			Name:    "Unschedulable",
-			Title:   "No suitable node",
-			Summary: "The scheduler found no node for the pod.",
-			Look: []string{
-				"The message quotes the scheduler: too little memory, no amd64 node, a taint, " +
-					"or a volume in another zone.",
-			},
-			Do: []string{
-				"Add a suitable node, lower the resource requests, or correct spec.nodeSelector, " +
-					"spec.tolerations or spec.affinity.",
+			Code:  "MSSQL1010",
+			Name:  "Unschedulable",
+			Title: "No suitable node",
+			Summary: "The scheduler finds no node for the pod. " +
+				"The message quotes its reason, such as too little memory, no amd64 node, a taint, or a volume in " +
+				"another zone.",
+			Steps: []Step{
+				look("Compare the spec with the free resources, labels and taints of the nodes",
+					kubectlForCluster("describe", "nodes")),
+				do("Lower spec.resources, or correct spec.nodeSelector, spec.tolerations or spec.affinity",
+					kubectl("edit", atKind, atServer)),
+				byHand("Add a suitable node to the cluster", outsideKubernetes),
 			},
 			Meaning: Meaning{
+				Impact:   ReplicaOut,
+				EndedBy:  v1alpha1.WaitsForUser,
 				GitOps:   AwaitsDependency,
 				Pod:      PodFails,
 				Explains: []string{"RolloutWaits"},
@@ -362,49 +429,66 @@ func environmentEntries() []Entry {
 			Code:    "MSSQL1011",
 			Name:    "VolumePending",
 			Title:   "Volume not ready",
-			Summary: "The data volume is not bound yet.",
-			Look:    []string{"kubectl describe pvc data-REPLICA"},
+			Summary: "A PVC of the pod is not bound to a volume yet, so the pod cannot start.",
+			Steps: []Step{
+				look("See what the PVC waits for", plugin("events", atServer, "--warnings")),
+				do("Provide its StorageClass, with a provisioner that works where the pod may run",
+					kubectlForCluster("get", "storageclass")),
+			},
+			Look: []string{"kubectl describe pvc data-REPLICA"},
 			Do: []string{
-				"Check that the StorageClass exists and can provision volumes where the pod may run.",
 				"If the PVC has no StorageClass, make one the cluster's default, or set " +
-					"spec.storage.storageClassName. An instance must be created again for that.",
-				"If the PVC has the wrong StorageClass, correct the spec in the same way, " +
-					"then delete the PVC while it is Pending: kubectl delete pvc data-REPLICA",
+					"spec.storage.storageClassName. An instance must be created again to change that field.",
+				"If the PVC has the wrong StorageClass, correct the spec in the same way. " +
+					"Then delete the PVC, but only while it is Pending: kubectl delete pvc data-REPLICA",
 			},
 			Meaning: Meaning{
-				GitOps: AwaitsDependency,
-				Pod:    PodWaits,
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForRepair,
+				GitOps:  AwaitsDependency,
+				Pod:     PodWaits,
 			},
 		},
 		{
 			Code:  "MSSQL1012",
 			Name:  "ExpansionUnsupported",
 			Title: "Volumes cannot be resized",
-			Summary: "The StorageClass does not allow volume expansion, or a quota refuses the larger size. " +
-				"The operator tries again until the cause is gone.",
-			Look: []string{"kubectl get storageclass", "kubectl describe resourcequota"},
+			Summary: "A volume cannot grow. Its StorageClass does not allow expansion, a quota refuses the larger " +
+				"size, or it shares a file system with other data. " +
+				"The operator keeps trying, and continues within a minute after the cause is gone.",
+			Steps: []Step{
+				do("If the CSI driver supports expansion, allow it in the StorageClass",
+					kubectlForCluster("patch", "storageclass", "CLASS", "-p", `{"allowVolumeExpansion":true}`)),
+				do("If a quota refuses the size, have its requests.storage raised",
+					kubectl("describe", "resourcequota")),
+				byHand("If the volume is a directory of the node, as with local-path, free space on that node",
+					outsideKubernetes),
+			},
+			Look: []string{"kubectl get storageclass"},
 			Do: []string{
-				`If the CSI driver supports expansion, allow it: kubectl patch storageclass CLASS -p '{"allowVolumeExpansion":true}'`,
-				"If a quota refuses the size, have its requests.storage raised. " +
-					"The operator tries again within a minute.",
-				"If the volume is a directory of the node, as with the provisioner local-path, " +
-					"free space on that node.",
-				"Otherwise move a group to another StorageClass: kubectl mssql resize NAME --storage-class CLASS",
+				"Otherwise move a group to another StorageClass, which rebuilds its replicas one at a time: " +
+					"kubectl mssql resize NAME --storage-class CLASS",
 			},
 			Meaning: Meaning{
-				GitOps: StallsAtOnce,
+				Impact:  ChangeWaits,
+				EndedBy: v1alpha1.WaitsForRepair,
+				GitOps:  StallsAtOnce,
 			},
 		},
 		{
-			Code:    "MSSQL1013",
-			Name:    "NameTaken",
-			Title:   "Name already in use",
-			Summary: "An object with a name that the operator needs exists and belongs to another owner.",
-			Look:    status,
+			Code:  "MSSQL1013",
+			Name:  "NameTaken",
+			Title: "Name already in use",
+			Summary: "The operator needs a name that is already in use: " +
+				"by a Kubernetes object of another owner, or by a login, a role or a system database in SQL Server.",
+			Steps: []Step{
+				byHand("Choose another name in your manifest, and apply it again", inOwnSystems),
+				byHand("If nothing uses the other object and it belongs to no other server, remove it", dependsOnError),
+			},
+			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
-				"If Velero has restored the pods, wait until it has finished, and delete them. Their volumes stay.",
-				"Otherwise choose another name.",
-				"Remove that object only if nothing uses it. Never remove one that belongs to another server.",
+				"If Velero has restored the pods, wait until it has finished, and then delete them. " +
+					"Their volumes stay.",
 			},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
@@ -417,50 +501,77 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1090",
 			Name:  "Moving",
 			Title: "Instance is leaving a lost node",
-			Summary: "The instance's node is lost. The operator deletes the pod, and starts another when Kubernetes " +
-				"has detached the volumes. That takes about eight minutes.",
-			Look: []string{"kubectl get nodes", "kubectl get volumeattachments"},
+			Summary: "The node of the instance is lost. The operator deletes the pod, and starts a new one on " +
+				"another node when Kubernetes has detached the volumes. That takes about eight minutes.",
+			Steps: []Step{
+				look("See whether the volumes are still attached to the lost node",
+					kubectlForCluster("get", "volumeattachments")),
+				byHand("Let Kubernetes detach them, which takes about eight minutes. "+
+					"The server then starts on another node",
+					endsByItself),
+			},
+			Look: []string{"kubectl get nodes"},
 			Do: []string{
-				"Wait. Never remove the finalizer of a VolumeAttachment: two servers could destroy the volume.",
-				"If the machine is certainly powered off, the message has the command that ends the wait.",
+				"Never remove the finalizer of a VolumeAttachment: two servers could then destroy the volume.",
+				"If the machine is certainly powered off, the status shows a command that shortens the wait.",
+			},
+			Meaning: Meaning{
+				Impact:  WritesDown,
+				EndedBy: v1alpha1.WaitsForOperator,
 			},
 		},
 		{
 			Code:  "MSSQL1091",
 			Name:  "MoveBlocked",
 			Title: "Instance cannot leave a lost node",
-			Summary: "spec.nodeLoss.action is Move, but the instance would stay down. A move needs another node, " +
-				"and volumes whose detach cuts the old node off.",
+			Summary: "spec.nodeLoss.action is Move, but the instance would stay down if its node were lost. " +
+				"A move needs another suitable node. " +
+				"It also needs storage that the old node cannot write to once the volumes are detached.",
+			Steps: []Step{
+				byHand("Provide what the move lacks, such as a second node or storage that can be detached",
+					dependsOnError),
+				do("If the storage cannot move, set spec.nodeLoss.action to Wait, and keep a standby",
+					kubectl("edit", atKind, atServer)),
+			},
 			Look: []string{"kubectl describe storageclasses", "kubectl get volumeattachments"},
-			Do: []string{
-				"Remove the cause that the message names.",
-				"If the storage cannot move, set spec.nodeLoss.action to Wait, and keep a standby.",
+			Meaning: Meaning{
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForRepair,
 			},
 		},
 		{
 			Code:  "MSSQL1014",
 			Name:  "PreviousPodEndNotProven",
 			Title: "Previous pod not confirmed stopped",
-			Summary: "The replica's previous pod is gone, but nothing confirms that SQL Server stopped. " +
-				"The operator starts no second server on the volume: it would corrupt the databases.",
-			Look: []string{"kubectl get nodes"},
+			Summary: "Nothing confirms that SQL Server in the replica's previous pod has stopped. " +
+				"The operator starts no second server on the same volume, because that would corrupt the databases.",
+			Steps: []Step{
+				look("See the state of the node on which the previous pod ran", kubectlForCluster("get", "nodes")),
+				byHand("Bring that node back. If it is Ready and the problem lasts, restart it", outsideKubernetes),
+			},
 			Do: []string{
-				"Bring the node of the previous pod back.",
 				"If that node is certainly powered off: " +
 					"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 				nodeGone,
 			},
 			Meaning: Meaning{
-				Pod: PodWaits,
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForRepair,
+				Pod:     PodWaits,
 			},
 		},
 		{
 			Code:    "MSSQL1015",
 			Name:    "ServerDoesNotStart",
 			Title:   "SQL Server does not start",
-			Summary: "SQL Server exits at startup. The message quotes its last lines.",
-			Look:    []string{"kubectl mssql logs NAME REPLICA --previous"},
-			Do:      []string{"Fix the cause in the message: memory, disk, or a setting in spec.mssqlConf."},
+			Summary: "SQL Server exits at startup. The message quotes the last lines of its log.",
+			Steps: []Step{
+				look("Read the log of the failed start", plugin("logs", atServer, atReplica, "--previous")),
+				do("If it names a setting or a lack of memory, correct spec.mssqlConf or spec.resources",
+					kubectl("edit", atKind, atServer)),
+				do("If the data volume is full, expand it", plugin("resize", atServer, "--storage", "SIZE")),
+			},
+			Do: []string{"If the log shows I/O errors, repair the storage."},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
 				EndedBy:    v1alpha1.WaitsForUser,
@@ -473,16 +584,19 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1026",
 			Name:  "WitnessNeedsZero",
 			Title: "Required secondary beside a witness",
-			Summary: "The spec demands that commits require a secondary, and SQL Server refuses that beside a witness " +
-				"(Msg 47108). Either the witness cannot join, or the primary commits alone when its secondary is lost. " +
-				"The operator never lowers that demand itself.",
-			Look: []string{"kubectl mssql status NAME"},
+			Summary: "The spec requires that a secondary confirms each commit, and SQL Server refuses that in a " +
+				"group with a witness (Msg 47108). So either the witness cannot join, or the primary commits alone " +
+				"when its secondary is lost. The operator never lowers the requirement by itself.",
+			Steps: []Step{
+				do("If the witness cannot join, set spec.requiredSynchronizedSecondariesToCommit to 0 until it has",
+					kubectl("edit", atKind, atServer)),
+				do("To keep a witness that has joined, set spec.durability to Preferred, and remove "+
+					"spec.requiredSynchronizedSecondariesToCommit",
+					kubectl("edit", atKind, atServer)),
+			},
 			Do: []string{
-				"If the witness cannot join, set spec.requiredSynchronizedSecondariesToCommit to 0 until it has.",
 				"To keep the durability, replace the witness by a third synchronous replica. " +
-					"docs/tasks/witness.md shows how to remove it.",
-				"To keep the witness, set spec.durability to Preferred, " +
-					"and remove spec.requiredSynchronizedSecondariesToCommit.",
+					"docs/tasks/witness.md shows how to remove a witness.",
 			},
 			Meaning: Meaning{
 				Impact:     Impaired,
@@ -494,14 +608,16 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1030",
 			Name:  "WitnessWithoutSecondary",
 			Title: "A witness without a secondary",
-			Summary: "The spec has a witness and only one replica with data. Microsoft calls such a group not valid, " +
-				"and it cannot fail over. The operator does not add the witness. One that has joined already stays.",
-			Look: []string{"kubectl mssql status NAME"},
+			Summary: "The spec has a witness and only one replica with data. " +
+				"Microsoft does not support such a group, and it cannot fail over. " +
+				"The operator does not add the witness, but keeps one that has already joined.",
+			Steps: []Step{
+				do("Add a SynchronousCommit replica to spec.replicas", kubectl("edit", atKind, atServer)),
+				do("If the witness has not joined, remove it", plugin("scale", atServer, "--replicas", "1")),
+			},
 			Do: []string{
-				"To get failovers, add a SynchronousCommit replica to spec.replicas.",
-				"To remove a witness that has not joined: kubectl mssql scale NAME --replicas 1",
-				"To remove one that has joined, first add a SynchronousCommit replica, because the removal needs " +
-					"a second vote. When that replica is synchronized, the same command removes both.",
+				"To remove a witness that has joined, first add a SynchronousCommit replica, because the removal " +
+					"needs a second vote. When that replica is synchronized, scale to one replica, which removes both.",
 			},
 			Meaning: Meaning{
 				Impact:     Impaired,
@@ -514,16 +630,21 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1027",
 			Name:  "OneDatabaseOnly",
 			Title: "Second database on Standard edition",
-			Summary: "A group on Standard edition is a basic availability group, which holds one database. " +
-				"The operator does not create, restore, import or add another one for it.",
+			Summary: "A group on Standard edition is a basic availability group, which holds only one database. " +
+				"The operator does not create, restore, import or add a second one.",
+			Steps: []Step{
+				do("Create another group, and add, import or restore the database there",
+					plugin("create", "ag", "NEW_NAME", "--accept-eula", "--edition", "EDITION")),
+				do("Remove the database from spec.databases of this group, if it is listed there",
+					kubectl("edit", atKind, atServer)).then(),
+			},
 			Look: []string{"kubectl mssql database list NAME"},
 			Do: []string{
-				"For a new database or an import, create another group without --database, and add or import it there.",
-				"For a database that has data and backups, create the other group with --restore-from and " +
-					"--restore-database. Drop it here only after you have checked it there.",
-				"Remove it from spec.databases of this group, or delete its SQLServerDatabase.",
-				"To keep it on one server, outside the group, give its SQLServerDatabase the joinMode Manual, " +
-					"and list it in spec.ignoredDatabases. A failover leaves it behind.",
+				"If a SQLServerDatabase declares the database for this group, delete that object.",
+				"If the database has data and backups, create the other group with --restore-from and " +
+					"--restore-database. Drop the database here only after you have checked it there.",
+				"To keep it on one server, outside the group, set joinMode to Manual in its SQLServerDatabase, and " +
+					"list it in spec.ignoredDatabases. A failover leaves it behind.",
 				"For several databases on one server, use a standalone instance, or a group on Enterprise edition.",
 			},
 			Meaning: Meaning{
@@ -537,12 +658,17 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1028",
 			Name:  "EditionMismatch",
 			Title: "Edition does not fit the group",
-			Summary: "The resource was created again over volumes that hold the other kind of availability group. " +
+			Summary: "The resource was created again with another edition, and its volumes hold an availability " +
+				"group that this edition cannot run. " +
 				"Standard edition has only basic groups, and other editions only full ones. " +
-				"SQL Server converts neither into the other.",
-			Look: []string{"kubectl mssql status NAME"},
+				"SQL Server cannot convert between them.",
+			Steps: []Step{
+				byHand("Create the resource again with its earlier edition and replicas, and keep its volumes. "+
+					"Follow \"Another edition\" in docs/tasks/upgrade-sql-server.md",
+					inOwnSystems).interrupting("clients are disconnected meanwhile"),
+			},
 			Do: []string{
-				"Delete the resource, and apply it with its earlier edition and replicas. The data stays on its volumes.",
+				"That page shows how to keep the CA when you delete the resource. Do not delete the PVCs.",
 				"To change the edition, create a standby group with the new one, and cut over. " +
 					"docs/tasks/disaster-recovery.md shows how.",
 			},
@@ -556,15 +682,21 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1029",
 			Name:  "FailoverUnproven",
 			Title: "No automatic failover on Standard edition",
-			Summary: "The servers of this basic group lack something that a safe automatic failover relies on: " +
-				"a write lease, or a witness that follows the primary's configuration. " +
+			Summary: "The operator cannot be sure that an automatic failover of this basic availability group is " +
+				"safe. Either SQL Server gives it no write lease, which stops an isolated primary, or its witness " +
+				"does not get the primary's configuration. " +
 				"The secondary still gets every commit, and switchovers and rollouts work.",
-			Look: []string{"kubectl mssql failover NAME --dry-run"},
+			Steps: []Step{
+				look("Check that a switchover on request is possible", plugin("failover", atServer, "--dry-run")),
+				byHand("For automatic recovery, move to a group on Enterprise edition, or to an instance with "+
+					"spec.nodeLoss.action Move. docs/tasks/disaster-recovery.md shows how",
+					inOwnSystems),
+			},
 			Do: []string{
+				"If the witness does not get the configuration, first rebuild it once: " +
+					"kubectl mssql reinit NAME REPLICA",
+				"If the problem stays, send a bug report with the version of SQL Server.",
 				"When the primary is lost, follow the steps that this prints: kubectl mssql status NAME",
-				"If the witness does not follow, rebuild it once: kubectl mssql reinit NAME REPLICA",
-				"If that stays so, report it with the version of SQL Server, and use Enterprise edition " +
-					"or an instance that moves for automatic recovery.",
 			},
 			Meaning: Meaning{
 				Impact:     Impaired,
@@ -577,13 +709,17 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1016",
 			Name:  "ServerNameMismatch",
 			Title: "Wrong server name",
-			Summary: "The server's name differs from the pod's name, usually because the volume comes " +
-				"from another pod.",
-			Look: []string{"kubectl mssql logs NAME REPLICA"},
+			Summary: "The name of the server in SQL Server differs from the name of its pod, usually because the " +
+				"volume comes from another pod. The instance manager renames the server and restarts it, unless the " +
+				"server is in an availability group under the other name.",
+			Steps: []Step{
+				look("See whether the instance manager can rename the server", plugin("logs", atServer, atReplica)),
+				byHand("If the server is in a group under the other name, restore the pod's own volume",
+					outsideKubernetes),
+			},
 			Do: []string{
-				"Wait: the instance manager corrects the name and restarts SQL Server. " +
-					"It needs its sysadmin login for that.",
-				"It cannot if the server is in a group under the other name. Restore the pod's own volume, or run: " +
+				"The instance manager needs its sysadmin login to rename the server.",
+				"If the pod's own volume is lost, delete this one and seed the replica again: " +
 					"kubectl mssql reinit NAME REPLICA",
 			},
 			Meaning: Meaning{
@@ -596,13 +732,12 @@ func environmentEntries() []Entry {
 			Code:    "MSSQL1017",
 			Name:    "LoginFailed",
 			Title:   "Operator cannot log in",
-			Summary: "A replica rejects the operator's login.",
-			Look:    nil,
-			Do: []string{
-				"Restart the pod, the instance manager then sets the login's password again: " +
-					"kubectl delete pod REPLICA",
-				"Do not change the Secret NAME-operator yourself.",
+			Summary: "The operator's login is rejected by a replica, or lacks a permission there.",
+			Steps: []Step{
+				do("Restart the pod, so that its instance manager sets up the login again",
+					kubectl("delete", "pod", atReplica)).interrupting("writes stop if it is the primary"),
 			},
+			Do: []string{"Do not change the Secret NAME-operator yourself."},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
 				EndedBy:    v1alpha1.WaitsForUser,
@@ -610,60 +745,99 @@ func environmentEntries() []Entry {
 			},
 		},
 		{
-			Code:    "MSSQL1018",
-			Name:    "CertificateFailed",
-			Title:   "Certificate error",
-			Summary: "A certificate cannot be created or read. The message names it.",
-			Look:    nil,
-			Do: []string{
-				"Delete the Secret, the operator then creates a new certificate: kubectl delete secret REPLICA-tls",
+			Code:  "MSSQL1018",
+			Name:  "CertificateFailed",
+			Title: "Certificate error",
+			Summary: "The Secret NAME-ca does not hold a usable certificate authority (CA), so the operator cannot " +
+				"issue certificates.",
+			Steps: []Step{
+				byHand("Restore the Secret of the CA from your copy", inOwnSystems),
+				do("Delete the Secret to get a new CA. Each server uses it after its next restart, and clients then "+
+					"need the new ca.crt",
+					kubectl("delete", "secret", atServer+"-ca")),
+			},
+			Meaning: Meaning{
+				Impact:  SpecRefused,
+				EndedBy: v1alpha1.WaitsForUser,
 			},
 		},
 		{
 			Code:    "MSSQL1019",
 			Name:    "ControllerError",
 			Title:   "Operator error",
-			Summary: "The operator could not complete all changes. It retries automatically.",
-			Look:    []string{"kubectl mssql logs NAME --level error"},
-			Do: []string{
-				"If the error persists, check the operator's permissions and the cluster: kubectl mssql check",
+			Summary: "The operator has met an error, and could not complete all changes. It tries again by itself.",
+			Steps: []Step{
+				look("Read the errors of the operator", plugin("logs", atServer, "--level", "error")),
+				do("If the error lasts, check the operator's permissions and the cluster, and repair what fails",
+					plugin("check", atServer)),
+			},
+			Meaning: Meaning{
+				Impact:  ChangeWaits,
+				EndedBy: v1alpha1.WaitsForOperator,
 			},
 		},
 		{
 			Code:  "MSSQL1020",
 			Name:  "ServerHindered",
 			Title: "Server restricted by its node or settings",
-			Summary: "A server runs, but its node or a setting keeps it from working as the spec asks. " +
-				"The message names the cause.",
-			Look: status,
-			Do:   []string{"Follow the message, then restart the server: kubectl mssql restart NAME REPLICA"},
+			Summary: "SQL Server runs, but something on its node, on its volumes or in its settings keeps it from " +
+				"working as the spec asks. The message names the cause.",
+			Steps: []Step{
+				look("Read the log of the server", plugin("logs", atServer, atReplica)),
+				byHand("Correct the cause on the node, on the volume or in the settings", dependsOnError),
+			},
+			Do: []string{
+				"If the files of SQL Server were deleted, do not restart it, because all data is lost when it stops. " +
+					"Back up every database first.",
+				"A correction of the node or of a setting takes effect with a restart: " +
+					"kubectl mssql restart NAME REPLICA",
+			},
+			Meaning: Meaning{
+				Impact:  Impaired,
+				EndedBy: v1alpha1.WaitsForRepair,
+			},
 		},
 		{
 			Code:  "MSSQL1040",
 			Name:  "FilesOutsideVolumes",
 			Title: "Database files outside the volumes",
-			Summary: "A server has files of databases in a place that is lost with its pod, such as /tmp. " +
-				"The operator does not replace that pod by itself, but a drain or the loss of the node does. " +
-				"The message names the files.",
-			Look: status,
+			Summary: "A server has database files in a directory that is lost with its pod, such as /tmp. " +
+				"The message names the files. The operator does not replace that pod, but a drain or the loss of the " +
+				"node still destroys them.",
+			Steps: []Step{
+				do("Back up these databases now, and restore them with MOVE to /var/opt/mssql/data",
+					plugin("sql", atServer, "--replica", atReplica)),
+				do("If spec.mssqlConf or an environment variable names that directory, remove the setting",
+					kubectl("edit", atKind, atServer)).then(),
+			},
 			Do: []string{
-				"Back up the databases now. Then restore them with MOVE to /var/opt/mssql/data, " +
-					"or drop them if they are not needed.",
-				"Remove the setting of mssqlConf or the variable that names the place.",
-				"To give the files up: kubectl mssql restart NAME",
+				"If you do not need these databases, drop them.",
+				"To give up the files, which loses their data: kubectl mssql restart NAME",
+			},
+			Meaning: Meaning{
+				Impact:  Impaired,
+				EndedBy: v1alpha1.WaitsForUser,
 			},
 		},
 		{
 			Code:  "MSSQL1021",
 			Name:  "SettingsIgnored",
 			Title: "Settings without effect",
-			Summary: "The spec has settings that do nothing in this group, or less than they say. " +
-				"The message names them and why.",
-			Look: status,
+			Summary: "Some settings of the spec have no effect, or only part of it. " +
+				"The message names them, and says why. The servers work either way.",
+			Steps: []Step{
+				do("Remove the setting unless it is deletionProtection, or change the one that overrides it",
+					kubectl("edit", atKind, atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
-				"Remove these settings, or change the one that leaves them without effect. The group works either way.",
-				"If the message names deletionProtection, keep that field. A cluster administrator restores its " +
-					"admission policy with the tool that has installed the operator, such as: kubectl mssql upgrade",
+				"If the message names deletionProtection, its admission policy is missing. " +
+					"A cluster administrator restores it with the tool that installed the operator, such as: " +
+					"kubectl mssql upgrade",
+			},
+			Meaning: Meaning{
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForUser,
 			},
 		},
 	}

@@ -9,12 +9,12 @@ func hibernationEntries() []Entry {
 			Code:  "MSSQL0090",
 			Name:  "HibernationWaits",
 			Title: "Hibernation waits",
-			Summary: "A hibernation was requested, and the servers are still in service. The operator waits for " +
-				"running work, for a synchronous replica that is behind, or for the end of a pause. " +
-				"It also stops no server that has database files outside its volumes.",
+			Summary: "A hibernation was requested, but the servers still run. " +
+				"The operator first waits for operations in progress, for a synchronous replica that is behind, or " +
+				"for the end of a pause. It also does not stop a server that has database files outside its volumes.",
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
-				"Wait, or remove the cause that the message names.",
+				"An operation in progress needs no action. Remove any other cause that the message names.",
 				"To withdraw the request: kubectl mssql wake NAME",
 			},
 		},
@@ -22,10 +22,10 @@ func hibernationEntries() []Entry {
 			Code:  "MSSQL0091",
 			Name:  "Hibernating",
 			Title: "Hibernation in progress",
-			Summary: "The operator takes the last log backups, stops the primary and then the other servers, " +
-				"and waits for proof that each has stopped.",
+			Summary: "The operator takes the last log backups, and stops the primary and then the other servers. " +
+				"It waits until each one is confirmed to have stopped.",
 			Look: follow,
-			Do:   []string{"Wait. Keep the nodes until the phase is Hibernated."},
+			Do:   []string{"No action needed. Do not shut down or remove the nodes until the phase is Hibernated."},
 		},
 		{
 			Code:  "MSSQL0092",
@@ -42,14 +42,14 @@ func hibernationEntries() []Entry {
 			Title:   "Waking from hibernation",
 			Summary: "The operator is starting the servers after a hibernation.",
 			Look:    follow,
-			Do:      []string{"Wait. After a fault, or after 5 minutes, the status names what is missing."},
+			Do:      []string{"No action needed. After a fault, or after 5 minutes, the status says what is missing."},
 		},
 		{
 			Code:    "MSSQL0094",
 			Name:    "Awake",
 			Title:   "Not hibernated",
 			Summary: "The latest hibernation has ended, or was withdrawn.",
-			Do:      []string{"Nothing."},
+			Do:      []string{"No action needed."},
 		},
 	}
 }

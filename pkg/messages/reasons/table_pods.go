@@ -1,21 +1,29 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // podEntries explains what keeps the pod options from taking effect, and the rotation of the operator's password.
 func podEntries() []Entry {
-	status := []string{"kubectl mssql status NAME"}
+	sidecarSteps := []Step{
+		look("Read the log of the sidecar", plugin("logs", atServer, atReplica)),
+		do("Correct the sidecar in spec.sidecars, or remove it", kubectl("edit", atKind, atServer)),
+	}
 
 	return []Entry{
 		{
 			Code:  "MSSQL1060",
 			Name:  "PodRefused",
 			Title: "New pod would be rejected",
-			Summary: "The API server rejected a dry run of the new pod, for example because of a quota, " +
-				"Pod Security or a missing RuntimeClass. The operator keeps the running pods.",
-			Look: status,
-			Do: []string{
-				"Correct the spec or the policy that the message names. The rollout then continues by itself.",
+			Summary: "The API server has rejected a dry run of the new pod, for example because of a quota, Pod " +
+				"Security or a missing RuntimeClass. The operator keeps the running pods. " +
+				"The rollout continues when the pod is accepted.",
+			Steps: []Step{
+				do("Change the spec so that the pod is allowed", kubectl("edit", atKind, atServer)),
+				byHand("Change the quota or the policy that rejects the pod", dependsOnError),
 			},
 			Meaning: Meaning{
+				Impact:        SpecRefused,
+				EndedBy:       v1alpha1.WaitsForUser,
 				Explains:      []string{"RolloutWaits"},
 				KeepsPodsAway: true,
 			},
@@ -24,11 +32,15 @@ func podEntries() []Entry {
 			Code:  "MSSQL1061",
 			Name:  "ObjectMissing",
 			Title: "ConfigMap or PVC missing",
-			Summary: "A ConfigMap, one of its keys, or a PVC in envFrom, additionalVolumes or sidecars " +
-				"does not exist. The operator keeps the running pods, and creates no new ones.",
-			Look: status,
-			Do:   []string{"Create the object, or remove it from the spec."},
+			Summary: "The spec names a ConfigMap, a key of a ConfigMap or a PVC that does not exist, in envFrom, " +
+				"additionalVolumes or sidecars. The operator keeps the running pods, and creates no new ones.",
+			Steps: []Step{
+				byHand("Create the missing ConfigMap, key or PVC", inOwnSystems),
+				do("Correct its name in the spec, or remove it there", kubectl("edit", atKind, atServer)),
+			},
 			Meaning: Meaning{
+				Impact:        SpecRefused,
+				EndedBy:       v1alpha1.WaitsForUser,
 				GitOps:        AwaitsDependency,
 				Explains:      []string{"RolloutWaits"},
 				KeepsPodsAway: true,
@@ -38,26 +50,32 @@ func podEntries() []Entry {
 			Code:  "MSSQL1062",
 			Name:  "RotationRefused",
 			Title: "Password not rotated",
-			Summary: "The operator did not change the password of its login, and the old one stays valid. " +
-				"The message names the cause.",
-			Look: status,
-			Do:   []string{"Follow the message, then run the command again: kubectl mssql rotate password NAME"},
+			Summary: "The operator has refused a request to change the password of its login. " +
+				"The old password stays valid. The message says why.",
+			Look: []string{"kubectl mssql status NAME"},
+			Do:   []string{"Remove the cause, and run the command again: kubectl mssql rotate password NAME"},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:  "MSSQL1092",
 			Name:  "StatementRefused",
 			Title: "SQL Server keeps refusing a statement",
-			Summary: "A statement of the operator fails again and again, or is not valid on this build of SQL Server. " +
-				"The message says what does not work meanwhile. The problem ends when the statement succeeds, " +
-				"or up to 15 minutes after it was last sent. If the message says that the statement is tried again " +
-				"at a restart, the problem stays until then.",
-			Look: []string{"kubectl mssql status NAME", "kubectl mssql logs NAME --errorlog"},
-			Do: []string{
-				"If the error names a permission, a trigger or a lack of space, remove that cause.",
-				"If it names a column or the syntax, send a bug report. " +
-					"This archive has the statement, without secrets: kubectl mssql report NAME",
+			Summary: "A T-SQL statement of the operator keeps failing, or is not valid on this build of SQL Server. " +
+				"The message says what does not work meanwhile. " +
+				"The problem ends when the statement succeeds, or up to 15 minutes after the last try. " +
+				"If the next try is at a restart, the message says so, and the problem stays until then.",
+			Steps: []Step{
+				look("Read SQL Server's error log", plugin("logs", atServer, "--errorlog")),
+				byHand("If the error names a permission, a trigger or a lack of space, remove that cause",
+					dependsOnError),
+				do("If it names a column or the syntax, send a bug report with this archive, which has no secrets",
+					plugin("report", atServer)),
 			},
 			Meaning: Meaning{
+				Impact:  Impaired,
+				EndedBy: v1alpha1.WaitsForRepair,
 				Explains: []string{
 					"AttemptsUsedUp", "BootstrapAttemptsUsedUp", "ReplicaNotJoined", "ReplicasBehind",
 					"ScalingWaits", "DatabasesMissing", "PromotionRefused",
@@ -68,22 +86,29 @@ func podEntries() []Entry {
 			Code:  "MSSQL1099",
 			Name:  "APIRequestRefused",
 			Title: "The API server refuses a request",
-			Summary: "A request of the operator or of an instance manager fails again and again. " +
-				"It costs only what needs that object: a failover needs the Lease and the labels of the pods. " +
+			Summary: "The Kubernetes API server keeps refusing a request of the operator or of an instance manager. " +
+				"Only work that needs this request is affected. " +
+				"A failover, for example, must update the Lease and the labels of the pods. " +
 				"The problem ends within a minute after the request is allowed.",
+			Steps: []Step{
+				look("Check the operator's permissions and requests", plugin("check", atServer)),
+				byHand("Change the role, policy, webhook or quota that refuses the request, or make the objects obey "+
+					"it",
+					dependsOnError),
+			},
 			Look: []string{
-				"kubectl mssql check NAME",
-				"kubectl get validatingadmissionpolicybindings,validatingwebhookconfigurations," +
-					"mutatingwebhookconfigurations",
+				"kubectl get " +
+					"validatingadmissionpolicybindings,validatingwebhookconfigurations,mutatingwebhookconfigurations",
 			},
 			Do: []string{
-				"If the error names a policy, a webhook or a quota, change it, or make the objects obey it.",
-				"If it says that the operator lacks a permission, restore its roles with Helm, or with " +
-					"`kubectl mssql upgrade`. If another tool has changed the roles, add --force-conflicts.",
-				"If there is no answer, look for a webhook that is down, " +
-					"or a NetworkPolicy that blocks the API server.",
+				"If the operator lacks a permission, restore its roles with Helm, or with `kubectl mssql upgrade`. " +
+					"If another tool has changed the roles, add --force-conflicts.",
+				"If the API server does not answer, look for a webhook that is down, or a NetworkPolicy that blocks " +
+					"the API server.",
 			},
 			Meaning: Meaning{
+				Impact:   ChangeWaits,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Explains: []string{"ControllerError", "RolloutWaits"},
 			},
 		},
@@ -91,10 +116,13 @@ func podEntries() []Entry {
 			Code:  "MSSQL1063",
 			Name:  "SidecarFailing",
 			Title: "A sidecar does not run",
-			Summary: "A container of spec.sidecars keeps exiting, or cannot start. SQL Server is not affected. " +
-				"A rollout stops, and Kubernetes calls the pod not ready.",
-			Look: []string{"kubectl mssql status NAME", "kubectl mssql logs NAME REPLICA"},
-			Do:   []string{"Correct the sidecar in spec.sidecars, or remove it."},
+			Summary: "A container of spec.sidecars keeps exiting, or cannot start. " +
+				"SQL Server is not affected, but Kubernetes reports the pod as not ready, and a rollout stops.",
+			Steps: sidecarSteps,
+			Meaning: Meaning{
+				Impact:  Impaired,
+				EndedBy: v1alpha1.WaitsForUser,
+			},
 		},
 		{
 			Code:  "MSSQL1066",
@@ -102,9 +130,10 @@ func podEntries() []Entry {
 			Title: "A sidecar stops the rollout",
 			Summary: "A sidecar of an updated pod keeps exiting, or cannot start. " +
 				"The other pods keep their old settings until it runs. SQL Server is not affected.",
-			Look: []string{"kubectl mssql status NAME", "kubectl mssql logs NAME REPLICA"},
-			Do:   []string{"Correct the sidecar in spec.sidecars, or remove it."},
+			Steps: sidecarSteps,
 			Meaning: Meaning{
+				Impact:   Impaired,
+				EndedBy:  v1alpha1.WaitsForUser,
 				Explains: []string{"RolloutWaits"},
 			},
 		},
@@ -112,17 +141,22 @@ func podEntries() []Entry {
 			Code:    "MSSQL1064",
 			Name:    "SidecarsStarting",
 			Title:   "Sidecars are starting",
-			Summary: "Not every pod reports that its sidecars run, for example during a rollout.",
-			Look:    status,
-			Do:      []string{"Wait until all pods run."},
+			Summary: "The sidecars of some pods do not run yet, for example during a rollout.",
+			Look:    []string{"kubectl mssql status NAME"},
+			Do:      []string{"No action needed."},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:    "MSSQL1065",
 			Name:    "SidecarsRunning",
 			Title:   "Sidecars run",
 			Summary: "The sidecars of all pods run.",
-			Look:    nil,
 			Do:      []string{"No action needed."},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 	}
 }

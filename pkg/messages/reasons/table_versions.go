@@ -1,31 +1,40 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // versionEntries explains the reasons reported for a new image, and during an upgrade of SQL Server.
 func versionEntries() []Entry {
-	image := []string{"kubectl mssql status NAME -v"}
-
 	return []Entry{
 		{
 			Code:  "MSSQL1070",
 			Name:  "CheckingImage",
 			Title: "Image is being checked",
-			Summary: "A pod without data pulls the new spec.image and reads its version. " +
-				"The servers keep their image until then, and other changes that restart them wait.",
+			Summary: "A temporary pod pulls the new spec.image and reads its version of SQL Server. " +
+				"The servers keep running their current image, and other changes that need a restart wait.",
 			Look: []string{"kubectl describe pod NAME-probe"},
-			Do:   []string{"Wait for the pull. To take the change back, set the old image again."},
+			Do:   []string{"No action needed. To take the change back, set the previous image again."},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:  "MSSQL1071",
 			Name:  "Downgrade",
 			Title: "Older major version",
-			Summary: "spec.image has an older major version of SQL Server than the primary, " +
-				"and cannot open its databases. No server was stopped. Other changes that restart servers wait.",
-			Look: image,
+			Summary: "spec.image has an older major version of SQL Server than the primary, and that version cannot " +
+				"open the databases. The servers keep running their current image, and other changes that need a " +
+				"restart wait.",
+			Steps: []Step{
+				do("Set spec.image to the image that the servers run, or to a newer one",
+					kubectl("edit", atKind, atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
-				"Set spec.image to the image in the message, or to a newer one.",
 				"To go back to an older major version, restore backups from before the upgrade on new servers.",
 			},
 			Meaning: Meaning{
+				Impact:   SpecRefused,
+				EndedBy:  v1alpha1.WaitsForUser,
 				GitOps:   StallsAtOnce,
 				Explains: []string{"RolloutWaits"},
 			},
@@ -34,13 +43,18 @@ func versionEntries() []Entry {
 			Code:  "MSSQL1072",
 			Name:  "NotSQLServer",
 			Title: "Image without SQL Server",
-			Summary: "spec.image does not contain /opt/mssql/bin/sqlservr. No server was stopped. " +
-				"Other changes that restart servers wait.",
-			Look: image,
+			Summary: "spec.image does not contain SQL Server (/opt/mssql/bin/sqlservr). " +
+				"The servers keep running their current image, and other changes that need a restart wait.",
+			Steps: []Step{
+				do("Set spec.image to an image of SQL Server", kubectl("edit", atKind, atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
-				"Correct spec.image. The operator checks an image again only after spec.image has changed.",
+				"The operator checks again only after spec.image has changed, so give a corrected image a new tag.",
 			},
 			Meaning: Meaning{
+				Impact:   SpecRefused,
+				EndedBy:  v1alpha1.WaitsForUser,
 				GitOps:   StallsAtOnce,
 				Explains: []string{"RolloutWaits"},
 			},
@@ -49,49 +63,63 @@ func versionEntries() []Entry {
 			Code:  "MSSQL1076",
 			Name:  "EditionNotInVersion",
 			Title: "Version without this edition",
-			Summary: "The version of SQL Server in spec.image does not have spec.edition: " +
-				"Web ends with SQL Server 2022, and StandardDeveloper begins with 2025. No server was stopped. " +
-				"Other changes that restart servers wait.",
-			Look: image,
-			Do: []string{
-				"Set spec.image back.",
-				"To upgrade, change to another edition first: docs/tasks/upgrade-sql-server.md says how.",
+			Summary: "The version of SQL Server in spec.image does not offer spec.edition. " +
+				"Web exists up to SQL Server 2022, and StandardDeveloper from 2025. " +
+				"The servers keep running their current image, and other changes that need a restart wait.",
+			Steps: []Step{
+				do("Set spec.image back to the image that the servers run", kubectl("edit", atKind, atServer)),
 			},
+			Look: []string{"kubectl mssql status NAME -v"},
+			Do:   []string{"To upgrade, change to another edition first. docs/tasks/upgrade-sql-server.md shows how."},
 			Meaning: Meaning{
-				GitOps: StallsAtOnce,
+				Impact:  SpecRefused,
+				EndedBy: v1alpha1.WaitsForUser,
+				GitOps:  StallsAtOnce,
 			},
 		},
 		{
 			Code:  "MSSQL1073",
 			Name:  "MajorUpgrade",
 			Title: "Upgrade to a newer major version",
-			Summary: "The operator upgrades the secondaries, and then the primary. " +
-				"From then on the old version cannot open the databases.",
-			Look: image,
+			Summary: "The operator upgrades the secondaries to a newer major version, and then the primary. " +
+				"After that last step, the old version cannot open the databases.",
+			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
 				"To confirm the last step yourself, set spec.rollout.majorVersion to Manual before the " +
 					"secondaries are upgraded.",
+			},
+			Meaning: Meaning{
+				Standing: NoFinding,
 			},
 		},
 		{
 			Code:  "MSSQL1074",
 			Name:  "UpgradedByFailover",
 			Title: "Upgraded by a failover",
-			Summary: "The primary failed or was stopped during an upgrade, and only a replica with the newer major " +
-				"version could take over without data loss. " +
-				"It has upgraded the databases, which cannot be undone.",
+			Summary: "The primary failed or was stopped during an upgrade. " +
+				"Only a replica with the newer major version could take over without losing data. " +
+				"That replica has upgraded the databases, which cannot be undone.",
 			Look: []string{"kubectl mssql history NAME"},
 			Do:   []string{"Keep the newer image in spec.image. The operator upgrades the remaining replicas."},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:  "MSSQL1075",
 			Name:  "DifferentBuilds",
 			Title: "Replicas run different builds",
 			Summary: "The replicas have the same image name but different builds of SQL Server. " +
-				"Each node keeps what it once pulled under a tag such as 2025-latest.",
-			Look: image,
-			Do: []string{
-				"Set spec.image to the tag of one cumulative update, at least as new as the newest build that runs.",
+				"That happens with a tag that moves, such as 2025-latest, because each node keeps the build that it " +
+				"pulled first.",
+			Steps: []Step{
+				do("Set spec.image to the tag of one cumulative update, no older than the newest build that runs",
+					kubectl("edit", atKind, atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME -v"},
+			Meaning: Meaning{
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForUser,
 			},
 		},
 	}
