@@ -10,7 +10,14 @@ func failoverEntries() []Entry {
 		noneToForce = "If no replica can be forced: kubectl mssql explain NoSafeCandidate"
 		taint       = "kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 	)
+
 	dry := []string{"See which rule refuses each replica: kubectl mssql failover NAME --dry-run -v"}
+	dryRun := plugin("failover", atServer, "--dry-run", "-v")
+	listPods := kubectl("get", "pods", "-l", v1alpha1.LabelInstance+"="+atServer, "-o", "wide")
+	listNetworkPolicies := kubectl("get", "networkpolicies")
+	openEndpointPort := do("If the secondaries run, open port 5022 (spec.endpointPort) between the pods, both ways. "+
+		"To see what may block it", listNetworkPolicies)
+	bringBackSecondaries := do("Bring back the secondaries that are down. To see their pods and nodes", listPods)
 
 	return []Entry{
 		{
@@ -18,9 +25,11 @@ func failoverEntries() []Entry {
 			Name:    "NoSafeCandidate",
 			Title:   "No safe failover candidate",
 			Summary: "No replica can be promoted without data loss.",
-			Look:    dry,
+			Steps: []Step{
+				do("Bring back the replica that is missing or behind, and the operator continues. "+
+					"To see why each replica is refused", dryRun),
+			},
 			Do: []string{
-				"Bring back the replica that is missing or behind. The operator then continues by itself.",
 				"Last resort, with data loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss",
 				"If no replica can come back or be forced, make sure that the old primary stays off. " +
 					"Then recover a new group from the backups, or move the copy that the message names, " +
@@ -32,9 +41,12 @@ func failoverEntries() []Entry {
 				"A database with a replica_id is still in the group. Take it out: " +
 					`kubectl mssql sql NAME --replica REPLICA -Q "ALTER DATABASE [DB] SET HADR OFF"`,
 				"If SQL Server refuses that, drop the availability group there with T-SQL, which keeps the databases.",
-				`Open each one. It then never joins this group again, and one whose seeding had not ended does not open: kubectl mssql sql NAME --replica REPLICA -Q "RESTORE DATABASE [DB] WITH RECOVERY"`,
+				"Open each database. It can then never join this group again. " +
+					"One whose seeding had not ended does not open: " +
+					`kubectl mssql sql NAME --replica REPLICA -Q "RESTORE DATABASE [DB] WITH RECOVERY"`,
 				"If several replicas have a copy, open each, and continue with the one that has the newest rows.",
-				`Back it up: kubectl mssql sql NAME --replica REPLICA -Q "BACKUP DATABASE [DB] TO DISK = '/var/opt/mssql/data/DB.bak' WITH COPY_ONLY, CHECKSUM"`,
+				"Back it up: kubectl mssql sql NAME --replica REPLICA -Q " +
+					`"BACKUP DATABASE [DB] TO DISK = '/var/opt/mssql/data/DB.bak' WITH COPY_ONLY, CHECKSUM"`,
 				"Fetch the file: kubectl cp -c mssql --retries 10 REPLICA:/var/opt/mssql/data/DB.bak DB.bak",
 				"With TDE, also run BACKUP CERTIFICATE with the private key there, and fetch both files. " +
 					"The import needs them in a Secret, which you name with --certificate-secret.",
@@ -56,12 +68,15 @@ func failoverEntries() []Entry {
 			Title: "Primary cut off from the API server",
 			Summary: "The primary cannot reach the API server, but other replicas confirm that it is running. " +
 				"Clients can keep writing.",
-			Look: nil,
+			Steps: []Step{
+				do("Repair the network between the primary's node and the API server. To see which node that is",
+					listPods),
+				do("Fail over now. That is refused if it would lose data",
+					plugin("failover", atServer)).interrupting("all sessions are closed"),
+			},
 			Do: []string{
-				"Repair the network between the primary's node and the API server.",
-				"If the operator cannot reach the primary either, " +
-					"it fails over after spec.automaticFailover.failsafeHoldOffSeconds. To do it now: " +
-					"kubectl mssql failover NAME",
+				"If the operator cannot reach the primary either, it fails over by itself after " +
+					"spec.automaticFailover.failsafeHoldOffSeconds.",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -76,13 +91,23 @@ func failoverEntries() []Entry {
 			Summary: "The group has failed over automatically three times or more in the last ten minutes. " +
 				"Each failover closes all sessions. The operator keeps failing over and repairing, " +
 				"and the problem ends by itself when the failovers stop.",
-			Look: []string{"kubectl mssql events NAME", "kubectl mssql logs NAME"},
+			Steps: []Step{
+				do("Remove the cause of the failovers. To see what the servers and the operator have logged",
+					plugin("logs", atServer, "--level", "warn")),
+			},
+			Look: []string{
+				"See the failovers and their causes: kubectl mssql history NAME",
+				"kubectl mssql events NAME",
+			},
 			Do: []string{
-				"If SQL Server crashes or runs out of memory, find the workload that follows the primary.",
-				"If each new primary becomes RESOLVING within seconds, its instance manager cannot renew the Lease. " +
-					"Remove the cause that its log names.",
+				"If SQL Server crashes or runs out of memory on each new primary, look for an application or a job " +
+					"that overloads it.",
+				"If each new primary becomes RESOLVING within seconds, its instance manager cannot renew the Lease " +
+					"that records the primary. Its log says why.",
 			},
 			Meaning: Meaning{
+				Impact:   Impaired,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Effect:   "Each failover closes all sessions, and interrupts writes.",
 				AsEffect: "The group keeps failing over.",
 			},
@@ -91,15 +116,19 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2051",
 			Name:  "ServiceAccountRecreated",
 			Title: "The ServiceAccount was recreated",
-			Summary: "The API server refuses the tokens of pods whose ServiceAccount was deleted, " +
-				"until the kubelet renews them within an hour. Such a pod cannot stay primary after a failover. " +
-				"The operator replaces the pods one at a time, the primary last.",
+			Summary: "The ServiceAccount of the pods was deleted and created again. The API server refuses their old " +
+				"tokens until the kubelet renews them, which takes up to an hour. " +
+				"A pod with an old token cannot stay primary after a failover.",
+			Steps: []Step{
+				byHand("Let the operator replace the pods. It takes one at a time, and the primary last", endsByItself),
+			},
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
-				"Wait for the rollout.",
 				"Find out what has deleted the ServiceAccount NAME-mssql, such as a GitOps tool that prunes it.",
 			},
 			Meaning: Meaning{
+				Impact:   Impaired,
+				EndedBy:  v1alpha1.WaitsForOperator,
 				Explains: []string{"PrimaryCutOffFromAPI", "RepeatedFailovers"},
 				Effect:   "A replica with an old token cannot stay primary after a failover.",
 			},
@@ -110,10 +139,11 @@ func failoverEntries() []Entry {
 			Title: "Configuration change without quorum",
 			Summary: "Commits on the primary are blocked: SQL Server is waiting for a quorum of replicas to accept a " +
 				"change of the group's configuration.",
-			Look: nil,
+			Steps: []Step{
+				bringBackSecondaries,
+				openEndpointPort,
+			},
 			Do: []string{
-				"Bring the secondaries back. If they run, check the network between the pods: " +
-					"port 5022 (spec.endpointPort) must be open both ways.",
 				"With two replicas, or if the secondaries respond but do not follow the primary, " +
 					"the operator promotes the current primary again, without data loss.",
 				"If most replicas are lost for longer, promote the current primary again yourself. " +
@@ -134,12 +164,15 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2004",
 			Name:  "NotEnoughAnswers",
 			Title: "No quorum for a promotion",
-			Summary: "Too few synchronous replicas respond to prove that the candidate has every " +
-				"acknowledged commit [R13].",
+			Summary: "Too few synchronous replicas respond. The operator cannot prove that a candidate has every " +
+				"acknowledged commit, so it promotes none [R13].",
+			Steps: []Step{
+				do("Bring back a synchronous replica that does not respond. To see the pods and their nodes", listPods),
+			},
 			Look: dry,
 			Do: []string{
-				"Bring one of the named replicas back. Its pod may be Pending (no node fits, " +
-					"or the volume is still attached elsewhere), its node NotReady, or the network down.",
+				"A replica's pod may be Pending, because no node fits or its volume is still attached elsewhere. " +
+					"Its node may also be NotReady, or its network down.",
 				"If a node is powered off for good: " + taint,
 				nodeGone,
 				"If the replicas cannot come back, accept data loss and force the replica that the message names: " +
@@ -155,17 +188,19 @@ func failoverEntries() []Entry {
 			},
 		},
 		{
-			Code:    "MSSQL2005",
-			Name:    "OldPrimaryNotFenced",
-			Title:   "Old primary not confirmed stopped",
-			Summary: "The old primary does not respond, and it is not proven yet that it can no longer write [R9].",
-			Look:    nil,
+			Code:  "MSSQL2005",
+			Name:  "OldPrimaryNotFenced",
+			Title: "Old primary not confirmed stopped",
+			Summary: "The old primary does not respond. The operator promotes no other replica until it has proof " +
+				"that the old primary can no longer write [R9]. Usually the expiry of its write lease is that proof: " +
+				"it takes up to 24 s with the timing profile Balanced, 17 s with Fast and 41 s with Tolerant. Here " +
+				"waiting proves nothing. Either the group has no write lease, or the old primary may be cut off " +
+				"together with the replicas in the message.",
+			Steps: []Step{
+				do("Bring back the old primary, or the replicas that may be cut off with it. "+
+					"To see the pods and their nodes", listPods),
+			},
 			Do: []string{
-				"Usually the operator waits until the old primary's write lease has expired: " +
-					"up to 24 s with the timing profile Balanced, 17 s with Fast and 41 s with Tolerant. " +
-					"Here waiting proves nothing, because the group has no write lease, or the old primary may be " +
-					"cut off together with the replicas in the message.",
-				"Bring the old primary or those replicas back. The operator then continues by itself.",
 				"If the old primary's node is powered off: " + taint,
 				nodeGone,
 			},
@@ -182,9 +217,11 @@ func failoverEntries() []Entry {
 			Name:    "AllCandidatesUnsynchronized",
 			Title:   "All candidates refused by SQL Server",
 			Summary: "SQL Server refused to promote any candidate, because none has every commit (Msg 41142).",
-			Look:    dry,
+			Steps: []Step{
+				do("Bring back the old primary, which has every commit. To see the pods and their nodes", listPods),
+			},
+			Look: dry,
 			Do: []string{
-				"Bring the old primary back: it has every commit.",
 				"If its volume is lost, restore a backup, or accept data loss: " +
 					"kubectl mssql failover NAME --to REPLICA --allow-data-loss",
 				noneToForce,
@@ -203,12 +240,15 @@ func failoverEntries() []Entry {
 			Title: "Automatic failover is off",
 			Summary: "The operator does not fail over by itself, because spec.automaticFailover.enabled is false or " +
 				"spec.clusterType is NONE.",
-			Look: nil,
+			Steps: []Step{
+				do("If the primary is down, fail over now. That is refused if it would lose data",
+					plugin("failover", atServer)),
+				do("Set spec.automaticFailover.enabled to true, unless spec.clusterType is NONE",
+					kubectl("edit", atKind, atServer)),
+			},
 			Do: []string{
-				"Fail over now: kubectl mssql failover NAME",
-				"If that is refused, or spec.clusterType is NONE, the message names the forced failover " +
-					"that is possible.",
-				"Or set spec.automaticFailover.enabled: true.",
+				"If the failover is refused, or spec.clusterType is NONE, bring the old primary back. " +
+					"Otherwise only a forced failover is possible, and the message names it.",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -222,10 +262,12 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2008",
 			Name:  "WriteLeaseUnusable",
 			Title: "Group without a write lease",
-			Summary: "The availability group was created without a write lease (Msg 47116). " +
-				"If the primary does not respond, the operator cannot wait until it stops writing; " +
-				"it must confirm that the server stopped.",
-			Look: nil,
+			Summary: "The availability group was created without a write lease (Msg 47116), which is the timer that " +
+				"stops a primary that is cut off. So if the primary does not respond, the operator needs proof that " +
+				"it has stopped before it promotes another replica.",
+			Steps: []Step{
+				do("Bring back the primary. To see the pods and their nodes", listPods),
+			},
 			Do: []string{
 				"If the primary's node is powered off: " + taint,
 				nodeGone,
@@ -243,10 +285,14 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2009",
 			Name:  "ManagersNotSealed",
 			Title: "Fencing quorum missing",
-			Summary: "Before a promotion, enough instance managers must stop supporting the old primary; " +
-				"too few responded [R22].",
-			Look: nil,
-			Do:   []string{"Make port 8443 of the pods reachable from the operator and from each other."},
+			Summary: "Before a promotion, enough instance managers must confirm that they no longer support the old " +
+				"primary. Too few of them have responded [R22]. " +
+				"An instance manager is the process that runs SQL Server in each pod.",
+			Steps: []Step{
+				do("Bring back the replicas that are down. To see the pods and their nodes", listPods),
+				do("Make port 8443 of the pods reachable from the operator and from each other. "+
+					"To see what may block it", listNetworkPolicies),
+			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
 				EndedBy:    v1alpha1.WaitsForRepair,
@@ -260,12 +306,15 @@ func failoverEntries() []Entry {
 			Name:    "PromotionPending",
 			Title:   "Promotion result not known yet",
 			Summary: "The operator sent a promotion, and SQL Server has not confirmed it yet.",
-			Look:    nil,
+			Steps: []Step{
+				do("Wait: the replica recovers its databases. To see the progress",
+					plugin("logs", atServer, "--errorlog")),
+				do("Bring back any replica that does not respond, because SQL Server may need its vote. "+
+					"To see the pods and their nodes", listPods),
+			},
 			Do: []string{
-				"Wait: the replica recovers its databases. The operator gives the promotion up after five minutes " +
-					"without progress, and gives the next attempt twice the time. " +
-					"A switchover is aborted after maxSwitchoverDelaySeconds.",
-				"If the message names replicas that do not respond, bring them back: SQL Server may need their votes.",
+				"The operator gives the promotion up after five minutes without progress, and gives the next attempt " +
+					"twice the time. A switchover is aborted after maxSwitchoverDelaySeconds.",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -277,13 +326,15 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2023",
 			Name:  "PromotionRefused",
 			Title: "SQL Server refuses the promotion",
-			Summary: "The elected replica answers FAILOVER with an error, usually because it cannot open a database. " +
-				"The message has the error and the database.",
-			Look: []string{"Find the cause in the replica's log: kubectl mssql logs NAME"},
+			Summary: "SQL Server returns an error when the operator promotes the chosen replica, usually because it " +
+				"cannot open a database. The message has the error and the database.",
+			Steps: []Step{
+				do("Remove the cause, such as a full or missing volume. To see what SQL Server says",
+					plugin("logs", atServer, "--errorlog")),
+				do("Bring back the last primary. To see the pods and their nodes", listPods),
+			},
 			Do: []string{
-				"Remove the cause, such as a full or missing volume. The operator keeps trying, " +
-					"and after a minute and a half also tries any other safe replica.",
-				"Or bring back the last primary.",
+				"The operator keeps trying. After a minute and a half it also tries any other safe replica.",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -296,9 +347,13 @@ func failoverEntries() []Entry {
 			Name:    "NotFailoverReady",
 			Title:   "Not ready for a failover",
 			Summary: "Clients can write, but if the primary is lost now, writes stop.",
-			Look:    dry,
-			Do:      []string{"Wait until the refused replicas are synchronized before you take anything down."},
+			Steps: []Step{
+				do("Get a synchronous secondary running and synchronized. To see why each replica is refused", dryRun),
+			},
+			Do: []string{"Do not restart a replica or drain a node until a secondary can take over."},
 			Meaning: Meaning{
+				Impact:   NoFailover,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Role:     Consequence,
 				AsEffect: "If the primary fails now, writes stop: no replica can take over safely.",
 			},
@@ -307,11 +362,13 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2012",
 			Name:  "PromiseMissing",
 			Title: "Secondaries not detached",
-			Summary: "Before a promotion, enough secondaries must be detached from the old primary; " +
-				"too few responded [R11].",
-			Look: nil,
+			Summary: "Before a promotion, enough secondaries must stop following the old primary, so that it cannot " +
+				"commit any more. Too few of them have responded [R11].",
+			Steps: []Step{
+				do("Bring back the synchronous replicas that do not respond. To see the pods and their nodes",
+					listPods),
+			},
 			Do: []string{
-				"Bring back the synchronous replicas that do not respond.",
 				"If they cannot come back, accept data loss and force the replica that the message names: " + force,
 			},
 			Meaning: Meaning{
@@ -328,10 +385,12 @@ func failoverEntries() []Entry {
 			Title: "Primary Lease lost",
 			Summary: "The Lease that records the primary was deleted or restored from a backup, " +
 				"and the operator cannot tell which replica is the primary.",
+			Steps: []Step{
+				do("Bring back every synchronous replica. The operator then recreates the Lease, and promotes a "+
+					"replica without data loss. To see the pods and their nodes", listPods),
+			},
 			Look: []string{"See which replica does not respond: kubectl mssql status NAME"},
 			Do: []string{
-				"Bring every synchronous replica back. The operator then recreates the Lease and promotes a replica " +
-					"without data loss.",
 				"If a replica cannot come back, make sure that its server is stopped. " +
 					"Then accept data loss and force the replica that the message names: " + force,
 				"The operator refuses every other failover request until then, because it cannot tell what the " +
@@ -353,12 +412,16 @@ func failoverEntries() []Entry {
 			Title: "Two primaries",
 			Summary: "Two servers are, or were, the primary, usually after a failover with T-SQL or a lost Lease. " +
 				"Each may have commits that the other lacks. The operator deletes no data.",
+			Steps: []Step{
+				do("If a replica does not respond, bring it back. "+
+					"The operator continues if it can prove that no commit is lost. To see the pods", listPods),
+				do("Compare the data of the two servers, and decide which one to keep. To query one of them",
+					plugin("sql", atServer, "--replica", "POD")),
+			},
 			Look: []string{"See whether the group is blocked, and the message: kubectl mssql status NAME"},
 			Do: []string{
 				"If the group has a working primary, the operator has taken the other server offline. " +
 					"Compare the data: clients may have written to that server.",
-				"If the message names a replica that does not respond, bring it back. " +
-					"The operator then continues by itself, if it can prove that no commit is lost.",
 				"If the message asks you to choose, the operator promotes no replica until you do. " +
 					"Commits that the chosen replica lacks are lost: " + force,
 				"If the message asks you to take a server offline, set the availability group OFFLINE with T-SQL on " +
@@ -371,11 +434,15 @@ func failoverEntries() []Entry {
 			},
 		},
 		{
-			Code:    "MSSQL2015",
-			Name:    "ForcedByHand",
-			Title:   "Replica forced with T-SQL",
-			Summary: "A failover was forced with T-SQL, so the other replicas may have different data.",
-			Look:    nil,
+			Code:  "MSSQL2015",
+			Name:  "ForcedByHand",
+			Title: "Replica forced with T-SQL",
+			Summary: "A person forced a failover with T-SQL, so the other replicas may have different data. " +
+				"The operator does not accept the new primary until you confirm it.",
+			Steps: []Step{
+				do("Check that the forced replica has the data that you want, before you confirm it as the primary. "+
+					"To query it", plugin("sql", atServer, "--replica", atReplica)),
+			},
 			Do: []string{
 				"Confirm the new primary: kubectl mssql failover NAME --to REPLICA --allow-data-loss",
 				"Then resume or reseed the other replicas.",
@@ -387,13 +454,16 @@ func failoverEntries() []Entry {
 			},
 		},
 		{
-			Code:    "MSSQL2016",
-			Name:    "PrimaryNotFollowed",
-			Title:   "Manual failover not accepted",
-			Summary: "The primary was moved with T-SQL to a replica that a safety rule refuses.",
-			Look:    dry,
+			Code:  "MSSQL2016",
+			Name:  "PrimaryNotFollowed",
+			Title: "Manual failover not accepted",
+			Summary: "A person moved the primary with T-SQL. The operator does not accept the new primary, because " +
+				"it cannot prove that this is safe.",
+			Steps: []Step{
+				do("Remove what prevents the proof, such as a replica that does not respond. "+
+					"To see why each replica is refused", dryRun),
+			},
 			Do: []string{
-				"Remove the cause that the message names, for example a replica that does not respond.",
 				"To keep the new primary all the same, or to choose another replica, accept that the commits it " +
 					"lacks are lost: " + force,
 			},
@@ -408,15 +478,20 @@ func failoverEntries() []Entry {
 			Name:    "NoPrimary",
 			Title:   "No primary",
 			Summary: "No replica is the primary, so clients cannot write.",
-			Look:    nil,
+			Steps: []Step{
+				do("Bring back the replicas that do not respond. To see the pods and their nodes", listPods),
+				look("If all of them run, see why none is promoted", dryRun),
+			},
+			Look: []string{
+				"See the failover in progress, or the condition FailoverBlocked: kubectl mssql status NAME -v",
+			},
 			Do: []string{
-				"See why: the condition FailoverBlocked, or the failover in progress, in: kubectl mssql status NAME",
-				"If the resource was deleted and created again, the operator needs all its replicas to respond. " +
-					"If one cannot come back, the condition names the statement that promotes another one; " +
-					"commits that only the missing replica has are then lost.",
+				"If the resource was deleted and created again, the operator needs all its replicas to respond. If " +
+					"one cannot come back, the status shows the T-SQL statement that promotes another one. " +
+					"Commits that only the missing replica has are then lost.",
 				"SQL Server refuses that statement on a replica that is asynchronous or not synchronized (Msg " +
-					"41142), and with clusterType NONE (Msg 47122). The condition also says how to force it, " +
-					"which loses every commit that this replica lacks.",
+					"41142), and with clusterType NONE (Msg 47122). " +
+					"The status also shows how to force it, which loses every commit that this replica lacks.",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -432,35 +507,46 @@ func failoverEntries() []Entry {
 			Summary: "The Service for writes has no endpoints, or routes to another pod than the primary's. " +
 				"Either the primary's pod lacks a label that the Service selects, or Kubernetes has not processed " +
 				"its new label yet. After an outage of the API server that can take minutes.",
-			Look: []string{
-				"kubectl get endpointslices -l kubernetes.io/service-name=NAME-rw",
-				"kubectl get pod REPLICA --show-labels",
+			Steps: []Step{
+				do("Give Kubernetes a minute to update the Service. To see where it leads",
+					kubectl("get", "endpointslices")),
+				do("If the resource is paused, resume it, so that the operator restores the Service and the pod's "+
+					"labels", plugin("resume", atServer)),
 			},
+			Look: []string{"kubectl get pod REPLICA --show-labels"},
 			Do: []string{
-				"The operator restores its Services and the labels of its pods, unless the resource is paused: " +
-					"kubectl mssql resume NAME",
-				"If the condition Configured is False, follow its message: a policy may refuse the change.",
-				"Wait a minute: after an outage, Kubernetes and kube-proxy retry with pauses of up to 60 s.",
-				"The operator changes an annotation of the Service every five seconds, so that Kubernetes retries " +
-					"sooner. If no operator is running: kubectl annotate service NAME-rw looked=$(date " +
-					"+%s) --overwrite",
+				"If the condition Configured is False, an admission policy may refuse the change of the Service or " +
+					"the labels.",
+				"After an outage, Kubernetes and kube-proxy retry with pauses of up to 60 s. To shorten those, the " +
+					"operator changes an annotation of the Service every five seconds. If no operator is running, do " +
+					"that yourself: kubectl annotate service NAME-rw looked=$(date +%s) --overwrite",
 				"If it persists, restart kube-controller-manager, or kube-proxy on the clients' nodes.",
+			},
+			Meaning: Meaning{
+				Impact:  WritesDown,
+				EndedBy: v1alpha1.WaitsForOperator,
 			},
 		},
 		{
 			Code:  "MSSQL2019",
 			Name:  "StatusOutdated",
 			Title: "Status out of date",
-			Summary: "The status of the resource is old, or the servers report something else: " +
-				"the operator or the primary has not renewed its Lease for a while, or the primary no longer reports " +
-				"that role. Roles and states are shown as the servers report them. " +
-				"Which replica can take over is not known yet.",
-			Look: []string{"kubectl mssql status NAME -w", "kubectl mssql check NAME"},
+			Summary: "The status of the resource may no longer be true. Either the operator or the primary has not " +
+				"renewed its Lease for a while, or the primary no longer reports that role. The plugin shows roles " +
+				"and states as the servers report them. Which replica can take over is not known yet.",
+			Steps: []Step{
+				do("If this lasts more than some seconds, get the operator running again. To see what it lacks",
+					plugin("check", atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME -w"},
 			Do: []string{
-				"Wait some seconds: after an outage of the API server or the loss of a primary, " +
-					"the operator has to check first.",
-				"If it persists, see the operator's pods and logs. To fail over without an operator: " +
-					"kubectl mssql failover NAME --direct",
+				"After an outage of the API server or the loss of a primary, the operator needs some seconds to " +
+					"check the servers.",
+				"To fail over without an operator: kubectl mssql failover NAME --direct",
+			},
+			Meaning: Meaning{
+				Impact:  Impaired,
+				EndedBy: v1alpha1.WaitsForRepair,
 			},
 		},
 		{
@@ -469,18 +555,19 @@ func failoverEntries() []Entry {
 			Title: "Commits blocked, secondaries missing",
 			Summary: "Commits on the primary are blocked, because fewer secondaries are synchronized than the " +
 				"durability settings require. Clients, readers included, get Msg 988. No acknowledged commit is lost.",
+			Steps: []Step{
+				bringBackSecondaries,
+				openEndpointPort,
+			},
 			Look: []string{"kubectl mssql status NAME", "kubectl mssql events NAME"},
 			Do: []string{
-				"Bring the named secondaries back: check their pods, their network, and the condition RecoveryBlocked.",
-				"If the primary is cut off from its secondaries, repair the network: " +
-					"port 5022 must be open both ways between the pods. " +
-					"The message says why the operator does not fail over.",
-				"If writes matter more until then, set spec.durability: Preferred, " +
-					"or lower spec.requiredSynchronizedSecondariesToCommit. " +
-					"With clusterType NONE only the second works; " +
-					"removing that field changes nothing.",
-				"If status then names outdated pods, restart them, because no rollout begins while a " +
-					"replica is missing: kubectl delete pod REPLICA",
+				"If a secondary runs but does not join, see the condition RecoveryBlocked. If the primary is cut off " +
+					"from its secondaries, the message says why the operator does not fail over.",
+				"If writes matter more than a second copy of each commit, set spec.durability to Preferred, or lower " +
+					"spec.requiredSynchronizedSecondariesToCommit. " +
+					"With clusterType NONE only the second works, and removing that field changes nothing.",
+				"No rollout begins while a replica is missing. So if status then names outdated pods, restart them " +
+					"yourself: kubectl delete pod REPLICA",
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -497,15 +584,19 @@ func failoverEntries() []Entry {
 			Summary: "The primary runs but acknowledges no commits: too few secondaries are synchronized, " +
 				"a change of the configuration has no quorum, or its write lease has expired. " +
 				"Clients wait, or get Msg 988. No acknowledged commit is lost.",
-			Look: []string{"kubectl mssql status NAME", "kubectl get networkpolicies"},
+			Steps: []Step{
+				bringBackSecondaries,
+				openEndpointPort,
+			},
+			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
-				"If the secondaries run but are disconnected, check the network between the pods: " +
-					"port 5022 (spec.endpointPort) must be open both ways.",
-				"If secondaries are down, bring them back. With durability Preferred, commits continue without them " +
-					"after spec.relaxAfterSeconds, as long as a majority of the replicas is connected.",
+				"With durability Preferred, commits continue without the missing secondaries after " +
+					"spec.relaxAfterSeconds, as long as a majority of the replicas is connected.",
 			},
 			Meaning: Meaning{
-				Role: Summary,
+				Impact:  WritesDown,
+				EndedBy: v1alpha1.WaitsForRepair,
+				Role:    Summary,
 			},
 		},
 		{
@@ -515,13 +606,15 @@ func failoverEntries() []Entry {
 			Summary: "A commit has waited for a secondary for more than a second, so the operator cannot tell " +
 				"whether writes work. SQL Server waits up to ten seconds for a silent secondary before it " +
 				"continues without it.",
-			Look: []string{"kubectl mssql status NAME -w"},
-			Do: []string{
-				"If it ends within seconds, no action is needed.",
-				"If it recurs, check the disks of all replicas, and the network between the pods on port 5022 " +
-					"(spec.endpointPort).",
+			Steps: []Step{
+				byHand("If this lasts or recurs, check the disks of all replicas, and the network between the pods "+
+					"on port 5022 (spec.endpointPort)", outsideKubernetes),
 			},
+			Look: []string{"kubectl mssql status NAME -w"},
+			Do:   []string{"If it ends within seconds, no action is needed."},
 			Meaning: Meaning{
+				Impact:   WritesMayFail,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Role:     Summary,
 				AsEffect: "Commits are slow, because they wait for a secondary.",
 			},
@@ -532,11 +625,12 @@ func failoverEntries() []Entry {
 			Title: "Waiting for the primary to restart",
 			Summary: "The primary crashed soon after an automatic promotion. The operator waits for it to restart, " +
 				"for spec.automaticFailover.crashLoopDelaySeconds at most. Clients cannot write meanwhile.",
-			Look: []string{"See the earlier failovers and their causes: kubectl mssql history NAME"},
-			Do: []string{
-				"Wait: the primary takes its role again, or another replica is promoted when the delay is over.",
-				"Or fail over now: kubectl mssql failover NAME",
+			Steps: []Step{
+				byHand("Wait: the primary takes its role again, or another replica is promoted when the delay is over",
+					endsByItself),
+				do("Fail over now. No data is lost", plugin("failover", atServer)),
 			},
+			Look: []string{"See the earlier failovers and their causes: kubectl mssql history NAME"},
 			Meaning: Meaning{
 				Impact:     WritesDown,
 				EndedBy:    v1alpha1.WaitsForOperator,
@@ -549,12 +643,14 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2101",
 			Name:  "DataLossNotBounded",
 			Title: "Data loss not below the limit",
-			Summary: "A forced failover has a limit for data loss, --allow-data-loss=SECONDS or " +
-				"spec.automaticFailover.maxReplicationLagSeconds, and the loss cannot be shown to stay below it.",
-			Look: nil,
+			Summary: "A forced failover was given a limit for data loss, and the operator cannot show that the loss " +
+				"stays below it. The limit comes from --allow-data-loss=SECONDS or from " +
+				"spec.automaticFailover.maxReplicationLagSeconds.",
+			Steps: []Step{
+				do("Bring back the old primary, which loses nothing. To see the pods and their nodes", listPods),
+			},
 			Do: []string{
-				"Wait for the old primary, or accept any loss: kubectl mssql failover NAME --to REPLICA " +
-					"--allow-data-loss=unlimited",
+				"If it cannot come back, accept any loss: " + force,
 			},
 			Meaning: Meaning{
 				Impact:     WritesDown,
@@ -566,13 +662,14 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2106",
 			Name:  "AbandonedHistory",
 			Title: "Two histories after a forced failover",
-			Summary: "The primary is lost, and a replica has, or may have, a history that an earlier forced " +
-				"failover abandoned. " +
-				"Promoting that replica would drop every commit since then, so allowDataLoss forces no replica and " +
-				"you have to choose.",
+			Summary: "The primary is lost. Another replica has, or may have, the data from before an earlier forced " +
+				"failover. Promoting that replica would drop every commit since that failover. " +
+				"So the operator forces no replica, even with allowDataLoss, and you have to choose.",
+			Steps: []Step{
+				do("Bring back the last primary, which loses nothing. To see the pods and their nodes", listPods),
+			},
 			Do: []string{
-				"Bring the last primary back. That loses nothing.",
-				"If that is not possible, choose a history, and run the command that the message has for it: " +
+				"If it cannot come back, choose the data to keep. The status shows a command for each choice: " +
 					"kubectl mssql status NAME",
 			},
 			Meaning: Meaning{
@@ -585,35 +682,42 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2102",
 			Name:  "StaleView",
 			Title: "Request based on an old state",
-			Summary: "The group has changed since the request was prepared: " +
-				"it has another primary or a newer configuration, or the data loss that the request accepts is no " +
-				"longer needed.",
-			Look: nil,
-			Do:   []string{"Check the current state, then send the request again: kubectl mssql status NAME"},
+			Summary: "The group has changed since the request was prepared. It has another primary or a newer " +
+				"configuration, or it no longer needs the data loss that the request accepts.",
+			Do: []string{"Check the current state, then send the request again: kubectl mssql status NAME"},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:    "MSSQL2103",
 			Name:    "UnknownReplica",
 			Title:   "Unknown replica",
 			Summary: "The request names a replica that the group does not have.",
-			Look:    nil,
 			Do:      []string{"See the names of the replicas: kubectl mssql status NAME"},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:    "MSSQL2104",
 			Name:    "AlreadyPrimary",
 			Title:   "Already the primary",
 			Summary: "The request names the replica that is already the primary.",
-			Look:    nil,
 			Do:      []string{"No action needed."},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:    "MSSQL2105",
 			Name:    "OperationInFlight",
 			Title:   "Another failover in progress",
 			Summary: "Another switchover or failover is in progress.",
-			Look:    nil,
 			Do:      []string{"Wait until it is complete, then send the request again: kubectl mssql status NAME -w"},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 	}
 }

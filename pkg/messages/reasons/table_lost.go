@@ -11,22 +11,26 @@ func lostVolumeEntries() []Entry {
 			Code:  "MSSQL3190",
 			Name:  "VolumeLost",
 			Title: "A volume is lost",
-			Summary: "A PVC was deleted, its PersistentVolume no longer exists, the volume was wiped, or it was local " +
-				"to a node that is gone. A replica is seeded again from the primary. " +
+			Summary: "A PVC was deleted, its PersistentVolume no longer exists, the volume was wiped, or it was " +
+				"local to a node that is gone. A replica can get its databases again from the primary. " +
 				"The operator never starts an instance, or a group of which no copy is left, on empty volumes.",
-			Look: []string{"kubectl mssql status NAME", "kubectl get pvc,pv"},
+			Steps: []Step{
+				do("Bring the volume back: mount the right disk on its node, or bind its Released PersistentVolume "+
+					"again. To see the volumes", kubectl("get", "pvc,pv")),
+			},
+			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
-				"If the group has a primary, and the machine of a node that is gone is off, rebuild the replica: " +
-					rebuild,
-				"If no copy is left, look for the old PersistentVolumes: with reclaimPolicy Retain they are Released " +
+				"If the group has a primary, rebuild the replica. " +
+					"If its node is gone, first make sure that the machine is off: " + rebuild,
+				"If no copy is left, look for the old PersistentVolumes. With reclaimPolicy Retain they are Released " +
 					"and have all data. docs/tasks/rebuild-a-replica.md shows how to use them again.",
-				"Otherwise restore a backup with the command in the message. To keep the name instead, " +
-					"delete the resource and its remaining PVCs, and apply its manifest with spec.restoreFrom.",
+				"Otherwise restore a backup with the command in the message. To keep the name instead, delete the " +
+					"resource and its remaining PVCs, and apply its manifest with spec.restoreFrom.",
 				"If an instance's volume seems wiped, first check on its node that the right disk is mounted.",
 				"To start empty on purpose, delete the resource and its remaining PVCs, and create it again. " +
 					"For an instance on a wiped volume, the annotation in the message is enough.",
-				"If the only copy is on a PVC that is being deleted, do not stop its pod before its " +
-					"PersistentVolume has the reclaim policy Retain, or you have a backup. With a backup store: " +
+				"If the only copy is on a PVC that is being deleted, keep its pod running until its PersistentVolume " +
+					"has the reclaim policy Retain, or you have a backup. With a backup store: " +
 					"kubectl mssql backup create NAME",
 			},
 			Meaning: Meaning{
@@ -44,10 +48,11 @@ func lostVolumeEntries() []Entry {
 				"read and has not repaired. " +
 				"The cause is usually the disk. After a failover to this replica, " +
 				"applications would get the damaged copy.",
-			Look: []string{
-				"kubectl mssql logs NAME REPLICA --errorlog",
-				"Run DBCC CHECKDB on the primary, to be sure that its copy is intact.",
+			Steps: []Step{
+				do("Repair the replica's disk. If the database stays damaged, the replica must be rebuilt. "+
+					"To see the errors", plugin("logs", atServer, atReplica, "--errorlog")),
 			},
+			Look: []string{"Run DBCC CHECKDB on the primary, to be sure that its copy is intact."},
 			Do: []string{
 				"Rebuild the replica on a new volume: " + rebuild,
 				"If the error was transient and DBCC CHECKDB finds nothing on that replica, " +
@@ -69,6 +74,9 @@ func lostVolumeEntries() []Entry {
 			Do: []string{
 				"With reclaimPolicy Retain the old PersistentVolume stays. Delete it when the replica is synchronized.",
 			},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:  "MSSQL3194",
@@ -77,17 +85,24 @@ func lostVolumeEntries() []Entry {
 			Summary: "A data volume was moved or copied from a group in another namespace or with another name, " +
 				"or from another replica. SQL Server is not started on it, because it would connect to the " +
 				"original replicas and interrupt their writes. The data on the volume is intact.",
+			Steps: []Step{
+				do("If the volume was mounted by mistake, give the pod its own volume back. To see the volumes",
+					kubectl("get", "pvc")),
+				do("To run the data as a separate server, name the original namespace and pod of the last primary",
+					kubectl("annotate", atKind, atServer, "--overwrite",
+						v1alpha1.AnnotationTakeOverVolume+"=NAMESPACE/POD")),
+			},
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
-				"To go on as a separate server, name the volume of the last primary in the annotation " +
-					"kubectl-mssql.io/take-over-volume, as NAMESPACE/REPLICA. You can commit it in Git.",
-				"If you have named the wrong volume, do not rebuild the replica with the right one. " +
+				"You can also commit that annotation in Git.",
+				"If you have named the wrong volume, do not rebuild the replica that has the right one. " +
 					"The status prints how to start again from it.",
-				"Check the data, and then rebuild each other replica: " + rebuild,
-				"If the volume was mounted by mistake, give the pod its own volume back.",
+				"After the takeover, check the data, and then rebuild each other replica: " + rebuild,
 			},
 			Meaning: Meaning{
-				GitOps: StallsSoon,
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForUser,
+				GitOps:  StallsSoon,
 			},
 		},
 	}

@@ -4,6 +4,10 @@ import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 
 // replicaEntries explains the problems of a single replica and of its copies of the databases.
 func replicaEntries() []Entry {
+	// In upper case, the keyword Name would read as the placeholder for the server.
+	renameOnSecondary := plugin("sql", atServer, "--replica", "SECONDARY", "-Q",
+		"ALTER DATABASE "+atIdentifier+" MODIFY Name = [NEW_NAME]")
+
 	return []Entry{
 		{
 			Code:  "MSSQL3001",
@@ -12,13 +16,15 @@ func replicaEntries() []Entry {
 			Summary: "The operator could not bring the replica back. It has stopped trying, " +
 				"or it waits until the replica can connect to the primary again. " +
 				"After three failures, a join is tried again every 30 seconds, and a seeding every 10 minutes.",
+			Steps: []Step{
+				do("Remove the cause that SQL Server names, such as a full disk or another database of the same "+
+					"name. To see it", plugin("logs", atServer, atReplica, "--errorlog")),
+				do("Check that port 5022 is open between all pods. To see what may block it",
+					kubectl("get", "networkpolicies")),
+				do("Restart the replica", plugin("restart", atServer, atReplica)).then(),
+			},
 			Look: []string{"kubectl mssql logs NAME REPLICA"},
 			Do: []string{
-				"Follow the message first: it names the rule that ended the recovery.",
-				"If a seeding has failed, the replica's error log has the cause. " +
-					"Free disk space there, or remove a database of the same name.",
-				"Check that port 5022 is open between all pods.",
-				"Then restart the replica: kubectl mssql restart NAME REPLICA",
 				"If the replica's databases cannot continue from their current state and you need nothing in them, " +
 					"set spec.automaticReseed: true, or rebuild the replica: kubectl mssql reinit NAME REPLICA",
 				"If the message says that the replica may have been promoted manually, save the data that only this " +
@@ -36,13 +42,15 @@ func replicaEntries() []Entry {
 			Code:    "MSSQL3002",
 			Name:    "SeedingFailed",
 			Title:   "Seeding failed",
-			Summary: "SQL Server could not seed a database to a replica. The message has the reason.",
-			Look:    []string{"kubectl mssql logs NAME REPLICA --level error"},
-			Do: []string{
-				"Free disk space on that replica, or remove a database of the same name there. " +
-					"The operator then retries.",
+			Summary: "SQL Server could not copy (seed) a database to a replica. The message has the reason.",
+			Steps: []Step{
+				do("Remove the cause, such as a full disk or another database of the same name on that replica. "+
+					"The operator then tries again. To see the cause", plugin("logs", atServer, "--errorlog")),
+				do("If the disk is full, expand the volumes", plugin("resize", atServer, "--storage", "SIZE")),
 			},
 			Meaning: Meaning{
+				Impact:   ReplicaOut,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Explains: []string{"LogHeld"},
 			},
 		},
@@ -51,10 +59,14 @@ func replicaEntries() []Entry {
 			Name:    "ReplicaInTrouble",
 			Title:   "Replica not working",
 			Summary: "A replica does not work as it should. The message says why.",
-			Look:    []string{"kubectl mssql logs NAME REPLICA"},
-			Do:      []string{"Follow the message."},
+			Steps: []Step{
+				do("Remove the cause that the replica's log names. To read it", plugin("logs", atServer, atReplica)),
+			},
+			Look: []string{"If its pod does not start, see why: kubectl mssql events NAME"},
 			Meaning: Meaning{
-				Role: Symptom,
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForRepair,
+				Role:    Symptom,
 			},
 		},
 		{
@@ -64,13 +76,17 @@ func replicaEntries() []Entry {
 			Summary: "The primary cannot truncate the transaction log of a database, " +
 				"because a replica is disconnected, suspended, fenced or being seeded (log_reuse_wait_desc = " +
 				"AVAILABILITY_REPLICA). The log grows until that replica is back.",
-			Look: []string{"See which replica is behind, and by how much, in SEND Q: kubectl mssql status NAME"},
-			Do: []string{
-				"Bring that replica back, or unfence it: kubectl mssql fence off NAME REPLICA",
-				"If it will be away for long, grow the volumes before the log fills them (Msg 9002): " +
-					"kubectl mssql resize NAME --storage SIZE",
+			Steps: []Step{
+				do("Bring back the replica that is behind. To see the pods and their nodes",
+					kubectl("get", "pods", "-l", v1alpha1.LabelInstance+"="+atServer, "-o", "wide")),
+				do("If it is fenced, unfence it", plugin("fence", "off", atServer, atReplica)),
+				do("To gain time before the log fills the volume (Msg 9002), expand the volume",
+					plugin("resize", atServer, "--storage", "SIZE")),
 			},
+			Look: []string{"See which replica is behind, and by how much, in SEND Q: kubectl mssql status NAME"},
 			Meaning: Meaning{
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Role:     Consequence,
 				AsEffect: "The primary's transaction log grows, because it cannot be truncated.",
 			},
@@ -79,15 +95,18 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3005",
 			Name:  "CopySuspended",
 			Title: "Data movement suspended",
-			Summary: "A secondary database is suspended, by a person or after a forced failover. " +
-				"Resuming it deletes commits that only this replica has.",
-			Look: nil,
+			Summary: "A database on a secondary receives no changes. A person, an error or a forced failover has " +
+				"suspended it. Resuming it deletes any commits that only this replica has.",
+			Steps: []Step{
+				do("If an error has suspended the database, remove its cause. "+
+					"The operator tries up to five times to resume it. To see the error",
+					plugin("logs", atServer, atReplica, "--errorlog")),
+			},
 			Do: []string{
-				"If SQL Server suspended the database because of an error, the operator resumes it up to five times. " +
-					"The server's error log has the cause.",
 				"After a restart SQL Server shows SUSPEND_FROM_RESTART instead of the earlier reason. " +
 					"A person may have suspended the database, so the operator leaves it to you.",
-				"After a forced failover, first save the lost commits: docs/troubleshooting/README.md has the commands.",
+				"After a forced failover, first save the lost commits. " +
+					"docs/troubleshooting/README.md has the commands.",
 				"If the copy has nothing that you need, run on that replica: ALTER DATABASE … SET HADR RESUME",
 				"If only the primary shows the database as suspended, as after a forced failover, " +
 					"run SET HADR SUSPEND on the replica before SET HADR RESUME.",
@@ -105,11 +124,16 @@ func replicaEntries() []Entry {
 			Code:    "MSSQL3006",
 			Name:    "DatabasesMissing",
 			Title:   "Databases missing on replicas",
-			Summary: "A database in spec.databases is not in the group on every replica yet.",
-			Look:    []string{"See the progress of seeding: kubectl mssql status NAME"},
-			Do:      []string{"Follow the message."},
+			Summary: "A declared database does not exist yet, or is not in the group on every replica yet.",
+			Steps: []Step{
+				do("A database that is being copied needs only time. Otherwise remove the cause that the logs name",
+					plugin("logs", atServer, "--level", "warn")),
+			},
+			Look: []string{"See the progress of seeding: kubectl mssql status NAME"},
 			Meaning: Meaning{
-				Role: Consequence,
+				Impact:  ChangeWaits,
+				EndedBy: v1alpha1.WaitsForRepair,
+				Role:    Consequence,
 			},
 		},
 		{
@@ -117,39 +141,55 @@ func replicaEntries() []Entry {
 			Name:    "ReplicasMissing",
 			Title:   "Replica missing",
 			Summary: "A replica has no pod, or does not respond.",
-			Look:    []string{"kubectl mssql status NAME -w", "kubectl mssql events NAME"},
-			Do:      []string{"Follow the message. Often the replica is still starting."},
+			Steps: []Step{
+				do("Unless the replica is still starting, repair its pod or its node. To see what has happened",
+					plugin("events", atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME -w"},
 			Meaning: Meaning{
-				Role: Symptom,
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForRepair,
+				Role:    Symptom,
 			},
 		},
 		{
 			Code:  "MSSQL3008",
 			Name:  "ReplicasBehind",
 			Title: "Replica not synchronized",
-			Summary: "A replica responds, but its databases are not synchronized yet, or it gets no readers because " +
-				"it is further behind than readOnlyListener.maxLagSeconds.",
+			Summary: "A replica responds, but its databases are not synchronized yet. " +
+				"Or it is further behind than readOnlyListener.maxLagSeconds, and so gets no readers.",
+			Steps: []Step{
+				byHand("The replica catches up by itself. If it stays behind, check its network, disk and processors",
+					endsByItself),
+			},
 			Look: []string{"kubectl mssql status NAME -w"},
 			Do: []string{
-				"If status names another cause, follow its steps: the replica does not catch up before.",
-				"Otherwise it catches up by itself. If it stays behind, check its network, disk and processors.",
+				"If status names another cause, remove that first: the replica does not catch up before.",
 			},
 			Meaning: Meaning{
-				Role: Symptom,
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForOperator,
+				Role:    Symptom,
 			},
 		},
 		{
 			Code:  "MSSQL3030",
 			Name:  "AsynchronousPrimary",
 			Title: "The primary is asynchronous",
-			Summary: "A failover was forced to a replica with AsynchronousCommit. No secondary becomes synchronized " +
-				"under it, so none can take over without force. The operator does not change the spec for you.",
-			Look: []string{"kubectl mssql status NAME"},
+			Summary: "A failover was forced to a replica with AsynchronousCommit. While that is the primary, no " +
+				"secondary becomes synchronized, so none can take over without force. " +
+				"The operator does not change the spec for you.",
+			Steps: []Step{
+				do("Set the primary's availabilityMode in spec.replicas to SynchronousCommit",
+					kubectl("edit", atKind, atServer)),
+			},
+			Look: []string{"See a patch that makes this change: kubectl mssql status NAME"},
 			Do: []string{
-				"Set its availabilityMode to SynchronousCommit, with the patch that status prints or in your manifest.",
 				"When the group is healthy, you can switch over and undo that change.",
 			},
 			Meaning: Meaning{
+				Impact:   NoFailover,
+				EndedBy:  v1alpha1.WaitsForUser,
 				Explains: []string{"ReplicasBehind", "NotFailoverReady"},
 			},
 		},
@@ -159,42 +199,70 @@ func replicaEntries() []Entry {
 			Title: "The primary stays synchronous",
 			Summary: "The spec makes the primary asynchronous. That takes effect when it is a secondary, " +
 				"because no replica could take over from an asynchronous primary.",
+			Steps: []Step{
+				do("Set the primary's availabilityMode in spec.replicas back to SynchronousCommit",
+					kubectl("edit", atKind, atServer)),
+				do("To finish the change, switch over",
+					plugin("failover", atServer)).interrupting("writes stop for some seconds"),
+			},
 			Look: []string{"kubectl mssql status NAME"},
-			Do:   []string{"Undo the change, or switch over: kubectl mssql failover NAME"},
+			Meaning: Meaning{
+				Impact:  ChangeWaits,
+				EndedBy: v1alpha1.WaitsForUser,
+			},
 		},
 		{
-			Code:    "MSSQL3032",
-			Name:    "RebuildingReplica",
-			Title:   "A replica is being rebuilt",
-			Summary: "reinit or resize gives a replica new volumes, and the replica gets its databases again.",
-			Look:    []string{"kubectl mssql status NAME -w"},
-			Do:      []string{"Wait. If the command was interrupted while the replica is fenced, run it again."},
+			Code:  "MSSQL3032",
+			Name:  "RebuildingReplica",
+			Title: "A replica is being rebuilt",
+			Summary: "The command reinit or resize is giving a replica new volumes. " +
+				"The replica then gets its databases again.",
+			Look: []string{"kubectl mssql status NAME -w"},
+			Do: []string{
+				"The rebuild finishes by itself. If the command was interrupted while the replica is fenced, run it " +
+					"again.",
+			},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:  "MSSQL3009",
 			Name:  "ReplicaFenced",
 			Title: "Replica fenced",
-			Summary: "A user fenced the replica: its server is stopped and cannot be promoted, " +
-				"and the primary cannot truncate its transaction log until the replica is back.",
-			Look: nil,
+			Summary: "A user has fenced the replica, so its server is stopped and cannot be promoted. " +
+				"The primary cannot truncate its transaction log until the replica is back.",
+			Steps: []Step{
+				do("Unfence the replica", plugin("fence", "off", atServer, atReplica)),
+			},
 			Do: []string{
-				"Unfence the replica: kubectl mssql fence off NAME REPLICA",
 				"If an interrupted reinit or resize has left the fence, run that command again instead.",
+			},
+			Meaning: Meaning{
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForUser,
 			},
 		},
 		{
 			Code:  "MSSQL3010",
 			Name:  "DatabaseUnusable",
 			Title: "Database not usable",
-			Summary: "A database on a primary or an instance is SUSPECT, RECOVERY_PENDING or EMERGENCY, " +
-				"or one of a group is OFFLINE.",
-			Look: []string{"kubectl mssql logs NAME REPLICA --errorlog"},
+			Summary: "A database on a primary or an instance is SUSPECT, RECOVERY_PENDING or EMERGENCY, so clients " +
+				"cannot use it. The same goes for a database of a group that is OFFLINE.",
+			Steps: []Step{
+				do("Remove the cause, such as a full disk or a missing file. To see it in SQL Server's error log",
+					plugin("logs", atServer, "--errorlog")),
+				do("In a group, fail over to an intact copy. That is refused if it would lose data",
+					plugin("failover", atServer)),
+			},
 			Do: []string{
-				"Find the cause in SQL Server's error log: a full disk, a missing file, a damaged page.",
-				"If a volume is full, expand it and restart. If a secondary has an intact copy, fail over to it.",
-				"Otherwise restore it: kubectl mssql restore NAME --database DATABASE --replace",
+				"If a volume is full, expand it, and then restart the replica: kubectl mssql restart NAME REPLICA",
+				"If no intact copy is left, restore the database: " +
+					"kubectl mssql restore NAME --database DATABASE --replace",
 			},
 			Meaning: Meaning{
+				Impact:  DatabaseDown,
+				EndedBy: v1alpha1.WaitsForRepair,
 				Explains: []string{
 					"CommitsBlocked", "NoPrimary", "NoSafeCandidate", "AutomaticFailoverOff", "RolloutWaits",
 					"ReplicasBehind",
@@ -205,13 +273,14 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3011",
 			Name:  "JoinNeedsConsent",
 			Title: "Large database waiting for approval",
-			Summary: "A database in spec.databases is larger than 1 GiB. While it is seeded, " +
-				"the whole group cannot fail over without data loss, so a person must start it.",
-			Look: []string{"See its size and how long seeding takes: kubectl mssql status NAME"},
-			Do: []string{
-				"At a quiet time, run the statement in the message on the primary.",
-				"To leave the database outside the group, remove it from spec.databases.",
+			Summary: "A declared database is larger than 1 GiB. While it is copied to the secondaries, the whole " +
+				"group cannot fail over without data loss. So a person must start the copy. " +
+				"A database that has just replaced one of the group also waits, for ten minutes.",
+			Steps: []Step{
+				do("At a quiet time, add the database to the group", plugin("database", "add", atServer, atDatabase)),
 			},
+			Look: []string{"See its size and how long seeding takes: kubectl mssql status NAME"},
+			Do:   []string{"To leave the database outside the group, remove it from spec.databases."},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
 				EndedBy:    v1alpha1.WaitsForUser,
@@ -225,12 +294,15 @@ func replicaEntries() []Entry {
 			Title: "Database name taken on a replica",
 			Summary: "A replica already has another database of that name outside the group, " +
 				"so the group's database cannot be seeded there.",
+			Steps: []Step{
+				do("Rename the other database on the replica that has it. Seeding then starts by itself",
+					renameOnSecondary),
+			},
 			Look: []string{
 				"Look at that database on the replica in the message: kubectl mssql sql NAME --replica REPLICA",
 			},
 			Do: []string{
 				"If you need nothing in it, run DROP DATABASE on that replica. Seeding then starts by itself.",
-				"If you need it, rename it there with ALTER DATABASE … MODIFY NAME = …",
 				"If a forced failover lost commits that may be in it, save what you need from it, " +
 					"then rebuild the replica: kubectl mssql reinit NAME REPLICA",
 			},
@@ -246,15 +318,24 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3013",
 			Name:  "OnPrimaryOnly",
 			Title: "Database on the primary only",
-			Summary: "A database on the primary is not in the group: after a failover it is missing. " +
+			Summary: "A database on the primary is not in the group, so it is missing after a failover. " +
 				"A switchover waits, or needs your consent.",
+			Steps: []Step{
+				do("If the group can take the database (Standard edition allows only one), add it",
+					plugin("database", "add", atServer, atDatabase)),
+				do("If it belongs on one server only, add its name to spec.ignoredDatabases",
+					kubectl("edit", atKind, atServer)),
+			},
 			Look: []string{"kubectl mssql database list NAME"},
 			Do: []string{
-				"Add it to the group: kubectl mssql database add NAME DATABASE",
-				"A group on Standard edition takes no second database: kubectl mssql explain OneDatabaseOnly",
-				"If it belongs on one server only, add its name to spec.ignoredDatabases.",
+				"A group on Standard edition holds one database, and refuses a second one. " +
+					"Move that to a group of its own: kubectl mssql explain OneDatabaseOnly",
 				"To add such databases automatically, set spec.undeclaredDatabases to Join.",
 				"To switch over and leave it behind: kubectl mssql failover NAME --without DATABASE",
+			},
+			Meaning: Meaning{
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForUser,
 			},
 		},
 		{
@@ -262,10 +343,14 @@ func replicaEntries() []Entry {
 			Name:    "Joining",
 			Title:   "Database joining the group",
 			Summary: "A database is being added to the group, or copied to a replica.",
-			Look:    []string{"kubectl mssql status NAME -w"},
-			Do:      []string{"No action is needed: it finishes by itself."},
+			Steps: []Step{
+				byHand("No action is needed: the operator finishes the copy by itself", endsByItself),
+			},
+			Look: []string{"kubectl mssql status NAME -w"},
 			Meaning: Meaning{
-				GitOps: InProgress,
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForOperator,
+				GitOps:   InProgress,
 			},
 		},
 		{
@@ -273,11 +358,12 @@ func replicaEntries() []Entry {
 			Name:    "Removed",
 			Title:   "Database removed from the group",
 			Summary: "A person removed the database from the group. It stays outside until a person adds it.",
-			Look:    []string{"kubectl mssql database list NAME"},
-			Do: []string{
-				"To add it again: kubectl mssql database add NAME DATABASE",
-				"If it belongs on one server only, add its name to spec.ignoredDatabases.",
+			Steps: []Step{
+				do("Add the database to the group again", plugin("database", "add", atServer, atDatabase)),
+				do("If it belongs on one server only, add its name to spec.ignoredDatabases",
+					kubectl("edit", atKind, atServer)),
 			},
+			Look: []string{"kubectl mssql database list NAME"},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
 				EndedBy:    v1alpha1.WaitsForUser,
@@ -288,19 +374,24 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3016",
 			Name:  "Dropped",
 			Title: "Database or login dropped",
-			Summary: "A database in the spec existed and is not on the primary now: a person dropped it, " +
-				"or it was outside the group when the primary changed. The operator does not create an empty one in " +
-				"its place. The same goes for a login.",
+			Summary: "A declared database or login existed, and is not on the primary now. A person has dropped it, " +
+				"or it was outside the group when the primary changed. " +
+				"The operator does not create a new one in its place.",
+			Steps: []Step{
+				do("If it is a database and the operator takes the backups, restore it",
+					plugin("restore", atServer, "--database", atDatabase)),
+				do("If it is a login, create it again with a new password",
+					plugin("rotate", "password", atServer, "LOGIN")),
+				do("If it is not needed, remove it from the spec, or delete its object",
+					kubectl("edit", atKind, atServer)),
+			},
 			Look: []string{
 				"kubectl mssql database list NAME",
 				"Look for it on the other replicas: kubectl mssql sql NAME --replica REPLICA",
 			},
 			Do: []string{
-				"If it is not needed, remove it from the spec, or delete its SQLServerDatabase.",
 				"If it is on another replica, back it up there and restore it on the primary.",
-				"If the operator takes the backups, bring it back: kubectl mssql restore NAME --database DATABASE",
 				"To create it again, empty: kubectl mssql database add NAME DATABASE",
-				`To create a login again, with a new password: kubectl mssql rotate password NAME LOGIN`,
 			},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
@@ -314,25 +405,32 @@ func replicaEntries() []Entry {
 			Name:  "Conflict",
 			Title: "Defined twice",
 			Summary: "Two SQLServerDatabase objects name the same database, or two SQLServerLogin objects the same " +
-				"login. The older one counts.",
-			Look: []string{"kubectl get sqldb,sqllogin"},
-			Do:   []string{"Delete one of them. The database or login stays."},
+				"login. Only the older object counts. An object that names a system database of a contained group " +
+				"has this reason too.",
+			Steps: []Step{
+				do("Delete the object that has this reason. The database or login stays. To list the objects",
+					kubectl("get", "sqldb,sqllogin")),
+			},
 			Meaning: Meaning{
-				GitOps: StallsAtOnce,
+				Impact:  ChangeWaits,
+				EndedBy: v1alpha1.WaitsForUser,
+				GitOps:  StallsAtOnce,
 			},
 		},
 		{
 			Code:  "MSSQL3018",
 			Name:  "InUse",
 			Title: "Database or login in use",
-			Summary: "A database or login is to be dropped, but sessions still use it, " +
-				"the database has an encryption scan, " +
-				"or the login owns a database.",
-			Look: []string{"kubectl mssql sql NAME -Q sp_who2"},
+			Summary: "The operator cannot drop a database or login yet. " +
+				"Sessions still use it, the database has an unfinished encryption scan, or the login owns a database.",
+			Steps: []Step{
+				do("To let the operator drop it, stop the applications that use it. To see their sessions",
+					plugin("sql", atServer, "-Q", "sp_who2")),
+			},
 			Do: []string{
-				"Stop the applications that use it; then it is dropped.",
-				"To keep it, set deletionPolicy to Retain: kubectl patch sqldb DATABASE --type merge -p " +
-					"'{\"spec\":{\"deletionPolicy\":\"Retain\"}}'",
+				"If the login owns a database, give that database another owner with ALTER AUTHORIZATION.",
+				"To keep it, set deletionPolicy to Retain in its object. For a database: " +
+					"kubectl patch sqldb OBJECT --type merge -p '{\"spec\":{\"deletionPolicy\":\"Retain\"}}'",
 			},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
@@ -345,26 +443,33 @@ func replicaEntries() []Entry {
 			Name:    "ServerUnavailable",
 			Title:   "Server unavailable",
 			Summary: "The server of a database or login has no primary now, or does not respond.",
-			Look:    []string{"kubectl mssql status NAME"},
-			Do:      []string{"Follow the status. The operator continues when the server responds."},
+			Steps: []Step{
+				do("Get the server running again, and the operator continues. To see what has happened to it",
+					plugin("events", atServer)),
+			},
+			Look: []string{"kubectl mssql status NAME"},
 			Meaning: Meaning{
-				GitOps: InProgress,
+				Impact:  ChangeWaits,
+				EndedBy: v1alpha1.WaitsForRepair,
+				GitOps:  InProgress,
 			},
 		},
 		{
 			Code:  "MSSQL3020",
 			Name:  "HistoryUnknown",
 			Title: "Database history unknown",
-			Summary: "A declared database is not on the primary, and a replica does not respond that may have it " +
-				"outside the group, or may know that a person dropped it. " +
-				"Or the database existed before and the servers have no record of it, because they were recreated on " +
-				"empty volumes.",
-			Look: []string{"kubectl mssql status NAME"},
-			Do: []string{
-				"Bring that replica back: then the database is created.",
-				"On new servers, restore the database from a backup.",
-				"To create it now: kubectl mssql database add NAME DATABASE",
+			Summary: "A declared database is not on the primary, and the operator cannot tell whether it may create " +
+				"an empty one. Either a replica does not respond that may have the database, or may know that a " +
+				"person dropped it. Or the database existed before, and the servers have no record of it because " +
+				"they were recreated on empty volumes.",
+			Steps: []Step{
+				do("If a replica does not respond, bring it back. To see the pods and their nodes",
+					kubectl("get", "pods", "-l", v1alpha1.LabelInstance+"="+atServer, "-o", "wide")),
+				do("If the servers are new and the backup store has the database, restore it",
+					plugin("restore", atServer, "--database", atDatabase)),
+				do("Create an empty database now", plugin("database", "add", atServer, atDatabase)),
 			},
+			Look: []string{"kubectl mssql status NAME"},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
 				EndedBy:    v1alpha1.WaitsForUser,
@@ -378,15 +483,18 @@ func replicaEntries() []Entry {
 			Summary: "A declared database is not on the primary, and another replica has one of that name outside " +
 				"the group. It was probably created while that replica was the primary. " +
 				"The operator creates no empty one beside it.",
+			Steps: []Step{
+				do("If the group can take the database (Standard edition allows only one), make the replica that has "+
+					"it the primary. Writes pause for some seconds", plugin("failover", atServer, "--to", "SECONDARY")),
+				do("Add the database to the group", plugin("database", "add", atServer, atDatabase)).then(),
+				do("To get a new, empty database instead, rename the one on that replica", renameOnSecondary),
+			},
 			Look: []string{"Look at it on the replica in the message: kubectl mssql sql NAME --replica REPLICA"},
 			Do: []string{
-				"To keep it, make that replica the primary: kubectl mssql failover NAME --to REPLICA",
-				"Then, if the group has no database yet or is not on Standard edition, add it: " +
-					"kubectl mssql database add NAME DATABASE",
-				"A group on Standard edition holds one database. To move a second one to a group of its own: " +
-					"kubectl mssql explain OneDatabaseOnly",
-				"If you do not need it, run DROP DATABASE on that replica, or rename it there with ALTER DATABASE … " +
-					"MODIFY NAME = … The new database is then created within a minute.",
+				"A group on Standard edition holds one database, and refuses a second one. " +
+					"Move that to a group of its own: kubectl mssql explain OneDatabaseOnly",
+				"If you do not need it, run DROP DATABASE on that replica. " +
+					"The new database is created within a minute after you have dropped or renamed the old one.",
 			},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
@@ -400,12 +508,12 @@ func replicaEntries() []Entry {
 			Title: "No room for a backup",
 			Summary: "A database needs a backup before it joins the group, and the data volume has no room for it. " +
 				"The message has the sizes.",
-			Look: []string{"See the volumes: kubectl mssql status NAME -v"},
-			Do: []string{
-				"Grow the volumes: kubectl mssql resize NAME --storage SIZE",
-				"Or take a full backup of the database to another place, not COPY_ONLY. " +
-					"The operator then needs no backup of its own.",
+			Steps: []Step{
+				do("Expand the volumes", plugin("resize", atServer, "--storage", "SIZE")),
+				byHand("Take a full backup of the database to another place, without COPY_ONLY. "+
+					"The operator then needs no backup of its own", inOwnSystems),
 			},
+			Look: []string{"See the volumes: kubectl mssql status NAME -v"},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
 				EndedBy:    v1alpha1.WaitsForUser,
@@ -418,19 +526,26 @@ func replicaEntries() []Entry {
 			Title: "No log backups",
 			Summary: "The transaction log of a database grows, because only a log backup truncates it " +
 				"(log_reuse_wait_desc = LOG_BACKUP). When the volume is full, writes fail (Msg 9002). " +
-				"The percentage is what was written since the last log backup, of the volume.",
+				"The percentage in the message is the share of the volume that was written since the last log backup.",
+			Steps: []Step{
+				byHand("Unless the operator takes the backups, run BACKUP LOG now, and schedule it. "+
+					"Write to a place outside the volume", inOwnSystems),
+				do("To gain time, expand the volumes", plugin("resize", atServer, "--storage", "SIZE")),
+			},
 			Look: []string{
 				"See the latest backups: kubectl mssql sql NAME -Q \"SELECT database_name, type, " +
 					"MAX(backup_finish_date) FROM msdb.dbo.backupset GROUP BY database_name, type\"",
 			},
 			Do: []string{
 				"If the operator takes the backups, fix what `kubectl mssql status NAME` says about them. " +
-					"A BACKUP LOG of your own would leave a hole in them.",
-				"Otherwise schedule log backups to a place outside the volume, and take one now with BACKUP LOG.",
-				"If there is no time for that, grow the volumes first: kubectl mssql resize NAME --storage SIZE",
-				"If you never want to restore the database to a point in time: on a standalone instance, " +
-					"run ALTER DATABASE … SET RECOVERY SIMPLE. In a group you still need log backups, " +
-					"because it takes no database in that model.",
+					"A BACKUP LOG of your own would leave a gap in them.",
+				"On a standalone instance that never needs a point-in-time restore, run ALTER DATABASE … SET " +
+					"RECOVERY SIMPLE. A group takes no database with that recovery model, so it always needs log " +
+					"backups.",
+			},
+			Meaning: Meaning{
+				Impact:  BackupsAtRisk,
+				EndedBy: v1alpha1.WaitsForUser,
 			},
 		},
 	}

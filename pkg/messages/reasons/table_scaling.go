@@ -22,7 +22,7 @@ func scalingEntries() []Entry {
 				"It stays a full replica of the group until then.",
 			Look: status,
 			Do: []string{
-				"Remove the cause in the message.",
+				"Remove the cause that the message names. The operator then continues by itself.",
 				"To keep the replica instead, scale the group back to its former size.",
 			},
 			Meaning: Meaning{
@@ -34,8 +34,9 @@ func scalingEntries() []Entry {
 			Code:  "MSSQL0033",
 			Name:  "ScaleDownNotConfirmed",
 			Title: "Fewer replicas in the spec than in the group",
-			Summary: "The spec lists fewer replicas than the group has. " +
-				"The others keep running with their last settings, so that an old manifest cannot shrink a group.",
+			Summary: "The spec lists fewer replicas than the group has. The operator removes none without your " +
+				"confirmation, so that an old manifest cannot shrink a group. " +
+				"The extra replicas keep running with their last settings.",
 			Look: status,
 			Do: []string{
 				"To remove them, run the scale command in the message, or set spec.scaleDown to Allowed.",
@@ -50,7 +51,7 @@ func scalingEntries() []Entry {
 			Name:  "ReplicasReordered",
 			Title: "Replicas changed their position in the spec",
 			Summary: "An entry of spec.replicas is at another position than before. " +
-				"A replica belongs to its position, so the operator keeps using the previous list.",
+				"The position identifies a replica, so the operator keeps using the previous list.",
 			Look: status,
 			Do: []string{
 				"Restore the order. Replicas can be added and removed only at the end of the list.",

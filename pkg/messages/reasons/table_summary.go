@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // summaryEntries explains the reasons that sum up the state of a server.
 func summaryEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME -w"}
@@ -12,7 +14,7 @@ func summaryEntries() []Entry {
 			Summary: "The operator is moving the primary to another replica. Writes pause for some seconds, " +
 				"and no data is lost.",
 			Look: follow,
-			Do:   []string{"Wait."},
+			Do:   []string{"No action is needed: the switchover finishes by itself."},
 		},
 		{
 			Code:  "MSSQL2081",
@@ -21,7 +23,13 @@ func summaryEntries() []Entry {
 			Summary: "The group has no writable primary. The operator is waiting for the primary to return, " +
 				"or is promoting another replica.",
 			Look: follow,
-			Do:   []string{"Wait. If no replica can be promoted, the phase turns to Blocked and names the cause."},
+			Do: []string{
+				"Let the operator finish. If no replica can be promoted, the phase turns to Blocked and names the " +
+					"cause.",
+			},
+			Meaning: Meaning{
+				Standing: NoFinding,
+			},
 		},
 		{
 			Code:  "MSSQL1022",
@@ -29,12 +37,18 @@ func summaryEntries() []Entry {
 			Title: "Node not ready",
 			Summary: "The node of an instance or of a replica is not Ready. Its server may still be running there, " +
 				"so no other pod gets the volume.",
-			Look: []string{"kubectl get nodes"},
+			Steps: []Step{
+				do("Bring the node back, and the server continues by itself. To see the nodes",
+					kubectlForCluster("get", "nodes")),
+			},
 			Do: []string{
-				"Bring the node back. The server then continues by itself.",
 				"Only if the machine is certainly powered off: " +
 					"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
 				nodeGone,
+			},
+			Meaning: Meaning{
+				Impact:  ReplicaOut,
+				EndedBy: v1alpha1.WaitsForRepair,
 			},
 		},
 		{
@@ -43,10 +57,14 @@ func summaryEntries() []Entry {
 			Title: "Database in recovery",
 			Summary: "SQL Server is recovering a database, as it does after a crash. Clients cannot open it yet, " +
 				"but can use the other databases.",
-			Look: []string{"See the progress: kubectl mssql logs NAME --errorlog"},
-			Do:   []string{"Wait. A restart begins the recovery again."},
+			Steps: []Step{
+				do("Let the recovery finish: a restart would begin it again. To see the progress",
+					plugin("logs", atServer, "--errorlog")),
+			},
 			Meaning: Meaning{
-				GitOps: InProgress,
+				Impact:  DatabaseDown,
+				EndedBy: v1alpha1.WaitsForOperator,
+				GitOps:  InProgress,
 			},
 		},
 		{
@@ -54,8 +72,16 @@ func summaryEntries() []Entry {
 			Name:    "DatabaseOffline",
 			Title:   "Database offline",
 			Summary: "A person has taken a database offline. Clients cannot open it, and it is not backed up.",
-			Look:    []string{"kubectl mssql database list NAME"},
-			Do:      []string{"Set it ONLINE with ALTER DATABASE, or drop it if it is no longer needed."},
+			Steps: []Step{
+				do("Set the database online",
+					plugin("sql", atServer, "--outside", "-Q", "ALTER DATABASE "+atIdentifier+" SET ONLINE")),
+			},
+			Look: []string{"kubectl mssql database list NAME"},
+			Do:   []string{"If it is no longer needed, drop it with DROP DATABASE."},
+			Meaning: Meaning{
+				Standing: Warning,
+				EndedBy:  v1alpha1.WaitsForUser,
+			},
 		},
 		{
 			Code:  "MSSQL1052",
@@ -64,11 +90,18 @@ func summaryEntries() []Entry {
 			Summary: "A volume has no space left for a file to grow. If it holds data, logs or tempdb, " +
 				"writes can fail on a primary or an instance (Msg 9002 or 1105), and a secondary can stop " +
 				"applying changes.",
-			Look: []string{"kubectl mssql status NAME"},
+			Steps: []Step{
+				do("Expand the volume, which also works while it is full",
+					plugin("resize", atServer, "--storage", "SIZE")),
+			},
+			Look: []string{"See which volume is full: kubectl mssql status NAME -v"},
 			Do: []string{
-				"Expand the volumes, which also works while they are full: kubectl mssql resize NAME --storage SIZE",
+				"The flag --storage is for the data volume. " +
+					"For the others, use --log-storage, --tempdb-storage or --backup-storage.",
 			},
 			Meaning: Meaning{
+				Impact:   WritesMayFail,
+				EndedBy:  v1alpha1.WaitsForUser,
 				Explains: []string{"VolumeFilling", "GrowthLimitReached"},
 				Effect:   "Writes fail as soon as a file has to grow.",
 			},
