@@ -1,6 +1,7 @@
 package reasons
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -10,7 +11,9 @@ import (
 // canBeRootCause includes symptoms and consequences, which stand alone while their cause is not known.
 func canBeRootCause(row Entry) bool {
 	isOfServer := slices.Contains([]Area{AreaEnvironment, AreaFailover, AreaReplica}, row.Area())
-	return isOfServer && row.Standing != NoFinding
+	hasMeaning := !reflect.ValueOf(row.Meaning).IsZero()
+
+	return (isOfServer || hasMeaning) && row.Standing != NoFinding
 }
 
 func TestRows_EachRootCauseHasAnImpactAndAStepThatEndsIt(t *testing.T) {

@@ -47,7 +47,8 @@ func healthyEntries() []Entry {
 			Look:    follow,
 			Do:      wait,
 			Meaning: Meaning{
-				GitOps: InProgress,
+				Standing: NoFinding,
+				GitOps:   InProgress,
 			},
 		},
 		{
@@ -55,10 +56,11 @@ func healthyEntries() []Entry {
 			Name:    "NotInitialized",
 			Title:   "Not created yet",
 			Summary: "The availability group does not exist yet, or a replica cannot join it.",
-			Look:    follow,
-			Do: []string{
-				"If the status names a cause, follow its steps. Otherwise the operator continues by itself.",
+			Steps: []Step{
+				look("Find the cause in the logs", plugin("logs", atServer, "--level", "warn")),
+				byHand("Remove that cause. The operator then continues by itself", dependsOnError),
 			},
+			Look: follow,
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
 				EndedBy:    v1alpha1.WaitsForUser,
@@ -94,9 +96,11 @@ func healthyEntries() []Entry {
 			Title: "Paused",
 			Summary: "The annotation kubectl-mssql.io/paused stops all changes by the operator. " +
 				"The servers keep running.",
+			Steps: []Step{
+				do("Resume when the work is done", plugin("resume", atServer)),
+			},
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
-				"Resume when the work is done: kubectl mssql resume NAME",
 				"Until then there is no failover and no repair, and pods that terminate are not recreated.",
 			},
 			Meaning: Meaning{
@@ -122,12 +126,14 @@ func healthyEntries() []Entry {
 			Title: "Rollout waiting",
 			Summary: "Some pods do not match the spec yet, and the operator cannot replace the next one. " +
 				"The message says why.",
-			Look: follow,
-			Do: []string{
-				"Remove the cause that the message names. The rollout then continues by itself.",
-				"If a change of the spec is the cause, correct it or take it back: kubectl edit KIND NAME",
+			Steps: []Step{
+				byHand("Remove that cause. The rollout then continues by itself", dependsOnError),
+				do("If a change of the spec is the cause, correct it or take it back", kubectl("edit", atKind, atServer)),
 			},
+			Look: follow,
 			Meaning: Meaning{
+				Impact:   ChangeWaits,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Role:     Consequence,
 				AsEffect: "The rollout waits, and the remaining pods keep their settings.",
 			},
@@ -168,14 +174,18 @@ func healthyEntries() []Entry {
 				"allows no eviction. The message says why. No data is at risk. " +
 				"The operator blocks evictions for at most 10 minutes for the same cause, but it always protects the " +
 				"last synchronized replica.",
+			Steps: []Step{
+				byHand("If a replica is unhealthy, repair it. The drain then continues", dependsOnError),
+				do("Give up the drain", kubectlForCluster("uncordon", "NODE")),
+			},
 			Look: []string{"kubectl mssql status NAME -v", "kubectl describe pdb NAME"},
 			Do: []string{
-				"If the message names a replica that is unhealthy, repair it. The drain then continues.",
 				"If the primary moves only on request: kubectl mssql failover NAME --to REPLICA",
-				"To call off the drain: kubectl uncordon NODE",
 				"To take the pod off its node at once, even if writes stop: kubectl delete pod REPLICA",
 			},
 			Meaning: Meaning{
+				Impact:   ChangeWaits,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Role:     Consequence,
 				AsEffect: "The drain of a node waits.",
 			},
@@ -752,9 +762,10 @@ func environmentEntries() []Entry {
 				"issue certificates.",
 			Steps: []Step{
 				byHand("Restore the Secret of the CA from your copy", inOwnSystems),
-				do("Delete the Secret to get a new CA. Each server uses it after its next restart, and clients then "+
-					"need the new ca.crt",
-					kubectl("delete", "secret", atServer+"-ca")),
+			},
+			Do: []string{
+				"Without a copy, delete the Secret to get a new CA. Each server uses it after its next restart, " +
+					"and clients then need the new ca.crt: kubectl delete secret NAME-ca",
 			},
 			Meaning: Meaning{
 				Impact:  SpecRefused,

@@ -4,9 +4,8 @@ import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 
 // replicaEntries explains the problems of a single replica and of its copies of the databases.
 func replicaEntries() []Entry {
-	// In upper case, the keyword Name would read as the placeholder for the server.
 	renameOnSecondary := plugin("sql", atServer, "--replica", "SECONDARY", "-Q",
-		"ALTER DATABASE "+atIdentifier+" MODIFY Name = [NEW_NAME]")
+		"ALTER DATABASE "+atIdentifier+" MODIFY NAME = [NEW_NAME]")
 
 	return []Entry{
 		{

@@ -3,6 +3,8 @@ package reasons
 import (
 	"fmt"
 	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // ruleEntries explains each of the safety rules R1–R22 in a sentence or two. docs/internals/failover.md tells how they
@@ -190,6 +192,9 @@ func pluginEntries() []Entry {
 			Title: "Operator not responding",
 			Summary: "No controller renews the operator's leader Lease. The status of the resources is out of date, " +
 				"and there is no automatic failover.",
+			Steps: []Step{
+				do("Get the operator running again. To see what it lacks", plugin("check", atServer)),
+			},
 			Look: []string{
 				"kubectl mssql version",
 				"kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql",
@@ -197,10 +202,11 @@ func pluginEntries() []Entry {
 			Do: []string{
 				"Bring the operator back. Until then the servers keep running.",
 				"If its pods show Running on nodes that are down, delete them. Kubernetes waits five minutes.",
-				"If its pods run but are not ready, it may lack a permission: kubectl mssql check",
 				"If the primary has failed: kubectl mssql failover NAME --direct",
 			},
 			Meaning: Meaning{
+				Impact:   Impaired,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Explains: []string{"StatusOutdated"},
 				Effect:   "There is no failover and no repair, and what is shown here may be out of date.",
 			},

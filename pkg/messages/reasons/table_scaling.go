@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // scalingEntries explains the reasons reported while replicas are added or removed, or while spec.replicas is not
 // applied.
 func scalingEntries() []Entry {
@@ -20,12 +22,15 @@ func scalingEntries() []Entry {
 			Title: "Removal of a replica is blocked",
 			Summary: "A replica cannot be removed yet, and the message says why. " +
 				"It stays a full replica of the group until then.",
-			Look: status,
-			Do: []string{
-				"Remove the cause that the message names. The operator then continues by itself.",
-				"To keep the replica instead, scale the group back to its former size.",
+			Steps: []Step{
+				byHand("Remove that cause. The operator then continues by itself", dependsOnError),
+				do("To keep the replica, scale the group back to its former size",
+					plugin("scale", atServer, "--replicas", "COUNT")),
 			},
+			Look: status,
 			Meaning: Meaning{
+				Impact:   ChangeWaits,
+				EndedBy:  v1alpha1.WaitsForRepair,
 				Role:     Consequence,
 				AsEffect: "The change of the number of replicas waits.",
 			},
@@ -37,13 +42,16 @@ func scalingEntries() []Entry {
 			Summary: "The spec lists fewer replicas than the group has. The operator removes none without your " +
 				"confirmation, so that an old manifest cannot shrink a group. " +
 				"The extra replicas keep running with their last settings.",
-			Look: status,
-			Do: []string{
-				"To remove them, run the scale command in the message, or set spec.scaleDown to Allowed.",
-				"To keep them, list them in spec.replicas again.",
+			Steps: []Step{
+				do("To keep the replicas, list them in spec.replicas again", kubectl("edit", atKind, atServer)),
+				do("To remove them, confirm the smaller number", plugin("scale", atServer, "--replicas", "COUNT")),
 			},
+			Look: status,
+			Do:   []string{"To let every manifest remove replicas, set spec.scaleDown to Allowed."},
 			Meaning: Meaning{
-				GitOps: StallsAtOnce,
+				Impact:  SpecRefused,
+				EndedBy: v1alpha1.WaitsForUser,
+				GitOps:  StallsAtOnce,
 			},
 		},
 		{
@@ -52,13 +60,16 @@ func scalingEntries() []Entry {
 			Title: "Replicas changed their position in the spec",
 			Summary: "An entry of spec.replicas is at another position than before. " +
 				"The position identifies a replica, so the operator keeps using the previous list.",
-			Look: status,
-			Do: []string{
-				"Restore the order. Replicas can be added and removed only at the end of the list.",
-				"To exchange two names, first give one of the entries a new name.",
+			Steps: []Step{
+				do("Restore the order. Replicas can be added and removed only at the end of the list",
+					kubectl("edit", atKind, atServer)),
 			},
+			Look: status,
+			Do:   []string{"To exchange two names, first give one of the entries a new name."},
 			Meaning: Meaning{
-				GitOps: StallsAtOnce,
+				Impact:  SpecRefused,
+				EndedBy: v1alpha1.WaitsForUser,
+				GitOps:  StallsAtOnce,
 			},
 		},
 	}

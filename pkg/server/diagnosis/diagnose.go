@@ -222,7 +222,8 @@ func (c *Cause) complete(writes Writes) {
 	}
 }
 
-func isSafeCure(step advice.Step) bool { return step.Risk == "" && !step.OnlyLooks }
+// isSafeCure is false for a usual step, because that may not help in this case.
+func isSafeCure(step advice.Step) bool { return step.Risk == "" && !step.OnlyLooks && !step.IsUsual }
 
 // rankOf orders steps: a safe cure, a look, one that interrupts writes, and one that loses data.
 func rankOf(step advice.Step) int {
