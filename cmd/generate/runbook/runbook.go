@@ -58,6 +58,11 @@ func renderTopic(topic topic) string {
 
 	for _, entry := range topic.entries {
 		fmt.Fprintf(&b, "\n## %s\n%s**%s.** %s\n", headingOf(entry), codePrefix(entry), entry.Title, entry.Summary)
+
+		if cost := entry.UsualCost(); cost != "" {
+			fmt.Fprintf(&b, "\n%s\n", cost)
+		}
+
 		writeList(&b, "Look", entry.Look)
 		writeList(&b, "Do", entry.Do)
 	}

@@ -27,7 +27,7 @@ type intent struct {
 }
 
 // DeclareChange declares the change that a verb is about to make, and looks for running work that it
-// could disturb, such as a backup or a restore. The plan later names that work. Intend returns a Conflict
+// could disturb, such as a backup or a restore. The plan later names that work. It returns a Conflict
 // error if some work forbids the change.
 func (c *Call) DeclareChange(ctx context.Context, change running.Change) error {
 	c.intent = intent{change: change}

@@ -20,26 +20,32 @@ const (
 	WritesDown
 )
 
-// impacts has the name of each impact in JSON, and the words that follow "Writes OK, but" in a verdict.
-var impacts = map[Impact]struct{ name, caveat string }{
+// impacts has the name of each impact in JSON, and its words for people.
+var impacts = map[Impact]struct{ name, words string }{
 	NoImpact:      {name: "None"},
-	ChangeWaits:   {name: "ChangeWaits", caveat: "a change waits"},
-	BackupsAtRisk: {name: "BackupsAtRisk", caveat: "backups are at risk"},
-	NotRestored:   {name: "NotRestored", caveat: "the earlier data is not restored"},
-	ReplicaOut:    {name: "ReplicaOut", caveat: "a replica is out"},
-	SpecRefused:   {name: "SpecRefused", caveat: "the spec is not applied"},
-	Impaired:      {name: "Impaired", caveat: "the server is degraded"},
-	NoFailover:    {name: "NoFailover", caveat: "no failover is possible"},
-	DatabaseDown:  {name: "DatabaseDown", caveat: "a database is not usable"},
-	WritesMayFail: {name: "WritesMayFail"},
-	WritesDown:    {name: "WritesDown"},
+	ChangeWaits:   {name: "ChangeWaits", words: "a change waits"},
+	BackupsAtRisk: {name: "BackupsAtRisk", words: "backups are at risk"},
+	NotRestored:   {name: "NotRestored", words: "the earlier data is not restored"},
+	ReplicaOut:    {name: "ReplicaOut", words: "a replica is out"},
+	SpecRefused:   {name: "SpecRefused", words: "the spec is not applied"},
+	Impaired:      {name: "Impaired", words: "the server is degraded"},
+	NoFailover:    {name: "NoFailover", words: "no failover is possible"},
+	DatabaseDown:  {name: "DatabaseDown", words: "a database is not usable"},
+	WritesMayFail: {name: "WritesMayFail", words: "writes may fail"},
+	WritesDown:    {name: "WritesDown", words: "writes are down"},
 }
 
 // String returns the name that JSON has for the impact.
 func (i Impact) String() string { return impacts[i].name }
 
 // Caveat returns the words that follow "Writes OK, but" in a verdict, or "".
-func (i Impact) Caveat() string { return impacts[i].caveat }
+func (i Impact) Caveat() string {
+	if i >= WritesMayFail {
+		return ""
+	}
+
+	return impacts[i].words
+}
 
 // Degrades reports whether the impact makes a server unhealthy although its phase is good. The phase already accounts
 // for replicas and failovers.

@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // Role says what can explain a finding.
 type Role int
 
@@ -51,3 +53,18 @@ const (
 	// PodFails is never part of a normal start.
 	PodFails
 )
+
+// UsualCost returns sentences on what a finding with this reason usually costs and on who ends it, or "".
+func (m Meaning) UsualCost() string {
+	ending := map[v1alpha1.WaitsFor]string{
+		v1alpha1.WaitsForUser:     "A person must act.",
+		v1alpha1.WaitsForRepair:   "It ends once its cause is repaired.",
+		v1alpha1.WaitsForOperator: "The operator usually ends it by itself.",
+	}[m.EndedBy]
+
+	if m.Impact == NoImpact {
+		return ending
+	}
+
+	return "Usual impact: " + impacts[m.Impact].words + ". " + ending
+}

@@ -209,6 +209,10 @@ func writeExplanation(b *strings.Builder, streams *iostreams.IOStreams, entry re
 		iostreams.Paint(streams.ColorOut(), iostreams.StyleBold, entry.Title),
 		iostreams.Wrap(entry.Summary, streams.Width, ""))
 
+	if cost := entry.UsualCost(); cost != "" {
+		fmt.Fprintf(b, "\n%s\n", iostreams.Wrap(cost, streams.Width, ""))
+	}
+
 	sections := []struct {
 		title string
 		lines []string
