@@ -58,6 +58,11 @@ func Diagnose(state State, findings []Finding) Diagnosis {
 		result.Writes = WritesInDoubt
 	}
 
+	if len(causes) > 0 && state.Outlook != nil {
+		worst := &causes[0].Findings[0]
+		worst.Outlook = cmp.Or(state.Outlook(causes[0]), worst.Outlook)
+	}
+
 	result.Health = judgeHealth(state, findings)
 
 	return result

@@ -23,6 +23,8 @@ type State struct {
 	IsChangingRoles bool
 	// IsOpening is true for a standby during its cutover.
 	IsOpening bool
+	// Outlook returns what the caller expects of the worst cause, or "". It may be nil.
+	Outlook func(worst Cause) string
 }
 
 // Writes says whether applications can write.
@@ -41,11 +43,19 @@ const (
 )
 
 var writesWords = map[Writes]string{
-	WritesOK:          "Writes OK",
-	WritesInDoubt:     "Writes may fail",
-	WritesUnknown:     "Writes unknown",
-	WritesFail:        "Writes down",
-	WritesNotExpected: "No writes",
+	WritesOK:          "writes OK",
+	WritesInDoubt:     "writes may fail",
+	WritesUnknown:     "writes unknown",
+	WritesFail:        "writes down",
+	WritesNotExpected: "no writes",
+}
+
+// Text returns the state in words, such as "writes OK".
+func (w Writes) Text() string { return writesWords[w] }
+
+// WritesDownTo says that only the writes to these databases are down.
+func WritesDownTo(databases []string) string {
+	return "writes to " + humanize.Some(databases, 1) + " down"
 }
 
 // Health is the overall judgment of a server.
@@ -135,22 +145,25 @@ func (d Diagnosis) Impact() Impact {
 	return d.Causes[0].Impact
 }
 
-// Caveat returns what is wrong although writes work, such as ", but no failover is possible", or "".
-func (d Diagnosis) Caveat() string {
-	if caveat := impacts[d.Impact()].caveat; caveat != "" && d.Writes == WritesOK {
-		return ", but " + caveat
+// Headline returns the state of writes in words, and what is wrong although they work.
+func (d Diagnosis) Headline() string { return d.HeadlineWith(d.Writes.Text()) }
+
+// HeadlineWith is Headline for a caller that has more exact words for the state of writes, such as
+// "writes down for 31s".
+func (d Diagnosis) HeadlineWith(writes string) string {
+	unusable := d.UnusableDatabases()
+	caveat := impacts[d.Impact()].caveat
+
+	switch {
+	case d.Writes == WritesOK && len(unusable) > 0:
+		writes = WritesDownTo(unusable)
+	case d.Writes == WritesOK && caveat != "":
+		writes += ", but " + caveat
+	case writes == "":
+		return ""
 	}
 
-	return ""
-}
-
-// Headline returns the state of writes in words, with the caveat.
-func (d Diagnosis) Headline() string {
-	if lost := d.UnusableDatabases(); len(lost) > 0 && d.Writes == WritesOK {
-		return "Writes to " + humanize.Some(lost, 1) + " down"
-	}
-
-	return writesWords[d.Writes] + d.Caveat()
+	return strings.ToUpper(writes[:1]) + writes[1:]
 }
 
 // UnusableDatabases returns the databases that clients cannot open.

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/forecast"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -43,9 +44,9 @@ func disputedCopies(in Input, replica v1alpha1.ReplicaStatus) (behind []managera
 }
 
 // isMeasurementOverruled reports whether the primary has measured a copy as behind before the group became healthy.
-func (d *Document) isMeasurementOverruled(in Input) bool {
+func isMeasurementOverruled(in Input) bool {
 	primary := primaryReport(in.Reports)
-	if primary == nil || primary.MeasuredAgoSeconds == nil || d.isStatusUntrusted(in.CommonInput) {
+	if primary == nil || primary.MeasuredAgoSeconds == nil {
 		return false
 	}
 
@@ -62,34 +63,38 @@ func (d *Document) isMeasurementOverruled(in Input) bool {
 		slices.ContainsFunc(in.Group.Status.ReplicaStatuses, isDisputed)
 }
 
-// applyNewerMeasurement corrects the row and the phase if a replica has fallen behind since the status was written.
-func (d *Document) applyNewerMeasurement(in Input, row *ReplicaRow, status v1alpha1.ReplicaStatus) {
+// findLaggingReplica returns the first replica that has fallen behind since the status said Healthy, or "".
+func findLaggingReplica(in Input) string {
+	if in.Group.Status.Phase != v1alpha1.PhaseHealthy || isMeasurementOverruled(in) {
+		return ""
+	}
+
+	for _, replica := range in.Group.Status.ReplicaStatuses {
+		if slices.Contains(in.Group.ReplicaNames(), replica.Name) && len(disputedCopies(in, replica)) > 0 {
+			return replica.Name
+		}
+	}
+
+	return ""
+}
+
+// applyNewerMeasurement takes the state from the primary's report, if the replica has fallen behind since the status
+// was written.
+func (row *ReplicaRow) applyNewerMeasurement(in Input, status v1alpha1.ReplicaStatus) {
 	behind := disputedCopies(in, status)
-	if len(behind) == 0 || d.isMeasurementOverruled(in) {
+	if len(behind) == 0 || isMeasurementOverruled(in) {
 		return
 	}
 
 	row.StateKind = worstSyncState(behind).AsReplicaState()
-	if row.Loss == LossNone {
+	if row.Loss.keepsCommits() {
 		row.Loss = LossUnknown
-	}
-
-	if d.Phase != string(v1alpha1.PhaseHealthy) {
-		return
-	}
-
-	d.Phase = string(v1alpha1.PhaseDegraded)
-	d.Reason = row.Name + " is not synchronized"
-
-	if d.change.RunningChange != "" {
-		d.Phase = string(v1alpha1.PhaseProgressing)
-		d.goesAsPlanned = true
 	}
 }
 
 // setSwitchoverOnlyTargets asks the forecast of the verb failover about each replica that may lose data.
 func (d *Document) setSwitchoverOnlyTargets(in Input) {
-	if !d.Writable {
+	if d.writes.state != diagnosis.WritesOK {
 		return
 	}
 

@@ -86,6 +86,9 @@ func (p commonParts) setBackupsFrom(view server.View, in CommonInput, primary st
 	}
 
 	p.Backups = facts.buildBackups()
+	if p.Hibernation.IsInEffect() && p.Backups.Mode == v1alpha1.BackupManaged {
+		p.Backups.Message = "no server reports on them during hibernation"
+	}
 }
 
 // buildBackups merges the reports of the instance managers and the resource's status into one state of
@@ -339,10 +342,15 @@ func (f backupFacts) addConditionProblem(backups *Backups) {
 		}
 	}
 
-	// The condition's message includes the remedy. Move it to its own field, so that it is not shown twice.
+	// The condition's message includes the remedies. The status has them apart, so that none is shown twice.
 	if f.status != nil && len(f.status.Problems) > 0 && f.status.Problems[0].Remedy != "" {
+		var messages []string
+		for _, stored := range f.status.Problems {
+			messages = append(messages, stored.Message)
+		}
+
+		problem.Message = strings.Join(messages, "\n")
 		problem.Remedy = f.status.Problems[0].Remedy
-		problem.Message = strings.ReplaceAll(problem.Message, "; "+problem.Remedy, "")
 	}
 
 	backups.addProblem(problem)

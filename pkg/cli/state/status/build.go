@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"time"
@@ -58,17 +59,21 @@ type Input struct {
 }
 
 // Build derives the status document of a group from its input. It is pure.
+//
+// It first judges whether the status can be trusted, whether writes work and which phase applies. The sections and the
+// diagnosis then read that judgment, and none of them changes it.
 func Build(in Input) Document {
 	in.Group = withoutLeftovers(in.Group)
 
 	group := in.Group
 	view := server.Of(group)
+	judged := judgeGroup(in)
 
 	d := newDocument()
-	d.common().copyFromInput(KindGroup, view, in.CommonInput)
-	d.WritesKnown = true
+	d.common().copyFromInput(KindGroup, view, in.CommonInput, judged)
 	d.Group = group.TSQLName()
-	d.Primary = group.Status.PrimaryReplica
+	d.Primary = judged.writes.primary
+	d.WritesDownSeconds = judged.writes.downSeconds
 	d.LeftBehind = server.DatabasesLeftBehind(group)
 	d.Budget = in.Budget
 	d.ReadsLeadTo = in.ReadsLeadTo
@@ -81,26 +86,20 @@ func Build(in Input) Document {
 		)
 	}
 
-	// Find out who is primary, whether writes work, and whether the status can be trusted. The order of the steps
-	// matters from here on, because each one reads what the earlier ones have set.
-	d.setWritesFromCondition(in)
+	if in.WriteRoutingKnown {
+		d.WritesLeadTo = append([]string{}, in.WritesLeadTo...)
+	}
+
 	d.setPrimaryHistory(in)
 	d.setLease(in)
 	d.setOperation(in)
-	d.markUnattendedIfOperatorDown(in)
-	d.detectOutdatedStatus(in)
 
 	// Describe the replicas, the databases and the prospects of a failover.
-	d.goesAsPlanned = group.Status.PlannedWork.GoesAsPlanned() && !d.isStatusUntrusted(in.CommonInput)
+	lagsForChange := judged.laggingReplica != "" && d.Phase == string(v1alpha1.PhaseProgressing)
+	d.goesAsPlanned = (group.Status.PlannedWork.GoesAsPlanned() || lagsForChange) &&
+		!d.isStatusUntrusted(in.CommonInput)
 	d.damagedReplicas = d.findDamagedReplicas(in)
 	d.setReplicas(in)
-
-	for i := range d.Replicas {
-		row := &d.Replicas[i]
-		// These replicas receive no log, so they have no queues and no lag to measure.
-		row.NotApplicable = row.Role == RolePrimary || row.Mode == ModeWitness || row.receivesNoLog
-	}
-
 	d.setDatabases(in)
 	d.setSeeding(in)
 	d.setAutomaticFailover(in)
@@ -114,25 +113,13 @@ func Build(in Input) Document {
 	d.setPlacement(in)
 	d.setBackups(in)
 	d.common().setFeatures(view, in.CommonInput)
-	d.common().describeLifecycle(view, in.CommonInput)
 	d.diagnose(in)
 
-	// This comes last, because the steps above take LossNone to mean that a replica can take over.
-	d.finishReplicas()
+	for i := range d.Replicas {
+		d.Replicas[i].fillTexts(len(d.LeftBehind))
+	}
 
 	return d
-}
-
-// finishReplicas makes sure that no replica shows "no loss" while a database would stay behind, and prints the texts.
-func (d *Document) finishReplicas() {
-	for i := range d.Replicas {
-		row := &d.Replicas[i]
-		if row.Loss == LossNone && len(d.LeftBehind) > 0 {
-			row.Loss = LossOfDatabases
-		}
-
-		row.fillTexts(len(d.LeftBehind))
-	}
 }
 
 // pauseOf reads the pause annotations. It returns nil if the resource is not paused.
@@ -196,10 +183,19 @@ func conditionsOf(conditions []metav1.Condition) []Condition {
 }
 
 // setPrimaryHistory sets when and how the current primary was promoted, from the most recent completed role change. It
-// also sets LastPrimary, which is the target of that change if the group has no primary now.
+// also sets LastPrimary. If the status names no primary, that is from the Lease, or else the target of that change.
 func (d *Document) setPrimaryHistory(in Input) {
-	d.LastPrimary = d.Primary
-	for _, change := range in.Group.Status.History {
+	status := &in.Group.Status
+
+	d.LastPrimary = cmp.Or(d.Primary, status.PrimaryReplica)
+	if d.LastPrimary == "" && in.Lease != nil {
+		d.LastPrimary = in.Lease.Authority.LastPrimary
+	}
+
+	// The history does not have the promotion of a primary that only the servers report.
+	isPrimaryRecorded := d.Primary != "" && d.Primary == status.PrimaryReplica
+
+	for _, change := range status.History {
 		if change.Result != ag.ChangeDone {
 			continue
 		}
@@ -212,7 +208,7 @@ func (d *Document) setPrimaryHistory(in Input) {
 			continue // An earlier change has made it the primary.
 		}
 
-		if change.To == d.Primary && d.Primary != "" {
+		if change.To == d.Primary && isPrimaryRecorded {
 			promotedAt := change.CompletedAt.Time
 			if promotedAt.IsZero() {
 				promotedAt = change.StartedAt.Time
@@ -266,9 +262,6 @@ func (d *Document) setLease(in Input) {
 	switch {
 	case in.Lease != nil:
 		d.Lease = leaseEntryOf(in.Lease)
-		if lastPrimary := in.Lease.Authority.LastPrimary; d.Primary == "" && lastPrimary != "" {
-			d.LastPrimary = lastPrimary
-		}
 	case status.Authority != nil || status.CommitRule != nil:
 		d.Lease = leaseEntryFromStatus(in.Group)
 	default:
@@ -341,18 +334,6 @@ func leaseEntryFromStatus(group *v1alpha1.SQLServerAvailabilityGroup) *Lease {
 	return lease
 }
 
-// markUnattendedIfOperatorDown sets the phase to Unattended if no operator is running. Nothing updates the status then,
-// so the primary is taken from the servers' own reports.
-func (d *Document) markUnattendedIfOperatorDown(in Input) {
-	if !in.isOperatorDown() {
-		return
-	}
-
-	d.Phase = PhaseUnattended
-	d.Reason = "no operator is running, no failover"
-	d.setPrimaryFromReports(in)
-}
-
 // setAutomaticFailover sets the sentence that tells the user whether an automatic failover is possible
 // now, and if not, why.
 func (d *Document) setAutomaticFailover(in Input) {
@@ -376,7 +357,7 @@ func (d *Document) setAutomaticFailover(in Input) {
 		d.AutomaticFailover = ag.FailoverArmed + ", but no replica can take over now"
 	case d.SafeTargets == 1 && len(group.Replicas()) > 2:
 		for _, r := range d.Replicas {
-			if r.Loss == LossNone {
+			if r.Loss.keepsCommits() {
 				d.AutomaticFailover = ag.FailoverArmed + ", but only " + r.Name + " can take over"
 			}
 		}

@@ -27,6 +27,11 @@ type Assessment struct {
 	Reason string `json:"reason"`
 	// Doubt says why the phase in the resource is not trusted. It is null if the phase is trusted.
 	Doubt *Doubt `json:"doubt"`
+
+	// writes is what the keys and the words about writes are made from.
+	writes writeState
+	// reasonOfPhase becomes Reason, unless the diagnosis has a cause that says more.
+	reasonOfPhase string
 }
 
 // Software describes the programs that are involved: SQL Server, the plugin and the operator.
@@ -64,6 +69,8 @@ type Maintenance struct {
 
 	// lifecycle follows the phase in the resource, even if the document shows another because it doubts that one.
 	lifecycle server.Lifecycle
+	// closure is nil unless the server was asked to close for a cutover.
+	closure *v1alpha1.Closure
 }
 
 // ExpectsServers reports whether a missing server is a problem. It is none while all are down on purpose.
@@ -164,8 +171,8 @@ type CommonInput struct {
 func (in CommonInput) isOperatorDown() bool { return in.Operator != nil && in.Operator.Ready == 0 }
 
 // copyFromInput is the first step of building a document. It fills the fields that come straight from the resource, its
-// status and the input. Later steps may correct the phase and the reason.
-func (p commonParts) copyFromInput(kind string, view server.View, in CommonInput) {
+// status, the input and the judgment.
+func (p commonParts) copyFromInput(kind string, view server.View, in CommonInput, judged judgment) {
 	resource := view.Meta()
 	status := view.Status()
 
@@ -177,32 +184,29 @@ func (p commonParts) copyFromInput(kind string, view server.View, in CommonInput
 	}
 	*p.Software = Software{ServerVersion: status.Version, PluginVersion: in.PluginVersion, Operator: in.Operator}
 
-	p.Phase = string(status.Phase)
-	p.Reason = status.Reason
-	if p.Phase == "" {
-		p.Phase = string(v1alpha1.PhasePending)
-		p.Reason = "the operator has not processed it yet"
-	}
+	phase, reason := judged.decidePhase(view, in)
+	*p.Assessment = Assessment{Phase: string(phase), Doubt: judged.doubt, writes: judged.writes, reasonOfPhase: reason}
 
+	p.FullVolume = judged.writes.fullVolume
 	p.Conditions = conditionsOf(status.Conditions)
 	p.Certificates = certificatesOf(status.Certificates)
 	p.DeletionProtection = view.ServerSpec().DeletionProtection
 	p.lifecycle = view.ReportedLifecycle()
+	p.closure = v1alpha1.Closed(resource.Annotations)
 	p.Paused = pauseOf(view)
 	p.Hibernation = hibernationOf(view, in.Self)
 	p.PasswordRotation = status.PasswordRotation
 	p.Restore = status.Restore
 	p.ObservedGeneration = status.ObservedGeneration
-	p.change = unfinishedChange(view)
+	p.change = p.Hibernation.addTo(unfinishedChange(view))
 
 	// These lists must be empty instead of null in the JSON.
 	p.Problems = []Problem{}
-	p.Errors = append([]ReadError{}, in.Errors...)
+	p.Errors = p.Hibernation.withoutExpectedErrors(append([]ReadError{}, in.Errors...), view.ReplicaNames())
 	p.Events = append([]cluster.Event{}, in.Events...)
 }
 
-// setFeatures sets the state of the volumes, the instance managers, the encryption and the keytabs. It must run after
-// the check for an outdated status, because the state of the encryption depends on the result.
+// setFeatures sets the state of the volumes, the instance managers, the encryption and the keytabs.
 func (p commonParts) setFeatures(view server.View, in CommonInput) {
 	p.Volumes = measuredVolumes(&view.ServerSpec().Storage, in.Reports)
 	p.OtherManagers = managersOfOtherVersions(in.Operator, in.Reports)

@@ -37,8 +37,8 @@ func closureFindings(view server.View, in CommonInput) (findings []diagnosis.Fin
 		idle = "none of them takes writes"
 	}
 
-	closed := diagnosis.New(available.Reason, diagnosis.WritesDown,
-		"closed, because "+server.DescribeHandover(*closure),
+	sentence := describeClosure(*closure, "so nothing takes writes")
+	closed := diagnosis.New(available.Reason, diagnosis.WritesDown, sentence,
 		advice.Look(look, in.Self.Name+" explain "+reasons.Code(available.Reason)),
 		advice.Do("Only if "+idle+", reopen this server", reopen).Losing("it lacks what was written there"))
 
@@ -47,8 +47,7 @@ func closureFindings(view server.View, in CommonInput) (findings []diagnosis.Fin
 		onStandby := in.Self.InContext(closure.StandbyContext, namespace)
 		without := cmp.Or(closure.Scope, &v1alpha1.ClosureScope{}).Without
 
-		closed = diagnosis.New(available.Reason, diagnosis.WritesDown,
-			"closed for a cutover to "+standby+", so nothing takes writes",
+		closed = diagnosis.New(available.Reason, diagnosis.WritesDown, sentence,
 			advice.Do("If the cutover has stopped, continue it",
 				cutoverCommand(onStandby, name, closure.SourceContext, without)),
 			advice.Do("Give up, and reopen this server", reopen),
@@ -65,6 +64,15 @@ func closureFindings(view server.View, in CommonInput) (findings []diagnosis.Fin
 	}
 
 	return findings
+}
+
+// describeClosure says why a source is closed. The clause ifUnfinished ends the text until the standby has taken over.
+func describeClosure(closure v1alpha1.Closure, ifUnfinished string) string {
+	if closure.Stage == v1alpha1.ClosureHandedOver {
+		return "closed, because " + server.DescribeHandover(closure)
+	}
+
+	return "closed for a cutover to " + cmp.Or(closure.Standby, "a standby") + ", " + ifUnfinished
 }
 
 // heldCutoverFindings reports a planned cutover that has not told this standby to open yet. A standby cannot see

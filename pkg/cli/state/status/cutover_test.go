@@ -28,7 +28,7 @@ func standbyWithRequest(request string) *v1alpha1.SQLServerInstance {
 }
 
 func sourceClosedAt(stage string) *v1alpha1.SQLServerInstance {
-	const message = "closed for a cutover to dr/copy"
+	const message = "closed for a cutover to dr/copy, which has not opened"
 
 	source := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "shop"}}
 	source.Annotations = map[string]string{v1alpha1.AnnotationClosed: `{"id":"closure-1","stage":"` + stage +
@@ -130,8 +130,8 @@ func TestTheLastLineNamesAStandbyOrAClosedSourceOnce(t *testing.T) {
 	behind.Status.Restore.Reason = v1alpha1.ReasonStandbyBehind
 
 	for want, instance := range map[string]*v1alpha1.SQLServerInstance{
-		"is a standby of shop-k3v9x2":        behind,
-		"is closed for a cutover to dr/copy": sourceClosedAt("Final"),
+		"is a standby of shop-k3v9x2":                              behind,
+		"is closed for a cutover to dr/copy, which has not opened": sourceClosedAt("Final"),
 	} {
 		if got := buildInContext(instance, "east").common().verdict().State; got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -15,7 +15,7 @@ import (
 // data. The primary's report is the best source, because it covers all copies. The fallback is the group's status,
 // which lists only the copies that are behind.
 func (d *Document) setDatabases(in Input) {
-	if d.isMeasurementOverruled(in) {
+	if !d.isStatusUntrusted(in.CommonInput) && isMeasurementOverruled(in) {
 		in.Reports = nil
 	}
 

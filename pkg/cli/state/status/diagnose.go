@@ -1,7 +1,6 @@
 package status
 
 import (
-	"cmp"
 	"slices"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -18,49 +17,30 @@ import (
 
 // diagnose sets the verdict and the problems of a group.
 func (d *Document) diagnose(in Input) {
-	view := server.Of(in.Group)
+	outlook := func(worst diagnosis.Cause) string { return d.outlookOf(in, worst) }
+	d.common().conclude(server.Of(in.Group), in.CommonInput, d.replicaFindings(in), outlook)
 
-	seen := d.checkWriteRouting(in)
-	if d.Writable {
-		seen = append(seen, d.common().checkFullVolume(view, d.Primary, in.CommonInput)...)
-	}
-
-	// Unconfirmed writes are taken to work, unless a report speaks against that.
-	writes := diagnosis.WritesFail
-	if d.Writable {
-		writes = diagnosis.WritesOK
-	} else if !d.WritesKnown && (d.primaryLooksWritable || len(in.Reports) == 0) {
-		writes = diagnosis.WritesUnknown
-	}
-
-	d.common().conclude(view, in.CommonInput, writes, seen, d.replicaFindings(in))
-
-	if d.Diagnosis.Writes == diagnosis.WritesInDoubt {
-		d.Writable = false
-		d.WritesKnown = false
-	}
-
-	isOperatorMute := cmp.Or(in.doubtAboutOperator(), in.doubtAboutWrite(in.Group.UID), in.doubtAboutHealth()) != nil
-
-	lacksOnlyOperator := writes == diagnosis.WritesUnknown && d.primaryLooksWritable && isOperatorMute
-	if causes := d.Diagnosis.Causes; len(causes) > 0 && lacksOnlyOperator {
-		causes[0].Findings[0].Outlook = "The primary responds and reports no fault, so writes probably work."
-	}
+	writes := d.Diagnosis.Writes
+	d.Writable = writes == diagnosis.WritesOK
+	d.WritesKnown = writes != diagnosis.WritesUnknown && writes != diagnosis.WritesInDoubt && !d.writes.isPrimarySilent
 
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked {
-		if causes := d.Diagnosis.Causes; len(causes) > 0 {
-			causes[0].Findings[0].Outlook = d.lossWhenUnblocked(in, causes[0])
-		}
-
 		d.Advice = adviceOf(d.Diagnosis)
 	}
+}
 
-	// The problems of the first cause get the outlook too.
-	if causes := d.Diagnosis.Causes; len(causes) > 0 {
-		for i := range causes[0].Facts() {
-			d.Problems[i].Effects = causes[0].Consequences()
-		}
+// outlookOf says what to expect while the worst cause lasts or once it is removed, or returns "".
+func (d *Document) outlookOf(in Input, worst diagnosis.Cause) string {
+	areWritesUnconfirmed := d.writes.state == diagnosis.WritesUnknown && d.writes.primaryLooksWritable
+
+	switch {
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked:
+		return d.lossWhenUnblocked(in, worst)
+	case areWritesUnconfirmed && in.doubtAboutUpdates() != nil:
+		return "The primary responds and reports no fault, so writes probably work."
 	}
+
+	return ""
 }
 
 // lossWhenUnblocked says whether data is lost once the cause of a blocked failover is removed. It is "" if that is not
@@ -89,29 +69,18 @@ func (d *Document) lossWhenUnblocked(in Input, cause diagnosis.Cause) string {
 
 // diagnose sets the verdict and the problems of an instance.
 func (d *InstanceDocument) diagnose(in InstanceInput) {
-	view := server.Of(in.Instance)
-
-	var seen []diagnosis.Finding
-
-	writes := diagnosis.WritesFail
-	if d.Writable {
-		writes = diagnosis.WritesOK
-		seen = d.common().checkFullVolume(view, in.Instance.ReplicaName(), in.CommonInput)
-	} else if d.areWritesUnknown {
-		writes = diagnosis.WritesUnknown
-	}
-
-	d.common().conclude(view, in.CommonInput, writes, seen, d.podFindings(in))
-	d.Writable = d.Writable && d.Diagnosis.Writes != diagnosis.WritesInDoubt
+	d.common().conclude(server.Of(in.Instance), in.CommonInput, d.podFindings(in), nil)
+	d.Writable = d.Diagnosis.Writes == diagnosis.WritesOK
 }
 
-// conclude makes the diagnosis from the operator's findings and the plugin's own. Those in newer take the place of the
-// operator's with the same reason, and those in further count only if the operator has no such finding.
+// conclude makes the diagnosis from the operator's findings and the plugin's own. The obstacles to writes take the
+// place of the operator's findings with the same reason, and those in further count only if the operator has no such
+// finding. outlook may be nil.
 func (p commonParts) conclude(
 	view server.View,
 	in CommonInput,
-	writes diagnosis.Writes,
-	newer, further []diagnosis.Finding,
+	further []diagnosis.Finding,
+	outlook func(worst diagnosis.Cause) string,
 ) {
 	trust := diagnosis.Trust(!p.isStatusUntrusted(in))
 
@@ -119,10 +88,9 @@ func (p commonParts) conclude(
 	reported := diagnosis.Collect(in.withLatestRefusals(view), trust)
 	reported = slices.DeleteFunc(reported, func(f diagnosis.Finding) bool { return f.Topic == diagnosis.TopicBackups })
 
-	state := p.stateOf(view, writes)
-	doubts := p.doubtFindings(in, directFailoverSteps(view, in, state.Writes))
+	doubts := p.doubtFindings(in, directFailoverSteps(view, in, p.writes.state))
 
-	findings := slices.Concat(doubts, closureFindings(view, in), heldCutoverFindings(view, in.Self), newer)
+	findings := slices.Concat(doubts, closureFindings(view, in), heldCutoverFindings(view, in.Self), p.writes.obstacles)
 	findings = diagnosis.AddNew(findings, adoptCommands(in.Self, reported...)...)
 	findings = diagnosis.AddNew(findings, further...)
 	findings = append(findings, p.Backups.findings(view, in)...)
@@ -139,7 +107,7 @@ func (p commonParts) conclude(
 		in.Taints.complete(finding, in.Self)
 	}
 
-	p.Diagnosis = diagnosis.Diagnose(state, findings)
+	p.Diagnosis = diagnosis.Diagnose(p.stateOf(view, outlook), findings)
 	for i, cause := range p.Diagnosis.Causes {
 		p.Diagnosis.Causes[i].Steps = gitops.NameOwners(cause.Steps, in.objectsBeside(view)...)
 	}
@@ -161,23 +129,23 @@ func (in CommonInput) objectsBeside(view server.View) []client.Object {
 	return slices.DeleteFunc(objects, func(o client.Object) bool { return o.GetNamespace() != view.Meta().Namespace })
 }
 
-// stateOf corrects the state that the status reports by what the plugin has seen.
-func (p commonParts) stateOf(view server.View, writes diagnosis.Writes) diagnosis.State {
+// stateOf returns the state of a server by the plugin's judgment.
+func (p commonParts) stateOf(view server.View, outlook func(worst diagnosis.Cause) string) diagnosis.State {
 	phase := v1alpha1.Phase(p.Phase)
+	reported := diagnosis.StateOf(view)
 
-	state := diagnosis.StateOf(view)
-	state.IsChangingRoles = diagnosis.IsChangingRoles(phase)
-	state.IsAtRest = state.IsAtRest && phase == view.Status().Phase
-
+	isAtRest := reported.IsAtRest && phase == view.Status().Phase
 	if !p.ExpectsServers() {
-		state.IsAtRest = p.Hibernation.isAsleepAsRequested()
+		isAtRest = p.Hibernation.isAsleepAsRequested()
 	}
 
-	if writes != diagnosis.WritesFail || state.Writes != diagnosis.WritesNotExpected {
-		state.Writes = writes
+	return diagnosis.State{
+		Writes:          p.writes.state,
+		IsAtRest:        isAtRest,
+		IsChangingRoles: diagnosis.IsChangingRoles(phase),
+		IsOpening:       reported.IsOpening,
+		Outlook:         outlook,
 	}
-
-	return state
 }
 
 // adoptCommands gives the commands of the operator's findings the flags of the current run.
@@ -208,10 +176,7 @@ func (p commonParts) fillFromDiagnosis(self cmdline.Program) {
 	}
 
 	p.Trouble.Verdict = found.Verdict()
-
-	if found.Health != diagnosis.Healthy && len(found.Causes) > 0 && p.Doubt == nil && !hasOwnReason(p.Phase) {
-		p.Reason = found.Causes[0].Facts()[0].Statement()
-	}
+	p.Reason = chooseReason(v1alpha1.Phase(p.Phase), p.reasonOfPhase, found)
 
 	for _, cause := range found.Causes {
 		for _, finding := range cause.Facts() {
@@ -224,14 +189,6 @@ func (p commonParts) fillFromDiagnosis(self cmdline.Program) {
 			p.Problems = append(p.Problems, problem)
 		}
 	}
-}
-
-// hasOwnReason reports whether the reason describes the phase, and not the trouble of the server.
-func hasOwnReason(phase string) bool {
-	return !slices.Contains([]v1alpha1.Phase{
-		v1alpha1.PhaseHealthy, v1alpha1.PhaseRunning, v1alpha1.PhaseDegraded, v1alpha1.PhaseBlocked,
-		v1alpha1.PhaseHibernated,
-	}, v1alpha1.Phase(phase))
 }
 
 func problemOf(finding diagnosis.Finding, self cmdline.Program) Problem {

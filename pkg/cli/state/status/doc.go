@@ -5,5 +5,6 @@
 // the documents as text.
 //
 // Begin with [Collector.ReadSnapshot] in collect.go and [Build] in build.go. The documents are defined in document.go,
-// and the parts that a group and an instance share in common.go. Every screen shows the [Verdict] of verdict.go.
+// and the parts that a group and an instance share in common.go. Whether writes work is decided in
+// writes.go, and the phase in phase.go. Every screen shows the [Verdict] of verdict.go.
 package status

@@ -27,10 +27,6 @@ const (
 	exitWritesDown = int(exit.WritesDown)
 )
 
-// PhaseUnattended is a phase that only the plugin sets: no operator is running, so the status may be out of date and no
-// failover happens.
-const PhaseUnattended = "Unattended"
-
 // Document is the machine-readable status of an availability group. Every key is always
 // present, lists are never null, a value that was not measured is null and has an entry
 // in errors. Sizes are in bytes, durations in seconds, times RFC 3339. Within v1 there
@@ -44,14 +40,8 @@ type Document struct {
 	Contained bool   `json:"contained"`
 	Assessment
 
-	// primaryLooksWritable is true if a server reports the role PRIMARY and nothing that blocks commits.
-	primaryLooksWritable bool
 	// goesAsPlanned is true while planned work explains all the trouble of the replicas.
 	goesAsPlanned bool
-	// waitingDatabases are the new databases that accept no writes yet, although the others do.
-	waitingDatabases []string
-	// failingDatabases are the databases whose writes are down, if nothing speaks against those of the others.
-	failingDatabases []string
 	// damagedReplicas are the secondaries on which the operator has found a damaged database.
 	damagedReplicas []string
 	// switchoverOnlyTargets are the replicas that lose nothing in a switchover, but may if the primary fails.
@@ -404,9 +394,6 @@ type InstanceDocument struct {
 
 	// OldLevels lists the databases whose compatibility level is below that of the version.
 	OldLevels []ag.DatabaseLevel `json:"oldCompatibilityLevels,omitempty"`
-
-	// areWritesUnknown is true if the status is in doubt, and the server was not asked.
-	areWritesUnknown bool
 }
 
 // Kinds of the documents.

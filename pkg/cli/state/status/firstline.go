@@ -3,12 +3,12 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -35,29 +35,32 @@ type FirstLine struct {
 // Word returns the headline in trouble, and otherwise the phase in words.
 func (l FirstLine) Word() string { return cmp.Or(l.headline, l.Verdict.Word()) }
 
-// inTrouble returns the line for a server with a cause that costs something, and whether it has one. writes says
+// lineInTrouble returns the line for a server with a cause that costs something, and whether it has one. writes says
 // whether clients can write.
-func (l FirstLine) inTrouble(writes string) (FirstLine, bool) {
-	found := l.Diagnosis
-	if len(found.Causes) == 0 || (found.Impact() == diagnosis.NoImpact && l.ExitCode == exit.OK) {
-		return l, false
+func (p commonParts) lineInTrouble(writes string) (FirstLine, bool) {
+	found := p.Diagnosis
+	if len(found.Causes) == 0 || (found.Impact() == diagnosis.NoImpact && p.ExitCode == exitHealthy) {
+		return FirstLine{}, false
 	}
 
-	l.Reason = found.Title()
-	l.IsAboutCause = true
+	line := FirstLine{Verdict: p.verdict(), Reason: found.Title(), IsAboutCause: true}
 
-	lacksDatabase := found.Writes == diagnosis.WritesOK && len(found.UnusableDatabases()) > 0
-
-	switch {
-	case found.Writes == diagnosis.WritesNotExpected:
-		l.headline = l.Verdict.Word() + ", no writes"
-	case found.Writes == diagnosis.WritesInDoubt, lacksDatabase:
-		l.headline = found.Headline()
-	default:
-		l.headline = strings.ToUpper(writes[:1]) + writes[1:] + found.Caveat()
+	line.headline = found.HeadlineWith(writes)
+	if found.Writes == diagnosis.WritesNotExpected {
+		line.headline = line.Verdict.Word() + ", " + found.Writes.Text()
 	}
 
-	return l, true
+	line.addFullestVolume(p.Volumes)
+
+	return line, true
+}
+
+// lineAboutPhase returns the line for a server without such a cause. reason may be empty.
+func (p commonParts) lineAboutPhase(reason string, parts ...string) FirstLine {
+	line := FirstLine{Verdict: p.verdict(), Reason: reason, parts: parts}
+	line.addRemarks(p)
+
+	return line
 }
 
 // Text returns the first line of status after the phase: the reason and the other parts, separated by dots.
@@ -78,10 +81,11 @@ func (l *FirstLine) addPart(format string, args ...any) {
 // healthy group, the progress of a role change, or otherwise the reason and whether writes work. wide selects the
 // longer wording for a wide terminal.
 func (d *Document) FirstLine(now time.Time, wide bool) FirstLine {
-	line := FirstLine{Verdict: d.common().verdict()}
-	if troubled, found := line.inTrouble(d.WritesText(wide)); found && d.Operation == nil {
-		troubled.addFullestVolume(d.Volumes)
-		return troubled
+	doc := d.common()
+	writes := d.WritesText(wide)
+
+	if line, found := doc.lineInTrouble(writes); found && d.Operation == nil {
+		return line
 	}
 
 	switch v1alpha1.Phase(d.Phase) {
@@ -91,67 +95,50 @@ func (d *Document) FirstLine(now time.Time, wide bool) FirstLine {
 			ready = " replicas ready"
 		}
 
-		line.parts = []string{
-			d.WritesText(wide),
-			formatFraction(d.ReadyReplicas, len(d.Replicas)) + ready,
-			"primary " + d.Primary,
-			d.safeTargetsText(wide),
-		}
+		return doc.lineAboutPhase("", writes, formatFraction(d.ReadyReplicas, len(d.Replicas))+ready,
+			"primary "+d.Primary, d.safeTargetsText(wide))
 	case v1alpha1.PhaseStandby:
-		line.addPart("%s", d.Reason)
+		return doc.lineAboutPhase("", d.Reason)
 	case v1alpha1.PhaseHibernating, v1alpha1.PhaseHibernated, v1alpha1.PhaseWaking:
-		line.Reason = FirstSentence(d.Reason)
+		return doc.lineAboutPhase(FirstSentence(d.Reason))
 	case v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver:
-		d.addRoleChange(&line, now, wide)
-		line.addPart("%s", d.WritesText(wide))
-	default:
-		line.Reason = verdictReason(d.Reason, d.Doubt, wide)
-		line.addPart("%s", d.WritesText(wide))
-
-		if isImpairedPhase(d.Phase) {
-			line.addPart("%s", d.safeTargetsText(wide))
+		if d.Operation == nil {
+			return doc.lineAboutPhase(FirstSentence(d.Reason), writes)
 		}
+
+		return doc.lineAboutPhase("", append(d.roleChangeParts(now, wide), writes)...)
+	case v1alpha1.PhaseDegraded, v1alpha1.PhaseProgressing:
+		return doc.lineAboutPhase(FirstSentence(d.Reason), writes, d.safeTargetsText(wide))
+	default:
+		return doc.lineAboutPhase(verdictReason(d.Reason, d.Doubt, wide), writes)
 	}
-
-	line.addRemarks(d.common())
-
-	return line
 }
 
 // FirstLine returns the first line of an instance's status: the phase, whether clients can use the
 // server, and any risks.
 // wide selects the longer wording for a wide terminal.
 func (d *InstanceDocument) FirstLine(wide bool) FirstLine {
-	writes := "writes down"
-	if d.Writable {
-		writes = "writes OK"
+	doc := d.common()
+	writes := d.Diagnosis.Writes.Text()
+
+	if line, found := doc.lineInTrouble(writes); found {
+		return line
 	}
 
-	line := FirstLine{Verdict: d.common().verdict()}
-	if troubled, found := line.inTrouble(writes); found {
-		troubled.addFullestVolume(d.Volumes)
-		return troubled
-	}
-
-	line.Reason = verdictReason(d.Reason, d.Doubt, wide)
-	line.parts = []string{"not available"}
+	reason := verdictReason(d.Reason, d.Doubt, wide)
 
 	switch {
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning && d.ExitCode != exitWritesDown:
-		line.Reason = ""
-		line.parts = []string{"writes OK", "endpoint " + cmp.Or(d.Endpoint, "-")}
+		return doc.lineAboutPhase("", writes, "endpoint "+cmp.Or(d.Endpoint, "-"))
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
-		line.Reason = ""
-		line.parts = []string{d.Reason}
+		return doc.lineAboutPhase("", d.Reason)
 	case !d.ExpectsServers():
-		line.parts = nil
+		return doc.lineAboutPhase(reason)
 	case d.Writable:
-		line.parts[0] = "writes OK"
+		return doc.lineAboutPhase(reason, writes)
 	}
 
-	line.addRemarks(d.common())
-
-	return line
+	return doc.lineAboutPhase(reason, "not available")
 }
 
 // addRemarks adds to the first line a volume that is almost full, and for a healthy server that a change is running and
@@ -213,18 +200,11 @@ func (d *Document) safeTargetsText(wide bool) string {
 	return fmt.Sprintf("%d safe targets", d.SafeTargets)
 }
 
-// addRoleChange adds the old and the new primary of a role change in progress to the line, and how long it has run.
-func (d *Document) addRoleChange(line *FirstLine, now time.Time, wide bool) {
+// roleChangeParts returns the old and the new primary of the role change in progress, and how long it has run.
+func (d *Document) roleChangeParts(now time.Time, wide bool) []string {
 	op := d.Operation
-	if op == nil {
-		line.Reason = FirstSentence(d.Reason)
-		return
-	}
-
-	line.addPart("%s", op.Direction())
-
 	if op.Started == nil {
-		return
+		return []string{op.Direction()}
 	}
 
 	elapsed := humanize.Age(now.Sub(*op.Started))
@@ -238,7 +218,7 @@ func (d *Document) addRoleChange(line *FirstLine, now time.Time, wide bool) {
 		elapsed += relation + humanize.Age(op.Deadline.Sub(*op.Started))
 	}
 
-	line.addPart("%s", elapsed)
+	return []string{op.Direction(), elapsed}
 }
 
 // DeadlineApplies reports whether a role change is in progress and limited by its deadline. That does not limit the
@@ -251,35 +231,44 @@ func (d *Document) DeadlineApplies(now time.Time) bool {
 	return hasDeadline && !awaitedBeyondDeadline
 }
 
-// WritesText says whether clients can write: "writes OK", "writes down for 31s".
+// WritesText says whether clients can write, with what the plugin knows beyond the state: "writes down for 31s".
 func (d *Document) WritesText(wide bool) string {
+	state := d.Diagnosis.Writes
+
 	switch {
-	case d.Diagnosis.Writes == diagnosis.WritesInDoubt:
-		return "writes may fail"
-	case d.Hibernation.IsInEffect():
-		return "no writes during hibernation"
-	case d.Writable && len(d.waitingDatabases) > 0:
-		return "writes to " + humanize.Some(d.waitingDatabases, 1) + " wait"
-	case d.Writable:
-		return "writes OK"
-	case d.WritesDownSeconds != nil && len(d.failingDatabases) > 0:
-		return "writes to " + humanize.Some(d.failingDatabases, 1) + " down"
-	case d.WritesDownSeconds != nil && wide:
-		return "writes down for " + humanize.Age(time.Duration(*d.WritesDownSeconds*float64(time.Second)))
-	case d.WritesDownSeconds != nil:
-		return "writes down " + humanize.Age(time.Duration(*d.WritesDownSeconds*float64(time.Second)))
+	case d.Hibernation.IsInEffect() && state != diagnosis.WritesInDoubt:
+		return diagnosis.WritesNotExpected.Text() + " during hibernation"
+	case state == diagnosis.WritesOK && len(d.writes.waitingDatabases) > 0:
+		return "writes to " + humanize.Some(d.writes.waitingDatabases, 1) + " wait"
+	case state == diagnosis.WritesOK, state == diagnosis.WritesInDoubt:
+		return state.Text()
 	case !d.WritesKnown:
-		return "writes unknown"
-	// From here on, writes are known to be down, but not since when.
-	case isImpairedPhase(d.Phase) || (d.Operation != nil && d.Operation.From != ""):
-		return "writes down"
-	// In the phases Unattended and Unknown the status is not trusted, so only the roles of the replicas
-	// are left to judge by.
-	case d.Phase != PhaseUnattended && d.Phase != PhaseUnknown:
-		return "no writes yet"
+		return diagnosis.WritesUnknown.Text()
+	}
+
+	return d.outageText(wide)
+}
+
+// outageText describes writes that are known not to work.
+func (d *Document) outageText(wide bool) string {
+	down := diagnosis.WritesFail.Text()
+	hasHadPrimary := isImpairedPhase(d.Phase) || (d.Operation != nil && d.Operation.From != "")
+	isStatusTrusted := d.Phase != PhaseUnattended && d.Phase != PhaseUnknown
+
+	switch {
+	case len(d.writes.failingDatabases) > 0:
+		return diagnosis.WritesDownTo(d.writes.failingDatabases)
+	case d.WritesDownSeconds != nil && wide:
+		return down + " for " + humanize.Seconds(int64(math.Round(*d.WritesDownSeconds)))
+	case d.WritesDownSeconds != nil:
+		return down + " " + humanize.Seconds(int64(math.Round(*d.WritesDownSeconds)))
+	case hasHadPrimary:
+		return down
+	case isStatusTrusted:
+		return diagnosis.WritesNotExpected.Text() + " yet"
 	case !slices.ContainsFunc(d.Replicas, func(r ReplicaRow) bool { return r.Role != RoleUnknown }):
 		return "no server responds"
 	}
 
-	return "writes down"
+	return down
 }

@@ -1,12 +1,9 @@
 package status
 
 import (
-	"fmt"
-
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 )
 
 // findFullVolume returns a full volume that the primary needs for writes, and its use in percent. The instance
@@ -23,16 +20,4 @@ func findFullVolume(view server.View, primary string, report managerapi.Report) 
 	}
 
 	return server.FullVolumeForWrites(view.VolumesOf(primary)), 100
-}
-
-// checkFullVolume sets FullVolume, and returns its finding.
-func (p commonParts) checkFullVolume(view server.View, primary string, in CommonInput) []diagnosis.Finding {
-	kind, percent := findFullVolume(view, primary, in.Reports[primary])
-	if kind == "" {
-		return nil
-	}
-
-	p.FullVolume = fmt.Sprintf("%s volume %.0f%% full", kind, percent)
-
-	return adoptCommands(in.Self, diagnosis.FullVolume(view, primary, kind))
 }

@@ -141,43 +141,26 @@ func (h *Hibernation) summaryText(now time.Time) string {
 	return text
 }
 
-// describeLifecycle sets the reason of a server that is paused, a standby or hibernated. On the way into a hibernation
-// and back, a change is running.
-func (p commonParts) describeLifecycle(view server.View, in CommonInput) {
-	switch phase := v1alpha1.Phase(p.Phase); {
-	case phase == v1alpha1.PhasePaused && p.Paused != nil:
-		p.Reason = p.Paused.summaryText(in.Now)
-	case phase == v1alpha1.PhaseStandby && p.Restore != nil:
-		p.Reason = StandbyText(p.Restore, in.Now)
-	}
-
-	hibernation := p.Hibernation
-	if hibernation == nil {
-		return
-	}
-
-	if hibernation.IsInEffect() {
-		p.Errors = withoutManagerErrors(p.Errors, view.ReplicaNames())
-
-		if p.Backups.Mode == v1alpha1.BackupManaged {
-			p.Backups.Message = "no server reports on them during hibernation"
-		}
-	}
-
+// addTo returns the change of a server that is on its way into a hibernation or back. The receiver may be nil.
+func (h *Hibernation) addTo(change Change) Change {
 	switch {
-	case hibernation.isAsleepAsRequested():
-		if !p.isStatusUntrusted(in) {
-			p.Reason = hibernation.summaryText(in.Now)
-		}
-	case hibernation.WakeCommand == "":
-		p.change.RunningChange = "it is waking"
+	case h == nil, h.isAsleepAsRequested():
+	case h.WakeCommand == "":
+		change.RunningChange = "it is waking"
 	default:
-		p.change.RunningChange = "hibernation: " + cmp.Or(hibernation.Message, string(hibernation.Step))
+		change.RunningChange = "hibernation: " + cmp.Or(h.Message, string(h.Step))
 	}
+
+	return change
 }
 
-// withoutManagerErrors removes the errors of requests to the instance managers of these replicas.
-func withoutManagerErrors(readErrors []ReadError, replicas []string) []ReadError {
+// withoutExpectedErrors removes the errors of requests to the instance managers of these replicas, if the hibernation
+// has stopped them. The receiver may be nil.
+func (h *Hibernation) withoutExpectedErrors(readErrors []ReadError, replicas []string) []ReadError {
+	if !h.IsInEffect() {
+		return readErrors
+	}
+
 	sources := []string{"managers"}
 	for _, replica := range replicas {
 		sources = append(sources, "manager/"+replica)

@@ -1,8 +1,6 @@
 package status
 
 import (
-	"k8s.io/apimachinery/pkg/api/meta"
-
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -24,12 +22,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	view := server.Of(instance)
 
 	d := InstanceDocument{Endpoint: instance.Status.Endpoint, State: StateUnknown}
-	d.common().copyFromInput(KindInstance, view, in.CommonInput)
-
-	// A full volume can still put this in doubt. Without the condition, the phase tells.
-	hasCondition := meta.FindStatusCondition(instance.Status.Conditions, v1alpha1.ConditionAvailable) != nil
-	d.Writable = server.IsServing(instance.Status.Conditions) ||
-		(!hasCondition && instance.Status.Phase == v1alpha1.PhaseRunning)
+	d.common().copyFromInput(KindInstance, view, in.CommonInput, judgeInstance(in))
 
 	// Describe the only pod, and the SQL Server in it.
 	pod := instance.ReplicaName()
@@ -38,7 +31,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		d.Node = facts.Node
 		d.Ready = facts.Ready
 		d.Waiting = facts.Waiting
-	} else if d.Phase == string(v1alpha1.PhaseHibernated) {
+	} else if instance.Status.Phase == v1alpha1.PhaseHibernated {
 		d.State = StateHibernated
 	} else if in.PodsRead {
 		d.State = ag.StateMissing
@@ -49,30 +42,11 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	}
 
 	d.Fenced = len(view.Fences()) > 0
-	d.detectOutdatedStatus(in)
-
 	d.OldLevels = oldCompatibilityLevels(in.Reports[pod])
 	d.Drain = drainOf(instance.Status.Drain)
 	d.setBackups(in)
 	d.common().setFeatures(view, in.CommonInput)
-	d.markUnattendedIfOperatorDown(in)
-	d.common().describeLifecycle(view, in.CommonInput)
 	d.diagnose(in)
 
 	return d
-}
-
-// markUnattendedIfOperatorDown sets the phase to Unattended if no operator is running. The server's own report then
-// decides whether writes work.
-func (d *InstanceDocument) markUnattendedIfOperatorDown(in InstanceInput) {
-	if !in.isOperatorDown() {
-		return
-	}
-
-	d.Phase = PhaseUnattended
-	d.Reason = "no operator is running"
-
-	if report, ok := in.Reports[d.Name+"-0"]; ok {
-		d.Writable = report.Problem == "" && len(report.Unusable) == 0
-	}
 }

@@ -211,7 +211,7 @@ func (d *InstanceDocument) listRow() ListRow {
 	row := d.common().newListRow()
 	row.Type = "instance"
 	row.Ready = ready
-	row.Writable = d.Writable || (d.Level == LevelOK && d.ExpectsServers())
+	row.Writable = d.Writable
 
 	return row
 }

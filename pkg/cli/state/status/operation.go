@@ -10,15 +10,34 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-// setOperation sets the role change in progress, from the Lease or, if that could not be read, from the group's status.
-func (d *Document) setOperation(in Input) {
-	var op *ag.Operation
+// currentOperation returns the role change in progress, or nil. It is from the Lease or, if that could not be read,
+// from the group's status.
+func currentOperation(in Input) *ag.Operation {
 	if in.Lease != nil {
-		op = in.Lease.Authority.Operation
-	} else if authority := in.Group.Status.Authority; authority != nil && authority.Operation != nil {
-		op = operationFromStatus(authority.Operation)
+		return in.Lease.Authority.Operation
 	}
 
+	if authority := in.Group.Status.Authority; authority != nil && authority.Operation != nil {
+		return operationFromStatus(authority.Operation)
+	}
+
+	return nil
+}
+
+// unreportedRoleChange returns a role change that the Lease records but the phase does not show yet, or nil. The
+// operator writes the status after the Lease, and can exit between the two. The creation of a group is no role change.
+func unreportedRoleChange(in Input) *ag.Operation {
+	op := currentOperation(in)
+	if op == nil || op.Kind == ag.OperationBootstrap || !isSteadyPhase(string(in.Group.Status.Phase)) {
+		return nil
+	}
+
+	return op
+}
+
+// setOperation describes the role change in progress.
+func (d *Document) setOperation(in Input) {
+	op := currentOperation(in)
 	if op == nil {
 		return
 	}
@@ -43,7 +62,6 @@ func (d *Document) setOperation(in Input) {
 	entry.Now = describeCurrentStep(in, op)
 	entry.Next = remainingSteps(in, op)
 	d.Operation = entry
-	d.setPhaseFromOperation(in, op)
 }
 
 // operationFromStatus converts the copy of a role change in the group's status back to the form that the Lease has.
@@ -62,28 +80,6 @@ func operationFromStatus(stored *v1alpha1.OperationStatus) *ag.Operation {
 	}
 
 	return op
-}
-
-// setPhaseFromOperation sets the phase for a role change that the Lease records but the status does not show yet. The
-// operator writes the status after the Lease, and can exit between the two.
-func (d *Document) setPhaseFromOperation(in Input, op *ag.Operation) {
-	if !isSteadyPhase(d.Phase) {
-		return
-	}
-
-	switch op.Kind {
-	case ag.OperationSwitchover, ag.OperationHandover:
-		d.Phase = string(v1alpha1.PhaseSwitchingOver)
-	case ag.OperationFailover, ag.OperationForced:
-		d.Phase = string(v1alpha1.PhaseFailingOver)
-	case ag.OperationBootstrap: // the creation of the group is no role change
-		return
-	}
-
-	d.Reason = fmt.Sprintf("%s to %s: %s", op.Kind, cmp.Or(op.Target, "?"), op.Phase)
-	if len(in.Reports) > 0 {
-		d.setPrimaryFromReports(in)
-	}
 }
 
 // describeCurrentStep describes the current phase of the operation, with the recovery progress of the target.

@@ -42,7 +42,7 @@ func (d *Document) setOutageEstimate(in Input) {
 			}
 		}
 
-		if replica.Loss == LossNone && (target == "" || replica.Name == d.Elected) {
+		if replica.Loss.keepsCommits() && (target == "" || replica.Name == d.Elected) {
 			target = replica.Name
 		}
 	}

@@ -44,7 +44,7 @@ func (d *Document) setRefusals(in Input) {
 		}
 
 		rule, message := splitRule(replica.Refusal)
-		if replica.Refusal == "" && replica.Loss != LossNone {
+		if replica.Refusal == "" && !replica.Loss.keepsCommits() {
 			continue
 		}
 

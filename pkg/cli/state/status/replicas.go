@@ -51,7 +51,7 @@ func (d *Document) setReplicas(in Input) {
 
 		if hasStatus && !d.isStatusUntrusted(in.CommonInput) {
 			row.Loss = d.lossIfPromoted(row, status, spec)
-			d.applyNewerMeasurement(in, &row, status)
+			row.applyNewerMeasurement(in, status)
 		}
 
 		if d.isStatusUntrusted(in.CommonInput) {
@@ -64,11 +64,14 @@ func (d *Document) setReplicas(in Input) {
 
 		row.addStateAge(in)
 
+		// These replicas receive no log, so they have no queues and no lag to measure.
+		row.NotApplicable = row.Role == RolePrimary || row.Mode == ModeWitness || row.receivesNoLog
+
 		if row.Ready {
 			d.ReadyReplicas++
 		}
 
-		if row.Loss == LossNone {
+		if row.Loss.keepsCommits() {
 			d.SafeTargets++
 		}
 
@@ -288,6 +291,8 @@ func (d *Document) lossIfPromoted(row ReplicaRow, status v1alpha1.ReplicaStatus,
 		return LossFenced
 	case row.Fenced:
 		return LossNever
+	case cluster.CouldTakeOver(&status) && len(d.LeftBehind) > 0:
+		return LossOfDatabases
 	case cluster.CouldTakeOver(&status):
 		return LossNone
 	// FailoverRefusal says why a promotion without data loss is refused, and ForceRefusal why even a forced one is.

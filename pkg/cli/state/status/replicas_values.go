@@ -61,6 +61,9 @@ const (
 // LosesCommits reports whether the promotion is known to lose commits, or may.
 func (l Loss) LosesCommits() bool { return l == LossOfLag || l == LossPossible }
 
+// keepsCommits reports whether the replica can take over with every commit of the group's databases.
+func (l Loss) keepsCommits() bool { return l == LossNone || l == LossOfDatabases }
+
 // IsRestricted reports whether the promotion is refused, or would leave databases behind.
 func (l Loss) IsRestricted() bool { return l == LossNever || l == LossOfDatabases }
 

@@ -100,23 +100,12 @@ func (w Waiting) Text() string {
 }
 
 // Text returns the message of a finding, prefixed with its rule if it has one.
-func (f Finding) Text() string {
-	if f.Rule == "" {
-		return f.Message
-	}
-
-	return f.Rule + ": " + f.Message
-}
+func (f Finding) Text() string { return ag.RefusalText(ag.Rule(f.Rule), f.Message) }
 
 // Text says why the replica is not promoted, prefixed with the safety rule that forbids it. A refusal without a message
 // means that the replica can take over, and the text says so.
 func (r Refusal) Text() string {
-	message := cmp.Or(r.Message, "can take over without data loss")
-	if r.Rule != "" && !strings.HasPrefix(message, r.Rule) {
-		return r.Rule + ": " + message
-	}
-
-	return message
+	return ag.RefusalText(ag.Rule(r.Rule), cmp.Or(r.Message, "can take over without data loss"))
 }
 
 // Share returns the copied part of the database, from 0 to 1. known is false while a transfer reports no numbers.

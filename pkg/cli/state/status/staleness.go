@@ -8,13 +8,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
-
-// PhaseUnknown is a phase that only the plugin sets: the resource's status is out of date, or the servers
-// contradict it.
-const PhaseUnknown = "Unknown"
 
 // Doubt is why the state in the resource may be wrong.
 type Doubt struct {
@@ -27,52 +24,45 @@ type Doubt struct {
 	SilentSeconds *float64 `json:"silentSeconds"`
 }
 
-// reasonText returns the reason that goes with the phase Unknown: the doubt, and the phase that was reported last.
-func (d Doubt) reasonText() string {
-	return d.Message + " (last: " + PhaseDisplayName(d.LastPhase) + ")"
-}
-
 // isStatusUntrusted reports whether the resource's status may be out of date, because no operator is running or because
 // there is evidence against the status. Callers then rely on the servers' own reports.
 func (a *Assessment) isStatusUntrusted(in CommonInput) bool {
 	return in.isOperatorDown() || a.Doubt != nil
 }
 
-// markOutdated replaces the phase with Unknown, because the resource's status is in doubt. It stores the replaced phase
-// in the doubt, so that the user still sees what was reported last.
-func (a *Assessment) markOutdated(doubt *Doubt) {
-	doubt.LastPhase = a.Phase
-	a.Doubt = doubt
-	a.Phase = PhaseUnknown
-	a.Reason = doubt.reasonText()
-}
-
-// detectOutdatedStatus sets the phase to Unknown if there is evidence that the group's status is out of date. The age
-// of the status is no evidence, because the operator writes nothing while the group is healthy. A leader Lease or a
-// primary's Lease that is not renewed is evidence.
-func (d *Document) detectOutdatedStatus(in Input) {
-	status := in.Group.Status
-	if in.isOperatorDown() || status.Phase == "" {
-		return
+// withLastPhase stores the phase that is in doubt, so that the user still sees what was reported last. It returns nil
+// for nil.
+func (d *Doubt) withLastPhase(phase v1alpha1.Phase) *Doubt {
+	if d == nil {
+		return nil
 	}
 
-	doubt := cmp.Or(in.doubtAboutOperator(), in.doubtAboutWrite(in.Group.UID), in.doubtAboutHealth())
+	return &Doubt{Message: d.Message, LastPhase: string(phase), SilentSeconds: d.SilentSeconds}
+}
 
-	claimsWorkingPrimary := d.Operation == nil && d.Writable && status.PrimaryReplica != ""
+// doubtAboutGroup returns the evidence that a group's status is out of date, or nil. The age of the status is no
+// evidence, because the operator writes nothing while the group is healthy. A leader Lease or a primary's Lease that is
+// not renewed is evidence.
+func doubtAboutGroup(in Input) *Doubt {
+	status := &in.Group.Status
+	if in.isOperatorDown() || status.Phase == "" {
+		return nil
+	}
+
+	doubt := in.doubtAboutUpdates()
+
+	claimsWorkingPrimary := currentOperation(in) == nil && server.IsServing(status.Conditions) &&
+		status.PrimaryReplica != ""
 	if doubt == nil && claimsWorkingPrimary {
 		doubt = in.doubtAboutPrimary(status.PrimaryReplica)
 	}
 
-	if doubt == nil {
-		return
-	}
+	return doubt.withLastPhase(phaseDuring(unreportedRoleChange(in), status.Phase))
+}
 
-	d.markOutdated(doubt)
-
-	// If the primary that the status names has not responded, it may still accept writes, so their state is unknown.
-	_, responded := in.Reports[status.PrimaryReplica]
-	d.setPrimaryFromReports(in)
-	d.WritesKnown = d.WritesKnown && responded
+// doubtAboutUpdates returns a doubt if the operator does not keep the status of the group up to date, or nil.
+func (in Input) doubtAboutUpdates() *Doubt {
+	return cmp.Or(in.doubtAboutOperator(), in.doubtAboutWrite(in.Group.UID), in.doubtAboutHealth())
 }
 
 // doubtAboutOperator returns a doubt if the operator has stopped renewing its leader Lease, or nil.
@@ -160,43 +150,22 @@ func describeRoleMismatch(primary string, report managerapi.Report, reports map[
 	return text
 }
 
-// setPrimaryFromReports replaces the primary and the state of writes with what the servers themselves report. It is
-// used when the group's status is out of date. If the primary differs from the one in the status, the time and the kind
-// of its promotion are unknown.
-func (d *Document) setPrimaryFromReports(in Input) {
-	primary := primaryReport(in.Reports)
-	d.setWritesFromReports(in)
-
-	d.WritesDownSeconds = nil
-	switch {
-	case primary == nil:
-		d.Primary = ""
-		d.PrimarySince = nil
-		d.PrimaryBy = ""
-	case primary.Replica != d.Primary:
-		d.Primary = primary.Replica
-		d.LastPrimary = primary.Replica
-		d.PrimarySince = nil
-		d.PrimaryBy = ""
-	}
-}
-
-// detectOutdatedStatus sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its
-// manager contradicts the phase Running.
-func (d *InstanceDocument) detectOutdatedStatus(in InstanceInput) {
-	hasNoStatusYet := d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == ""
-	if in.isOperatorDown() || hasNoStatusYet {
-		return
+// doubtAboutInstance returns a doubt if the operator has no heartbeat, or if the pod or its manager contradicts the
+// phase Running. Otherwise it returns nil.
+func doubtAboutInstance(in InstanceInput) *Doubt {
+	phase := in.Instance.Status.Phase
+	if in.isOperatorDown() || phase == "" {
+		return nil
 	}
 
-	pod := d.Name + "-0"
+	pod := in.Instance.ReplicaName()
 
 	report, responded := in.Reports[pod]
 	facts, podExists := in.Pods[pod]
 	isPodUnready := podExists && !facts.Ready
 	doubt := cmp.Or(in.doubtAboutOperator(), in.doubtAboutWrite(in.Instance.UID))
 
-	if doubt == nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning {
+	if doubt == nil && phase == v1alpha1.PhaseRunning {
 		switch {
 		case responded && report.Problem != "":
 			doubt = &Doubt{Message: report.Problem}
@@ -209,15 +178,5 @@ func (d *InstanceDocument) detectOutdatedStatus(in InstanceInput) {
 		}
 	}
 
-	if doubt == nil {
-		return
-	}
-
-	d.markOutdated(doubt)
-
-	reportsNoFault := responded && report.Problem == "" && len(report.Unusable) == 0
-	isPodFaulty := isPodUnready || (in.PodsRead && !podExists) // the Service routes only to a ready pod
-
-	d.areWritesUnknown = in.Reports == nil && !isPodFaulty // List does not ask the managers
-	d.Writable = reportsNoFault && !isPodFaulty
+	return doubt.withLastPhase(phase)
 }

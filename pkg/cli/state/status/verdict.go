@@ -46,12 +46,12 @@ func isSteadyPhase(phase string) bool {
 
 // verdict returns the verdict of a finished document.
 func (p commonParts) verdict() Verdict {
-	verdict := Verdict{Phase: p.Phase, Level: p.Level, ExitCode: exit.Code(p.ExitCode), Change: p.change}
-	verdict.Diagnosis = p.Diagnosis
-
-	// The phase in the resource describes only the servers, and not their databases and volumes.
-	if diagnosis.IsGoodPhase(v1alpha1.Phase(p.Phase)) && verdict.ExitCode != exit.OK {
-		verdict.Phase = string(v1alpha1.PhaseDegraded)
+	verdict := Verdict{
+		Phase:     p.phaseForPeople(),
+		Level:     p.Level,
+		ExitCode:  exit.Code(p.ExitCode),
+		Diagnosis: p.Diagnosis,
+		Change:    p.change,
 	}
 
 	if p.Level == LevelOK && len(p.Diagnosis.Causes) > 0 {
@@ -68,13 +68,23 @@ func (p commonParts) verdict() Verdict {
 	return verdict
 }
 
+// phaseForPeople returns the phase, but never a good one for a server in trouble. The phase in the resource describes
+// only the servers, and not their databases and volumes.
+func (p commonParts) phaseForPeople() string {
+	if diagnosis.IsGoodPhase(v1alpha1.Phase(p.Phase)) && p.ExitCode != exitHealthy {
+		return string(v1alpha1.PhaseDegraded)
+	}
+
+	return p.Phase
+}
+
 // describeState says in what state a server is and why, to follow its name.
 func (p commonParts) describeState(verdict Verdict) string {
 	switch {
 	case verdict.ExitCode == exit.OK && verdict.RunningChange != "":
 		return "has an unfinished change: " + verdict.RunningChange
 	case p.Diagnosis.Writes == diagnosis.WritesInDoubt:
-		return "is degraded, and writes may fail: " + p.Reason
+		return "is degraded, and " + p.Diagnosis.Writes.Text() + ": " + p.Reason
 	}
 
 	irregularPhrases := map[string]string{
@@ -86,15 +96,14 @@ func (p commonParts) describeState(verdict Verdict) string {
 	phrase := cmp.Or(irregularPhrases[verdict.Phase], "is "+strings.ToLower(verdict.Word()))
 
 	reason := FirstSentence(p.Reason)
-	if verdict.ExitCode == exit.OK || reason == "" {
-		return phrase
-	}
 
-	// The reason of a standby or a closed source begins with the name of the phase.
-	if verdict.Phase == string(v1alpha1.PhaseStandby) || verdict.Phase == string(v1alpha1.PhaseClosed) {
-		if rest, repeatsPhase := strings.CutPrefix(reason, strings.ToLower(verdict.Phase)); repeatsPhase {
-			return phrase + rest
-		}
+	switch {
+	case verdict.ExitCode == exit.OK || reason == "":
+		return phrase
+	case verdict.Phase == string(v1alpha1.PhaseStandby) && p.Restore != nil:
+		return "is a " + reason // StandbyText has made this reason
+	case verdict.Phase == string(v1alpha1.PhaseClosed) && p.closure != nil:
+		return "is " + describeClosure(*p.closure, "which has not opened")
 	}
 
 	return phrase + ": " + reason
