@@ -31,21 +31,27 @@ var otherSearches = []string{
 	"instance/sqlservr.findNodeProblem",
 	"instance/volume.ReadMounts", "manifests.Conflicts",
 	"controller/policy/images.ReadProbe",
-	"cli/topics/imagepush.shortenGoMessage",
+	"cli/topics/imagepush.shortenGoMessage", "cli/kube/imagepull.extractRegistryAnswer",
+	"controller/phases.explainRejectedPod", "server/apirefusal.Describe", "sql/mssql.DescribeRefusal",
+	// An ID that differs with each try, in an error of any wording.
+	"instance/backups.explainFailure",
 	// Keys of objects in the store.
 	"backup/archive.pruneFolder", "backup/archive.noteIfFromLaterRelease",
 	// The number that a message has shown last, so that a small change of it does not rewrite the status.
 	"controller/status.lagText",
 	// The user's input, and names of settings.
-	"cli/cmd/sql.runClientCommand",
+	"cli/cmd/sql.runClientCommand", "cli/cmd/explain.completeCodes",
 	"instance/config.OptionKey", "sql/objectsync.serverSettingsHint",
 	// Layout: where a line breaks, and that a subject or a cause is not printed twice.
 	"cli/terminal/iostreams.findCommand", "cli/cmd/status.printFindings",
-	"cli/state/status.Text", "cli/terminal/ui.printLine",
-	"controller/status.asClause",
+	"cli/terminal/ui.printLine",
+	"controller/status.asClause", "cli/state/steps.finishUpdate", "controller/restoretest.describeObstacle",
 	"sql/ag.separateReason",
 	// Layout: where a command stands in a sentence of any wording.
 	"messages/advice.WithoutAddDatabaseAdvice", "cli/terminal/cmdline.Adopt",
+	"cli/cmd/explain.printEntries", "cli/cmd/restore.insertBeforeQuery",
+	// Layout: the number of a safety rule in a sentence of any wording, which only -v shows.
+	"sql/ag.WithoutRuleNumbers", "cli/state/status.WithoutRuleNumbers",
 	// The names of an annotation and a kind, in any wording.
 	"cli/change.isUnknownKind",
 	// Test helpers.
@@ -54,9 +60,9 @@ var otherSearches = []string{
 
 var (
 	stringSearch = regexp.MustCompile(
-		`^strings\.(Contains|HasPrefix|HasSuffix|Cut|CutPrefix|CutSuffix|Index|LastIndex|Split|SplitN|EqualFold)$`,
+		`^strings\.(Contains|Count|EqualFold|(Last)?Index|Cut|(Has|Cut|Trim)(Prefix|Suffix)|Split\w*|Replace(All)?)$`,
 	)
-	patternSearch = regexp.MustCompile(`\.(MatchString|Find\w*String\w*)$`)
+	patternSearch = regexp.MustCompile(`\.(MatchString|(Find|ReplaceAll)\w*String\w*)$`)
 	messageName   = regexp.MustCompile(
 		`(?i)(message|msg|error|why|cause|problem|remedy|refusal|\.reason|\.detail|\.waiting)\b`,
 	)
@@ -165,6 +171,10 @@ func TestReadsWording(t *testing.T) {
 		`strings.HasSuffix(err.Error(), "busy")`:       true,
 		`strings.HasPrefix(text, "adding ")`:           true,
 		`rejection.MatchString(c.Message)`:             true,
+		`strings.ReplaceAll(p.Message, p.Remedy, "")`:  true,
+		`strings.TrimSuffix(p.Message, p.Remedy)`:      true,
+		`number.ReplaceAllString(message, "")`:         true,
+		`strings.TrimSuffix(p.Message, ".")`:           false,
 		`x.why == "it is fenced"`:                      true,
 		`strings.Contains(e.Message, advice.LacksLog)`: true,
 		`strings.TrimPrefix(text, advice.UnderWay)`:    true,
