@@ -2,28 +2,54 @@ package reasons
 
 import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 
+// allowSecret returns the step that lets a SQLServerDatabase name a Secret.
+func allowSecret(name string) Step {
+	return do("Allow the operator to use that Secret", kubectl("label", "secret", name, "kubectl-mssql.io/usable=true"))
+}
+
 // encryptionKeyEntries explains the problems with the certificates and master keys of encrypted
 // databases. Codes from 3620 to 3629.
 func encryptionKeyEntries() []Entry {
+	const (
+		seeCondition  = "The condition EncryptionKeysInSync names each database, the replicas and the statement."
+		readCondition = "If the SQLServerDatabase already names a Secret, read its condition MasterKeyReady."
+		checkPassword = "To do it without a Secret, first check the password in that database, " +
+			"because the next step does not: OPEN MASTER KEY DECRYPTION BY PASSWORD = N'PASSWORD'"
+		storePassword = "Then run the statement in the message on each replica that it names, " +
+			"and again on a replica that is new or rebuilt. Every sysadmin can then open the key."
+	)
+
+	givePassword := []Step{
+		do("Put the master key's password into a Secret",
+			kubectl("create", "secret", "generic", "DATABASE-key", "--from-literal=masterKeyPassword=PASSWORD")),
+		allowSecret("DATABASE-key").then(),
+		do("Name the Secret in spec.masterKeyPasswordSecretRef of the SQLServerDatabase",
+			kubectl("edit", "sqldb", atObject)).then(),
+	}
+
 	return []Entry{
 		{
 			Code:  "MSSQL3620",
 			Name:  "CertificateMissing",
 			Title: "Certificate missing on a replica",
 			Summary: "A certificate in master protects a database (TDE) or backups, and a replica does not have it. " +
-				"The operator copies it, usually within seconds. " +
-				"Until then that replica is not seeded, does not follow the database and cannot take over. " +
-				"The volume with the last copy is kept.",
+				"The operator copies it, usually within seconds. Until then that replica is not seeded, does not " +
+				"follow the database and cannot take over. The operator does not delete the volume with the last " +
+				"copy of the certificate.",
+			Steps: []Step{
+				byHand("If the replica that has the certificate is down, bring it back", dependsOnError),
+				do("If the group is paused, resume it", plugin("resume", atServer)),
+				do("If the certificate cannot be copied, create it on one replica from your backup, with its private "+
+					"key. The operator copies it to the others",
+					plugin("sql", atServer)),
+			},
 			Look: []string{
 				"The condition EncryptionKeysInSync names the certificate, the replicas, and why copying has failed.",
-				"kubectl mssql status NAME",
 			},
 			Do: []string{
-				"If the replica that has the certificate is down, bring it back. If the group is paused, resume it.",
-				"If a password protects the private key, let the master key protect it, " +
-					"with the statement in the message.",
-				"Otherwise create the certificate on one replica from your backup of it: " +
-					"CREATE CERTIFICATE … FROM FILE … WITH PRIVATE KEY (…). The operator copies it to the others.",
+				"The statement for that is CREATE CERTIFICATE … FROM FILE … WITH PRIVATE KEY (…).",
+				"If a password protects the private key, the operator cannot copy it. " +
+					"Run the statement in the message, so that the master key protects it instead.",
 			},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
@@ -35,30 +61,28 @@ func encryptionKeyEntries() []Entry {
 			Code:  "MSSQL3621",
 			Name:  "MasterKeyPasswordMissing",
 			Title: "Master key password missing",
-			Summary: "A database has a master key of its own, and each replica has another service master key. " +
-				"On a new primary, whatever uses the key fails with Msg 15581, " +
-				"such as encrypted columns and database scoped credentials, unless that server has the key's " +
-				"password. No data is lost.",
-			Look: []string{"The condition EncryptionKeysInSync names each database, the replicas and the statement."},
-			Do: []string{
-				"Name a Secret with the password in spec.masterKeyPasswordSecretRef of the SQLServerDatabase. " +
-					"If it has that field, read its condition MasterKeyReady.",
-				"Without that field, check the password in that database, because the next step does not: " +
-					"OPEN MASTER KEY DECRYPTION BY PASSWORD = N'PASSWORD'",
-				"Run the statement in the message on each replica that it names, and again on a replica that is new " +
-					"or rebuilt. Every sysadmin can then open the key.",
-			},
+			Summary: "A replica lacks the password of a database's master key. " +
+				"It needs that password as the primary, because each replica has a different service master key. " +
+				"After a failover to it, whatever uses the key fails with Msg 15581, such as encrypted columns and " +
+				"database scoped credentials. No data is lost.",
+			Steps:   givePassword,
+			Look:    []string{seeCondition},
+			Do:      []string{readCondition, checkPassword, storePassword},
+			Meaning: Meaning{Standing: Warning, EndedBy: v1alpha1.WaitsForUser},
 		},
 		{
 			Code:  "MSSQL3630",
 			Name:  "MasterKeyMayNotOpen",
 			Title: "Master key may not open on the primary",
-			Summary: "The primary lacks the password of a database's master key, and the group has had a role change " +
-				"or was restored. Unless the key was created on this server, " +
-				"whatever uses it fails now with Msg 15581. No data is lost.",
-			Look: []string{"The condition EncryptionKeysInSync names each database, the replicas and the statement."},
-			Do:   []string{"Give every replica the password: kubectl mssql explain MasterKeyPasswordMissing"},
+			Summary: "The primary lacks the password of a database's master key, and the group has changed its " +
+				"primary or was restored. Unless the key was created on this server, whatever uses it fails now with " +
+				"Msg 15581. No data is lost.",
+			Steps: givePassword,
+			Look:  []string{seeCondition},
+			Do:    []string{readCondition, checkPassword, storePassword},
 			Meaning: Meaning{
+				Impact:   DatabaseDown,
+				EndedBy:  v1alpha1.WaitsForUser,
 				AsEffect: "Data that the master key protects may be unreadable.",
 			},
 		},
@@ -67,14 +91,15 @@ func encryptionKeyEntries() []Entry {
 			Name:  "MasterKeyBlocked",
 			Title: "Master key cannot be created or opened",
 			Summary: "The operator cannot use the Secret in spec.masterKeyPasswordSecretRef of a SQLServerDatabase, " +
-				"or cannot create or open the master key with its password. " +
-				"It has changed nothing: the key and the passwords that the replicas have stay as they are. " +
-				"A new or rebuilt replica does not get the password.",
-			Look: []string{"kubectl get sqldb DATABASE -o yaml"},
-			Do: []string{
-				"Do what the condition MasterKeyReady says. The operator tries again every minute.",
-				"The Secret needs the key masterKeyPassword and the label kubectl-mssql.io/usable=true.",
+				"or cannot create or open the master key with its password. The key and the passwords that the " +
+				"replicas have stay as they are. A new or rebuilt replica does not get the password. " +
+				"The operator tries again every minute.",
+			Steps: []Step{
+				do("Put the right password into the key masterKeyPassword of the Secret",
+					kubectl("edit", "secret", "SECRET")),
+				allowSecret("SECRET").then(),
 			},
+			Look: []string{"The condition MasterKeyReady names the cause: kubectl get sqldb OBJECT -o yaml"},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
 				EndedBy:    v1alpha1.WaitsForUser,
@@ -93,6 +118,7 @@ func encryptionKeyEntries() []Entry {
 				"Nothing. Keep a backup of the certificate outside the cluster, " +
 					"or the recovery key of the backup store.",
 			},
+			Meaning: Meaning{Standing: NoFinding},
 		},
 		{
 			Code:  "MSSQL3626",
@@ -105,25 +131,32 @@ func encryptionKeyEntries() []Entry {
 				"Wait. TDE reads and writes every page of a database once, and holds its transaction log " +
 					"for that time.",
 			},
+			Meaning: Meaning{Standing: NoFinding},
 		},
 		{
 			Code:  "MSSQL3627",
 			Name:  "EncryptionBlocked",
 			Title: "Encryption blocked",
-			Summary: "Databases or backups are not encrypted as the spec asks. " +
-				"A certificate is used only when every data replica has it and a copy exists outside the cluster. " +
-				"Until the first one is, a new server with spec.backup.encryption takes no backups, " +
-				"and one that has backups continues them unencrypted.",
-			Look: []string{
-				"The condition Encrypted names the cause, and what it means for the backups.",
-				"kubectl mssql status NAME",
+			Summary: "Databases or backups are not encrypted as the spec asks. The operator uses a certificate only " +
+				"when every data replica has it and a copy exists outside the cluster. " +
+				"Until then, a new server with spec.backup.encryption takes no backups. " +
+				"A server that already has backups continues them unencrypted.",
+			Steps: []Step{
+				do("If the recovery key is not saved yet, print it, and store it outside the cluster",
+					plugin("backup", "key", atServer)),
+				do("Record that the key is saved", plugin("backup", "key", atServer, "--saved")).then(),
+				byHand("If the cause is another, such as a replica or a store that is down, remove it. "+
+					"The operator then continues",
+					dependsOnError),
 			},
+			Look: []string{"The condition Encrypted names the cause, and what it means for the backups."},
 			Do: []string{
-				"Do what the message says. The operator then continues by itself.",
-				"If a database cannot be changed, check its DDL triggers and its owner. A sysadmin can also run " +
-					"CREATE or ALTER DATABASE ENCRYPTION KEY there, with the certificate in status.encryption.",
+				"If a database cannot be changed, check its DDL triggers and its owner. " +
+					"A sysadmin can also run CREATE or ALTER DATABASE ENCRYPTION KEY there, with the certificate in " +
+					"status.encryption.",
 				"To take unencrypted backups meanwhile, remove spec.backup.encryption.",
 			},
+			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser},
 		},
 	}
 }

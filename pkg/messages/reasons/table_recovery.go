@@ -1,10 +1,10 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // recoveryEntries explains the reasons reported while restoring a whole group or instance. Codes from 3090 to 3099.
 func recoveryEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME"}
-	const recreate = "If spec.restoreFrom is wrong, delete the resource and create it again. " +
-		"Its volumes have no data yet, and can stay."
 	const endRebuild = "Without that field, set the annotation kubectl-mssql.io/end-restore to the resource's UID."
 
 	return []Entry{
@@ -21,60 +21,67 @@ func recoveryEntries() []Entry {
 				"Wait.",
 				"To stop and use the databases that are complete, remove spec.restoreFrom. " + endRebuild,
 			},
+			Meaning: Meaning{Standing: NoFinding},
 		},
 		{
 			Code:  "MSSQL3091",
 			Name:  "ServerRestoreBlocked",
 			Title: "A server cannot be restored",
-			Summary: "The store, the archive, the time or the recovery key of the restore cannot be used, " +
-				"or the volume is too small. The message says which. The operator checks again every 20 seconds.",
-			Look: []string{
-				"kubectl mssql status NAME",
-				"See what the store has: kubectl mssql backup list --store URL",
+			Summary: "The store, the archive, the time or the recovery key of the restore cannot be used, or the " +
+				"volume is too small. The message says which. The operator checks again every 20 seconds, and starts " +
+				"the restore once the cause is gone.",
+			Steps: []Step{
+				do("If the credentials of the store or the recovery key are wrong, correct their Secret",
+					kubectl("edit", "secret", "SECRET")),
+				do("If the volume is too small, expand it", plugin("resize", atServer, "--storage", "SIZE")),
+				byHand("If the store is unreachable, repair it", outsideKubernetes),
 			},
+			Look: []string{"See what the store has: kubectl mssql backup list --store URL"},
 			Do: []string{
-				"Correct the Secret or the size of the volume. The restore then starts by itself.",
-				recreate,
-				"If spec.backup.ifArchiveExists has asked for the restore, and you want an empty server, " +
-					"set that field to StartEmpty.",
+				"If spec.restoreFrom is wrong, delete the resource and create it again. " +
+					"Its volumes have no data yet, and can stay.",
+				"If spec.backup.ifArchiveExists has asked for the restore, and you want an empty server, set that " +
+					"field to StartEmpty.",
 			},
+			Meaning: Meaning{Impact: Impaired, EndedBy: v1alpha1.WaitsForUser},
 		},
 		{
 			Code:  "MSSQL3092",
 			Name:  "NewerArchive",
 			Title: "The store has newer backups of this server",
 			Summary: "A server with this name and namespace has written a newer archive than the one in " +
-				"spec.restoreFrom. That is so when the field has stayed in a manifest since an earlier restore. " +
-				"The operator waits instead of going back to that day.",
-			Look: []string{"Compare the archives: kubectl mssql backup list --store URL"},
-			Do: []string{
-				"To restore the newer archive, delete the resource and create it again with that archive in " +
-					"spec.restoreFrom.",
-				"To restore the older one: " +
-					"kubectl annotate sqlag NAME kubectl-mssql.io/ignore-newer-archive=NEWER-ARCHIVE",
+				"spec.restoreFrom. That happens when the field has stayed in a manifest since an earlier restore. " +
+				"The operator waits, so that it does not restore old data by mistake.",
+			Steps: []Step{
+				look("Compare the archives", plugin("backup", "list", "--store", "URL")),
+				byHand("To restore the newer archive, name it in spec.restoreFrom of your manifest. "+
+					"Then delete the resource, and create it again",
+					inOwnSystems),
+				do("To restore the older archive, name the newer one that is to be ignored",
+					kubectl("annotate", atKind, atServer, "kubectl-mssql.io/ignore-newer-archive=NEWER-ARCHIVE")),
 			},
-			Meaning: Meaning{
-				GitOps: StallsAtOnce,
-			},
+			Meaning: Meaning{Impact: Impaired, EndedBy: v1alpha1.WaitsForUser, GitOps: StallsAtOnce},
 		},
 		{
 			Code:  "MSSQL3093",
 			Name:  "RestoreIncomplete",
 			Title: "Some databases of a server are not restored",
-			Summary: "All other databases are restored, and the server stays closed until a person decides. " +
-				"status.restore.databases says why each one has failed. One that lacks space, " +
-				"a file or a certificate starts by itself once that is there.",
-			Look: follow,
+			Summary: "Some databases could not be restored. The others are restored, but the server stays closed to " +
+				"clients until you decide. A database that lacks space, a file or a certificate continues by itself " +
+				"once that is there.",
+			Steps: []Step{
+				look("See why each database has failed, in status.restore.databases",
+					kubectl("get", atKind, atServer, "-o", "yaml")),
+				do("Remove the cause. To try again, delete the pod of the first replica. Restored databases are kept",
+					kubectl("delete", "pod", "POD")),
+			},
 			Do: []string{
-				"To try again, remove the cause and delete the pod of the first replica. Restored databases are kept.",
 				"If a backup is damaged and you have no copy, move it out of the store before you try again. " +
 					"A restore to the latest moment then stops before that backup, and says what it lacks.",
 				"To continue without these databases, remove spec.restoreFrom. " + endRebuild +
 					" No empty database is created in their place.",
 			},
-			Meaning: Meaning{
-				GitOps: StallsAtOnce,
-			},
+			Meaning: Meaning{Impact: Impaired, EndedBy: v1alpha1.WaitsForUser, GitOps: StallsAtOnce},
 		},
 		{
 			Code:  "MSSQL3094",
@@ -90,6 +97,7 @@ func recoveryEntries() []Entry {
 					"By default the disks of deleted PVCs stay, with their data. To list the PVCs: " +
 					"kubectl get pvc -l app.kubernetes.io/instance=NAME,app.kubernetes.io/name=mssql",
 			},
+			Meaning: Meaning{Standing: NoFinding},
 		},
 		{
 			Code:  "MSSQL3095",
@@ -97,8 +105,9 @@ func recoveryEntries() []Entry {
 			Title: "A server was restored",
 			Summary: "The databases are restored from backups. status.restore has the moment, " +
 				"and notes on what differs from the original server.",
-			Look: follow,
-			Do:   []string{"Nothing is needed. You can remove spec.restoreFrom."},
+			Look:    follow,
+			Do:      []string{"Nothing is needed. You can remove spec.restoreFrom."},
+			Meaning: Meaning{Standing: NoFinding},
 		},
 	}
 }

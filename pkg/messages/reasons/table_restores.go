@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // restoreEntries explains the reasons reported while restoring a database. Codes from 3080 to 3089.
 func restoreEntries() []Entry {
 	return []Entry{
@@ -13,78 +15,77 @@ func restoreEntries() []Entry {
 			Look: []string{"See the step, the bytes and the time left: kubectl get sqldb OBJECT -o yaml"},
 			Do: []string{
 				"Wait. To follow it, run the restore command again.",
-				"To cancel it, delete the object or remove its spec.restoreFrom. The unfinished database is dropped.",
+				"To cancel it, delete the SQLServerDatabase or remove its spec.restoreFrom. " +
+					"The unfinished database is dropped.",
 			},
-			Meaning: Meaning{
-				GitOps: InProgress,
-			},
+			Meaning: Meaning{Standing: NoFinding, GitOps: InProgress},
 		},
 		{
 			Code:  "MSSQL3081",
 			Name:  "RestoreBlocked",
 			Title: "A restore cannot start",
-			Summary: "The checks before a restore have found obstacles, such as a time that no backups reach, " +
-				"a missing file or too little space. The message names all of them. Nothing was created, " +
-				"and the operator checks again twice a minute.",
-			Look: []string{
-				"See to which times each database can be restored: kubectl mssql backup list NAME",
-				"See the plan: kubectl mssql restore NAME --database DATABASE --dry-run",
+			Summary: "The checks before a restore have failed, for example because no backup covers the time, a file " +
+				"is missing, or space is short. The message names each cause. Nothing was created, and the operator " +
+				"checks again twice a minute.",
+			Steps: []Step{
+				look("See to which times each database can be restored", plugin("backup", "list", atServer)),
+				do("To restore to another time, remove spec.restoreFrom, and add it again with that time",
+					kubectl("edit", "sqldb", atObject)),
+				do("If space is short, expand the volumes", plugin("resize", atServer, "--storage", "SIZE")),
 			},
-			Do: []string{
-				"If space is missing, enlarge the volumes: kubectl mssql resize NAME --storage SIZE",
-				"To restore to another time, remove spec.restoreFrom, and add it again with that time.",
-			},
+			Look:    []string{"See the plan: kubectl mssql restore NAME --database DATABASE --dry-run"},
+			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser},
 		},
 		{
 			Code:  "MSSQL3082",
 			Name:  "RestoreFailed",
 			Title: "A restore has failed",
-			Summary: "A restore stopped after it had started, or was canceled. The message names the step, " +
-				"the file and the message of SQL Server. The unfinished database was dropped, " +
-				"and no other database was changed. The operator does not try again by itself, " +
-				"and creates no empty database.",
-			Look: []string{"kubectl get sqldb OBJECT -o yaml", "kubectl mssql logs NAME"},
+			Summary: "A restore stopped after it had started, or was canceled. The message names the step, the file " +
+				"and the error of SQL Server. The unfinished database was dropped, and no other database was " +
+				"changed. The operator does not try again by itself, and creates no empty database.",
+			Steps: []Step{
+				look("See why the restore has stopped", plugin("logs", atServer)),
+				do("Remove the cause. To try again, remove spec.restoreFrom, and add it again",
+					kubectl("edit", "sqldb", atObject)),
+			},
+			Look: []string{"kubectl get sqldb OBJECT -o yaml"},
 			Do: []string{
-				"If a file is damaged, recover it from a version or a copy of the bucket, " +
-					"or choose a time that does not need it.",
-				"To try again: kubectl mssql restore NAME --database DATABASE",
+				"If a file is damaged, recover it from a version or a copy of the bucket, or choose a time that does " +
+					"not need it.",
+				"To try again with the plugin: kubectl mssql restore NAME --database DATABASE",
 			},
-			Meaning: Meaning{
-				GitOps: StallsAtOnce,
-			},
+			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser, GitOps: StallsAtOnce},
 		},
 		{
 			Code:  "MSSQL3083",
 			Name:  "DatabaseExists",
 			Title: "The name for a restore is taken",
-			Summary: "A replica already has a database with the name that a restore was to create. " +
-				"The operator never overwrites a database. It does not start this restore later either, " +
-				"even if that database is dropped.",
+			Summary: "A replica already has a database with the name that a restore or an import was to create. " +
+				"The operator never overwrites a database. It does not start this restore later either, even if that " +
+				"database is dropped.",
+			Steps: []Step{
+				do("To use the existing database as it is, remove spec.restoreFrom or spec.importFrom",
+					kubectl("edit", "sqldb", atObject)),
+			},
 			Look: []string{"kubectl mssql database list NAME"},
 			Do: []string{
-				"To use the existing database as it is, remove spec.restoreFrom or spec.importFrom from the " +
-					"SQLServerDatabase.",
-				"To restore beside it: kubectl mssql restore NAME --database DATABASE --new-name OTHER",
+				"To restore under another name: kubectl mssql restore NAME --database DATABASE --new-name OTHER",
 			},
-			Meaning: Meaning{
-				GitOps: StallsAtOnce,
-			},
+			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser, GitOps: StallsAtOnce},
 		},
 		{
 			Code:  "MSSQL3084",
 			Name:  "Replacing",
 			Title: "A database is being replaced from its backups",
-			Summary: "The operator restores the database under another name, and then exchanges the names. " +
-				"Until that swap the live database works as before. Afterwards the old one stays read-only, " +
-				"and the restored one joins the group.",
+			Summary: "The operator restores the database under another name, and then swaps the names. " +
+				"Until the swap, the live database works as before. Afterwards the old one stays read-only, and the " +
+				"restored one joins the group.",
 			Look: []string{"See status.step and status.replacement: kubectl get sqldb OBJECT -o yaml"},
 			Do: []string{
 				"Wait. To follow it, run the restore command again.",
 				"To cancel it before the swap: kubectl mssql cancel ID",
 			},
-			Meaning: Meaning{
-				GitOps: InProgress,
-			},
+			Meaning: Meaning{Standing: NoFinding, GitOps: InProgress},
 		},
 	}
 }

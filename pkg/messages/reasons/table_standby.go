@@ -1,5 +1,17 @@
 package reasons
 
+import (
+	"slices"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+// onSource returns a command of the plugin for the source of a standby, which has its own cluster, namespace and name.
+func onSource(verb ...string) command {
+	source := []string{"SOURCE", "--context", "CONTEXT", "-n", "NAMESPACE"}
+	return kubectlForCluster(slices.Concat([]string{"mssql"}, verb, source)...)
+}
+
 // standbyEntries explains the states of a standby in another cluster, and its cutover. Codes from 3260 to 3269.
 func standbyEntries() []Entry {
 	status := []string{"kubectl mssql status NAME"}
@@ -9,44 +21,49 @@ func standbyEntries() []Entry {
 			Code:  "MSSQL3260",
 			Name:  "Standby",
 			Title: "The server is a standby",
-			Summary: "Its databases are RESTORING, and take each new backup of the source. " +
-				"No client is routed to it, and no group, database, login or backup is created. " +
+			Summary: "The databases of a standby are RESTORING, and each new backup of the source is restored to " +
+				"them. No client is routed to it, and no group, database, login or backup is created. " +
 				"This is its normal state.",
-			Look: status,
-			Do:   []string{"Nothing. To open it: kubectl mssql cutover NAME --source-context CONTEXT"},
+			Look:    status,
+			Do:      []string{"Nothing. To open it: kubectl mssql cutover NAME --source-context CONTEXT"},
+			Meaning: Meaning{Standing: NoFinding},
 		},
 		{
 			Code:  "MSSQL3261",
 			Name:  "StandbyBehind",
 			Title: "A standby cannot take the newest backups",
-			Summary: "The store cannot be read, a backup is missing or damaged, a database has none yet, " +
-				"or this server cannot restore it. The message says which. " +
-				"A cutover without the source would lose more with every minute.",
-			Look: []string{
-				"kubectl mssql status NAME",
-				"See what the store has: kubectl mssql backup list --store URL",
+			Summary: "The store cannot be read, a backup is missing or damaged, a database has no backup yet, or " +
+				"this server cannot restore one. The message says which. If the source is lost now, a cutover loses " +
+				"all that the standby lacks. The standby continues by itself once the cause is gone.",
+			Steps: []Step{
+				do("If a backup is missing or damaged, take a full backup on the source. "+
+					"The standby starts again from it",
+					onSource("backup", "create")),
+				do("If the store refuses the credentials, correct their Secret", kubectl("edit", "secret", "SECRET")),
+				do("If the volume is too small, expand it", plugin("resize", atServer, "--storage", "SIZE")),
 			},
-			Do: []string{
-				"Correct the Secret, the size of the volume or the version of SQL Server. " +
-					"The standby then continues by itself.",
-				"After a missing or damaged backup, take a full one on the source, from which the standby starts " +
-					"again: kubectl mssql backup create NAME",
-			},
+			Look:    []string{"See what the store has: kubectl mssql backup list --store URL"},
+			Do:      []string{"If the source runs a newer version of SQL Server, upgrade the standby."},
+			Meaning: Meaning{Impact: Impaired, EndedBy: v1alpha1.WaitsForRepair},
 		},
 		{
 			Code:  "MSSQL3262",
 			Name:  "SourceSilent",
 			Title: "The source of a standby writes no backups",
-			Summary: "The archive has no new backup of a database for more than an hour, and even an idle database " +
-				"gets one every hour. The source is down, its backups fail, or it has begun another archive.",
-			Look: []string{
-				"In the source's cluster: kubectl mssql status NAME",
-				"See what the store has: kubectl mssql backup list --store URL",
+			Summary: "The archive has had no new backup of a database for more than an hour. " +
+				"Even an idle database gets one every hour. So the source is down or hibernated, its backups fail, " +
+				"or it has begun another archive.",
+			Steps: []Step{
+				look("See whether the source runs and takes backups", onSource("check")),
+				byHand("Bring the source and its backups back. The standby then continues by itself", dependsOnError),
 			},
+			Look: []string{"See what the store has: kubectl mssql backup list --store URL"},
 			Do: []string{
-				"If the source is lost: kubectl mssql cutover NAME --allow-data-loss",
-				"If it has a new archive, delete the standby and its volumes, and create it again.",
+				"If the source is lost, open the standby. That loses the commits after the last backups: " +
+					"kubectl mssql cutover NAME --allow-data-loss",
+				"If the source has a new archive, delete the standby and its volumes, and create it again.",
 			},
+			Meaning: Meaning{Impact: Impaired, EndedBy: v1alpha1.WaitsForRepair},
 		},
 		{
 			Code:  "MSSQL3263",
@@ -54,53 +71,65 @@ func standbyEntries() []Entry {
 			Title: "A standby is opening",
 			Summary: "The instance manager is restoring the logins and recovering the databases. " +
 				"That cannot be undone, and continues after a restart.",
-			Look: status,
-			Do:   []string{"Wait."},
+			Look:    status,
+			Do:      []string{"Wait."},
+			Meaning: Meaning{Standing: NoFinding},
 		},
 		{
 			Code:  "MSSQL3264",
 			Name:  "ClosedForCutover",
 			Title: "The server is closed for a cutover",
-			Summary: "Its Services route to no pod, and its instance managers end the sessions of clients, " +
-				"so that a standby can take its place. The annotation kubectl-mssql.io/closed keeps it so.",
+			Summary: "The server takes no clients, so that a standby can take its place. " +
+				"Its Services route to no pod, and its instance managers end the sessions of clients. " +
+				"It stays closed while it has the annotation kubectl-mssql.io/closed.",
+			Steps: []Step{
+				do("If the cutover was interrupted, run it again in the standby's cluster, with the same flags",
+					kubectlForCluster("mssql", "cutover", "STANDBY", "--source-context", "CONTEXT")),
+				byHand("If a standby has taken over, point the applications to it", inOwnSystems),
+			},
 			Look: status,
 			Do: []string{
-				"If the cutover was interrupted, run it again in the standby's cluster.",
-				"To move a database that no standby has taken over, create a standby with --restore-database, " +
-					"and cut over to it too: kubectl mssql cutover STANDBY --source-context CONTEXT",
+				"To move a database that no standby has taken over, create a standby with --restore-database, and " +
+					"cut over to it too: kubectl mssql cutover STANDBY --source-context CONTEXT",
 				"If standbys have taken over all databases, delete this server when you no longer need it.",
-				"To use this server again: kubectl mssql reopen NAME",
+				"To use this server again, make sure that no standby takes writes. " +
+					"This server lacks what was written there: kubectl mssql reopen NAME",
 			},
+			Meaning: Meaning{Impact: WritesDown, EndedBy: v1alpha1.WaitsForUser},
 		},
 		{
 			Code:  "MSSQL3265",
 			Name:  "CutoverRefused",
 			Title: "The server was not closed for a cutover",
-			Summary: "Its primary has not shown that it can take the last backup of each database that the standby " +
-				"waits for. The server still takes writes, and the standby keeps following.",
-			Look: status,
+			Summary: "The primary has not confirmed that it can take a last backup of each database that the standby " +
+				"follows. The server still takes writes, and the standby keeps following.",
+			Look: []string{"The event names the database and the cause: kubectl mssql events NAME"},
 			Do: []string{
-				"Do what the event says, and run the cutover again.",
+				"Remove the cause, and run the cutover again.",
 				"If a database is being recovered or backed up, wait for that.",
-				"After a hole in the log backups, take a full backup: kubectl mssql backup create NAME",
+				"After a gap in the log backups, take a full backup: kubectl mssql backup create NAME",
 				"To give up a database that is OFFLINE, RESTORING or dropped, add --without DATABASE to the cutover.",
 				"To give up one whose backup fails, add it to spec.backup.excludedDatabases.",
 			},
+			Meaning: Meaning{Standing: NoFinding},
 		},
 		{
 			Code:  "MSSQL3266",
 			Name:  "CutoverUnfinished",
 			Title: "A cutover to this standby has not finished",
-			Summary: "The standby holds the request of a planned cutover, and only the cutover command " +
-				"moves that on. " +
-				"If the source is closed, neither server takes writes.",
-			Look: []string{"kubectl mssql status NAME", "In the source's cluster: kubectl mssql status NAME"},
-			Do: []string{
-				"If the command has stopped, run it again with the same flags.",
-				"To give up, unless another standby has taken over, run this in the source's cluster: " +
-					"kubectl mssql reopen NAME",
-				"If the standby still has the request, remove it: kubectl mssql cancel ID",
+			Summary: "A planned cutover to this standby has begun. Only the cutover command continues it, not the " +
+				"operator. If the source is already closed, neither server takes writes.",
+			Steps: []Step{
+				do("If the cutover command has stopped, run it again with the same flags",
+					plugin("cutover", atServer, "--source-context", "CONTEXT")),
+				do("To give up, reopen the source, unless another standby has taken over", onSource("reopen")),
+				do("Having reopened it, cancel the request on the standby", plugin("cancel", "ID")).then(),
 			},
+			Look: []string{
+				"See the ID of the request: kubectl mssql status NAME",
+				"In the source's cluster: kubectl mssql status NAME",
+			},
+			Meaning: Meaning{Impact: Impaired, EndedBy: v1alpha1.WaitsForUser},
 		},
 	}
 }
