@@ -11,6 +11,7 @@ func allowSecret(name string) Step {
 // databases. Codes from 3620 to 3629.
 func encryptionKeyEntries() []Entry {
 	const (
+		seeCondition  = "The condition EncryptionKeysInSync names each database, the replicas and the statement."
 		readCondition = "If the SQLServerDatabase already names a Secret, read its condition MasterKeyReady."
 		checkPassword = "To do it without a Secret, first check the password in that database, " +
 			"because the next step does not: OPEN MASTER KEY DECRYPTION BY PASSWORD = N'PASSWORD'"
@@ -65,7 +66,7 @@ func encryptionKeyEntries() []Entry {
 				"After a failover to it, whatever uses the key fails with Msg 15581, such as encrypted columns and " +
 				"database scoped credentials. No data is lost.",
 			Steps:   givePassword,
-			Look:    []string{"The condition EncryptionKeysInSync names each database, the replicas and the statement."},
+			Look:    []string{seeCondition},
 			Do:      []string{readCondition, checkPassword, storePassword},
 			Meaning: Meaning{Standing: Warning, EndedBy: v1alpha1.WaitsForUser},
 		},
@@ -77,7 +78,7 @@ func encryptionKeyEntries() []Entry {
 				"primary or was restored. Unless the key was created on this server, whatever uses it fails now with " +
 				"Msg 15581. No data is lost.",
 			Steps: givePassword,
-			Look:  []string{"The condition EncryptionKeysInSync names each database, the replicas and the statement."},
+			Look:  []string{seeCondition},
 			Do:    []string{readCondition, checkPassword, storePassword},
 			Meaning: Meaning{
 				Impact:   DatabaseDown,

@@ -206,7 +206,7 @@ func loginEntries() []Entry {
 				"that the group prefers for backups, which is a secondary. But copied jobs are enabled only on the " +
 				"primary.",
 			Steps: []Step{
-				do("Set the group's AUTOMATED_BACKUP_PREFERENCE to PRIMARY with ALTER AVAILABILITY GROUP",
+				do("Connect to the primary, and set the group's backup preference to PRIMARY",
 					plugin("sql", atServer)),
 			},
 			Look: []string{
