@@ -230,9 +230,12 @@ func (c *Cause) complete(writes Writes) {
 // isSafeCure is false for a usual step, because that may not help in this case.
 func isSafeCure(step advice.Step) bool { return step.Risk == "" && !step.OnlyLooks && !step.IsUsual }
 
-// rankOf orders steps: a safe cure, a look, one that interrupts writes, and one that loses data.
+// rankOf orders steps: a safe cure, a look, one that interrupts writes, and one that loses data. Usual steps keep
+// the order of their row.
 func rankOf(step advice.Step) int {
 	switch {
+	case step.IsUsual:
+		return 0
 	case step.LosesData():
 		return 3
 	case step.Risk != "":
