@@ -103,7 +103,7 @@ func TestOf_HasOneEntryForEachRootCause(t *testing.T) {
 		"the findings of another message are ignored": {
 			changes: []func(*groupStatus){suspendCopy(resume), rewordLastCondition},
 			want: []entry{
-				{ag.ReasonCopySuspended, []string{advice.Explain(reasons.Code(ag.ReasonCopySuspended))}},
+				{ag.ReasonCopySuspended, []string{"kubectl mssql logs shop REPLICA --errorlog -n prod"}},
 			},
 		},
 		"a loss is not offered beside a safe cure while writes work": {

@@ -35,22 +35,9 @@ func plainCondition(view server.View, condition *metav1.Condition) Finding {
 	case v1alpha1.ConditionConfigured, v1alpha1.ConditionRecoveryBlocked:
 		finding.hidesReplicas = condition.Type == v1alpha1.ConditionRecoveryBlocked ||
 			reasons.Of(condition.Reason).Pod != 0
-		finding.Steps = stepsForPod(view, condition.Reason)
 	}
 
 	return finding
-}
-
-func stepsForPod(view server.View, reason string) []advice.Step {
-	switch reason {
-	case v1alpha1.ReasonUnschedulable:
-		return []advice.Step{advice.Look("Compare the spec with the free resources, labels and taints of the nodes",
-			advice.DescribeNodes())}
-	case v1alpha1.ReasonServerDoesNotStart:
-		return []advice.Step{advice.Look("See what SQL Server says", commandsFor(view).Logs())}
-	}
-
-	return nil
 }
 
 // offerInStatus returns the first forced failovers that the operator suggests: in its memory, in the refusal of a

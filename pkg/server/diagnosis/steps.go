@@ -68,9 +68,6 @@ func usualSteps(view server.View, finding Finding) []advice.Step {
 		return []advice.Step{advice.Look("See why no replica can take over", commands.Failover()+" --dry-run")}
 	case ag.ReasonNoSafeCandidate, ag.ReasonAutomaticFailoverOff:
 		return stepsToReplicaOnRequest(view)
-	case ag.ReasonCrashLoopDelay:
-		return []advice.Step{advice.Do("Wait for the primary to restart, or fail over now. No data is lost",
-			commands.Failover())}
 	case ag.ReasonPromotionRefused:
 		return []advice.Step{advice.Look("Remove the cause that SQL Server names in its log. The operator keeps trying",
 			commands.ErrorLog(""))}
@@ -78,8 +75,6 @@ func usualSteps(view server.View, finding Finding) []advice.Step {
 		if finding.Topic == v1alpha1.TopicSetup && len(finding.Replicas) > 0 {
 			return []advice.Step{advice.Look("See what SQL Server says", commands.ErrorLog(finding.Replicas[0]))}
 		}
-	case v1alpha1.ReasonCertificateRotationFailed:
-		return []advice.Step{advice.Do("Remove the cause. To try again at once", commands.RotateCertificates())}
 	case v1alpha1.ReasonLogBackupMissing:
 		flag := view.ServerSpec().Storage.VolumeFor(v1alpha1.VolumeLog).SizeFlag()
 

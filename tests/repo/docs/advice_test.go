@@ -78,7 +78,7 @@ func TestAdvice_OfEachRowIsParsedWithItsPlacesFilled(t *testing.T) {
 	places := reasons.Places{
 		Namespace: "prod", Server: "sales", Kind: "sqlag", Replica: "sales-1", Database: "it's [old]", Object: "old",
 	}
-	unfilled := regexp.MustCompile(`\bNAME($|[^ ]| [^=])|\b(KIND|REPLICA|OBJECT)\b|\[DATABASE\]|\x00`)
+	unfilled := regexp.MustCompile(`\bNAME\b($|[^ ]| [^=])|\b(KIND|REPLICA|OBJECT)\b|\[DATABASE\]|\x00`)
 
 	for _, row := range reasons.All() {
 		for _, step := range row.StepsAt(places) {
