@@ -1,6 +1,13 @@
 package backup
 
-import "time"
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+)
 
 // Source says which backups a restore reads, and up to which moment.
 type Source struct {
@@ -25,7 +32,9 @@ type Source struct {
 type Obstacle struct {
 	Reason  ObstacleReason `json:"reason"`
 	Message string         `json:"message"`
-	Remedy  string         `json:"remedy,omitempty"`
+	// Remedy has the steps as one text. Instance managers up to 0.7.0 send only that.
+	Remedy string        `json:"remedy,omitempty"`
+	Steps  []advice.Step `json:"steps,omitempty"`
 	// Before and After are the nearest moments that can be restored, for ObstacleTime. Each is zero if there is none.
 	Before time.Time `json:"before,omitzero"`
 	After  time.Time `json:"after,omitzero"`
@@ -38,6 +47,37 @@ type Obstacle struct {
 	Volume  string `json:"-"`
 	GrowsTo int64  `json:"-"`
 }
+
+// NewObstacle returns an obstacle whose remedy is one instruction without a command. The remedy begins in lower case,
+// and may be "".
+func NewObstacle(reason ObstacleReason, message, remedy string) Obstacle {
+	obstacle := Obstacle{Reason: reason, Message: message, Remedy: remedy}
+	if remedy != "" {
+		obstacle.Steps = []advice.Step{advice.Do(strings.ToUpper(remedy[:1])+remedy[1:], "")}
+	}
+
+	return obstacle
+}
+
+// WithSteps returns the obstacle with these steps, and with their text as its remedy.
+func (o Obstacle) WithSteps(steps ...advice.Step) Obstacle {
+	o.Remedy = RemedyOf(steps...)
+	o.Steps = steps
+
+	return o
+}
+
+// Explanation returns the message with the steps. It makes a step of the remedy of an older instance manager.
+func (o Obstacle) Explanation() advice.Explanation {
+	if len(o.Steps) == 0 {
+		return advice.Say(o.Message, advice.Legacy(o.Remedy).Steps()...)
+	}
+
+	return advice.Say(o.Message, slices.Clone(o.Steps)...)
+}
+
+// Equal reports whether two obstacles are the same in every field.
+func (o Obstacle) Equal(other Obstacle) bool { return reflect.DeepEqual(o, other) }
 
 // String returns the message with the remedy.
 func (o Obstacle) String() string {

@@ -235,22 +235,16 @@ func newUnknownNameError(names []string, format string, args ...any) error {
 		remedy = "it has no named backups; the name may have expired, or be in another archive"
 	}
 
-	return &NamedError{backup.Obstacle{
-		Reason:  backup.ObstacleDatabase,
-		Message: fmt.Sprintf(format, args...),
-		Remedy:  remedy,
-	}}
+	return &NamedError{backup.NewObstacle(backup.ObstacleDatabase, fmt.Sprintf(format, args...), remedy)}
 }
 
 // asNamedError turns the [*Problem] of a missing or damaged object into a [*NamedError], which tells the user what to
 // do. It returns any other error unchanged.
 func asNamedError(err error) error {
 	if problem, ok := errors.AsType[*Problem](err); ok {
-		return &NamedError{backup.Obstacle{
-			Reason:  backup.ObstacleFile,
-			Message: problem.Error(),
-			Remedy:  "put it back from a version or a copy of the bucket",
-		}}
+		return &NamedError{backup.NewObstacle(backup.ObstacleFile,
+			problem.Error(),
+			"put it back from a version or a copy of the bucket")}
 	}
 
 	return err

@@ -206,7 +206,7 @@ func (c *Catalog) explainNoUserDatabase() (all []backup.Obstacle) {
 
 // newObstacle returns one obstacle with a formatted message, in a slice because that is what callers return.
 func newObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) []backup.Obstacle {
-	return []backup.Obstacle{{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy}}
+	return []backup.Obstacle{backup.NewObstacle(reason, fmt.Sprintf(format, args...), remedy)}
 }
 
 // maxNamesInMessage bounds the files and the databases that a message names.

@@ -169,7 +169,7 @@ func (d *Database) Incomplete(lastRestored chain.Set) []backup.Obstacle {
 	gaps := d.Gap(lastRestored)
 
 	return append(gaps, slices.DeleteFunc(d.unreadableFilesSince(time.Time{}), func(o backup.Obstacle) bool {
-		return slices.Contains(gaps, o)
+		return slices.ContainsFunc(gaps, o.Equal)
 	})...)
 }
 

@@ -111,7 +111,7 @@ type Refusal struct {
 func (r *Refusal) Error() string { return r.String() }
 
 func newRefusal(reason backup.ObstacleReason, message, remedy string) error {
-	return &Refusal{Obstacle: backup.Obstacle{Reason: reason, Message: message, Remedy: remedy}}
+	return &Refusal{Obstacle: backup.NewObstacle(reason, message, remedy)}
 }
 
 // Make plans the restore of a whole server from a store. It returns the plan, and the logins, jobs and certificates to

@@ -96,12 +96,10 @@ func (l Lineage) checkNamedArchive(namedID string, chosen archiveContents) error
 		return nil
 	}
 
-	return &Refusal{Archives: []string{chosen.ID}, Obstacle: backup.Obstacle{
-		Reason:  backup.ObstacleSeveralArchives,
-		Message: fmt.Sprintf("archive %s is asked for, but a later server has replaced it with %s", namedID, chosen),
-		Remedy: "to restore " + namedID + " all the same, delete the server, " +
-			"and create it again with that archive in spec.restoreFrom",
-	}}
+	return &Refusal{Archives: []string{chosen.ID}, Obstacle: backup.NewObstacle(backup.ObstacleSeveralArchives,
+		fmt.Sprintf("archive %s is asked for, but a later server has replaced it with %s", namedID, chosen),
+		"to restore "+namedID+" all the same, delete the server, "+
+			"and create it again with that archive in spec.restoreFrom")}
 }
 
 // likeliestFirst moves the newest archive that has not begun empty to the front. That is the newest one which shares a

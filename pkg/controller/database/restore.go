@@ -447,7 +447,7 @@ func (p restorePass) obstructedOutcome(obstacles []backup.Obstacle) outcome {
 
 		texts = append(texts, obstacle.String())
 		facts = append(facts, obstacle.Message)
-		steps = append(steps, advice.Legacy(obstacle.Remedy).Steps()...)
+		steps = append(steps, obstacle.Explanation().Steps...)
 	}
 
 	message := strings.Join(texts, "\n")

@@ -239,7 +239,7 @@ func (p pass) obstructedStatus(report backup.RecoveryReport) *v1alpha1.ServerRes
 	}
 
 	reason := v1alpha1.ReasonServerRestoreBlocked
-	steps := advice.Legacy(obstacle.Remedy).Steps()
+	steps := obstacle.Explanation().Steps
 	deleteServer := p.server.AdviceObject().Delete()
 
 	switch obstacle.Reason {

@@ -94,7 +94,7 @@ func (p pass) obstructedRebuildStatus(obstacle backup.Obstacle, archives []strin
 	}
 
 	reason := v1alpha1.ReasonServerRestoreBlocked
-	explanation := advice.Say(obstacle.Message, advice.Legacy(obstacle.Remedy).Steps()...)
+	explanation := obstacle.Explanation()
 	add := func(steps ...advice.Step) { explanation.Steps = append(explanation.Steps, steps...) }
 
 	switch obstacle.Reason { //nolint:exhaustive // the remedy of any other obstacle says all

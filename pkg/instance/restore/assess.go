@@ -47,11 +47,7 @@ func (a *assessment) hasObstacle(reason backup.ObstacleReason) bool {
 }
 
 func (a *assessment) addObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) {
-	a.Obstacles = append(a.Obstacles, backup.Obstacle{
-		Reason:  reason,
-		Message: fmt.Sprintf(format, args...),
-		Remedy:  remedy,
-	})
+	a.Obstacles = append(a.Obstacles, backup.NewObstacle(reason, fmt.Sprintf(format, args...), remedy))
 }
 
 // assessRestore plans a restore, and collects the obstacles that keep it from starting. It changes nothing. If

@@ -41,42 +41,35 @@ type Target struct {
 // lower edition, a missing certificate, or too little space. Each obstacle appears once.
 func Check(steps []chain.Step, target Target) (obstacles []backup.Obstacle) {
 	add := func(o backup.Obstacle) {
-		if !slices.Contains(obstacles, o) {
+		if !slices.ContainsFunc(obstacles, o.Equal) {
 			obstacles = append(obstacles, o)
 		}
 	}
 	for i := range steps {
 		set := &steps[i].Set
 		if majorVersion(set.Version) > majorVersion(target.Version) && majorVersion(target.Version) > 0 {
-			add(backup.Obstacle{
-				Reason: backup.ObstacleVersion,
-				Message: fmt.Sprintf("SQL Server %d wrote these backups, and %s runs the older version %d",
+			add(backup.NewObstacle(backup.ObstacleVersion,
+				fmt.Sprintf("SQL Server %d wrote these backups, and %s runs the older version %d",
 					majorVersion(set.Version), target.Replica, majorVersion(target.Version)),
-				Remedy: "restore on a server of that version or a later one",
-			})
+				"restore on a server of that version or a later one"))
 		}
 
 		if limitation := target.whyEditionCannotOpen(set); limitation != "" {
-			add(backup.Obstacle{
-				Reason:  backup.ObstacleVersion,
-				Message: fmt.Sprintf("%s runs %s, which %s", target.Replica, target.Edition, limitation),
-				Remedy:  "restore on a server of a higher edition",
-			})
+			add(backup.NewObstacle(backup.ObstacleVersion,
+				fmt.Sprintf("%s runs %s, which %s", target.Replica, target.Edition, limitation),
+				"restore on a server of a higher edition"))
 		}
 
 		// The server needs the certificate of the database's encryption (TDE), and that of the backup's own.
 		for _, thumbprint := range []string{set.TDE, set.Encryptor} {
 			if thumbprint != "" && !target.hasCertificate(thumbprint) {
-				add(backup.Obstacle{
-					Reason: backup.ObstacleCertificate,
-					Message: fmt.Sprintf(
-						"the backups are encrypted, and %s lacks the certificate with the thumbprint 0x%s",
-						target.Replica, thumbprint,
-					),
-					Remedy: target.certificateRemedy(thumbprint),
+				obstacle := backup.NewObstacle(backup.ObstacleCertificate,
+					fmt.Sprintf("the backups are encrypted, and %s lacks the certificate with the thumbprint 0x%s",
+						target.Replica, thumbprint),
+					target.certificateRemedy(thumbprint))
+				obstacle.Thumbprint = thumbprint
 
-					Thumbprint: thumbprint,
-				})
+				add(obstacle)
 			}
 		}
 	}

@@ -173,13 +173,12 @@ func (a *assessment) avoidMissingCertificates(source backup.Source) {
 // refuseBackupsEndEarly adds the obstacle that the backups end too early, at backupsEnd. goal describes what the user
 // has asked for, such as "its present state".
 func (a *assessment) refuseBackupsEndEarly(backupsEnd time.Time, goal string) {
-	a.Obstacles = append(a.Obstacles, backup.Obstacle{
-		Reason:  backup.ObstacleTime,
-		Message: "cannot restore " + a.Database + " to " + goal,
-		Before:  backupsEnd,
-		Remedy: "to accept the older state that the backups have, use --at " + humanize.Exact(backupsEnd) +
-			", or that time in restoreFrom.pointInTime",
-	})
+	obstacle := backup.NewObstacle(backup.ObstacleTime, "cannot restore "+a.Database+" to "+goal,
+		"to accept the older state that the backups have, use --at "+humanize.Exact(backupsEnd)+
+			", or that time in restoreFrom.pointInTime")
+	obstacle.Before = backupsEnd
+
+	a.Obstacles = append(a.Obstacles, obstacle)
 }
 
 // backUpAndReassess backs up the live database because the archive does not reach the requested time, and then assesses

@@ -24,7 +24,7 @@ import (
 // newObstacle returns the error for something that a user must correct.
 func newObstacle(reason backup.ObstacleReason, remedy, format string, args ...any) error {
 	return &serverplan.Refusal{
-		Obstacle: backup.Obstacle{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy},
+		Obstacle: backup.NewObstacle(reason, fmt.Sprintf(format, args...), remedy),
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // growthTimeout is the time that the operator and a slow CSI driver get for an expansion.
@@ -31,19 +32,17 @@ func (s *Site) SpaceObstacle(kind v1alpha1.VolumeKind, size int64, message strin
 	pvcGiB := (size+size/10)>>30 + 1
 	pvcSize := fmt.Sprint(pvcGiB, "Gi")
 
-	obstacle := backup.Obstacle{
-		Reason:  backup.ObstacleSpace,
-		Message: message,
-		Remedy:  "enlarge the volumes: " + s.Commands.Resize(kind.SizeFlag(), pvcSize),
-	}
+	obstacle := backup.Obstacle{Reason: backup.ObstacleSpace, Message: message}
+	step := advice.Do("Enlarge the volumes", s.Commands.Resize(kind.SizeFlag(), pvcSize))
+
 	if growthLimit >= pvcGiB*gib {
 		obstacle.Volume = string(kind)
 		obstacle.GrowsTo = size
 	} else if growthLimit > 0 {
-		obstacle.Remedy = "let the volumes grow further: " + s.Commands.Resize(kind.MaxSizeFlag(), pvcSize)
+		step = advice.Do("Let the volumes grow further", s.Commands.Resize(kind.MaxSizeFlag(), pvcSize))
 	}
 
-	return obstacle
+	return obstacle.WithSteps(step)
 }
 
 // GrowthResolves reports whether there are obstacles and automatic growth of a volume removes all of them. An expansion
@@ -83,8 +82,11 @@ func (s *Site) AwaitGrowth(ctx context.Context, obstacles []backup.Obstacle, sho
 	for err == nil {
 		select {
 		case <-ctx.Done():
-			obstacle.Remedy = "the volume has not grown automatically; " +
-				"check that its StorageClass allows expansion, and " + obstacle.Remedy
+			step := obstacle.Steps[0]
+			step.Action = "The volume has not grown automatically; " +
+				"check that its StorageClass allows expansion, and enlarge the volumes"
+			obstacle.Steps = []advice.Step{step}
+			obstacle.Remedy = backup.RemedyOf(step)
 
 			return false
 		case <-tick.C:

@@ -50,6 +50,10 @@ func TestAwaitGrowth_EndsWithTheSpaceOrTheTimeout(t *testing.T) {
 				strings.Contains(remedy, "has not grown") != (c.took == growthTimeout) {
 				t.Errorf("%s: %s", name, remedy)
 			}
+
+			if steps := all[0].Explanation().Steps; !strings.Contains(steps[0].Command, "--storage 17Gi") {
+				t.Errorf("%s: the command is not apart from the action: %+v", name, steps)
+			}
 		})
 	}
 }
