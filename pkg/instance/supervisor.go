@@ -54,7 +54,8 @@ func (m *manager) runServerOnce(ctx context.Context, signals <-chan os.Signal) (
 		case <-process.Ended:
 			m.killRemainingProcesses(process)
 			m.Log.Error("SQL Server exited", "how", process.Describe(),
-				advice.LogKeyServerFailed, process.ExitCode() != 0 && !m.resetsSA)
+				advice.LogKeyServerFailed, process.ExitCode() != 0 && !m.resetsSA,
+				advice.LogKeyNodeProblem, sqlservr.NodeProblem(process))
 
 			if m.resetsSA {
 				// Some versions of SQL Server exit after they reset the password, with or without an error.
@@ -299,7 +300,8 @@ func (m *manager) stopServer(
 			m.killRemainingProcesses(process)
 			code := process.ExitCode()
 			hasFailed := code != 0 && code != exitCodeOfSIGTERM
-			m.Log.Info("SQL Server has stopped", "how", process.Describe(), advice.LogKeyServerFailed, hasFailed)
+			m.Log.Info("SQL Server has stopped", "how", process.Describe(),
+				advice.LogKeyServerFailed, hasFailed, advice.LogKeyNodeProblem, "")
 
 			if hasFailed {
 				return exit.Errorf(code, "sqlservr %s while it was told to stop", process.Describe())

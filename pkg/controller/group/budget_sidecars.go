@@ -18,7 +18,7 @@ import (
 // allow the eviction of all such pods at once, and of no other.
 func sidecarsMisleadBudget(sc *scope.Scope) bool {
 	return slices.ContainsFunc(sc.SidecarProblems, func(p scope.Problem) bool {
-		return workload.Ready(sc.Pods[p.Replica])
+		return workload.Ready(sc.Pods[p.Replica()])
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,7 +30,7 @@ func withCrashingSidecars(replicas ...string) status.GroupFacts {
 	for _, name := range replicas {
 		facts.Scope.Pods[name] = podstatetest.CrashingSidecar(name, statustest.Now)
 		facts.Scope.SidecarProblems = append(facts.Scope.SidecarProblems,
-			scope.Problem{Reason: v1alpha1.ReasonSidecarFailing, Replica: name})
+			scope.ProblemOf(v1alpha1.ReasonSidecarFailing, name, advice.Say("")))
 	}
 
 	facts.Scope.Pods["shop-0"].Labels = map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -31,7 +32,7 @@ func scopeWithFailingSidecars(failing ...string) *scope.Scope {
 
 	for _, name := range failing {
 		sc.SidecarProblems = append(sc.SidecarProblems,
-			scope.Problem{Reason: v1alpha1.ReasonSidecarFailing, Replica: name, Message: "sidecar agent fails"})
+			scope.ProblemOf(v1alpha1.ReasonSidecarFailing, name, advice.Say("sidecar agent fails")))
 	}
 
 	return sc

@@ -32,13 +32,9 @@ func (r *Runner) checkAddedVolumesUsable(ctx context.Context, sc *scope.Scope, o
 		}
 
 		if why != "" {
-			refusePods(sc, scope.Problem{
-				Reason:  v1alpha1.ReasonVolumePending,
-				Message: fmt.Sprintf("PVC %s cannot get a volume, so the running pods stay: %s", name, why),
-				Steps: []advice.Step{
-					advice.Do("Correct that, or remove spec.storage.volumes."+string(volume.Kind), sc.EditCommand()),
-				},
-			})
+			refusePods(sc, scope.NewProblem(v1alpha1.ReasonVolumePending,
+				fmt.Sprintf("PVC %s cannot get a volume, so the running pods stay: %s", name, why),
+				advice.Do("Correct that, or remove spec.storage.volumes."+string(volume.Kind), sc.EditCommand())))
 
 			return false, nil
 		}

@@ -17,7 +17,7 @@ func TestAnErrorAndAHarmlessProblemKeepNoServerFromStarting(t *testing.T) {
 	t.Parallel()
 
 	sc := &scope.Scope{BlocksPodCreation: true}
-	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "a setting has no effect"})
+	sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidSpec, "a setting has no effect"))
 
 	if hasFaultThatEndsWaking(sc) || isKeptFromStarting(sc, "shop-0", true) {
 		t.Error("the server counts as broken")

@@ -27,12 +27,10 @@ func whyNoContainedGroups(group *v1alpha1.SQLServerAvailabilityGroup) string {
 func reportListedSystemDatabases(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	for _, database := range group.Spec.Databases {
 		if ag.Contained(group.Contained()).IsSystemDatabase(database.Name) {
-			sc.AddProblem(scope.Problem{
-				Reason: v1alpha1.ReasonInvalidSpec,
-				Message: fmt.Sprintf(
+			sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidSpec,
+				fmt.Sprintf(
 					"spec.databases lists %s, a system database that the contained group has by itself", database.Name),
-				Steps: []advice.Step{advice.Do("Remove the entry", sc.EditCommand())},
-			})
+				advice.Do("Remove the entry", sc.EditCommand())))
 		}
 	}
 }

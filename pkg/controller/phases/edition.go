@@ -50,14 +50,10 @@ func whyGroupIsImpossible(group *v1alpha1.SQLServerAvailabilityGroup) (string, [
 // basicLimitProblems returns a problem for each limit of Standard edition that the spec exceeds.
 func basicLimitProblems(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) (problems []scope.Problem) {
 	for _, limit := range server.ExceededBasicLimits(group) {
-		problems = append(problems, scope.Problem{
-			Reason:  v1alpha1.ReasonInvalidSpec,
-			Message: limit.Sentence,
-			Steps: []advice.Step{
-				advice.Do(limit.InSpec, sc.EditCommand()),
-				advice.Do("For more, create a group with edition Enterprise", ""),
-			},
-		})
+		problems = append(problems, scope.NewProblem(v1alpha1.ReasonInvalidSpec,
+			limit.Sentence,
+			advice.Do(limit.InSpec, sc.EditCommand()),
+			advice.Do("For more, create a group with edition Enterprise", "")))
 	}
 
 	return problems

@@ -165,7 +165,7 @@ func TestAWrongPreferredPrimaryIsReportedWithTheRightNames(t *testing.T) {
 		t.Fatal(diff)
 	}
 
-	if message := sc.Problems[0].Message; !strings.Contains(message, sharedPrefix+"-1") {
+	if message := sc.Problems[0].Sentence; !strings.Contains(message, sharedPrefix+"-1") {
 		t.Errorf("the message lacks the replicas: %s", message)
 	}
 }

@@ -28,15 +28,13 @@ func (r *Runner) keepHealthPort(ctx context.Context, sc *scope.Scope, svc *corev
 
 	if currentPort := live.Spec.HealthCheckNodePort; currentPort != 0 && currentPort != wantedPort {
 		svc.Spec.HealthCheckNodePort = currentPort
-		sc.AddProblem(scope.Problem{
-			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: fmt.Sprintf(
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidSpec,
+			fmt.Sprintf(
 				"Service %s keeps healthCheckNodePort %d, because Kubernetes does not let it change to %d",
 				svc.Name, currentPort, wantedPort),
-			Steps: []advice.Step{advice.Do(fmt.Sprintf(
+			advice.Do(fmt.Sprintf(
 				"Put %d into the spec, or set externalTrafficPolicy to Cluster and then to Local again", currentPort,
-			), sc.EditCommand())},
-		})
+			), sc.EditCommand())))
 	}
 
 	return nil

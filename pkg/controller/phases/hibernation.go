@@ -65,7 +65,7 @@ func (r *Runner) AdvanceHibernation(ctx context.Context, sc *scope.Scope, server
 	}
 
 	if plan.IsStuck {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonEndNotProven, Message: plan.Status.Message})
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonEndNotProven, plan.Status.Message))
 	}
 
 	// A change of the status triggers no pass.

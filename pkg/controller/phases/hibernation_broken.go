@@ -41,7 +41,7 @@ func mayRunServer(sc *scope.Scope, pod *corev1.Pod) bool {
 // counts as one, because the checks that have found the cause do not run under it.
 func isKeptFromStarting(sc *scope.Scope, replica string, hasWaitedTooLong bool) bool {
 	return sc.Lifecycle.KeepsServersDown() || slices.ContainsFunc(sc.Problems, func(problem scope.Problem) bool {
-		concernsReplica := problem.Replica == replica || problem.BlocksPods
+		concernsReplica := problem.Replica() == replica || problem.BlocksPods
 
 		return concernsReplica && !problem.IsBeingRetried && (preventsStart(problem) || hasWaitedTooLong)
 	})

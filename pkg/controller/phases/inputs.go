@@ -24,10 +24,8 @@ func (r *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 			return err
 		}
 	} else if _, err := v1alpha1.ParseRequest(sc.Resource.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {
-		sc.AddProblem(scope.Problem{
-			Reason:  v1alpha1.ReasonInvalidAnnotation,
-			Message: err.Error() + ". The request is ignored",
-		})
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidAnnotation,
+			err.Error()+". The request is ignored"))
 	}
 
 	return r.Secrets.CheckSASecret(ctx, sc)
@@ -50,11 +48,9 @@ func reportInvalidGroupSettings(group *v1alpha1.SQLServerAvailabilityGroup, sc *
 
 	for _, name := range preferred {
 		if !slices.Contains(group.ReplicaNames(), name) {
-			sc.AddProblem(scope.Problem{
-				Reason: v1alpha1.ReasonInvalidSpec,
-				Message: fmt.Sprintf("spec.%s %s %q, which is not a replica. The replicas are %v",
-					field, verb, name, group.ReplicaNames()),
-			})
+			sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidSpec,
+				fmt.Sprintf("spec.%s %s %q, which is not a replica. The replicas are %v",
+					field, verb, name, group.ReplicaNames())))
 		}
 	}
 }
@@ -63,28 +59,22 @@ func reportInvalidGroupSettings(group *v1alpha1.SQLServerAvailabilityGroup, sc *
 // annotations cannot be parsed, or if the request is of an unsupported kind.
 func reportInvalidGroupAnnotations(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if _, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced]); err != nil {
-		sc.AddProblem(scope.Problem{
-			Reason: v1alpha1.ReasonInvalidAnnotation,
-			Message: err.Error() +
-				". No replica is promoted until the annotation is readable",
-		})
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidAnnotation,
+			err.Error()+
+				". No replica is promoted until the annotation is readable"))
 	}
 
 	request, err := v1alpha1.ParseRequest(group.Annotations[v1alpha1.AnnotationRequest])
 	if err != nil {
-		sc.AddProblem(scope.Problem{
-			Reason:  v1alpha1.ReasonInvalidAnnotation,
-			Message: err.Error() + ". The request is ignored",
-		})
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidAnnotation,
+			err.Error()+". The request is ignored"))
 	}
 
 	if request != nil && !requests.Supported(server.Of(group), request.Kind) {
-		sc.AddProblem(scope.Problem{
-			Reason: v1alpha1.ReasonInvalidAnnotation,
-			Message: fmt.Sprintf(
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidAnnotation,
+			fmt.Sprintf(
 				"annotation %s has a request of the kind %q, which this operator does not support. "+
 					"The request is ignored",
-				v1alpha1.AnnotationRequest, request.Kind),
-		})
+				v1alpha1.AnnotationRequest, request.Kind)))
 	}
 }

@@ -48,13 +48,11 @@ func (r *Runner) podOptions(ctx context.Context, sc *scope.Scope, replica string
 // pod is outdated, does not run or is about to be rebuilt, so that a healthy resource causes no requests.
 func (r *Runner) phaseReferences(ctx context.Context, sc *scope.Scope) error {
 	if _, invalid := sc.Server.AccountMetadata(); len(invalid) > 0 {
-		sc.AddProblem(scope.Problem{
-			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: fmt.Sprintf(
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidSpec,
+			fmt.Sprintf(
 				"spec.serviceAccount has labels or annotations that Kubernetes does not accept, "+
 					"and that are left out: %s", strings.Join(invalid, ", ")),
-			Steps: []advice.Step{advice.Do("Correct them", sc.EditCommand())},
-		})
+			advice.Do("Correct them", sc.EditCommand())))
 	}
 
 	needsCheck := len(sc.Outdated) > 0 || hasRebuildFence(sc)
@@ -96,13 +94,11 @@ func (r *Runner) reportIgnoredPod(sc *scope.Scope, pod *corev1.Pod) {
 	sc.Requeue(scope.InputRecheck)
 
 	if r.Clock.Since(pod.CreationTimestamp.Time) > workload.SchedulerTimeout {
-		sc.AddProblem(scope.Problem{
-			Reason:  v1alpha1.ReasonUnschedulable,
-			Replica: pod.Name,
-			Title:   "scheduler not responding",
-			Message: "the scheduler " + pod.Spec.SchedulerName + " has not looked at the pod",
-			Steps:   []advice.Step{advice.Do("Check that it runs, or correct spec.schedulerName", sc.EditCommand())},
-		})
+		sc.AddProblem(scope.ProblemOf(v1alpha1.ReasonUnschedulable, pod.Name, advice.Explanation{
+			Title:    "scheduler not responding",
+			Sentence: "the scheduler " + pod.Spec.SchedulerName + " has not looked at the pod",
+			Steps:    []advice.Step{advice.Do("Check that it runs, or correct spec.schedulerName", sc.EditCommand())},
+		}))
 	}
 }
 

@@ -29,7 +29,7 @@ func (r *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 	affected := slices.Concat(slices.Collect(maps.Values(placement.ReplicasBySharedNode(sc.Pods)))...)
 	for _, problem := range sc.Problems {
 		if isAboutUnschedulablePod(sc, problem) {
-			affected = append(affected, problem.Replica)
+			affected = append(affected, problem.Replica())
 		}
 	}
 
@@ -46,9 +46,9 @@ func (r *Runner) phasePlacement(ctx context.Context, sc *scope.Scope) error {
 
 	// If a pod is waiting for a particular node, its problem says that instead.
 	for i, problem := range sc.Problems {
-		if wait := layout.DescribeWaitForDrainedNode(problem.Replica); wait != nil &&
+		if wait := layout.DescribeWaitForDrainedNode(problem.Replica()); wait != nil &&
 			isAboutUnschedulablePod(sc, problem) {
-			sc.Problems[i] = scope.ProblemOf(problem.Reason, problem.Replica, *wait)
+			sc.Problems[i] = scope.ProblemOf(problem.Reason, problem.Replica(), *wait)
 		}
 	}
 
@@ -77,7 +77,7 @@ func (r *Runner) findDrainingNodes(ctx context.Context, sc *scope.Scope) error {
 
 // isAboutUnschedulablePod reports whether the problem says that an existing pod cannot be scheduled.
 func isAboutUnschedulablePod(sc *scope.Scope, problem scope.Problem) bool {
-	return problem.Reason == v1alpha1.ReasonUnschedulable && sc.Pods[problem.Replica] != nil
+	return problem.Reason == v1alpha1.ReasonUnschedulable && sc.Pods[problem.Replica()] != nil
 }
 
 // readLayout reads what is needed to explain where pods can run: all nodes, and the node affinity of the volumes of the

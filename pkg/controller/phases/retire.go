@@ -107,14 +107,10 @@ func (r *Runner) deleteByUID(ctx context.Context, object client.Object) error {
 // entries, or the removal of a replica without a confirmation.
 func reportIgnoredReplicaChanges(group *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if why := group.Reordered(); why != "" {
-		sc.AddProblem(scope.Problem{
-			Reason: v1alpha1.ReasonReplicasReordered,
-			Message: "spec.replicas has no effect, because " + why +
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonReplicasReordered,
+			"spec.replicas has no effect, because "+why+
 				". A replica belongs to its position in the list",
-			Steps: []advice.Step{
-				advice.Do("Restore the order, and remove entries only from the end", sc.EditCommand()),
-			},
-		})
+			advice.Do("Restore the order, and remove entries only from the end", sc.EditCommand())))
 
 		return
 	}
@@ -132,15 +128,11 @@ func reportIgnoredReplicaChanges(group *v1alpha1.SQLServerAvailabilityGroup, sc 
 
 	if len(unconfirmed) > 0 {
 		commands := advice.For(group.Namespace, group.Name)
-		sc.AddProblem(scope.Problem{
-			Reason: v1alpha1.ReasonScaleDownNotConfirmed,
-			Message: fmt.Sprintf(
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonScaleDownNotConfirmed,
+			fmt.Sprintf(
 				"spec.replicas does not list %s, and the operator removes no replica without a confirmation",
 				strings.Join(unconfirmed, ", ")),
-			Steps: []advice.Step{
-				advice.Do("To remove", commands.Scale(len(group.Spec.Replicas))),
-				advice.Do("To keep", commands.Scale(len(group.Spec.Replicas)+len(unconfirmed))),
-			},
-		})
+			advice.Do("To remove", commands.Scale(len(group.Spec.Replicas))),
+			advice.Do("To keep", commands.Scale(len(group.Spec.Replicas)+len(unconfirmed)))))
 	}
 }

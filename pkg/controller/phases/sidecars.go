@@ -23,8 +23,7 @@ func (r *Runner) inspectSidecars(sc *scope.Scope, pod *corev1.Pod) {
 		return
 	}
 
-	sc.SidecarProblems = append(sc.SidecarProblems,
-		scope.Problem{Reason: trouble.Reason, Replica: pod.Name, Message: trouble.Sentence})
+	sc.SidecarProblems = append(sc.SidecarProblems, scope.Problem{Finding: trouble.Of(pod.Name)})
 	// No event tells that a restarted sidecar has now run for long enough.
 	sc.Requeue(workload.SidecarSettleTime)
 }

@@ -165,14 +165,11 @@ func (r *Runner) reconcileStorageClass(
 		return err
 	}
 
-	sc.AddProblem(scope.Problem{
-		Reason:  v1alpha1.ReasonVolumePending,
-		Replica: replica,
-		Message: fmt.Sprintf(
+	sc.AddProblem(scope.ProblemOf(v1alpha1.ReasonVolumePending, replica, advice.Say(
+		fmt.Sprintf(
 			"PVC %s has StorageClass %q, but the spec says %q. It has no volume and holds no data",
 			claim.Name, *claim.Spec.StorageClassName, *wantedClass),
-		Steps: []advice.Step{advice.Do("To replace it", advice.On(claim.Namespace, "pvc", claim.Name).Delete())},
-	})
+		advice.Do("To replace it", advice.On(claim.Namespace, "pvc", claim.Name).Delete()))))
 
 	return nil
 }
@@ -257,10 +254,8 @@ func reportExpansion(sc *scope.Scope, volumeName string, claim *corev1.Persisten
 	sc.Requeue(resizeRecheck)
 
 	if why := workload.ResizeError(claim); why != "" {
-		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
-			Reason:  v1alpha1.ReasonResizeInProgress,
-			Message: fmt.Sprintf("PVC %s: %s", claim.Name, strings.TrimSuffix(why, ".")+hint),
-		})
+		sc.CannotGrow = append(sc.CannotGrow, scope.NewProblem(v1alpha1.ReasonResizeInProgress,
+			fmt.Sprintf("PVC %s: %s", claim.Name, strings.TrimSuffix(why, ".")+hint)))
 	}
 }
 
@@ -297,11 +292,9 @@ func (r *Runner) startExpansion(
 
 	if !allowed {
 		sc.VolumeNotes[volumeName] = events.Shorten(whyNot)
-		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
-			Reason: v1alpha1.ReasonExpansionUnsupported,
-			Message: fmt.Sprintf(
-				"PVC %s cannot grow from %s to %s: %s", claim.Name, oldSize.String(), newSize.String(), whyNot),
-		})
+		sc.CannotGrow = append(sc.CannotGrow, scope.NewProblem(v1alpha1.ReasonExpansionUnsupported,
+			fmt.Sprintf(
+				"PVC %s cannot grow from %s to %s: %s", claim.Name, oldSize.String(), newSize.String(), whyNot)))
 
 		return nil
 	}

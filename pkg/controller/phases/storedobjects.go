@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // phaseStoredObjects finds out which pods can be created although an earlier phase has failed to write its objects. A
@@ -61,10 +62,7 @@ func (r *Runner) readOwnObject(ctx context.Context, sc *scope.Scope, name string
 // reportUnwrittenObject says for which object a replica without a pod waits, if there is one.
 func reportUnwrittenObject(sc *scope.Scope, replica string) {
 	if object := sc.UnwrittenObjects[replica]; object != "" {
-		sc.AddProblem(scope.Problem{
-			Reason:  v1alpha1.ReasonControllerError,
-			Replica: replica,
-			Message: "it gets no pod until the operator can write " + object,
-		})
+		sc.AddProblem(scope.ProblemOf(v1alpha1.ReasonControllerError, replica,
+			advice.Say("it gets no pod until the operator can write "+object)))
 	}
 }

@@ -171,15 +171,11 @@ func (r *Runner) noteTrial(sc *scope.Scope, record *v1alpha1.TemplateStatus, upd
 
 	// No pod is left that would show the failure.
 	if record.Failure != "" && record.TrialReplica == "" && len(sc.Trial.Updated) == 0 {
-		sc.AddProblem(scope.Problem{
-			Reason:  v1alpha1.ReasonInvalidSpec,
-			Message: record.Failure + ". The replicas keep their earlier settings",
-			Steps: []advice.Step{
-				advice.Do("Undo the change", sc.EditCommand()),
-				advice.Do("Try it again",
-					advice.For(sc.Server.Namespace, sc.Server.Name).RestartReplica(lastSecondaryOrPrimary(sc))),
-			},
-		})
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidSpec,
+			record.Failure+". The replicas keep their earlier settings",
+			advice.Do("Undo the change", sc.EditCommand()),
+			advice.Do("Try it again",
+				advice.For(sc.Server.Namespace, sc.Server.Name).RestartReplica(lastSecondaryOrPrimary(sc)))))
 	}
 }
 

@@ -46,14 +46,10 @@ func refuseVolumeOfOtherEdition(sc *scope.Scope, replica string, claim *corev1.P
 	// Only a person knows whether the volume is fit, and a safe cure would hide the other step.
 	keep.Risk = advice.RiskDataLoss
 
-	sc.AddProblem(scope.Problem{
-		Reason:  v1alpha1.ReasonInvalidSpec,
-		Replica: replica,
-		Message: "PVC " + claim.Name + " " + why,
-		Steps: []advice.Step{
-			keep, advice.Do("Otherwise replace it", volume.Delete()).Losing("that deletes what it holds"),
-		},
-	})
+	sc.AddProblem(scope.ProblemOf(v1alpha1.ReasonInvalidSpec, replica, advice.Say(
+		"PVC "+claim.Name+" "+why,
+		keep,
+		advice.Do("Otherwise replace it", volume.Delete()).Losing("that deletes what it holds"))))
 	sc.Requeue(scope.InputRecheck)
 
 	return true

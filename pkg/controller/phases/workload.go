@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 )
 
 const (
@@ -94,7 +95,7 @@ func (r *Runner) carryOutPodPlan(ctx context.Context, sc *scope.Scope, replica s
 	}
 
 	rejections := sc.ProblemsThat(func(problem scope.Problem) bool {
-		return problem.Replica == replica && problem.Reason == v1alpha1.ReasonInvalidSpec
+		return problem.Replica() == replica && problem.Reason == v1alpha1.ReasonInvalidSpec
 	})
 	isClaimRejected := facts.Pod == nil && facts.Claim == nil && len(rejections) > 0
 
@@ -186,7 +187,7 @@ func (r *Runner) pullDigest(sc *scope.Scope) string {
 
 // newPodMayFixPull reports whether a pod is not running because an image pull fails, and a new pod would pull with
 // different settings. It compares digests instead of pod specs, because admission may have changed the pod.
-func (r *Runner) newPodMayFixPull(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
+func (r *Runner) newPodMayFixPull(sc *scope.Scope, pod *corev1.Pod, trouble *diagnosis.Finding) bool {
 	pullFails := trouble != nil &&
 		trouble.Reason == v1alpha1.ReasonImagePullFailed &&
 		!workload.HasRunningContainer(pod)

@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
@@ -78,7 +79,7 @@ func (r *Runner) inspectPod(
 }
 
 // reportTrouble records why a pod does not run, with what the PVCs and the spec add to that. trouble may be nil.
-func (r *Runner) reportTrouble(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) {
+func (r *Runner) reportTrouble(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, trouble *diagnosis.Finding) {
 	isBeingRetried := trouble == nil
 	if isBeingRetried {
 		if trouble = workload.DiagnoseRetry(pod, r.Clock.Now()); trouble == nil {
@@ -113,7 +114,7 @@ func (r *Runner) reportTrouble(ctx context.Context, sc *scope.Scope, pod *corev1
 }
 
 // blameSetting names spec.mssqlConf as the cause of a failed start, if SQL Server's error has one of its settings.
-func blameSetting(sc *scope.Scope, trouble workload.Trouble) *workload.Trouble {
+func blameSetting(sc *scope.Scope, trouble diagnosis.Finding) *diagnosis.Finding {
 	settings, _ := config.UsableSettings(sc.Server.Spec.MSSQLConf)
 
 	for _, name := range slices.Sorted(maps.Keys(settings)) {

@@ -115,29 +115,23 @@ func (s *Scope) ExpectData() error {
 // reportIneffectiveSettings adds a problem for the entries of mssqlConf and additionalEnvVars that have no effect.
 func reportIneffectiveSettings(sc *Scope) {
 	if _, leftOut := config.UsableSettings(sc.Server.Spec.MSSQLConf); len(leftOut) > 0 {
-		sc.AddProblem(Problem{
-			Reason:  v1alpha1.ReasonInvalidSpec,
-			Message: "settings that have no effect: " + strings.Join(leftOut, "; "),
-		})
+		sc.AddProblem(NewProblem(v1alpha1.ReasonInvalidSpec,
+			"settings that have no effect: "+strings.Join(leftOut, "; ")))
 	}
 
 	if reserved := matchingVariableNames(
 		sc.Server.Spec.AdditionalEnvVars, desired.IsPodIdentityVariable,
 	); len(reserved) > 0 {
-		sc.AddProblem(Problem{
-			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: "additionalEnvVars cannot set " + strings.Join(reserved, ", ") +
-				": the operator sets the variables that identify a pod. Remove them, or choose other names",
-		})
+		sc.AddProblem(NewProblem(v1alpha1.ReasonInvalidSpec,
+			"additionalEnvVars cannot set "+strings.Join(reserved, ", ")+
+				": the operator sets the variables that identify a pod. Remove them, or choose other names"))
 	}
 
 	if unread := matchingVariableNames(sc.Server.Spec.AdditionalEnvVars, isEntryPointVariable); len(unread) > 0 {
-		sc.AddProblem(Problem{
-			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: "additionalEnvVars: " + strings.Join(unread, ", ") +
-				" have no effect, because the instance manager replaces the image's entry point, which reads them. " +
-				"List databases in spec.databases, and create logins with T-SQL",
-		})
+		sc.AddProblem(NewProblem(v1alpha1.ReasonInvalidSpec,
+			"additionalEnvVars: "+strings.Join(unread, ", ")+
+				" have no effect, because the instance manager replaces the image's entry point, which reads them. "+
+				"List databases in spec.databases, and create logins with T-SQL"))
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -26,7 +27,7 @@ func (s *Scope) NoteManager(replica string, manager ag.ManagerStatus) {
 	}
 
 	for _, text := range manager.Problems {
-		s.AddProblem(Problem{Reason: v1alpha1.ReasonServerHindered, Replica: replica, Message: text})
+		s.AddProblem(ProblemOf(v1alpha1.ReasonServerHindered, replica, advice.Say(text)))
 	}
 }
 
@@ -43,10 +44,7 @@ func (s *Scope) NoteManagers(snapshot ag.Snapshot) {
 func (s *Scope) NoteStrayFiles(replica string, manager ag.ManagerStatus) {
 	if text := s.describeStrayFiles(replica, manager); text != "" {
 		// Data at risk comes first: the first problem gives the condition its reason, and a long message is cut.
-		s.Problems = slices.Insert(s.Problems, 0, Problem{
-			Reason:  v1alpha1.ReasonFilesOutsideVolumes,
-			Replica: replica,
-			Message: text,
-		})
+		s.Problems = slices.Insert(s.Problems, 0,
+			ProblemOf(v1alpha1.ReasonFilesOutsideVolumes, replica, advice.Say(text)))
 	}
 }

@@ -7,17 +7,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 )
 
-// Problem is a fault that the operator cannot fix by itself.
+// Problem is a fault that the operator cannot fix by itself, and what it prevents.
 type Problem struct {
-	// Reason is one of v1alpha1's constants.
-	Reason string
-	// Replica is the affected replica, or "" if the problem concerns the whole resource.
-	Replica string
-	// Title, Message, Error and Steps are the parts of an [advice.Explanation].
-	Title   string
-	Message string
-	Error   string
-	Steps   []advice.Step
+	// Finding is about one replica, or about the whole resource.
+	diagnosis.Finding
 	// BlocksPods is true if no new pod is created, or none could start, while the problem lasts.
 	BlocksPods bool
 	// BlocksEmptyReplicas is true if a replica could not start on an empty volume, even if the others can.
@@ -26,25 +19,32 @@ type Problem struct {
 	IsBeingRetried bool
 }
 
-// ProblemOf returns a problem of a replica, or of the whole resource if replica is "".
-func ProblemOf(reason, replica string, e advice.Explanation) Problem {
-	return Problem{
-		Reason:  reason,
-		Replica: replica,
-		Title:   e.Title,
-		Message: e.Sentence,
-		Error:   e.Error,
-		Steps:   e.Steps,
-	}
+// NewProblem returns a problem of the whole resource.
+func NewProblem(reason, sentence string, steps ...advice.Step) Problem {
+	return ProblemOf(reason, "", advice.Say(sentence, steps...))
 }
 
-// Explanation returns what is wrong and what to do.
-func (p Problem) Explanation() advice.Explanation {
-	return advice.Explanation{Title: p.Title, Sentence: p.Message, Error: p.Error, Steps: p.Steps}
+// ProblemOf returns a problem of a replica, or of the whole resource if replica is "".
+func ProblemOf(reason, replica string, explanation advice.Explanation) Problem {
+	finding := diagnosis.Finding{Reason: reason, Explanation: explanation}
+	if replica != "" {
+		finding = finding.Of(replica)
+	}
+
+	return Problem{Finding: finding}
+}
+
+// Replica returns the affected replica, or "" if the problem concerns the whole resource.
+func (p Problem) Replica() string {
+	if len(p.Replicas) == 0 {
+		return ""
+	}
+
+	return p.Replicas[0]
 }
 
 // AffectsPods reports whether the problem concerns the pod of a replica, or blocks all new pods.
-func (p Problem) AffectsPods() bool { return p.Replica != "" || p.BlocksPods }
+func (p Problem) AffectsPods() bool { return p.Replica() != "" || p.BlocksPods }
 
 // BlocksRebuild reports whether a replica that gives up its volume would not come back.
 func (p Problem) BlocksRebuild() bool { return p.BlocksPods || p.BlocksEmptyReplicas }
@@ -60,17 +60,10 @@ func (s *Scope) ArePodsRefused() bool {
 	return slices.ContainsFunc(s.Problems, func(p Problem) bool { return p.BlocksPods })
 }
 
-// Findings returns the problems as findings.
-func Findings(problems []Problem) []diagnosis.Finding {
-	var findings []diagnosis.Finding
-
+// Findings returns the findings of the problems.
+func Findings(problems []Problem) (findings []diagnosis.Finding) {
 	for _, problem := range problems {
-		finding := diagnosis.Finding{Reason: problem.Reason, Explanation: problem.Explanation()}
-		if problem.Replica != "" {
-			finding.Replicas = []string{problem.Replica}
-		}
-
-		findings = append(findings, finding)
+		findings = append(findings, problem.Finding)
 	}
 
 	return findings

@@ -29,7 +29,7 @@ func RestartRefusal(request *v1alpha1.Request, group *v1alpha1.SQLServerAvailabi
 	}
 
 	if request.Target != "" && !slices.Contains(group.ReplicaNames(), request.Target) {
-		return &Problem{Reason: ag.ReasonUnknownReplica, Message: fmt.Sprintf("there is no replica %s", request.Target)}
+		return new(NewProblem(ag.ReasonUnknownReplica, fmt.Sprintf("there is no replica %s", request.Target)))
 	}
 
 	if refusal := refusalForFence(request, group); refusal != nil {
@@ -43,10 +43,8 @@ func RestartRefusal(request *v1alpha1.Request, group *v1alpha1.SQLServerAvailabi
 
 	primary := group.Status.PrimaryReplica
 	if request.ExpectedPrimary != "" && primary != "" && primary != request.ExpectedPrimary {
-		return &Problem{
-			Reason:  ag.ReasonStaleView,
-			Message: fmt.Sprintf("the primary is %s, not %s", primary, request.ExpectedPrimary),
-		}
+		return new(NewProblem(ag.ReasonStaleView,
+			fmt.Sprintf("the primary is %s, not %s", primary, request.ExpectedPrimary)))
 	}
 
 	return nil
@@ -57,22 +55,18 @@ func RestartRefusal(request *v1alpha1.Request, group *v1alpha1.SQLServerAvailabi
 func refusalForFence(request *v1alpha1.Request, group *v1alpha1.SQLServerAvailabilityGroup) *Problem {
 	fenced, err := v1alpha1.ParseFenced(group.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
-		return &Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error()}
+		return new(NewProblem(v1alpha1.ReasonInvalidAnnotation, err.Error()))
 	}
 
 	for _, fence := range fenced {
 		if request.Target == fence.Replica {
-			return &Problem{
-				Reason:  v1alpha1.ReasonReplicaFenced,
-				Message: fence.Replica + " is fenced, so its server stays stopped",
-			}
+			return new(NewProblem(v1alpha1.ReasonReplicaFenced,
+				fence.Replica+" is fenced, so its server stays stopped"))
 		}
 
 		if request.Target == "" && slices.Contains(group.ReplicaNames(), fence.Replica) {
-			return &Problem{
-				Reason:  v1alpha1.ReasonReplicaFenced,
-				Message: fence.Replica + " is fenced, and the others cannot be restarted one at a time without it",
-			}
+			return new(NewProblem(v1alpha1.ReasonReplicaFenced,
+				fence.Replica+" is fenced, and the others cannot be restarted one at a time without it"))
 		}
 	}
 

@@ -26,12 +26,10 @@ func (s *Scope) RefuseRestartThatLosesFiles(managerOf func(replica string) ag.Ma
 		}
 
 		// Older plugins show only the message, so it has the remedy too.
-		s.RestartRefused = &Problem{
-			Reason: v1alpha1.ReasonFilesOutsideVolumes,
-			Message: fmt.Sprintf("%s is not restarted without a consent to lose files: %s. "+
+		s.RestartRefused = new(NewProblem(v1alpha1.ReasonFilesOutsideVolumes,
+			fmt.Sprintf("%s is not restarted without a consent to lose files: %s. "+
 				"To give them up, confirm this with a plugin newer than 0.4.0: %s",
-				replica, files, advice.For(s.Server.Namespace, s.Server.Name).RestartReplica(replica)),
-		}
+				replica, files, advice.For(s.Server.Namespace, s.Server.Name).RestartReplica(replica))))
 
 		// If one of these replicas is also outdated for another reason, the next pass finds it again.
 		s.Outdated = slices.DeleteFunc(s.Outdated, func(name string) bool {

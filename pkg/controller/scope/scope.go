@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -127,12 +128,12 @@ func (s *Scope) AddProblem(p Problem) {
 
 // AddTrouble records why a replica's pod does not run. It does nothing if trouble is nil, or only follows from the loss
 // of the replica's volume.
-func (s *Scope) AddTrouble(replica string, trouble *workload.Trouble) {
+func (s *Scope) AddTrouble(replica string, trouble *diagnosis.Finding) {
 	if trouble == nil || s.isExplainedByVolumeLoss(replica, trouble.Reason) {
 		return
 	}
 
-	problem := ProblemOf(trouble.Reason, replica, trouble.Explanation)
+	problem := Problem{Finding: trouble.Of(replica)}
 
 	// The usual cures replace the pod, which may be all that keeps a deleted PVC.
 	if s.Lost[replica] != nil {
@@ -146,7 +147,10 @@ func (s *Scope) AddTrouble(replica string, trouble *workload.Trouble) {
 
 // Refuse records a problem that blocks the creation of pods.
 func (s *Scope) Refuse(reason, sentence string, steps ...advice.Step) {
-	s.AddProblem(Problem{Reason: reason, Message: sentence, Steps: steps, BlocksPods: true})
+	s.AddProblem(Problem{
+		Finding:    diagnosis.New(reason, diagnosis.NoImpact, sentence, steps...),
+		BlocksPods: true,
+	})
 }
 
 // CanCreatePod reports whether a new pod of the replica would have the objects that it needs.
@@ -280,13 +284,11 @@ func (s *Scope) ReplaceReason(replica string) string {
 func (s *Scope) NoteLostPassword(reason, secret, fault string, remedy advice.Step) {
 	s.LostSecret = secret
 	s.Requeue(InputRecheck)
-	s.AddProblem(Problem{
-		Reason: reason,
-		Message: fmt.Sprintf(
+	s.AddProblem(NewProblem(reason,
+		fmt.Sprintf(
 			"Secret %s with the password of sa %s. SQL Server keeps its password and pods still start, "+
 				"but rollouts wait", secret, fault),
-		Steps: []advice.Step{remedy},
-	})
+		remedy))
 }
 
 // HasStarted reports whether a server of the resource has ever run successfully.

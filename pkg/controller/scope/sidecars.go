@@ -41,15 +41,15 @@ func (s *Scope) WhySidecarsHoldRollout() string {
 		pod := s.Pods[replica]
 		hasOtherSettings := pod != nil && pod.Annotations[v1alpha1.AnnotationDigest] != s.PodDigest(replica)
 
-		return hasOtherSettings && !slices.ContainsFunc(failing, func(p Problem) bool { return p.Replica == replica })
+		return hasOtherSettings && !slices.ContainsFunc(failing, func(p Problem) bool { return p.Replica() == replica })
 	})
 	if !couldSpread {
 		return ""
 	}
 
 	for _, problem := range s.SidecarProblems {
-		if !slices.Contains(s.Outdated, problem.Replica) {
-			return "on " + problem.Replica + ", " + problem.Message
+		if !slices.Contains(s.Outdated, problem.Replica()) {
+			return "on " + problem.Replica() + ", " + problem.Sentence
 		}
 	}
 
@@ -58,7 +58,7 @@ func (s *Scope) WhySidecarsHoldRollout() string {
 
 // failingSidecarsReason returns the reason of the condition SidecarsReady while a sidecar fails.
 func (s *Scope) failingSidecarsReason() string {
-	isInUpdatedPod := func(p Problem) bool { return !slices.Contains(s.Outdated, p.Replica) }
+	isInUpdatedPod := func(p Problem) bool { return !slices.Contains(s.Outdated, p.Replica()) }
 	if s.WhySidecarsHoldRollout() != "" && slices.ContainsFunc(s.FailingSidecars(), isInUpdatedPod) {
 		return v1alpha1.ReasonSidecarStopsRollout
 	}

@@ -26,7 +26,7 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 		"demo-2": {Reach: ag.ReachOK, Level: ag.LevelDayTwo},
 	}
 	sc := New(desired.For(g), g)
-	sc.AddProblem(Problem{Reason: v1alpha1.ReasonInvalidSpec})
+	sc.AddProblem(NewProblem(v1alpha1.ReasonInvalidSpec, ""))
 
 	for _, name := range sc.Server.Replicas {
 		sc.Pods[name] = sc.Server.Pod(name, desired.PodOptions{})
@@ -42,15 +42,15 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 		t.Errorf("the first problem has the wrong reason: %+v", problems[0])
 	}
 
-	if problems[0].Replica != "demo-1" {
+	if problems[0].Replica() != "demo-1" {
 		t.Errorf("the first problem is not about demo-1: %+v", problems[0])
 	}
 
-	if !strings.Contains(problems[0].Message, "/tmp/logs") {
+	if !strings.Contains(problems[0].Sentence, "/tmp/logs") {
 		t.Errorf("the first problem does not name the directory: %+v", problems[0])
 	}
 
-	if !strings.Contains(problems[1].Message, "/tmp/a.mdf") {
+	if !strings.Contains(problems[1].Sentence, "/tmp/a.mdf") {
 		t.Errorf("the second problem does not name the file: %+v", problems[1])
 	}
 

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -15,7 +15,7 @@ func TestAddTrouble_AdvisesNoNewPodWhileThePVCIsBeingDeleted(t *testing.T) {
 	deleting := &LostVolume{LostVolume: v1alpha1.LostVolume{Cause: string(ag.VolumeDeleting)}}
 	s := &Scope{}
 	s.Lost = map[string]*LostVolume{"shop-0": deleting}
-	trouble := &workload.Trouble{
+	trouble := &diagnosis.Finding{
 		Reason:      v1alpha1.ReasonServerDoesNotStart,
 		Explanation: advice.Say("the start is delayed", advice.Do("Delete the pod", "delete")),
 	}

@@ -34,11 +34,9 @@ func (s *Scope) NoteWindow(now time.Time) {
 	windows, err := cron.ParseWindows(spec.Schedule, s.Server.Spec.Timezone, spec.Duration())
 	s.Window.Invalid = err != nil
 	if s.Window.Invalid {
-		s.AddProblem(Problem{
-			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: "spec.restartWindow never opens, so changes that need a restart wait until you correct it: " +
-				err.Error(),
-		})
+		s.AddProblem(NewProblem(v1alpha1.ReasonInvalidSpec,
+			"spec.restartWindow never opens, so changes that need a restart wait until you correct it: "+
+				err.Error()))
 
 		return
 	}

@@ -185,7 +185,7 @@ func blocksText(blocks []ag.Block) string {
 			message += " (" + string(block.Rule) + ")"
 		}
 
-		problems = append(problems, scope.Problem{Replica: block.Replica, Message: message})
+		problems = append(problems, scope.ProblemOf("", block.Replica, advice.Say(message)))
 	}
 
 	return scope.ProblemText(problems)

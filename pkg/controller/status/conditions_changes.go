@@ -43,7 +43,7 @@ func judgeConfigured(sc *scope.Scope, passErr error) Verdict {
 	}
 
 	if passErr != nil {
-		return verdictOf(metav1.ConditionFalse, scope.Findings([]scope.Problem{failedPass(passErr)})...)
+		return verdictOf(metav1.ConditionFalse, failedPass(passErr).Finding)
 	}
 
 	if sc.SAPasswordFlaw != "" {
@@ -54,7 +54,7 @@ func judgeConfigured(sc *scope.Scope, passErr error) Verdict {
 }
 
 func failedPass(err error) scope.Problem {
-	return scope.Problem{Reason: v1alpha1.ReasonControllerError, Message: "the operator has failed", Error: err.Error()}
+	return scope.ProblemOf(v1alpha1.ReasonControllerError, "", advice.Explanation{Sentence: "the operator has failed", Error: err.Error()})
 }
 
 // judgeStorageResizing returns the verdict for StorageResizing, which is True while a volume is being expanded.

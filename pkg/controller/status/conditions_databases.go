@@ -8,7 +8,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -118,7 +117,7 @@ func missingCopiesVerdict(f GroupFacts, missingCopies []string) Verdict {
 	}
 
 	shortened := func(parts ...string) string {
-		return scope.ProblemText([]scope.Problem{{Message: strings.Join(parts, "; ")}})
+		return diagnosis.Text(diagnosis.New(reason, diagnosis.NoImpact, strings.Join(parts, "; ")))
 	}
 	verdict := falseVerdict(reason, shortened(append([]string{message}, restoreErrors...)...))
 

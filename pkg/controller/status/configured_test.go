@@ -41,7 +41,7 @@ func TestRebuildBlockedNamesOnlyWhatBlocksPodsAndEndsWithIt(t *testing.T) {
 	t.Parallel()
 
 	f := healthyGroupFacts()
-	f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerHindered, Message: "no IPv6"})
+	f.Scope.AddProblem(scope.NewProblem(v1alpha1.ReasonServerHindered, "no IPv6"))
 	f.Scope.Refuse(v1alpha1.ReasonObjectMissing, "ConfigMap x is gone")
 	f.Group.Status = statusOf(f)
 

@@ -154,7 +154,7 @@ func (p plan) explainsProblems() bool {
 }
 
 func isUsualWait(problem scope.Problem, step v1alpha1.PlannedStep) bool {
-	if problem.Replica == "" || problem.Replica != step.Replica {
+	if problem.Replica() == "" || problem.Replica() != step.Replica {
 		return false
 	}
 

@@ -123,7 +123,7 @@ func isStopping(name string) deviation {
 }
 
 func hasProblem(name, reason string) deviation {
-	return func(f *GroupFacts) { f.Scope.AddProblem(scope.Problem{Replica: name, Reason: reason, Message: reason}) }
+	return func(f *GroupFacts) { f.Scope.AddProblem(scope.ProblemOf(reason, name, advice.Say(reason))) }
 }
 
 func replacing(name string) deviation {

@@ -225,8 +225,8 @@ func fenceOf(fenced []v1alpha1.FencedReplica, replica string) *v1alpha1.FenceSta
 // firstProblemMessage returns the first problem that concerns the replica, or "". Its steps are in a condition.
 func firstProblemMessage(problems []scope.Problem, replica string) string {
 	for _, problem := range problems {
-		if problem.Replica == replica {
-			return problem.Explanation().Fact()
+		if problem.Replica() == replica {
+			return problem.Fact()
 		}
 	}
 

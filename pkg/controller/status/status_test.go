@@ -233,11 +233,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 			change: func(f *GroupFacts) {
 				f.Group.Status.InitializationComplete = false
 				f.Report = nil
-				f.Scope.AddProblem(scope.Problem{
-					Reason:  v1alpha1.ReasonServerDoesNotStart,
-					Replica: "shop-0",
-					Message: "it ends",
-				})
+				f.Scope.AddProblem(scope.ProblemOf(v1alpha1.ReasonServerDoesNotStart, "shop-0", advice.Say("it ends")))
 			},
 			phase:  v1alpha1.PhaseFailed,
 			reason: "shop-0: it ends",
@@ -379,7 +375,7 @@ func TestEveryConditionHasAWayBack(t *testing.T) {
 		f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ConditionPrimaryCutOff, Message: "alive"}}
 		f.Report.Decision.Readiness = nil
 		f.Report.Memory.Recoveries = []ag.Recovery{{Replica: "shop-1", Rung: ag.RungBlocked}}
-		f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonUnschedulable, Message: "x"})
+		f.Scope.AddProblem(scope.NewProblem(v1alpha1.ReasonUnschedulable, "x"))
 		f.Scope.Growing = []string{"data-shop-0"}
 		f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "missing"}}
 	}
@@ -502,11 +498,7 @@ func TestEachTransitionIsToldOnce(t *testing.T) {
 	f := healthyGroupFacts()
 	healthy := statusOf(f)
 	f.Group.Status = healthy
-	f.Scope.AddProblem(scope.Problem{
-		Reason:  v1alpha1.ReasonImagePullFailed,
-		Replica: "shop-2",
-		Message: "cannot be pulled",
-	})
+	f.Scope.AddProblem(scope.ProblemOf(v1alpha1.ReasonImagePullFailed, "shop-2", advice.Say("cannot be pulled")))
 	sick := statusOf(f)
 
 	turned := events.Transitions(healthy.Conditions, sick.Conditions, healthy.Phase, sick.Phase, sick.Reason)

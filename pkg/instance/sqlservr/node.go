@@ -75,10 +75,19 @@ func isKernelAtLeast(release string, minMajor, minMinor int) bool {
 	return major > minMajor || (major == minMajor && minor >= minMinor)
 }
 
+// NodeProblem returns the known problem of this node that explains why the process has failed, or "".
+func NodeProblem(process *Process) string {
+	if process.ExitCode() == 0 {
+		return ""
+	}
+
+	return findNodeProblem(process.ExitCode(), os.ReadFile)
+}
+
 // ExitText describes an unexpected exit of sqlservr, with the likely cause if the node has a known problem.
 func ExitText(process *Process) string {
 	text := "sqlservr " + process.Describe()
-	if problem := findNodeProblem(process.ExitCode(), os.ReadFile); problem != "" {
+	if problem := NodeProblem(process); problem != "" {
 		text += ": " + problem
 	}
 

@@ -116,6 +116,12 @@ func (t Legacy) OwnLoginProblem() string { return t.afterPrefix("ManagerLoginFai
 // SaysServerExited reports whether an instance manager's last error says that SQL Server has ended by itself.
 func (t Legacy) SaysServerExited() bool { return t.beginsWith("sqlservr exited") }
 
+// CauseOfExit returns what the last error of an instance manager up to 0.7.0 gives as the cause of such an end, or "".
+func (t Legacy) CauseOfExit() string {
+	_, cause, _ := strings.Cut(string(t), ": ")
+	return cause
+}
+
 // SaysStepReadsBackup reports whether a step of a restore works on one backup file.
 func (t Legacy) SaysStepReadsBackup() bool {
 	return t.beginsWith("restoring ") || t.beginsWith("downloading ")

@@ -251,7 +251,7 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 		},
 		"a removal is not confirmed": {
 			change: func(f *facts) {
-				f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonScaleDownNotConfirmed, Message: "confirm it"})
+				f.Scope.AddProblem(scope.NewProblem(v1alpha1.ReasonScaleDownNotConfirmed, "confirm it"))
 			},
 			want: "Healthy warning | Ready Degraded:ScaleDownNotConfirmed | Failed | Degraded",
 		},
@@ -466,7 +466,7 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 		},
 		"its PVC is being deleted": {
 			change: func(f *facts) {
-				f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: "being deleted"})
+				f.Scope.AddProblem(scope.NewProblem(v1alpha1.ReasonVolumeLost, "being deleted"))
 			},
 			want: "Running | Ready Degraded:VolumeLost | InProgress | Degraded",
 		},
@@ -477,7 +477,7 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 		"it does not start": {
 			change: func(f *facts) {
 				f.Scope.Pods = nil
-				f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Message: "it ends"})
+				f.Scope.AddProblem(scope.NewProblem(v1alpha1.ReasonServerDoesNotStart, "it ends"))
 			},
 			want: "Failed | Degraded:ServerDoesNotStart | Failed | Degraded",
 		},

@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // fault is what a pass finds. It changes the facts of a group, and those of an instance unless onInstance is nil.
@@ -28,7 +27,7 @@ func noFault() fault {
 
 // podFault is a pod that does not start after a change of the spec.
 func podFault(reason string) fault {
-	problem := scope.Problem{Reason: reason, Message: "it does not start"}
+	problem := scope.NewProblem(reason, "it does not start")
 
 	return fault{
 		onGroup: func(f *facts) {

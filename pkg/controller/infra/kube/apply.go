@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 )
 
 // errNameTaken means that an object of that name exists and does not belong to the resource.
@@ -200,10 +201,8 @@ func (c *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string
 	after.SetAnnotations(before.GetAnnotations())
 
 	if err != nil && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err) {
-		sc.AddProblem(scope.Problem{
-			Reason:  v1alpha1.ReasonControllerError,
-			Message: fmt.Sprintf("cannot set the labels and annotations of %s %s: %v", kind, after.GetName(), err),
-		})
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonControllerError,
+			fmt.Sprintf("cannot set the labels and annotations of %s %s: %v", kind, after.GetName(), err)))
 	}
 }
 
@@ -224,8 +223,7 @@ func (c *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.
 	}
 
 	sc.AddProblem(scope.Problem{
-		Reason:     v1alpha1.ReasonNameTaken,
-		Message:    err.Error(),
+		Finding:    diagnosis.New(v1alpha1.ReasonNameTaken, diagnosis.NoImpact, err.Error()),
 		BlocksPods: podsNeedIt,
 	})
 	sc.Requeue(scope.InputRecheck)

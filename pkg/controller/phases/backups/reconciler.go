@@ -293,7 +293,7 @@ func (r *Reconciler) withArchive(
 
 	current, err := r.ensureArchive(ctx, sc, archives)
 	if err != nil {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonControllerError, Message: err.Error()})
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonControllerError, err.Error()))
 		sc.Requeue(scope.InputRecheck)
 	}
 
@@ -356,7 +356,7 @@ func reportFaults(sc *scope.Scope, faults []error, deliveredPolicy *backup.Polic
 			reason = v1alpha1.ReasonInvalidSpec
 		}
 
-		sc.AddProblem(scope.Problem{Reason: reason, Message: fault.Error() + effect})
+		sc.AddProblem(scope.NewProblem(reason, fault.Error()+effect))
 	}
 
 	sc.Requeue(scope.InputRecheck)

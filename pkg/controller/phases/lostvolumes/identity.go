@@ -113,12 +113,11 @@ func (r *Reconciler) RecognizeServer(
 
 // reportUnknownIdentity says that a wipe would go unnoticed. A failure proves nothing, so the server keeps running.
 func reportUnknownIdentity(sc *scope.Scope, cause error) {
-	sc.AddProblem(scope.Problem{
-		Reason: v1alpha1.ReasonServerHindered,
-		Message: "the operator cannot check that the volume was not wiped, " +
+	sc.AddProblem(scope.ProblemOf(v1alpha1.ReasonServerHindered, "", advice.Explanation{
+		Sentence: "the operator cannot check that the volume was not wiped, " +
 			"because SQL Server does not report its identity",
 		Error: cause.Error(),
 		Steps: []advice.Step{advice.Look("Check that it has your data",
 			advice.For(sc.Server.Namespace, sc.Server.Name).SQL(sc.Server.Instance.ReplicaName()))},
-	})
+	}))
 }

@@ -72,7 +72,7 @@ func TestSpec_RefusesWhatASidecarMustNotGet(t *testing.T) {
 		switch problem, err := CheckSpec(t.Context(), api, desired.For(group)); {
 		case err != nil:
 			t.Errorf("%s: the check fails: %v", spec, err)
-		case (problem == nil) != (says == ""), problem != nil && !strings.Contains(problem.Message, says):
+		case (problem == nil) != (says == ""), problem != nil && !strings.Contains(problem.Sentence, says):
 			t.Errorf("%s: the problem is %+v, want %q", spec, problem, says)
 		}
 	}

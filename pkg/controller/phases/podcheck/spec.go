@@ -82,7 +82,7 @@ func (r reference) readAndCheck(
 
 // newProblem returns a problem from whose message anything that looks like a product key is removed.
 func newProblem(reason, format string, args ...any) *scope.Problem {
-	return &scope.Problem{Reason: reason, Message: productkey.Redact(fmt.Sprintf(format, args...))}
+	return new(scope.NewProblem(reason, productkey.Redact(fmt.Sprintf(format, args...))))
 }
 
 // withStep adds an instruction to a problem.

@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 )
 
 // The format of a machine key, from Microsoft's page "Prepare machine key for contained availability groups": the byte
@@ -79,18 +80,16 @@ func reportMissingMachineKey(sc *scope.Scope, reason, fault string) {
 	server := sc.Server
 	sc.Requeue(scope.InputRecheck)
 	sc.AddProblem(scope.Problem{
-		Reason:              reason,
-		BlocksPods:          !sc.HasPassword, // sa has a password once a server has run
-		BlocksEmptyReplicas: true,
-		Message: fmt.Sprintf(
-			"Secret %s with the machine key of the contained group %s, so no replica can be added or rebuilt",
-			v1alpha1.MachineKeySecretName(server.Name), fault),
-		Steps: []advice.Step{
+		Finding: diagnosis.New(reason, diagnosis.NoImpact,
+			fmt.Sprintf(
+				"Secret %s with the machine key of the contained group %s, so no replica can be added or rebuilt",
+				v1alpha1.MachineKeySecretName(server.Name), fault),
 			advice.Do("Restore the Secret, or save the key of a replica",
 				advice.SaveFile(server.Namespace, server.Replicas[0], v1alpha1.DirData+"/secrets/machine-key")),
 			advice.Do("Then create the Secret from that file", advice.SecretFromFile(
 				server.Namespace, v1alpha1.MachineKeySecretName(server.Name), v1alpha1.MachineKeyEntry,
-			)),
-		},
+			))),
+		BlocksPods:          !sc.HasPassword, // sa has a password once a server has run
+		BlocksEmptyReplicas: true,
 	})
 }

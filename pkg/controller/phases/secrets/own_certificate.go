@@ -35,12 +35,10 @@ func (r *Reconciler) readUserCertificate(ctx context.Context, sc *scope.Scope) (
 		}
 
 		sc.Requeue(scope.InputRecheck)
-		sc.AddProblem(scope.Problem{
-			Reason: reason,
-			Message: fmt.Sprintf("Secret %s in spec.tls.secretName %s. The servers keep their present certificates",
+		sc.AddProblem(scope.NewProblem(reason,
+			fmt.Sprintf("Secret %s in spec.tls.secretName %s. The servers keep their present certificates",
 				name, fault),
-			Steps: []advice.Step{step},
-		})
+			step))
 	}
 
 	secret, err := r.readUserSecret(ctx, sc.Server.Namespace, name, reportFault)

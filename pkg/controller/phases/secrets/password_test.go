@@ -83,7 +83,7 @@ func TestAWeakPasswordIsRefusedWithCauseAndRemedyAndWithoutBeingTold(t *testing.
 		t.Fatalf("%+v", sc.Problems)
 	}
 
-	m := sc.Problems[0].Message
+	m := sc.Problems[0].Sentence
 	if strings.Contains(m, "geheim") || !strings.Contains(m, "shop-secret") || !strings.Contains(m, "8 to 128") {
 		t.Error(m)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/passwordflaw"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
@@ -98,9 +99,7 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 		}
 
 		sc.AddProblem(scope.Problem{
-			Reason:  v1alpha1.ReasonWeakPassword,
-			Message: message,
-			Steps:   []advice.Step{step},
+			Finding: diagnosis.New(v1alpha1.ReasonWeakPassword, diagnosis.NoImpact, message, step),
 			// A weak password blocks only the first start. Later, an evicted pod must still be recreated.
 			BlocksPods: !scope.HasStarted(sc.Server),
 		})

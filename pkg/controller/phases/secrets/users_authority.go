@@ -69,13 +69,11 @@ func (r *Reconciler) readUserAuthority(ctx context.Context, sc *scope.Scope) (*s
 	sc.Expiries.ServerAuthority = authority.Expires()
 	if lacking := authority.unsignableNames(sc.Server.Spec.TLS.DNSNames); len(lacking) > 0 {
 		sc.Requeue(scope.InputRecheck)
-		sc.AddProblem(scope.Problem{
-			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: fmt.Sprintf(
+		sc.AddProblem(scope.NewProblem(v1alpha1.ReasonInvalidSpec,
+			fmt.Sprintf(
 				"the certificates lack %s of spec.tls.dnsNames. The annotation %s of Secret %s must list such names, "+
 					"and the CA's name constraints must permit them",
-				strings.Join(lacking, ", "), v1alpha1.AnnotationAllowedNames, name),
-		})
+				strings.Join(lacking, ", "), v1alpha1.AnnotationAllowedNames, name)))
 	}
 
 	return authority, nil
@@ -88,11 +86,9 @@ func reportUnusableAuthority(sc *scope.Scope, name, reason, fault string, steps 
 
 	sc.Expiries.AuthorityProblem = fmt.Sprintf("Secret %s in spec.tls.authoritySecretName %s", name, fault)
 	if scope.HasStarted(sc.Server) {
-		sc.AddProblem(scope.Problem{
-			Reason:  reason,
-			Message: "the servers keep their present certificates, because " + sc.Expiries.AuthorityProblem,
-			Steps:   steps,
-		})
+		sc.AddProblem(scope.NewProblem(reason,
+			"the servers keep their present certificates, because "+sc.Expiries.AuthorityProblem,
+			steps...))
 	} else { // no server must begin with a certificate that its clients do not trust
 		sc.Refuse(reason, sc.Expiries.AuthorityProblem, steps...)
 	}

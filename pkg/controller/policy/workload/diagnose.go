@@ -12,23 +12,12 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 )
 
-// Trouble is a fault that keeps a pod from running.
-type Trouble struct {
-	// Reason is one of v1alpha1's constants.
-	Reason string
-	advice.Explanation
-}
-
-func newTrouble(reason, sentence string, steps ...advice.Step) *Trouble {
-	return &Trouble{Reason: reason, Explanation: advice.Explanation{Sentence: sentence, Steps: steps}}
-}
-
-// quoting adds what another program has said.
-func (t *Trouble) quoting(foreignError string) *Trouble {
-	t.Error = foreignError
-	return t
+// newTrouble returns the finding of a fault that keeps a pod from running.
+func newTrouble(reason, sentence string, steps ...advice.Step) *diagnosis.Finding {
+	return new(diagnosis.New(reason, diagnosis.NoImpact, sentence, steps...))
 }
 
 func commandsFor(pod *corev1.Pod) advice.Server {
@@ -37,7 +26,7 @@ func commandsFor(pod *corev1.Pod) advice.Server {
 
 // Diagnose returns why a pod does not start, with a remedy, or nil if it finds no fault. It quotes the messages of the
 // kubelet and the scheduler.
-func Diagnose(pod *corev1.Pod) *Trouble {
+func Diagnose(pod *corev1.Pod) *diagnosis.Finding {
 	if trouble := diagnoseScheduling(pod); trouble != nil {
 		return trouble
 	}
@@ -64,7 +53,7 @@ func Diagnose(pod *corev1.Pod) *Trouble {
 
 // DiagnoseClaims returns the trouble of a pod that waits for a volume. It names the first of the pod's PVCs that is not
 // bound, and is nil if there is none.
-func DiagnoseClaims(claims []*corev1.PersistentVolumeClaim, isClassMissing func(string) bool) *Trouble {
+func DiagnoseClaims(claims []*corev1.PersistentVolumeClaim, isClassMissing func(string) bool) *diagnosis.Finding {
 	const reason = v1alpha1.ReasonVolumePending
 
 	for _, claim := range claims {
@@ -106,7 +95,7 @@ func DiagnoseClaims(claims []*corev1.PersistentVolumeClaim, isClassMissing func(
 }
 
 // diagnoseScheduling returns why the scheduler finds no node for the pod, or nil.
-func diagnoseScheduling(pod *corev1.Pod) *Trouble {
+func diagnoseScheduling(pod *corev1.Pod) *diagnosis.Finding {
 	if pod.Spec.NodeName != "" {
 		return nil
 	}
@@ -123,7 +112,10 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 			// What follows the first sentence is about preemption and devices.
 			verdict, _, _ := strings.Cut(condition.Message, ". ")
 
-			return explainNoNode(pod, verdict).quoting(strings.TrimSuffix(verdict, "."))
+			trouble := explainNoNode(pod, verdict)
+			trouble.Error = strings.TrimSuffix(verdict, ".")
+
+			return trouble
 		}
 	}
 
@@ -131,7 +123,7 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 }
 
 // explainNoNode says what the nodes lack. It reads the scheduler's words, because there is no field for them.
-func explainNoNode(pod *corev1.Pod, verdict string) *Trouble {
+func explainNoNode(pod *corev1.Pod, verdict string) *diagnosis.Finding {
 	const reason = v1alpha1.ReasonUnschedulable
 
 	if node := PinnedTo(pod); node != "" {
@@ -199,28 +191,30 @@ func PinnedTo(pod *corev1.Pod) string {
 
 // diagnoseContainer returns why a container waits instead of running, or nil. imageSource names the setting that its
 // image comes from.
-func diagnoseContainer(pod *corev1.Pod, container corev1.ContainerStatus, imageSource string) *Trouble {
+func diagnoseContainer(pod *corev1.Pod, container corev1.ContainerStatus, imageSource string) *diagnosis.Finding {
 	waiting := container.State.Waiting
 	if waiting == nil {
 		return nil
 	}
+
+	var trouble *diagnosis.Finding
 
 	switch {
 	case isPullFailure(waiting.Reason):
 		action := fmt.Sprintf("Check %s, and that spec.imagePullSecrets names a Secret in namespace %s "+
 			"with access to it", imageSource, pod.Namespace)
 
-		return newTrouble(v1alpha1.ReasonImagePullFailed,
-			"image "+imageOfContainer(pod, container.Name)+" cannot be pulled", advice.Do(action, "")).
-			quoting(messageOrReason(waiting))
+		trouble = newTrouble(v1alpha1.ReasonImagePullFailed,
+			"image "+imageOfContainer(pod, container.Name)+" cannot be pulled", advice.Do(action, ""))
+		trouble.Error = messageOrReason(waiting)
 	case isCreationFailure(waiting.Reason):
-		return newTrouble(v1alpha1.ReasonContainerConfigError, "the container cannot be created").
-			quoting(messageOrReason(waiting))
+		trouble = newTrouble(v1alpha1.ReasonContainerConfigError, "the container cannot be created")
+		trouble.Error = messageOrReason(waiting)
 	case waiting.Reason == "CrashLoopBackOff":
-		return explainFailedStart(pod, container.LastTerminationState.Terminated)
+		trouble = explainFailedStart(pod, container.LastTerminationState.Terminated)
 	}
 
-	return nil
+	return trouble
 }
 
 // RetryTime is how long a start of SQL Server may last and still count as part of a crash loop.
@@ -228,7 +222,7 @@ const RetryTime = time.Minute
 
 // DiagnoseRetry returns the trouble of a server that is in a crash loop, for the moments in which the kubelet tries it
 // again and [Diagnose] finds nothing. It keeps the status steady, and no decision may depend on it.
-func DiagnoseRetry(pod *corev1.Pod, now time.Time) *Trouble {
+func DiagnoseRetry(pod *corev1.Pod, now time.Time) *diagnosis.Finding {
 	const restartsOfLoop = 2
 
 	for _, container := range pod.Status.ContainerStatuses {
@@ -251,7 +245,7 @@ func DiagnoseRetry(pod *corev1.Pod, now time.Time) *Trouble {
 
 // explainFailedStart returns the trouble of a container that keeps exiting. It stays the same throughout a crash loop.
 // exit may be nil.
-func explainFailedStart(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) *Trouble {
+func explainFailedStart(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) *diagnosis.Finding {
 	trouble := newTrouble(v1alpha1.ReasonServerDoesNotStart, "SQL Server exits at its start")
 
 	switch {
@@ -268,11 +262,11 @@ func explainFailedStart(pod *corev1.Pod, exit *corev1.ContainerStateTerminated) 
 			advice.Do("Raise resources.limits.memory", commandsFor(pod).ResizeCompute("", "MEMORY")),
 		}
 	default:
-		words := readLastWords(exit.Message)
+		lines, nodeProblem := readLastWords(exit.Message)
 
-		trouble.Error = cmp.Or(words.cause(), exitText(exit))
-		if words.remedy != "" {
-			trouble.Steps = []advice.Step{advice.Do(words.remedy, "")}
+		trouble.Error = cmp.Or(withSentence(causeIn(lines), nodeProblem), exitText(exit))
+		if remedy := remedyFor(lines); remedy != "" {
+			trouble.Steps = []advice.Step{advice.Do(remedy, "")}
 		}
 	}
 

@@ -23,35 +23,29 @@ var remedies = []struct{ text, remedy string }{
 // maxLines is how many of the last lines of a log are read.
 const maxLines = 4
 
-// lastWords is what the end of a container's log says about its exit.
-type lastWords struct {
-	// lines are SQL Server's last output if it has exited by itself, and otherwise the instance manager's final error.
-	lines []string
-	// finding is the cause that the instance manager has found for SQL Server's exit, or "".
-	finding string
-	// remedy is "" unless the output has a known error.
-	remedy string
-}
-
-func readLastWords(logTail string) lastWords {
+// readLastWords returns what the end of a container's log says about its exit. lines are SQL Server's last output if it
+// has exited by itself, and otherwise the instance manager's final error. nodeProblem is the cause that the instance
+// manager has found for SQL Server's exit, or "".
+func readLastWords(logTail string) (lines []string, nodeProblem string) {
 	serverLines, managerError := splitLogByProcess(logTail)
-	exitedByItself := logsServerFailure(logTail) || advice.Legacy(managerError).SaysServerExited()
+	exitedByItself, nodeProblem := readServerFailure(logTail, managerError)
 
 	if managerError != "" && (!exitedByItself || len(serverLines) == 0) {
-		return lastWords{lines: []string{managerError}}
+		return []string{managerError}, ""
 	}
 
-	words := lastWords{lines: serverLines[max(0, len(serverLines)-maxLines):]}
-	// The manager's error begins with the fact that SQL Server has exited. A cause may follow after a colon.
-	_, words.finding, _ = strings.Cut(managerError, ": ")
+	return serverLines[max(0, len(serverLines)-maxLines):], nodeProblem
+}
 
+// remedyFor returns the remedy for a known error in SQL Server's output, or "".
+func remedyFor(lines []string) string {
 	for _, known := range remedies {
-		if strings.Contains(strings.Join(words.lines, " "), known.text) {
-			words.remedy = known.remedy
+		if strings.Contains(strings.Join(lines, " "), known.text) {
+			return known.remedy
 		}
 	}
 
-	return words
+	return ""
 }
 
 var (
@@ -65,11 +59,11 @@ var (
 	bareError = regexp.MustCompile(`State: \d+\.$`)
 )
 
-// cause returns the line that says why SQL Server has exited, or all lines if none stands out. It has no times, so that
-// it is the same after each exit. It is "" if the log is empty.
-func (w lastWords) cause() string {
+// causeIn returns the line that says why SQL Server has exited, or all lines if none stands out. It has no times, so
+// that it is the same after each exit. It is "" if the log is empty.
+func causeIn(output []string) string {
 	var lines []string
-	for _, line := range w.lines {
+	for _, line := range output {
 		lines = append(lines, errorLogPrefix.ReplaceAllString(line, ""))
 	}
 
@@ -88,17 +82,17 @@ func (w lastWords) cause() string {
 		lines = []string{strings.Join(lines[i:end], " ")}
 	}
 
-	return withSentence(joinLines(lines), w.finding)
+	return joinLines(lines)
 }
 
 // explainExit quotes the last lines of a container's log, and adds a remedy if one is known.
 func explainExit(logTail string) string {
-	words := readLastWords(logTail)
-	if len(words.lines) == 0 {
+	lines, nodeProblem := readLastWords(logTail)
+	if len(lines) == 0 {
 		return "it left no message; see the log of the pod"
 	}
 
-	return withSentence(joinLines(words.lines), cmp.Or(words.remedy, words.finding))
+	return withSentence(joinLines(lines), cmp.Or(remedyFor(lines), nodeProblem))
 }
 
 // withSentence appends a sentence, which may be empty.
@@ -110,20 +104,27 @@ func withSentence(text, sentence string) string {
 	return strings.TrimSuffix(text, ".") + ". " + sentence
 }
 
-// logsServerFailure reports whether the instance manager has logged that SQL Server's exit ends the container.
-func logsServerFailure(logTail string) bool {
+// readServerFailure reports whether the instance manager has logged that SQL Server's exit ends the container, and
+// returns the problem of the node that it has found. Older ones have these facts only in their final error.
+func readServerFailure(logTail, managerError string) (hasFailed bool, nodeProblem string) {
 	for line := range strings.Lines(logTail) {
 		var fields map[string]any
 		if json.Unmarshal([]byte(line), &fields) != nil {
 			continue
 		}
 
-		if hasFailed, _ := fields[advice.LogKeyServerFailed].(bool); hasFailed {
-			return true
+		if failed, _ := fields[advice.LogKeyServerFailed].(bool); failed {
+			hasFailed = true
+
+			if problem, isLogged := fields[advice.LogKeyNodeProblem].(string); isLogged {
+				return true, problem
+			}
 		}
 	}
 
-	return false
+	older := advice.Legacy(managerError)
+
+	return hasFailed || older.SaysServerExited(), older.CauseOfExit()
 }
 
 // splitLogByProcess separates a container's log into the lines that SQL Server wrote, and the final "error: …" of the

@@ -13,7 +13,8 @@ func TestCause_IsTheNumberedErrorInEitherOrder(t *testing.T) {
 	)
 
 	for _, logTail := range []string{logLine + complaint, complaint + logLine} {
-		if got := readLastWords(logTail).cause(); got != numbered {
+		lines, _ := readLastWords(logTail)
+		if got := causeIn(lines); got != numbered {
 			t.Errorf("%q: got %q", logTail, got)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
@@ -40,7 +41,7 @@ type PodPlan struct {
 	// Remove asks to delete a pod that has terminated and will not restart.
 	Remove bool
 	// Trouble is why no pod is created, or nil.
-	Trouble *Trouble
+	Trouble *diagnosis.Finding
 }
 
 // PlanPod decides what to do about one replica's pod: look after the existing one, create one, or wait. A new pod
@@ -111,7 +112,7 @@ func SuccessorNeedsNoProof(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod)
 }
 
 // explainUnprovenEnd says why no new pod is created while the previous one may still use the volume.
-func explainUnprovenEnd(f PodFacts) *Trouble {
+func explainUnprovenEnd(f PodFacts) *diagnosis.Finding {
 	node := f.LastPod.Node
 	if f.Node.Ready {
 		return newTrouble(v1alpha1.ReasonEndNotProven,
@@ -207,7 +208,7 @@ func hasFinalPhase(pod *corev1.Pod) bool {
 
 // CannotStop returns the fault of a pod that outlasts its grace period because its node does not respond, which blocks
 // its replacement. It returns nil if the node responds or a person has marked it out of service.
-func CannotStop(pod *corev1.Pod, node NodeView, now time.Time) *Trouble {
+func CannotStop(pod *corev1.Pod, node NodeView, now time.Time) *diagnosis.Finding {
 	overdue := pod.DeletionTimestamp != nil && !now.Before(pod.DeletionTimestamp.Time)
 	nodeUnreachable := node.Exists && !node.Ready && !node.OutOfService
 	if !overdue || !nodeUnreachable {

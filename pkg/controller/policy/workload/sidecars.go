@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
@@ -18,12 +19,12 @@ const SidecarSettleTime = time.Minute
 
 // DiagnoseSidecars returns what is wrong with the pod's sidecars, or nil if all run. A sidecar that fails goes before
 // one that is only starting. pod may be nil.
-func DiagnoseSidecars(pod *corev1.Pod, now time.Time) *Trouble {
+func DiagnoseSidecars(pod *corev1.Pod, now time.Time) *diagnosis.Finding {
 	if pod == nil || pod.DeletionTimestamp != nil {
 		return nil
 	}
 
-	var starting *Trouble
+	var starting *diagnosis.Finding
 	for _, name := range podstate.Sidecars(pod) {
 		var status corev1.ContainerStatus
 

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/podstate"
 )
 
@@ -23,7 +24,7 @@ const (
 
 // startFailure returns why a pod fails to start, or nil. The wait for a volume is no failure: every new replica begins
 // with it. pod may be nil.
-func startFailure(pod *corev1.Pod) *Trouble {
+func startFailure(pod *corev1.Pod) *diagnosis.Finding {
 	if pod == nil || pod.DeletionTimestamp != nil {
 		return nil
 	}

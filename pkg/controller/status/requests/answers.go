@@ -58,7 +58,7 @@ func restartResult(update statusUpdate, request *v1alpha1.Request) *requestStatu
 	update.Group.Status.Memory.HandledRequest = request.ID
 
 	if refusal := sc.RestartRefused; refusal != nil {
-		return newResult(request, v1alpha1.RequestRefused, refusal.Reason, refusal.Message)
+		return newResult(request, v1alpha1.RequestRefused, refusal.Reason, refusal.Sentence)
 	}
 
 	return newResult(request, v1alpha1.RequestDone, "", "restarted")
@@ -72,7 +72,7 @@ func instanceRestartResult(update statusUpdate, request *v1alpha1.Request) *requ
 		return newResult(request, v1alpha1.RequestRefused, ag.ReasonUnknownReplica, "the only server is "+name)
 	case update.Scope.RestartRefused != nil:
 		return newResult(
-			request, v1alpha1.RequestRefused, update.Scope.RestartRefused.Reason, update.Scope.RestartRefused.Message,
+			request, v1alpha1.RequestRefused, update.Scope.RestartRefused.Reason, update.Scope.RestartRefused.Sentence,
 		)
 	case pod == nil || scope.RestartDue(request, pod) || !workload.Ready(pod):
 		return newResult(request, v1alpha1.RequestRunning, "", "waiting to restart: "+name)
