@@ -4051,6 +4051,13 @@ spec:
                         sentence:
                           description: What is wrong.
                           type: string
+                        sources:
+                          description: The conditions, blocks, replicas or problems
+                            of the backups whose message it stands for.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
                         steps:
                           description: What to do, the preferred step first.
                           items:
@@ -4081,8 +4088,8 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                         textDigest:
-                          description: Checksum of the message that the finding stands
-                            for.
+                          description: Checksum of that message, which shows whether
+                            an older operator has changed it.
                           type: string
                         title:
                           description: The fault in a few words, if the reason is
@@ -5241,6 +5248,10 @@ spec:
                       description: Why the replica cannot be promoted even if you
                         accept data loss, after the safety rule that refuses it.
                       type: string
+                    lagOverSeconds:
+                      description: A coarse lower bound of that lag.
+                      format: int64
+                      type: integer
                     lagging:
                       description: Whether the read-only Service leaves the replica
                         out because it exceeded maxLagSeconds.
@@ -6327,6 +6338,13 @@ spec:
                         sentence:
                           description: What is wrong.
                           type: string
+                        sources:
+                          description: The conditions, blocks, replicas or problems
+                            of the backups whose message it stands for.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
                         steps:
                           description: What to do, the preferred step first.
                           items:
@@ -6357,8 +6375,8 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                         textDigest:
-                          description: Checksum of the message that the finding stands
-                            for.
+                          description: Checksum of that message, which shows whether
+                            an older operator has changed it.
                           type: string
                         title:
                           description: The fault in a few words, if the reason is
@@ -10186,6 +10204,13 @@ spec:
                         sentence:
                           description: What is wrong.
                           type: string
+                        sources:
+                          description: The conditions, blocks, replicas or problems
+                            of the backups whose message it stands for.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
                         steps:
                           description: What to do, the preferred step first.
                           items:
@@ -10216,8 +10241,8 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                         textDigest:
-                          description: Checksum of the message that the finding stands
-                            for.
+                          description: Checksum of that message, which shows whether
+                            an older operator has changed it.
                           type: string
                         title:
                           description: The fault in a few words, if the reason is
@@ -11467,6 +11492,13 @@ spec:
                         sentence:
                           description: What is wrong.
                           type: string
+                        sources:
+                          description: The conditions, blocks, replicas or problems
+                            of the backups whose message it stands for.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
                         steps:
                           description: What to do, the preferred step first.
                           items:
@@ -11497,8 +11529,8 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                         textDigest:
-                          description: Checksum of the message that the finding stands
-                            for.
+                          description: Checksum of that message, which shows whether
+                            an older operator has changed it.
                           type: string
                         title:
                           description: The fault in a few words, if the reason is

@@ -25,7 +25,10 @@ type ReportedFinding struct {
 	// What to do, the preferred step first.
 	// +listType=atomic
 	Steps []FindingStep `json:"steps,omitempty"`
-	// Checksum of the message that the finding stands for.
+	// The conditions, blocks, replicas or problems of the backups whose message it stands for.
+	// +listType=atomic
+	Sources []string `json:"sources,omitempty"`
+	// Checksum of that message, which shows whether an older operator has changed it.
 	TextDigest string `json:"textDigest"`
 }
 

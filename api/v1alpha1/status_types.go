@@ -55,6 +55,8 @@ type ReplicaStatus struct {
 	ForceRefusal string `json:"forceRefusal,omitempty"`
 	// Whether the read-only Service leaves the replica out because it exceeded maxLagSeconds.
 	Lagging bool `json:"lagging,omitempty"`
+	// A coarse lower bound of that lag.
+	LagOverSeconds int64 `json:"lagOverSeconds,omitempty"`
 	// Whether the pod is ready.
 	Ready bool `json:"ready,omitempty"`
 	// Node on which the pod runs.

@@ -3300,6 +3300,13 @@ spec:
                         sentence:
                           description: What is wrong.
                           type: string
+                        sources:
+                          description: The conditions, blocks, replicas or problems
+                            of the backups whose message it stands for.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
                         steps:
                           description: What to do, the preferred step first.
                           items:
@@ -3330,8 +3337,8 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                         textDigest:
-                          description: Checksum of the message that the finding stands
-                            for.
+                          description: Checksum of that message, which shows whether
+                            an older operator has changed it.
                           type: string
                         title:
                           description: The fault in a few words, if the reason is

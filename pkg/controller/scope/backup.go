@@ -67,8 +67,8 @@ type BackupReport struct {
 	// Conditions take precedence over other verdicts of the same type.
 	Conditions []metav1.Condition
 	Status     *v1alpha1.BackupStatus
-	// Findings has the findings of the worst problems in Status, by their messages.
-	Findings map[string]diagnosis.Finding
+	// Findings has the findings of the worst problems in Status, and of the Conditions.
+	Findings map[diagnosis.Source][]diagnosis.Finding
 	// Answer is the state of the backup request, or nil.
 	Answer *v1alpha1.LastRequestStatus
 	// Failing is true if backups fail or cannot be checked. It is nil unless the operator must take

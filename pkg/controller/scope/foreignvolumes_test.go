@@ -149,7 +149,7 @@ func TestForeignVolumes_ABetterVolumeIsNotAdvisedAway(t *testing.T) {
 		},
 	} {
 		got := adviceFor(t, c.named, true, c.replicas...)
-		if !strings.Contains(got.Message, c.says) || !strings.HasPrefix(got.Steps[0].Command, c.command) {
+		if !strings.Contains(got.Sentence, c.says) || !strings.HasPrefix(got.Steps[0].Command, c.command) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -174,7 +174,7 @@ func TestForeignVolumes_WarnOfASecondOneThatHasJoinedTheGroup(t *testing.T) {
 	late.Local.Role = ag.RoleSecondary
 	late.Local.UserDatabases = []ag.UserDatabase{{Name: "orders", State: ag.DatabaseOnline}}
 
-	if got := adviceFor(t, "", true, late, primary); got.Replica != "shop-0" || got.Steps[0].LosesData() {
+	if got := adviceFor(t, "", true, late, primary); got.Replica() != "shop-0" || got.Steps[0].LosesData() {
 		t.Errorf("%+v", got)
 	}
 
@@ -211,7 +211,7 @@ func TestForeignVolumes_TheAnnotationGetsAnAnswer(t *testing.T) {
 		"a witness":              {"prod/shop-0", witness, "expected one of prod/shop-1", "volume=prod/shop-1 "},
 	} {
 		got := adviceFor(t, c.named, false, c.replicas...)
-		if !strings.Contains(got.Message, c.says) || !strings.Contains(got.Steps[0].Command, c.command) {
+		if !strings.Contains(got.Sentence, c.says) || !strings.Contains(got.Steps[0].Command, c.command) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

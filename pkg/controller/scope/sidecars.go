@@ -85,17 +85,18 @@ func (s *Scope) FillSidecars(view server.View, now time.Time) {
 		Type:               v1alpha1.ConditionSidecarsReady,
 		Status:             metav1.ConditionTrue,
 		Reason:             v1alpha1.ReasonSidecarsRunning,
-		Message:            "all sidecars run",
 		ObservedGeneration: view.Status().ObservedGeneration,
 		LastTransitionTime: metav1.NewTime(now),
 	}
+
+	var findings []diagnosis.Finding
 
 	switch failing := s.FailingSidecars(); {
 	case len(failing) > 0:
 		condition.Status = metav1.ConditionFalse
 		condition.Reason = s.failingSidecarsReason()
 
-		findings := Findings(failing)
+		findings = Findings(failing)
 		for i := range findings {
 			findings[i].Reason = condition.Reason
 			findings[i].Sentence += ". This does not stop SQL Server"
@@ -106,14 +107,13 @@ func (s *Scope) FillSidecars(view server.View, now time.Time) {
 				),
 			}
 		}
-
-		condition.Message = diagnosis.Text(findings...)
-		diagnosis.Report(view.StatusFields().Diagnosis, condition.Message, findings...)
 	case len(s.SidecarProblems) > 0 || len(s.NodesDown) > 0 || podsWithSidecars < len(s.Server.Replicas):
 		condition.Status = metav1.ConditionUnknown
 		condition.Reason = v1alpha1.ReasonSidecarsStarting
 		condition.Message = "not every pod reports running sidecars"
+	default:
+		condition.Message = "all sidecars run"
 	}
 
-	meta.SetStatusCondition(conditions, condition)
+	diagnosis.SetCondition(conditions, view.StatusFields().Diagnosis, condition, findings...)
 }

@@ -115,9 +115,9 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, object clie
 	next := *status
 	delay := r.delayUntilNextPass(object, next)
 
-	mustReport := finding.Reason != "" && diagnosis.LacksReport(server.View, next.Message)
+	mustReport := finding.Reason != "" && diagnosis.LacksReport(server.View, diagnosis.InRestore(next))
 	if mustReport {
-		diagnosis.Report(server.StatusFields().Diagnosis, diagnosis.Text(finding), finding)
+		diagnosis.Report(server.StatusFields().Diagnosis, diagnosis.InRestore(next), finding)
 	}
 
 	if !mustReport && equality.Semantic.DeepEqual(stored, next) {

@@ -149,7 +149,7 @@ func reportBlocks(f GroupFacts, stored **v1alpha1.Diagnosis) {
 			finding = finding.Of(block.Replica)
 		}
 
-		diagnosis.Report(stored, block.Sentence(), finding)
+		diagnosis.Report(stored, diagnosis.InBlock(block.CurrentBlock), finding)
 	}
 }
 

@@ -59,13 +59,6 @@ func (v Verdict) asFindings() []diagnosis.Finding {
 	return []diagnosis.Finding{diagnosis.New(v.reason, diagnosis.NoImpact, v.message)}
 }
 
-// reportFindings stores the findings of the verdicts in status.diagnosis.
-func reportFindings(stored **v1alpha1.Diagnosis, verdicts map[string]Verdict) {
-	for _, conditionType := range slices.Sorted(maps.Keys(verdicts)) {
-		diagnosis.Report(stored, verdicts[conditionType].message, verdicts[conditionType].findings...)
-	}
-}
-
 func unknownVerdict(reason, message string) Verdict {
 	return Verdict{status: metav1.ConditionUnknown, reason: reason, message: message}
 }
@@ -221,20 +214,26 @@ func notCreatedVerdict(f GroupFacts) Verdict {
 // cannotCreatePrefix is the prefix of messages about a creation that is blocked until a person acts.
 const cannotCreatePrefix = "the availability group cannot be created: "
 
-// setConditions merges verdicts into a list of conditions. A transition time changes only with the status.
-// RebuildBlocked and SettingsIgnored are removed unless they have a verdict. Ready is a copy of Available unless it has
-// a verdict of its own, because kubectl wait and GitOps tools expect that name.
-func setConditions(list *[]metav1.Condition, generation int64, now time.Time, verdicts map[string]Verdict) {
+// setConditions merges verdicts into a list of conditions, and stores their findings. A transition time changes only
+// with the status. RebuildBlocked and SettingsIgnored are removed unless they have a verdict. Ready is a copy of
+// Available unless it has a verdict of its own, because kubectl wait and GitOps tools expect that name.
+func setConditions(
+	list *[]metav1.Condition,
+	stored **v1alpha1.Diagnosis,
+	generation int64,
+	now time.Time,
+	verdicts map[string]Verdict,
+) {
 	for _, conditionType := range slices.Sorted(maps.Keys(verdicts)) {
 		verdict := verdicts[conditionType]
-		meta.SetStatusCondition(list, metav1.Condition{
+		diagnosis.SetCondition(list, stored, metav1.Condition{
 			Type:               conditionType,
 			Status:             verdict.status,
 			Reason:             verdict.reason,
 			Message:            truncateMessage(verdict.message),
 			ObservedGeneration: generation,
 			LastTransitionTime: metav1.NewTime(now),
-		})
+		}, verdict.findings...)
 	}
 
 	if _, blocked := verdicts[v1alpha1.ConditionRebuildBlocked]; !blocked {

@@ -135,7 +135,7 @@ func TestTheConditionEndsWithWhatIsIgnored(t *testing.T) {
 func TestALongMessageFitsIntoACondition(t *testing.T) {
 	t.Parallel()
 	var list []metav1.Condition
-	setConditions(&list, 1, time.Unix(1800000000, 0), map[string]Verdict{
+	setConditions(&list, new(*v1alpha1.Diagnosis), 1, time.Unix(1800000000, 0), map[string]Verdict{
 		"Healthy": falseVerdict("Any", strings.Repeat("база, ", 20000)),
 	})
 

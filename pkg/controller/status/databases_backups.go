@@ -1,7 +1,7 @@
 package status
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -77,7 +77,12 @@ func hasRecentBackupInStore(f GroupFacts, database string) bool {
 // withBackupConditions adds the conditions of the backup report to the verdicts. It changes and returns the same map.
 func withBackupConditions(verdicts map[string]Verdict, report scope.BackupReport) map[string]Verdict {
 	for _, c := range report.Conditions {
-		verdicts[c.Type] = Verdict{status: c.Status, reason: c.Reason, message: c.Message}
+		verdicts[c.Type] = Verdict{
+			status:   c.Status,
+			reason:   c.Reason,
+			message:  c.Message,
+			findings: report.Findings[diagnosis.InCondition(c)],
+		}
 	}
 
 	return verdicts
@@ -85,8 +90,9 @@ func withBackupConditions(verdicts map[string]Verdict, report scope.BackupReport
 
 // reportBackupFindings stores the findings of the problems in status.backup.
 func reportBackupFindings(stored **v1alpha1.Diagnosis, report scope.BackupReport) {
-	for _, message := range slices.Sorted(maps.Keys(report.Findings)) {
-		diagnosis.Report(stored, message, report.Findings[message])
+	for _, problem := range cmp.Or(report.Status, &v1alpha1.BackupStatus{}).Problems {
+		source := diagnosis.InBackups(problem)
+		diagnosis.Report(stored, source, report.Findings[source]...)
 	}
 }
 

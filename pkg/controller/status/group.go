@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/conditions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -82,8 +81,7 @@ func fillConditionsAndPhase(f GroupFacts, status *v1alpha1.SQLServerAvailability
 	verdicts = withBackupConditions(verdicts, f.Backups)
 	verdicts = restore.overrideVerdicts(verdicts)
 	status.AddingReplicas = verdicts[v1alpha1.ConditionRollingChange].addsReplicas
-	setConditions(&status.Conditions, f.Group.Generation, f.Now, verdicts)
-	reportFindings(&status.Diagnosis, verdicts)
+	setConditions(&status.Conditions, &status.Diagnosis, f.Group.Generation, f.Now, verdicts)
 
 	status.Phase, status.Reason = restore.overridePhase(groupPhase(f, status.Conditions))
 }
@@ -397,7 +395,6 @@ func (f GroupFacts) Fill(status *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	// MissingRoute is set while the write Service is not known to route to the primary.
 	if f.MissingRoute != nil {
 		f.MissingRoute.overrideStatus(f, before, status)
-		diagnosis.Report(&status.Diagnosis, f.MissingRoute.message, f.MissingRoute.findings...)
 	}
 
 	setCutoverUnfinished(f.Scope, f.Group, &status.Conditions, f.Now)

@@ -51,6 +51,7 @@ func downtimeOf(h *v1alpha1.HibernationStatus) downtime {
 // True during waking counts. specVerdicts are the verdicts that need no server, by type of condition.
 func (d downtime) setConditions(
 	list *[]metav1.Condition,
+	findings **v1alpha1.Diagnosis,
 	generation int64,
 	now time.Time,
 	available Verdict,
@@ -73,7 +74,7 @@ func (d downtime) setConditions(
 		}
 	}
 
-	setConditions(list, generation, now, verdicts)
+	setConditions(list, findings, generation, now, verdicts)
 
 	// Flux would wait for Ready to become True, and True would mislead everyone else who waits for it.
 	if d.phase == v1alpha1.PhaseHibernated {
@@ -162,8 +163,7 @@ func (f GroupFacts) fillDowntime(status *groupStatus) {
 
 	ignored := ignoredsettings.OfGroup(f.Group, withoutServers(f.Scope))
 	specVerdicts := judgeSpecWithoutServers(f.Scope, before.Conditions, f.judgeSleepingVolumes(), ignored)
-	down.setConditions(&status.Conditions, f.Group.Generation, f.Now, available, specVerdicts)
-	reportFindings(&status.Diagnosis, specVerdicts)
+	down.setConditions(&status.Conditions, &status.Diagnosis, f.Group.Generation, f.Now, available, specVerdicts)
 
 	if f.PhasesHaveNotRun {
 		restoreCondition(before.Conditions, &status.Conditions, v1alpha1.ConditionConfigured)
@@ -276,8 +276,7 @@ func (f InstanceFacts) fillDowntime(status *v1alpha1.SQLServerInstanceStatus) {
 	specVerdicts := judgeSpecWithoutServers(f.Scope, before.Conditions, judgeConfigured(f.Scope, f.Err), ignored)
 
 	var unchecked Verdict // An instance is awake as soon as it is available.
-	down.setConditions(&status.Conditions, f.Instance.Generation, f.Now, unchecked, specVerdicts)
-	reportFindings(&status.Diagnosis, specVerdicts)
+	down.setConditions(&status.Conditions, &status.Diagnosis, f.Instance.Generation, f.Now, unchecked, specVerdicts)
 	conditions.SummarizeInstance(status, f.Instance, before.Conditions, f.Now)
 }
 

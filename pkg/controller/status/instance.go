@@ -66,8 +66,7 @@ func (f InstanceFacts) Fill(status *v1alpha1.SQLServerInstanceStatus) {
 	available := f.judgeAvailable(configured, status.Endpoint)
 	verdicts := withBackupConditions(f.judgeConditions(configured, available, status.Conditions), f.Backups)
 	verdicts = restore.overrideVerdicts(verdicts)
-	setConditions(&status.Conditions, f.Instance.Generation, f.Now, verdicts)
-	reportFindings(&status.Diagnosis, verdicts)
+	setConditions(&status.Conditions, &status.Diagnosis, f.Instance.Generation, f.Now, verdicts)
 	setCutoverUnfinished(f.Scope, f.Instance, &status.Conditions, f.Now)
 
 	status.Backup = f.Backups.Status.DeepCopy()

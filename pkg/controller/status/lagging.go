@@ -2,7 +2,6 @@ package status
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -37,43 +36,51 @@ func withLaggingReplicas(f GroupFacts, healthy Verdict) Verdict {
 }
 
 // lagText returns the message for a secondary that the read-only Service leaves out because it exceeds maxLagSeconds.
-// It returns "" for any other replica. The message says "more than N seconds" with a coarse N, so that a fluctuating
-// lag does not rewrite the status in every pass.
+// It returns "" for any other replica.
 func lagText(f GroupFacts, replica *ag.Replica) string {
+	seconds := coarseLag(f, replica)
+	if seconds == 0 {
+		return ""
+	}
+
+	return fmt.Sprintf("%s"+advice.FellBehind+"%ds behind, and Service %s does not route to it (maxLagSeconds is %d)",
+		replica.Name, seconds, f.Group.ReadOnlyListenerName(), *f.Group.Spec.ReadOnlyListener.MaxLagSeconds)
+}
+
+// coarseLag returns a number of seconds that the lag of such a secondary has exceeded, and 0 for any other replica. It
+// is coarse, so that a fluctuating lag does not rewrite the status in every pass.
+func coarseLag(f GroupFacts, replica *ag.Replica) int64 {
 	maxLagSeconds := f.Group.Spec.ReadOnlyListener.MaxLagSeconds
 	pod := f.Scope.Pods[replica.Name]
 
 	lagIsLimited := maxLagSeconds != nil && *maxLagSeconds > 0 && f.Group.ReadOnlyListenerEnabled()
 	isReadableSecondary := replica.Readable && replica.SeenByPrimary != nil && replica.Local.Role == ag.RoleSecondary
 	if !lagIsLimited || !isReadableSecondary {
-		return ""
+		return 0
 	}
 
 	// The lag is not the cause if the replica has another fault, or if the Service still routes to it.
 	if caughtUp, _ := isReplicaCaughtUp(f, replica); !caughtUp || pod.Labels[v1alpha1.LabelServesReads] == "true" {
-		return ""
+		return 0
 	}
 
-	messageFor := func(seconds int64) string {
-		return fmt.Sprintf(
-			"%s"+advice.FellBehind+"%ds behind, and Service %s does not route to it (maxLagSeconds is %d)",
-			replica.Name, seconds, f.Group.ReadOnlyListenerName(), *maxLagSeconds,
-		)
+	var stored v1alpha1.ReplicaStatus
+	for _, status := range f.Group.Status.ReplicaStatuses {
+		if status.Name == replica.Name {
+			stored = status
+		}
 	}
-	storedMessage := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionHealthy).Message
 
 	lag, _ := ag.WorstLag(replica.SeenByPrimary.Databases)
 	shownSeconds := int64(*maxLagSeconds)
 	if lag <= shownSeconds {
 		// The replica has caught up, but the Service routes to it again only a little later.
-		wasLagging := slices.ContainsFunc(f.Group.Status.ReplicaStatuses, func(stored v1alpha1.ReplicaStatus) bool {
-			return stored.Name == replica.Name && stored.Lagging
-		})
-		if wasLagging || advice.Legacy(storedMessage).SaysReplicaLags(replica.Name) {
-			return messageFor(shownSeconds)
+		healthy := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionHealthy)
+		if stored.Lagging || advice.Legacy(healthy.Message).SaysReplicaLags(replica.Name) {
+			return shownSeconds
 		}
 
-		return ""
+		return 0
 	}
 
 	// Double the limit as often as it stays below the lag: a limit of 10 and a lag of 50 show as 40.
@@ -82,9 +89,9 @@ func lagText(f GroupFacts, replica *ag.Replica) string {
 	}
 
 	// A stored figure that is only one doubling too low is still true, so it stays.
-	if strings.Contains(storedMessage, messageFor(shownSeconds/2)) {
-		return messageFor(shownSeconds / 2)
+	if stored.LagOverSeconds >= int64(*maxLagSeconds) && 2*stored.LagOverSeconds == shownSeconds {
+		return stored.LagOverSeconds
 	}
 
-	return messageFor(shownSeconds)
+	return shownSeconds
 }

@@ -130,6 +130,7 @@ func (p plan) showStep(status *groupStatus) {
 		if p.isInTrouble(row.Name) && firstProblemMessage(p.Scope.Problems, row.Name) == "" {
 			row.Message = p.describeReplica(p.Report.Snapshot.Find(row.Name))
 			row.Lagging = false // The step explains the lag.
+			row.LagOverSeconds = 0
 		}
 	}
 }

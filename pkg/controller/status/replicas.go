@@ -137,7 +137,7 @@ func reportReplicaFaults(f GroupFacts, status *v1alpha1.SQLServerAvailabilityGro
 	for _, replica := range status.ReplicaStatuses {
 		hasOwnProblem := firstProblemMessage(f.Scope.Problems, replica.Name) != "" || f.Scope.Lost[replica.Name] != nil
 		if fault := replicaFault(f, &replica); fault.Sentence != "" && !hasOwnProblem {
-			diagnosis.Report(&status.Diagnosis, diagnosis.ReplicaSentence(replica), fault)
+			diagnosis.Report(&status.Diagnosis, diagnosis.InReplica(replica), fault)
 		}
 	}
 }
@@ -186,6 +186,7 @@ func keepLastKnownState(status *v1alpha1.ReplicaStatus, f GroupFacts) {
 		status.SequenceNumber = previous.SequenceNumber
 		status.Databases = previous.Databases
 		status.Lagging = previous.Lagging
+		status.LagOverSeconds = previous.LagOverSeconds
 		status.FailoverReady = previous.FailoverReady
 		status.FailoverRefusal = previous.FailoverRefusal
 		status.FailoverOnly = previous.FailoverOnly
@@ -253,7 +254,8 @@ func fillReplicaServerState(status *v1alpha1.ReplicaStatus, f GroupFacts, replic
 
 	status.Databases = databasesNotCaughtUp(replica)
 
-	status.Lagging = lagText(f, replica) != ""
+	status.LagOverSeconds = coarseLag(f, replica)
+	status.Lagging = status.LagOverSeconds > 0
 	status.State = string(replicaState(f, replica))
 	if status.Message == "" {
 		status.Message = replicaMessage(f, replica)
@@ -443,39 +445,52 @@ func awaitsAddress(f GroupFacts, replica *ag.Replica) bool {
 // isReplicaCaughtUp reports whether a replica is ready, joined, connected and caught up. If not, the second result says
 // why, in words that follow the replica's name in a message, such as "is fenced".
 func isReplicaCaughtUp(f GroupFacts, replica *ag.Replica) (bool, string) {
+	why := cmp.Or(whyReplicaIsOut(f, replica), whyDatabaseIsBehind(replica))
+	return why == "", why
+}
+
+// whyReplicaIsOut says why a replica is not ready, joined and connected, such as "is fenced". It returns "" if it is.
+func whyReplicaIsOut(f GroupFacts, replica *ag.Replica) string {
 	pod := f.Scope.Pods[replica.Name]
 	switch {
 	case replica.Fenced:
-		return false, "is fenced"
+		return "is fenced"
 	case f.Scope.Lost[replica.Name] != nil:
-		return false, lossText(f.Scope.Lost[replica.Name])
+		return lossText(f.Scope.Lost[replica.Name])
 	case describeDamage(f, replica) != "":
-		return false, "has a damaged database"
+		return "has a damaged database"
 	case pod == nil:
-		return false, "has no pod"
+		return "has no pod"
 	case !workload.Ready(pod):
-		return false, "is not ready"
+		return "is not ready"
 	case replica.Local.Reach != ag.ReachOK:
-		return false, "does not respond"
+		return "does not respond"
 	case replica.Local.Role == ag.RoleNone:
-		return false, "has not joined the group"
+		return "has not joined the group"
 	case replica.Local.Role != ag.RolePrimary && replica.Local.Role != ag.RoleSecondary:
-		return false, "is " + roleText(replica.Local.Role)
+		return "is " + roleText(replica.Local.Role)
 	case replica.Local.Role == ag.RolePrimary:
-		return true, ""
+		return ""
 	case replica.SeenByPrimary == nil || !replica.SeenByPrimary.Connected:
-		return false, "is not connected to the primary"
-	case replica.Mode == ag.ModeConfigurationOnly:
-		return true, ""
+		return "is not connected to the primary"
+	}
+
+	return ""
+}
+
+// whyDatabaseIsBehind returns a clause about the first database of a secondary that has not caught up, or "".
+func whyDatabaseIsBehind(replica *ag.Replica) string {
+	if replica.Local.Role != ag.RoleSecondary || replica.Mode == ag.ModeConfigurationOnly {
+		return ""
 	}
 
 	for _, db := range databaseStatesOf(replica) {
 		if !DatabaseCaughtUp(replica, db) {
-			return false, fmt.Sprintf("database %s is %s", db.Name, cmp.Or(string(db.Sync), "unknown"))
+			return fmt.Sprintf("database %s is %s", db.Name, cmp.Or(string(db.Sync), "unknown"))
 		}
 	}
 
-	return true, ""
+	return ""
 }
 
 // otherVolumes returns the status of a replica's volumes besides the data volume.

@@ -8,10 +8,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 )
 
 // RouteGrace is how long labels and EndpointSlices may take to route to a new primary before that counts as an outage.
@@ -79,14 +79,14 @@ func (c CutOff) overrideStatus(f GroupFacts, before, status *v1alpha1.SQLServerA
 	} {
 		// Undo the verdict of this pass first, so that the transition time follows from the stored condition.
 		restoreCondition(before.Conditions, &status.Conditions, conditionType)
-		meta.SetStatusCondition(&status.Conditions, metav1.Condition{
+		diagnosis.SetCondition(&status.Conditions, &status.Diagnosis, metav1.Condition{
 			Type:               conditionType,
 			Status:             c.status,
 			Reason:             reason,
 			Message:            truncateMessage(c.message),
 			ObservedGeneration: f.Group.Generation,
 			LastTransitionTime: metav1.NewTime(f.Now),
-		})
+		}, c.findings...)
 	}
 
 	if status.Phase == v1alpha1.PhaseHealthy || status.Phase == v1alpha1.PhaseDegraded {

@@ -3,7 +3,6 @@ package status
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -97,9 +96,14 @@ func judgeAddition(f GroupFacts) Verdict {
 		countsForCommits := replica.Mode == ag.ModeSynchronous && f.Report.Authority.CommitRule.Has(replica.Name)
 		mayBeNew := !countsForCommits || i == len(f.Report.Snapshot.Replicas)-1
 
-		if caughtUp, why := isReplicaCaughtUp(f, replica); !caughtUp && mayBeNew {
+		why := whyDatabaseIsBehind(replica)
+		if fault := whyReplicaIsOut(f, replica); fault != "" {
+			why = "it " + fault
+		}
+
+		if why != "" && mayBeNew {
 			verdict := trueVerdict(v1alpha1.ReasonScalingInProgress,
-				fmt.Sprintf(advice.Adding+"%s: %s", replica.Name, asClause(why)))
+				fmt.Sprintf(advice.Adding+"%s: %s", replica.Name, why))
 			verdict.addsReplicas = true
 
 			return verdict
@@ -107,15 +111,6 @@ func judgeAddition(f GroupFacts) Verdict {
 	}
 
 	return falseVerdict(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
-}
-
-// asClause turns a reason from isReplicaCaughtUp, such as "is fenced", into a clause with a subject.
-func asClause(why string) string {
-	if strings.HasPrefix(why, "database ") {
-		return why
-	}
-
-	return "it " + why
 }
 
 // judgeRetainedCopies returns a True verdict for RecoveryBlocked if a replica was added again with its old volume, and

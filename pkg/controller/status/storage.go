@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -130,7 +129,7 @@ func nearLimitText(product *ag.Product, storedConditions []metav1.Condition) str
 // condition suggests, or "".
 func (st storageFacts) fillUseAndPressure(
 	conditions *[]metav1.Condition,
-	findings **v1alpha1.Diagnosis,
+	reported **v1alpha1.Diagnosis,
 	generation int64,
 ) string {
 	stored := FindCondition(*conditions, v1alpha1.ConditionStoragePressure)
@@ -153,18 +152,19 @@ func (st storageFacts) fillUseAndPressure(
 		message = st.editionLimitWarning
 	}
 
-	meta.SetStatusCondition(conditions, metav1.Condition{
+	var findings []diagnosis.Finding
+	if pressure := server.ExplainPressure(); pressure.IsSet() {
+		findings = append(findings, diagnosis.Finding{Reason: reason, Explanation: pressure})
+	}
+
+	diagnosis.SetCondition(conditions, reported, metav1.Condition{
 		Type:               v1alpha1.ConditionStoragePressure,
 		Status:             status,
 		Reason:             reason,
 		Message:            truncateMessage(message),
 		ObservedGeneration: generation,
 		LastTransitionTime: metav1.NewTime(st.now),
-	})
-
-	if pressure := server.ExplainPressure(); pressure.Sentence != "" {
-		diagnosis.Report(findings, message, diagnosis.Finding{Reason: reason, Explanation: pressure})
-	}
+	}, findings...)
 
 	return server.PressureCommand()
 }

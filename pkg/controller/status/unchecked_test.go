@@ -61,7 +61,7 @@ func fullyCheckedGroupFacts() GroupFacts {
 // passAfter lets time go by, and stores the conditions of the next pass.
 func (f *GroupFacts) passAfter(d time.Duration) {
 	f.Now = f.Now.Add(d)
-	setConditions(&f.Group.Status.Conditions, 1, f.Now, groupConditions(*f))
+	setConditions(&f.Group.Status.Conditions, &f.Group.Status.Diagnosis, 1, f.Now, groupConditions(*f))
 }
 
 func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {

@@ -179,7 +179,7 @@ func MarkWritesUncertain(
 		verdicts[stored.Type] = Verdict{status: stored.Status, reason: stored.Reason, message: stored.Message}
 	}
 
-	setConditions(&status.Conditions, status.ObservedGeneration, now, verdicts)
+	setConditions(&status.Conditions, &status.Diagnosis, status.ObservedGeneration, now, verdicts)
 
 	// Planned work may slow commits down for a moment.
 	disturbsPlan := status.Phase == v1alpha1.PhaseProgressing && writes.State != ag.WritesSlow

@@ -3447,6 +3447,12 @@ spec:
                         sentence:
                           description: What is wrong.
                           type: string
+                        sources:
+                          description: The conditions, blocks, replicas or problems of the backups whose message it stands for.
+                          items:
+                            type: string
+                          type: array
+                          x-kubernetes-list-type: atomic
                         steps:
                           description: What to do, the preferred step first.
                           items:
@@ -3475,7 +3481,7 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                         textDigest:
-                          description: Checksum of the message that the finding stands for.
+                          description: Checksum of that message, which shows whether an older operator has changed it.
                           type: string
                         title:
                           description: The fault in a few words, if the reason is too general.
@@ -4514,6 +4520,10 @@ spec:
                     forceRefusal:
                       description: Why the replica cannot be promoted even if you accept data loss, after the safety rule that refuses it.
                       type: string
+                    lagOverSeconds:
+                      description: A coarse lower bound of that lag.
+                      format: int64
+                      type: integer
                     lagging:
                       description: Whether the read-only Service leaves the replica out because it exceeded maxLagSeconds.
                       type: boolean

@@ -46,7 +46,7 @@ func TestBackupFailureDecidesVerdictWhileItIsInTheStatus(t *testing.T) {
 			}
 
 			view := server.Of(instance)
-			Report(&status.Diagnosis, test.problem.Message, OfBackupProblem(view, "", test.problem))
+			Report(&status.Diagnosis, InBackups(status.Backup.Problems[0]), OfBackupProblem(view, "", test.problem))
 			Store(view, time.Time{})
 
 			found := Of(view)
@@ -83,7 +83,7 @@ func TestTheCureOfADamagedLogKeepsItsOrderAndItsLastResort(t *testing.T) {
 	}
 
 	view := server.Of(instance)
-	Report(&status.Diagnosis, problem.Message, OfBackupProblem(view, "", problem))
+	Report(&status.Diagnosis, InBackups(status.Backup.Problems[0]), OfBackupProblem(view, "", problem))
 	Store(view, time.Time{})
 
 	if found := Of(view); len(found.Causes) != 1 || !slices.Equal(found.Causes[0].Steps, steps) {

@@ -69,10 +69,8 @@ func AddNew(known []Finding, more ...Finding) []Finding {
 
 			namesNoOther := len(earlier.Replicas) == 0 || len(finding.Replicas) == 0 ||
 				earlier.sharesReplicaWith(finding)
-			isPerObject := isAboutSecret(finding.Reason) || finding.Reason == v1alpha1.ReasonDatabaseUnusable
-			isOtherObject := isPerObject && finding.role != summary && earlier.Sentence != finding.Sentence
 
-			return earlier.Reason == finding.Reason && namesNoOther && !isOtherObject
+			return earlier.Reason == finding.Reason && namesNoOther && !finding.isAboutOtherObjectThan(earlier)
 		})
 
 		if repeated < 0 {
@@ -90,6 +88,15 @@ func AddNew(known []Finding, more ...Finding) []Finding {
 	}
 
 	return all
+}
+
+// isAboutOtherObjectThan reports whether two findings with the same reason are about different databases or Secrets.
+// Each topic has Secrets of its own. A finding that only sums up others has no object.
+func (f Finding) isAboutOtherObjectThan(other Finding) bool {
+	isPerObject := isAboutSecret(f.Reason) || f.Reason == v1alpha1.ReasonDatabaseUnusable
+	sumsUp := f.role == summary || f.Topic == topicWrites
+
+	return isPerObject && !sumsUp && (f.Database != other.Database || f.Topic != other.Topic)
 }
 
 // withCode returns the reason if it has a runbook, and otherwise the more general fallback.

@@ -27,6 +27,9 @@ type problemTest func(server.View, *metav1.Condition) bool
 // TopicBackups is the topic of the findings about the operator's backups.
 const TopicBackups = "backup health"
 
+// topicWrites is the topic of the condition Available, which repeats the cause that another condition has.
+const topicWrites = "writes"
+
 // conditionSources lists the conditions that report findings. A test names the reasons that are no problem, so that a
 // new reason is shown by default. Of two conditions with the same reason, the first one counts.
 var conditionSources = []conditionSource{
@@ -41,7 +44,7 @@ var conditionSources = []conditionSource{
 		v1alpha1.ConditionPrimaryCutOff).aboutRoles(),
 	when(v1alpha1.ConditionConfigurationCommitPending, isTrue(), WritesDown, "quorum",
 		v1alpha1.ConditionConfigurationCommitPending).aboutRoles(),
-	when(v1alpha1.ConditionAvailable, isUnavailable, WritesDown, "writes", "").aboutRoles(),
+	when(v1alpha1.ConditionAvailable, isUnavailable, WritesDown, topicWrites, "").aboutRoles(),
 	when(v1alpha1.ConditionRecoveryBlocked, isTrue(), ReplicaOut, "repair", v1alpha1.ReasonAttemptsUsedUp),
 	when(v1alpha1.ConditionFailoverReady, unlessPlanned(lacksFailoverTarget), NoFailover, "failover", "").aboutRoles(),
 	when(v1alpha1.ConditionAccountRecreated, isTrue(), Impaired, "ServiceAccount", ""),
@@ -106,7 +109,7 @@ func (s conditionSource) findings(view server.View) []Finding {
 		return nil
 	}
 
-	findings := reportedFor(view, condition.Message)
+	findings := reportedFor(view, InCondition(*condition))
 	if len(findings) == 0 {
 		findings = []Finding{plainCondition(view, condition)}
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -46,9 +45,8 @@ func healthyGroup() *v1alpha1.SQLServerAvailabilityGroup {
 
 // report sets a condition with its findings, as the operator does.
 func report(status *groupStatus, condition string, value metav1.ConditionStatus, findings ...Finding) {
-	meta.SetStatusCondition(&status.Conditions,
-		metav1.Condition{Type: condition, Status: value, Reason: findings[0].Reason, Message: Text(findings...)})
-	Report(&status.Diagnosis, Text(findings...), findings...)
+	SetCondition(&status.Conditions, &status.Diagnosis,
+		metav1.Condition{Type: condition, Status: value, Reason: findings[0].Reason}, findings...)
 }
 
 func exhaustQuota(status *groupStatus) {
@@ -156,7 +154,7 @@ func TestStore_IsBounded_AndLosesNoProblem(t *testing.T) {
 	group := healthyGroup()
 	expireCertificate(&group.Status)
 	report(&group.Status, v1alpha1.ConditionUsersHaveLogins, "False", many...)
-	Report(&group.Status.Diagnosis, "a message that is gone", many[0])
+	Report(&group.Status.Diagnosis, InCondition(metav1.Condition{Type: "Gone"}), many[0])
 	Store(server.Of(group), time.Time{})
 
 	if stored := group.Status.Diagnosis.Findings; len(stored) != 1 {

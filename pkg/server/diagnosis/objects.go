@@ -33,7 +33,7 @@ func OfObject(object v1alpha1.Declaration) (findings []Finding) {
 			Since:       c.LastTransitionTime.Time,
 			Topic:       topic,
 		}
-		if reported := reportedOf(object, c.Message); len(reported) > 0 {
+		if reported := reportedOf(object, c); len(reported) > 0 {
 			finding.Explanation = reported[0].Explanation
 		}
 
@@ -62,19 +62,19 @@ func ReportOfObject(object v1alpha1.Declaration, condition metav1.Condition, fin
 			otherType,
 		); other != nil &&
 			otherType != condition.Type {
-			Report(&stored, other.Message, reportedOf(object, other.Message)...)
+			Report(&stored, InCondition(*other), reportedOf(object, *other)...)
 		}
 	}
 
 	*object.Diagnosis = nil
 
-	if Report(&stored, condition.Message, findings...); stored != nil {
+	if Report(&stored, InCondition(condition), findings...); stored != nil {
 		*object.Diagnosis = &v1alpha1.ObjectDiagnosis{Findings: stored.Findings}
 	}
 }
 
-func reportedOf(object v1alpha1.Declaration, message string) []Finding {
-	return findingsFor(cmp.Or(*object.Diagnosis, &v1alpha1.ObjectDiagnosis{}).Findings, message)
+func reportedOf(object v1alpha1.Declaration, condition metav1.Condition) []Finding {
+	return findingsFor(cmp.Or(*object.Diagnosis, &v1alpha1.ObjectDiagnosis{}).Findings, InCondition(condition))
 }
 
 // isAboutSecret reports whether a reason says that a Secret, or the password in it, is missing or flawed. Several

@@ -26,7 +26,7 @@ func blockFindings(view server.View) (findings []Finding) {
 			continue
 		}
 
-		reported := reportedFor(view, block.Sentence())
+		reported := reportedFor(view, InBlock(block))
 		if len(reported) == 0 {
 			reported = []Finding{plainBlock(view, block)}
 		}
@@ -70,11 +70,6 @@ func reasonsOfBlocks(view server.View) (reasons []string) {
 	return reasons
 }
 
-// ReplicaSentence returns the text under which [Report] stores the findings of a replica's message.
-func ReplicaSentence(replica v1alpha1.ReplicaStatus) string {
-	return replica.Name + ": " + replica.Message
-}
-
 // replicaFindings returns a symptom for each replica that is unwell, and what the operator knows of its cause. Planned
 // work explains its own replicas.
 func replicaFindings(view server.View) (findings []Finding) {
@@ -88,7 +83,7 @@ func replicaFindings(view server.View) (findings []Finding) {
 	}, status.Phase)
 
 	for _, replica := range status.ReplicaStatuses {
-		for _, reported := range reportedFor(view, ReplicaSentence(replica)) {
+		for _, reported := range reportedFor(view, InReplica(replica)) {
 			reported.Impact = ReplicaOut
 			findings = append(findings, reported)
 		}

@@ -22,34 +22,61 @@ const (
 	maxTextBytes      = 1000
 )
 
-// Report stores the findings that a message in the status stands for: that of a condition, or the sentence of a block
-// or of a replica. They count only while the status has that very message, because an older operator can change it and
-// keep the findings.
-func Report(stored **v1alpha1.Diagnosis, message string, findings ...Finding) {
+// SetCondition sets a condition, and stores the findings that it stands for. A condition without a message gets the
+// text of the findings.
+func SetCondition(
+	conditions *[]metav1.Condition,
+	stored **v1alpha1.Diagnosis,
+	condition metav1.Condition,
+	findings ...Finding,
+) {
+	condition.Message = cmp.Or(condition.Message, Text(findings...))
+	meta.SetStatusCondition(conditions, condition)
+	Report(stored, InCondition(condition), findings...)
+}
+
+// Report stores the findings of a source. Sources with the same message share them, because plugin 0.7.0 shows every
+// finding that has the checksum of a message. Those of an earlier message stay until [Store], because a pass can put
+// that message back.
+func Report(stored **v1alpha1.Diagnosis, source Source, findings ...Finding) {
 	if len(findings) == 0 {
 		return
 	}
 
-	digest := advice.Digest(message)
-	next := cmp.Or((*stored).DeepCopy(), &v1alpha1.Diagnosis{})
-	next.Findings = slices.DeleteFunc(next.Findings, func(f v1alpha1.ReportedFinding) bool {
-		return f.TextDigest == digest
-	})
+	next := *cmp.Or(*stored, &v1alpha1.Diagnosis{})
+	next.Findings = nil
+	sources := []string{source.name()}
 
-	for _, finding := range Merge(findings) {
-		next.Findings = append(next.Findings, toStored(finding, digest))
+	for _, earlier := range storedFindings(*stored) {
+		if earlier.TextDigest == source.digest {
+			sources = append(sources, earlier.Sources...)
+		} else {
+			next.Findings = append(next.Findings, earlier)
+		}
 	}
 
-	*stored = next
+	slices.Sort(sources)
+	sources = slices.Compact(sources)
+
+	for _, finding := range Merge(findings) {
+		next.Findings = append(next.Findings, toStored(finding, sources, source.digest))
+	}
+
+	*stored = &next
 }
 
-func toStored(finding Finding, digest string) v1alpha1.ReportedFinding {
+func storedFindings(stored *v1alpha1.Diagnosis) []v1alpha1.ReportedFinding {
+	return cmp.Or(stored, &v1alpha1.Diagnosis{}).Findings
+}
+
+func toStored(finding Finding, sources []string, digest string) v1alpha1.ReportedFinding {
 	stored := v1alpha1.ReportedFinding{
 		Reason:     finding.Reason,
 		Replicas:   finding.Replicas,
 		Title:      finding.Title,
 		Sentence:   humanize.Shorten(finding.Sentence, maxTextBytes),
 		Error:      humanize.Shorten(finding.Error, maxTextBytes),
+		Sources:    sources,
 		TextDigest: digest,
 	}
 	for _, step := range finding.Steps[:min(len(finding.Steps), maxStoredSteps)] {
@@ -66,23 +93,20 @@ func toStored(finding Finding, digest string) v1alpha1.ReportedFinding {
 	return stored
 }
 
-// reportedFor returns the findings that the operator has stored for a message.
-func reportedFor(view server.View, message string) []Finding {
-	return findingsFor(cmp.Or(*view.StatusFields().Diagnosis, &v1alpha1.Diagnosis{}).Findings, message)
+// reportedFor returns the findings that the operator has stored for a source.
+func reportedFor(view server.View, source Source) []Finding {
+	return findingsFor(storedFindings(*view.StatusFields().Diagnosis), source)
 }
 
-// LacksReport reports whether the status has no findings for the message, although its CRD can keep them.
-func LacksReport(view server.View, message string) bool {
-	return len(reportedFor(view, message)) == 0 &&
+// LacksReport reports whether the status has no findings for the source, although its CRD can keep them.
+func LacksReport(view server.View, source Source) bool {
+	return len(reportedFor(view, source)) == 0 &&
 		!meta.IsStatusConditionTrue(view.Status().Conditions, v1alpha1.ConditionDefinitionOutdated)
 }
 
-func findingsFor(all []v1alpha1.ReportedFinding, message string) []Finding {
-	var findings []Finding
-
-	digest := advice.Digest(message)
+func findingsFor(all []v1alpha1.ReportedFinding, source Source) (findings []Finding) {
 	for _, stored := range all {
-		if stored.TextDigest != digest {
+		if !source.has(stored) {
 			continue
 		}
 
@@ -137,51 +161,42 @@ func Store(view server.View, now time.Time) {
 	setReasonList(view, v1alpha1.ConditionProblemFound, all, now)
 }
 
-// findingsInUse returns the stored findings whose message is still in the status, in an order that does not vary.
-func findingsInUse(view server.View) []v1alpha1.ReportedFinding {
-	// The backups come first, because they have few findings, and only these tell that a full log stops writes.
-	var messages []string
-	for _, problem := range backupProblems(view) {
-		messages = append(messages, problem.Message)
-	}
+// findingsInUse returns the stored findings that a source still has, in the order of the sources. Each names just the
+// sources that have it.
+func findingsInUse(view server.View) (inUse []v1alpha1.ReportedFinding) {
+	sources := sourcesOf(view)
+	left := slices.Clone(storedFindings(*view.StatusFields().Diagnosis))
 
-	if view.Group != nil {
-		for _, block := range view.Group.Status.Blocks {
-			messages = append(messages, block.Sentence())
+	for _, source := range sources {
+		var found []v1alpha1.ReportedFinding
+		for _, stored := range left {
+			if source.has(stored) {
+				stored.Sources = namesOfSources(sources, stored)
+				found = append(found, stored)
+			}
 		}
 
-		for _, replica := range view.Group.Status.ReplicaStatuses {
-			messages = append(messages, ReplicaSentence(replica))
-		}
-	}
-
-	for _, source := range conditionSources {
-		if condition := source.problemIn(view); condition != nil {
-			messages = append(messages, condition.Message)
-		}
-	}
-
-	// The condition Restored gets this message a moment later.
-	if restore := view.Status().Restore; restore != nil {
-		messages = append(messages, restore.Message)
-	}
-
-	var inUse []v1alpha1.ReportedFinding
-
-	left := slices.Clone(cmp.Or(*view.StatusFields().Diagnosis, &v1alpha1.Diagnosis{}).Findings)
-	for _, message := range messages {
-		digest := advice.Digest(message)
-		isOfMessage := func(f v1alpha1.ReportedFinding) bool { return f.TextDigest == digest }
-		isOfOther := func(f v1alpha1.ReportedFinding) bool { return !isOfMessage(f) }
-
-		if found := slices.DeleteFunc(slices.Clone(left), isOfOther); len(inUse)+len(found) <= maxStoredFindings {
+		if len(inUse)+len(found) <= maxStoredFindings {
 			inUse = append(inUse, found...)
 		}
 
-		left = slices.DeleteFunc(left, isOfMessage)
+		left = slices.DeleteFunc(left, source.has)
 	}
 
 	return inUse
+}
+
+// namesOfSources returns the sorted names of those sources that have the finding.
+func namesOfSources(sources []Source, stored v1alpha1.ReportedFinding) (names []string) {
+	for _, source := range sources {
+		if source.has(stored) {
+			names = append(names, source.name())
+		}
+	}
+
+	slices.Sort(names)
+
+	return slices.Compact(names)
 }
 
 // setReasonList sets a condition whose message is a list of distinct reasons, or removes it if there are none.

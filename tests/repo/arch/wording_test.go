@@ -34,15 +34,12 @@ var otherSearches = []string{
 	"cli/topics/imagepush.shortenGoMessage",
 	// Keys of objects in the store.
 	"backup/archive.pruneFolder", "backup/archive.noteIfFromLaterRelease",
-	// The number that a message has shown last, so that a small change of it does not rewrite the status.
-	"controller/status.lagText",
 	// The user's input, and names of settings.
 	"cli/cmd/sql.runClientCommand",
 	"instance/config.OptionKey", "sql/objectsync.serverSettingsHint",
 	// Layout: where a line breaks, and that a subject or a cause is not printed twice.
 	"cli/terminal/iostreams.findCommand", "cli/cmd/status.printFindings",
 	"cli/state/status.Text", "cli/terminal/ui.printLine",
-	"controller/status.asClause",
 	"sql/ag.separateReason",
 	// Layout: where a command stands in a sentence of any wording.
 	"messages/advice.WithoutAddDatabaseAdvice", "cli/terminal/cmdline.Adopt",

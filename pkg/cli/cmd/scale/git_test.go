@@ -26,7 +26,8 @@ func TestStatus_NamesFluxAfterItHasUndoneAScaling(t *testing.T) {
 	}, group.Status.Conditions...)
 
 	commands := advice.For(group.Namespace, group.Name)
-	diagnosis.Report(&group.Status.Diagnosis, message, diagnosis.New(reason, diagnosis.SpecRefused, message,
+	source := diagnosis.InCondition(group.Status.Conditions[0])
+	diagnosis.Report(&group.Status.Diagnosis, source, diagnosis.New(reason, diagnosis.SpecRefused, message,
 		advice.Do("To remove", commands.Scale(2)), advice.Do("To keep", commands.Scale(3))))
 
 	a := clitest.Start(t)

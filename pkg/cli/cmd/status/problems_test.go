@@ -460,7 +460,7 @@ func instanceWithFullLog() *v1alpha1.SQLServerInstance {
 	s.Backup = &v1alpha1.BackupStatus{
 		Problems: []v1alpha1.BackupProblem{{Reason: backup.ReasonLogFull, Message: message}},
 	}
-	diagnosis.Report(&s.Diagnosis, message,
+	diagnosis.Report(&s.Diagnosis, diagnosis.InBackups(s.Backup.Problems[0]),
 		diagnosis.OfBackupProblem(server.Of(state.Instance), "", backup.Problem{Message: message}))
 
 	return state.Instance
@@ -487,13 +487,11 @@ func TestADamagedCopyIsNeverShownOrCountedAsSynchronized(t *testing.T) {
 		},
 		"only in a finding of the operator": func(in *status.Input) {
 			finding := diagnosis.New(v1alpha1.ReasonVolumeDamaged, diagnosis.ReplicaOut, "it is SUSPECT").Of("sales-2")
-			diagnosis.Report(&in.Group.Status.Diagnosis, diagnosis.Text(finding), finding)
-			meta.SetStatusCondition(&in.Group.Status.Conditions, metav1.Condition{
-				Type:    v1alpha1.ConditionRecoveryBlocked,
-				Status:  metav1.ConditionTrue,
-				Reason:  finding.Reason,
-				Message: diagnosis.Text(finding),
-			})
+			diagnosis.SetCondition(&in.Group.Status.Conditions, &in.Group.Status.Diagnosis, metav1.Condition{
+				Type:   v1alpha1.ConditionRecoveryBlocked,
+				Status: metav1.ConditionTrue,
+				Reason: finding.Reason,
+			}, finding)
 		},
 	} {
 		in := screens()["healthy"]

@@ -322,7 +322,8 @@ func TestTracker_NamesTheRootCauseOfAWaitOnceWithItsFirstStep(t *testing.T) {
 		finding := diagnosis.New(v1alpha1.ReasonUnschedulable, diagnosis.ReplicaOut, sentence,
 			advice.Do("Add a node", "kubectl describe nodes"), advice.Do("Ask for less", "")).Of("demo-2")
 		text := diagnosis.Text(finding)
-		diagnosis.Report(&f.group.Status.Diagnosis, text, finding)
+		source := diagnosis.InCondition(metav1.Condition{Type: v1alpha1.ConditionConfigured, Message: text})
+		diagnosis.Report(&f.group.Status.Diagnosis, source, finding)
 		f.setCondition(v1alpha1.ConditionConfigured, metav1.ConditionFalse, finding.Reason, text)
 		f.record()
 	}

@@ -107,20 +107,22 @@ func (f facts) healthReport() scope.BackupReport {
 	return report
 }
 
-// diagnose returns the worst failures as findings of the diagnosis, by their messages.
-func (f facts) diagnose(findings []finding) map[string]diagnosis.Finding {
-	byMessage := map[string]diagnosis.Finding{}
+// diagnose returns the worst failures as findings of the diagnosis.
+func (f facts) diagnose(findings []finding) map[diagnosis.Source][]diagnosis.Finding {
+	bySource := map[diagnosis.Source][]diagnosis.Finding{}
 
 	for _, found := range findings {
-		_, isKnown := byMessage[found.Message]
-		if isKnown || (found.reason == "" && !found.isTolerated) || len(byMessage) == diagnosis.MaxBackupFindings {
+		source := diagnosis.InBackups(found.forStatus())
+
+		_, isKnown := bySource[source]
+		if isKnown || (found.reason == "" && !found.isTolerated) || len(bySource) == diagnosis.MaxBackupFindings {
 			continue
 		}
 
-		byMessage[found.Message] = diagnosis.OfBackupProblem(f.server.View, found.reason, found.Problem)
+		bySource[source] = []diagnosis.Finding{diagnosis.OfBackupProblem(f.server.View, found.reason, found.Problem)}
 	}
 
-	return byMessage
+	return bySource
 }
 
 // statusWithOldProblems returns status.backup for a pass that cannot check the backups. It keeps the problems of

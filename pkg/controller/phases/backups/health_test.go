@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -333,7 +334,9 @@ func TestNoOtherFailureHidesAFullLog(t *testing.T) {
 	f.of(0).Problems = append(f.of(0).Problems, full)
 
 	report := f.healthReport()
-	if _, isStored := report.Findings[full.Message]; !isStored || report.Status.Problems[1].Reason != full.Reason {
+	second := report.Status.Problems[1]
+
+	if len(report.Findings[diagnosis.InBackups(second)]) == 0 || second.Reason != full.Reason {
 		t.Errorf("the findings are %v, and the problems %v", report.Findings, report.Status.Problems)
 	}
 }

@@ -54,6 +54,7 @@ func (f facts) earlierArchives() []string {
 // a server that has never had the problem gets none.
 func (f facts) addStartedEmpty(report *scope.BackupReport) {
 	var condition metav1.Condition
+	var findings []diagnosis.Finding
 
 	switch found := f.predecessors(); {
 	case found == nil:
@@ -61,7 +62,7 @@ func (f facts) addStartedEmpty(report *scope.BackupReport) {
 	case len(found.Unrestored) > 0:
 		finding := diagnosis.Finding{Reason: v1alpha1.ReasonStartedEmpty, Explanation: f.explainUnrestored(*found)}
 		condition = newCondition(metav1.ConditionTrue, finding.Reason, diagnosis.Text(finding))
-		report.Findings[condition.Message] = finding
+		findings = append(findings, finding)
 	case meta.FindStatusCondition(f.server.Status().Conditions, v1alpha1.ConditionStartedEmpty) == nil:
 		return
 	default:
@@ -71,6 +72,7 @@ func (f facts) addStartedEmpty(report *scope.BackupReport) {
 
 	condition.Type = v1alpha1.ConditionStartedEmpty
 	report.Conditions = append(report.Conditions, condition)
+	report.Findings[diagnosis.InCondition(condition)] = findings
 }
 
 func (f facts) explainUnrestored(found backup.Predecessors) advice.Explanation {

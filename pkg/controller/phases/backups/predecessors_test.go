@@ -22,8 +22,8 @@ func TestStartedEmpty_IsInTheVerdictAndLeavesTheServerHealthy(t *testing.T) {
 	report := f.healthReport()
 	f.server.Group.Status.Conditions = report.Conditions
 
-	for message, finding := range report.Findings {
-		diagnosis.Report(&f.server.Group.Status.Diagnosis, message, finding)
+	for source, findings := range report.Findings {
+		diagnosis.Report(&f.server.Group.Status.Diagnosis, source, findings...)
 	}
 
 	found := diagnosis.Of(f.server.View)

@@ -65,17 +65,17 @@ func Fill(findings scope.Encryption, view server.View, now time.Time) {
 		*fields.Encryption = nil
 	}
 
-	setEncryptedCondition(view, condition, now)
-
+	var obstacles []diagnosis.Finding
 	if findings.Obstacle != nil {
-		diagnosis.Report(fields.Diagnosis, findings.Condition.Message,
-			diagnosis.Finding{Reason: findings.Condition.Reason, Explanation: *findings.Obstacle})
+		obstacles = append(obstacles, diagnosis.Finding{Reason: condition.Reason, Explanation: *findings.Obstacle})
 	}
+
+	setEncryptedCondition(view, condition, now, obstacles...)
 }
 
 // setEncryptedCondition writes the condition Encrypted to the status. A condition that is false does not
 // become unknown.
-func setEncryptedCondition(view server.View, condition metav1.Condition, now time.Time) {
+func setEncryptedCondition(view server.View, condition metav1.Condition, now time.Time, findings ...diagnosis.Finding) {
 	fields := view.StatusFields()
 
 	wasFalse := meta.IsStatusConditionFalse(*fields.Conditions, v1alpha1.ConditionEncrypted)
@@ -86,7 +86,7 @@ func setEncryptedCondition(view server.View, condition metav1.Condition, now tim
 	condition.Type = v1alpha1.ConditionEncrypted
 	condition.ObservedGeneration = max(view.Status().ObservedGeneration, 0)
 	condition.LastTransitionTime = metav1.NewTime(now)
-	meta.SetStatusCondition(fields.Conditions, condition)
+	diagnosis.SetCondition(fields.Conditions, fields.Diagnosis, condition, findings...)
 }
 
 // fillCertificates updates what the status says about the certificates. A certificate stays approved until another one

@@ -367,7 +367,7 @@ func TestALostTempDBVolumeCostsNoCopy(t *testing.T) {
 
 	w.mayDeleteClaims = false
 	if sc := w.pass(); len(sc.Problems) != 1 ||
-		!strings.Contains(sc.Problems[0].Explanation().String(), "kubectl delete pvc tempdb-shop-2 -n sales") {
+		!strings.Contains(sc.Problems[0].String(), "kubectl delete pvc tempdb-shop-2 -n sales") {
 		t.Errorf("without the right: %v", sc.Problems)
 	}
 

@@ -93,12 +93,12 @@ func TestSpec_RefusesWhatIsMissingOrReserved(t *testing.T) {
 			t.Errorf("%s: the problem is %+v, want %q", spec, p, says)
 		}
 
-		if p != nil && !strings.Contains(p.Explanation().String(), says) {
-			t.Errorf("%s: the message lacks %q: %s", spec, says, p.Explanation().String())
+		if p != nil && !strings.Contains(p.String(), says) {
+			t.Errorf("%s: the message lacks %q: %s", spec, says, p.String())
 		}
 
-		if p != nil && strings.Contains(strings.ToLower(p.Explanation().String()), "bbbbb") {
-			t.Errorf("%s: the message quotes the product key: %s", spec, p.Explanation().String())
+		if p != nil && strings.Contains(strings.ToLower(p.String()), "bbbbb") {
+			t.Errorf("%s: the message quotes the product key: %s", spec, p.String())
 		}
 	}
 }

@@ -46,12 +46,13 @@ func (f Facts) Fill(view server.View) {
 		condition.Type = v1alpha1.ConditionCertificatesCurrent
 		condition.ObservedGeneration = f.Scope.Resource.GetGeneration()
 		condition.LastTransitionTime = metav1.NewTime(f.Now)
-		meta.SetStatusCondition(fields.Conditions, condition)
 
+		var findings []diagnosis.Finding
 		if soon := f.expiringSoon(next.Expiries); len(soon) > 0 {
-			diagnosis.Report(fields.Diagnosis, condition.Message,
-				diagnosis.Finding{Reason: condition.Reason, Explanation: f.expiryWarning(soon)})
+			findings = append(findings, diagnosis.Finding{Reason: condition.Reason, Explanation: f.expiryWarning(soon)})
 		}
+
+		diagnosis.SetCondition(fields.Conditions, fields.Diagnosis, condition, findings...)
 	}
 }
 
