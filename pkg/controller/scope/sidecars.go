@@ -41,15 +41,15 @@ func (s *Scope) WhySidecarsHoldRollout() string {
 		pod := s.Pods[replica]
 		hasOtherSettings := pod != nil && pod.Annotations[v1alpha1.AnnotationDigest] != s.PodDigest(replica)
 
-		return hasOtherSettings && !slices.ContainsFunc(failing, func(p Problem) bool { return p.Replica == replica })
+		return hasOtherSettings && !slices.ContainsFunc(failing, func(p Problem) bool { return p.Replica() == replica })
 	})
 	if !couldSpread {
 		return ""
 	}
 
 	for _, problem := range s.SidecarProblems {
-		if !slices.Contains(s.Outdated, problem.Replica) {
-			return "on " + problem.Replica + ", " + problem.Message
+		if !slices.Contains(s.Outdated, problem.Replica()) {
+			return "on " + problem.Replica() + ", " + problem.Sentence
 		}
 	}
 
@@ -58,7 +58,7 @@ func (s *Scope) WhySidecarsHoldRollout() string {
 
 // failingSidecarsReason returns the reason of the condition SidecarsReady while a sidecar fails.
 func (s *Scope) failingSidecarsReason() string {
-	isInUpdatedPod := func(p Problem) bool { return !slices.Contains(s.Outdated, p.Replica) }
+	isInUpdatedPod := func(p Problem) bool { return !slices.Contains(s.Outdated, p.Replica()) }
 	if s.WhySidecarsHoldRollout() != "" && slices.ContainsFunc(s.FailingSidecars(), isInUpdatedPod) {
 		return v1alpha1.ReasonSidecarStopsRollout
 	}
@@ -85,17 +85,18 @@ func (s *Scope) FillSidecars(view server.View, now time.Time) {
 		Type:               v1alpha1.ConditionSidecarsReady,
 		Status:             metav1.ConditionTrue,
 		Reason:             v1alpha1.ReasonSidecarsRunning,
-		Message:            "all sidecars run",
 		ObservedGeneration: view.Status().ObservedGeneration,
 		LastTransitionTime: metav1.NewTime(now),
 	}
+
+	var findings []diagnosis.Finding
 
 	switch failing := s.FailingSidecars(); {
 	case len(failing) > 0:
 		condition.Status = metav1.ConditionFalse
 		condition.Reason = s.failingSidecarsReason()
 
-		findings := Findings(failing)
+		findings = Findings(failing)
 		for i := range findings {
 			findings[i].Reason = condition.Reason
 			findings[i].Sentence += ". This does not stop SQL Server"
@@ -106,14 +107,13 @@ func (s *Scope) FillSidecars(view server.View, now time.Time) {
 				),
 			}
 		}
-
-		condition.Message = diagnosis.Text(findings...)
-		diagnosis.Report(view.StatusFields().Diagnosis, condition.Message, findings...)
 	case len(s.SidecarProblems) > 0 || len(s.NodesDown) > 0 || podsWithSidecars < len(s.Server.Replicas):
 		condition.Status = metav1.ConditionUnknown
 		condition.Reason = v1alpha1.ReasonSidecarsStarting
 		condition.Message = "not every pod reports running sidecars"
+	default:
+		condition.Message = "all sidecars run"
 	}
 
-	meta.SetStatusCondition(conditions, condition)
+	diagnosis.SetCondition(conditions, view.StatusFields().Diagnosis, condition, findings...)
 }

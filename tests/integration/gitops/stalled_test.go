@@ -28,7 +28,7 @@ func noFault() fault {
 
 // podFault is a pod that does not start after a change of the spec.
 func podFault(reason string) fault {
-	problem := scope.Problem{Reason: reason, Message: "it does not start"}
+	problem := scope.NewProblem(reason, "it does not start")
 
 	return fault{
 		onGroup: func(f *facts) {

@@ -37,15 +37,13 @@ var otherSearches = []string{
 	"instance/backups.explainFailure",
 	// Keys of objects in the store.
 	"backup/archive.pruneFolder", "backup/archive.noteIfFromLaterRelease",
-	// The number that a message has shown last, so that a small change of it does not rewrite the status.
-	"controller/status.lagText",
 	// The user's input, and names of settings.
 	"cli/cmd/sql.runClientCommand", "cli/cmd/explain.completeCodes",
 	"instance/config.OptionKey", "sql/objectsync.serverSettingsHint",
 	// Layout: where a line breaks, and that a subject or a cause is not printed twice.
 	"cli/terminal/iostreams.findCommand", "cli/cmd/status.printFindings",
 	"cli/terminal/ui.printLine",
-	"controller/status.asClause", "cli/state/steps.finishUpdate", "controller/restoretest.describeObstacle",
+	"cli/state/steps.finishUpdate", "controller/restoretest.describeObstacle",
 	"sql/ag.separateReason",
 	// Layout: where a command stands in a sentence of any wording.
 	"messages/advice.WithoutAddDatabaseAdvice", "cli/terminal/cmdline.Adopt",
