@@ -154,7 +154,7 @@ func TestWhatAQuotaRefusesKeepsNoPodFromReturning(t *testing.T) {
 	}
 
 	for condition, want := range map[string]string{
-		v1alpha1.ConditionStorageResizing: "PVC data-db-0 cannot grow from 10Gi to 20Gi: ",
+		v1alpha1.ConditionStorageResizing: `the quota "team" has no room for a data volume of 20Gi`,
 		v1alpha1.ConditionConfigured:      `the quota "team" has no room for Service db-client`,
 	} {
 		if c := status.FindCondition(i.Status.Conditions, condition); !strings.Contains(c.Message, want) ||
@@ -165,6 +165,51 @@ func TestWhatAQuotaRefusesKeepsNoPodFromReturning(t *testing.T) {
 
 	if v := i.Status.Volume; v == nil || v.Requested != "10Gi" {
 		t.Errorf("the status says of the volume %+v", v)
+	}
+}
+
+func TestAQuotaThatRefusesLargerVolumesIsOneCauseForAllReplicas(t *testing.T) {
+	t.Parallel()
+	a := needAPIServer(t)
+	ns := a.namespace(t)
+
+	group := object(t, "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", "+
+		"replicas: [{}, {}, {}], storage: {dataVolumeSize: 10Gi, storageClassName: "+a.storageClass(t, true)+"}}", ns)
+	if err := a.cli.Create(t.Context(), group); err != nil {
+		t.Fatal(err)
+	}
+
+	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
+	pass(t, r, ns, "shop", 1)
+
+	for i := range 3 {
+		a.bind(t, ns, fmt.Sprintf("data-shop-%d", i))
+	}
+
+	probe := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "probe"}}
+	probe.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
+	probe.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("2Gi")}
+	a.quota(t, ns, corev1.ResourceList{corev1.ResourceRequestsStorage: resource.MustParse("1Gi")}, probe,
+		"exceeded quota")
+
+	grow := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"storage":{"dataVolumeSize":"20Gi"}}}`))
+	if err := a.cli.Patch(t.Context(), group, grow); err != nil {
+		t.Fatal(err)
+	}
+
+	pass(t, r, ns, "shop", 1)
+
+	refused := a.group(t, ns, "shop")
+
+	causes := diagnosis.Of(server.Of(refused)).Causes
+	if len(causes) != 1 || len(causes[0].Facts()) != 1 || causes[0].Reason() != v1alpha1.ReasonExpansionUnsupported ||
+		causes[0].Steps[0].Command != "kubectl edit resourcequota team -n "+ns {
+		t.Errorf("the causes are %#v", causes)
+	}
+
+	column := status.FindCondition(refused.Status.Conditions, v1alpha1.ConditionProblemFound).Message
+	if column != "QuotaExceeded" {
+		t.Errorf("the column PROBLEMS has %q", column)
 	}
 }
 

@@ -281,29 +281,27 @@ func (r *Runner) startExpansion(
 		return err
 	}
 
-	if allowed {
-		switch err := r.expandClaim(ctx, sc, volume, claim, newSize); {
-		case apierrors.IsConflict(err):
-			sc.Requeue(scope.AfterWrite)
-			return nil
-		case kube.IsRejected(err): // by a quota, for example
-			allowed = false
-			whyNot = err.Error()
-			sc.Requeue(scope.InputRecheck)
-		case err != nil:
-			return fmt.Errorf("grow PVC %s to %s: %w", claim.Name, newSize.String(), err)
-		}
-	}
-
 	if !allowed {
-		sc.VolumeNotes[volumeName] = events.Shorten(whyNot)
-		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{
-			Reason: v1alpha1.ReasonExpansionUnsupported,
-			Message: fmt.Sprintf(
-				"PVC %s cannot grow from %s to %s: %s", claim.Name, oldSize.String(), newSize.String(), whyNot),
-		})
+		sentence := fmt.Sprintf("a %s volume cannot grow to %s: %s", volume.Kind, newSize.String(), whyNot)
+		reportRefusedExpansion(sc, volumeName, whyNot, advice.Say(sentence))
 
 		return nil
+	}
+
+	switch err := r.expandClaim(ctx, sc, volume, claim, newSize); {
+	case apierrors.IsConflict(err):
+		sc.Requeue(scope.AfterWrite)
+		return nil
+	case kube.IsRejected(err): // by a quota, for example
+		answer := rejectedObjectName.ReplaceAllString(err.Error(), "")
+		larger := fmt.Sprintf("a %s volume of %s", volume.Kind, newSize.String())
+		rejection, _ := diagnosis.ExplainRejection(server.Of(sc.Resource), larger, answer)
+		reportRefusedExpansion(sc, volumeName, err.Error(), rejection)
+		sc.Requeue(scope.InputRecheck)
+
+		return nil
+	case err != nil:
+		return fmt.Errorf("grow PVC %s to %s: %w", claim.Name, newSize.String(), err)
 	}
 
 	sc.AddGrowing(volumeName, workload.GrowthText(claim))
@@ -312,6 +310,13 @@ func (r *Runner) startExpansion(
 		"PVC %s is growing from %s to %s", claim.Name, oldSize.String(), newSize.String())
 
 	return nil
+}
+
+// reportRefusedExpansion notes on a volume why it cannot grow. Volumes with the same cause share one problem. That
+// names no replica, because it would then count as the cause of all that ails the replica.
+func reportRefusedExpansion(sc *scope.Scope, volumeName, note string, why advice.Explanation) {
+	sc.VolumeNotes[volumeName] = events.Shorten(note)
+	sc.CannotGrow = append(sc.CannotGrow, scope.ProblemOf(v1alpha1.ReasonExpansionUnsupported, "", why))
 }
 
 // patchClaimSize patches the storage request of a PVC. It updates claim only on success.

@@ -162,11 +162,12 @@ func (r *Runner) recordAndUngate(
 	return r.removeSchedulingGate(ctx, pod)
 }
 
-var rejectedPodName = regexp.MustCompile(`pods "[^"]*" is forbidden: `)
+// rejectedObjectName matches the part of the API server's refusal that differs between replicas.
+var rejectedObjectName = regexp.MustCompile(`(pods|persistentvolumeclaims) "[^"]*" is forbidden: `)
 
 // explainRejectedPod says why the API server rejects a pod. Pods with the same cause get the same explanation.
 func explainRejectedPod(sc *scope.Scope, err error) advice.Explanation {
-	answer := rejectedPodName.ReplaceAllString(err.Error(), "")
+	answer := rejectedObjectName.ReplaceAllString(err.Error(), "")
 
 	rejection, isKnown := diagnosis.ExplainRejection(server.Of(sc.Resource), "the pod", answer)
 	if !isKnown {

@@ -1,5 +1,7 @@
 package reasons
 
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+
 // summaryEntries explains the reasons that sum up the state of a server.
 func summaryEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME -w"}
@@ -72,6 +74,19 @@ func summaryEntries() []Entry {
 				Explains: []string{"VolumeFilling", "GrowthLimitReached"},
 				Effect:   "Writes fail as soon as a file has to grow.",
 			},
+		},
+		{
+			Code:  "MSSQL1039",
+			Name:  "QuotaExceeded",
+			Title: "Quota exceeded",
+			Summary: "A ResourceQuota of the namespace has no room for a pod, a Service or a volume of the server. " +
+				"The column PROBLEMS of kubectl get has this name. The conditions have the reason InvalidSpec, " +
+				"or ExpansionUnsupported if a volume is to grow.",
+			Steps: []Step{
+				do("Raise the quota. The operator tries again within a minute", kubectl("edit", "resourcequota")),
+				look("See which quota is full", kubectl("describe", "resourcequota")),
+			},
+			Meaning: Meaning{Impact: SpecRefused, EndedBy: v1alpha1.WaitsForUser},
 		},
 	}
 }

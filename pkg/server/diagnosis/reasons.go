@@ -10,6 +10,7 @@ const (
 	ReasonOperatorSilent    = "OperatorSilent"
 	ReasonStatusOutdated    = "StatusOutdated"
 	ReasonCutoverUnfinished = "CutoverUnfinished"
+	ReasonQuotaExceeded     = "QuotaExceeded"
 )
 
 // Impact is what a finding costs.

@@ -75,6 +75,23 @@ func ExplainRejection(view server.View, object, message string) (rejection advic
 	return rejection, len(rejection.Steps) > 0
 }
 
+// reasonsForColumn returns what the column PROBLEMS of kubectl get calls the cause. A full quota gets a name of its own
+// there. Its conditions keep the more general reasons, on which released plugins and GitOps tools depend.
+func (c Cause) reasonsForColumn() (names []string) {
+	for _, finding := range c.Findings {
+		blamesSpec := finding.Reason == v1alpha1.ReasonInvalidSpec ||
+			finding.Reason == v1alpha1.ReasonExpansionUnsupported
+
+		if blamesSpec && exceededQuota.MatchString(finding.Error) {
+			names = append(names, ReasonQuotaExceeded)
+		} else {
+			names = append(names, finding.Reason)
+		}
+	}
+
+	return names
+}
+
 // stepToAllow returns how to end a refusal, as far as the API server's answer tells its cause.
 func stepToAllow(view server.View, request v1alpha1.RefusedRequest) advice.Step {
 	switch {

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -21,6 +22,26 @@ func TestExplainRejection_LeadsToWhoHasRefused(t *testing.T) {
 		got, isKnown := ExplainRejection(server.Of(healthyGroup()), "Service shop", answer)
 		if isKnown != (want != "") || (isKnown && (got.Title == "" || !strings.Contains(got.Steps[0].Command, want))) {
 			t.Errorf("%s: got %#v", answer, got)
+		}
+	}
+}
+
+func TestStore_ListsAFullQuotaByItsOwnName(t *testing.T) {
+	t.Parallel()
+
+	for answer, want := range map[string]string{
+		"exceeded quota: q, requested: pods=1":   "QuotaExceeded",
+		"failed quota: q: must specify requests": v1alpha1.ReasonInvalidSpec,
+	} {
+		group := healthyGroup()
+		rejection, _ := ExplainRejection(server.Of(group), "the pod", answer)
+		report(&group.Status, v1alpha1.ConditionConfigured, "False",
+			Finding{Reason: v1alpha1.ReasonInvalidSpec, Explanation: rejection})
+
+		Store(server.Of(group), time.Time{})
+
+		if got := reasonList(server.Of(group), v1alpha1.ConditionProblemFound); len(got) != 1 || got[0] != want {
+			t.Errorf("%s: got %v, want %s", answer, got, want)
 		}
 	}
 }

@@ -129,7 +129,7 @@ func Store(view server.View, now time.Time) {
 
 	var roots []string
 	for _, cause := range diagnosis.Causes {
-		roots = append(roots, cause.Reason())
+		roots = append(roots, cause.reasonsForColumn()...)
 	}
 
 	// Plugins up to 0.6.0 ignore status.blocks unless this condition has their reasons.
