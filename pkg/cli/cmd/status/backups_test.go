@@ -309,7 +309,7 @@ func backupsText(in status.Input) string {
 	x := &textPrinter{doc: d, streams: s, options: textOptions{Now: now, Self: program}}
 	x.printBackups(d.Backups, d.Name)
 	x.printDiagnosis(d.Diagnosis)
-	x.printBackupNotes(d.Backups)
+	x.printBackupNotes(d.Backups, d.Diagnosis)
 	x.wrapBuffer()
 
 	return x.finished.String()
@@ -371,5 +371,34 @@ func TestBackups_AWatchIgnoresEachNewLogBackup(t *testing.T) {
 
 	if withRefusedKey(primarySummary(&in)); fingerprint() == first {
 		t.Error("a problem does not change the fingerprint")
+	}
+}
+
+func TestBackups_AFailureIsFollowedByItsCostButNotByWhatIsWell(t *testing.T) {
+	t.Parallel()
+	in := backedUp()
+	withRefusedKey(primarySummary(&in))
+
+	screen, err := GroupText(status.Build(in), program, now)
+	if err != nil || strings.Contains(screen, "Summary") || !strings.Contains(screen, "not in the store yet: 11") {
+		t.Error(screen, err)
+	}
+}
+
+func TestBackups_NoNoteRepeatsThatADatabaseIsOffline(t *testing.T) {
+	t.Parallel()
+	in := backedUp()
+	in.Group.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{
+		{Name: "old", State: "OFFLINE", Reason: v1alpha1.ReasonDatabaseOffline, Replica: "sales-0"},
+	}
+	primarySummary(&in).Problems = []backup.Problem{
+		{Severity: backup.SeverityNote, Reason: "NotOnline", Database: "old", Message: "the same news"},
+		{Severity: backup.SeverityNote, Reason: "NotOnline", Database: "other", Message: "further news"},
+	}
+
+	screen, err := GroupText(status.Build(in), program, now)
+	if err != nil || strings.Contains(screen, "Summary") || strings.Contains(screen, "the same news") ||
+		!strings.Contains(screen, "further news") {
+		t.Error(screen, err)
 	}
 }

@@ -12,34 +12,39 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 )
 
-func TestStatus_NamesUndeclaredDatabasesAndLogsWithoutBackups(t *testing.T) {
+func TestStatus_NamesUndeclaredDatabases(t *testing.T) {
 	t.Parallel()
 	in := healthyScreen()
 
 	in.Group.Status.UndeclaredDatabases = []string{"audit", "crm", "hr", "web"}
+	for verbose, want := range map[int]string{
+		0: "not declared: audit, crm, hr and 1 more",
+		1: "not declared: audit, crm, hr, web",
+	} {
+		s, _, out, _ := iostreams.Test()
+
+		err := writeGroupText(out, s, status.Build(in), textOptions{Now: now, Self: program, Verbose: verbose})
+		if err != nil || !strings.Contains(out.String(), want) {
+			t.Errorf("%q is missing (%v) in\n%s", want, err, out)
+		}
+	}
+}
+
+func TestStatus_NamesLogsWithoutBackups(t *testing.T) {
+	t.Parallel()
+	in := healthyScreen()
+
 	in.Group.Status.Conditions = append(in.Group.Status.Conditions, metav1.Condition{
 		Type:    v1alpha1.ConditionLogsBackedUp,
 		Status:  metav1.ConditionFalse,
 		Reason:  v1alpha1.ReasonLogBackupMissing,
 		Message: "transaction logs fill the volume of sales-0: orders (30 %)",
 	})
-	for verbose, want := range map[int]string{
-		0: "not declared: audit, crm, hr and 1 more",
-		1: "not declared: audit, crm, hr, web",
-	} {
-		s, _, out, _ := iostreams.Test()
-		if err := writeGroupText(out, s, status.Build(in), textOptions{
-			Now:     now,
-			Self:    program,
-			Verbose: verbose,
-		}); err != nil {
-			t.Fatal(err)
-		}
 
-		for _, text := range []string{want, "MSSQL3021", "orders (30 %)", "kubectl mssql resize sales --storage SIZE"} {
-			if !strings.Contains(out.String(), text) {
-				t.Errorf("%q is missing in\n%s", text, out)
-			}
+	screen, err := GroupText(status.Build(in), program, now)
+	for _, want := range []string{"MSSQL3021", "orders (30 %)", "kubectl mssql resize sales --storage SIZE"} {
+		if !strings.Contains(screen, want) {
+			t.Errorf("%q is missing (%v) in\n%s", want, err, screen)
 		}
 	}
 }

@@ -20,7 +20,7 @@ func TestEncryption_HasOneRow(t *testing.T) {
 			Status: "False",
 			Reason: v1alpha1.ReasonEncrypting,
 		},
-		"Encryption blocked; see above": {
+		"Cause as said": {
 			Status: "False",
 			Reason: v1alpha1.ReasonRecoveryKeyNotSaved,
 		},

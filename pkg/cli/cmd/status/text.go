@@ -101,12 +101,14 @@ func writeGroupText(w io.Writer, streams *iostreams.IOStreams, doc status.Docume
 	printer.printSwitchoverOnlyTargets()
 	printer.printOverriddenFailoverModes()
 
-	if !isBrief {
+	if isBrief {
+		printer.printCostOfFailingBackups(doc.Backups, doc.Diagnosis)
+	} else {
 		printer.printDatabases()
 	}
 
 	printer.printVerboseSections()
-	printer.printBackupNotes(doc.Backups)
+	printer.printBackupNotes(doc.Backups, doc.Diagnosis)
 	printer.printReadErrors()
 	printer.printWatchHint()
 

@@ -6,9 +6,11 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/topics/backups"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/diagnosis"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -81,8 +83,7 @@ func (t *textPrinter) backupRows(state status.Backups, serverName string) []stri
 	}
 
 	if state.SpoolFiles > 0 && (len(state.Problems) > 0 || t.options.Verbose > 0) {
-		rows = append(rows, fmt.Sprintf("not in the store yet: %s (%s)",
-			humanize.Count(state.SpoolFiles, "backup"), humanize.Size(state.SpoolBytes)))
+		rows = append(rows, describeSpool(state))
 	}
 
 	if len(state.NotChecked) > 0 && state.Message == "" {
@@ -102,11 +103,38 @@ func (t *textPrinter) backupRows(state status.Backups, serverName string) []stri
 	return rows
 }
 
-// printBackupNotes prints the remarks about backups that are no failure. The diagnosis has the failures.
-func (t *textPrinter) printBackupNotes(state status.Backups) {
+func describeSpool(state status.Backups) string {
+	return fmt.Sprintf("not in the store yet: %s (%s)",
+		humanize.Count(state.SpoolFiles, "backup"), humanize.Size(state.SpoolBytes))
+}
+
+// printCostOfFailingBackups prints how far a restore reaches and which backups wait, for a screen without a summary.
+func (t *textPrinter) printCostOfFailingBackups(state status.Backups, found diagnosis.Diagnosis) {
+	isOfBackups := func(f diagnosis.Finding) bool { return f.Topic == diagnosis.TopicBackups }
+
+	reach := backups.Restorable(state, t.options.Now)
+	if reach == "" || !hasFinding(found, isOfBackups) {
+		return
+	}
+
+	t.startSection("Backups")
+	t.printWithHangingIndent("  ", len("  "), reach)
+
+	if state.SpoolFiles > 0 {
+		t.printLine("  %s", describeSpool(state))
+	}
+}
+
+// printBackupNotes prints the remarks about backups that the diagnosis lacks. That has the failures, and the databases
+// that are not online.
+func (t *textPrinter) printBackupNotes(state status.Backups, found diagnosis.Diagnosis) {
 	const indent = "           "
 
-	notes := slices.DeleteFunc(slices.Clone(state.Problems), state.IsFailure)
+	notes := slices.DeleteFunc(slices.Clone(state.Problems), func(note status.BackupProblem) bool {
+		isOfSameDatabase := func(f diagnosis.Finding) bool { return f.Database == note.Database }
+
+		return state.IsFailure(note) || (note.Reason == rules.ReasonNotOnline && hasFinding(found, isOfSameDatabase))
+	})
 
 	shown := notes
 	if t.options.Verbose == 0 {

@@ -3,6 +3,7 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
@@ -89,10 +90,19 @@ func (t *textPrinter) printProse(prefix, nextPrefix, text string) {
 	t.printVerbatim(prefix + line)
 }
 
-// showsOnlyTrouble reports whether the screen leaves out what is well, which it does without -v while a cause keeps the
-// server from being healthy.
+// showsOnlyTrouble reports whether the screen leaves out what is well, which it does without -v while there is a cause.
+// A warning that costs nothing yet does not count.
 func (t *textPrinter) showsOnlyTrouble(trouble status.Trouble) bool {
 	found := trouble.Diagnosis
+	isUnhealthy := found.Health != diagnosis.Healthy && len(found.Causes) > 0
+	affectsDatabase := hasFinding(found, func(f diagnosis.Finding) bool { return f.Database != "" })
 
-	return t.options.Verbose == 0 && found.Health != diagnosis.Healthy && len(found.Causes) > 0
+	return t.options.Verbose == 0 && (isUnhealthy || affectsDatabase || found.Impact() != diagnosis.NoImpact)
+}
+
+// hasFinding reports whether a finding of a root cause passes the test.
+func hasFinding(found diagnosis.Diagnosis, test func(diagnosis.Finding) bool) bool {
+	return slices.ContainsFunc(found.Causes, func(cause diagnosis.Cause) bool {
+		return slices.ContainsFunc(cause.Findings, test)
+	})
 }

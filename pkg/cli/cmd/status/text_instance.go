@@ -18,6 +18,8 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 
 	if !t.showsOnlyTrouble(doc.Trouble) || doc.Hibernation != nil {
 		t.printInstanceSummary(doc)
+	} else {
+		t.printCostOfFailingBackups(doc.Backups, doc.Diagnosis)
 	}
 
 	t.printRestore(doc.Restore)
@@ -40,7 +42,7 @@ func (t *textPrinter) printInstance(doc status.InstanceDocument) {
 		t.printEvents(doc.Events, doc.Name)
 	}
 
-	t.printBackupNotes(doc.Backups)
+	t.printBackupNotes(doc.Backups, doc.Diagnosis)
 
 	// If the pod is not ready, the failure to reach its instance manager is no news.
 	t.doc = status.Document{Trouble: doc.Trouble}
