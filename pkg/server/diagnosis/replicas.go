@@ -126,8 +126,6 @@ func replicaFindings(view server.View) (findings []Finding) {
 
 // symptomOf describes how a replica is unwell. Without a primary, nothing is expected of a replica but a response.
 func symptomOf(view server.View, replica v1alpha1.ReplicaStatus) (finding Finding, isUnwell bool) {
-	const defaultEndpointPort = 5022
-
 	group := view.Group
 	commands := commandsFor(view)
 	pod := advice.On(group.Namespace, "pod", replica.Name)
@@ -178,11 +176,13 @@ func symptomOf(view server.View, replica v1alpha1.ReplicaStatus) (finding Findin
 	follow := advice.Look("The operator is working on it. To follow that", commands.Watch())
 
 	switch {
+	case staysDisconnected(group, replica):
+		finding.Explanation = explainDisconnectedEndpoint(view, replica.Name)
+		return finding, true
 	case replica.Role != string(ag.RoleSecondary):
 		return describe("not a secondary of the group yet", follow)
 	case !replica.Connected || replica.State == stateDisconnected:
-		port := cmp.Or(group.Spec.EndpointPort, defaultEndpointPort)
-		action := fmt.Sprintf("If this lasts, check that port %d is open between the pods, both ways", port)
+		action := fmt.Sprintf("If this lasts, check that port %d is open between the pods, both ways", endpointPort(view))
 
 		return describe("not connected to the primary",
 			advice.Look(action, advice.List(group.Namespace, "networkpolicies")))
