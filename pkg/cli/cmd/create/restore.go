@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -13,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/kube/cluster"
@@ -226,12 +228,23 @@ func (o *options) describeRestoreProgress(restore *v1alpha1.ServerRestoreStatus)
 			"the operator keeps checking; to watch: "+program.Command("status", name, "-w"),
 			"%s is not restored: %s", name, restore.Message)
 	case restore.Phase == v1alpha1.ServerRestoreRunning:
-		return backups.RestoreProgress(restore), nil
+		return strings.Join(append([]string{backups.RestoreProgress(restore)}, activitiesOf(restore)...), " · "), nil
 	case restore.Phase == v1alpha1.ServerRestoreJoining && !o.isInstance:
 		return "the data is back; the databases are joining the group", nil
 	}
 
 	return "", nil
+}
+
+// activitiesOf returns what the running restores of databases do, such as trying a store again that refuses them.
+func activitiesOf(restore *v1alpha1.ServerRestoreStatus) (activities []string) {
+	for _, database := range restore.Databases {
+		if database.State == string(backup.DatabaseRestoring) && database.Message != "" {
+			activities = append(activities, backups.Printable(database.Message))
+		}
+	}
+
+	return slices.Compact(activities)
 }
 
 // reportRestored says what a finished restore has brought back.

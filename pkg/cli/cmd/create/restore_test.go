@@ -205,6 +205,14 @@ func TestRestore_ShowsThePlanStoresTheKeyAndWaits(t *testing.T) {
 	}
 }
 
+func TestRestore_ShowsWhatHoldsItUp(t *testing.T) {
+	t.Parallel()
+	r := newLostClusterFixture(t)
+	r.answers(`{phase: Restoring, restore: {phase: Running, reason: RestoringServer, databases: [` +
+		`{name: db0, state: Restoring, percent: 12, message: "trying again: 503 SlowDown"}]}}`)
+	r.create("--recovery-key-file "+r.keyFile+" --timeout 2s", exit.Timeout, "db0 12% · trying again: 503 SlowDown")
+}
+
 func TestRestore_KeepsAnotherKeyAndStopsForAPerson(t *testing.T) {
 	t.Parallel()
 	r := newLostClusterFixture(t)
