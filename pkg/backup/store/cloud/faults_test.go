@@ -207,6 +207,19 @@ func eachKind(t *testing.T, test func(*testing.T, func(string) backup.Credential
 	}
 }
 
+func TestASkewedClockIsThatOfTheNodeInAPod(t *testing.T) {
+	url := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusForbidden)
+		fmt.Fprint(w, "<Error><Code>RequestTimeTooSkewed</Code></Error>")
+	})
+	inPod := func(name string) string { return map[string]string{"KUBERNETES_SERVICE_HOST": "10.0.0.1"}[name] }
+
+	for machine, getenv := range map[string]func(string) string{"the node": inPod, "this machine": noEnv} {
+		err := mustOpen(t, inS3(url), getenv).Delete(t.Context(), "a")
+		wantFailure(t, err, store.ReasonClock, "the clock of "+machine)
+	}
+}
+
 // The default page of an ingress must not make backups look deleted.
 func TestAWebServerIsNoStore(t *testing.T) {
 	eachKind(t, func(t *testing.T, in func(string) backup.Credentials) {

@@ -89,8 +89,9 @@ func openRemote(
 		return nil, err
 	}
 
+	isInPod := getenv("KUBERNETES_SERVICE_HOST") != ""
 	s := &remote{
-		storeInfo:   storeInfo{location: location, credentials: credentials},
+		storeInfo:   storeInfo{location: location, credentials: credentials, isInPod: isInPod},
 		limits:      limits,
 		connections: transport,
 	}
@@ -148,6 +149,16 @@ func newInvalidError(message, remedy string) error {
 type storeInfo struct {
 	location    backup.Location
 	credentials backup.Credentials
+	isInPod     bool
+}
+
+// describeMachine names the machine whose clock dates the requests.
+func (s storeInfo) describeMachine() string {
+	if s.isInPod {
+		return "the node"
+	}
+
+	return "this machine"
 }
 
 func (s storeInfo) hostName() string { return s.location.Host() }

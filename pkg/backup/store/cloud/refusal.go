@@ -152,8 +152,8 @@ func (s storeInfo) explainRefusal(op operation, response *errorResponse) *store.
 		return newStoreError(reason, s.remedyForDenied(op.permission, response), "%s does not allow %s to %s %s (%s)",
 			host, s.describeCaller(), op.verb, bucket, response.statusAndCode())
 	case store.ReasonClock:
-		return newStoreError(reason, "synchronize the clocks of the node and of the store",
-			"the clock of this machine %s that of %s", describeSkew(response), host)
+		return newStoreError(reason, "synchronize the clocks of "+s.describeMachine()+" and of the store",
+			"the clock of %s %s that of %s", s.describeMachine(), describeSkew(response), host)
 	case store.ReasonRegion:
 		if safeToQuote.MatchString(response.Region) {
 			return newStoreError(reason, "set store.s3.region to "+response.Region,
