@@ -49,7 +49,7 @@ func (r *Runner) phaseTemplate(ctx context.Context, sc *scope.Scope) error {
 
 	sc.Template = live.Status.Template
 
-	record, err := earlierProof(sc, others)
+	record, err := lastTemplateStatus(sc, others)
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (r *Runner) phaseTemplate(ctx context.Context, sc *scope.Scope) error {
 
 	switch {
 	case workload.ProveSettings(updated, len(sc.Server.Replicas), record.Failure):
-		if record, err = newProof(sc, sc.Server.Template()); err != nil {
+		if record, err = statusOfProvenTemplate(sc, sc.Server.Template()); err != nil {
 			return err
 		}
 	case record.Proven.Raw == nil:
@@ -116,9 +116,9 @@ func (r *Runner) splitPodsByTemplate(ctx context.Context, sc *scope.Scope) (upda
 	return updated, others, nil
 }
 
-// earlierProof returns a record of the template that was last proven, or an empty one if none is known. A group has no
-// stored one if its spec has changed under an operator that kept none.
-func earlierProof(sc *scope.Scope, others []*corev1.Pod) (*v1alpha1.TemplateStatus, error) {
+// lastTemplateStatus returns the status.template that names the last proven template, or an empty one if none is known.
+// A group has no stored one if its spec has changed under an operator that kept none.
+func lastTemplateStatus(sc *scope.Scope, others []*corev1.Pod) (*v1alpha1.TemplateStatus, error) {
 	if sc.Template != nil {
 		return sc.Template.DeepCopy(), nil
 	}
@@ -126,7 +126,7 @@ func earlierProof(sc *scope.Scope, others []*corev1.Pod) (*v1alpha1.TemplateStat
 	for _, pod := range others {
 		for _, template := range sc.Server.PossibleTemplatesOf(pod) {
 			if workload.Ready(pod) && sc.IsBuiltFrom(pod, sc.Server.WithTemplate(template)) {
-				return newProof(sc, template)
+				return statusOfProvenTemplate(sc, template)
 			}
 		}
 	}
@@ -134,8 +134,8 @@ func earlierProof(sc *scope.Scope, others []*corev1.Pod) (*v1alpha1.TemplateStat
 	return &v1alpha1.TemplateStatus{}, nil
 }
 
-// newProof returns the record of a template that has the accepted image.
-func newProof(sc *scope.Scope, template desired.Template) (record *v1alpha1.TemplateStatus, err error) {
+// statusOfProvenTemplate returns the status.template that records a template as proven with the accepted image.
+func statusOfProvenTemplate(sc *scope.Scope, template desired.Template) (record *v1alpha1.TemplateStatus, err error) {
 	// An image that was not checked is at least as new as the primary that it follows.
 	record = &v1alpha1.TemplateStatus{Version: cmp.Or(sc.Image.Image.Version, sc.RecordedImage().Version)}
 	record.Proven.Raw, err = json.Marshal(template)

@@ -78,12 +78,12 @@ func scopeAfterKeyChange(t *testing.T, timezone string, replaced ...string) *sco
 	sc := scope.New(desired.For(group), group)
 
 	scheme := runtime.NewScheme()
-	proof, err := newProof(sc, desired.For(before).Template())
+	proven, err := statusOfProvenTemplate(sc, desired.For(before).Template())
 	if err := errors.Join(err, v1alpha1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
 
-	group.Status.Template = proof
+	group.Status.Template = proven
 	cluster := fake.NewClientBuilder().WithScheme(scheme).WithObjects(group).WithStatusSubresource(group)
 
 	for _, replica := range group.ReplicaNames() {

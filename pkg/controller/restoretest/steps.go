@@ -147,11 +147,21 @@ func (p *pass) markDatabases(ctx context.Context) {
 		}
 
 		p.enterPhase(v1alpha1.RestoreTestStarting, "creating the temporary instance")
-	case p.noteErrorAndCheckIfLasting(answer.Error.Error()):
-		p.failTest(answer.Error.Error())
-	default:
-		p.Current.Databases = nil // one may have been dropped or changed
+	default: // The task has failed, or was refused.
+		p.retryMarkingOrFail(answer.Error.Error())
 	}
+}
+
+// retryMarkingOrFail fails the test if its errors have lasted too long. Otherwise the next pass chooses the databases
+// again, because one of them may have been dropped or changed.
+func (p *pass) retryMarkingOrFail(why string) {
+	hasLasted := p.noteErrorAndCheckIfLasting(why)
+	if hasLasted {
+		p.failTest(why)
+		return
+	}
+
+	p.Current.Databases = nil
 }
 
 func (p *pass) createInstance(ctx context.Context) error {

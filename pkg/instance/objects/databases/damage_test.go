@@ -52,7 +52,7 @@ func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 			t.Fatalf("%s: %v", step.batch, err)
 		}
 
-		survey.readFacts(t.Context(), false)
+		survey.readServerFacts(t.Context())
 
 		if diff := cmp.Diff(step.want, m.View.Snapshot().Damaged); diff != "" {
 			t.Errorf("after %s: %s", step.batch, diff)

@@ -84,41 +84,48 @@ func (s *survey) runRound(ctx context.Context) {
 
 	if surveyDue {
 		s.nextSurvey = now + surveyEvery
-		s.readFacts(ctx, writable)
+		s.readServerFacts(ctx)
+	}
+
+	if surveyDue && writable {
+		s.readUsers(ctx)
 	}
 }
 
-// readFacts stores in the view the collation, the version, damaged pages, files outside the volumes and, if withUsers
-// is true, the users without a login.
-func (s *survey) readFacts(ctx context.Context, withUsers bool) {
-	var users ag.Users
-
+// readServerFacts stores in the view the collation, the version, damaged pages, and files outside the volumes.
+func (s *survey) readServerFacts(ctx context.Context) {
 	conn, err := s.session.Open(ctx)
-	if err == nil {
-		err = s.readCollation(ctx, conn)
+	s.maintainer.LogOnce("session of the survey", err)
+
+	if err != nil {
+		return
 	}
+
+	err = s.readCollation(ctx, conn)
+	s.maintainer.LogOnce("collation", err)
 
 	// A refusal leaves the session usable, and must not hide damage or files that a restart would lose.
-	if err == nil || (conn != nil && mssql.IsRefusal(err)) {
-		s.maintainer.LogOnce("version, edition and compatibility levels", s.readProduct(ctx, conn))
-		s.readDamage(ctx, conn)
-		s.maintainer.LogOnce("files outside the volumes", s.maintainer.recordStrayFiles(ctx, conn))
+	if isSessionBroken := err != nil && !mssql.IsRefusal(err); isSessionBroken {
+		s.session.Close()
+		return
 	}
 
-	if err == nil && withUsers {
-		users, err = s.readOrphanedUsers(ctx, conn)
-	}
+	s.maintainer.LogOnce("version, edition and compatibility levels", s.readProduct(ctx, conn))
+	s.readDamage(ctx, conn)
+	s.maintainer.LogOnce("files outside the volumes", s.maintainer.recordStrayFiles(ctx, conn))
+}
 
-	s.maintainer.LogOnce("collation, and users without a login", err)
+// readUsers stores in the view the users without a login, or why they cannot be read.
+func (s *survey) readUsers(ctx context.Context) {
+	users, err := s.readOrphanedUsers(ctx)
+	s.maintainer.LogOnce("users without a login", err)
 
 	if err != nil {
 		s.session.Close()
 		users.Problem = "the users of the databases cannot be read: " + err.Error()
 	}
 
-	if withUsers {
-		s.maintainer.View.Update(func(v *local.View) { v.Users = &users })
-	}
+	s.maintainer.View.Update(func(v *local.View) { v.Users = &users })
 }
 
 // readCollation stores the server's collation in the view.
@@ -134,7 +141,12 @@ func (s *survey) readCollation(ctx context.Context, conn mssql.Conn) error {
 // readOrphanedUsers returns the database users that have no login. A contained group has logins of its own, so it takes
 // two steps there. The group's databases are checked against the group's logins. All other databases are checked
 // against the logins of both the group and the instance.
-func (s *survey) readOrphanedUsers(ctx context.Context, conn mssql.Conn) (users ag.Users, err error) {
+func (s *survey) readOrphanedUsers(ctx context.Context) (users ag.Users, err error) {
+	conn, err := s.session.Open(ctx)
+	if err != nil {
+		return users, err
+	}
+
 	containedGroup := s.maintainer.Config.Containment()
 	alreadyRead := map[string]bool{}
 	if containedGroup == "" {

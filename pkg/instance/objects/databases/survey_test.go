@@ -77,6 +77,10 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 	survey.nextSurvey -= surveyEvery
 	expect("a minute later", &ag.Users{})
 
+	run("EXEC mssqlsim.fault @kind = N'refuse', @text = N'Collation'")
+	survey.nextSurvey -= surveyEvery
+	expect("while the collation cannot be read", &ag.Users{})
+
 	m.Config.Group = "ag1"
 	m.View.Update(func(v *local.View) { v.LastRole = ag.RoleSecondary })
 	expect("as a secondary", nil)
