@@ -22,7 +22,7 @@ func (r *jobRunner) explainDamage(job *job, isInLog bool) *explainedError {
 	}
 
 	// A data backup reads only the log that a recovery needs, so damage that fails it cannot be discarded.
-	steps := stepsAfterDamage(commands, job.facts)
+	steps := r.stepsAfterDamage(commands, job.facts)
 	if isInLog && job.Kind == chain.Log {
 		steps = r.stepsAfterLogDamage(commands, job.facts)
 	}
@@ -35,10 +35,14 @@ func (r *jobRunner) explainDamage(job *job, isInLog bool) *explainedError {
 }
 
 // stepsAfterDamage returns the ways to an intact database if no data backup of it can be taken.
-func stepsAfterDamage(commands advice.Server, db rules.Facts) []advice.Step {
-	steps := []advice.Step{advice.Look("Run DBCC CHECKDB", "")}
+func (r *jobRunner) stepsAfterDamage(commands advice.Server, db rules.Facts) []advice.Step {
+	check := commands.Query(r.replicaToQuery(db), tsql.CheckDatabaseManually(db.Name))
+
+	steps := []advice.Step{advice.Look("See what is damaged", check)}
 	if db.InGroup {
-		steps = append(steps, advice.Do("Fail over, if a secondary is intact", "").Interrupting("it loses nothing"))
+		steps = append(steps,
+			advice.Do("Fail over, because a secondary has its own copy", commands.Failover()).
+				Interrupting("it loses nothing; afterwards rebuild "+r.Identity.Pod+", whose copy stays damaged"))
 	}
 
 	return append(steps, restoreStep(commands, db, "Restore the database from the backups before the damage"))
@@ -47,11 +51,7 @@ func stepsAfterDamage(commands advice.Server, db rules.Facts) []advice.Step {
 // stepsAfterLogDamage returns the steps, to take in this order, for a database whose log backups fail because of
 // damage. Its pages can be intact, and then have every commit.
 func (r *jobRunner) stepsAfterLogDamage(commands advice.Server, db rules.Facts) []advice.Step {
-	replica := ""
-	if r.Config.Group != "" && !db.InGroup {
-		replica = r.Identity.Pod
-	}
-
+	replica := r.replicaToQuery(db)
 	backUp := commands.BackUpDatabase(db.Name)
 	steps := []advice.Step{
 		advice.Do("Save the commits in a full backup", backUp),
@@ -74,6 +74,15 @@ func (r *jobRunner) stepsAfterLogDamage(commands advice.Server, db rules.Facts) 
 	}
 
 	return append(steps, restoreStep(commands, db, "If the full backup or the check fails, restore the database"))
+}
+
+// replicaToQuery returns the replica that a statement about the database must name, or "" for the primary.
+func (r *jobRunner) replicaToQuery(db rules.Facts) string {
+	if r.Config.Group != "" && !db.InGroup {
+		return r.Identity.Pod
+	}
+
+	return ""
 }
 
 func restoreStep(commands advice.Server, db rules.Facts, action string) advice.Step {

@@ -122,3 +122,17 @@ func TestDamagedLog_IsCuredOutsideTheGroupIfNoSecondaryHelps(t *testing.T) {
 		w.wantCured()
 	})
 }
+
+func TestDamagedPages_EachStepHasItsCommand(t *testing.T) {
+	inWorld(t, setup{replicas: 2}, func(w *world) {
+		w.ready("orders").fault("'damage', @database = 'orders'")
+		w.ends(w.primary().task(ag.BackupTask{Database: "orders"}), "damaged pages")
+
+		steps := w.problem(5*time.Minute, backup.SeverityFailing, rules.ReasonDamagedPages).Steps
+		for i, want := range []string{tsql.CheckDatabaseManually("orders"), " failover ", " --replace"} {
+			if !strings.Contains(steps[i].Command, want) {
+				w.t.Errorf("step %+v lacks %q", steps[i], want)
+			}
+		}
+	})
+}
