@@ -32,6 +32,7 @@ var otherSearches = []string{
 	"instance/volume.ReadMounts", "manifests.Conflicts",
 	"controller/policy/images.ReadProbe",
 	"cli/topics/imagepush.shortenGoMessage",
+	"server/diagnosis.reasonsForColumn",
 	// Keys of objects in the store.
 	"backup/archive.pruneFolder", "backup/archive.noteIfFromLaterRelease",
 	// The number that a message has shown last, so that a small change of it does not rewrite the status.
