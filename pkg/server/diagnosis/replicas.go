@@ -182,7 +182,10 @@ func symptomOf(view server.View, replica v1alpha1.ReplicaStatus) (finding Findin
 	case replica.Role != string(ag.RoleSecondary):
 		return describe("not a secondary of the group yet", follow)
 	case !replica.Connected || replica.State == stateDisconnected:
-		action := fmt.Sprintf("If this lasts, check that port %d is open between the pods, both ways", endpointPort(view))
+		action := fmt.Sprintf(
+			"If this lasts, check that port %d is open between the pods, both ways",
+			endpointPort(view),
+		)
 
 		return describe("not connected to the primary",
 			advice.Look(action, advice.List(group.Namespace, "networkpolicies")))
