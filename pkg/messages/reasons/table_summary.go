@@ -106,5 +106,18 @@ func summaryEntries() []Entry {
 				Effect:   "Writes fail as soon as a file has to grow.",
 			},
 		},
+		{
+			Code:  "MSSQL1039",
+			Name:  "QuotaExceeded",
+			Title: "Quota exceeded",
+			Summary: "A ResourceQuota of the namespace has no room for a pod, a Service or a volume of the server. " +
+				"The column PROBLEMS of kubectl get has this name. The conditions have the reason InvalidSpec, " +
+				"or ExpansionUnsupported if a volume is to grow.",
+			Steps: []Step{
+				do("Raise the quota. The operator tries again within a minute", kubectl("edit", "resourcequota")),
+				look("See which quota is full", kubectl("describe", "resourcequota")),
+			},
+			Meaning: Meaning{Impact: SpecRefused, EndedBy: v1alpha1.WaitsForUser},
+		},
 	}
 }
