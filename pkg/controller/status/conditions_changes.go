@@ -54,7 +54,11 @@ func judgeConfigured(sc *scope.Scope, passErr error) Verdict {
 }
 
 func failedPass(err error) scope.Problem {
-	return scope.ProblemOf(v1alpha1.ReasonControllerError, "", advice.Explanation{Sentence: "the operator has failed", Error: err.Error()})
+	return scope.ProblemOf(
+		v1alpha1.ReasonControllerError,
+		"",
+		advice.Explanation{Sentence: "the operator has failed", Error: err.Error()},
+	)
 }
 
 // judgeStorageResizing returns the verdict for StorageResizing, which is True while a volume is being expanded.

@@ -256,6 +256,7 @@ func fillReplicaServerState(status *v1alpha1.ReplicaStatus, f GroupFacts, replic
 
 	status.LagOverSeconds = coarseLag(f, replica)
 	status.Lagging = status.LagOverSeconds > 0
+
 	status.State = string(replicaState(f, replica))
 	if status.Message == "" {
 		status.Message = replicaMessage(f, replica)
