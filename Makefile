@@ -162,7 +162,7 @@ e2e-changes: cluster-deps build image ## Fence, resize, restart and a move witho
 e2e-calm: cluster-deps build image ## Planned operations raise no warning, and hide no killed replica (about ten minutes)
 e2e-pairs: deps build image ## Twenty pairs of changes at once under a writing client (PART=ScriptAndCrash runs one)
 e2e-random: deps build image ## Random changes, wrong edits and faults under a writing client (about twenty minutes; SEEDS=1..12, FOR=75m, PART=_Seeds)
-e2e-exam: cluster-deps build image ## What status says in 22 incidents, and whether its first step ends them (about twenty minutes; PART=/quota runs one, ARGS=-update rewrites the screens)
+e2e-exam: cluster-deps build image ## What status says in 25 incidents, and whether its first step ends them (about twenty minutes; PART=/quota runs one, ARGS=-update rewrites the screens)
 e2e-refusals: cluster-deps build image ## Admission policies, a quota and a deleted ServiceAccount under writing clients (about five minutes; PART=/lease runs one)
 e2e-nodeloss: deps image ## Instances leave nodes that are killed, frozen, cut off or deleted, under writing clients (about fifteen minutes)
 e2e-backups: cluster-deps image ## Failovers during backups, restores, a restore test, a lost group, the retention and a changed store (about thirty-five minutes; PART=ForYears or PART=InAChangedStore runs one)

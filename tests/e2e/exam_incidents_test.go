@@ -83,6 +83,37 @@ func incidentsOfGroups() map[string]incident {
 			causes:         []string{v1alpha1.ReasonInvalidSpec},
 			mend:           []string{"kubectl delete quota {name}"},
 		},
+		"storage-quota": {
+			server:         groupOfThree + " --storage 1Gi",
+			disturbsOthers: true,
+			stage: []string{
+				"kubectl create quota {name} --hard requests.storage=3Gi",
+				"until kubectl get quota {name} -n " + namespace + " -o yaml | grep -q used:; do sleep 1; done",
+				mergePatch(`{"storage":{"dataVolumeSize":"2Gi"}}`),
+			},
+			causes: []string{v1alpha1.ReasonExpansionUnsupported},
+			mend:   []string{"kubectl delete quota {name}"},
+		},
+		"damaged-page": {
+			server:     groupOfThree,
+			hasBackups: true,
+			stage: []string{
+				"kubectl mssql backup create {name}",
+				injectFault("{name}-0", "@kind=N'damage', @database=N'orders'"),
+				"! kubectl mssql backup create {name}",
+			},
+			causes: []string{v1alpha1.ReasonBackupsFailing},
+			mend:   []string{"kubectl mssql failover {name} --yes", "kubectl mssql reinit {name} {name}-0 --yes"},
+		},
+		"no-endpoint": {
+			server: groupOfThree,
+			stage: []string{
+				injectFault("{name}-1", "@kind=N'droplinks'"),
+				// The first line changes once more when the repair takes the replica offline.
+				"kubectl wait sqlag {name} --for jsonpath={.status.replicaStatuses[1].role}=RESOLVING --timeout 3m",
+			},
+			causes: []string{v1alpha1.ReasonReplicasBehind},
+		},
 		"bad-conf": {
 			server: groupOfThree,
 			stage:  []string{mergePatch(`{"mssqlConf":{"memory.memorylimitmb":"4GB"}}`)},

@@ -125,10 +125,11 @@ func (p *player) awaitSteadyScreen(causes []string) (screen string) {
 
 var (
 	// notGraded matches what follows the diagnosis, and the effect on the log, which comes and goes with checkpoints.
-	notGraded = regexp.MustCompile(`(?m)^(Replicas|Summary|Seeding)\b(?s:.*)|^.*transaction log grows.*\n`)
-	// variesByRun matches times, durations, the names of nodes, and addresses.
+	notGraded = regexp.MustCompile(`(?m)^(Replicas|Summary|Seeding|Backups)\b(?s:.*)|^.*transaction log grows.*\n`)
+	// variesByRun matches times, durations, the names of nodes, addresses, and the storage of all servers.
 	variesByRun = regexp.MustCompile(
-		`\d{4}-\d\d-\d\d[T ][\d:.]+Z?|\b(\d+m)?\d+s\b|\b\d+m\b|\bnode\d\b|\b10(\.\d+){3}:\d+`)
+		`\d{4}-\d\d-\d\d[T ][\d:.]+Z?|\b(\d+m)?\d+s\b|\b\d+m\b|\bnode\d\b|\b10(\.\d+){3}:\d+|used: requests.storage=\w+`,
+	)
 )
 
 // diagnosisOnScreen returns the upper part of the status screen, without what varies from run to run. The lines are so
