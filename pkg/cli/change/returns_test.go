@@ -17,7 +17,7 @@ func TestABlockThatWaitsForAPersonIsPrintedWithItsCommand(t *testing.T) {
 	for command, shown := range map[string]string{
 		"kubectl mssql reinit sales sales-3 -n prod": "To rebuild it: kubectl mssql reinit sales sales-3 " +
 			"-n prod --kube",
-		"": "kubectl mssql explain MSSQL3001",
+		"": "kubectl mssql logs sales sales-3 --errorlog -n prod",
 	} {
 		api := verbtest.StartResponding(t, verbtest.Sales(), func(group *v1alpha1.SQLServerAvailabilityGroup) {
 			verbtest.WithFourthReplica(group)

@@ -71,6 +71,7 @@ func pauseFindings(view server.View) []Finding {
 	if awaited := view.ReplicaBeingReplaced(); !view.IsPaused() && awaited != "" {
 		finding.Impact = ChangeWaits
 		finding.Sentence = "a pause, which begins when " + awaited + " is back, was requested"
+		finding.Outlook = "That holds only once the pause has begun."
 	}
 
 	return []Finding{finding.requestedBy(note.By, note.Reason, note.Since)}

@@ -40,7 +40,7 @@ func TestRunning_APauseThatWaitsLeavesFailoverArmed(t *testing.T) {
 	g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
 	g.Status.Rollout = &v1alpha1.RolloutStatus{Replica: "sales-1"}
 	a.Add(t, g)
-	verbtest.Run(t, a, "status", "sales").Want(t, exit.OK, "begins when sales-1 is back")
-	verbtest.Run(t, a, "status", "sales").Want(t, exit.OK, "Automatic failover armed")
+	verbtest.Run(t, a, "status", "sales").Want(t, exit.OK, "begins when sales-1 is back", "once the pause has begun")
+	verbtest.Run(t, a, "status", "sales", "-v").Want(t, exit.OK, "Automatic failover armed")
 	verbtest.Run(t, a, "pause", "sales", "--dry-run").Want(t, exit.OK, "sales is to be paused when sales-1 is back")
 }
