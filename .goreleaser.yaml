@@ -22,7 +22,7 @@ builds:
   env: [CGO_ENABLED=0]
   flags: [-trimpath]
   ldflags:
-  - -s -w -funcalign=8
+  - -s -w -funcalign=4
     -X github.com/kubectl-mssql/kubectl-mssql/pkg/version.version={{ .Version }}
     -X github.com/kubectl-mssql/kubectl-mssql/pkg/version.commit={{ .ShortCommit }}
     -X github.com/kubectl-mssql/kubectl-mssql/pkg/version.date={{ .CommitDate }}

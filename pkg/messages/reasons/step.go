@@ -52,22 +52,32 @@ type command struct {
 	isNamespaced bool
 }
 
+// The tables call the following functions hundreds of times, and inlined copies would add 100 kB to the binary.
+
+//go:noinline
 func plugin(arguments ...string) command { return kubectl(append([]string{"mssql"}, arguments...)...) }
 
+//go:noinline
 func kubectl(arguments ...string) command { return command{arguments: arguments, isNamespaced: true} }
 
 // kubectlForCluster returns a command about nodes or other objects that have no namespace.
 func kubectlForCluster(arguments ...string) command { return command{arguments: arguments} }
 
 // do returns a step that ends the problem.
+//
+//go:noinline
 func do(action string, with command) Step { return Step{Step: advice.Do(action, ""), command: with} }
 
 // look returns a step that shows more about the problem.
+//
+//go:noinline
 func look(action string, with command) Step {
 	return Step{Step: advice.Look(action, ""), command: with}
 }
 
 // byHand returns a step that ends the problem, and has no command.
+//
+//go:noinline
 func byHand(action string, why WhyNoCommand) Step {
 	return Step{Step: advice.Do(action, ""), WhyNoCommand: why}
 }

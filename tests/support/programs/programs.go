@@ -14,7 +14,7 @@ const module = "github.com/kubectl-mssql/kubectl-mssql/"
 // that it finds the compiled packages in the build cache. The working directory must be in the project.
 func Build(ctx context.Context, pkg, file string) error {
 	cmd := exec.CommandContext(
-		ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w -funcalign=8", "-o", file, module+pkg,
+		ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w -funcalign=4", "-o", file, module+pkg,
 	)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {

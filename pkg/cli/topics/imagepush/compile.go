@@ -94,7 +94,7 @@ func (p *Pusher) compile(ctx context.Context, dir, architecture string, flags ..
 	defer func() { _ = os.RemoveAll(outDir) }()
 
 	binary := filepath.Join(outDir, "kubectl-mssql")
-	ldflags := fmt.Sprintf("-s -w -funcalign=8 %s -X %s/pkg/manifests.Repository=%s",
+	ldflags := fmt.Sprintf("-s -w -funcalign=4 %s -X %s/pkg/manifests.Repository=%s",
 		version.LinkerFlags(), version.Module, manifests.Repository)
 	// The user's own settings may ask for instructions that the nodes' processors lack.
 	env := []string{"CGO_ENABLED=0", "GOOS=linux", "GOARCH=" + architecture, "GOAMD64=v1", "GOARM64=v8.0"}
