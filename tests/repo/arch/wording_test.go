@@ -33,7 +33,7 @@ var otherSearches = []string{
 	"controller/policy/images.ReadProbe",
 	"cli/topics/imagepush.shortenGoMessage", "cli/kube/imagepull.extractRegistryAnswer",
 	"controller/phases.explainRejectedPod", "server/apirefusal.Describe", "sql/mssql.DescribeRefusal",
-	"server/diagnosis.reasonsForColumn",
+	"server/diagnosis.reasonsForColumn", "controller/phases.startExpansion",
 	// An ID that differs with each try, in an error of any wording.
 	"instance/backups.explainFailure",
 	// Keys of objects in the store.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/state/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/terminal/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // The text is written from the document alone: from one that went through JSON the
@@ -39,7 +40,7 @@ func TestJSON_HoldsAllThatTheTextShows(t *testing.T) {
 			for _, fact := range cause.Facts() {
 				if !slices.ContainsFunc(read.Problems, func(p status.Problem) bool {
 					return p.Message == fact.Statement() && slices.Equal(p.Effects, cause.Consequences()) &&
-						slices.Equal(p.Steps, cause.Steps)
+						slices.EqualFunc(p.Steps, cause.Steps, isShownAlike)
 				}) {
 					t.Errorf("%s: JSON lacks a part of %+v", name, cause)
 				}
@@ -96,4 +97,10 @@ func TestScreens_FitOneScreenshot(t *testing.T) {
 			t.Errorf("%s has %d lines, at most %d are wanted", name, n, most)
 		}
 	}
+}
+
+// isShownAlike ignores where a step has come from, which no screen shows.
+func isShownAlike(a, b advice.Step) bool {
+	a.IsUsual = b.IsUsual
+	return a == b
 }
