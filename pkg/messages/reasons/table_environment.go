@@ -128,7 +128,8 @@ func healthyEntries() []Entry {
 				"The message says why.",
 			Steps: []Step{
 				byHand("Remove that cause. The rollout then continues by itself", dependsOnError),
-				do("If a change of the spec is the cause, correct it or take it back", kubectl("edit", atKind, atServer)),
+				do("If a change of the spec is the cause, correct it or take it back",
+					kubectl("edit", atKind, atServer)),
 			},
 			Look: follow,
 			Meaning: Meaning{

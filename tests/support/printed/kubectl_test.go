@@ -152,6 +152,7 @@ func (u user) commands(t *testing.T) {
 	for _, command := range all {
 		line := strings.Replace(command, "VERB RESOURCE", "get pods", 1)
 		line = strings.ReplaceAll(line, " KIND ", " sqlag ")
+
 		line = regexp.MustCompile(`\b[A-Z]{3,}\b`).ReplaceAllString(line, "demo")
 		if strings.HasSuffix(line, " -w") {
 			line += " --request-timeout=1s" // instead of Ctrl-C
