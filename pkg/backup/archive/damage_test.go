@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 )
 
@@ -162,4 +163,31 @@ func TestListing_NamesUnusableSmallObjects(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSuspicion_IsCheckedOnceIfItsNoteCannotBeDeleted(t *testing.T) {
+	t.Parallel()
+
+	f := empty(t)
+	file := f.put(set("f0", "db", "A", 0, 5, 10)).Files[0]
+	file.Key = f.Key(file.Key)
+
+	ofSecondary := &archive.Findings{OnFinding: func() {}}
+	ofSecondary.AddFile(file, must(f.store.Stat(t.Context(), file.Key)))
+	must(f.ReviewDamage(t.Context(), ofSecondary, false))
+
+	f.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, _ string) error {
+		if op == storetest.OpDelete {
+			return &store.Error{Reason: store.ReasonLocked, Message: "the object is locked"}
+		}
+
+		return nil
+	}})
+
+	ofPrimary := &archive.Findings{OnFinding: func() {}}
+	for range 3 {
+		must(f.ReviewDamage(t.Context(), ofPrimary, true))
+	}
+
+	expect(t, "downloads", f.store.Requests().Download, 1)
 }

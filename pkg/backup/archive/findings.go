@@ -189,8 +189,11 @@ func (a *Archive) ReviewDamage(ctx context.Context, findings *Findings, isOwner 
 	for _, set := range slices.SortedFunc(maps.Keys(notes), byName) {
 		var downloadInto *Findings
 
+		// A note that a lock keeps in the store must not cause a download at each review.
 		isSuspected := slices.Contains(notes[set], set.noteKey(suspectTag))
-		if isSuspected && isOwner {
+		wasChecked := findings.stateOf(a.Key(set.noteKey(suspectTag))) == noteUndeletable
+
+		if isSuspected && isOwner && !wasChecked {
 			downloadInto = findings
 		}
 
