@@ -91,3 +91,18 @@ func TestStep_FillsItsPlacesOrPrintsPlaceholders(t *testing.T) {
 		}
 	}
 }
+
+func TestRows_CorrectTheResourceThatIsWrong(t *testing.T) {
+	t.Parallel()
+
+	ofServer := Places{Kind: "sqlag", Server: "shop"}
+	ofLogin := Places{Kind: "sqlag", Server: "shop", ObjectKind: "sqlserverlogin", Object: "web"}
+
+	for _, reason := range []string{"InvalidSpec", "InvalidAnnotation"} {
+		for want, places := range map[string]Places{"sqlag shop": ofServer, "sqlserverlogin web": ofLogin} {
+			if got := Of(reason).StepsAt(places)[0].Command; got != "kubectl edit "+want {
+				t.Errorf("%s of %s has the command %s", reason, want, got)
+			}
+		}
+	}
+}

@@ -37,14 +37,19 @@ const (
 	atIdentifier = "\x00identifier"
 	// atObject is the name of the SQLServerDatabase or the SQLServerLogin.
 	atObject = "\x00object"
+	// atReporterKind and atReporter are the resource that has the finding: that object, or else the server.
+	atReporterKind = "\x00type of reporter"
+	atReporter     = "\x00name of reporter"
 )
 
 // Places has the values for the places of a command. One that is empty is printed as a placeholder, such as REPLICA.
 type Places struct {
 	Namespace, Server string
 	// Kind is that of the server, as kubectl takes it.
-	Kind                      string
-	Replica, Database, Object string
+	Kind              string
+	Replica, Database string
+	// ObjectKind and Object are set for a finding of a SQLServerDatabase or a SQLServerLogin.
+	ObjectKind, Object string
 }
 
 type command struct {
@@ -133,6 +138,8 @@ func (p Places) replacer() *strings.Replacer {
 		atDatabase, database,
 		atIdentifier, identifier,
 		atObject, cmp.Or(p.Object, "OBJECT"),
+		atReporterKind, cmp.Or(p.ObjectKind, p.Kind, "KIND"),
+		atReporter, cmp.Or(p.Object, p.Server, "NAME"),
 	)
 }
 

@@ -127,7 +127,7 @@ func healthyEntries() []Entry {
 			Summary: "Some pods do not match the spec yet, and the operator cannot replace the next one. " +
 				"The message says why.",
 			Steps: []Step{
-				byHand("Remove that cause. The rollout then continues by itself", dependsOnError),
+				byHand("Remove what holds the rollout up. It then continues by itself", dependsOnError),
 				do("If a change of the spec is the cause, correct it or take it back",
 					kubectl("edit", atKind, atServer)),
 			},
@@ -264,7 +264,7 @@ func environmentEntries() []Entry {
 			Title:   "Invalid spec",
 			Summary: "The operator cannot apply the spec. The message names the field.",
 			Steps: []Step{
-				do("Correct the invalid field", kubectl("edit", atKind, atServer)),
+				do("Correct the invalid field", kubectl("edit", atReporterKind, atReporter)),
 			},
 			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
@@ -285,7 +285,7 @@ func environmentEntries() []Entry {
 			Summary: "The operator cannot read an annotation, or does not support the request in it. " +
 				"The message names the annotation.",
 			Steps: []Step{
-				do("Correct the annotation, or remove it", kubectl("edit", atKind, atServer)),
+				do("Correct the annotation, or remove it", kubectl("edit", atReporterKind, atReporter)),
 			},
 			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{

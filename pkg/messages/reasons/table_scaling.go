@@ -23,7 +23,7 @@ func scalingEntries() []Entry {
 			Summary: "A replica cannot be removed yet, and the message says why. " +
 				"It stays a full replica of the group until then.",
 			Steps: []Step{
-				byHand("Remove that cause. The operator then continues by itself", dependsOnError),
+				byHand("Remove what blocks the removal. The operator then continues by itself", dependsOnError),
 				do("To keep the replica, scale the group back to its former size",
 					plugin("scale", atServer, "--replicas", "COUNT")),
 			},

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -97,7 +98,7 @@ func OfObjects(
 		}
 
 		places := placesOf(view)
-		places.Object = resource.GetName()
+		places.ObjectKind, places.Object = strings.ToLower(object.Kind), resource.GetName()
 
 		if _, isDatabase := resource.(*v1alpha1.SQLServerDatabase); isDatabase {
 			places.Database = object.Name
