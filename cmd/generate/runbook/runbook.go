@@ -21,7 +21,10 @@ const indexPreface = notice + "# Reason codes\n\n" +
 
 const topicPreface = "In the commands, `NAME` is the availability group or instance, " +
 	"`KIND` is `sqlag` or `sqlserverinstance`, and `REPLICA` is one of its replicas.\n" +
-	"`OBJECT` is the name of a `SQLServerDatabase` or a `SQLServerLogin`.\nThe [index](README.md) lists the reasons of all topics.\n"
+	"`OBJECT` is the name of a `SQLServerDatabase` or a `SQLServerLogin`.\n" +
+	"*The message* is the text that `kubectl mssql status NAME -v`, `check` or an event shows with the reason. " +
+	"The *instance manager* is the process that supervises SQL Server in each pod.\n" +
+	"The [index](README.md) lists the reasons of all topics.\n"
 
 // Markdown returns the generated files of docs/runbooks by name: README.md, and the page of each topic.
 func Markdown() map[string]string {

@@ -128,11 +128,11 @@ func TestRows_GiveUpADroppedDatabaseOrLoginWhereItIsDeclared(t *testing.T) {
 	}
 }
 
-func TestRunbook_SaysWhyAStepHasNoCommand(t *testing.T) {
+func TestRunbook_PrintsAStepWithoutCommandAsASentence(t *testing.T) {
 	t.Parallel()
 
 	row := Entry{Steps: []Step{byHand("Wait", endsByItself)}}.withStepsInRunbook()
-	if want := "Wait. There is no command, because it ends by itself."; row.Do[0] != want {
+	if want := "Wait."; row.Do[0] != want {
 		t.Errorf("got %q, want %q", row.Do[0], want)
 	}
 }

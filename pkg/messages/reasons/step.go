@@ -29,7 +29,7 @@ const (
 	ofLogin    reporter = "sqlserverlogin"
 )
 
-// WhyNoCommand says why no command can carry out a step.
+// WhyNoCommand says why no command can carry out a step. It keeps an author from forgetting one, and is not printed.
 type WhyNoCommand string
 
 const (
@@ -210,7 +210,7 @@ func (e Entry) withStepsInRunbook() Entry {
 		}
 
 		if step.WhyNoCommand != "" {
-			line += ". There is no command, because " + string(step.WhyNoCommand) + "."
+			line += "."
 		} else {
 			line += ": " + step.At(Places{}).Command
 		}

@@ -29,10 +29,10 @@ func backupEntries() []Entry {
 			Code:  "MSSQL3061",
 			Name:  "BackupsFailing",
 			Title: "Backups are not reaching the store",
-			Summary: "Recent changes are not in the backup store, and are lost if the cluster is lost now. " +
-				"A log backup is late by two log intervals and two minutes, a full backup is overdue by a day, or no " +
-				"backups can be taken at all. Writes continue while the volume has space. " +
-				"The message names each cause and its remedy.",
+			Summary: "Recent changes are not in the backup store, and are lost if the cluster is lost now. The " +
+				"operator reports this when no backup can be taken, a full backup is a day overdue, or a log backup " +
+				"is late by more than two intervals and two minutes. Writes continue while the volume has space. The " +
+				"message names each cause and its remedy.",
 			Steps: []Step{
 				look("See the errors of the backups", plugin("logs", atServer, "--since", "30m")),
 				do("If the store refuses the credentials, correct their Secret. No restart is needed",
@@ -60,12 +60,11 @@ func backupEntries() []Entry {
 			Code:  "MSSQL3062",
 			Name:  "BackupConflict",
 			Title: "Something else takes backups too",
-			Summary: "Another tool takes log or differential backups of the same databases. " +
-				"Each of its log backups leaves a gap in the operator's archive. " +
-				"Or another cluster writes to the same archive, as a clone of this cluster does. " +
-				"In that case the operator has started a new archive with a full backup. " +
-				"The condition clears 24 hours after the last conflict, or 14 days after another tool's last " +
-				"differential backup.",
+			Summary: "This has one of two causes. The first is another tool that takes log or differential backups " +
+				"of the same databases. Each log backup of that tool is missing in the operator's store, and blocks " +
+				"restores to later times. The second is another cluster, such as a clone, that writes to the same " +
+				"folder of the store. The operator then starts a new folder with a full backup. The warning ends 24 " +
+				"hours after the last conflict, or 14 days after the other tool's last differential backup.",
 			Steps: []Step{
 				byHand("Stop the other tool's log and differential backups, or let it take copy-only backups",
 					inOwnSystems),
@@ -75,8 +74,8 @@ func backupEntries() []Entry {
 			Look: []string{"The message names the other job or the archive: kubectl mssql status NAME"},
 			Do: []string{
 				"To leave only some databases to the other tool, list them in spec.backup.excludedDatabases.",
-				"After cloning a cluster, nothing is needed. Earlier times can be restored from the archives in " +
-					"status.backup.earlierArchives.",
+				"If a clone is the cause, nothing is needed. The older backups stay in the folders (archives) that " +
+					"status.backup.earlierArchives lists.",
 			},
 			Meaning: Meaning{Impact: BackupsAtRisk, EndedBy: v1alpha1.WaitsForUser},
 		},
@@ -194,9 +193,9 @@ func backupEntries() []Entry {
 			Code:  "MSSQL3078",
 			Name:  "BackupNotKept",
 			Title: "A backup to keep is missing",
-			Summary: "A database lacks a weekly, monthly or yearly backup that spec.backup.keep asks for. " +
-				"It has no full backup from that period, only a secondary has the database, or the store refuses the " +
-				"name. The backups of the other databases are still kept.",
+			Summary: "A database lacks a weekly, monthly or yearly backup that spec.backup.keep asks for. Either no " +
+				"full backup of it was taken in that period, or only a secondary has the database, or the store has " +
+				"refused the record that keeps the backup. The backups of the other databases are still kept.",
 			Steps: []Step{
 				look("See which backups are kept", plugin("backup", "list", atServer)),
 				do("Remove the cause, and take a full backup before the period ends",
@@ -210,9 +209,10 @@ func backupEntries() []Entry {
 			Code:  "MSSQL3079",
 			Name:  "KeptBackupLost",
 			Title: "A kept backup is incomplete",
-			Summary: "The store lacks a file or a certificate of a weekly, monthly or yearly backup. " +
-				"No new backup can replace it. Its other databases can still be restored, unless the missing file is " +
-				"in the folder named/. The operator checks this once a day, and after a start or a promotion.",
+			Summary: "A file or a certificate of a weekly, monthly or yearly backup is missing in the store. A new " +
+				"backup cannot replace it, because the old data is gone. The other databases of that backup can " +
+				"still be restored, unless the missing file is the backup's own record, in the folder named/. The " +
+				"operator checks these backups once a day, and after each start or promotion.",
 			Steps: []Step{
 				byHand("Put the missing file back from a version or a copy of the bucket", outsideKubernetes),
 				stopChangesInBucket.then(),

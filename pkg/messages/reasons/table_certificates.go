@@ -11,11 +11,11 @@ func certificateEntries() []Entry {
 			Code:  "MSSQL3170",
 			Name:  "CertificateExpires",
 			Title: "A certificate expires within 30 days",
-			Summary: "The message names the certificate that expires first. " +
-				"After that day, open connections stay, but new ones fail. " +
-				"A TDS certificate or a CA affects clients, an endpoint certificate affects replication, and the " +
-				"certificate of an instance manager affects the operator. " +
-				"The operator renews its own certificates in time, unless the resource is paused.",
+			Summary: "The message names the certificate that expires first. Once it has expired, open connections " +
+				"stay, but new ones fail. If it is the server's TLS (TDS) certificate or its CA, clients cannot " +
+				"connect. If it is an endpoint certificate, replicas cannot connect to each other. If it is that of " +
+				"an instance manager, the operator cannot reach that pod. The operator renews its own certificates " +
+				"in time, unless it is paused.",
 			Steps: []Step{
 				byHand("If the certificate or its CA is your own, put a renewed one into the Secret that spec.tls "+
 					"names",

@@ -56,9 +56,10 @@ func changedLoginEntries() []Entry {
 			Code:  "MSSQL3122",
 			Name:  OperatorLockedOut,
 			Title: "Operator's login locked out",
-			Summary: "The operator's login kubectl_mssql is disabled on a server, or lacks the permission " +
-				"CONNECT SQL, so that the operator cannot open a session there. Or kubectl_mssql_manager was taken " +
-				"out of sysadmin, so that logins are not checked. The operator does not undo the change.",
+			Summary: "A person has changed one of the operator's two logins on a server, and the operator does not " +
+				"undo that. If kubectl_mssql is disabled or lacks the permission CONNECT SQL, the operator cannot " +
+				"connect to that server. If kubectl_mssql_manager was taken out of sysadmin, the operator cannot " +
+				"check or copy logins there.",
 			Steps: []Step{
 				do("Let it in again on that server, with ALTER LOGIN, GRANT CONNECT SQL or ALTER SERVER ROLE",
 					plugin("sql", atServer, "--replica", atReplica)),

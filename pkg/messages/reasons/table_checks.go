@@ -127,8 +127,8 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5014",
 			Name:  "OpenShift",
 			Title: "OpenShift permissions missing",
-			Summary: "Up to release 0.2.0, the pods of the operator and of SQL Server set their own user ID, " +
-				"which OpenShift rejects. Upgrade the operator; until then, their namespaces must be allowed to use " +
+			Summary: "The installed operator is an old release, whose pods and servers set their own user ID. " +
+				"OpenShift rejects that. Upgrade the operator. Until then, their namespaces must be allowed to use " +
 				"the security context constraints nonroot-v2.",
 			Look: []string{"oc adm policy who-can use scc nonroot-v2"},
 			Do: []string{
@@ -303,8 +303,9 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5205",
 			Name:  "NoWriteLease",
 			Title: "No write lease",
-			Summary: "The group has no working write lease (Msg 47116). If the primary does not respond, " +
-				"the operator cannot wait until it stops writing; it must confirm that the server stopped.",
+			Summary: "The group has no working write lease (Msg 47116), the timer that stops a primary that is cut " +
+				"off. So if the primary stops responding, the operator does not fail over until it has proof that " +
+				"the server has stopped.",
 			Look: nil,
 			Do: []string{
 				"If the primary's node is powered off: " +
@@ -362,11 +363,12 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5210",
 			Name:  "RestoreSecretMissing",
 			Title: "Secret for a restore missing",
-			Summary: "The certificate authority and the passwords exist only in Secrets, and one of them is missing. " +
-				"A restored volume cannot be used without it.",
+			Summary: "One of the Secrets with the server's certificate authority and passwords is missing. Their " +
+				"contents exist nowhere else, and a volume that you restore from a snapshot is unusable without them.",
 			Look: nil,
 			Do: []string{
-				"Restore the Secret from a backup, and include the Secrets in the message in your backups.",
+				"Restore the Secret from a backup. Make sure that your backups include all Secrets that the message " +
+					"names.",
 			},
 		},
 		{
@@ -461,10 +463,11 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5218",
 			Name:  "RecoveryKeyNotSaved",
 			Title: "Recovery key not saved",
-			Summary: "The recovery key opens the logins, jobs and certificates in the backup store. " +
-				"No user has recorded that a copy exists outside the cluster. If the key is lost with the cluster, " +
+			Summary: "The recovery key decrypts the logins, jobs and certificates in the backup store, and no user " +
+				"has confirmed that a copy of it exists outside the cluster. If the key is lost with the cluster, " +
 				"encrypted backups and databases that use TDE cannot be restored, and logins lose their passwords. " +
-				"Declared encryption therefore waits, and a new server with spec.backup.encryption takes no backups.",
+				"So until you confirm, the operator turns on no encryption, and a new server with " +
+				"spec.backup.encryption takes no backups.",
 			Look: nil,
 			Do: []string{
 				"Print the key, and store it outside the cluster and the backup store: kubectl mssql backup key NAME",
@@ -512,10 +515,10 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5230",
 			Name:  "BeyondEdition",
 			Title: "More resources than the edition uses",
-			Summary: "The servers get more CPU or memory than their edition uses. " +
-				"The limit for memory applies to the buffer pool, so this is reported from one and a half times that " +
-				"limit. Enterprise stands for the license by server and CAL, which ends at 20 cores; " +
-				"EnterpriseCore has no limit.",
+			Summary: "The servers get more CPU or memory than their edition of SQL Server can use. The edition's " +
+				"memory limit covers only the buffer pool, so check warns only above one and a half times that " +
+				"limit. The edition Enterprise uses at most 20 cores, because it is the one with the Server + CAL " +
+				"license. EnterpriseCore has no limit.",
 			Look: nil,
 			Do: []string{
 				"Give the servers less: kubectl mssql resize NAME --cpu CPUS --memory SIZE",
@@ -526,10 +529,10 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5231",
 			Name:  "AutoClose",
 			Title: "Database with AUTO_CLOSE",
-			Summary: "SQL Server closes such a database after its last session, and clears the plan cache of the " +
-				"whole server each time. The operator's backups open it every 30 seconds, " +
-				"and several checks skip it. Express gives the option to each new database; " +
-				"the operator turns it off in those that it creates or restores.",
+			Summary: "SQL Server closes a database with AUTO_CLOSE when its last session ends, and each time clears " +
+				"the plan cache of the whole server. The operator's backups reopen the database every 30 seconds, " +
+				"and several of its checks skip the database. Express turns the option on in each new database. The " +
+				"operator turns it off only in databases that it creates or restores.",
 			Look: nil,
 			Do:   []string{"Run for each database: ALTER DATABASE … SET AUTO_CLOSE OFF"},
 		},
@@ -537,9 +540,9 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5232",
 			Name:  "MovingTag",
 			Title: "Image tag that moves",
-			Summary: "A tag such as 2025-latest, the default of spec.image, names each new build. " +
-				"A pod on another node can " +
-				"pull a newer build and upgrade the databases, and replicas can run different builds.",
+			Summary: "spec.image has a tag such as 2025-latest, which Microsoft moves to each new build. That tag is " +
+				"also the default. A pod that starts on another node can therefore pull a newer build, which " +
+				"upgrades the databases unplanned. Replicas can also end up with different builds.",
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
 				"Set spec.image to the tag of one cumulative update, at least as new as the newest build that runs. " +
@@ -557,7 +560,7 @@ func checkEntries() []Entry {
 				"Remove the witness, if it is the third replica: kubectl mssql scale NAME --replicas 2",
 				"Delete its PVC, and add it to spec.replicas again with the edition Express. " +
 					"docs/tasks/witness.md has the commands.",
-				"If the spec already says Express, upgrade the operator: one before 0.6.0 ignores the field.",
+				"If the spec already says Express, the operator is too old to know that field. Upgrade it.",
 			},
 		},
 		{
@@ -604,16 +607,18 @@ func checkEntries() []Entry {
 			Code:  "MSSQL5250",
 			Name:  "ServicePrincipalMissing",
 			Title: "Name missing from the keytab",
-			Summary: "A client asks Active Directory for a ticket for MSSQLSvc/HOST:PORT, with the host and port of " +
-				"its connection string. Windows logins fail under a name that the keytab lacks in its newest key " +
-				"version. Names that no client uses can stay missing.",
+			Summary: "The keytab lacks a service principal name (SPN) under which clients can reach the server. A " +
+				"client asks Active Directory for a ticket for MSSQLSvc/HOST:PORT, with the host and port of its " +
+				"connection string. Its Windows login fails unless the keytab has that name with the newest key " +
+				"version. A name that no client uses can stay missing.",
 			Look: []string{"kubectl mssql check NAME"},
 			Do: []string{
 				"Register the name for the account of spec.activeDirectory, and for no other. " +
 					"Then add it to the keytab in your Secret.",
 			},
 			Steps: []Step{
-				do("Check that it is the right keytab, or add a name that clients use to tls.dnsNames",
+				do("Check that spec.activeDirectory names the right keytab. If clients use another host name, add it "+
+					"to tls.dnsNames",
 					kubectl("edit", atKind, atServer)),
 			},
 			Meaning: Meaning{Standing: Warning, EndedBy: v1alpha1.WaitsForUser, Check: "service principal names"},

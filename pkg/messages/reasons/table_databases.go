@@ -9,11 +9,11 @@ func databaseEntries() []Entry {
 			Code:  "MSSQL3040",
 			Name:  "FullBackupMissing",
 			Title: "No recent full backup",
-			Summary: "A database has no full backup from the last 8 days in the servers' backup history. Backups to " +
-				"NUL do not count, nor do those below /tmp, /var/tmp or /dev/shm, which are lost with the pod. " +
-				"Neither does the backup that the operator takes so that a database can join its group. For a new " +
-				"database that backup goes to NUL. Later log and differential backups then succeed, but cannot be " +
-				"restored until you take a full backup.",
+			Summary: "The servers' backup history has no full backup of a database from the last 8 days. Backups to " +
+				"NUL do not count, nor do those in /tmp, /var/tmp or /dev/shm, which are lost with the pod. The " +
+				"backup that the operator takes when it adds a database to a group does not count either, because " +
+				"for a new database it goes to NUL. Until you take a real full backup, log and differential backups " +
+				"succeed, but cannot be restored.",
 			Look: []string{
 				"See the full backups of the primary and where they went: kubectl mssql sql NAME -Q \"SELECT " +
 					"b.database_name, b.backup_finish_date, m.physical_device_name FROM msdb.dbo.backupset b JOIN " +

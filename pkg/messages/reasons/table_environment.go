@@ -175,9 +175,8 @@ func healthyEntries() []Entry {
 			Name:  "DrainWaits",
 			Title: "Drain blocked",
 			Summary: "A node cannot be drained yet: the primary cannot move off it, or the PodDisruptionBudget " +
-				"allows no eviction. The message says why. No data is at risk. " +
-				"The operator blocks evictions for at most 10 minutes for the same cause, but it always protects the " +
-				"last synchronized replica.",
+				"allows no eviction. The message says why. No data is at risk. After 10 minutes with the same cause, " +
+				"the operator lets evictions continue. It never allows the eviction of the last synchronized replica.",
 			Steps: []Step{
 				byHand("If a replica is unhealthy, repair it. The drain then continues", dependsOnError),
 				do("Give up the drain", kubectlForCluster("uncordon", "NODE")),
@@ -198,7 +197,7 @@ func healthyEntries() []Entry {
 }
 
 // nodeGone is for clouds that delete the Node with the machine: there is nothing left to taint.
-const nodeGone = "If the Node no longer exists and its machine is certainly gone: " +
+const nodeGone = "If the Node object is deleted and its machine is certainly off, confirm that the pod has stopped: " +
 	"kubectl annotate pvc data-REPLICA kubectl-mssql.io/last-pod-"
 
 // environmentEntries explains the problems with a spec, its Secrets, and the cluster around it.
@@ -598,9 +597,10 @@ func environmentEntries() []Entry {
 			Code:  "MSSQL1026",
 			Name:  "WitnessNeedsZero",
 			Title: "Required secondary beside a witness",
-			Summary: "The spec requires that a secondary confirms each commit, and SQL Server refuses that in a " +
-				"group with a witness (Msg 47108). So either the witness cannot join, or the primary commits alone " +
-				"when its secondary is lost. The operator never lowers the requirement by itself.",
+			Summary: "The spec requires that a secondary confirms each commit, but this SQL Server allows no such " +
+				"requirement in a group with a witness (Msg 47108). If the requirement was there first, the witness " +
+				"cannot join. If the witness was there first, the requirement is not in force, and the primary " +
+				"commits alone when its secondary is lost. The operator never lowers the requirement by itself.",
 			Steps: []Step{
 				do("If the witness cannot join, set spec.requiredSynchronizedSecondariesToCommit to 0 until it has",
 					kubectl("edit", atKind, atServer)),
@@ -841,7 +841,7 @@ func environmentEntries() []Entry {
 			Summary: "Some settings of the spec have no effect, or only part of it. " +
 				"The message names them, and says why. The servers work either way.",
 			Steps: []Step{
-				do("Remove the setting unless it is deletionProtection, or change the one that overrides it",
+				do("Remove the setting, or change the setting that overrides it. Do not remove deletionProtection",
 					kubectl("edit", atKind, atServer)),
 			},
 			Look: []string{"kubectl mssql status NAME -v"},

@@ -191,11 +191,11 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2005",
 			Name:  "OldPrimaryNotFenced",
 			Title: "Old primary not confirmed stopped",
-			Summary: "The old primary does not respond. The operator promotes no other replica until it has proof " +
-				"that the old primary can no longer write [R9]. Usually the expiry of its write lease is that proof: " +
-				"it takes up to 24 s with the timing profile Balanced, 17 s with Fast and 41 s with Tolerant. Here " +
-				"waiting proves nothing. Either the group has no write lease, or the old primary may be cut off " +
-				"together with the replicas in the message.",
+			Summary: "The old primary does not respond, and the operator promotes no other replica until it has " +
+				"proof that the old primary can no longer write [R9]. Usually it just waits until the old primary's " +
+				"write lease, a timer in SQL Server, has expired: 24 s with the timing profile Balanced, 17 s with " +
+				"Fast and 41 s with Tolerant. That does not work here. Either the group has no write lease, or the " +
+				"old primary may still be renewing it with the support of the replicas that the message names.",
 			Steps: []Step{
 				do("Bring back the old primary, or the replicas that may be cut off with it. "+
 					"To see the pods and their nodes", listPods),
@@ -395,8 +395,9 @@ func failoverEntries() []Entry {
 					"Then accept data loss and force the replica that the message names: " + force,
 				"The operator refuses every other failover request until then, because it cannot tell what the " +
 					"missing replica has.",
-				"If the message names no forced failover, the group has no write lease, as with spec.clusterType " +
-					"NONE. Then the missing replica must respond, if need be with an empty volume.",
+				"If the message offers no forced failover, the group has no write lease that would stop a second " +
+					"primary, as with spec.clusterType NONE. You must then start the missing replica again, with an " +
+					"empty volume if its own is lost.",
 				"If several servers report PRIMARY, set the availability group OFFLINE with T-SQL on all but the one " +
 					"that you keep.",
 			},
@@ -564,8 +565,8 @@ func failoverEntries() []Entry {
 				"If a secondary runs but does not join, see the condition RecoveryBlocked. If the primary is cut off " +
 					"from its secondaries, the message says why the operator does not fail over.",
 				"If writes matter more than a second copy of each commit, set spec.durability to Preferred, or lower " +
-					"spec.requiredSynchronizedSecondariesToCommit. " +
-					"With clusterType NONE only the second works, and removing that field changes nothing.",
+					"spec.requiredSynchronizedSecondariesToCommit. With clusterType NONE, you must set a lower " +
+					"number in that field.",
 				"No rollout begins while a replica is missing. So if status then names outdated pods, restart them " +
 					"yourself: kubectl delete pod REPLICA",
 			},
@@ -662,9 +663,9 @@ func failoverEntries() []Entry {
 			Code:  "MSSQL2106",
 			Name:  "AbandonedHistory",
 			Title: "Two histories after a forced failover",
-			Summary: "The primary is lost. Another replica has, or may have, the data from before an earlier forced " +
-				"failover. Promoting that replica would drop every commit since that failover. " +
-				"So the operator forces no replica, even with allowDataLoss, and you have to choose.",
+			Summary: "The primary is lost, and it had become the primary through a forced failover. Another replica " +
+				"may still have the data as it was before that failover. Promoting that replica would drop every " +
+				"commit since. So the operator forces no replica, even with allowDataLoss, and you have to choose.",
 			Steps: []Step{
 				do("Bring back the last primary, which loses nothing. To see the pods and their nodes", listPods),
 			},

@@ -116,9 +116,9 @@ func importEntries() []Entry {
 			Code:  "MSSQL3554",
 			Name:  "Following",
 			Title: "An imported database follows its source",
-			Summary: "The database is RESTORING, and the operator restores each new backup in the source to it. " +
-				"Applications cannot use it before the cutover. The message says up to which time it is restored. " +
-				"That is only as new as the last backup that was copied to the source's store.",
+			Summary: "The database is RESTORING, and the operator restores each new backup of the source server to " +
+				"it, as log shipping does. Applications cannot use it before the cutover. The message says up to " +
+				"which time it is restored. Backups that you have not yet copied to the store are not included.",
 			Look: []string{status},
 			Do: []string{
 				"To close the source and open this database: kubectl mssql database cutover NAME DATABASE",
@@ -150,9 +150,9 @@ func importEntries() []Entry {
 			Code:  "MSSQL3556",
 			Name:  "WaitingForLastBackup",
 			Title: "A cutover waits for the last backup of the source",
-			Summary: "The cutover has printed a statement that takes a last log backup on the source. " +
-				"The database opens only when that backup is restored, and only if it is the newest one. " +
-				"That proves that the source has accepted no later commit.",
+			Summary: "The cutover command has printed a statement for you to run on the source. That statement takes " +
+				"a last log backup, and closes the database there. The imported database opens when it has restored " +
+				"that backup and the store has no newer one, because it then has every commit of the source.",
 			Look: []string{"See status.restore.import.cutover: kubectl get sqldb OBJECT -o yaml"},
 			Do: []string{
 				"Run the statement on the source, and copy its file to the store.",

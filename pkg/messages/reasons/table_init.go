@@ -11,11 +11,11 @@ func initScriptEntries() []Entry {
 			Code:  "MSSQL3590",
 			Name:  "InitBlocked",
 			Title: "The init scripts of a database cannot start",
-			Summary: "A script in spec.initScripts is missing, is in a Secret without the label " +
-				"kubectl-mssql.io/usable, or has a line that cannot run in an init script. " +
-				"The database is not created until that is corrected. The operator checks again every 15 seconds. " +
-				"The scripts also cannot start if the group has already created the database, empty, from " +
-				"spec.databases.",
+			Summary: "The operator does not create the database, because of a script in spec.initScripts. The script " +
+				"is missing, is in a Secret without the label kubectl-mssql.io/usable, or has a line that init " +
+				"scripts do not allow. The operator checks again every 15 seconds. Another cause is that " +
+				"spec.databases of the group has already created the database, because init scripts run only in a " +
+				"new one.",
 			Steps: []Step{
 				byHand("Correct the script, or its ConfigMap or Secret. The scripts then start by themselves",
 					inOwnSystems),

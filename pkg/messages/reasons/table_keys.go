@@ -13,8 +13,8 @@ func encryptionKeyEntries() []Entry {
 	const (
 		seeCondition  = "The condition EncryptionKeysInSync names each database, the replicas and the statement."
 		readCondition = "If the SQLServerDatabase already names a Secret, read its condition MasterKeyReady."
-		checkPassword = "To do it without a Secret, first check the password in that database, " +
-			"because the next step does not: OPEN MASTER KEY DECRYPTION BY PASSWORD = N'PASSWORD'"
+		checkPassword = "You can also store the password without a Secret. First test it in that database, because " +
+			"the statement that stores it accepts a wrong one: OPEN MASTER KEY DECRYPTION BY PASSWORD = N'PASSWORD'"
 		storePassword = "Then run the statement in the message on each replica that it names, " +
 			"and again on a replica that is new or rebuilt. Every sysadmin can then open the key."
 	)
@@ -25,8 +25,8 @@ func encryptionKeyEntries() []Entry {
 		allowSecret("DATABASE-key").then(),
 		do("Name the Secret in spec.masterKeyPasswordSecretRef of the SQLServerDatabase",
 			kubectl("edit", "sqldb", atObject)).then().only(ofDatabase),
-		do("Name the Secret in spec.masterKeyPasswordSecretRef of the database's SQLServerDatabase. "+
-			"To find that object",
+		do("Name the Secret in spec.masterKeyPasswordSecretRef of the database's SQLServerDatabase. To find that "+
+			"object",
 			kubectl("get", "sqldb")).then().only(ofServer),
 	}
 
@@ -51,8 +51,8 @@ func encryptionKeyEntries() []Entry {
 			},
 			Do: []string{
 				"The statement for that is CREATE CERTIFICATE … FROM FILE … WITH PRIVATE KEY (…).",
-				"If a password protects the private key, the operator cannot copy it. " +
-					"Run the statement in the message, so that the master key protects it instead.",
+				"If the certificate's private key is protected by a password, the operator cannot copy it. Run the " +
+					"statement in the message, which lets the master key protect it instead.",
 			},
 			Meaning: Meaning{
 				Impact:     ChangeWaits,
@@ -64,10 +64,10 @@ func encryptionKeyEntries() []Entry {
 			Code:  "MSSQL3621",
 			Name:  "MasterKeyPasswordMissing",
 			Title: "Master key password missing",
-			Summary: "A replica lacks the password of a database's master key. " +
-				"It needs that password as the primary, because each replica has a different service master key. " +
-				"After a failover to it, whatever uses the key fails with Msg 15581, such as encrypted columns and " +
-				"database scoped credentials. No data is lost.",
+			Summary: "A replica lacks the password of a database's master key. Each replica has its own service " +
+				"master key, so a new primary can open the database's key only with that password. After a failover " +
+				"to this replica, encrypted columns, database scoped credentials and other users of the key fail " +
+				"with Msg 15581. No data is lost.",
 			Steps:   givePassword,
 			Look:    []string{seeCondition},
 			Do:      []string{readCondition, checkPassword, storePassword},
@@ -77,9 +77,10 @@ func encryptionKeyEntries() []Entry {
 			Code:  "MSSQL3630",
 			Name:  "MasterKeyMayNotOpen",
 			Title: "Master key may not open on the primary",
-			Summary: "The primary lacks the password of a database's master key, and the group has changed its " +
-				"primary or was restored. Unless the key was created on this server, whatever uses it fails now with " +
-				"Msg 15581. No data is lost.",
+			Summary: "The database's master key may have been created on another server, because the primary has " +
+				"changed or the database was restored. The current primary does not have the key's password. If the " +
+				"key does come from another server, everything that uses it fails now with Msg 15581. No data is " +
+				"lost.",
 			Steps: givePassword,
 			Look:  []string{seeCondition},
 			Do:    []string{readCondition, checkPassword, storePassword},

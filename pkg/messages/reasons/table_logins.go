@@ -18,8 +18,8 @@ func loginEntries() []Entry {
 					plugin("failover", atServer, "--to", atReplica)).interrupting("writes stop for some seconds"),
 				do("If only a secondary has it and it is not needed, connect to that replica and run DROP LOGIN",
 					plugin("sql", atServer, "--replica", atReplica)),
-				do("If it differed before copying began, and the primary's is right, set spec.serverObjects.logins "+
-					"to Overwrite",
+				do("If the login differed before the operator began to copy logins, and the primary has the right "+
+					"version, set spec.serverObjects.logins to Overwrite",
 					kubectl("edit", atKind, atServer)),
 			},
 			Look: []string{
@@ -35,8 +35,9 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3102",
 			Name:  "SourceIncomplete",
 			Title: "Primary may lack logins",
-			Summary: "The primary may lack logins that an unreachable replica has. " +
-				"Until that replica responds, the operator drops no login on any replica.",
+			Summary: "A replica does not respond, and it may have logins that were never copied to the current " +
+				"primary. So that none of them is lost, the operator drops no login on any replica until that " +
+				"replica responds.",
 			Steps: []Step{
 				look("See why the replica does not respond", plugin("events", atServer)),
 				byHand("Bring that replica back. The operator then copies the missing logins to the primary",
@@ -48,9 +49,9 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3103",
 			Name:  "ManagerLoginFailed",
 			Title: "Instance manager cannot log in",
-			Summary: "Logins are not copied, because the instance manager of a replica cannot log in as " +
-				"kubectl_mssql_manager. It cannot repair that login either, because sa cannot log in with the " +
-				"password in its Secret.",
+			Summary: "Logins are not copied, because the instance manager of a replica cannot log in with its own " +
+				"login, kubectl_mssql_manager. It would repair that login as sa, but sa is disabled or has another " +
+				"password than its Secret.",
 			Steps: []Step{
 				do("Connect to that replica as another sysadmin, and enable sa with the password in its Secret",
 					plugin("sql", atServer, "--replica", atReplica, "--login", "LOGIN")),
@@ -92,8 +93,9 @@ func loginEntries() []Entry {
 			Name:  "JobsDiffer",
 			Title: "Jobs differ between replicas",
 			Summary: "A SQL Server Agent job is not the same on every replica. After a failover it does not run, or " +
-				"does something else. This reason also covers what the operator never copies, such as a linked " +
-				"server, a user in master or msdb, a procedure in master, or max degree of parallelism.",
+				"does something else. The same warning appears if replicas differ in something that the operator " +
+				"never copies: linked servers, users in master or msdb, procedures in master, or max degree of " +
+				"parallelism.",
 			Steps: []Step{
 				do("To copy jobs from the primary and run them only there, set spec.serverObjects.jobs to Sync",
 					kubectl("edit", atKind, atServer)),
@@ -102,8 +104,8 @@ func loginEntries() []Entry {
 			},
 			Look: []string{"The condition ServerObjectsInSync of the group names the replica and what differs."},
 			Do: []string{
-				"If a job differed before copying began, and the primary's is right, set spec.serverObjects.jobs to " +
-					"Overwrite.",
+				"If a job differed before the operator began to copy jobs, and the primary has the right version, " +
+					"set spec.serverObjects.jobs to Overwrite.",
 				"If only a secondary has the job, as after a failover, make that replica the primary. " +
 					"With jobs set to Sync, the others then get a copy: kubectl mssql failover NAME --to REPLICA",
 				"If a replica does not need a job, drop it there with msdb.dbo.sp_delete_job.",
@@ -174,10 +176,10 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3110",
 			Name:  "RoleRefused",
 			Title: "Role too powerful",
-			Summary: "The operator refuses rights with which a login could take over the whole server. " +
-				"That is possible in a database that is TRUSTWORTHY and belongs to a member of sysadmin. " +
-				"The rights come from a role or EXECUTE in spec.databases, or from an orphaned user with the login's " +
-				"name.",
+			Summary: "The operator does not give a login its rights in a database, because the login could then take " +
+				"over the whole server. The database is TRUSTWORTHY and belongs to a member of sysadmin, so code in " +
+				"it can run as sysadmin. Powerful roles and EXECUTE in spec.databases are refused there. So is a " +
+				"login with the name of an orphaned user, because it would inherit that user's rights.",
 			Steps: []Step{
 				do("Choose roles with fewer rights, such as db_datareader and db_datawriter",
 					kubectl("edit", "sqllogin", atObject)),
@@ -207,9 +209,9 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3113",
 			Name:  "BackupJobsIdle",
 			Title: "Backup jobs make no backup",
-			Summary: "No replica runs the backup of a SQL Server Agent job. The job backs up only on the replica " +
-				"that the group prefers for backups, which is a secondary. But copied jobs are enabled only on the " +
-				"primary.",
+			Summary: "A SQL Server Agent job that should take backups takes none. The job backs up only if its " +
+				"replica is the group's preferred backup replica, and that is a secondary. But the operator enables " +
+				"copied jobs only on the primary.",
 			Steps: []Step{
 				do("Connect to the primary, and set the group's backup preference to PRIMARY",
 					plugin("sql", atServer)),
@@ -268,11 +270,10 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3115",
 			Name:  "LoginRefused",
 			Title: "Login not for applications",
-			Summary: "A SQLServerLogin names a login that the operator does not take over: " +
-				"sa, another login of SQL Server or of the operator, or an existing login with server-level rights. " +
-				"Otherwise the author of the SQLServerLogin would get these rights. " +
-				"The operator also refuses the name of the monitoring login, access to a system database of a " +
-				"contained group, and a Windows login on a server without Active Directory.",
+			Summary: "A SQLServerLogin asks for something that the operator refuses, and the message says what. It " +
+				"may not name sa, a login of SQL Server or of the operator, the monitoring login, or an existing " +
+				"login with server-level rights, because its author would get that login's rights. It may not ask " +
+				"for a system database of a contained group. A Windows login needs a server with Active Directory.",
 			Steps: []Step{
 				do("If the name is refused, give the application a login with another name",
 					plugin("login", "add", atServer, "LOGIN", "--database", "DATABASE")),
@@ -293,9 +294,10 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3116",
 			Name:  "SecretRefused",
 			Title: "Secret not for this login",
-			Summary: "A SQLServerLogin names a Secret that it may not use. The operator has created that Secret for " +
-				"something else, the spec of a server uses its key, or it holds a recovery key. " +
-				"The operator does not change the login or its Secrets.",
+			Summary: "A SQLServerLogin names a Secret that it may not use, because its author could then read a " +
+				"password or key that is not theirs. This applies to a Secret that the operator has created for " +
+				"something else, one whose key the spec of a server uses, and one with a recovery key. The operator " +
+				"does not change the login or its Secrets.",
 			Steps: []Step{
 				do("Put the password into a Secret of your own, and name that in spec.passwordSecretRef",
 					kubectl("edit", "sqllogin", atObject)),
@@ -358,10 +360,10 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3117",
 			Name:  "DatabaseUnsafe",
 			Title: "Changes cannot be confined to a database",
-			Summary: "The operator changes nothing in a database, because a DDL trigger there could gain rights on " +
-				"the whole server. DDL triggers run with the rights of the operator's session, so it limits that " +
-				"session to the one database. That is not possible if the database is TRUSTWORTHY, or if its owner " +
-				"is not known. The operator tries again within a minute.",
+			Summary: "The operator makes no change in a database that has a DDL trigger, because the trigger would " +
+				"run with the operator's rights on the whole server. Normally the operator prevents that by limiting " +
+				"its session to the one database. SQL Server cannot limit the session if the database is " +
+				"TRUSTWORTHY, or if its owner has no login on the server. The operator tries again within a minute.",
 			Steps: []Step{
 				do("If the database is TRUSTWORTHY, turn that off, or disable its DDL trigger until the change is made",
 					plugin("sql", atServer)),

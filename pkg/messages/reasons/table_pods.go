@@ -63,9 +63,9 @@ func podEntries() []Entry {
 			Name:  "StatementRefused",
 			Title: "SQL Server keeps refusing a statement",
 			Summary: "A T-SQL statement of the operator keeps failing, or is not valid on this build of SQL Server. " +
-				"The message says what does not work meanwhile. " +
-				"The problem ends when the statement succeeds, or up to 15 minutes after the last try. " +
-				"If the next try is at a restart, the message says so, and the problem stays until then.",
+				"The message says what does not work meanwhile. The warning ends when the statement succeeds, or " +
+				"within 15 minutes after the operator has stopped sending it. Some statements run only at a restart. " +
+				"The message then says so, and the warning stays until the next restart.",
 			Steps: []Step{
 				look("Read SQL Server's error log", plugin("logs", atServer, "--errorlog")),
 				byHand("If the error names a permission, a trigger or a lack of space, remove that cause",

@@ -22,8 +22,9 @@ func rebuildEntries() []Entry {
 					kubectl("annotate", atKind, atServer, "kubectl-mssql.io/confirm-empty-start=ARCHIVE")),
 			},
 			Do: []string{
-				"Restoring a database does not bring back logins and jobs. Once the server has all databases again, " +
-					"only spec.restoreFrom does.",
+				"Restoring single databases does not bring back logins and jobs. If you need those, rebuild the " +
+					"server as described next, before you restore any database. Afterwards, only a new server with " +
+					"spec.restoreFrom can get them.",
 				"To get databases, logins and jobs back, rebuild the server instead. " +
 					"Stop the applications, and set spec.backup.ifArchiveExists to Restore in the manifest. " +
 					"Save this server's recovery key, and add the earlier server's key as a second line of its " +
@@ -71,9 +72,9 @@ func rebuildEntries() []Entry {
 			Code:  "MSSQL3703",
 			Name:  "SeveralArchives",
 			Title: "Several archives could be restored",
-			Summary: "The store has several archives of this server, and nothing shows that the newest one has " +
-				"replaced the others. The server that wrote it may have started empty by mistake. " +
-				"The message lists each archive with its time, size and databases.",
+			Summary: "The store has several archives (backup folders) of servers with this name, and the operator " +
+				"cannot tell which one you want. The newest may come from a server that started empty by mistake, " +
+				"while an older one has your data. The message lists each archive with its time, size and databases.",
 			Steps: []Step{
 				do("Choose the archive to restore",
 					kubectl("annotate", atKind, atServer, "kubectl-mssql.io/restore-archive=ARCHIVE")),

@@ -5,7 +5,8 @@ import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 // recoveryEntries explains the reasons reported while restoring a whole group or instance. Codes from 3090 to 3099.
 func recoveryEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME"}
-	const endRebuild = "Without that field, set the annotation kubectl-mssql.io/end-restore to the resource's UID."
+	const endRebuild = "If spec.backup.ifArchiveExists has started the restore, set the annotation " +
+		"kubectl-mssql.io/end-restore to the resource's UID instead."
 
 	return []Entry{
 		{

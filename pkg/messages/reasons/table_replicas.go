@@ -110,9 +110,9 @@ func replicaEntries() []Entry {
 				"If the copy has nothing that you need, run on that replica: ALTER DATABASE … SET HADR RESUME",
 				"If only the primary shows the database as suspended, as after a forced failover, " +
 					"run SET HADR SUSPEND on the replica before SET HADR RESUME.",
-				"If the database is suspended on the primary too, resume it there first: " +
-					"until then the primary sends nothing. " +
-					"That can resume the secondaries too, so after a forced failover save their data before.",
+				"If the database is suspended on the primary too, the primary sends nothing, so resume it there " +
+					"first. After a forced failover, save the lost commits before you do, because this can also " +
+					"resume the secondaries.",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -464,10 +464,10 @@ func replicaEntries() []Entry {
 			Code:  "MSSQL3020",
 			Name:  "HistoryUnknown",
 			Title: "Database history unknown",
-			Summary: "A declared database is not on the primary, and the operator cannot tell whether it may create " +
-				"an empty one. Either a replica does not respond that may have the database, or may know that a " +
-				"person dropped it. Or the database existed before, and the servers have no record of it because " +
-				"they were recreated on empty volumes.",
+			Summary: "A declared database is missing on the primary. The operator does not create an empty one, " +
+				"because the database may have existed before. One cause is a replica that does not respond: it may " +
+				"have the database, or a record that a person dropped it. The other cause is that the servers were " +
+				"recreated on empty volumes, so the earlier data is only in your backups.",
 			Steps: []Step{
 				do("If a replica does not respond, bring it back. To see the pods and their nodes",
 					kubectl("get", "pods", "-l", v1alpha1.LabelInstance+"="+atServer, "-o", "wide")),

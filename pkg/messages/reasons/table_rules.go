@@ -31,8 +31,9 @@ func ruleEntries() []Entry {
 		},
 		{
 			title: "An outdated Lease proves nothing",
-			summary: "A Lease that is missing, older than one that the instance managers have already seen, " +
-				"or of another resource allows no server to write.",
+			summary: "The Lease is the Kubernetes object that names the primary. It allows no server to write if it " +
+				"belongs to another resource, or is older than a version that the instance managers have already " +
+				"seen. Neither does a missing Lease.",
 			do: "Do not restore Leases from backups. The operator recreates the Lease when SQL Server itself " +
 				"reports a primary.",
 		},
@@ -54,9 +55,9 @@ func ruleEntries() []Entry {
 		},
 		{
 			title: "Proof that a server has stopped",
-			summary: "A server counts as stopped only if its container is reported as terminated, " +
-				"a later server has locked its volume, its node has restarted, or its node has the out-of-service " +
-				"taint and is not Ready. No response is no proof.",
+			summary: "A server that does not respond may still be writing. The operator counts it as stopped only on " +
+				"one of four proofs. Its container has exited, or a newer server has locked its volume. Or its node " +
+				"has restarted, or is not Ready and has the out-of-service taint.",
 			do: "If a node is certainly powered off: " +
 				"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute\n" + nodeGone,
 		},
@@ -139,9 +140,11 @@ func ruleEntries() []Entry {
 			do: "No action needed: the operator promotes the old primary again, or the best candidate.",
 		},
 		{
-			title:   "Instance managers stop supporting the old primary",
-			summary: "Before a promotion, enough instance managers must stop confirming the old primary's authority.",
-			do:      "Make port 8443 of the pods reachable from the operator.",
+			title: "Instance managers stop supporting the old primary",
+			summary: "A primary that cannot reach the API server keeps writing while the instance managers of other " +
+				"replicas confirm its role. So before a promotion, enough of them must promise to stop confirming " +
+				"the old primary.",
+			do: "Make port 8443 of the pods reachable from the operator.",
 		},
 	}
 	out := make([]Entry, 0, len(text))
@@ -181,9 +184,8 @@ func pluginEntries() []Entry {
 				"The message names the verb and the resource.",
 			Look: []string{"kubectl auth can-i VERB RESOURCE -n NAMESPACE"},
 			Do: []string{
-				"Ask your cluster administrator for it. The command status needs: " +
-					"get and list of sqlserveravailabilitygroups and sqlserverinstances, list of pods, " +
-					"get of pods/proxy.",
+				"Ask your cluster administrator for the permission. To list all that a command needs: kubectl mssql " +
+					"help status --permissions",
 			},
 		},
 		{
@@ -200,8 +202,9 @@ func pluginEntries() []Entry {
 				"kubectl get pods -A -l app.kubernetes.io/part-of=kubectl-mssql",
 			},
 			Do: []string{
-				"Bring the operator back. Until then the servers keep running.",
-				"If its pods show Running on nodes that are down, delete them. Kubernetes waits five minutes.",
+				"The servers keep running while the operator is down.",
+				"If the operator's pods show Running on nodes that are down, delete those pods. Otherwise Kubernetes " +
+					"replaces them only after five minutes.",
 				"If the primary has failed: kubectl mssql failover NAME --direct",
 			},
 			Meaning: Meaning{

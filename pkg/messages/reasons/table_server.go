@@ -308,8 +308,9 @@ func ServerErrors() []Entry {
 			Code:  serverErrorCode(18470),
 			Name:  name,
 			Title: "Login is disabled",
-			Summary: "The password is right, but the login is disabled. A contained group has a second sa inside, " +
-				"which the operator disables with the server's sa and never enables.",
+			Summary: "The password is right, but the login is disabled. A contained group has its own sa beside that " +
+				"of the server. When the server's sa is disabled, the operator disables the group's too, and does " +
+				"not enable it again.",
 			Look: status,
 			Do: []string{
 				"Enable the login that the error names. For the operator's: " +

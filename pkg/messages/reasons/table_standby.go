@@ -109,7 +109,7 @@ func standbyEntries() []Entry {
 				"If a database is being recovered or backed up, wait for that.",
 				"After a gap in the log backups, take a full backup: kubectl mssql backup create NAME",
 				"To give up a database that is OFFLINE, RESTORING or dropped, add --without DATABASE to the cutover.",
-				"To give up one whose backup fails, add it to spec.backup.excludedDatabases.",
+				"To give up a database whose backup fails, add it to spec.backup.excludedDatabases.",
 			},
 			Meaning: Meaning{Standing: NoFinding},
 		},

@@ -112,8 +112,8 @@ func summaryEntries() []Entry {
 			Name:  "QuotaExceeded",
 			Title: "Quota exceeded",
 			Summary: "A ResourceQuota of the namespace has no room for a pod, a Service or a volume of the server. " +
-				"The column PROBLEMS of kubectl get has this name. The conditions have the reason InvalidSpec, " +
-				"or ExpansionUnsupported if a volume is to grow.",
+				"kubectl get shows this as QuotaExceeded in the column PROBLEMS. The resource's conditions show it " +
+				"as InvalidSpec, or as ExpansionUnsupported for a volume that cannot grow.",
 			Steps: []Step{
 				do("Raise the quota. The operator tries again within a minute", kubectl("edit", "resourcequota")),
 				look("See which quota is full", kubectl("describe", "resourcequota")),

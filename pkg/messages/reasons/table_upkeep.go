@@ -36,9 +36,10 @@ func upkeepEntries() []Entry {
 			Code:  "MSSQL5262",
 			Name:  "ReaderFallbackRefused",
 			Title: "Readers cannot fall back to the primary",
-			Summary: "The group's only secondary accepts only connections with read-only intent. Its primary then " +
-				"names that secondary as a database mirroring partner at each login, and the drivers for .NET and " +
-				"Java end a connection with that intent. So readOnlyListener.fallback does not help those readers.",
+			Summary: "Readers that use .NET or Java cannot connect to the primary, so readOnlyListener.fallback does " +
+				"not help them. The cause is that the group's only secondary requires ApplicationIntent=ReadOnly. " +
+				"SQL Server then announces that secondary as a database mirroring partner at each login to the " +
+				"primary. These drivers refuse such a login if the connection string has read-only intent.",
 			Do: []string{
 				"Set spec.secondaryConnections to All, and restart the applications that read their connection " +
 					"string only once.",
