@@ -61,9 +61,6 @@ const stylePage = "docs/contributing/style.md"
 
 var tag = regexp.MustCompile(`<[^>]*>`)
 
-// released begins the part of the changelog that stays as it was published.
-var released = regexp.MustCompile(`^## \[\d`)
-
 // InPage looks at a page without its code.
 func InPage(p *Page) []Finding {
 	if p.Name == stylePage {
@@ -72,10 +69,6 @@ func InPage(p *Page) []Finding {
 
 	lines := make([]string, len(p.Lines))
 	for i, l := range p.Lines {
-		if p.Name == "CHANGELOG.md" && released.MatchString(l) {
-			break
-		}
-
 		lines[i] = tag.ReplaceAllString(code.ReplaceAllString(l, "``"), "")
 	}
 

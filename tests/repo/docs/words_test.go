@@ -1,6 +1,7 @@
 package docs
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -53,9 +54,8 @@ type T struct {
 
 	page := Parse("x.md", "# Nobody\n`by hand` and by\nhand\n```\nanew\n```\nmanually, in steps\n")
 
-	changelog := Parse("CHANGELOG.md", "## [Unreleased]\nin step\n## [0.1.0] - 2026-11-30\nby hand\n")
 	var got []string
-	for _, f := range slices.Concat(found, InPage(page), InPage(changelog)) {
+	for _, f := range slices.Concat(found, InPage(page)) {
 		got = append(got, f.String())
 	}
 
@@ -71,7 +71,6 @@ type T struct {
 		`x.go:21: "anew"; write: again; recreate, reseed`,
 		`x.md:1: "nobody"; write: name the component`,
 		`x.md:2: "by hand"; write: manually`,
-		`CHANGELOG.md:2: "in step"; write: synchronized`,
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -84,5 +83,22 @@ func TestWords_AreFoundInAStringThatIsWrapped(t *testing.T) {
 	found, err := inSource("x.go", "package x\n\nconst text = \"it was done by \" +\n\t\"hand\"\n")
 	if err != nil || len(found) != 1 {
 		t.Errorf("found %v, %v", found, err)
+	}
+}
+
+func TestChangelog_TellsNoBeforeAndAfter(t *testing.T) {
+	t.Parallel()
+
+	pages, err := Pages()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	contrast := regexp.MustCompile(`\b(now|no longer|used to)\b`)
+
+	for i, line := range pages["CHANGELOG.md"].Lines {
+		if found := contrast.FindString(line); found != "" {
+			t.Errorf("CHANGELOG.md:%d: %q; say what the product does", i+1, found)
+		}
 	}
 }
