@@ -46,7 +46,6 @@ jobs:
         - target: contract
           results: |
             bin/contract
-            docs/contributing/sqlserver-claims.md
             tests/contract/results
             tests/mssqlsim/readings/*.json
         - {target: smoke, minutes: 90, results: bin/smoke/smoke-report.tar.gz}

@@ -36,7 +36,8 @@ type Claim struct {
 	ID string
 	// Says is the sentence, or the question.
 	Says string
-	// Source names the document that makes the statement or raises the question.
+	// Source names what makes the statement or raises the question: a section of our facts, another page of ours, an
+	// address or a document of Microsoft. Without any it is noSource. Semicolons separate several.
 	Source string
 	// Servers is the number of servers that the claim needs; 0 means 1. A claim on shared servers always gets three.
 	Servers int

@@ -46,7 +46,18 @@ func Topics() []Topic {
 	}
 }
 
+// These are the sources that many claims share. A path in the repository follows each one that ends with a slash.
 const (
 	docsPage       = "Microsoft's documentation, page "
 	messageCatalog = "Microsoft's catalog of messages"
+	noSource       = "no public source"
+
+	// evariops is an operator that was measured on real servers with CLUSTER_TYPE = NONE.
+	evariops = "https://github.com/Evariops/mssql-operator/blob/0c082cdb99f17527e2c93482859cd7db393e846a/"
+	// hadrLab is the laboratory of a course, which runs on SQL Server 2025.
+	hadrLab = "https://github.com/DocteurAtomic/sqlserver-hadr/blob/HEAD/"
+	// kuberic is a cluster manager with live tests on SQL Server 2025 and CLUSTER_TYPE = EXTERNAL.
+	kuberic = "https://github.com/youyuanwu/kuberic-mssql/blob/HEAD/"
+	// sopuli has scripted measurements of logins on SQL Server 2019, 2022 and 2025.
+	sopuli = "https://github.com/villebase/sopuli-dba/tree/HEAD/sql/mssql"
 )

@@ -15,7 +15,7 @@ func backupClaims() []Claim {
 		{
 			ID:     "log-without-full",
 			Says:   "BACKUP LOG of a database that was never backed up is refused with 4214",
-			Source: "field guide 2, row 33",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				db := b.newDatabaseWithoutBackup()
 				return holdsIfRefused(b.Try(0, tsql.BackupLog(db, b.filePath(0, db+".trn"))), 4214)
@@ -24,7 +24,7 @@ func backupClaims() []Claim {
 		{
 			ID:     "log-simple",
 			Says:   "BACKUP LOG under the simple recovery model is refused with 4208",
-			Source: "field guide 2, row 34",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				db := b.newDatabaseWithoutBackup()
 				b.Do(0, "ALTER DATABASE "+db+" SET RECOVERY SIMPLE")
@@ -35,7 +35,7 @@ func backupClaims() []Claim {
 		{
 			ID:          "backup-of-deleted-files",
 			Says:        "Does BACKUP save a database whose files were deleted while the server has them open?",
-			Source:      "no public recording; the instance manager advises it when a volume is wiped",
+			Source:      noSource,
 			Dedicated:   true,
 			Unsimulated: "a database has no files of its own",
 			Readings:    []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
@@ -67,7 +67,7 @@ func backupClaims() []Claim {
 		{
 			ID:     "modified-pages",
 			Says:   "modified_extent_page_count, read from master, rises with changes and falls with a full backup",
-			Source: "Simple Talk, News for Differential Backup",
+			Source: "https://www.red-gate.com/simple-talk/blogs/news-differential-backup/",
 			Try: func(b *Bench) Answer {
 				db := b.newDatabaseWithoutBackup()
 				modifiedPagesAfter := func(batches ...string) int64 {
@@ -86,7 +86,7 @@ func backupClaims() []Claim {
 		{
 			ID:     "copy-only-is-no-base",
 			Says:   "A COPY_ONLY full backup begins no chain: logs are refused with 4214, differentials with 3035",
-			Source: "field guide 2, row 35",
+			Source: docsPage + "*Copy-only backups*",
 			Try: func(b *Bench) Answer {
 				db := b.newDatabaseWithoutBackup()
 				b.Do(0, "BACKUP DATABASE "+db+" TO DISK = N'NUL' WITH COPY_ONLY")
@@ -99,7 +99,7 @@ func backupClaims() []Claim {
 		{
 			ID:       "copy-only-for-group",
 			Says:     "Does ADD DATABASE take a database whose only backup is COPY_ONLY?",
-			Source:   "field guide 2, open point 36",
+			Source:   evariops + "src/MsSqlOperator/Services/SqlServer/SqlAgManager.cs",
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
@@ -116,7 +116,7 @@ func backupClaims() []Claim {
 		{
 			ID:      "secondary-backups-2022",
 			Says:    "Up to 2022 a secondary takes COPY_ONLY full and log backups; others are refused with 3059",
-			Source:  "field guide 2, row 37",
+			Source:  docsPage + "*Offload supported backups to secondary replicas of an availability group*",
 			Servers: 3,
 			To:      16,
 			Try: func(b *Bench) Answer {
@@ -131,7 +131,7 @@ func backupClaims() []Claim {
 		{
 			ID:      "secondary-backups-2025",
 			Says:    "From 2025 on a secondary takes every kind of backup",
-			Source:  "field guide 2, row 38",
+			Source:  docsPage + "*Offload supported backups to secondary replicas of an availability group*",
 			Servers: 3,
 			From:    17,
 			Try: func(b *Bench) Answer {
@@ -146,7 +146,7 @@ func backupClaims() []Claim {
 		{
 			ID:      "disconnected-secondary-backup",
 			Says:    "A secondary that is not connected refuses every backup with 3062",
-			Source:  "field guide 2, row 39",
+			Source:  docsPage + "*Offload supported backups to secondary replicas of an availability group*",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -161,7 +161,7 @@ func backupClaims() []Claim {
 		{
 			ID:     "header-columns",
 			Says:   "RESTORE HEADERONLY has 56 columns on 2019 and 59 on 2022",
-			Source: "field guide 2, row 43",
+			Source: docsPage + "*RESTORE HEADERONLY*",
 			From:   15,
 			To:     16,
 			Try: func(b *Bench) Answer {
@@ -187,7 +187,7 @@ func backupClaims() []Claim {
 		{
 			ID:     "log-after-recovery",
 			Says:   "After a full backup was restored with RECOVERY, a log is refused with 3117",
-			Source: "field guide 2, row 44",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(1)
 				b.Do(0, chain.restoreFullSQL("RECOVERY"))
@@ -198,7 +198,7 @@ func backupClaims() []Claim {
 		{
 			ID:     "log-gap",
 			Says:   "A log behind a gap is refused with 4305, one that was restored already with 4326",
-			Source: "field guide 2, row 45",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(3)
 				b.Do(0, chain.restoreFullSQL("NORECOVERY"))
@@ -213,7 +213,7 @@ func backupClaims() []Claim {
 			ID: "stop-at",
 			Says: "STOPAT may be given with every log: those that end before it stay RESTORING, " +
 				"the one that holds it stops there",
-			Source: "field guide 2, row 46",
+			Source: docsPage + "*RESTORE arguments*",
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(2)
 				insert := "INSERT INTO " + chain.source + ".dbo.t (v) VALUES (2)"
@@ -232,7 +232,7 @@ func backupClaims() []Claim {
 		{
 			ID:      "logs-of-both",
 			Says:    "Log backups of primary and secondary are one chain without a gap, and each msdb holds its own",
-			Source:  "field guide 2, row 40",
+			Source:  docsPage + "*Offload supported backups to secondary replicas of an availability group*",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2, Databases: 1})
@@ -264,7 +264,7 @@ func backupClaims() []Claim {
 		{
 			ID:      "member-is-protected",
 			Says:    "A member of a group cannot be restored over (3104), dropped (3752) or set to SIMPLE (1468)",
-			Source:  "field guide 2, row 49; open point 15",
+			Source:  messageCatalog,
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2, Databases: 1})
@@ -282,7 +282,7 @@ func backupClaims() []Claim {
 		{
 			ID:     "backup-needs-rights",
 			Says:   "A login with the product's rights cannot back up a database of another owner (262)",
-			Source: "dry run F4; columns (a) 7",
+			Source: docsPage + "*BACKUP (Transact-SQL)*",
 			Try: func(b *Bench) Answer {
 				r := b.TryAs(0, productLogin, productPassword, tsql.BackupToNull(b.NewDatabase(0)))
 				return holdsIfRefused(r, 262)
@@ -291,7 +291,7 @@ func backupClaims() []Claim {
 		{
 			ID:     "add-needs-owner",
 			Says:   "Does ADD DATABASE need a db_owner of the database?",
-			Source: "dry run Q6",
+			Source: docsPage + "*Prerequisites, restrictions, and recommendations for Always On availability groups*",
 			Readings: []Choice{
 				{Reading: "no", Setting: "AddNeedsOwner=false"},
 				{Reading: "yes", Setting: "AddNeedsOwner=true"},

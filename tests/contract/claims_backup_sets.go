@@ -67,7 +67,7 @@ func backupSetClaims() []Claim {
 			ID: "base-guid",
 			Says: "`differential_base_guid` of the data file and of a differential is the last full backup that " +
 				"was not COPY_ONLY",
-			Source: "field guide 2 §18.2",
+			Source: "FG 9.9",
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(0)
 				full := b.lastBackupSet(0, chain.source, "backup_set_uuid")
@@ -82,7 +82,7 @@ func backupSetClaims() []Claim {
 		{
 			ID:     "whole-seconds",
 			Says:   "Start and finish of a backup have whole seconds in msdb",
-			Source: "general knowledge",
+			Source: noSource,
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(2)
 				n := b.GetInt(0,
@@ -111,7 +111,7 @@ func backupSetClaims() []Claim {
 		{
 			ID:     "cut-short",
 			Says:   "A backup file that lacks its end is not restored (3203)",
-			Source: "general knowledge",
+			Source: "FG 9.11",
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(0)
 				b.Do(0, "INSERT INTO "+chain.source+".dbo.t (v) VALUES (1)"+strings.Repeat(", (1)", 99),
@@ -166,7 +166,7 @@ func backupSetClaims() []Claim {
 			ID: "stop-at-again",
 			Says: "A log that was restored up to STOPAT can be restored again to a later time, " +
 				"and not to an earlier one (4335)",
-			Source: "another simulator's probes of 2025",
+			Source: noSource,
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(0)
 				var at [3]string
@@ -189,7 +189,7 @@ func backupSetClaims() []Claim {
 			ID: "stop-after-log",
 			Says: "STOPAT after the end of a log is answered with 4322, and the database stays RESTORING in " +
 				"spite of RECOVERY",
-			Source: "field guide 2 §18.1",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(1)
 				b.Do(0, chain.restoreFullSQL("NORECOVERY"))
@@ -219,7 +219,7 @@ func backupSetClaims() []Claim {
 		{
 			ID:     "properties-travel",
 			Says:   "An extended property of a database comes back with its log, and CHECKDB of the copy is silent",
-			Source: "field guide 2 §18.6",
+			Source: docsPage + "*DBCC CHECKDB*",
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(0)
 				b.Do(0, "EXEC "+chain.source+".sys.sp_addextendedproperty @name = N'marker', @value = N'7'",
@@ -238,7 +238,7 @@ func backupSetClaims() []Claim {
 		{
 			ID:      "restore-adds-set",
 			Says:    "Does RESTORE add the set to `backupset` of a server that did not write it?",
-			Source:  "field guide 2 §17.5",
+			Source:  noSource,
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "no", Setting: "RestoreAddsBackupSet=false"},

@@ -30,7 +30,7 @@ func commitClaims() []Claim {
 		{
 			ID:      "isolated-primary",
 			Says:    "Does a primary that is cut off from both secondaries acknowledge commits?",
-			Source:  "safety fact 1",
+			Source:  "docs/concepts/failover.md#what-a-safe-failover-assumes",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "AckBeforeDropCommitted=false"},
@@ -47,7 +47,7 @@ func commitClaims() []Claim {
 		{
 			ID:      "lonely-primary",
 			Says:    "Does one of three replicas whose secondaries are both dead?",
-			Source:  "safety fact 7; real servers (e) 10",
+			Source:  "FG 11 no. 34",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "ThreeReplicasCommitAlone=false"},
@@ -64,7 +64,7 @@ func commitClaims() []Claim {
 		{
 			ID:      "last-of-two",
 			Says:    "Does one of two replicas whose only secondary is dead?",
-			Source:  "field guide, open point 34; safety fact 7",
+			Source:  "FG 11 no. 34",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "TwoReplicasNeedMajority=false"},
@@ -80,7 +80,7 @@ func commitClaims() []Claim {
 		{
 			ID:      "promoted-alone",
 			Says:    "Does a replica acknowledge commits that was promoted while both others are dead?",
-			Source:  "safety fact 2",
+			Source:  "docs/concepts/failover.md#what-a-safe-failover-assumes",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "PromotionWithoutQuorum=false"},
@@ -101,7 +101,7 @@ func commitClaims() []Claim {
 		{
 			ID:      "frozen-last",
 			Says:    "Does one of two replicas acknowledge commits whose only secondary is frozen?",
-			Source:  "real servers (e) 10",
+			Source:  noSource,
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "TwoReplicasNeedMajority=false"},
@@ -141,7 +141,7 @@ func commitClaims() []Claim {
 		{
 			ID:      "stopped-secondary",
 			Says:    "A synchronous secondary that is shut down holds up commits for its session time-out",
-			Source:  "real servers 1.1 no. 4",
+			Source:  evariops + "docs/failure-modes.md",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -166,7 +166,7 @@ func commitClaims() []Claim {
 			ID: "waiting-commit",
 			Says: "A commit that waits for a secondary which the commit rule needs fails when that one is lost, " +
 				"and its row is there later",
-			Source:  "real servers (a) 8",
+			Source:  hadrLab + "demos/module_04/05-frozen.sh",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1, RequiredSecondaries: 1})
@@ -190,7 +190,7 @@ func commitClaims() []Claim {
 		{
 			ID:      "raise-rule",
 			Says:    "Does a raised commit rule apply to a commit that waits already?",
-			Source:  "safety fact 6",
+			Source:  noSource,
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "RaiseSparesWaiting=false"},
@@ -216,7 +216,7 @@ func commitClaims() []Claim {
 		{
 			ID:      "lower-rule",
 			Says:    "Can the commit rule of two replicas be lowered while the only secondary is dead?",
-			Source:  "safety fact 7",
+			Source:  noSource,
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "ConfigurationJudgedByOldQuorum=false"},
@@ -239,7 +239,7 @@ func commitClaims() []Claim {
 			ID: "frozen-past-lease",
 			Says: "Does a primary that was frozen until its write lease was over acknowledge what its secondaries " +
 				"had answered meanwhile?",
-			Source:  "safety fact 3",
+			Source:  noSource,
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "LeaseByTimer=false"},

@@ -13,14 +13,12 @@ import (
 
 // containedSessionClaims returns the claims about what sessions inside a contained group see and may do.
 func containedSessionClaims() []Claim {
-	const source = "field guide 2, 16.3"
-
 	return []Claim{
 		{
 			ID: "contained-views",
 			Says: "Inside, sys.databases has the group's databases and tempdb, and the session has the id of the " +
 				"group; outside it has NULL",
-			Source: source,
+			Source: docsPage + "*What is a contained availability group?*",
 			From:   16,
 			Try: func(b *Bench) Answer {
 				group := b.newContainedGroup(1)
@@ -40,7 +38,7 @@ func containedSessionClaims() []Claim {
 			ID: "contained-administrators",
 			Says: "Of the logins of the instance, a new contained group has the members of sysadmin, " +
 				"with their passwords and SIDs",
-			Source: "field guide 2, 16.1",
+			Source: docsPage + "*What is a contained availability group?*",
 			From:   16,
 			Try: func(b *Bench) Answer {
 				admin := b.UniqueName("admin")
@@ -58,7 +56,7 @@ func containedSessionClaims() []Claim {
 		{
 			ID:     "contained-refusals",
 			Says:   "Inside, CREATE DATABASE, ALTER AVAILABILITY GROUP and a change with sp_configure are refused",
-			Source: source,
+			Source: docsPage + "*What is a contained availability group?*",
 			From:   16,
 			Try: func(b *Bench) Answer {
 				group := b.newContainedGroup(1)
@@ -79,7 +77,7 @@ func containedSessionClaims() []Claim {
 		{
 			ID:     "contained-keeps-master",
 			Says:   "The master of a contained group cannot be removed from it (47135)",
-			Source: "field guide 2, 16.2",
+			Source: messageCatalog,
 			From:   16,
 			Try: func(b *Bench) Answer {
 				group := b.newContainedGroup(1)
@@ -92,7 +90,7 @@ func containedSessionClaims() []Claim {
 			ID: "contained-restored",
 			Says: "A login and a job are back after GROUP_master and GROUP_msdb were restored and the group was " +
 				"made with REUSE_SYSTEM_DATABASES",
-			Source: "field guide 2, 16.4",
+			Source: docsPage + "*What is a contained availability group?*",
 			From:   16,
 			Try: func(b *Bench) Answer {
 				group := b.newContainedGroup(1)
@@ -137,7 +135,7 @@ func containedGroupQuestions() []Claim {
 			ID: "contained-use",
 			Says: "Does a login of the instance get into a database of a contained group with USE, " +
 				"if it has a user there?",
-			Source: "field guide 2, 16.1 and 16.3",
+			Source: noSource,
 			From:   16,
 			Readings: []Choice{
 				{Reading: "no", Setting: "ContainedOpenToUse=false"},
@@ -156,7 +154,7 @@ func containedGroupQuestions() []Claim {
 		{
 			ID:     "contained-reuse-administrators",
 			Says:   "Does REUSE_SYSTEM_DATABASES copy the members of sysadmin into the group again?",
-			Source: "field guide 2, 16.1 and 16.4",
+			Source: noSource,
 			From:   16,
 			Readings: []Choice{
 				{Reading: "no", Setting: "ReuseCopiesAdministrators=false"},
@@ -176,7 +174,7 @@ func containedGroupQuestions() []Claim {
 		{
 			ID:      "contained-join-with-databases",
 			Says:    "Can a server that has a user database join a contained group?",
-			Source:  "field guide 2, 16.2 (47126)",
+			Source:  messageCatalog,
 			Servers: 2,
 			From:    16,
 			Readings: []Choice{
@@ -209,7 +207,7 @@ func containedGroupClaims() []Claim {
 		{
 			ID:     "contained-inside",
 			Says:   "Who logs in with the database GROUP_master is inside: its name is master there, and its number 1",
-			Source: "field guide 2, row 59; field guide, open point 25",
+			Source: sopuli,
 			From:   16,
 			Try: func(b *Bench) Answer {
 				group := b.newContainedGroup(1)
@@ -224,7 +222,7 @@ func containedGroupClaims() []Claim {
 		{
 			ID:      "contained-login",
 			Says:    "A login that is made inside is valid inside on the secondary, and unknown outside",
-			Source:  "field guide 2, row 60",
+			Source:  sopuli,
 			Servers: 2,
 			From:    16,
 			Try: func(b *Bench) Answer {
@@ -244,7 +242,7 @@ func containedGroupClaims() []Claim {
 		{
 			ID:     "contained-shuts-out",
 			Says:   "A database that joins a contained group is closed to the logins of the instance",
-			Source: "field guide 2, row 61",
+			Source: docsPage + "*What is a contained availability group?*",
 			From:   16,
 			Try: func(b *Bench) Answer {
 				group := b.newContainedGroup(1)
@@ -263,7 +261,7 @@ func containedGroupClaims() []Claim {
 			ID: "contained-again",
 			Says: "A contained group cannot be made again over what DROP has left of it (47142), " +
 				"unless with REUSE_SYSTEM_DATABASES",
-			Source: "field guide 2, row 62",
+			Source: messageCatalog,
 			From:   16,
 			Try: func(b *Bench) Answer {
 				group := b.newContainedGroup(1)
@@ -277,7 +275,7 @@ func containedGroupClaims() []Claim {
 		{
 			ID:      "contained-job",
 			Says:    "Who is no administrator cannot start a contained job on a secondary (47149)",
-			Source:  "field guide 2, row 63",
+			Source:  messageCatalog,
 			Servers: 2,
 			From:    16,
 			Env:     []string{"MSSQL_AGENT_ENABLED=true"},
@@ -303,7 +301,7 @@ func containedGroupClaims() []Claim {
 		{
 			ID:     "contained-neighbor",
 			Says:   "May an ordinary group be made on a server that has a contained one?",
-			Source: "field guide 2, open point 39",
+			Source: sopuli,
 			From:   16,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "ContainedAlone=false"},

@@ -16,7 +16,7 @@ func copyClaims() []Claim {
 		{
 			ID:      "seat-while-seeding",
 			Says:    "SET (ROLE = SECONDARY) ends a seeding that runs; it begins again",
-			Source:  "field guide, row 23",
+			Source:  "FG 4.7",
 			Servers: 2,
 			Env:     slowSeeding,
 			Try: func(b *Bench) Answer {
@@ -36,7 +36,7 @@ func copyClaims() []Claim {
 		{
 			ID:      "seeding-stops",
 			Says:    "After DENY CREATE ANY DATABASE, SEEDING_MODE = MANUAL ends a seeding and AUTOMATIC begins none",
-			Source:  "Microsoft, on automatic seeding",
+			Source:  "FG 4.10",
 			Servers: 2,
 			Env:     slowSeeding,
 			Try: func(b *Bench) Answer {
@@ -55,7 +55,7 @@ func copyClaims() []Claim {
 		{
 			ID:      "seeding-of-the-dead",
 			Says:    "Does a seeding end by itself whose primary has died?",
-			Source:  "real servers 1.1 no. 3",
+			Source:  evariops + "docs/failure-modes.md",
 			Servers: 3,
 			Env:     slowSeeding,
 			Readings: []Choice{
@@ -99,7 +99,7 @@ func copyClaims() []Claim {
 		{
 			ID:      "seeding-address",
 			Says:    "How does sys.dm_hadr_physical_seeding_stats call the server at the other end?",
-			Source:  "columns (a) 9",
+			Source:  "https://github.com/dataplat/dbatools/blob/HEAD/public/Add-DbaAgDatabase.ps1",
 			Servers: 2,
 			Env:     slowSeeding,
 			Readings: []Choice{
@@ -124,7 +124,7 @@ func copyClaims() []Claim {
 		{
 			ID:       "seeding-times",
 			Says:     "In which time zone does sys.dm_hadr_automatic_seeding count?",
-			Source:   "columns (a) 11",
+			Source:   noSource,
 			Servers:  2,
 			Env:      []string{"TZ=Asia/Tokyo"},
 			Readings: []Choice{{Reading: "the server's", Setting: ""}, {Reading: "UTC", Setting: ""}},
@@ -146,7 +146,7 @@ func copyClaims() []Claim {
 		{
 			ID:      "seeding-words",
 			Says:    "current_state in sys.dm_hadr_automatic_seeding is a word: COMPLETED in the end",
-			Source:  "field guide, open point 26",
+			Source:  "FG 11 no. 26",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				b.NewGroup(Group{Replicas: 2, Databases: 1})
@@ -162,7 +162,7 @@ func copyClaims() []Claim {
 		{
 			ID:     "add-after-bulk",
 			Says:   "ADD DATABASE refuses minimally logged changes (1475) until a log backup was taken",
-			Source: "real servers 1.1 no. 5",
+			Source: evariops + "src/MsSqlOperator/Services/SqlServer/SqlAgManager.cs",
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
 				db := b.NewDatabase(0)
@@ -179,7 +179,7 @@ func copyClaims() []Claim {
 			ID: "joined-already",
 			Says: "What is no error comes as a message: SET HADR AVAILABILITY GROUP on a copy that has " +
 				"joined says 41145",
-			Source:  "field guide, row 31",
+			Source:  "FG 0.3",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2, Databases: 1})
@@ -194,7 +194,7 @@ func copyClaims() []Claim {
 			ID: "strange-owner",
 			Says: "After a failover no login can be dbo of a database whose owner the new primary does not know " +
 				"(15517, 33009)",
-			Source:  "dry run F6",
+			Source:  "FG 14.2",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2})
@@ -222,7 +222,7 @@ func copyClaims() []Claim {
 		{
 			ID:      "copy-without-log",
 			Says:    "What becomes of a copy that joins and lacks log of the primary's, which a backup has freed?",
-			Source:  "field guide, row 1412; real servers (a) 13",
+			Source:  "FG 1.11",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "it belongs to the group, and does not follow", Setting: "RefusedStaysOut=false"},
@@ -257,7 +257,7 @@ func copyClaims() []Claim {
 		{
 			ID:      "seeding-and-log-backups",
 			Says:    "Does a seeded copy follow if the primary takes log backups until the seeding ends?",
-			Source:  "Microsoft's page on troubleshooting a link, error 1412",
+			Source:  "FG 3.6",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "no", Setting: "SeedingKeepsLog=false"},
@@ -294,7 +294,7 @@ func copyClaims() []Claim {
 			ID: "suspended-does-not-count",
 			Says: "Under the commit rule SUSPEND of the only secondary's copy closes that database " +
 				"(988), and no other",
-			Source:  "real servers (b)",
+			Source:  hadrLab + "demos/module_04/04-required.sh",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2, Databases: 2, RequiredSecondaries: 1})

@@ -16,7 +16,7 @@ func damageClaims() []Claim {
 			ID: "simple-cures-damaged-log",
 			Says: "With a damaged log (3049), a full backup and CHECKDB succeed; after SIMPLE, CHECKPOINT, FULL and " +
 				"a differential backup, log backups succeed too, and no row is lost",
-			Source:    "inferred from https://www.sqlskills.com/blogs/paul/how-can-a-log-backup-fail-but-a-full-backup-succeed/",
+			Source:    "FG 9.8",
 			Dedicated: true,
 			Try: func(b *Bench) Answer {
 				db := b.NewDatabase(0)
@@ -42,7 +42,7 @@ func damageClaims() []Claim {
 		{
 			ID:        "rename-with-damaged-log",
 			Says:      "Can a database with a damaged log (3049) leave its group, be renamed and made read-only?",
-			Source:    "no public recording; a replacement keeps such a database under another name",
+			Source:    noSource,
 			Dedicated: true,
 			Readings:  []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {

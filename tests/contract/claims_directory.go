@@ -76,7 +76,7 @@ func windowsLoginClaims() []Claim {
 			ID: "keytab-without-domain",
 			Says: "A server with the settings for Active Directory starts and admits SQL logins while it has no " +
 				"keys and no domain controller",
-			Source:    "assumed; Microsoft names the settings in its tutorial for containers",
+			Source:    "FG 14.5",
 			Dedicated: true,
 			Try: func(b *Bench) Answer {
 				b.Must("write the keytab", b.Servers[0].Write(b.ctx, "data/"+directory.FileKeytab, []byte{5, 2}))

@@ -19,7 +19,7 @@ func distributedGroupClaims() []Claim {
 			ID: "distributed-address",
 			Says: "Does a distributed group work over groups that have no listener, " +
 				"by the address of each primary's endpoint?",
-			Source:      "field guide 2, open point 48",
+			Source:      noSource,
 			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Readings:    []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
@@ -34,7 +34,7 @@ func distributedGroupClaims() []Claim {
 		{
 			ID:          "distributed-failover",
 			Says:        "FAILOVER of a distributed group is refused: FORCE_FAILOVER_ALLOW_DATA_LOSS is its only verb",
-			Source:      "field guide 2, row 65 and open point 35",
+			Source:      docsPage + "*Configure a distributed availability group*",
 			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Try: func(b *Bench) Answer {
@@ -48,7 +48,7 @@ func distributedGroupClaims() []Claim {
 			ID: "distributed-swap",
 			Says: "SET (ROLE = SECONDARY), then FORCE on the other side: the sides change places, " +
 				"neither takes writes between, and no data is lost",
-			Source:      "field guide 2, row 64",
+			Source:      docsPage + "*Configure a distributed availability group*",
 			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Try: func(b *Bench) Answer {
@@ -79,7 +79,7 @@ func distributedGroupClaims() []Claim {
 		{
 			ID:          "distributed-key",
 			Says:        "Does FORCE of a distributed group over groups of type EXTERNAL need the session key?",
-			Source:      "field guide 2, open point 47",
+			Source:      noSource,
 			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Readings:    []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
@@ -100,7 +100,7 @@ func distributedGroupClaims() []Claim {
 		{
 			ID:          "distributed-lag",
 			Says:        "Only the global primary shows how far the other side is behind",
-			Source:      "field guide 2, row 66",
+			Source:      "https://github.com/aachaemenes/pgvigil, in its documentation",
 			Servers:     2,
 			Unsimulated: lacksDistributed,
 			Try: func(b *Bench) Answer {
@@ -115,7 +115,7 @@ func distributedGroupClaims() []Claim {
 			ID: "distributed-local-failover",
 			Says: "After a failover inside the first group the link comes back, once LISTENER_URL leads to " +
 				"the new primary",
-			Source:      "field guide 2, row 67",
+			Source:      docsPage + "*Configure a distributed availability group*",
 			Servers:     3,
 			Unsimulated: lacksDistributed,
 			Try: func(b *Bench) Answer {

@@ -23,7 +23,7 @@ func editionClaims() []Claim {
 		{
 			ID:     "express-new-database",
 			Says:   "Which options has a new database on Express?",
-			Source: "dbatools 10043, on Windows",
+			Source: "https://github.com/dataplat/dbatools/issues/10043",
 			Env:    express,
 			Readings: []Choice{
 				{Reading: "AUTO_CLOSE, SIMPLE", Setting: ""},
@@ -45,7 +45,7 @@ func editionClaims() []Claim {
 		{
 			ID:          "express-size",
 			Says:        "Which size does Express of 2025 allow for a database on Linux?",
-			Source:      "Microsoft's tables of editions disagree",
+			Source:      "FG 8",
 			From:        17,
 			Env:         express,
 			Readings:    []Choice{{Reading: "51200 MB", Setting: ""}, {Reading: "10240 MB", Setting: ""}},
@@ -64,7 +64,7 @@ func editionClaims() []Claim {
 		{
 			ID:      "basic-lease",
 			Says:    "Does the write lease work in a basic group: writes while it is renewed, none after its end?",
-			Source:  "no public answer",
+			Source:  noSource,
 			Servers: 2,
 			From:    15,
 			Env:     standard,
@@ -108,7 +108,7 @@ func editionClaims() []Claim {
 		{
 			ID:      "basic-witness",
 			Says:    "Does a configuration-only replica on Express join a basic group, and follow its configuration?",
-			Source:  "field guide §8",
+			Source:  "FG 8",
 			Servers: 3,
 			Env:     withWitness,
 			Readings: []Choice{
@@ -147,7 +147,7 @@ func editionClaims() []Claim {
 			ID: "basic-witness-first",
 			Says: "Does the primary of a basic group commit without its lost secondary only after the witness has " +
 				"learned of that loss?",
-			Source:   "no public answer",
+			Source:   noSource,
 			Servers:  3,
 			Env:      withWitness,
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
@@ -175,7 +175,7 @@ func editionClaims() []Claim {
 			ID: "basic-left-out",
 			Says: "In a basic group with a witness, is FAILOVER refused (41142) on a secondary that was down while " +
 				"the primary committed without it?",
-			Source:  "safety fact 8",
+			Source:  "FG 1.11",
 			Servers: 3,
 			Env:     withWitness,
 			// The simulator judges by the secondary's own configuration, which still calls it synchronized.

@@ -143,7 +143,7 @@ func declaredEncryptionClaims() []Claim {
 			ID: "backup-encryptor",
 			Says: "A certificate that is valid until 2999 encrypts a backup, and backupset has its thumbprint; " +
 				"an expired one is refused with 3096",
-			Source: "Microsoft, Backup encryption and CREATE CERTIFICATE; 3096 is a report from a real server",
+			Source: "FG 16",
 			Try: func(b *Bench) Answer {
 				db := b.NewDatabase(0)
 				expired := b.UniqueName("expired")

@@ -15,7 +15,7 @@ func essentialClaims() []Claim {
 		{
 			ID:     "create-rights",
 			Says:   "May a login that is no sysadmin, with the product's rights, run CREATE AVAILABILITY GROUP?",
-			Source: "dry run Q1",
+			Source: "FG 1.8",
 			Readings: []Choice{
 				{Reading: "yes", Setting: "GroupNeedsSysadmin=false"},
 				{Reading: "only a sysadmin", Setting: "GroupNeedsSysadmin=true"},
@@ -41,7 +41,7 @@ func essentialClaims() []Claim {
 		{
 			ID:      "join-rights",
 			Says:    "May such a login run JOIN?",
-			Source:  "dry run Q1",
+			Source:  "FG 1.8",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "GroupNeedsSysadmin=false"},
@@ -68,7 +68,7 @@ func essentialClaims() []Claim {
 		{
 			ID:     "lease-10",
 			Says:   "A group can be made with a write lease of 10 s, the shortest that the product uses",
-			Source: "dry run Q1",
+			Source: "FG 11 no. 3",
 			Try: func(b *Bench) Answer {
 				r := b.Try(0, tsql.CreateGroup(tsql.Group{
 					Name:                  b.UniqueName("ag"),
@@ -83,7 +83,7 @@ func essentialClaims() []Claim {
 		{
 			ID:     "lease-unit",
 			Says:   "In which unit does write_lease_remaining_ticks count?",
-			Source: "field guide, open point 5",
+			Source: "FG 11 no. 5",
 			Readings: []Choice{
 				{Reading: "milliseconds", Setting: "LeaseIn100ns=false"},
 				{Reading: "seconds", Setting: ""},
@@ -116,7 +116,7 @@ func essentialClaims() []Claim {
 		{
 			ID:      "lease-end",
 			Says:    "What is a primary whose write lease has run out?",
-			Source:  "field guide, row 13 and open point 4; real servers (a) 3",
+			Source:  "FG 11 no. 4; " + kuberic + "docs/design.md",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "still PRIMARY, its databases are closed", Setting: "LapseResolves=false"},
@@ -138,7 +138,7 @@ func essentialClaims() []Claim {
 		{
 			ID:      "lease-end-sessions",
 			Says:    "May a session that was there before the write lease ran out go on writing?",
-			Source:  "real servers (e) 1",
+			Source:  noSource,
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "LapseSparesSessions=false"},
@@ -165,7 +165,7 @@ func essentialClaims() []Claim {
 		{
 			ID:      "lease-end-transaction",
 			Says:    "May a transaction be committed that was open when the write lease ran out?",
-			Source:  "real servers (e) 1",
+			Source:  noSource,
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "LapseSparesSessions=false"},
@@ -190,7 +190,7 @@ func essentialClaims() []Claim {
 		{
 			ID:       "lease-renewed-late",
 			Says:     "After a write lease has run out, a renewal opens the databases again, without FAILOVER",
-			Source:   "real servers (e) 2",
+			Source:   noSource,
 			Servers:  3,
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: "LapseResolves=true"}},
 			Try: func(b *Bench) Answer {
@@ -209,7 +209,7 @@ func essentialClaims() []Claim {
 			ID: "lease-late-renewal",
 			Says: "Can a renewal of the write lease wait inside the server and take effect after its " +
 				"client has gone?",
-			Source:  "dry run Q2",
+			Source:  noSource,
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "renewals do not wait", Setting: "RenewalsQueue=false"},
@@ -251,7 +251,7 @@ func essentialClaims() []Claim {
 			ID: "offline-hardened",
 			Says: "Once a primary without clients is OFFLINE, is a target that lacks nothing behind it in " +
 				"last_hardened_lsn?",
-			Source:  "real servers (e) 4",
+			Source:  noSource,
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no, equal", Setting: "OfflineWrites=false"},
@@ -278,7 +278,7 @@ func essentialClaims() []Claim {
 		{
 			ID:      "failover-not-synchronized",
 			Says:    "Is FAILOVER refused on a copy that the configuration does not call synchronized?",
-			Source:  "field guide, row 5; safety fact 8",
+			Source:  "FG 1.11",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "FailoverIgnoresSyncMark=false"},
@@ -305,7 +305,7 @@ func essentialClaims() []Claim {
 		{
 			ID:      "failover-without-database",
 			Says:    "FAILOVER is refused (41142) on a replica that lacks one of the group's databases",
-			Source:  "field guide §4; safety fact 8",
+			Source:  "FG 1.11",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -327,7 +327,7 @@ func essentialClaims() []Claim {
 		{
 			ID:      "failover-after-offline",
 			Says:    "May a synchronized secondary that was taken OFFLINE become primary?",
-			Source:  "real servers (e) 9; safety fact 12",
+			Source:  "docs/concepts/failover.md#what-a-safe-failover-assumes",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "OfflineClearsSyncMark=false"},
@@ -338,7 +338,7 @@ func essentialClaims() []Claim {
 		{
 			ID:       "failover-after-stopped-endpoint",
 			Says:     "May one whose endpoint was stopped?",
-			Source:   "real servers (e) 9",
+			Source:   noSource,
 			Servers:  3,
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -348,7 +348,7 @@ func essentialClaims() []Claim {
 		{
 			ID:      "mark-without-primary",
 			Says:    "Does a secondary keep is_failover_ready = 1 after its primary's death, OFFLINE and a restart?",
-			Source:  "Microsoft documents the column only for Windows clusters",
+			Source:  "FG 3.7",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "MarkShownOnlyWithPrimary=false"},

@@ -40,7 +40,7 @@ func expressClaims() []Claim {
 		{
 			ID:      "witness-joins-beside-required",
 			Says:    "Can a configuration-only replica be added while commits require a secondary?",
-			Source:  "the text of Msg 47108 says no; no public recording",
+			Source:  messageCatalog + " has Msg 47108 against it",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "WitnessJoinsAtZero=false"},
@@ -56,7 +56,7 @@ func expressClaims() []Claim {
 		{
 			ID:      "required-beside-witness",
 			Says:    "Can commits be made to require a secondary beside a configuration-only replica?",
-			Source:  "the text of Msg 47108 says no, and Microsoft's guide to groups on Linux yes",
+			Source:  messageCatalog + " has Msg 47108 against it, and Microsoft's guide to groups on Linux allows it",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "WitnessKeepsZero=false"},
@@ -75,7 +75,7 @@ func expressClaims() []Claim {
 			ID:   "lone-witness",
 			Says: "Can a configuration-only replica join a primary that has no secondary, and be removed again?",
 			Source: docsPage + "*High availability and data protection for availability group configurations* " +
-				"calls that group not valid; no public recording",
+				"calls that group not valid",
 			Servers:   2,
 			Dedicated: true,
 			Readings: []Choice{
@@ -88,7 +88,7 @@ func expressClaims() []Claim {
 		{
 			ID:       "express-contained",
 			Says:     "Does a configuration-only replica on Express join a contained group?",
-			Source:   "no public answer",
+			Source:   noSource,
 			Servers:  3,
 			From:     16,
 			Env:      thirdIsExpress,

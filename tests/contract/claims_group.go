@@ -25,7 +25,7 @@ func groupClaims() []Claim {
 			ID: "leave-unseen",
 			Says: "A primary connects to no secondary while Always On is off, nor afterwards without an endpoint; " +
 				"it can then drop its group, and open the databases with every row",
-			Source:    "Microsoft, Enable or disable the Always On availability group feature; field guide, 1.7",
+			Source:    "FG 1.7",
 			Servers:   2,
 			Dedicated: true,
 			Try:       func(b *Bench) Answer { return b.leaveGroupUnseen(Group{ClusterTypeNone: true}) },
@@ -33,7 +33,7 @@ func groupClaims() []Claim {
 		{
 			ID:        "leave-unseen-external",
 			Says:      "So can a former primary with CLUSTER_TYPE = EXTERNAL, which is RESOLVING after its start",
-			Source:    "Microsoft, Enable or disable the Always On availability group feature; field guide, 1.7",
+			Source:    "FG 1.7",
 			Servers:   2,
 			Dedicated: true,
 			Try:       func(b *Bench) Answer { return b.leaveGroupUnseen(Group{}) },
@@ -41,7 +41,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "fresh-group-health",
 			Says:    "A fresh group without databases is NOT_HEALTHY, though its replicas are connected",
-			Source:  "field guide, row 1",
+			Source:  "FG 0.3",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2})
@@ -55,7 +55,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "failover-needs-key",
 			Says:    "FAILOVER without the session key external_cluster is refused with 47104 and changes nothing",
-			Source:  "field guide, row 2 and open point 2",
+			Source:  "FG 1.4",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -71,7 +71,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "reset-clears-key",
 			Says:    "A connection that goes back to its pool loses the session key",
-			Source:  "field guide, row 3",
+			Source:  "FG 1.4",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -108,7 +108,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "failover-on-primary",
 			Says:    "FAILOVER on the primary is refused with 41122",
-			Source:  "field guide, row 4",
+			Source:  "FG 1.3",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				return holdsIfRefused(b.NewGroup(Group{Replicas: 2, Databases: 1}).Failover(0), 41122)
@@ -118,7 +118,7 @@ func groupClaims() []Claim {
 			ID: "failover-of-dead-primary",
 			Says: "A synchronized secondary takes over from a dead primary, although its own row no longer " +
 				"says SYNCHRONIZED",
-			Source:  "field guide, row 6",
+			Source:  "FG 0.3",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -143,7 +143,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "restarted-primary",
 			Says:    "What is a primary after its server was killed and has started again?",
-			Source:  "field guide, row 10; safety fact 10",
+			Source:  "FG 4.1",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "RESOLVING, its databases are closed", Setting: "RestartKeepsPrimary=false"},
@@ -168,7 +168,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "restarted-lease",
 			Says:    "After a restart the remaining write lease is NULL",
-			Source:  "real servers (d); columns (c) 9",
+			Source:  kuberic + "docs/design.md",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Lease: time.Minute, Databases: 1})
@@ -182,7 +182,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "planned-failover-alive",
 			Says:    "What does the old primary do when another replica runs FAILOVER while both live?",
-			Source:  "field guide, row 12 and open point 1; real servers (e) 7",
+			Source:  "FG 4.5",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "it steps down by itself", Setting: "Planned=inplace"},
@@ -204,7 +204,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "lease-not-shorter",
 			Says:    "A write lease cannot be made shorter than what remains of it (47119)",
-			Source:  "field guide, row 14",
+			Source:  "FG 5.5",
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				r := b.NewGroup(Group{Replicas: 1, Lease: time.Minute}).RenewLease(0, 5*time.Second)
@@ -214,7 +214,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "no-lease",
 			Says:    "A group that was made without a write lease refuses one (47116)",
-			Source:  "field guide, row 15",
+			Source:  "FG 5.5",
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				return holdsIfRefused(b.NewGroup(Group{Replicas: 1}).RenewLease(0, time.Minute), 47116)
@@ -223,7 +223,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "lease-refusal-alone",
 			Says:    "Does 47116 come alone or with a second error?",
-			Source:  "dry run Q5",
+			Source:  noSource,
 			Servers: 1,
 			Readings: []Choice{
 				{Reading: "alone", Setting: "LeaseRefusedTwice=false"},
@@ -245,7 +245,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "remove-replica-without-quorum",
 			Says:    "Without a majority, REMOVE REPLICA waits and current_configuration_commit_start_time_utc is set",
-			Source:  "field guide, row 17",
+			Source:  "FG 5.4",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -269,7 +269,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "too-few-secondaries",
 			Says:    "What do clients see while fewer secondaries are synchronized than commits must wait for?",
-			Source:  "field guide, row 18 and open point 13",
+			Source:  "FG 11 no. 13",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "the database is closed", Setting: "UnmetWaits=false"},
@@ -295,7 +295,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "frozen-secondary",
 			Says:    "A frozen synchronous secondary holds up commits for the session time-out of 10 s, and no longer",
-			Source:  "field guide, row 19",
+			Source:  "FG 4.8",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -314,7 +314,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "stopped-endpoint",
 			Says:    "A replica whose endpoint is STOPPED is disconnected, and comes back by itself once it is STARTED",
-			Source:  "field guide, row 20",
+			Source:  "FG 2.1",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -329,7 +329,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "cut-network",
 			Says:    "A cut between two endpoints is noticed by both ends, and heals by itself",
-			Source:  "real servers (e) 12",
+			Source:  noSource,
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -346,7 +346,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "add-simple",
 			Says:    "ADD DATABASE refuses the simple recovery model (1465)",
-			Source:  "field guide, row 21",
+			Source:  "FG 4.10",
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
@@ -359,7 +359,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "add-without-backup",
 			Says:    "ADD DATABASE refuses a database that was never backed up (1475)",
-			Source:  "field guide, row 21 and open point 14",
+			Source:  "FG 11 no. 14",
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
@@ -372,7 +372,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "add-after-nul",
 			Says:    "A full backup to NUL is enough for ADD DATABASE",
-			Source:  "field guide 2, row 36",
+			Source:  "FG 4.10",
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
@@ -386,7 +386,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "seeding-needs-grant",
 			Says:    "Does GRANT CREATE ANY DATABASE alone begin a seeding that was denied for want of it?",
-			Source:  "field guide, row 22; dry run F3",
+			Source:  "FG 1.6",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "DeniedSeedingStays=false"},
@@ -427,7 +427,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "create-twice",
 			Says:    "A second CREATE of the same group is refused with 41106",
-			Source:  "field guide, row 25",
+			Source:  "FG 1.5",
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
@@ -448,7 +448,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "join-twice",
 			Says:    "So is a second JOIN",
-			Source:  "field guide, row 25",
+			Source:  "FG 1.5",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2})
@@ -462,7 +462,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "diagnostics",
 			Says:    "sp_server_diagnostics answers in about 5 s with five components and a row for the group",
-			Source:  "field guide, row 26",
+			Source:  "FG 6",
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				a := b.NewGroup(Group{Replicas: 1})
@@ -493,7 +493,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "frozen-server",
 			Says:    "A frozen server takes TCP connections and says nothing",
-			Source:  "field guide, row 27",
+			Source:  "FG 6",
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				b.Freeze(0)
@@ -508,7 +508,7 @@ func groupClaims() []Claim {
 			ID: "no-definition",
 			Says: "A login with VIEW SERVER STATE alone sees the replica's role and no row of " +
 				"sys.availability_groups",
-			Source:  "field guide, row 28; field guide 2, row 72",
+			Source:  sopuli,
 			Servers: 1,
 			Try: func(b *Bench) Answer {
 				b.NewGroup(Group{Replicas: 1})
@@ -531,7 +531,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "force-suspends",
 			Says:    "FORCE_FAILOVER_ALLOW_DATA_LOSS leaves the other copies suspended until RESUME",
-			Source:  "field guide, row 29",
+			Source:  "FG 4.9",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -563,7 +563,7 @@ func groupClaims() []Claim {
 		{
 			ID:      "attention",
 			Says:    "A statement that waits for the group can be canceled: the server confirms it at once",
-			Source:  "field guide, row 30",
+			Source:  "FG 10.4",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})

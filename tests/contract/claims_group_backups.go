@@ -94,7 +94,7 @@ func groupBackupClaims() []Claim {
 		{
 			ID:      "failover-forks",
 			Says:    "Does a failover without FORCE start a recovery fork?",
-			Source:  "design of backups",
+			Source:  noSource,
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "FailoverForks=false"},
@@ -115,7 +115,7 @@ func groupBackupClaims() []Claim {
 		{
 			ID:      "log-across-force",
 			Says:    "Does a log backup that crosses a forced failover restore onto an older full backup?",
-			Source:  "design of backups",
+			Source:  noSource,
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "ForkNeedsDataBackup=false"},
@@ -144,7 +144,7 @@ func groupBackupClaims() []Claim {
 			ID: "recovery-lsn",
 			Says: "Where is the block of a new primary's `recovery_lsn`, beside the log backups before and " +
 				"after the failover?",
-			Source:  "design of backups",
+			Source:  "FG 3.6",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "after both", Setting: "RecoveryLSNShown=false"},
@@ -177,7 +177,7 @@ func groupBackupClaims() []Claim {
 			ID: "hardened-block",
 			Says: "Which block does `last_hardened_lsn` name on a secondary that was taken OFFLINE, " +
 				"beside the fork point of its promotion?",
-			Source:  "design of backups",
+			Source:  "FG 3.6",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "the next one", Setting: "HardenedIsLastBlock=false"},
@@ -205,7 +205,7 @@ func groupBackupClaims() []Claim {
 		{
 			ID:      "mark-follows-log",
 			Says:    "`last_log_backup_lsn` of a secondary does not name a backup of log that it lacks",
-			Source:  "design of backups",
+			Source:  noSource,
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2, Databases: 1})
@@ -224,7 +224,7 @@ func groupBackupClaims() []Claim {
 			ID: "marks-travel",
 			Says: "A new primary knows the differential base of the old one, and its first log backup begins " +
 				"where the last one ended",
-			Source:  "field guide 2 §17.4",
+			Source:  docsPage + "*Offload supported backups to secondary replicas of an availability group*",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -245,7 +245,7 @@ func groupBackupClaims() []Claim {
 		{
 			ID:        "log-during-full",
 			Says:      "What happens to a log backup on a secondary while the primary takes a full backup?",
-			Source:    "design of backups",
+			Source:    docsPage + "*Offload supported backups to secondary replicas of an availability group*",
 			Servers:   2,
 			Dedicated: true,
 			Readings: []Choice{
@@ -279,7 +279,7 @@ func groupBackupClaims() []Claim {
 			ID: "killed-backup",
 			Says: "A full backup that is killed leaves no row in msdb, the old differential base, " +
 				"and a file that is not valid",
-			Source:    "field guide 2 §17.8",
+			Source:    noSource,
 			Dedicated: true,
 			Try: func(b *Bench) Answer {
 				db := b.NewDatabase(0)
@@ -300,7 +300,7 @@ func groupBackupClaims() []Claim {
 			ID: "join-needs-log",
 			Says: "A copy that was restored from a later full backup alone is refused with 1478, " +
 				"and joins once it has the next log backup",
-			Source:  "field guide §1.11",
+			Source:  "FG 1.11",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2})

@@ -43,7 +43,7 @@ func imageClaims() []Claim {
 		{
 			ID:     "first-logins",
 			Says:   "A new server takes connections before sa has its password, and answers 18456 until then",
-			Source: "real images (a) 12",
+			Source: noSource,
 			Fresh:  true,
 			Env:    []string{"MSSQLSIM_SETUP_SECONDS=5"},
 			Try: func(b *Bench) Answer {
@@ -62,7 +62,7 @@ func imageClaims() []Claim {
 			ID: "interrupted-first-start",
 			Says: "Can sa ever log in to a server that was killed in its first start, " +
 				"between master and the password?",
-			Source:   "real images (a) 3",
+			Source:   noSource,
 			Fresh:    true,
 			Env:      []string{"MSSQLSIM_SETUP_SECONDS=5"},
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
@@ -93,7 +93,7 @@ func imageClaims() []Claim {
 			ID: "moved-master",
 			Says: "A server that does not find master at its configured place makes a new one, " +
 				"and knows no database",
-			Source:    "real images (a) 5",
+			Source:    docsPage + "*Configure SQL Server on Linux with the mssql-conf tool*",
 			Dedicated: true,
 			Try: func(b *Bench) Answer {
 				db := b.NewDatabase(0)
@@ -144,7 +144,7 @@ func imageClaims() []Claim {
 		{
 			ID:        "ecdsa-authority",
 			Says:      "Does a server take an RSA certificate that an ECDSA authority has signed?",
-			Source:    "real images (a) 6",
+			Source:    noSource,
 			Dedicated: true,
 			Readings: []Choice{
 				{Reading: "yes", Setting: ""},
@@ -156,7 +156,7 @@ func imageClaims() []Claim {
 		{
 			ID:        "long-common-name",
 			Says:      "Does it take one whose common name is longer than 64 characters?",
-			Source:    "real images (a) 6",
+			Source:    noSource,
 			Dedicated: true,
 			Readings: []Choice{
 				{Reading: "yes", Setting: ""},
@@ -169,7 +169,7 @@ func imageClaims() []Claim {
 			ID: "ciphers-without-ecdhe",
 			Says: "Does a Go client get in where network.tlsciphers has no ECDHE suite, " +
 				"if it does not ask for the old ones?",
-			Source:    "real images (a) 8",
+			Source:    docsPage + "*SQL Server on Linux: Known issues*",
 			Dedicated: true,
 			Readings:  []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -194,7 +194,7 @@ func imageClaims() []Claim {
 		{
 			ID:        "force-strict",
 			Says:      "Does network.forcestrict shut out clients that do not speak TDS 8?",
-			Source:    "field guide, open point 24",
+			Source:    "FG 11 no. 24",
 			From:      16,
 			Dedicated: true,
 			Readings:  []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
@@ -223,7 +223,7 @@ func imageClaims() []Claim {
 		{
 			ID:        "early-name",
 			Says:      "Is @@SERVERNAME ever NULL right after a start?",
-			Source:    "real images (a) 14",
+			Source:    noSource,
 			Dedicated: true,
 			Readings:  []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -247,7 +247,7 @@ func imageClaims() []Claim {
 		{
 			ID:        "restart-time",
 			Says:      "How long after a kill does a server take logins again?",
-			Source:    "field guide, open point 27",
+			Source:    "FG 11 no. 27",
 			Dedicated: true,
 			Readings: []Choice{
 				{Reading: "under 20 s", Setting: ""},
@@ -273,7 +273,7 @@ func imageClaims() []Claim {
 		{
 			ID:       "groups-switched-off",
 			Says:     "Which error does CREATE AVAILABILITY GROUP give where groups are not enabled?",
-			Source:   "field guide, open point 19; field guide 2 §13.2",
+			Source:   messageCatalog,
 			Fresh:    true,
 			Env:      []string{"MSSQL_ENABLE_HADR=0"},
 			Readings: []Choice{{Reading: "35221", Setting: ""}, {Reading: "47105", Setting: ""}},
@@ -298,7 +298,7 @@ func imageClaims() []Claim {
 		{
 			ID:       "standard-group",
 			Says:     "Does Standard edition make a group that is not BASIC?",
-			Source:   "real servers (e) 13; field guide 2 §20.5",
+			Source:   "FG 8",
 			Env:      []string{"MSSQL_PID=Standard"},
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -312,7 +312,7 @@ func imageClaims() []Claim {
 		{
 			ID:      "basic-commit-rule",
 			Says:    "A basic group takes no commit rule above 0",
-			Source:  "real servers 1.1 no. 8 and (e) 13",
+			Source:  "FG 8",
 			Servers: 2,
 			Env:     []string{"MSSQL_PID=Standard"},
 			Try: func(b *Bench) Answer {
@@ -330,7 +330,7 @@ func imageClaims() []Claim {
 		{
 			ID:     "standard-developer",
 			Says:   "What does a server of 2025 call its edition with MSSQL_PID=DeveloperStandard?",
-			Source: "field guide, open point 23",
+			Source: "FG 11 no. 23",
 			From:   17,
 			Fresh:  true,
 			Env:    []string{"MSSQL_PID=DeveloperStandard"},
@@ -343,7 +343,7 @@ func imageClaims() []Claim {
 		{
 			ID:       "edition-changes",
 			Says:     "Does another MSSQL_PID count on a volume that exists?",
-			Source:   "field guide 2, open point 46",
+			Source:   noSource,
 			Fresh:    true,
 			Env:      []string{"MSSQL_PID=Express"},
 			Readings: []Choice{{Reading: "yes, from the next start", Setting: ""}, {Reading: "no", Setting: ""}},

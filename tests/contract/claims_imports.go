@@ -58,7 +58,7 @@ func importClaims() []Claim {
 		{
 			ID:     "start-has-header",
 			Says:   "Does RESTORE HEADERONLY show the header of a backup from its first MiB, or its first half?",
-			Source: "general knowledge",
+			Source: "FG 9.3",
 			Readings: []Choice{
 				{Reading: "no", Setting: "StartHasHeader=false"},
 				{Reading: "yes", Setting: "StartHasHeader=true"},
@@ -111,7 +111,7 @@ func importClaims() []Claim {
 		{
 			ID:     "differential-bridges",
 			Says:   "A differential backup can be restored after log backups, in the place of a missing one",
-			Source: "general knowledge",
+			Source: "FG 9.10",
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(2)
 				b.Do(0, tsql.BackupDifferential(chain.source, chain.stem+".dif"), chain.restoreFullSQL("NORECOVERY"),

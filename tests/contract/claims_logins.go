@@ -21,7 +21,7 @@ func loginClaims() []Claim {
 		{
 			ID:     "login-exists",
 			Says:   "CREATE LOGIN is refused with 15025 where the name exists, and with 15433 where the SID does",
-			Source: "field guide 2 §15.2",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				login := b.newLogin(0, ", SID = "+sid)
 				defer b.Try(0, "DROP LOGIN "+login)
@@ -35,7 +35,7 @@ func loginClaims() []Claim {
 		{
 			ID:      "login-own-sid",
 			Says:    "A login that is made without SID gets another one on each server",
-			Source:  "field guide 2 §15.7",
+			Source:  docsPage + "*CREATE LOGIN*",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				login := b.newLogin(0, "")
@@ -50,7 +50,7 @@ func loginClaims() []Claim {
 		{
 			ID:     "login-in-transaction",
 			Says:   "ROLLBACK takes back a login, its rights and its roles",
-			Source: "field guide 2 §15.2",
+			Source: sopuli,
 			Try: func(b *Bench) Answer {
 				login := b.UniqueName("person")
 				b.Do(0,
@@ -65,7 +65,7 @@ func loginClaims() []Claim {
 		{
 			ID:     "login-weak",
 			Says:   "Under CHECK_POLICY a password of 5 characters is refused with 33062",
-			Source: "field guide 2 §15.2",
+			Source: sopuli,
 			Try: func(b *Bench) Answer {
 				r := b.Try(0, "CREATE LOGIN "+b.UniqueName("person")+" WITH PASSWORD = N'Aa1;x'")
 				return holdsIfRefused(r, 33062)
@@ -74,7 +74,7 @@ func loginClaims() []Claim {
 		{
 			ID:     "login-must-change",
 			Says:   "A login whose password must be changed gets 18488",
-			Source: "field guide 2 §15.6",
+			Source: sopuli,
 			Try: func(b *Bench) Answer {
 				login := b.UniqueName("person")
 				b.Do(0,
@@ -112,7 +112,7 @@ func loginClaims() []Claim {
 		{
 			ID:       "rename-logged-in",
 			Says:     "Can a login be renamed while it has a session?",
-			Source:   "data and access §14",
+			Source:   noSource,
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				login := b.newLogin(0, "")
@@ -132,7 +132,7 @@ func loginClaims() []Claim {
 		{
 			ID:     "act-as-disabled",
 			Says:   "Does EXECUTE AS LOGIN work for a login that is disabled?",
-			Source: docsPage + "*ALTER LOGIN*; data and access §14",
+			Source: docsPage + "*ALTER LOGIN*",
 			Readings: []Choice{
 				{Reading: "yes", Setting: "DisabledNotImpersonated=false"},
 				{Reading: "no", Setting: "DisabledNotImpersonated=true"},
@@ -177,7 +177,7 @@ func loginClaims() []Claim {
 		{
 			ID:     "user-by-sid",
 			Says:   "A user whose login has another SID on the server stays out (916) until ALTER USER … WITH LOGIN",
-			Source: "field guide 2 §15.7",
+			Source: docsPage + "*Troubleshoot orphaned users*",
 			Try: func(b *Bench) Answer {
 				login := b.newLogin(0, "")
 				db := b.NewDatabase(0)
@@ -194,7 +194,7 @@ func loginClaims() []Claim {
 		{
 			ID:      "user-after-failover",
 			Says:    "After a failover a user stays out (916) whose login has another SID on the new primary",
-			Source:  "field guide 2 §15.1, §15.7",
+			Source:  docsPage + "*Troubleshoot orphaned users*",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -219,7 +219,7 @@ func loginClaims() []Claim {
 		{
 			ID:     "owner-needs-no-user",
 			Says:   "CREATE USER for the owner of the database is refused with 15063",
-			Source: "data and access §5",
+			Source: noSource,
 			Try: func(b *Bench) Answer {
 				login := b.newLogin(0, "")
 				db := b.NewDatabase(0)

@@ -38,7 +38,7 @@ func optionClaims() []Claim {
 			ID: "options-advanced",
 			Says: "sys.configurations lists an advanced option that sp_configure does not know without show " +
 				"advanced options (15123)",
-			Source: "field guide 2, 15",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				listed := b.readOption(dop)
 				r := b.Try(0, tsql.Configure(dop, 1))
@@ -50,7 +50,7 @@ func optionClaims() []Claim {
 			ID: "options-range",
 			Says: "sp_configure refuses a value out of range (15129), but takes 0 for max worker threads, " +
 				"whose minimum is 128",
-			Source: "documentation of sp_configure and of the option",
+			Source: "FG 7.9",
 			Try: func(b *Bench) Answer {
 				defer b.showAdvancedOptions()()
 				low := b.Try(0, tsql.Configure("max worker threads", 5))
@@ -63,7 +63,7 @@ func optionClaims() []Claim {
 			ID: "options-all-or-none",
 			Says: "RECONFIGURE installs every pending value or none: a recovery interval above 60 is refused " +
 				"(5807), stays stored, and holds back the others",
-			Source: "documentation of RECONFIGURE",
+			Source: "FG 7.9",
 			Try: func(b *Bench) Answer {
 				defer b.showAdvancedOptions(dop, interval)()
 				b.Do(
@@ -84,7 +84,7 @@ func optionClaims() []Claim {
 		{
 			ID:     "options-restart",
 			Says:   "A value of an option that is not dynamic, such as fill factor, is in use only after a restart",
-			Source: "documentation of the server configuration options",
+			Source: "FG 7.9",
 			Try: func(b *Bench) Answer {
 				undo := b.showAdvancedOptions(fill)
 				b.Do(0, tsql.Configure(fill, 80), tsql.Reconfigure())
@@ -100,7 +100,7 @@ func optionClaims() []Claim {
 		{
 			ID:     "options-linux",
 			Says:   "sp_configure refuses an option that Linux does not support, such as xp_cmdshell (15392)",
-			Source: "Microsoft's list of messages; reports of users",
+			Source: "FG 7.9",
 			Try: func(b *Bench) Answer {
 				defer b.showAdvancedOptions("xp_cmdshell")()
 				r := b.Try(0, tsql.Configure("xp_cmdshell", 1))

@@ -15,7 +15,7 @@ func ownerClaims() []Claim {
 		{
 			ID:     "trust-stays",
 			Says:   "TRUSTWORTHY and DB_CHAINING are off on a restored copy",
-			Source: "field guide 2 §14.5",
+			Source: docsPage + "*TRUSTWORTHY database property*",
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(0)
 				b.Do(0, "ALTER DATABASE "+chain.source+" SET TRUSTWORTHY ON",
@@ -35,7 +35,7 @@ func ownerClaims() []Claim {
 		{
 			ID:     "trust-of-member",
 			Says:   "Can TRUSTWORTHY be set on a database of a group, on the primary?",
-			Source: "data and access §14",
+			Source: noSource,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "MembersKeepTrust=false"},
 				{Reading: "no", Setting: "MembersKeepTrust=true"},
@@ -53,7 +53,7 @@ func ownerClaims() []Claim {
 			ID: "owner-unknown",
 			Says: "A procedure with EXECUTE AS OWNER fails (33009 or 15517) where master names another owner than " +
 				"the database, and works after ALTER AUTHORIZATION",
-			Source: "field guide 2 §14.4; dry run F6",
+			Source: "FG 14.2",
 			Try: func(b *Bench) Answer {
 				login := b.newLogin(0, "")
 				chain := b.newBackupChain(0)
@@ -75,7 +75,7 @@ func ownerClaims() []Claim {
 		{
 			ID:      "join-closes",
 			Says:    "A database that joins under a commit rule of 1 answers 988 to everybody until a secondary has it",
-			Source:  "data and access §3; real servers 1.1 no. 2",
+			Source:  docsPage + "*MSSQLSERVER_988*",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2, Databases: 1, RequiredSecondaries: 1})

@@ -32,7 +32,7 @@ func passwordClaims() []Claim {
 		{
 			ID:      "logins-stay",
 			Says:    "A login made on one server is unknown on the others (18456)",
-			Source:  "field guide 2, row 52",
+			Source:  sopuli,
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				login := createLogin(b, "")
@@ -46,7 +46,7 @@ func passwordClaims() []Claim {
 		{
 			ID:     "login-disabled",
 			Says:   "A disabled login gets 18470 with the right password and 18456 with a wrong one",
-			Source: "field guide 2, row 57",
+			Source: sopuli,
 			Try: func(b *Bench) Answer {
 				login := createLogin(b, "")
 				b.Do(0, "ALTER LOGIN "+login+" DISABLE")
@@ -64,7 +64,7 @@ func passwordClaims() []Claim {
 		{
 			ID:     "no-lockout",
 			Says:   "Wrong passwords lock no login out: after 30 of them the right one is accepted",
-			Source: "real images (d); field guide 2 §15.6",
+			Source: sopuli,
 			Try: func(b *Bench) Answer {
 				login := createLogin(b, ", CHECK_POLICY = ON")
 				for range 30 {
@@ -79,7 +79,7 @@ func passwordClaims() []Claim {
 		{
 			ID:     "hash-needs-right",
 			Says:   "A login that may not see password hashes gets NULL and no error",
-			Source: "field guide 2, row 56",
+			Source: docsPage + "*sys.sql_logins*",
 			Try: func(b *Bench) Answer {
 				login := createLogin(b, "")
 				b.Do(0, "GRANT VIEW ANY DEFINITION TO "+login)
@@ -97,7 +97,7 @@ func passwordClaims() []Claim {
 		{
 			ID:     "hash-and-policy",
 			Says:   "ALTER LOGIN … HASHED is refused under CHECK_POLICY (33020), and works with CHECK_POLICY = OFF",
-			Source: "field guide 2, row 54",
+			Source: sopuli,
 			Try: func(b *Bench) Answer {
 				login := createLogin(b, ", CHECK_POLICY = ON")
 				set := "ALTER LOGIN " + login + " WITH PASSWORD = " + readHash(b, login) + " HASHED"
@@ -110,7 +110,7 @@ func passwordClaims() []Claim {
 		{
 			ID:     "create-hashed",
 			Says:   "Does CREATE LOGIN … HASHED work under CHECK_POLICY = ON?",
-			Source: "field guide 2, open point 37",
+			Source: noSource,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "HashedNeedsNoPolicy=false"},
 				{Reading: "no", Setting: "HashedNeedsNoPolicy=true"},
@@ -129,7 +129,7 @@ func passwordClaims() []Claim {
 		{
 			ID:      "passwords-stay",
 			Says:    "A password that is changed on one server stays the old one on the others",
-			Source:  "field guide 2, row 53",
+			Source:  sopuli,
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				login := createLogin(b, "")
@@ -147,14 +147,14 @@ func passwordClaims() []Claim {
 		{
 			ID:     "newer-hash-2019",
 			Says:   "2019 refuses password hashes of 2025 (15021)",
-			Source: "field guide 2, row 55",
+			Source: sopuli,
 			To:     15,
 			Try:    func(b *Bench) Answer { return holdsIfRefused(b.Try(0, loginWith2025HashSQL(b)), 15021) },
 		},
 		{
 			ID:     "newer-hash-2022",
 			Says:   "Does this build of 2022 take password hashes of 2025?",
-			Source: "field guide 2, row 55 and open point 38",
+			Source: sopuli,
 			From:   16,
 			To:     16,
 			Readings: []Choice{
@@ -176,7 +176,7 @@ func passwordClaims() []Claim {
 		{
 			ID:     "newer-hash-2025",
 			Says:   "2025 takes its own password hashes",
-			Source: "field guide 2, row 55",
+			Source: sopuli,
 			From:   17,
 			Try: func(b *Bench) Answer {
 				r := b.Try(0, loginWith2025HashSQL(b))
@@ -186,7 +186,7 @@ func passwordClaims() []Claim {
 		{
 			ID:        "password-policy-and-sa",
 			Says:      "May sa set a password that history or minimum age forbid?",
-			Source:    "dry run Q4",
+			Source:    noSource,
 			From:      17,
 			Dedicated: true,
 			Readings: []Choice{
@@ -209,7 +209,7 @@ func passwordClaims() []Claim {
 		{
 			ID:      "copy-owner",
 			Says:    "A seeded copy belongs to the login that ran GRANT CREATE ANY DATABASE there",
-			Source:  "field guide 2, row 58",
+			Source:  "FG 1.6",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				login := createLogin(b, "")

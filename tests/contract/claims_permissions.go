@@ -242,7 +242,7 @@ func schemaClaims() []Claim {
 		{
 			ID:     "schema-dropped",
 			Says:   "GRANT on a dropped schema is refused with 15151, and a new one of its name has no permissions",
-			Source: "an assumption; " + messageCatalog,
+			Source: "FG 14.3",
 			Try: withSchemas(func(s schemaBench) Answer {
 				s.doInDatabase("GRANT SELECT ON SCHEMA::app TO "+s.user, "DROP TABLE app.items", "DROP SCHEMA app")
 				r := s.grantToUser("SELECT", "app")

@@ -17,7 +17,7 @@ func restoreClaims() []Claim {
 			ID: "nul-is-a-base",
 			Says: "A full backup to NUL becomes the base of later differentials: " +
 				"they do not fit the full backup before it (3136)",
-			Source: "real servers 1.1 no. 1",
+			Source: evariops + "src/MsSqlOperator/Services/SqlServer/SqlAgManager.cs",
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(0)
 				b.Do(0, tsql.BackupToNull(chain.source), tsql.BackupDifferential(chain.source, chain.stem+".dif"),
@@ -33,8 +33,9 @@ func restoreClaims() []Claim {
 			ID: "s3-without-credential",
 			Says: "A backup to object storage without a credential is refused with 3201 and operating " +
 				"system error 50",
-			Source: "field guide 2, row 41",
-			From:   16,
+			Source: docsPage + "*SQL Server back up to URL for S3-compatible object storage " +
+				"best practices and troubleshooting*",
+			From: 16,
 			Try: func(b *Bench) Answer {
 				// Nothing is dialed: there is no credential to do it with.
 				messages, r := b.TryWithMessages(0,
@@ -47,7 +48,7 @@ func restoreClaims() []Claim {
 		{
 			ID:     "backup-progress",
 			Says:   "BACKUP WITH STATS tells its progress in messages 3211, and its end in 3014",
-			Source: "field guide 2, row 42",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				messages, r := b.TryWithMessages(0,
 					"BACKUP DATABASE "+b.NewDatabase(0)+" TO DISK = N'NUL' WITH STATS = 10")
@@ -61,7 +62,7 @@ func restoreClaims() []Claim {
 		{
 			ID:     "stop-too-early",
 			Says:   "STOPAT before the end of the full backup is refused with 4338",
-			Source: "field guide 2, row 47",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(0)
 				early := b.Get(0, "SELECT CONVERT(varchar(23), DATEADD(hour, -1, GETDATE()), 126)")
@@ -72,7 +73,7 @@ func restoreClaims() []Claim {
 		{
 			ID:        "stop-at-zone",
 			Says:      "In whose local time is STOPAT meant, if the time zone has changed since the backup?",
-			Source:    "field guide 2, open point 40",
+			Source:    "FG 11 no. 37",
 			Dedicated: true,
 			Readings: []Choice{
 				{Reading: "that of the server that wrote the log", Setting: "StopAtInOwnZone=false"},
@@ -110,7 +111,7 @@ func restoreClaims() []Claim {
 		{
 			ID:     "restore-broker",
 			Says:   "Is Service Broker on in a restored database whose source is gone?",
-			Source: "facts 9.6",
+			Source: "FG 9.6",
 			Readings: []Choice{
 				{Reading: "no", Setting: "RestoreKeepsBroker=false"},
 				{Reading: "yes", Setting: "RestoreKeepsBroker=true"},
@@ -136,7 +137,7 @@ func restoreClaims() []Claim {
 		{
 			ID:     "broker-once",
 			Says:   "A restored database can turn Service Broker on only while its source has it off (9772)",
-			Source: "facts 9.6",
+			Source: "FG 9.6",
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(0)
 				b.Do(0, tsql.EnableBroker(chain.source), chain.restoreFullSQL("RECOVERY"))
@@ -150,7 +151,7 @@ func restoreClaims() []Claim {
 		{
 			ID:      "other-branch",
 			Says:    "After a forced failover a log backup of the old branch is refused with 4330",
-			Source:  "field guide 2, row 48",
+			Source:  messageCatalog,
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2, Databases: 1})
@@ -180,7 +181,7 @@ func restoreClaims() []Claim {
 		{
 			ID:        "newer-backup",
 			Says:      "A backup of the next major version is refused with 3169",
-			Source:    "field guide 2, row 51",
+			Source:    messageCatalog,
 			Servers:   2,
 			To:        16,
 			Dedicated: true,
@@ -198,7 +199,7 @@ func restoreClaims() []Claim {
 		{
 			ID:      "base-of-2025",
 			Says:    "From 2025 on, on which full backup does a differential rest when a secondary took the last one?",
-			Source:  "field guide 2, open point 42",
+			Source:  noSource,
 			Servers: 2,
 			From:    17,
 			Readings: []Choice{
@@ -238,7 +239,7 @@ func restoreClaims() []Claim {
 		{
 			ID:       "tail-of-member",
 			Says:     "Does BACKUP LOG WITH NORECOVERY work on a member of a group?",
-			Source:   "field guide 2, open point 51",
+			Source:   noSource,
 			Servers:  2,
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -257,7 +258,7 @@ func restoreClaims() []Claim {
 		{
 			ID:       "path-case",
 			Says:     "Does case count in the paths of RESTORE WITH MOVE?",
-			Source:   "field guide 2, open point 50",
+			Source:   noSource,
 			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				chain := b.newBackupChain(0)

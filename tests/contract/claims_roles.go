@@ -17,7 +17,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "role-after-join",
 			Says:    "What is a replica right after JOIN?",
-			Source:  "field guide, open point 33",
+			Source:  "FG 11 no. 33",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "SECONDARY", Setting: "JoinRole=secondary"},
@@ -35,7 +35,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "secondary-of-the-dead",
 			Says:    "What is a secondary whose primary has died?",
-			Source:  "field guide, open point 9",
+			Source:  "FG 11 no. 9",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "SECONDARY", Setting: "SecondaryResolvesOnPrimaryLoss=false"},
@@ -52,7 +52,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "bystander",
 			Says:    "Does a secondary follow a new primary by itself?",
-			Source:  "real servers (a) 5 and (e) 5",
+			Source:  hadrLab + "demos/module_06/05-forced.sh",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "BystandersStay=false"},
@@ -76,7 +76,7 @@ func roleClaims() []Claim {
 			ID: "opens-alone",
 			Says: "Does a new primary bring its databases ONLINE while all other replicas are RESOLVING, " +
 				"as after a cold start?",
-			Source:  "Microsoft's cluster agent re-seats its secondaries without waiting for that",
+			Source:  "https://github.com/microsoft/mssql-server-ha/blob/HEAD/go/src/ag-helper/main.go",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "DatabasesAwaitSecondary=false"},
@@ -109,7 +109,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "promotion-time",
 			Says:    "How long after FAILOVER does a database take writes, if its old primary was OFFLINE?",
-			Source:  "real servers (e) 5",
+			Source:  "FG 4.6",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "under 5 s", Setting: ""},
@@ -140,7 +140,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "re-seat-after-crash",
 			Says:    "Is SET (ROLE = SECONDARY) refused with 41104 on a primary that comes back from a crash?",
-			Source:  "field guide, row 11 and open point 21; real servers (a) 4 and (e) 8",
+			Source:  "FG 4.7; " + hadrLab + "demos/module_06/06-two-primaries.sh",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "Latch41104=0s"},
@@ -188,7 +188,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "canceled-failover",
 			Says:    "Does a FAILOVER that waits for copies to recover go on when its client gives up?",
-			Source:  "dry run Q7",
+			Source:  kuberic + "docs/design.md",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "CancelSparesFailover=false"},
@@ -214,7 +214,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "waiting-failover-command",
 			Says:    "Does sys.dm_exec_requests show a waiting FAILOVER with a command that begins with ALTER AVAIL?",
-			Source:  "no public recording; the operator relies on it to tell that a promotion is still running",
+			Source:  noSource,
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: ""},
@@ -253,7 +253,7 @@ func roleClaims() []Claim {
 			ID: "promotion-count",
 			Says: "Does each promotion raise the high word of the sequence number by exactly one: a switchover, " +
 				"another promotion of the same replica, and a forced failover?",
-			Source:  "Microsoft's cluster agent only prints the two halves",
+			Source:  "FG 11 no. 8",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "FlatSequence=false"},
@@ -301,7 +301,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "sequence",
 			Says:    "How does a promotion change the sequence number of the configuration?",
-			Source:  "field guide, open point 8; safety fact 9; real servers (e) 6",
+			Source:  "FG 11 no. 8",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "its high word rises", Setting: "FlatSequence=false"},
@@ -329,7 +329,7 @@ func roleClaims() []Claim {
 		{
 			ID:     "fresh-lease",
 			Says:   "Does the write lease of a new group run from the start?",
-			Source: "field guide, open point 6",
+			Source: "FG 11 no. 6",
 			Readings: []Choice{
 				{Reading: "yes", Setting: "LeaseUnlimitedUntilRenewed=false"},
 				{Reading: "no, from the first renewal", Setting: "LeaseUnlimitedUntilRenewed=true"},
@@ -353,7 +353,7 @@ func roleClaims() []Claim {
 		{
 			ID:     "lease-zero",
 			Says:   "A write lease of 0 s is refused (47118)",
-			Source: "field guide, open point 3",
+			Source: messageCatalog,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1, Lease: time.Minute})
 				r := b.Try(0, "ALTER AVAILABILITY GROUP "+group.Name+" SET (WRITE_LEASE_VALIDITY = 0)")
@@ -364,7 +364,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "async-failover",
 			Says:    "FAILOVER on an asynchronous replica is refused with 41142",
-			Source:  "field guide, open point 12",
+			Source:  "FG 11 no. 12",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{
@@ -378,7 +378,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "none-failover",
 			Says:    "With CLUSTER_TYPE = NONE FAILOVER is refused with 47122",
-			Source:  "real servers (b)",
+			Source:  messageCatalog,
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				r := b.NewGroup(Group{Replicas: 2, Databases: 1, ClusterTypeNone: true}).Failover(1)
@@ -388,7 +388,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "offline-alone",
 			Says:    "OFFLINE needs neither key nor partner: a primary that has lost all others takes it",
-			Source:  "field guide, open points 7 and 16",
+			Source:  "FG 11 no. 7; FG 11 no. 16",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -407,7 +407,7 @@ func roleClaims() []Claim {
 			ID: "drop-on-secondary",
 			Says: "DROP AVAILABILITY GROUP on a secondary leaves the primary as it was, " +
 				"which still lists that replica",
-			Source:  "field guide, open point 17",
+			Source:  "FG 11 no. 17",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -423,7 +423,7 @@ func roleClaims() []Claim {
 		{
 			ID:       "drop-then-join",
 			Says:     "Does DROP AVAILABILITY GROUP on a secondary take effect at once?",
-			Source:   "real servers (a) 7; dry run F5",
+			Source:   hadrLab + "setup/lib.sh",
 			Servers:  3,
 			Readings: []Choice{{Reading: "yes", Setting: "DropTakes=0s"}, {Reading: "later", Setting: "DropTakes=3s"}},
 			Try: func(b *Bench) Answer {
@@ -441,7 +441,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "lapsed-changes",
 			Says:    "After a write lease has run out, changes of the group are refused with 19407",
-			Source:  "real servers (d)",
+			Source:  "https://github.com/linux-system-roles/mssql/pull/114; https://github.com/linux-system-roles/mssql/pull/259",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Lease: setupLease, Databases: 1})
@@ -453,7 +453,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "lapsed-role",
 			Says:    "Does the role of a primary whose write lease has run out change later?",
-			Source:  "real servers (e) 1",
+			Source:  noSource,
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "LapseResolves=false"},
@@ -473,7 +473,7 @@ func roleClaims() []Claim {
 		{
 			ID:       "lapse-delay",
 			Says:     "How long does a primary go on writing when nothing remains of its lease?",
-			Source:   "real servers (e) 1",
+			Source:   noSource,
 			Servers:  3,
 			Readings: []Choice{{Reading: "under 3 s", Setting: ""}, {Reading: "longer", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -504,7 +504,7 @@ func roleClaims() []Claim {
 		{
 			ID:       "endpoint-certificate",
 			Says:     "Does another certificate of an endpoint cut the connections that exist?",
-			Source:   "field guide 2, open point 44",
+			Source:   "FG 2.3",
 			Servers:  2,
 			Readings: []Choice{{Reading: "yes, they are recreated", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -569,7 +569,7 @@ func roleClaims() []Claim {
 		{
 			ID:          "routing-url",
 			Says:        "READ_WRITE_ROUTING_URL that is no URL is refused with 47120",
-			Source:      "field guide, open point 19; field guide 2 §13.2",
+			Source:      messageCatalog,
 			Unsimulated: "any text is taken",
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
@@ -584,7 +584,7 @@ func roleClaims() []Claim {
 		{
 			ID:       "unknown-group",
 			Says:     "Which error does ALTER of an unknown group give?",
-			Source:   "field guide, open point 18",
+			Source:   "FG 11 no. 18",
 			Readings: []Choice{{Reading: "15151", Setting: ""}, {Reading: "41100 to 41199", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				r := b.Try(0, bareFailoverSQL("nosuch"))
@@ -601,7 +601,7 @@ func roleClaims() []Claim {
 		{
 			ID:     "create-in-block",
 			Says:   "CREATE AVAILABILITY GROUP works inside BEGIN … END",
-			Source: "field guide, open point 29",
+			Source: "FG 11 no. 29",
 			Try: func(b *Bench) Answer {
 				create := withoutGuard(
 					tsql.CreateGroup(tsql.Group{
@@ -619,7 +619,7 @@ func roleClaims() []Claim {
 		{
 			ID:     "long-name",
 			Says:   "The name of a group may have 64 characters, and not 65 (19544)",
-			Source: "real servers (a) 10 and (e) 13",
+			Source: kuberic + "docs/design.md",
 			Try: func(b *Bench) Answer {
 				create := func(n int) Reply {
 					return b.Try(0, tsql.CreateGroup(tsql.Group{
@@ -638,7 +638,7 @@ func roleClaims() []Claim {
 			ID: "expired-certificate",
 			Says: "A link outlives the certificate that it was made with; after a restart of the endpoint the " +
 				"peer is refused",
-			Source:  "field guide, row 24 and open point 32; field guide 2, row 68",
+			Source:  "FG 11 no. 32",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				return b.withExpiredLink(func(l expiredLink) Answer {
@@ -656,7 +656,7 @@ func roleClaims() []Claim {
 			ID: "expired-handshake",
 			Says: "Does a link come back after a cut when the certificate has expired, " +
 				"and no endpoint was restarted?",
-			Source:   "field guide 2, open point 45",
+			Source:   noSource,
 			Servers:  2,
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -676,7 +676,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "returning-link",
 			Says:    "Is a replica that was away for a while linked again soon after its return?",
-			Source:  "real servers 1.1 no. 7",
+			Source:  evariops + "docs/failure-modes.md",
 			Servers: 3,
 			Env:     []string{"MSSQLSIM_TIMINGS=Redial=30s"},
 			Readings: []Choice{
@@ -707,7 +707,7 @@ func roleClaims() []Claim {
 		{
 			ID:      "peer-rights",
 			Says:    "Whose right to connect does an endpoint look at when a peer comes?",
-			Source:  "dry run Q3",
+			Source:  docsPage + "*Use certificates for inbound connections*",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "that of the owner of its certificate", Setting: "PeerIsItsLogin=false"},

@@ -14,8 +14,6 @@ import (
 // routingClaims returns the claims about ApplicationIntent=ReadOnly. No server has the address of a Service, so only a
 // listener at 0.0.0.0 could route.
 func routingClaims() []Claim {
-	const source = "the test setup of MaterializeInc/tiberius, under CLUSTER_TYPE = NONE"
-
 	return []Claim{
 		{
 			ID:      "routing-needs-listener",
@@ -34,7 +32,7 @@ func routingClaims() []Claim {
 			ID: "wildcard-listener",
 			Says: "Does a listener at 0.0.0.0 route ApplicationIntent=ReadOnly under EXTERNAL, " +
 				"also after a failover?",
-			Source:    source,
+			Source:    "FG 8",
 			Servers:   2,
 			Dedicated: true,
 			Readings:  routingReadings(),
@@ -43,7 +41,7 @@ func routingClaims() []Claim {
 		{
 			ID:          "wildcard-listener-moved",
 			Says:        "Does it also route after a failover to a server that has a new address?",
-			Source:      source,
+			Source:      "FG 8",
 			Servers:     2,
 			Dedicated:   true,
 			Readings:    routingReadings(),

@@ -49,7 +49,7 @@ func upgradeClaims() []Claim {
 		{
 			ID:        "upgrade-scripts",
 			Says:      "After a change to the next major version logins get 18401 until its scripts are through",
-			Source:    "field guide 2, row 69",
+			Source:    messageCatalog,
 			To:        16,
 			Dedicated: true,
 			Timeout:   upgradeTimeout,
@@ -61,7 +61,7 @@ func upgradeClaims() []Claim {
 		{
 			ID:        "upgrade-scripts-sa",
 			Says:      "Does sa get 18401 too?",
-			Source:    "real images (a) 4; field guide 2 §20.4",
+			Source:    "https://github.com/bitwarden/server/issues/676",
 			To:        16,
 			Dedicated: true,
 			Timeout:   upgradeTimeout,
@@ -79,7 +79,7 @@ func upgradeClaims() []Claim {
 			ID: "newer-copy",
 			Says: "The copy on a secondary of the next major version is synchronized and cannot be read " +
 				"before a failover",
-			Source:    "field guide 2, row 69",
+			Source:    docsPage + "*Upgrade availability group replicas*",
 			Servers:   2,
 			To:        16,
 			Dedicated: true,
@@ -98,7 +98,7 @@ func upgradeClaims() []Claim {
 			ID: "back-to-older",
 			Says: "Once the newer server is primary, the older one gets no more log, " +
 				"and FAILOVER there is refused with 41191",
-			Source:    "field guide 2, row 70",
+			Source:    docsPage + "*Upgrade availability group replicas*",
 			Servers:   2,
 			To:        16,
 			Dedicated: true,

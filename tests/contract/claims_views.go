@@ -16,7 +16,7 @@ func viewClaims() []Claim {
 		{
 			ID:     "cluster-type",
 			Says:   "cluster_type is 2 and cluster_type_desc reads external, in lower case",
-			Source: "columns (a) 1",
+			Source: kuberic + "docs/convergence.md",
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
 				where := " FROM sys.availability_groups WHERE name = " + tsql.Literal(group.Name)
@@ -30,7 +30,7 @@ func viewClaims() []Claim {
 			ID: "replica-numbers",
 			Says: "The numbers behind the words: failover mode EXTERNAL 2, seeding AUTOMATIC 0, " +
 				"mode SYNCHRONOUS_COMMIT 1, readers ALL 2",
-			Source: "field guide, open point 11; columns (a) 10",
+			Source: "FG 3.3; FG 11 no. 11",
 			Try: func(b *Bench) Answer {
 				b.NewGroup(Group{Replicas: 1})
 				got := b.Get(0,
@@ -43,7 +43,7 @@ func viewClaims() []Claim {
 		{
 			ID:     "words",
 			Says:   "Other descriptions than that of the cluster type are in capitals, such as ALL and STARTED",
-			Source: "columns (a) 10 and (d)",
+			Source: noSource,
 			Try: func(b *Bench) Answer {
 				b.NewGroup(Group{Replicas: 1})
 				readers := b.Get(0, "SELECT secondary_role_allow_connections_desc FROM sys.availability_replicas")
@@ -55,7 +55,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "rows-on-secondary",
 			Says:    "Does a secondary show the roles of other replicas?",
-			Source:  "field guide, open point 10",
+			Source:  "FG 11 no. 10",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "no", Setting: "AllReplicaRowsOnSecondary=false"},
@@ -72,7 +72,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "own-connection",
 			Says:    "What is connected_state in a replica's own row?",
-			Source:  "columns (c) 10",
+			Source:  noSource,
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "1", Setting: "OwnConnectionUnknown=false"},
@@ -85,7 +85,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "unknown-primary",
 			Says:    "A secondary whose primary has died names none: primary_replica is NULL or empty",
-			Source:  "columns (b) and (c) 12",
+			Source:  noSource,
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				b.NewGroup(Group{Databases: 1})
@@ -102,7 +102,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "resolving-databases",
 			Says:    "How do databases of a replica read that has no role after a restart?",
-			Source:  "field guide, open point 20",
+			Source:  "FG 11 no. 20",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "RECOVERY_PENDING", Setting: "ResolvingDatabasesRestoring=false"},
@@ -119,7 +119,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "fresh-primary",
 			Says:    "Do databases of a new primary read RECOVERY_PENDING for a moment?",
-			Source:  "columns (a) 8",
+			Source:  "https://github.com/microsoft/mssql-server-ha/blob/HEAD/go/src/mssqlcommon/lib.go",
 			Servers: 3,
 			Env:     []string{"MSSQLSIM_TIMINGS=Recovery=2s"},
 			Readings: []Choice{
@@ -146,7 +146,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "removed-copy",
 			Says:    "How does a copy read on a secondary after REMOVE DATABASE?",
-			Source:  "real servers (a) 9",
+			Source:  "https://github.com/radix29/gossms",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "ONLINE", Setting: "RemovedRestoring=false"},
@@ -187,7 +187,7 @@ func viewClaims() []Claim {
 		{
 			ID:     "names-collate",
 			Says:   "Names of databases are compared as the server's collation says: case does not count by default",
-			Source: "columns (a) 3",
+			Source: "FG 13",
 			Try: func(b *Bench) Answer {
 				db := b.NewDatabase(0)
 				found := b.Get(0, tsql.SpelledName(strings.ToUpper(db)))
@@ -199,7 +199,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "suspended-lag",
 			Says:    "What is secondary_lag_seconds of a suspended copy?",
-			Source:  "columns (a) 4",
+			Source:  "https://github.com/erikdarlingdata/PerformanceMonitor/pull/1707",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "0", Setting: ""},
@@ -225,7 +225,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "disconnected-queue",
 			Says:    "The queues of a copy that is not connected are NULL",
-			Source:  "columns (c) 4; real servers (d)",
+			Source:  "https://github.com/DocteurAtomic/sqlserver-hadr",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -240,7 +240,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "primary-hardened",
 			Says:    "Does last_hardened_lsn of a primary run ahead of a suspended copy?",
-			Source:  "real servers (b)",
+			Source:  hadrLab + "demos/module_04/03-suspend.sh",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "HardenedIsLeast=false"},
@@ -265,7 +265,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "seeding-rows",
 			Says:    "Does a promotion leave rows without an end in sys.dm_hadr_automatic_seeding?",
-			Source:  "columns (a) 6; real servers (a) 2 and (e) 5",
+			Source:  hadrLab + "setup/ag-failover.sh",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "SeedingChecksEnd=false"},
@@ -286,7 +286,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "none-copies",
 			Says:    "With CLUSTER_TYPE = NONE, does sys.dm_hadr_database_replica_cluster_states show copies?",
-			Source:  "columns (a) 2",
+			Source:  "Microsoft's notes on CU10 of SQL Server 2022, known issues",
 			Servers: 2,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "HidesCopies=false"},
@@ -305,7 +305,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "force-holds",
 			Says:    "After FORCE, which server calls the other copies suspended?",
-			Source:  "real servers 1.1 no. 12",
+			Source:  evariops + "docs/architecture/availability.md",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "their own", Setting: "HeldAfterForce=false"},
@@ -338,7 +338,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "force-remembered",
 			Says:    "Is a copy that has missed a FORCE suspended, if the primary's last promotion was a FAILOVER?",
-			Source:  "field guide 4.9",
+			Source:  "FG 4.9",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "OnlyForceSuspends=false"},
@@ -378,7 +378,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "fork-by-force",
 			Says:    "FORCE changes a database's recovery_fork_guid, and FAILOVER does not",
-			Source:  "field guide 4.9",
+			Source:  "FG 4.9",
 			Servers: 3,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Databases: 1})
@@ -395,7 +395,7 @@ func viewClaims() []Claim {
 		{
 			ID:       "offline-hears",
 			Says:     "Does a secondary that was taken OFFLINE receive the configuration of the next promotion?",
-			Source:   "safety fact 2",
+			Source:   noSource,
 			Servers:  3,
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
@@ -421,7 +421,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "idle-copy",
 			Says:    "Does the copy of an idle database become SYNCHRONIZED after its server has restarted?",
-			Source:  "real servers (a) 6",
+			Source:  hadrLab + "setup/lib.sh",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "yes", Setting: "IdleStaysSynchronizing=false"},
@@ -465,7 +465,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "add-under-rule",
 			Says:    "What does ADD DATABASE say where the commit rule wants a secondary and none has a copy yet?",
-			Source:  "real servers 1.1 no. 2",
+			Source:  docsPage + "*MSSQLSERVER_988*",
 			Servers: 3,
 			Readings: []Choice{
 				{Reading: "accepted", Setting: "AddIs988=false"},
@@ -486,7 +486,7 @@ func viewClaims() []Claim {
 			ID: "join-without-link",
 			Says: "JOIN is refused for a moment, not for good, while no link to the primary is up (35250, " +
 				"41158 or 41160)",
-			Source:  "dry run F2",
+			Source:  "https://github.com/youyuanwu/kuberic-mssql",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
@@ -510,7 +510,7 @@ func viewClaims() []Claim {
 		{
 			ID:     "batch-goes-on",
 			Says:   "A batch continues after a refused change of the write lease",
-			Source: "columns (a) 5; dry run Q5",
+			Source: "FG 13",
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 1})
 				login := b.UniqueName("after")
@@ -530,7 +530,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "name-in-the-way",
 			Says:    "A database of the same name on a secondary is in the way of seeding, and is left alone",
-			Source:  "field guide 2, row 71; real servers 1.1 no. 10",
+			Source:  evariops + "docs/failure-modes.md",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2})
@@ -549,7 +549,7 @@ func viewClaims() []Claim {
 		{
 			ID:      "none-restart",
 			Says:    "With CLUSTER_TYPE = NONE a primary comes back from a crash as PRIMARY",
-			Source:  "real servers (c)",
+			Source:  "FG 4.1",
 			Servers: 2,
 			Try: func(b *Bench) Answer {
 				group := b.NewGroup(Group{Replicas: 2, Databases: 1, ClusterTypeNone: true})
@@ -562,7 +562,7 @@ func viewClaims() []Claim {
 		{
 			ID:     "volume",
 			Says:   "master and the error log lie on the volume where the image puts them",
-			Source: "field guide §7",
+			Source: "FG 7.8",
 			Try: func(b *Bench) Answer {
 				data, err := b.Servers[0].Files(b.ctx, "data")
 				b.Must("list data", err)

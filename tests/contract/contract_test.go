@@ -99,7 +99,9 @@ func TestContract(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	t.Log(subject.Name())
+	// Hundreds of lines lie between the first line and the verdict.
+	t.Log(subject.headline())
+	t.Cleanup(func() { t.Log(subject.headline()) })
 
 	defaults, err := readings.Of(readings.Seen(), subject.Major())
 	if err != nil {

@@ -1,5 +1,5 @@
-// Package contract tests claims about SQL Server, on the simulator and on real servers alike. The results are in
-// docs/contributing/sqlserver-claims.md, and docs/contributing/contract.md explains how to run them.
+// Package contract tests claims about SQL Server, on the simulator and on real servers alike.
+// docs/contributing/contract.md explains how to run them.
 //
 // A [Claim] is a fact or a question, with its source and an experiment. [Topics] lists all of them; they are in the
 // files claims_*.go. The experiment gets a [Bench], which has up to three servers, numbered from 0. The first argument

@@ -108,6 +108,10 @@ func LabFromEnv() (Lab, error) {
 		return nil, fmt.Errorf("LAB=%s needs SQLSERVER_IMAGE, such as mcr.microsoft.com/mssql/server:2025-latest", lab)
 	}
 
+	if lab == "sim" && image != "" {
+		return nil, fmt.Errorf("LAB=sim runs the simulator, and not %s: leave out LAB or SQLSERVER_IMAGE", image)
+	}
+
 	if lab != "sim" && os.Getenv("ACCEPT_EULA") != "Y" {
 		return nil, fmt.Errorf("%s starts only if you accept Microsoft's license terms "+
 			"(https://go.microsoft.com/fwlink/?LinkId=746388): add ACCEPT_EULA=Y", image)

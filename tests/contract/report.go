@@ -61,11 +61,15 @@ func writeJSON(name string, v any) error {
 		return err
 	}
 
+	return writeFile(name, append(text, '\n'))
+}
+
+func writeFile(name string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		return err
 	}
 
-	return os.WriteFile(name, append(text, '\n'), 0o644)
+	return os.WriteFile(name, content, 0o644)
 }
 
 // LoadResults reads the stored results. Those of real servers come first, and each kind is sorted by version.
@@ -103,22 +107,13 @@ func LoadResults(dir string) ([]*Result, error) {
 
 const preface = `# What is known about SQL Server
 
-Claims that this project relies on, and questions that have no public answer. Behind each stands a test that speaks to a
-server as its clients do; ` + "`make contract`" + ` runs them and writes this page.
-
 %s
 
-If you have Microsoft's image, find out what differs, on any machine with Docker or Podman and 8 GB of memory:
-
-` + "```sh" + `
-make contract SQLSERVER_IMAGE=mcr.microsoft.com/mssql/server:2025-latest ACCEPT_EULA=Y   # one claim after the other, the most important first
-make smoke SQLSERVER_IMAGE=mcr.microsoft.com/mssql/server:2025-latest ACCEPT_EULA=Y      # the whole product, on kind
-` + "```" + `
-
-[How claims are written](contract.md) · [Facts that the code relies on, with their sources](sqlserver-facts.md)
+These are claims that this project relies on, and questions that have no public answer. Behind each stands a test that
+speaks to a server as its clients do.
 `
 
-// Document returns the text of docs/contributing/sqlserver-claims.md.
+// Document returns the page with the answers of all servers to all claims.
 func Document(topics []Topic, results []*Result) string {
 	var b strings.Builder
 
@@ -146,7 +141,7 @@ func Document(topics []Topic, results []*Result) string {
 
 		for _, c := range t.Claims {
 			for i, row := range groupByAnswer(c.ID, results) {
-				says := escapeCell(c.Says)
+				says := "`" + c.ID + "`: " + escapeCell(c.Says)
 				if i > 0 {
 					says = ""
 				}
@@ -263,7 +258,7 @@ func ReadingsOf(topics []Topic, r *Result) (*readings.File, error) {
 const (
 	resultsDir  = "tests/contract/results"
 	readingsDir = "tests/mssqlsim/readings"
-	factsPage   = "docs/contributing/sqlserver-claims.md"
+	claimsPage  = "bin/contract/claims.md"
 )
 
 // Publish saves a result and rewrites the page of claims. The answers of a real server also become the simulator's
@@ -279,7 +274,7 @@ func Publish(root string, topics []Topic, r *Result) error {
 		return err
 	}
 
-	if err := os.WriteFile(filepath.Join(root, factsPage), []byte(Document(topics, all)), 0o644); err != nil {
+	if err := writeFile(filepath.Join(root, claimsPage), []byte(Document(topics, all))); err != nil {
 		return err
 	}
 

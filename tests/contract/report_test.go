@@ -3,9 +3,9 @@
 package contract
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -44,10 +44,6 @@ func TestReadings_ComeOnlyFromRealServers(t *testing.T) {
 	t.Parallel()
 
 	root := t.TempDir()
-	if err := os.MkdirAll(filepath.Join(root, filepath.Dir(factsPage)), 0o755); err != nil {
-		t.Fatal(err)
-	}
-
 	topics := []Topic{{
 		Name: "Leases",
 		Claims: []Claim{
@@ -167,8 +163,8 @@ func TestDocument_SaysWhoAnsweredWhat(t *testing.T) {
 		return Document(questions(), all)
 	}
 	if d := document(); !strings.Contains(d, "No claim has been tried on Microsoft's server") ||
-		!strings.Contains(d, `| Is it \| so? | yes |  | simulator 2019, 2022 |`) ||
-		!strings.Contains(d, "| Or so? | not tried |  |  |") {
+		!strings.Contains(d, `: Is it \| so? | yes |  | simulator 2019, 2022 |`) ||
+		!strings.Contains(d, "| `b`: Or so? | not tried |  |  |") {
 		t.Error(d)
 	}
 
@@ -181,38 +177,18 @@ func TestDocument_SaysWhoAnsweredWhat(t *testing.T) {
 
 	if d := document(); strings.Contains(d, "No claim has been tried") ||
 		!strings.Contains(d,
-			"| That holds | **does not hold** | error 2 | 2022 (16.0.4165.4) |\n"+
+			"| `d`: That holds | **does not hold** | error 2 | 2022 (16.0.4165.4) |\n"+
 				"|  | holds | error 1 | simulator 2019, 2022 |") {
 		t.Error(d)
 	}
 }
 
-var update = flag.Bool("update", false, "write the page of claims again from the results")
-
-// TestDocument_IsWhatTheResultsSay: the page in docs holds the results of make contract and nothing else.
-func TestDocument_IsWhatTheResultsSay(t *testing.T) {
+func TestResults_HaveEveryClaim(t *testing.T) {
 	t.Parallel()
 
 	results, err := LoadResults("results")
 	if err != nil {
 		t.Fatal(err)
-	}
-
-	file, want := filepath.Join("../..", factsPage), Document(Topics(), results)
-	if *update {
-		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	page, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	if string(page) != want {
-		t.Errorf("%s is not what the results say: run make golden, or make contract after a change of claims",
-			factsPage)
 	}
 
 	for _, topic := range Topics() {
@@ -222,6 +198,38 @@ func TestDocument_IsWhatTheResultsSay(t *testing.T) {
 			}) {
 				t.Errorf("%s was tried on no server: run make contract", c.ID)
 			}
+		}
+	}
+}
+
+// openSource matches what a reader can open. The tests of tests/repo/docs check that our own sections and pages exist.
+var openSource = regexp.MustCompile(`^(FG \d[\d.]*( no\. \d+)?$|docs/\S+\.md|https://|Microsoft\b|` + noSource + `$)`)
+
+// canBeFollowed reports whether each part of a source can be opened. Those after the first can also name an assumption.
+func canBeFollowed(source string) bool {
+	for i, part := range strings.Split(source, "; ") {
+		namesAssumption := i > 0 && strings.HasSuffix(part, " is assumed")
+		if !openSource.MatchString(part) && !namesAssumption {
+			return false
+		}
+	}
+
+	return true
+}
+
+func TestCanBeFollowed(t *testing.T) {
+	t.Parallel()
+
+	for source, want := range map[string]bool{
+		"FG 4.7; https://example.com/report":       true,
+		"Microsoft, BACKUP; the number is assumed": true,
+		"":                      false,
+		"my notes, row 33":      false,
+		"FG 4.7; my notes":      false,
+		"the number is assumed": false,
+	} {
+		if got := canBeFollowed(source); got != want {
+			t.Errorf("%q: got %v", source, got)
 		}
 	}
 }
@@ -237,8 +245,8 @@ func TestClaims_HaveNamesAndSources(t *testing.T) {
 				t.Errorf("claim %v is listed twice", c.ID)
 			case c.Says == "":
 				t.Errorf("claim %v says nothing", c.ID)
-			case c.Source == "":
-				t.Errorf("claim %v has no source", c.ID)
+			case !canBeFollowed(c.Source):
+				t.Errorf("claim %v has the source %q, which a reader cannot open", c.ID, c.Source)
 			case c.serverCount() > sharedBenchSize:
 				t.Errorf("claim %v needs %v servers, more than a site has", c.ID, c.serverCount())
 			}

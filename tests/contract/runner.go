@@ -180,6 +180,15 @@ func (s Subject) Name() string {
 	return s.releaseYear() + " (" + s.Version + ")"
 }
 
+// headline says what a run of the claims is about.
+func (s Subject) headline() string {
+	if s.Simulated {
+		return "Claims on the SIMULATED SQL Server " + s.releaseYear() + "; a pass proves nothing about SQL Server"
+	}
+
+	return "Claims on SQL Server " + s.Name() + ", " + s.Edition
+}
+
 func (s Subject) releaseYear() string {
 	if y, ok := map[int]string{14: "2017", 15: "2019", 16: "2022", 17: "2025"}[s.Major()]; ok {
 		return y

@@ -125,7 +125,7 @@ type ManualPromotion struct {
 	// number, it has acknowledged nothing that this replica lacks.
 	SequenceBefore int64 `json:"before,omitempty"`
 	// OrderIsUnknown is true if the sequence number cannot distinguish this promotion from a change that the last
-	// primary made to its own configuration (field guide §11 no. 8).
+	// primary made to its own configuration (FG 11 no. 8).
 	OrderIsUnknown bool `json:"unordered,omitempty"`
 }
 

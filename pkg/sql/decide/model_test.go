@@ -139,11 +139,11 @@ type world struct {
 	promotions int
 	writes     bool
 	refuseAll  bool // every FAILOVER answers 41142
-	// promoteAlone: a promotion is no configuration commit to a majority (safety fact 2 false).
+	// promoteAlone: a promotion is no configuration commit to a majority.
 	promoteAlone bool
 	// oldQuorum: ALTER … TO_COMMIT = 0 needs the quorum of the value that it replaces (FG 11 no. 34).
 	oldQuorum bool
-	// flat: a promotion raises the sequence number by one, like any other commit (safety fact 9 false).
+	// flat: a promotion raises the sequence number by one, like any other commit.
 	flat bool
 	// joinResolving: after JOIN the role is RESOLVING (FG 11 no. 33).
 	joinResolving bool

@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// A removal is one schedule of the safety review, run with a rule switched off: the
+// A removal is one schedule, run with a rule switched off: the
 // violation that the rule prevents must appear, and must not when the rule is on. The
 // other lock is off in both runs where it would hide the rule.
 type removal struct {

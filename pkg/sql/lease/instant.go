@@ -15,7 +15,7 @@ type Instant struct {
 }
 
 // A larger jump of the wall clock against the monotonic clock invalidates every proof of authority (R6), because
-// SQL Server's write lease and SYSUTCDATETIME may run on the wall clock (FG 11, safety fact 4).
+// SQL Server's write lease and SYSUTCDATETIME may run on the wall clock; no source says which clock they use.
 const (
 	maxBackwardJump = 500 * time.Millisecond
 	maxForwardJump  = time.Second

@@ -228,10 +228,10 @@ type Readings struct {
 	SeedingNamesServer bool
 
 	// AckBeforeDropCommitted means that a lost secondary is no longer waited for from the moment of loss, before the
-	// configuration commit that drops it (safety fact 1 false).
+	// configuration commit that drops it.
 	AckBeforeDropCommitted bool
 	// PersistedCountsAsCommitted means that a new primary treats the configuration that it has persisted as committed
-	// and acknowledges under it at once (safety fact 1 false, second half).
+	// and acknowledges under it at once.
 	PersistedCountsAsCommitted bool
 	// PromotionWithoutQuorum means that the promotion's own configuration commit needs no majority (fact 2 false).
 	PromotionWithoutQuorum bool
@@ -272,7 +272,7 @@ type Readings struct {
 	// which compares with capitals, makes no group, so that tests with that release set it.
 	ClusterTypeInCapitals bool
 	// NewerCopyOnline means that a copy on a newer major version than the primary's shows ONLINE, not RECOVERING. It
-	// cannot be read either way (field guide 2, §20.1).
+	// cannot be read either way (FG 7.10).
 	NewerCopyOnline bool
 	// OlderCopySuspends means that a copy on an older major version than the primary's is suspended, and needs RESUME
 	// after its upgrade. Otherwise it is NOT SYNCHRONIZING until then (the same place).

@@ -2,7 +2,7 @@ package engine
 
 import "cmp"
 
-// Replicas of different major versions (field guide 2, §20.1). The databases of a group have the format of the newest
+// Replicas of different major versions (FG 7.10). The databases of a group have the format of the newest
 // major version that has been its primary.
 
 // These are the major versions of SQL Server.

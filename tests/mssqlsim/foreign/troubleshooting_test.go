@@ -51,7 +51,7 @@ func troubleshooting() []struct {
 			number: 0,
 		},
 		{
-			// These columns belong to another view (field guide §3.8); the product refuses them too.
+			// These columns belong to another view (FG 3.8); the product refuses them too.
 			name: "seeding progress",
 			sql: `SELECT r.replica_server_name, das.current_state,
           das.transferred_size_bytes

@@ -26,7 +26,7 @@ type SimulatorFiles struct {
 	Tar      string // static linux binary of tests/mssqlsim/image/cmd/tar, for an image without BusyBox
 }
 
-// Simulator is an image with the layout of Microsoft's (field guide §7.1): the two
+// Simulator is an image with the layout of Microsoft's (FG 7.1): the two
 // binaries at the same paths, the user mssql (10001) by name, /var/opt/mssql writable
 // for its group, no tools in PATH, and a shell. As the real one, sqlservr has a file
 // capability: a container that may not have it cannot execute the file. There is no

@@ -33,8 +33,8 @@ type Group struct {
 const endpointName = "hadr_endpoint"
 
 // MakeGroup makes an availability group out of fresh instances by T-SQL alone: master
-// keys, certificates, logins and endpoints (field guide §2.1, a certificate per replica),
-// the group on the first replica, and the others joined (§1.10). It returns when every
+// keys, certificates, logins and endpoints (FG 2.1, a certificate per replica),
+// the group on the first replica, and the others joined. It returns when every
 // database is SYNCHRONIZED on every synchronous replica.
 func MakeGroup(ctx context.Context, replicas []Replica, g Group) error {
 	if g.Name == "" {

@@ -529,7 +529,7 @@ func osError(err error) (int, string) {
 	case err == nil:
 		return 0, ""
 	case errors.As(err, &dns):
-		return 11001, fmt.Sprintf("11001(No such host is known.) %v", err) // as SQL Server shows it (field guide §1.5)
+		return 11001, fmt.Sprintf("11001(No such host is known.) %v", err) // as SQL Server shows it (FG 1.5)
 	case errors.As(err, &errno):
 		return int(errno), fmt.Sprintf("%d(%s)", int(errno), errno.Error())
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):

@@ -1,6 +1,6 @@
 // Package tds is the server side of the Tabular Data Stream protocol: TDS 7.4 with the
 // TLS handshake wrapped in PRELOGIN packets, and TDS 8.0 where TLS comes first
-// (field guide §10).
+// (FG 10).
 //
 // It knows no SQL. A [Handler] opens a [Session] for each login; the session receives
 // batches and procedure calls and answers through a [Response]. The package owns

@@ -7,7 +7,7 @@ import (
 	"io"
 )
 
-// Packet types (field guide §10.1).
+// Packet types (FG 10.1).
 const (
 	typeBatch       = 0x01
 	typeRPC         = 0x03
@@ -33,7 +33,7 @@ const (
 	defaultPacketSize = 4096
 	minPacketSize     = 512
 	// maxPacketSize is SQL Server's limit for encrypted connections: a TLS record holds
-	// at most 16 KiB (field guide §10.1).
+	// at most 16 KiB (FG 10.1).
 	maxPacketSize = 16383
 	// maxWirePacket is what a client may send in one packet whatever was negotiated.
 	maxWirePacket = 32767

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// PRELOGIN option tokens (field guide §10.2).
+// PRELOGIN option tokens (FG 10.2).
 const (
 	preVersion    = 0x00
 	preEncryption = 0x01
@@ -118,7 +118,7 @@ func preloginReply(version [4]byte, encryption byte) []byte {
 // the same so that the client can tell why.
 //
 // A client that wants only the login encrypted (off) gets full encryption: SQL Server
-// would protect the login alone, which FG §10.2 calls easy to get wrong, and every
+// would protect the login alone, which is easy to get wrong, and every
 // client accepts the stronger answer.
 func negotiateEncryption(client byte, required bool) (answer byte, tls, ok bool) {
 	switch client {

@@ -147,7 +147,7 @@ func readCall(r *reader) rpcCall {
 	return c
 }
 
-// Transaction manager requests (field guide §10.4).
+// Transaction manager requests (FG 10.4).
 const (
 	tmBegin    = 5
 	tmCommit   = 7

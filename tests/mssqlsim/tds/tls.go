@@ -19,7 +19,7 @@ import (
 const alpnTDS8 = "tds/8.0"
 
 // SelfSigned makes the certificate that SQL Server makes for itself at every start when
-// none is configured (field guide §7.5). names are the host names and
+// none is configured (FG 7.5). names are the host names and
 // addresses that it holds for.
 func SelfSigned(now time.Time, names ...string) (tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -88,7 +88,7 @@ func withoutChain(cert tls.Certificate) []tls.Certificate {
 
 // wrappedTLSConfig is for handshakes inside PRELOGIN packets. It stops at TLS 1.2 and
 // sends no session tickets: in TLS 1.3 they follow the handshake, where a client no
-// longer expects wrapped records (field guide §10.2).
+// longer expects wrapped records (FG 10.2).
 func wrappedTLSConfig(cert tls.Certificate) *tls.Config {
 	return &tls.Config{
 		Certificates:           withoutChain(cert),

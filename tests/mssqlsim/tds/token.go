@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/sqltypes"
 )
 
-// Reply tokens (field guide §10.3).
+// Reply tokens (FG 10.3).
 const (
 	tokReturnStatus = 0x79
 	tokColMetadata  = 0x81

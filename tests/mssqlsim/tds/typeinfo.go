@@ -7,7 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/sqltypes"
 )
 
-// TDS data type tokens (field guide §10.5).
+// TDS data type tokens (FG 10.5).
 const (
 	wireNull           = 0x1F
 	wireInt1           = 0x30

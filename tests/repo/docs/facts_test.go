@@ -10,6 +10,9 @@ import (
 
 const factsPage = "docs/contributing/sqlserver-facts.md"
 
+// unpublished matches a section of a document that has no address. Our own sections are cited without the sign.
+var unpublished = regexp.MustCompile(`§ ?\d+`)
+
 // TestFacts_HaveASectionForEachCitation: comments cite the page as "FG 4.7", or "FG 11 no. 9"
 // for a row of its open points.
 func TestFacts_HaveASectionForEachCitation(t *testing.T) {
@@ -40,6 +43,10 @@ func TestFacts_HaveASectionForEachCitation(t *testing.T) {
 		b, err := os.ReadFile(filepath.Join(Root, name))
 		if err != nil {
 			t.Fatal(err)
+		}
+
+		if found := unpublished.FindString(string(b)); found != "" {
+			t.Errorf("%s cites %q, which no reader can open; cite a section of %s", name, found, factsPage)
 		}
 
 		// This search is much faster than the expression's.

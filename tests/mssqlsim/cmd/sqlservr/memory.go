@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// minMemoryMB is what SQL Server needs to start (field guide §7.1).
+// minMemoryMB is what SQL Server needs to start (FG 7.1).
 const minMemoryMB = 2000
 
 // memoryMB is what the container may use: the smaller of its cgroup's limit and the

@@ -349,7 +349,7 @@ func (g *trio) run(ctx context.Context, i int, statement string) {
 	}
 }
 
-// promote makes a survivor primary by the rule of field guide §5.2: the highest sequence
+// promote makes a survivor primary by the rule of FG 5.2: the highest sequence
 // number of a majority, then the engine's own check.
 func (g *trio) promote(ctx context.Context, dead int) int {
 	g.t.Helper()

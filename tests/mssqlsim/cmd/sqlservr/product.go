@@ -43,7 +43,7 @@ func parseVersion(s string) (major int, full string) {
 	return major, s
 }
 
-// editionOfPID maps MSSQL_PID to SERVERPROPERTY('Edition') (field guide §7.2, §8). StandardDeveloper and
+// editionOfPID maps MSSQL_PID to SERVERPROPERTY('Edition') (FG 7.2 and FG 8). StandardDeveloper and
 // EnterpriseDeveloper are refused: only the entry script of Microsoft's image knows these names (FG 7.2).
 func editionOfPID(pid string, major int) (string, error) {
 	switch strings.ToLower(pid) {
@@ -78,7 +78,7 @@ func editionOfPID(pid string, major int) (string, error) {
 }
 
 // passwordProblem returns why a password is too weak or too long for sa, or "". It needs 8 to 128 characters, from
-// three of four classes (field guide §7.6).
+// three of four classes (FG 7.6).
 func passwordProblem(password string) string {
 	n := len([]rune(password))
 	var upper, lower, digit, symbol int
@@ -110,7 +110,7 @@ func passwordProblem(password string) string {
 	}
 }
 
-// maxServerName is the NetBIOS limit (field guide §7.4).
+// maxServerName is the NetBIOS limit (FG 7.4).
 const maxServerName = 15
 
 // serverName derives @@SERVERNAME from the host name: its first label, cut to 15

@@ -20,7 +20,7 @@ import (
 )
 
 // settings are what environment, mssql.conf and arguments say together. The environment
-// wins over the file (field guide §7.2).
+// wins over the file (FG 7.2).
 type settings struct {
 	root                         string
 	eulaAccepted                 bool

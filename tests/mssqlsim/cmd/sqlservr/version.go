@@ -34,8 +34,7 @@ func (s *settings) fullVersion() string {
 	return engine.Config{Major: s.major, Version: s.version}.ProductVersion()
 }
 
-// markOpened refuses a master that a newer major version has opened, and marks it as opened by this build
-// (field guide 2, §20.2).
+// markOpened refuses a master that a newer major version has opened, and marks it as opened by this build.
 func (m *masterFile) markOpened(s *settings, isFirstStart bool) error {
 	if m.Opened == s.fullVersion() {
 		return nil

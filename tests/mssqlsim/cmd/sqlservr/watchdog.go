@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/readings"
 )
 
-// SQL Server runs as two processes: a watchdog, and a child that serves (field guide §7.1). The child outlives a killed
+// SQL Server runs as two processes: a watchdog, and a child that serves (FG 7.1). The child outlives a killed
 // watchdog. These variables make the simulator do the same.
 const (
 	watchdogVariable = "MSSQLSIM_WATCHDOG"
