@@ -19,6 +19,11 @@ CONTROLLER_GEN := go tool -modfile=tools.mod controller-gen
 GOLANGCI_VERSION := v2.15.0
 export KUBECTL_MSSQL_CACHE := $(CACHE)
 
+# Only Microsoft's image has license terms, so a command that accepts them is not meant for the simulator.
+ifeq ($(origin ACCEPT_EULA)/$(strip $(SQLSERVER_IMAGE)),command line/)
+$(error ACCEPT_EULA is given without SQLSERVER_IMAGE, so the simulated SQL Server would run. Add SQLSERVER_IMAGE=IMAGE, or leave out ACCEPT_EULA)
+endif
+
 ##@ Everyday
 .PHONY: help
 help: ## List the targets
@@ -64,9 +69,10 @@ SANDBOX = tests/support/sandbox/run.sh '$(LDFLAGS)'
 demo: ## The operator and a group of three replicas with backups (CLUSTER=local|kind|current, SQLSERVER_IMAGE=… ACCEPT_EULA=Y): docs/getting-started.md
 	@$(SANDBOX) demo up
 
-.PHONY: walkthrough
-walkthrough: deps ## Run every command of docs/walkthrough.md on a local cluster and record its output
-	@tests/demo/walkthrough.sh docs/walkthrough.md
+.PHONY: quick-start
+quick-start: ## Run the commands of docs/getting-started.md on a new local demo, and write their output into that page
+	$(MAKE) demo-down CLUSTER=local
+	tests/demo/quick-start.sh
 
 .PHONY: recording
 recording: ## Start a new local demo, record the README's failover on it, and take the picture of the dashboard (needs micromamba and Chromium)
@@ -133,11 +139,11 @@ test-real-data: ## Backups recorded on real servers, through the import's reader
 	KUBECTL_MSSQL_REAL_DATA="$$(CDPATH= cd -P "$(DIR)" && pwd)" $(GOTEST) -count=1 -v -run '^TestRealData$$' ./pkg/instance/restore/imports
 
 .PHONY: contract
-contract: ## What is claimed about SQL Server, tried on the simulator or on SQLSERVER_IMAGE (LAB=sim|docker|cluster): docs/contributing/sqlserver-claims.md
+contract: ## What is claimed about SQL Server, tried on the simulator or on SQLSERVER_IMAGE (LAB=sim|docker|cluster): docs/contributing/contract.md
 	CONTRACT_WRITE=1 CONTRACT_ANSWERS='$(abspath $(BIN))/contract' $(GOTEST) -count=1 -timeout 3h -v -run '^TestContract$$' ./tests/contract
 
 .PHONY: smoke
-smoke: ## The whole product, step by step, with one file for a bug report (CLUSTER=kind|current|local, SQLSERVER_IMAGE=… ACCEPT_EULA=Y): docs/getting-started.md
+smoke: ## The whole product, step by step, with one file for a bug report (CLUSTER=kind|current|local, SQLSERVER_IMAGE=… ACCEPT_EULA=Y): docs/reference/tested.md
 	@$(SANDBOX) smoke up
 
 .PHONY: smoke-down
@@ -176,7 +182,7 @@ e2e-import: cluster-deps image ## Imports from files and stores, cutovers, a sta
 e2e-see: test-deps build image ## Metrics, alerts and Grafana's queries in a real Prometheus, and the dashboard in a browser (about fifteen minutes; PART=Prometheus runs one)
 e2e-directory: directory-deps image ## Windows logins with tickets of a Samba domain, through failovers, new keytabs and an outage of the directory (about five minutes)
 e2e-upgrade: deps image ## From each release to the present build and back under a writing client (about twenty minutes)
-e2e-deploy: deps image ## From go install, a .deb and a checkout to a running group, through a registry that asks for a password (about half an hour; PART=_Deb runs one)
+e2e-deploy: deps image ## From the README, go install and a .deb to a running group, through a registry that asks for a password (about half an hour; PART=_Deb runs one)
 e2e-demo: deps image ## make demo and make smoke with CLUSTER=current, as a user who is not root (about twenty minutes)
 
 REST ?= 10m
@@ -249,7 +255,6 @@ chart-test: ## The chart with Helm 3 and 4 from conda-forge (or with KUBECTL_MSS
 
 .PHONY: golden
 golden: ## Rewrite golden files; read the diff
-	$(GOTEST) ./tests/contract -run TestDocument_IsWhatTheResultsSay -args -update
 	$(GOTEST) ./cmd/generate/runbook ./pkg/sql/tsql ./pkg/controller/desired ./pkg/controller/status/requests ./pkg/cli/cmd/status ./pkg/cli/cmd/check ./tests/support/cluster -args -update
 	$(GOTEST) ./pkg/sql/decide ./tests/mssqlsim/tsql ./pkg/cli/cmd/report/scenario -run 'TestScenarios|TestCaptured|Script' -args -rewrite
 	KUBECTL_MSSQL_LEVEL=slow $(GOTEST) ./tests/simulation -run TestSlow_StatusPassesTheExam -args -update

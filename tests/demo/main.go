@@ -39,7 +39,7 @@ func up(ctx context.Context, s *sandbox.Sandbox) error {
 
 	d := demo{s}
 	begin := time.Now()
-	fmt.Printf("Demo with %s; docs/getting-started.md shows the other clusters and servers.\n", s.Describe())
+	fmt.Printf("Demo with %s; docs/contributing/trying.md shows the other clusters and servers.\n", s.Describe())
 
 	for _, step := range []struct {
 		title string

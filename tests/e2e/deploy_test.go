@@ -55,11 +55,23 @@ func beginDeploy(t *testing.T) (u *user, step func(name string, f func(t *testin
 	}
 }
 
-// The commands of the README lead to a running group. The plugin has cgo, so it compiles the image's program.
+// The commands of the README lead from a checkout to a running group, without a download of the project's own module.
+func TestDeploy_Readme(t *testing.T) {
+	u, _ := beginDeploy(t)
+	u.login(t, registryPassword)
+	u.inCheckout(t, `PATH="$home/tools:$PATH" && export GOPROXY=off && `+strings.Join(u.readme(t), " && "))
+
+	u.script = u.write(t, "built", `home=$(dirname "$0"); export PATH="$home/checkout/bin:$home/tools:$PATH"; eval "$1"`)
+	u.sh(t, awaitHealthy).must(t, 0)
+	u.removeEverything(t)
+}
+
+// A plugin from go install has cgo, so it downloads its source and compiles the image's program.
 func TestDeploy_GoInstall(t *testing.T) {
+	const goInstall = "go install " + version.Module + "/cmd/kubectl-mssql@latest"
+
 	u, step := beginDeploy(t)
-	readme := u.readme(t)
-	goInstall, install, createGroup := readme[0], readme[1], readme[2]
+	install, createGroup := u.readmeWithoutCheckout(t)
 	host, _, _ := strings.Cut(u.registry, ":")
 	closed := host + ":1/team" // nothing listens there
 
@@ -128,8 +140,7 @@ func TestDeploy_GoInstall(t *testing.T) {
 // The plugin of a .deb puts itself into the image, on a machine without Go.
 func TestDeploy_Deb(t *testing.T) {
 	u, step := beginDeploy(t)
-	readme := u.readme(t)
-	install, createGroup := readme[1], readme[2]
+	install, createGroup := u.readmeWithoutCheckout(t)
 	u.login(t, registryPassword)
 
 	step("it installs, and a group fails over with every row", func(t *testing.T) {
@@ -363,6 +374,14 @@ func (u *user) readme(t *testing.T) []string {
 	}
 
 	return lines
+}
+
+// readmeWithoutCheckout returns the README's commands for a user who has the plugin from elsewhere.
+func (u *user) readmeWithoutCheckout(t *testing.T) (install, createGroup string) {
+	t.Helper()
+	lines := u.readme(t)
+
+	return strings.Replace(lines[1], " --build-from .", "", 1), lines[2]
 }
 
 // inCheckout runs a line that must succeed in the checkout, with this machine's own settings of Go.

@@ -4,6 +4,7 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -70,6 +71,8 @@ func run(m *testing.M) (code int, err error) {
 		return 1, fmt.Errorf("%s starts only if you accept Microsoft's license terms "+
 			"(https://go.microsoft.com/fwlink/?LinkId=746388): add ACCEPT_EULA=Y", name)
 	}
+
+	fmt.Println("End-to-end tests with", cmp.Or(os.Getenv("SQLSERVER_IMAGE"), "the SIMULATED SQL Server"))
 
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Minute)

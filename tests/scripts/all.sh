@@ -65,7 +65,7 @@ run() {
 
 print_table() {
   local suite attempts
-  printf '\nResults for %s; logs are in %s\n' "$commit" "$results"
+  printf '\nResults for %s with the SIMULATED SQL Server; logs are in %s\n' "$commit" "$results"
   printf '%-7s %-7s %7s  %s\n' first last elapsed suite
 
   while read -r suite; do

@@ -39,6 +39,8 @@ func up(ctx context.Context, s *sandbox.Sandbox) (err error) {
 
 	r.report.title = fmt.Sprintf("Smoke test of kubectl-mssql %s (%s) with %s on CLUSTER=%s",
 		version.Get().Version, version.Get().Commit, s.Describe(), s.Mode)
+	fmt.Println(r.report.title)
+
 	if err := s.Agree(ctx); err != nil {
 		return err
 	}

@@ -337,3 +337,38 @@ func TestMake_TargetsOfThePagesExist(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+// A user runs these targets to learn what a real server does, and without an image they run the simulator.
+func TestMake_TestsForUsersNameAnImage(t *testing.T) {
+	t.Parallel()
+
+	for name, page := range manual(t) {
+		if !isForUsers(name) {
+			continue
+		}
+
+		for _, c := range calls(page, "make") {
+			asksServer := slices.Contains(c.args, "smoke") || slices.Contains(c.args, "contract")
+			if asksServer && !strings.Contains(strings.Join(c.args, " "), "SQLSERVER_IMAGE=") {
+				t.Errorf("%s:%d: make %s would run the simulator", name, c.line, strings.Join(c.args, " "))
+			}
+		}
+	}
+}
+
+func isForUsers(page string) bool {
+	return !regexp.MustCompile(`^(docs/(contributing|internals)/|tests/|\.|CONTRIBUTING|SECURITY)`).MatchString(page)
+}
+
+// No repository is published, so a command that downloads this project fails.
+func TestCommands_OfThePagesDownloadNoSourceOfOurs(t *testing.T) {
+	t.Parallel()
+
+	download := regexp.MustCompile(`(git clone|go install|go run|curl|wget) .*github.com/kubectl-mssql/`)
+
+	for name, page := range manual(t) {
+		if found := download.FindString(page); found != "" {
+			t.Errorf("%s: %s", name, found)
+		}
+	}
+}

@@ -27,6 +27,8 @@ func TestManifests_OfThePagesPassADryRun(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	t.Run("and equal the commands that they replace", func(t *testing.T) { checkSameAs(t, cluster) })
+
 	tried := 0
 
 	for name, page := range manual(t) {

@@ -109,3 +109,30 @@ func TestManifests_MistakesAreFound(t *testing.T) {
 		}
 	}
 }
+
+// Without these fields, a server has no memory limit, and a group completes an upgrade that cannot be undone.
+func TestManifests_OfTheTasksSetWhatCreateSets(t *testing.T) {
+	t.Parallel()
+
+	wanted := map[string][]string{
+		"SQLServerInstance":          {`\bimage:`, `limits: \{memory:`},
+		"SQLServerAvailabilityGroup": {`\bimage:`, `limits: \{memory:`, `majorVersion: Manual`},
+	}
+
+	for name, page := range manual(t) {
+		if name != "README.md" && !strings.HasPrefix(name, "docs/tasks/") {
+			continue
+		}
+
+		for _, manifest := range completeManifests(page) {
+			for kind, fields := range wanted {
+				for _, field := range fields {
+					isKind := strings.Contains(manifest.text, "\nkind: "+kind+"\n")
+					if isKind && !regexp.MustCompile(field).MatchString(manifest.text) {
+						t.Errorf("%s:%d: the manifest lacks %s", name, manifest.line, field)
+					}
+				}
+			}
+		}
+	}
+}

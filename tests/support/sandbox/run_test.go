@@ -42,6 +42,12 @@ func TestMake_SaysWhichLineCanRun(t *testing.T) {
 			line:     "smoke CLUSTER=current SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=N",
 			want:     "add ACCEPT_EULA=Y",
 		},
+		"a misspelled image": {
+			programs: nil,
+			line:     "smoke CLUSTER=current SQL_SERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y",
+			want:     "the simulated SQL Server would run",
+		},
+		"claims without an image": {programs: nil, line: "contract ACCEPT_EULA=Y", want: "without SQLSERVER_IMAGE"},
 		"all is well": {
 			programs: nil,
 			line:     "demo CLUSTER=current SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y",
