@@ -13,9 +13,9 @@ func certificateEntries() []Entry {
 			Title: "A certificate expires within 30 days",
 			Summary: "The message names the certificate that expires first. Once it has expired, open connections " +
 				"stay, but new ones fail. If it is the server's TLS (TDS) certificate or its CA, clients cannot " +
-				"connect. If it is an endpoint certificate, replicas cannot connect to each other. If it is that of " +
-				"an instance manager, the operator cannot reach that pod. The operator renews its own certificates " +
-				"in time, unless it is paused.",
+				"connect. If it is an endpoint certificate, replicas cannot connect to each other. If it is an " +
+				"instance manager's certificate, the operator cannot reach that pod. The operator renews its own " +
+				"certificates in time, unless it is paused.",
 			Steps: []Step{
 				byHand("If the certificate or its CA is your own, put a renewed one into the Secret that spec.tls "+
 					"names",
@@ -28,9 +28,11 @@ func certificateEntries() []Entry {
 			Do: []string{
 				"If a renewed TDS certificate is not loaded 7 days before the expiry, the operator restarts the " +
 					"servers by itself.",
-				"For an endpoint certificate, bring back the replica that the rotation is waiting for.",
-				"For the previous CA, give all clients the ca.crt in ConfigMap NAME-ca. Then end the warning: " +
-					"kubectl annotate secret NAME-ca kubectl-mssql.io/previous-expiry-",
+				"If an endpoint certificate expires, its renewal may be waiting for a replica. Bring that replica " +
+					"back.",
+				"If the previous CA expires, clients that still trust only that CA will fail. Give all clients the " +
+					"new ca.crt in ConfigMap NAME-ca. Then end the warning: kubectl annotate secret NAME-ca " +
+					"kubectl-mssql.io/previous-expiry-",
 				"If the resource is paused: kubectl mssql resume NAME",
 			},
 			Meaning: Meaning{
@@ -42,9 +44,10 @@ func certificateEntries() []Entry {
 			Code:  "MSSQL3171",
 			Name:  "CertificateRotationFailed",
 			Title: "An endpoint certificate was not replaced",
-			Summary: "The operator could not replace the certificate of a mirroring endpoint. " +
-				"Either SQL Server refused a statement, or a replica could not connect with the new certificate and " +
-				"went back to the old one. No data is at risk. The operator tries again every hour.",
+			Summary: "The operator could not replace the certificate of a mirroring endpoint, through which the " +
+				"replicas connect to each other. Either SQL Server refused a statement, or a replica could not " +
+				"connect with the new certificate and went back to the old one. No data is at risk. The operator " +
+				"tries again every hour.",
 			Steps: []Step{
 				look("Look for refused statements and failed handshakes", plugin("logs", atServer)),
 				do("Remove the cause, and try again", plugin("rotate", "certificates", atServer)),
@@ -62,9 +65,9 @@ func certificateEntries() []Entry {
 			Code:  "MSSQL3172",
 			Name:  "RotatingCertificates",
 			Title: "Certificates are being rotated",
-			Summary: "The operator replaces the certificates of the mirroring endpoints, one replica at a time. " +
-				"It pauses while a replica does not replicate from the primary, unless a certificate has less than 7 " +
-				"days left.",
+			Summary: "The operator replaces the certificates with which the replicas connect to each other, one " +
+				"replica at a time. It pauses while a replica does not replicate from the primary, unless a " +
+				"certificate has less than 7 days left.",
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
 				"No action needed, unless the message names a replica that is down. Then bring that replica back.",
@@ -77,10 +80,10 @@ func certificateEntries() []Entry {
 			Code:  "MSSQL3173",
 			Name:  "CertificateRejected",
 			Title: "A server's certificate cannot be verified",
-			Summary: "The operator cannot verify the TDS certificate of a server, and so does not log in. " +
-				"The certificate has expired, has an expired or unknown issuer, or lacks the replica's name. " +
-				"The operator cannot promote or repair that replica, and clients that verify the certificate fail " +
-				"too. The replica's data is intact, so do not force a failover.",
+			Summary: "The operator cannot verify the TLS (TDS) certificate of a server, and so does not log in. The " +
+				"certificate has expired, has an expired or unknown issuer, or lacks the replica's name. The " +
+				"operator cannot promote or repair that replica, and clients that verify the certificate fail too. " +
+				"The replica's data is intact, so do not force a failover.",
 			Steps: []Step{
 				look("See whether SQL Server has loaded its certificate",
 					plugin("logs", atServer, atReplica, "--errorlog")),
@@ -91,7 +94,8 @@ func certificateEntries() []Entry {
 			Look: []string{dates},
 			Do: []string{
 				"The operator does not restart a primary that it cannot log in to, because that server may be taking " +
-					"writes. When the Secret is valid, delete its pod: kubectl delete pod REPLICA",
+					"writes. Once the Secret has a valid certificate, delete the primary's pod yourself: kubectl " +
+					"delete pod REPLICA",
 			},
 			Meaning: Meaning{
 				Impact:   ReplicaOut,

@@ -25,8 +25,8 @@ func changedLoginEntries() []Entry {
 				do("Let it in again, with ALTER LOGIN and ENABLE, or with GRANT", plugin("sql", atServer)),
 			},
 			Do: []string{
-				"If the application is to stay out, delete its SQLServerLogin. " +
-					"With deletionPolicy Retain the login stays as it is.",
+				"If the application is to stay out, delete its SQLServerLogin. With deletionPolicy Retain, the login " +
+					"in SQL Server stays as it is.",
 			},
 			Meaning: Meaning{
 				Impact:  Impaired,
@@ -38,9 +38,9 @@ func changedLoginEntries() []Entry {
 			Code:  "MSSQL3121",
 			Name:  RoleMissing,
 			Title: "Login lacks a declared role",
-			Summary: "The user of a SQLServerLogin was taken out of a role that spec.databases lists. " +
-				"The application can log in, and lacks the rights of that role. " +
-				"The operator does not undo that, because a person may have done it on purpose.",
+			Summary: "The user of a SQLServerLogin was taken out of a role that spec.databases lists. The " +
+				"application can log in, but lacks the rights of that role. The operator does not undo that, because " +
+				"a person may have done it on purpose.",
 			Steps: []Step{
 				do("Give the login its declared roles again", plugin("login", "add", atServer, atLogin)),
 				do("If it should not have the role, take that out of spec.databases",
@@ -75,8 +75,8 @@ func changedLoginEntries() []Entry {
 			Code:  "MSSQL3123",
 			Name:  SAPasswordDiffers,
 			Title: "Password of sa not in its Secret",
-			Summary: "The password of sa was changed with T-SQL, so the one in its Secret no longer works. " +
-				"The operator sets the password only when the Secret changes.",
+			Summary: "The password of the administrator login sa was changed with T-SQL, so the one in its Secret no " +
+				"longer works. The operator sets the password only when the Secret changes.",
 			Steps: []Step{
 				do("Put the present password, or a new one, into the Secret", kubectl("edit", "secret", "SECRET")),
 			},
@@ -88,9 +88,9 @@ func changedLoginEntries() []Entry {
 			Name:  RightsDenied,
 			Title: "Login is denied its declared rights",
 			Summary: "The user of a SQLServerLogin was put into db_denydatawriter or db_denydatareader, or is denied " +
-				"INSERT in the whole database or in its default schema. That overrides its declared roles, " +
-				"and its statements fail with Msg 229. " +
-				"The operator does not undo that, because a person may have done it on purpose.",
+				"INSERT in the whole database or in its default schema. A denial overrides the roles in " +
+				"spec.databases, so the application's statements fail with Msg 229. The operator does not undo that, " +
+				"because a person may have done it on purpose.",
 			Steps: []Step{
 				do("End the denial, with ALTER ROLE and DROP MEMBER, or with REVOKE INSERT", plugin("sql", atServer)),
 				do("If it is meant to last, put the roles that the login is to have into spec.databases",

@@ -10,10 +10,10 @@ func databaseEntries() []Entry {
 			Name:  "FullBackupMissing",
 			Title: "No recent full backup",
 			Summary: "The servers' backup history has no full backup of a database from the last 8 days. Backups to " +
-				"NUL do not count, nor do those in /tmp, /var/tmp or /dev/shm, which are lost with the pod. The " +
-				"backup that the operator takes when it adds a database to a group does not count either, because " +
-				"for a new database it goes to NUL. Until you take a real full backup, log and differential backups " +
-				"succeed, but cannot be restored.",
+				"NUL, which discards the data, do not count. Nor do those in /tmp, /var/tmp or /dev/shm, which are " +
+				"lost with the pod. The backup that the operator takes when it adds a database to a group does not " +
+				"count either, because for a new database it goes to NUL. Until you take a real full backup, log and " +
+				"differential backups succeed, but cannot be restored.",
 			Look: []string{
 				"See the full backups of the primary and where they went: kubectl mssql sql NAME -Q \"SELECT " +
 					"b.database_name, b.backup_finish_date, m.physical_device_name FROM msdb.dbo.backupset b JOIN " +
@@ -32,9 +32,10 @@ func databaseEntries() []Entry {
 			Code:  "MSSQL3041",
 			Name:  "BackupsUnknown",
 			Title: "Backups unknown",
-			Summary: "The operator cannot tell whether the databases are backed up. Each server records only the " +
-				"backups that were taken on it. Either the operator cannot read one server's history, or there is no " +
-				"user database yet. The message says which.",
+			Summary: "The operator cannot tell whether the databases are backed up. Either there is no user database " +
+				"yet, or the operator cannot read the backup history of one replica. It needs the history of every " +
+				"replica, because each records only the backups that were taken on it. The message says which cause " +
+				"applies.",
 			Look: []string{"kubectl mssql version"},
 			Do: []string{
 				"If the operator is older than the plugin: kubectl mssql upgrade",
@@ -49,8 +50,8 @@ func databaseEntries() []Entry {
 			Code:  "MSSQL3042",
 			Name:  "Stranded",
 			Title: "Database stranded on a secondary",
-			Summary: "A secondary has a database outside the group, and the primary has none of that name, so " +
-				"applications cannot use it. Either the database was not in the group when the primary moved, or it " +
+			Summary: "Applications cannot use a database, because it exists on a secondary, outside the group, and " +
+				"not on the primary. Either it was not in the group when another replica became the primary, or it " +
 				"was dropped and has left this copy behind. The copy of a dropped database cannot be opened (Msg 927 " +
 				"or 983).",
 			Steps: []Step{
@@ -65,11 +66,11 @@ func databaseEntries() []Entry {
 				"Look at it on the replica in the message: kubectl mssql sql NAME --replica REPLICA",
 			},
 			Do: []string{
-				"If the copy cannot be opened, recover it after the failover and before you add it: " +
-					"kubectl mssql sql NAME -Q 'RESTORE DATABASE [DATABASE] WITH RECOVERY'",
+				"If the copy cannot be opened, make its replica the primary, and recover the copy before you add it " +
+					"to the group: kubectl mssql sql NAME -Q 'RESTORE DATABASE [DATABASE] WITH RECOVERY'",
 				"If it was dropped, you can restore it instead: kubectl mssql restore NAME --database DATABASE",
-				"A group on Standard edition holds one database, and refuses a second one. " +
-					"Move that to a group of its own: kubectl mssql explain OneDatabaseOnly",
+				"A group on Standard edition holds one database, and refuses a second one. Move the second database " +
+					"to a group of its own: kubectl mssql explain OneDatabaseOnly",
 				"If you do not need it, or it is the copy of a dropped database, run DROP DATABASE on each replica " +
 					"in the message.",
 			},
@@ -82,10 +83,11 @@ func databaseEntries() []Entry {
 			Code:  "MSSQL3043",
 			Name:  "OrphanedUsers",
 			Title: "Database users without a login",
-			Summary: "A database user is tied to its login by a security identifier (SID), and the server has no " +
-				"login with that SID. This is usual after a restore from another server, or after a login was " +
-				"dropped. A login of the same name does not get the user's rights, and fails with Msg 916. " +
-				"The operator changes nothing, because you must decide which login gets those rights.",
+			Summary: "A database has a user whose login does not exist on the server. This is usual after a restore " +
+				"from another server, or after a login was dropped. SQL Server matches users to logins by a security " +
+				"identifier (SID), not by name. So a login with the same name but another SID does not get the " +
+				"user's rights, and fails with Msg 916. The operator changes nothing, because you must decide which " +
+				"login gets those rights.",
 			Steps: []Step{
 				do("Give the user's rights to a login",
 					plugin("sql", atServer, "-d", atDatabase, "-Q",
@@ -108,8 +110,9 @@ func databaseEntries() []Entry {
 			Code:  "MSSQL3044",
 			Name:  "NotChecked",
 			Title: "Condition not checked",
-			Summary: "The operator cannot check the condition now: there is no primary, the server does not respond, " +
-				"a query has failed, or the instance manager is too old. The message says which.",
+			Summary: "The operator cannot check the status condition that shows this reason. There is no primary, " +
+				"the server does not respond, a query has failed, or the instance manager is too old. The message " +
+				"says which.",
 			Steps: []Step{
 				do("Remove what keeps the operator from checking the server. To see its errors",
 					plugin("logs", atServer, "--level", "warn")),

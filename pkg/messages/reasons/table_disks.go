@@ -51,9 +51,9 @@ func diskEntries() []Entry {
 			Code:  "MSSQL1053",
 			Name:  "DatabaseNearLimit",
 			Title: "Database near the limit of Express",
-			Summary: "The data files of a database have reached 80% of the size that Express allows: " +
-				"10 GB, or 50 GB from SQL Server 2025. Free space inside the files counts too. " +
-				"At the limit, writes that need more space fail (Msg 1827 or 1105). A larger volume does not help.",
+			Summary: "The data files of a database have reached 80% of the size that the Express edition allows: 10 " +
+				"GB, or 50 GB from SQL Server 2025. Free space inside the files counts too. At the limit, writes " +
+				"that need more space fail (Msg 1827 or 1105). A larger volume does not help.",
 			Steps: []Step{
 				do("Release the free space in the files with DBCC SHRINKFILE", plugin("sql", atServer)),
 				do("If the version is older than 2025, upgrade spec.image to SQL Server 2025",
@@ -63,7 +63,7 @@ func diskEntries() []Entry {
 					inOwnSystems).
 					interrupting("clients are disconnected meanwhile"),
 			},
-			Do: []string{"To get more free space in the files, first delete data that you do not need."},
+			Do: []string{"DBCC SHRINKFILE releases only free space, so first delete data that you do not need."},
 			Meaning: Meaning{
 				Standing: Warning,
 				EndedBy:  v1alpha1.WaitsForUser,

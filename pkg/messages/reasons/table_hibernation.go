@@ -9,9 +9,10 @@ func hibernationEntries() []Entry {
 			Code:  "MSSQL0090",
 			Name:  "HibernationWaits",
 			Title: "Hibernation waits",
-			Summary: "A hibernation was requested, but the servers still run. " +
-				"The operator first waits for operations in progress, for a synchronous replica that is behind, or " +
-				"for the end of a pause. It also does not stop a server that has database files outside its volumes.",
+			Summary: "A hibernation, which stops all servers and keeps their volumes, was requested, but the servers " +
+				"still run. The operator waits while an operation is in progress, a synchronous replica is behind, " +
+				"or the resource is paused. It also does not stop a server that has database files outside its " +
+				"volumes.",
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
 				"An operation in progress needs no action. Remove any other cause that the message names.",
@@ -42,7 +43,8 @@ func hibernationEntries() []Entry {
 			Title:   "Waking from hibernation",
 			Summary: "The operator is starting the servers after a hibernation.",
 			Look:    follow,
-			Do:      []string{"No action needed. After a fault, or after 5 minutes, the status says what is missing."},
+			Do: []string{"No action needed. If the start fails or takes more than 5 minutes, the status says " +
+				"what is missing."},
 		},
 		{
 			Code:    "MSSQL0094",

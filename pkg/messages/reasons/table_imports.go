@@ -8,18 +8,18 @@ func importEntries() []Entry {
 	const status = "See status.restore: kubectl get sqldb OBJECT -o yaml"
 	const cancel = "To cancel the import, delete the SQLServerDatabase or remove its spec.importFrom. " +
 		"The unfinished database is dropped."
-	const addCertificate = "For a missing certificate, export it with BACKUP CERTIFICATE, " +
-		"and put it into a Secret with the label kubectl-mssql.io/usable=true. " +
-		"Then run the import command again with one more --certificate-secret, " +
-		"or add the Secret to spec.importFrom.additionalCertificateSecretRefs."
+	const addCertificate = "If a certificate is missing, export it on the source server with BACKUP CERTIFICATE, and " +
+		"put it into a Secret with the label kubectl-mssql.io/usable=true. Then run the import command again with " +
+		"one more --certificate-secret, or add the Secret to spec.importFrom.additionalCertificateSecretRefs."
 
 	return []Entry{
 		{
 			Code:  "MSSQL3550",
 			Name:  "WaitingForUpload",
 			Title: "An import waits for its files",
-			Summary: "The SQLServerDatabase has spec.importFrom.upload, and the primary does not have all its files. " +
-				"Only the plugin sends them. After a failover they must be sent again.",
+			Summary: "The import waits for backup files that you must upload to the primary, because the " +
+				"SQLServerDatabase has spec.importFrom.upload. Only the plugin can send them. After a failover you " +
+				"must send them again.",
 			Look:    []string{status},
 			Do:      []string{"Send the files: kubectl mssql database import NAME FILE", cancel},
 			Meaning: Meaning{Standing: NoFinding, GitOps: InProgress},
@@ -50,7 +50,8 @@ func importEntries() []Entry {
 					kubectl("edit", "sqldb", atObject)),
 			},
 			Look: []string{
-				"See the files that are left out, in status.restore.import.leftOut: kubectl get sqldb OBJECT -o yaml",
+				"See the files that the import does not use, in status.restore.import.leftOut: kubectl get sqldb " +
+					"OBJECT -o yaml",
 			},
 			Do:      []string{addCertificate},
 			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser},
@@ -59,9 +60,11 @@ func importEntries() []Entry {
 			Code:  "MSSQL3740",
 			Name:  "RestoreStalled",
 			Title: "A restore or an import keeps failing",
-			Summary: "A restore, an import or a replacement has started, and has made no progress for at least a " +
-				"minute. The message has the last error. The database keeps what is restored. " +
-				"The instance manager tries again until it succeeds or is canceled.",
+			Summary: "A restore, an import or a restore with --replace has made no progress for at least a minute. " +
+				"The message has the last error. Applications cannot use the database that is being restored until " +
+				"the restore ends. With --replace, the existing database works as before until the operator swaps " +
+				"the two. The instance manager keeps what it has restored so far, and tries again until it succeeds " +
+				"or you cancel the restore.",
 			Steps: []Step{
 				look("See the errors of the instance manager", plugin("logs", atServer, "--since", "30m")),
 				byHand("Remove the cause, such as missing access to the store. "+
@@ -75,10 +78,10 @@ func importEntries() []Entry {
 			Code:  "MSSQL3741",
 			Name:  "ImportNeedsCertificate",
 			Title: "An import needs another certificate",
-			Summary: "The next backup is encrypted with a certificate that the server lacks (Msg 33111), " +
-				"usually because the source has rotated its TDE certificate. " +
-				"The message names the file and the thumbprint. The database keeps what is restored, " +
-				"and uploaded files stay.",
+			Summary: "The import cannot continue, because its next backup is encrypted with a certificate that this " +
+				"server lacks (Msg 33111). Usually the source server has rotated its certificate for transparent " +
+				"data encryption (TDE). The message names the file and the certificate's thumbprint. What was " +
+				"restored or uploaded so far is kept.",
 			Steps: []Step{
 				byHand("On the source, export the certificate with BACKUP CERTIFICATE. "+
 					"Put it into a Secret with the keys certificate, privateKey and password",
@@ -89,7 +92,8 @@ func importEntries() []Entry {
 			},
 			Look: []string{"On the source, find the certificate: SELECT name, thumbprint FROM master.sys.certificates"},
 			Do: []string{
-				"Instead of the last step, you can run the import command again with one more --certificate-secret.",
+				"Instead of editing spec.importFrom, you can run the import command again with one more " +
+					"--certificate-secret.",
 				cancel,
 			},
 			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser},
@@ -108,7 +112,8 @@ func importEntries() []Entry {
 			},
 			Look: []string{status},
 			Do: []string{
-				"If the plugin has started the import or sent its files, run the import command again instead.",
+				"If you started the import or sent its files with the plugin, do not edit spec.importFrom. Run the " +
+					"import command again.",
 			},
 			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser, GitOps: StallsAtOnce},
 		},
@@ -117,11 +122,13 @@ func importEntries() []Entry {
 			Name:  "Following",
 			Title: "An imported database follows its source",
 			Summary: "The database is RESTORING, and the operator restores each new backup of the source server to " +
-				"it, as log shipping does. Applications cannot use it before the cutover. The message says up to " +
-				"which time it is restored. Backups that you have not yet copied to the store are not included.",
+				"it, as log shipping does. Applications cannot use it until you end the import with a cutover. The " +
+				"message says up to which time it is restored. The operator sees only the backups that you have " +
+				"copied to the object store.",
 			Look: []string{status},
 			Do: []string{
-				"To close the source and open this database: kubectl mssql database cutover NAME DATABASE",
+				"To stop using the database on the source, and make this one available to applications: kubectl " +
+					"mssql database cutover NAME DATABASE",
 				cancel,
 			},
 			Meaning: Meaning{Standing: NoFinding, GitOps: InProgress},
@@ -130,9 +137,10 @@ func importEntries() []Entry {
 			Code:  "MSSQL3555",
 			Name:  "ImportGap",
 			Title: "An imported database cannot follow its source",
-			Summary: "The source has newer backups that cannot be restored to the database, or the source cannot be " +
-				"read. Usually another job has written a log backup to another place, or a file is still being " +
-				"copied. The database keeps what it has.",
+			Summary: "The imported database is falling behind its source server. Either the operator cannot read the " +
+				"source's backups, or the newer ones cannot be restored. Usually a log backup is missing, because " +
+				"another job has written it to another place, or its file is still being copied. What was restored " +
+				"so far is kept.",
 			Steps: []Step{
 				byHand("Copy the missing log backup to the store, or take a differential backup on the source and "+
 					"copy that",
@@ -141,7 +149,8 @@ func importEntries() []Entry {
 			},
 			Look: []string{status, "On the source, look for other backup jobs in msdb.dbo.backupset."},
 			Do: []string{
-				"If the source cannot be read, correct its entry in spec.sources of the server, or its Secret.",
+				"If the backups cannot be read, correct their entry in spec.sources of this server, or the Secret " +
+					"that the entry names.",
 				addCertificate,
 			},
 			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForRepair},
@@ -150,16 +159,18 @@ func importEntries() []Entry {
 			Code:  "MSSQL3556",
 			Name:  "WaitingForLastBackup",
 			Title: "A cutover waits for the last backup of the source",
-			Summary: "The cutover command has printed a statement for you to run on the source. That statement takes " +
-				"a last log backup, and closes the database there. The imported database opens when it has restored " +
-				"that backup and the store has no newer one, because it then has every commit of the source.",
+			Summary: "The cutover waits for you to run a statement on the source server. The cutover command has " +
+				"printed it. The statement takes a last log backup, and makes the database unavailable there. The " +
+				"imported database becomes available once that backup is restored and the object store has no newer " +
+				"one, because it then has every commit of the source.",
 			Look: []string{"See status.restore.import.cutover: kubectl get sqldb OBJECT -o yaml"},
 			Do: []string{
-				"Run the statement on the source, and copy its file to the store.",
+				"Run the statement on the source, and copy the backup file to the object store.",
 				"If the source is lost, accept the loss of its newest commits: kubectl mssql database cutover NAME " +
 					"DATABASE --allow-data-loss",
-				"To go back, first withdraw the cutover, and then open the source again: " +
-					"kubectl annotate sqldb OBJECT kubectl-mssql.io/request-",
+				"To go back, withdraw the cutover. The message in status.lastRequest then has the statement that " +
+					"makes the database available on the source again. To withdraw: kubectl annotate sqldb OBJECT " +
+					"kubectl-mssql.io/request-",
 			},
 			Meaning: Meaning{Standing: NoFinding, GitOps: InProgress},
 		},
@@ -167,10 +178,11 @@ func importEntries() []Entry {
 			Code:  "MSSQL3557",
 			Name:  "NotFollowing",
 			Title: "A cutover has nothing to end",
-			Summary: "A cutover was requested for a database that does not follow a source. " +
-				"Its import was started without --follow, or has ended.",
-			Look:    []string{status},
-			Do:      []string{"Nothing was changed. An import without --follow opens its database by itself."},
+			Summary: "A cutover was requested for a database that is not being fed with new backups of a source " +
+				"server. Its import was started without --follow, or has ended.",
+			Look: []string{status},
+			Do: []string{"Nothing was changed. An import without --follow needs no cutover, and makes its " +
+				"database available by itself."},
 			Meaning: Meaning{Standing: NoFinding},
 		},
 	}

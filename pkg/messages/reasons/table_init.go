@@ -11,11 +11,10 @@ func initScriptEntries() []Entry {
 			Code:  "MSSQL3590",
 			Name:  "InitBlocked",
 			Title: "The init scripts of a database cannot start",
-			Summary: "The operator does not create the database, because of a script in spec.initScripts. The script " +
-				"is missing, is in a Secret without the label kubectl-mssql.io/usable, or has a line that init " +
-				"scripts do not allow. The operator checks again every 15 seconds. Another cause is that " +
-				"spec.databases of the group has already created the database, because init scripts run only in a " +
-				"new one.",
+			Summary: "The scripts in spec.initScripts cannot run. A script may be missing, be in a Secret without " +
+				"the label kubectl-mssql.io/usable, or have a line that init scripts do not allow. The operator then " +
+				"does not create the database, and checks again every 15 seconds. Or the database exists already, " +
+				"because spec.databases of the group has created it. Init scripts run only in a new database.",
 			Steps: []Step{
 				byHand("Correct the script, or its ConfigMap or Secret. The scripts then start by themselves",
 					inOwnSystems),
@@ -29,9 +28,9 @@ func initScriptEntries() []Entry {
 			Code:  "MSSQL3591",
 			Name:  "InitFailed",
 			Title: "An init script has failed or was interrupted",
-			Summary: "The database exists on one replica with a part of its content, and is not Ready. " +
-				"No script runs again by itself. The message has the script, the line and the number of SQL Server's " +
-				"error. It leaves out the error's text, which can quote the script.",
+			Summary: "The init scripts have not finished, so the database is incomplete and not Ready. It exists on " +
+				"one replica only. No script runs again by itself. The message has the script, the line and the " +
+				"number of SQL Server's error. It leaves out the error's text, which can quote the script.",
 			Steps: []Step{
 				do("Correct the script. Then drop the unfinished database, and run all scripts again",
 					plugin("database", "init", atServer, atDatabase, "--again")),

@@ -13,10 +13,11 @@ func encryptionKeyEntries() []Entry {
 	const (
 		seeCondition  = "The condition EncryptionKeysInSync names each database, the replicas and the statement."
 		readCondition = "If the SQLServerDatabase already names a Secret, read its condition MasterKeyReady."
-		checkPassword = "You can also store the password without a Secret. First test it in that database, because " +
-			"the statement that stores it accepts a wrong one: OPEN MASTER KEY DECRYPTION BY PASSWORD = N'PASSWORD'"
-		storePassword = "Then run the statement in the message on each replica that it names, " +
-			"and again on a replica that is new or rebuilt. Every sysadmin can then open the key."
+		checkPassword = "Instead of using a Secret, you can store the password in SQL Server with the statement in " +
+			"the message. That statement accepts a wrong password, so first test yours in the database: OPEN MASTER " +
+			"KEY DECRYPTION BY PASSWORD = N'PASSWORD'"
+		storePassword = "After that test, run the statement on each replica that the message names, and later on " +
+			"each new or rebuilt replica. Every sysadmin can then open the key."
 	)
 
 	givePassword := []Step{
@@ -35,10 +36,10 @@ func encryptionKeyEntries() []Entry {
 			Code:  "MSSQL3620",
 			Name:  "CertificateMissing",
 			Title: "Certificate missing on a replica",
-			Summary: "A certificate in master protects a database (TDE) or backups, and a replica does not have it. " +
-				"The operator copies it, usually within seconds. Until then that replica is not seeded, does not " +
-				"follow the database and cannot take over. The operator does not delete the volume with the last " +
-				"copy of the certificate.",
+			Summary: "A replica lacks a certificate that encrypts a database (TDE) or backups. The operator copies " +
+				"it into that replica's master database, usually within seconds. Until then the replica gets neither " +
+				"a copy of the encrypted database nor its changes, and cannot become the primary. The operator does " +
+				"not delete the volume with the last copy of the certificate.",
 			Steps: []Step{
 				byHand("If the replica that has the certificate is down, bring it back", dependsOnError),
 				do("If the group is paused, resume it", plugin("resume", atServer)),
@@ -50,7 +51,8 @@ func encryptionKeyEntries() []Entry {
 				"The condition EncryptionKeysInSync names the certificate, the replicas, and why copying has failed.",
 			},
 			Do: []string{
-				"The statement for that is CREATE CERTIFICATE … FROM FILE … WITH PRIVATE KEY (…).",
+				"To create the certificate from your backup, use CREATE CERTIFICATE … FROM FILE … WITH PRIVATE KEY " +
+					"(…).",
 				"If the certificate's private key is protected by a password, the operator cannot copy it. Run the " +
 					"statement in the message, which lets the master key protect it instead.",
 			},
@@ -64,10 +66,10 @@ func encryptionKeyEntries() []Entry {
 			Code:  "MSSQL3621",
 			Name:  "MasterKeyPasswordMissing",
 			Title: "Master key password missing",
-			Summary: "A replica lacks the password of a database's master key. Each replica has its own service " +
-				"master key, so a new primary can open the database's key only with that password. After a failover " +
-				"to this replica, encrypted columns, database scoped credentials and other users of the key fail " +
-				"with Msg 15581. No data is lost.",
+			Summary: "A replica lacks the password of a database's master key. SQL Server normally opens that key " +
+				"with its own service master key. That differs on each replica, so a new primary needs the password. " +
+				"After a failover to this replica, encrypted columns, database scoped credentials and other users of " +
+				"the key fail with Msg 15581. No data is lost.",
 			Steps:   givePassword,
 			Look:    []string{seeCondition},
 			Do:      []string{readCondition, checkPassword, storePassword},
@@ -77,10 +79,10 @@ func encryptionKeyEntries() []Entry {
 			Code:  "MSSQL3630",
 			Name:  "MasterKeyMayNotOpen",
 			Title: "Master key may not open on the primary",
-			Summary: "The database's master key may have been created on another server, because the primary has " +
-				"changed or the database was restored. The current primary does not have the key's password. If the " +
-				"key does come from another server, everything that uses it fails now with Msg 15581. No data is " +
-				"lost.",
+			Summary: "The primary may be unable to open a database's master key, because it does not have the key's " +
+				"password. It needs that password if the key was created on another server, which is possible after " +
+				"a change of the primary or a restore. In that case, everything that uses the key fails with Msg " +
+				"15581. No data is lost.",
 			Steps: givePassword,
 			Look:  []string{seeCondition},
 			Do:    []string{readCondition, checkPassword, storePassword},
@@ -115,12 +117,12 @@ func encryptionKeyEntries() []Entry {
 			Code:  "MSSQL3622",
 			Name:  "CertificateCopied",
 			Title: "Certificate copied",
-			Summary: "The operator has copied a certificate that protects a database or backups, " +
-				"with its private key, from one replica to another. It keeps no copy.",
+			Summary: "The operator has copied a certificate that protects a database or backups, with its private " +
+				"key, from one replica to another. The operator itself keeps no copy.",
 			Look: []string{"kubectl mssql events NAME"},
 			Do: []string{
-				"Nothing. Keep a backup of the certificate outside the cluster, " +
-					"or the recovery key of the backup store.",
+				"Nothing. Outside the cluster, keep a backup of the certificate, or the recovery key, which decrypts " +
+					"the certificates in the backup store.",
 			},
 			Meaning: Meaning{Standing: NoFinding},
 		},
@@ -132,8 +134,8 @@ func encryptionKeyEntries() []Entry {
 				"or taking the first encrypted full backups. Databases stay online.",
 			Look: []string{"The condition Encrypted names the step.", "kubectl mssql status NAME"},
 			Do: []string{
-				"Wait. TDE reads and writes every page of a database once, and holds its transaction log " +
-					"for that time.",
+				"Wait. To encrypt a database, SQL Server reads and writes each of its pages once. Meanwhile it " +
+					"cannot reuse the space in the transaction log, which may grow.",
 			},
 			Meaning: Meaning{Standing: NoFinding},
 		},
@@ -155,8 +157,8 @@ func encryptionKeyEntries() []Entry {
 			},
 			Look: []string{"The condition Encrypted names the cause, and what it means for the backups."},
 			Do: []string{
-				"If a database cannot be changed, check its DDL triggers and its owner. " +
-					"A sysadmin can also run CREATE or ALTER DATABASE ENCRYPTION KEY there, with the certificate in " +
+				"If the operator cannot encrypt a database, check its DDL triggers and its owner. A sysadmin can " +
+					"also run CREATE or ALTER DATABASE ENCRYPTION KEY there, with the certificate in " +
 					"status.encryption.",
 				"To take unencrypted backups meanwhile, remove spec.backup.encryption.",
 			},

@@ -26,8 +26,8 @@ func loginEntries() []Entry {
 				"The condition ServerObjectsInSync of the group names the replica, the login and the difference.",
 			},
 			Do: []string{
-				"If SQL Server has refused the copy, the message says why. For example, a server outside the domain " +
-					"refuses a Windows login.",
+				"If SQL Server has refused to create the login on a replica, the message says why. For example, a " +
+					"server outside the domain refuses a Windows login.",
 			},
 			Meaning: Meaning{Standing: Warning, EndedBy: v1alpha1.WaitsForUser},
 		},
@@ -36,8 +36,8 @@ func loginEntries() []Entry {
 			Name:  "SourceIncomplete",
 			Title: "Primary may lack logins",
 			Summary: "A replica does not respond, and it may have logins that were never copied to the current " +
-				"primary. So that none of them is lost, the operator drops no login on any replica until that " +
-				"replica responds.",
+				"primary. Until it responds, the operator drops no login on any replica, so that none of those " +
+				"logins is lost.",
 			Steps: []Step{
 				look("See why the replica does not respond", plugin("events", atServer)),
 				byHand("Bring that replica back. The operator then copies the missing logins to the primary",
@@ -50,13 +50,14 @@ func loginEntries() []Entry {
 			Name:  "ManagerLoginFailed",
 			Title: "Instance manager cannot log in",
 			Summary: "Logins are not copied, because the instance manager of a replica cannot log in with its own " +
-				"login, kubectl_mssql_manager. It would repair that login as sa, but sa is disabled or has another " +
-				"password than its Secret.",
+				"login, kubectl_mssql_manager. It normally connects as sa to repair that login. But sa is disabled, " +
+				"or its password is not the one in its Secret.",
 			Steps: []Step{
 				do("Connect to that replica as another sysadmin, and enable sa with the password in its Secret",
 					plugin("sql", atServer, "--replica", atReplica, "--login", "LOGIN")),
 			},
-			Do:      []string{"The instance manager then creates its login again. After a minute you can disable sa."},
+			Do: []string{"Once sa works, the instance manager creates its own login again. A minute later you " +
+				"can disable sa."},
 			Meaning: Meaning{Standing: Warning, EndedBy: v1alpha1.WaitsForUser},
 		},
 		{
@@ -78,9 +79,10 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3105",
 			Name:  "LoginChangeLost",
 			Title: "Login changes lost in a failover",
-			Summary: "A login, a job or a message was created, changed or dropped in the last seconds before a " +
-				"failover. The new primary does not have that change. A switchover loses a change only if its final " +
-				"copy fails, or if the client does not connect through a Service.",
+			Summary: "The new primary lacks a change to a login, a SQL Server Agent job or a custom error message. " +
+				"The change was made in the last seconds before a failover, too late to be copied. A planned " +
+				"switchover copies these objects once more. It loses a change only if that copy fails, or if the " +
+				"client that made the change did not connect through a Service.",
 			Steps: []Step{
 				do("Repeat the change on the new primary. This warning ends after ten minutes",
 					plugin("sql", atServer)),
@@ -106,8 +108,9 @@ func loginEntries() []Entry {
 			Do: []string{
 				"If a job differed before the operator began to copy jobs, and the primary has the right version, " +
 					"set spec.serverObjects.jobs to Overwrite.",
-				"If only a secondary has the job, as after a failover, make that replica the primary. " +
-					"With jobs set to Sync, the others then get a copy: kubectl mssql failover NAME --to REPLICA",
+				"If only a secondary has the job, as after a failover, make that replica the primary. If " +
+					"spec.serverObjects.jobs is Sync, the other replicas then get a copy: kubectl mssql failover " +
+					"NAME --to REPLICA",
 				"If a replica does not need a job, drop it there with msdb.dbo.sp_delete_job.",
 			},
 			Meaning: Meaning{Standing: Warning, EndedBy: v1alpha1.WaitsForUser},
@@ -125,8 +128,8 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3108",
 			Name:  "WaitingForDatabase",
 			Title: "Login waiting for a database",
-			Summary: "A SQLServerLogin names a database that does not exist yet, or is not online. " +
-				"The operator writes the connection Secret once that database is online.",
+			Summary: "A SQLServerLogin names a database that does not exist yet, or is not online. The operator " +
+				"writes the Secret with the application's connection details once that database is online.",
 			Look: []string{"kubectl mssql database list NAME"},
 			Do: []string{
 				"Create the database: kubectl mssql database add NAME DATABASE",
@@ -143,7 +146,7 @@ func loginEntries() []Entry {
 				"the schema is created.",
 			Look: []string{"kubectl mssql login list NAME -o yaml"},
 			Do: []string{
-				"Run the migration that creates the schema.",
+				"Create the schema, for example by running your application's migration.",
 				"If its name is wrong, correct spec.databases of the SQLServerLogin. Write it without brackets.",
 			},
 			Meaning: Meaning{Standing: NoFinding},
@@ -161,8 +164,8 @@ func loginEntries() []Entry {
 			},
 			Look: []string{"kubectl get sqllogin LOGIN -o yaml"},
 			Do: []string{
-				"If the login came from a backup and its SQLServerLogin had another name then, use that name again. " +
-					"Or give the login the Secret's password with ALTER LOGIN.",
+				"If the login was restored from a backup, give its SQLServerLogin the name that it had when the " +
+					"backup was taken. Or give the login the Secret's password with ALTER LOGIN.",
 				"If the login belongs to another application, create a SQLServerLogin with another spec.name.",
 			},
 			Meaning: Meaning{
@@ -178,8 +181,9 @@ func loginEntries() []Entry {
 			Title: "Role too powerful",
 			Summary: "The operator does not give a login its rights in a database, because the login could then take " +
 				"over the whole server. The database is TRUSTWORTHY and belongs to a member of sysadmin, so code in " +
-				"it can run as sysadmin. Powerful roles and EXECUTE in spec.databases are refused there. So is a " +
-				"login with the name of an orphaned user, because it would inherit that user's rights.",
+				"it can run as sysadmin. In such a database, the operator refuses powerful roles and EXECUTE in " +
+				"spec.databases. It also refuses a login with the name of an orphaned user (a database user without " +
+				"a login), because the login would inherit that user's rights.",
 			Steps: []Step{
 				do("Choose roles with fewer rights, such as db_datareader and db_datawriter",
 					kubectl("edit", "sqllogin", atObject)),
@@ -187,7 +191,7 @@ func loginEntries() []Entry {
 					plugin("sql", atServer)),
 			},
 			Do: []string{
-				"If the login needs EXECUTE, grant it on the procedures that you trust to a role of your own. " +
+				"If the login needs EXECUTE, create a role, and grant it EXECUTE on the procedures that you trust. " +
 					"Then name that role in spec.databases.",
 				"If the login should have the rights of the orphaned user, map it yourself with ALTER USER.",
 			},
@@ -209,9 +213,9 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3113",
 			Name:  "BackupJobsIdle",
 			Title: "Backup jobs make no backup",
-			Summary: "A SQL Server Agent job that should take backups takes none. The job backs up only if its " +
-				"replica is the group's preferred backup replica, and that is a secondary. But the operator enables " +
-				"copied jobs only on the primary.",
+			Summary: "A SQL Server Agent job that should take backups takes none. The job backs up only on the " +
+				"group's preferred backup replica, which is a secondary. But it never runs there, because the " +
+				"operator enables the jobs that it copies only on the primary.",
 			Steps: []Step{
 				do("Connect to the primary, and set the group's backup preference to PRIMARY",
 					plugin("sql", atServer)),
@@ -219,16 +223,16 @@ func loginEntries() []Entry {
 			Look: []string{
 				"The condition ServerObjectsInSync of the group names the jobs, and has the whole statement.",
 			},
-			Do:      []string{"Then start the job once, and check its history."},
+			Do:      []string{"After you have changed the preference, start the job once, and check its history."},
 			Meaning: Meaning{Standing: Warning, EndedBy: v1alpha1.WaitsForUser},
 		},
 		{
 			Code:  "MSSQL3114",
 			Name:  "CopyingFailed",
 			Title: "Logins or jobs are not copied",
-			Summary: "The instance manager of a replica has failed for minutes to copy logins or jobs. " +
-				"After a failover, applications may be locked out, and jobs may not run. " +
-				"It tries again every few seconds.",
+			Summary: "The instance manager of a replica has failed for minutes to copy logins or jobs. After a " +
+				"failover, applications may be locked out, and jobs may not run. The instance manager tries again " +
+				"every few seconds.",
 			Steps: []Step{
 				do("If the error names port 8443, open that port between the pods. To see what may block it",
 					kubectl("get", "networkpolicies")),
@@ -257,8 +261,8 @@ func loginEntries() []Entry {
 					plugin("sql", atServer)),
 			},
 			Do: []string{
-				"To keep the new name, delete the SQLServerLogin and create one with that name in spec.name. " +
-					"With deletionPolicy Retain the login stays.",
+				"To keep the new name, delete the SQLServerLogin and create one with that name in spec.name. With " +
+					"deletionPolicy Retain, the deletion leaves the login in SQL Server.",
 			},
 			Meaning: Meaning{
 				Impact:  ChangeWaits,
@@ -271,9 +275,10 @@ func loginEntries() []Entry {
 			Name:  "LoginRefused",
 			Title: "Login not for applications",
 			Summary: "A SQLServerLogin asks for something that the operator refuses, and the message says what. It " +
-				"may not name sa, a login of SQL Server or of the operator, the monitoring login, or an existing " +
-				"login with server-level rights, because its author would get that login's rights. It may not ask " +
-				"for a system database of a contained group. A Windows login needs a server with Active Directory.",
+				"may not name sa, a built-in login, a login of the operator, the monitoring login, or an existing " +
+				"login with server-level rights. Otherwise anyone who can create a SQLServerLogin could get that " +
+				"login's rights. It may not ask for a system database of a contained group. A Windows login needs a " +
+				"server with Active Directory.",
 			Steps: []Step{
 				do("If the name is refused, give the application a login with another name",
 					plugin("login", "add", atServer, "LOGIN", "--database", "DATABASE")),
@@ -282,11 +287,13 @@ func loginEntries() []Entry {
 			},
 			Look: []string{"kubectl get sqllogin LOGIN -o yaml"},
 			Do: []string{
-				"Delete a SQLServerLogin that you have replaced. With deletionPolicy Retain its login stays.",
+				"If you have given the application another login, delete the refused SQLServerLogin. With " +
+					"deletionPolicy Retain, its login stays in SQL Server.",
 				"To let the operator manage a login with server-level rights, revoke them as a sysadmin. " +
 					"Wait until the SQLServerLogin is ready, and grant them again.",
-				"If the message says that the login is sa, an earlier release has adopted it. " +
-					"Delete the SQLServerLogin and its connection Secret, and change the password of sa.",
+				"If the message says that the login is sa, an earlier release of the operator has let this " +
+					"SQLServerLogin manage sa. Delete the SQLServerLogin and its connection Secret, and change the " +
+					"password of sa.",
 			},
 			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser, GitOps: StallsAtOnce},
 		},
@@ -295,9 +302,9 @@ func loginEntries() []Entry {
 			Name:  "SecretRefused",
 			Title: "Secret not for this login",
 			Summary: "A SQLServerLogin names a Secret that it may not use, because its author could then read a " +
-				"password or key that is not theirs. This applies to a Secret that the operator has created for " +
-				"something else, one whose key the spec of a server uses, and one with a recovery key. The operator " +
-				"does not change the login or its Secrets.",
+				"password or key that is not theirs. The operator refuses a Secret that it has created for something " +
+				"else, a Secret whose key is used in the spec of a server, and a Secret with a backup recovery key. " +
+				"It does not change the login or its Secrets.",
 			Steps: []Step{
 				do("Put the password into a Secret of your own, and name that in spec.passwordSecretRef",
 					kubectl("edit", "sqllogin", atObject)),
@@ -307,8 +314,8 @@ func loginEntries() []Entry {
 				"Your Secret must not have the operator's label app.kubernetes.io/managed-by.",
 				"If the message names the connection Secret, create the SQLServerLogin again with another " +
 					"connection.secretName.",
-				"If the message names spec.connection, give the Secret with the password the label that the message " +
-					"names.",
+				"If the message names spec.connection, add the label kubectl-mssql.io/usable=true to the Secret that " +
+					"has the password.",
 			},
 			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser, GitOps: StallsAtOnce},
 		},
@@ -330,9 +337,9 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3130",
 			Name:  "KeytabUnusable",
 			Title: "Keytab cannot be used",
-			Summary: "The keytab of spec.activeDirectory is missing or damaged, or does not fit the account. " +
-				"The servers keep the last keytab and settings that were usable. " +
-				"If there were none, they run without Active Directory.",
+			Summary: "The keytab of spec.activeDirectory, the file with the Kerberos keys of SQL Server's account, " +
+				"is missing, damaged or not for that account. The servers keep the last keytab and settings that " +
+				"were usable. If there were none, they run without Active Directory.",
 			Steps: []Step{
 				do("Put a keytab for the account into the Secret. The operator reads it within seconds",
 					kubectl("edit", "secret", "SECRET")),
@@ -360,10 +367,11 @@ func loginEntries() []Entry {
 			Code:  "MSSQL3117",
 			Name:  "DatabaseUnsafe",
 			Title: "Changes cannot be confined to a database",
-			Summary: "The operator makes no change in a database that has a DDL trigger, because the trigger would " +
-				"run with the operator's rights on the whole server. Normally the operator prevents that by limiting " +
-				"its session to the one database. SQL Server cannot limit the session if the database is " +
-				"TRUSTWORTHY, or if its owner has no login on the server. The operator tries again within a minute.",
+			Summary: "The operator makes no change in this database, because the change would fire a DDL trigger, " +
+				"whose code would run with the operator's rights on the whole server. Normally the operator limits " +
+				"its session to the one database, which makes triggers harmless to the server. SQL Server cannot do " +
+				"that here, because the database is TRUSTWORTHY, or its owner has no login on the server. The " +
+				"operator tries again within a minute.",
 			Steps: []Step{
 				do("If the database is TRUSTWORTHY, turn that off, or disable its DDL trigger until the change is made",
 					plugin("sql", atServer)),

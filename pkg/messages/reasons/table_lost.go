@@ -11,27 +11,30 @@ func lostVolumeEntries() []Entry {
 			Code:  "MSSQL3190",
 			Name:  "VolumeLost",
 			Title: "A volume is lost",
-			Summary: "A PVC was deleted, its PersistentVolume no longer exists, the volume was wiped, or it was " +
-				"local to a node that is gone. A replica can get its databases again from the primary. " +
-				"The operator never starts an instance, or a group of which no copy is left, on empty volumes.",
+			Summary: "A server has lost its volume. The PVC or its PersistentVolume was deleted, the volume was " +
+				"wiped, or it was local to a node that is gone. A replica can get its databases again from the " +
+				"primary. A standalone instance, or a group that has no copy of its data left, stays down, because " +
+				"the operator never starts it on empty volumes.",
 			Steps: []Step{
 				do("Bring the volume back: mount the right disk on its node, or bind its Released PersistentVolume "+
 					"again. To see the volumes", kubectl("get", "pvc,pv")),
 			},
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
-				"If the group has a primary, rebuild the replica. " +
-					"If its node is gone, first make sure that the machine is off: " + rebuild,
-				"If no copy is left, look for the old PersistentVolumes. With reclaimPolicy Retain they are Released " +
-					"and have all data. docs/tasks/rebuild-a-replica.md shows how to use them again.",
-				"Otherwise restore a backup with the command in the message. To keep the name instead, delete the " +
-					"resource and its remaining PVCs, and apply its manifest with spec.restoreFrom.",
+				"If the group has a primary, rebuild the replica. If the replica's node is gone, first make sure " +
+					"that the machine is off: " + rebuild,
+				"If no copy of the data is left, look for the old PersistentVolumes. With reclaimPolicy Retain, they " +
+					"still exist with all data, in the state Released. docs/tasks/rebuild-a-replica.md shows how to " +
+					"use them again.",
+				"If those volumes are gone too, restore a backup to a new server with the command in the message. To " +
+					"restore under the same name, delete the resource and its remaining PVCs, and apply its manifest " +
+					"with spec.restoreFrom.",
 				"If an instance's volume seems wiped, first check on its node that the right disk is mounted.",
-				"To start empty on purpose, delete the resource and its remaining PVCs, and create it again. " +
-					"For an instance on a wiped volume, the annotation in the message is enough.",
-				"If the only copy is on a PVC that is being deleted, keep its pod running until its PersistentVolume " +
-					"has the reclaim policy Retain, or you have a backup. With a backup store: " +
-					"kubectl mssql backup create NAME",
+				"To start empty on purpose, delete the resource and its remaining PVCs, and create it again. For an " +
+					"instance on a wiped volume, you only need to set the annotation that the message names.",
+				"If the only copy is on a PVC that is being deleted, keep its pod running, because Kubernetes " +
+					"deletes the PVC once the pod is gone. First set the reclaim policy of its PersistentVolume to " +
+					"Retain, or take a backup. If the server has a backup store: kubectl mssql backup create NAME",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -55,8 +58,8 @@ func lostVolumeEntries() []Entry {
 			Look: []string{"Run DBCC CHECKDB on the primary, to be sure that its copy is intact."},
 			Do: []string{
 				"Rebuild the replica on a new volume: " + rebuild,
-				"If the error was transient and DBCC CHECKDB finds nothing on that replica, " +
-					"delete the rows from msdb.dbo.suspect_pages there.",
+				"If the error was transient and DBCC CHECKDB finds nothing on that replica, delete SQL Server's " +
+					"record of the bad pages, the rows in msdb.dbo.suspect_pages, on that replica.",
 			},
 			Meaning: Meaning{
 				Impact:     ReplicaOut,
@@ -68,8 +71,9 @@ func lostVolumeEntries() []Entry {
 			Code:  "MSSQL3192",
 			Name:  "VolumeReplaced",
 			Title: "A lost volume is replaced",
-			Summary: "The operator has deleted the PVC of a lost volume, or gives a replica an empty volume. " +
-				"The replica is seeded from the primary, and cannot be promoted until it has caught up.",
+			Summary: "The operator has deleted the PVC of a lost volume, or gives a replica an empty volume. The " +
+				"replica gets a new copy of the databases from the primary, and cannot become the primary until it " +
+				"has caught up.",
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
 				"With reclaimPolicy Retain the old PersistentVolume stays. Delete it when the replica is synchronized.",
@@ -94,10 +98,12 @@ func lostVolumeEntries() []Entry {
 			},
 			Look: []string{"kubectl mssql status NAME"},
 			Do: []string{
-				"You can also commit that annotation in Git.",
-				"If you have named the wrong volume, do not rebuild the replica that has the right one. " +
-					"The status prints how to start again from it.",
-				"After the takeover, check the data, and then rebuild each other replica: " + rebuild,
+				"You can also put that annotation into your manifest in Git.",
+				"If the annotation has named the wrong volume, do not rebuild the replica that has the right one, " +
+					"because a rebuild deletes its volume. The status prints how to start again from the right " +
+					"volume.",
+				"Once the server runs on the annotated volume, check the data, and then rebuild each other " +
+					"replica: " + rebuild,
 			},
 			Meaning: Meaning{
 				Impact:  ReplicaOut,

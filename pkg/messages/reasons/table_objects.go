@@ -32,7 +32,7 @@ func objectEntries() []Entry {
 				byHand("If the new pod differs too, exempt it from the autoscaler or webhook that changes it",
 					inOwnSystems),
 			},
-			Do:      []string{"To keep the other values, put them into spec.resources."},
+			Do:      []string{"To keep the pod's current CPU and memory, put them into spec.resources."},
 			Meaning: Meaning{Standing: Warning, EndedBy: v1alpha1.WaitsForUser, Check: "resources of the pods"},
 		},
 		{
@@ -62,8 +62,9 @@ func objectEntries() []Entry {
 			Code:  "MSSQL1114",
 			Name:  "PodHeld",
 			Title: "Finalizer holds a deleted pod",
-			Summary: "A pod is deleted and its containers have ended, but a finalizer of another controller keeps " +
-				"its object. The operator cannot create the new pod while the name is taken.",
+			Summary: "A pod was deleted and its containers have exited, but Kubernetes keeps the Pod object, because " +
+				"another controller has put a finalizer (a hold on deletion) on it. The new pod needs the same name, " +
+				"so the operator cannot create it.",
 			Steps: []Step{
 				do("Repair the controller that owns the finalizer, or remove the finalizer",
 					kubectl("edit", "pod", atReplica)),

@@ -14,9 +14,9 @@ func podEntries() []Entry {
 			Code:  "MSSQL1060",
 			Name:  "PodRefused",
 			Title: "New pod would be rejected",
-			Summary: "The API server has rejected a dry run of the new pod, for example because of a quota, Pod " +
-				"Security or a missing RuntimeClass. The operator keeps the running pods. " +
-				"The rollout continues when the pod is accepted.",
+			Summary: "Kubernetes would reject the pod that the operator needs to create, for example because of a " +
+				"quota, Pod Security or a missing RuntimeClass. The operator has found that with a dry run, and " +
+				"keeps the running pods. It continues to replace them once the new pod is accepted.",
 			Steps: []Step{
 				do("Change the spec so that the pod is allowed", kubectl("edit", atKind, atServer)),
 				byHand("Change the quota or the policy that rejects the pod", dependsOnError),
@@ -50,8 +50,8 @@ func podEntries() []Entry {
 			Code:  "MSSQL1062",
 			Name:  "RotationRefused",
 			Title: "Password not rotated",
-			Summary: "The operator has refused a request to change the password of its login. " +
-				"The old password stays valid. The message says why.",
+			Summary: "The operator has refused a request to change the password of its own SQL Server login. The old " +
+				"password stays valid. The message says why.",
 			Look: []string{"kubectl mssql status NAME"},
 			Do:   []string{"Remove the cause, and run the command again: kubectl mssql rotate password NAME"},
 			Meaning: Meaning{
@@ -87,9 +87,9 @@ func podEntries() []Entry {
 			Name:  "APIRequestRefused",
 			Title: "The API server refuses a request",
 			Summary: "The Kubernetes API server keeps refusing a request of the operator or of an instance manager. " +
-				"Only work that needs this request is affected. " +
-				"A failover, for example, must update the Lease and the labels of the pods. " +
-				"The problem ends within a minute after the request is allowed.",
+				"Only work that needs this request is affected. For example, a failover must update the pods' labels " +
+				"and the Kubernetes Lease that names the primary, so the group cannot fail over while those updates " +
+				"are refused. The problem ends within a minute after the request is allowed.",
 			Steps: []Step{
 				look("Check the operator's permissions and requests", plugin("check", atServer)),
 				byHand("Change the role, policy, webhook or quota that refuses the request, or make the objects obey "+
@@ -116,8 +116,8 @@ func podEntries() []Entry {
 			Code:  "MSSQL1063",
 			Name:  "SidecarFailing",
 			Title: "A sidecar does not run",
-			Summary: "A container of spec.sidecars keeps exiting, or cannot start. " +
-				"SQL Server is not affected, but Kubernetes reports the pod as not ready, and a rollout stops.",
+			Summary: "A container of spec.sidecars keeps exiting, or cannot start. SQL Server is not affected, but " +
+				"Kubernetes reports the pod as not ready, and the operator stops replacing outdated pods.",
 			Steps: sidecarSteps,
 			Meaning: Meaning{
 				Impact:  Impaired,
@@ -128,8 +128,8 @@ func podEntries() []Entry {
 			Code:  "MSSQL1066",
 			Name:  "SidecarStopsRollout",
 			Title: "A sidecar stops the rollout",
-			Summary: "A sidecar of an updated pod keeps exiting, or cannot start. " +
-				"The other pods keep their old settings until it runs. SQL Server is not affected.",
+			Summary: "A sidecar of an updated pod keeps exiting, or cannot start. Until that sidecar runs, the " +
+				"operator updates no further pod, so the others keep their old settings. SQL Server is not affected.",
 			Steps: sidecarSteps,
 			Meaning: Meaning{
 				Impact:   Impaired,

@@ -4,16 +4,16 @@ import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 
 // rebuildEntries explains the reasons of spec.backup.ifArchiveExists. Codes from 3700 to 3709.
 func rebuildEntries() []Entry {
-	const listStore = "See what the store has: kubectl mssql backup list --store URL"
+	const listStore = "See what the backup store has: kubectl mssql backup list --store URL"
 
 	return []Entry{
 		{
 			Code:  "MSSQL3700",
 			Name:  "StartedEmpty",
 			Title: "The server runs without its earlier data",
-			Summary: "The store has backups of an earlier server with this namespace and name, and this server lacks " +
-				"their databases. That happens when a manifest is applied again after the volumes were lost. " +
-				"Applications can write, but they do not find their data.",
+			Summary: "This server lacks the databases of an earlier server with the same namespace and name, whose " +
+				"backups are in the backup store. That happens when a manifest is applied again after the volumes " +
+				"were lost. Applications can write, but they do not find their data.",
 			Steps: []Step{
 				look("See which databases the earlier archives have", plugin("backup", "list", "--store", "URL")),
 				do("To get a database back, restore it. Add --replace if an empty one has its name",
@@ -23,13 +23,13 @@ func rebuildEntries() []Entry {
 			},
 			Do: []string{
 				"Restoring single databases does not bring back logins and jobs. If you need those, rebuild the " +
-					"server as described next, before you restore any database. Afterwards, only a new server with " +
-					"spec.restoreFrom can get them.",
-				"To get databases, logins and jobs back, rebuild the server instead. " +
-					"Stop the applications, and set spec.backup.ifArchiveExists to Restore in the manifest. " +
-					"Save this server's recovery key, and add the earlier server's key as a second line of its " +
-					"Secret. Then delete the resource and its PVCs, and apply the manifest again. " +
-					"What was written since the empty start is then only in its backups.",
+					"server as described next, before you restore any database. Once the databases are restored, " +
+					"only a new server with spec.restoreFrom can get the earlier logins and jobs.",
+				"To get databases, logins and jobs back, rebuild the server instead. Stop the applications, and set " +
+					"spec.backup.ifArchiveExists to Restore in the manifest. Save this server's recovery key, which " +
+					"decrypts the logins and jobs in its backups. In the Secret with that key, add the earlier " +
+					"server's key as a second line. Then delete the resource and its PVCs, and apply the manifest " +
+					"again. What was written since the empty start is then only in the backups of the deleted server.",
 			},
 			Meaning: Meaning{Impact: NotRestored, EndedBy: v1alpha1.WaitsForUser},
 		},
@@ -37,8 +37,9 @@ func rebuildEntries() []Entry {
 			Code:  "MSSQL3701",
 			Name:  "ArchiveExists",
 			Title: "The store has earlier backups of this server",
-			Summary: "The server is new, and the store has backups of a server with the same namespace and name. " +
-				"spec.backup.ifArchiveExists is Wait, so the server stays closed until you change that field.",
+			Summary: "The server is new, and the backup store has backups of a server with the same namespace and " +
+				"name. spec.backup.ifArchiveExists is Wait, so the server accepts no clients until you change that " +
+				"field.",
 			Steps: []Step{
 				do("To restore the backups, set spec.backup.ifArchiveExists to Restore",
 					kubectl("edit", atKind, atServer)),
@@ -52,9 +53,10 @@ func rebuildEntries() []Entry {
 			Code:  "MSSQL3702",
 			Name:  "ArchiveInUse",
 			Title: "The earlier server may still run",
-			Summary: "A server with this namespace and name has written to the store within the last two log " +
-				"intervals. If it still runs, applications could write to both servers. The restore begins by " +
-				"itself once the store has had nothing new for that long.",
+			Summary: "The restore waits, because the earlier server with this namespace and name may still run, and " +
+				"applications could then write to both servers. That server has written to the backup store within " +
+				"the last two log backup intervals (ten minutes by default). The restore begins by itself once it " +
+				"has written nothing for that long.",
 			Steps: []Step{
 				byHand("If the earlier server still runs and is to be replaced, stop it. "+
 					"Once it is stopped or lost, the restore begins by itself",
@@ -72,9 +74,10 @@ func rebuildEntries() []Entry {
 			Code:  "MSSQL3703",
 			Name:  "SeveralArchives",
 			Title: "Several archives could be restored",
-			Summary: "The store has several archives (backup folders) of servers with this name, and the operator " +
-				"cannot tell which one you want. The newest may come from a server that started empty by mistake, " +
-				"while an older one has your data. The message lists each archive with its time, size and databases.",
+			Summary: "The backup store has several archives (backup folders) of servers with this name, and the " +
+				"operator cannot tell which one you want. The newest may come from a server that started empty by " +
+				"mistake, while an older one has your data. The message lists each archive with its time, size and " +
+				"databases.",
 			Steps: []Step{
 				do("Choose the archive to restore",
 					kubectl("annotate", atKind, atServer, "kubectl-mssql.io/restore-archive=ARCHIVE")),
@@ -86,8 +89,9 @@ func rebuildEntries() []Entry {
 			Code:  "MSSQL3704",
 			Name:  "NothingToRestore",
 			Title: "There was nothing to restore",
-			Summary: "spec.backup.ifArchiveExists has restored nothing. The store had no earlier backups of this " +
-				"server, the volumes had data already, or you changed the field while the server waited.",
+			Summary: "spec.backup.ifArchiveExists is set, but the operator has restored nothing. The backup store " +
+				"had no earlier backups of this server, the volumes had data already, or you changed the field while " +
+				"the server waited.",
 			Look:    []string{"kubectl mssql status NAME"},
 			Do:      []string{"Nothing is needed."},
 			Meaning: Meaning{Standing: NoFinding},

@@ -5,8 +5,8 @@ import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 // recoveryEntries explains the reasons reported while restoring a whole group or instance. Codes from 3090 to 3099.
 func recoveryEntries() []Entry {
 	follow := []string{"kubectl mssql status NAME"}
-	const endRebuild = "If spec.backup.ifArchiveExists has started the restore, set the annotation " +
-		"kubectl-mssql.io/end-restore to the resource's UID instead."
+	const endRebuild = "If the restore comes from spec.backup.ifArchiveExists, set the annotation " +
+		"kubectl-mssql.io/end-restore to the resource's metadata.uid instead."
 
 	return []Entry{
 		{
@@ -14,13 +14,14 @@ func recoveryEntries() []Entry {
 			Name:  "RestoringServer",
 			Title: "A server is being restored",
 			Summary: "The operator is restoring the server's logins, databases and jobs from backups, as " +
-				"spec.restoreFrom or spec.backup.ifArchiveExists asks. " +
-				"Until that ends, clients are not routed to the server, and no group, database, " +
-				"login or backup is created. After a restart of the operator or the pod the restore continues.",
+				"spec.restoreFrom or spec.backup.ifArchiveExists asks. Until that ends, clients are not routed to " +
+				"the server, and the operator creates no availability group, new database, new login or backup. " +
+				"After a restart of the operator or the pod the restore continues.",
 			Look: follow,
 			Do: []string{
 				"Wait.",
-				"To stop and use the databases that are complete, remove spec.restoreFrom. " + endRebuild,
+				"To stop the restore, and use the databases that are already restored, remove spec.restoreFrom. " +
+					endRebuild,
 			},
 			Meaning: Meaning{Standing: NoFinding},
 		},
@@ -28,9 +29,10 @@ func recoveryEntries() []Entry {
 			Code:  "MSSQL3091",
 			Name:  "ServerRestoreBlocked",
 			Title: "A server cannot be restored",
-			Summary: "The store, the archive, the time or the recovery key of the restore cannot be used, or the " +
-				"volume is too small. The message says which. The operator checks again every 20 seconds, and starts " +
-				"the restore once the cause is gone.",
+			Summary: "The restore of a whole server cannot start. The operator cannot use the backup store, the " +
+				"archive (the folder with the backups), the requested time or the recovery key, or the volume is too " +
+				"small. The message says which. The operator checks again every 20 seconds, and starts the restore " +
+				"once the cause is gone.",
 			Steps: []Step{
 				do("If the credentials of the store or the recovery key are wrong, correct their Secret",
 					kubectl("edit", "secret", "SECRET")),
@@ -50,9 +52,10 @@ func recoveryEntries() []Entry {
 			Code:  "MSSQL3092",
 			Name:  "NewerArchive",
 			Title: "The store has newer backups of this server",
-			Summary: "A server with this name and namespace has written a newer archive than the one in " +
-				"spec.restoreFrom. That happens when the field has stayed in a manifest since an earlier restore. " +
-				"The operator waits, so that it does not restore old data by mistake.",
+			Summary: "The operator does not start the restore, because it might restore old data by mistake. " +
+				"spec.restoreFrom names an archive (a folder of backups), but a server with this name and namespace " +
+				"has written a newer one. That happens when the field was left in the manifest after an earlier " +
+				"restore.",
 			Steps: []Step{
 				look("Compare the archives", plugin("backup", "list", "--store", "URL")),
 				byHand("To restore the newer archive, name it in spec.restoreFrom of your manifest. "+
@@ -67,9 +70,9 @@ func recoveryEntries() []Entry {
 			Code:  "MSSQL3093",
 			Name:  "RestoreIncomplete",
 			Title: "Some databases of a server are not restored",
-			Summary: "Some databases could not be restored. The others are restored, but the server stays closed to " +
-				"clients until you decide. A database that lacks space, a file or a certificate continues by itself " +
-				"once that is there.",
+			Summary: "Some databases could not be restored. The others are restored, but the server accepts no " +
+				"clients until you try again or continue without the failed databases. If a database lacks only " +
+				"space, a file or a certificate, its restore continues by itself once you provide that.",
 			Steps: []Step{
 				look("See why each database has failed, in status.restore.databases",
 					kubectl("get", atKind, atServer, "-o", "yaml")),
@@ -77,8 +80,9 @@ func recoveryEntries() []Entry {
 					kubectl("delete", "pod", atFirstReplica)),
 			},
 			Do: []string{
-				"If a backup is damaged and you have no copy, move it out of the store before you try again. " +
-					"A restore to the latest moment then stops before that backup, and says what it lacks.",
+				"If a backup file is damaged and you have no intact copy, move the file out of the backup store " +
+					"before you try again. A restore to the latest point in time then ends before that backup, and " +
+					"reports what is missing.",
 				"To continue without these databases, remove spec.restoreFrom. " + endRebuild +
 					" No empty database is created in their place.",
 			},
@@ -104,8 +108,8 @@ func recoveryEntries() []Entry {
 			Code:  "MSSQL3095",
 			Name:  "ServerRestored",
 			Title: "A server was restored",
-			Summary: "The databases are restored from backups. status.restore has the moment, " +
-				"and notes on what differs from the original server.",
+			Summary: "The databases are restored from backups. status.restore has the point in time to which they " +
+				"were restored, and notes on what differs from the original server.",
 			Look:    follow,
 			Do:      []string{"Nothing is needed. You can remove spec.restoreFrom."},
 			Meaning: Meaning{Standing: NoFinding},

@@ -14,7 +14,7 @@ func restoreEntries() []Entry {
 				"After a restart of the server the restore continues where it was.",
 			Look: []string{"See the step, the bytes and the time left: kubectl get sqldb OBJECT -o yaml"},
 			Do: []string{
-				"Wait. To follow it, run the restore command again.",
+				"Wait. To watch the progress, run the restore command again.",
 				"To cancel it, delete the SQLServerDatabase or remove its spec.restoreFrom. " +
 					"The unfinished database is dropped.",
 			},
@@ -24,9 +24,9 @@ func restoreEntries() []Entry {
 			Code:  "MSSQL3081",
 			Name:  "RestoreBlocked",
 			Title: "A restore cannot start",
-			Summary: "The checks before a restore have failed, for example because no backup covers the time, a file " +
-				"is missing, or space is short. The message names each cause. Nothing was created, and the operator " +
-				"checks again twice a minute.",
+			Summary: "The checks before a restore have failed, for example because no backup covers the requested " +
+				"time, a file is missing, or space is short. The message names each cause. Nothing was created, and " +
+				"the operator checks again twice a minute.",
 			Steps: []Step{
 				look("See to which times each database can be restored", plugin("backup", "list", atServer)),
 				do("To restore to another time, remove spec.restoreFrom, and add it again with that time",
@@ -50,8 +50,8 @@ func restoreEntries() []Entry {
 			},
 			Look: []string{"kubectl get sqldb OBJECT -o yaml"},
 			Do: []string{
-				"If a file is damaged, recover it from a version or a copy of the bucket, or choose a time that does " +
-					"not need it.",
+				"If a file is damaged, get it back from an earlier object version or a copy of the bucket. Or " +
+					"restore to a time that does not need the file.",
 				"To try again with the plugin: kubectl mssql restore NAME --database DATABASE",
 			},
 			Meaning: Meaning{Impact: ChangeWaits, EndedBy: v1alpha1.WaitsForUser, GitOps: StallsAtOnce},
@@ -77,12 +77,12 @@ func restoreEntries() []Entry {
 			Code:  "MSSQL3084",
 			Name:  "Replacing",
 			Title: "A database is being replaced from its backups",
-			Summary: "The operator restores the database under another name, and then swaps the names. " +
-				"Until the swap, the live database works as before. Afterwards the old one stays read-only, and the " +
-				"restored one joins the group.",
+			Summary: "For a restore with --replace, the operator restores the backups under another name, and then " +
+				"swaps the names of the restored and the existing database. Until the swap, the existing database " +
+				"works as before. Afterwards it is kept read-only, and the restored database joins the group.",
 			Look: []string{"See status.step and status.replacement: kubectl get sqldb OBJECT -o yaml"},
 			Do: []string{
-				"Wait. To follow it, run the restore command again.",
+				"Wait. To watch the progress, run the restore command again.",
 				"To cancel it before the swap: kubectl mssql cancel ID",
 			},
 			Meaning: Meaning{Standing: NoFinding, GitOps: InProgress},

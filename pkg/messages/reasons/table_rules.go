@@ -13,117 +13,131 @@ func ruleEntries() []Entry {
 	text := [...]struct{ title, summary, do string }{
 		{
 			title: "Lease updates are compare-and-swap",
-			summary: "Every role change updates the Lease with compare-and-swap; on a conflict, " +
-				"the controller stops and re-reads it.",
+			summary: "Every role change is recorded in the Lease, the Kubernetes object that names the primary. A " +
+				"controller (a pod of the operator) can update the Lease only if it has not changed since the " +
+				"controller read it. Otherwise the controller stops and reads it again.",
 			do: "No action needed: another controller was faster.",
 		},
 		{
 			title: "Operations have a deadline",
-			summary: "Every switchover and failover has a deadline. After it, any controller can complete or cancel " +
-				"the operation.",
+			summary: "Every switchover and failover has a deadline. After the deadline, any controller (a pod of the " +
+				"operator) can complete or cancel the operation, so an interrupted one does not stay unfinished.",
 			do: "No action needed: another controller takes the operation over.",
 		},
 		{
 			title: "A restarted server has lost its authority",
-			summary: "A server that restarted cannot write as the primary until the operator grants it " +
-				"the Lease again.",
+			summary: "A server that restarted cannot write as the primary until the operator grants it the Lease " +
+				"again. The Lease is the Kubernetes object that names the primary.",
 			do: "No action needed: the operator grants it the Lease or promotes another replica.",
 		},
 		{
 			title: "An outdated Lease proves nothing",
 			summary: "The Lease is the Kubernetes object that names the primary. It allows no server to write if it " +
-				"belongs to another resource, or is older than a version that the instance managers have already " +
-				"seen. Neither does a missing Lease.",
+				"is missing, belongs to another resource, or is older than a version that the instance managers have " +
+				"already seen.",
 			do: "Do not restore Leases from backups. The operator recreates the Lease when SQL Server itself " +
 				"reports a primary.",
 		},
 		{
-			title:   "Role changes expire",
-			summary: "A statement that changes a role has an expiry time, and does nothing if it arrives later.",
-			do:      "No action needed: the operator checks again.",
+			title: "Role changes expire",
+			summary: "A T-SQL statement that changes a replica's role has an expiry time, and does nothing if it " +
+				"arrives later. So a delayed failover cannot take effect after a newer one.",
+			do: "No action needed: the operator checks again.",
 		},
 		{
-			title:   "A clock jump ends authority",
-			summary: "If a node's clock jumps, a primary on that node must renew its Lease before it can keep writing.",
-			do:      "Check the time synchronization of that node.",
+			title: "A clock jump ends authority",
+			summary: "If a node's clock jumps, a primary on that node can keep writing only after it has renewed its " +
+				"Lease, the Kubernetes object that names the primary.",
+			do: "Check the time synchronization of that node.",
 		},
 		{
 			title: "A primary without authority is stopped",
-			summary: "If a primary can no longer prove that it holds the Lease, it is stopped before another replica " +
-				"can be promoted.",
+			summary: "If a primary can no longer prove that it holds the Lease (the Kubernetes object that names the " +
+				"primary), it is stopped before another replica can be promoted.",
 			do: "See why it lost the Lease: kubectl mssql logs NAME REPLICA",
 		},
 		{
 			title: "Proof that a server has stopped",
-			summary: "A server that does not respond may still be writing. The operator counts it as stopped only on " +
-				"one of four proofs. Its container has exited, or a newer server has locked its volume. Or its node " +
-				"has restarted, or is not Ready and has the out-of-service taint.",
+			summary: "A server that does not respond may still be writing. The operator counts it as stopped only in " +
+				"four cases: its container has exited, a newer server has locked its volume, its node has restarted, " +
+				"or its node is not Ready and has the out-of-service taint.",
 			do: "If a node is certainly powered off: " +
 				"kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute\n" + nodeGone,
 		},
 		{
 			title: "Old primaries are fenced first",
-			summary: "Before a promotion, every earlier primary must be confirmed stopped or demoted, " +
-				"or its write lease must have expired.",
+			summary: "Before a promotion, every earlier primary must be confirmed stopped or demoted, or its write " +
+				"lease must have expired. The write lease is a timer in SQL Server, without which a primary " +
+				"acknowledges no commits.",
 			do: "No action needed: the wait ends by itself, and at once when the old primary is " +
 				"confirmed stopped.",
 		},
 		{
 			title: "The candidate is chosen twice",
-			summary: "The operator chooses the candidate before the old primary is fenced, " +
-				"and again right before the promotion.",
+			summary: "The operator chooses the replica to promote twice: first while the old primary may still " +
+				"write, and again right before the promotion. The second choice takes into account the commits that " +
+				"were made in between.",
 			do: "No action needed: the better candidate is promoted.",
 		},
 		{
 			title: "Secondaries are detached first",
-			summary: "If the old primary is not confirmed stopped, enough secondaries must be detached from it " +
-				"before a promotion.",
+			summary: "If the old primary is not confirmed stopped, enough secondaries must confirm before a " +
+				"promotion that they have stopped replicating from it. The old primary then cannot commit with them.",
 			do: "Bring the named replica back.",
 		},
 		{
 			title: "Which replica can be promoted",
-			summary: "A candidate must commit synchronously, have failoverMode Automatic, not be fenced, " +
-				"be on its own volume, and be synchronized with the last primary. " +
-				"It must have the newest configuration, and no other replica may be ahead of it in any database.",
+			summary: "A replica can be promoted only if it commits synchronously, has failoverMode Automatic, is not " +
+				"fenced (kept stopped), is on its own volume, and was synchronized with the last primary. It must " +
+				"also have the group's newest configuration, and no other replica may be ahead of it in any database.",
 			do: "Wait until the replica is synchronized, or remove the cause that excludes it. " +
 				"To see the cause: kubectl mssql failover NAME --dry-run",
 		},
 		{
 			title: "Quorum for a promotion",
-			summary: "Enough synchronous replicas must respond to prove that the candidate has every " +
-				"acknowledged commit.",
+			summary: "Before a promotion, enough synchronous replicas must respond to prove that the chosen replica " +
+				"has every acknowledged commit. Otherwise a replica that does not respond could be the only one with " +
+				"the last commits.",
 			do: "Bring back one of the replicas that do not respond.",
 		},
 		{
-			title:   "Fewer required secondaries: recorded first",
-			summary: "Before commits wait for fewer secondaries, the operator records the lower number in the Lease.",
-			do:      "No action needed.",
+			title: "Fewer required secondaries: recorded first",
+			summary: "When commits are to wait for fewer secondaries, the operator first records the lower number in " +
+				"the group's Kubernetes Lease, and then changes SQL Server. A failover relies on that record, so it " +
+				"must never claim more copies of a commit than exist.",
+			do: "No action needed.",
 		},
 		{
 			title: "More required secondaries: recorded last",
-			summary: "When commits must wait for more secondaries, the higher number is recorded in the Lease after " +
-				"SQL Server applies it.",
+			summary: "When commits are to wait for more secondaries, the operator first changes SQL Server, and then " +
+				"records the higher number in the group's Kubernetes Lease. A failover relies on that record, so it " +
+				"must never claim more copies of a commit than exist.",
 			do: "No action needed.",
 		},
 		{
-			title:   "New synchronous replica: recorded first",
-			summary: "A replica that becomes synchronous is recorded in the Lease before it is added to the group.",
-			do:      "No action needed.",
+			title: "New synchronous replica: recorded first",
+			summary: "A replica that becomes synchronous is recorded in the group's Kubernetes Lease before it is " +
+				"added to the group. A failover reads there which replicas it must wait for.",
+			do: "No action needed.",
 		},
 		{
 			title: "Removed synchronous replica: recorded last",
-			summary: "A replica that is no longer synchronous is removed from the Lease after it has left the group " +
-				"and enough of the others are synchronized.",
+			summary: "A replica that is no longer synchronous is removed from the group's Kubernetes Lease only " +
+				"after it has left the group and enough of the others are synchronized. A failover reads there which " +
+				"replicas it must wait for.",
 			do: "No action needed.",
 		},
 		{
-			title:   "Records count only when confirmed",
-			summary: "A change of the Lease counts only if the API server confirmed it in the same step.",
-			do:      "No action needed: the operator tries again.",
+			title: "Records count only when confirmed",
+			summary: "The operator acts on a change of the group's Kubernetes Lease only if the API server has " +
+				"confirmed that change in the same step.",
+			do: "No action needed: the operator tries again.",
 		},
 		{
-			title:   "A lower number on the server is recorded",
-			summary: "If SQL Server waits for fewer secondaries than the Lease records, the record is lowered first.",
+			title: "A lower number on the server is recorded",
+			summary: "If commits wait for fewer secondaries than the group's Kubernetes Lease records, the operator " +
+				"first lowers the number in the Lease. A failover relies on that record, so it must never claim more " +
+				"copies of a commit than exist.",
 			do: "Do not change REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT with T-SQL. " +
 				"Use spec.requiredSynchronizedSecondariesToCommit.",
 		},
@@ -135,8 +149,9 @@ func ruleEntries() []Entry {
 		},
 		{
 			title: "An aborted switchover fences its target",
-			summary: "When a switchover is aborted, its target is fenced before any replica is promoted, " +
-				"as after a failover.",
+			summary: "When a switchover is aborted, its target could still become the primary late. So the operator " +
+				"makes sure that the target cannot write before it promotes any replica, as it does with a failed " +
+				"primary.",
 			do: "No action needed: the operator promotes the old primary again, or the best candidate.",
 		},
 		{
@@ -173,7 +188,8 @@ func pluginEntries() []Entry {
 				"lag are unknown.",
 			Look: []string{"The message names the replica and the cause."},
 			Do: []string{
-				"Wait for the pod, or ask for the missing permission. All other values on the screen are valid.",
+				"Wait until the pod runs. If you lack a permission, ask your cluster administrator for it. All other " +
+					"values on the screen are valid.",
 			},
 		},
 		{
@@ -192,8 +208,8 @@ func pluginEntries() []Entry {
 			Code:  "MSSQL6003",
 			Name:  "OperatorSilent",
 			Title: "Operator not responding",
-			Summary: "No controller renews the operator's leader Lease. The status of the resources is out of date, " +
-				"and there is no automatic failover.",
+			Summary: "No pod of the operator is active: none renews the Kubernetes Lease that marks the leader among " +
+				"them. The status of the resources is out of date, and there is no automatic failover.",
 			Steps: []Step{
 				do("Get the operator running again. To see what it lacks", plugin("check", atServer)),
 			},

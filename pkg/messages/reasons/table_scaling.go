@@ -58,14 +58,15 @@ func scalingEntries() []Entry {
 			Code:  "MSSQL0034",
 			Name:  "ReplicasReordered",
 			Title: "Replicas changed their position in the spec",
-			Summary: "An entry of spec.replicas is at another position than before. " +
-				"The position identifies a replica, so the operator keeps using the previous list.",
+			Summary: "An entry of spec.replicas is at another position than before. An entry's position decides " +
+				"which replica it describes, so the operator ignores the new list and keeps using the previous one.",
 			Steps: []Step{
 				do("Restore the order. Replicas can be added and removed only at the end of the list",
 					kubectl("edit", atKind, atServer)),
 			},
 			Look: status,
-			Do:   []string{"To exchange two names, first give one of the entries a new name."},
+			Do: []string{"To swap the names of two entries, first give one of them a third name, in a separate " +
+				"change."},
 			Meaning: Meaning{
 				Impact:  SpecRefused,
 				EndedBy: v1alpha1.WaitsForUser,

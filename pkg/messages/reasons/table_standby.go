@@ -21,20 +21,22 @@ func standbyEntries() []Entry {
 			Code:  "MSSQL3260",
 			Name:  "Standby",
 			Title: "The server is a standby",
-			Summary: "The databases of a standby are RESTORING, and each new backup of the source is restored to " +
-				"them. No client is routed to it, and no group, database, login or backup is created. " +
-				"This is its normal state.",
-			Look:    status,
-			Do:      []string{"Nothing. To open it: kubectl mssql cutover NAME --source-context CONTEXT"},
+			Summary: "This server is a standby: it restores each new backup of another server, its source, as log " +
+				"shipping does. Its databases stay RESTORING, and no client is routed to it. The operator creates no " +
+				"availability group, new database, new login or backup on it. This is its normal state.",
+			Look: status,
+			Do: []string{"Nothing. To make it take over from the source and accept clients: kubectl mssql " +
+				"cutover NAME --source-context CONTEXT"},
 			Meaning: Meaning{Standing: NoFinding},
 		},
 		{
 			Code:  "MSSQL3261",
 			Name:  "StandbyBehind",
 			Title: "A standby cannot take the newest backups",
-			Summary: "The store cannot be read, a backup is missing or damaged, a database has no backup yet, or " +
-				"this server cannot restore one. The message says which. If the source is lost now, a cutover loses " +
-				"all that the standby lacks. The standby continues by itself once the cause is gone.",
+			Summary: "The standby is falling behind its source. The backup store cannot be read, a backup is missing " +
+				"or damaged, a database has no backup yet, or this server cannot restore a backup. The message says " +
+				"which. If the source is lost now, a cutover to the standby loses every change that it has not " +
+				"restored. The standby continues by itself once the cause is gone.",
 			Steps: []Step{
 				do("If a backup is missing or damaged, take a full backup on the source. "+
 					"The standby starts again from it",
@@ -50,16 +52,16 @@ func standbyEntries() []Entry {
 			Code:  "MSSQL3262",
 			Name:  "SourceSilent",
 			Title: "The source of a standby writes no backups",
-			Summary: "The archive has had no new backup of a database for more than an hour. " +
-				"Even an idle database gets one every hour. So the source is down or hibernated, its backups fail, " +
-				"or it has begun another archive.",
+			Summary: "The standby has found no new backup of a database for more than an hour, although its source " +
+				"backs up even an idle database every hour. So the source is down or hibernated, its backups fail, " +
+				"or it writes them to a new archive (folder in the backup store), which the standby does not read.",
 			Steps: []Step{
 				look("See whether the source runs and takes backups", onSource("check")),
 				byHand("Bring the source and its backups back. The standby then continues by itself", dependsOnError),
 			},
 			Look: []string{"See what the store has: kubectl mssql backup list --store URL"},
 			Do: []string{
-				"If the source is lost, open the standby. That loses the commits after the last backups: " +
+				"If the source is lost, make the standby take over. That loses the commits after the last backups: " +
 					"kubectl mssql cutover NAME --allow-data-loss",
 				"If the source has a new archive, delete the standby and its volumes, and create it again.",
 			},
@@ -69,8 +71,8 @@ func standbyEntries() []Entry {
 			Code:  "MSSQL3263",
 			Name:  "CuttingOver",
 			Title: "A standby is opening",
-			Summary: "The instance manager is restoring the logins and recovering the databases. " +
-				"That cannot be undone, and continues after a restart.",
+			Summary: "The standby is taking over from its source. The instance manager is restoring the logins and " +
+				"bringing the databases online. That cannot be undone, and continues after a restart.",
 			Look:    status,
 			Do:      []string{"Wait."},
 			Meaning: Meaning{Standing: NoFinding},
@@ -92,8 +94,8 @@ func standbyEntries() []Entry {
 				"To move a database that no standby has taken over, create a standby with --restore-database, and " +
 					"cut over to it too: kubectl mssql cutover STANDBY --source-context CONTEXT",
 				"If standbys have taken over all databases, delete this server when you no longer need it.",
-				"To use this server again, make sure that no standby takes writes. " +
-					"This server lacks what was written there: kubectl mssql reopen NAME",
+				"To use this server again, first make sure that no standby takes writes. Anything that was written " +
+					"on a standby is missing here. Then let clients in again: kubectl mssql reopen NAME",
 			},
 			Meaning: Meaning{Impact: WritesDown, EndedBy: v1alpha1.WaitsForUser},
 		},
@@ -101,15 +103,17 @@ func standbyEntries() []Entry {
 			Code:  "MSSQL3265",
 			Name:  "CutoverRefused",
 			Title: "The server was not closed for a cutover",
-			Summary: "The primary has not confirmed that it can take a last backup of each database that the standby " +
-				"follows. The server still takes writes, and the standby keeps following.",
+			Summary: "A cutover from this server to its standby has not started. The primary has not confirmed that " +
+				"it can take a last backup of each database that the standby restores. This server still takes " +
+				"writes, and the standby keeps restoring its backups.",
 			Look: []string{"The event names the database and the cause: kubectl mssql events NAME"},
 			Do: []string{
 				"Remove the cause, and run the cutover again.",
 				"If a database is being recovered or backed up, wait for that.",
 				"After a gap in the log backups, take a full backup: kubectl mssql backup create NAME",
-				"To give up a database that is OFFLINE, RESTORING or dropped, add --without DATABASE to the cutover.",
-				"To give up a database whose backup fails, add it to spec.backup.excludedDatabases.",
+				"To cut over without a database that is OFFLINE, RESTORING or dropped, add --without DATABASE to the " +
+					"cutover.",
+				"To cut over without a database whose backup fails, add it to spec.backup.excludedDatabases.",
 			},
 			Meaning: Meaning{Standing: NoFinding},
 		},
@@ -118,7 +122,7 @@ func standbyEntries() []Entry {
 			Name:  "CutoverUnfinished",
 			Title: "A cutover to this standby has not finished",
 			Summary: "A planned cutover to this standby has begun. Only the cutover command continues it, not the " +
-				"operator. If the source is already closed, neither server takes writes.",
+				"operator. If the command has already closed the source to clients, neither server takes writes.",
 			Steps: []Step{
 				do("If the cutover command has stopped, run it again with the same flags",
 					plugin("cutover", atServer, "--source-context", "CONTEXT")),

@@ -35,8 +35,8 @@ func summaryEntries() []Entry {
 			Code:  "MSSQL1022",
 			Name:  "NodeNotReady",
 			Title: "Node not ready",
-			Summary: "The node of an instance or of a replica is not Ready. Its server may still be running there, " +
-				"so no other pod gets the volume.",
+			Summary: "The node of an instance or of a replica is not Ready. SQL Server may still be running there " +
+				"and writing to its volume, so the operator starts no other pod on that volume.",
 			Steps: []Step{
 				do("Bring the node back, and the server continues by itself. To see the nodes",
 					kubectlForCluster("get", "nodes")),

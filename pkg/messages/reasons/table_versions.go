@@ -70,7 +70,8 @@ func versionEntries() []Entry {
 				do("Set spec.image back to the image that the servers run", kubectl("edit", atKind, atServer)),
 			},
 			Look: []string{"kubectl mssql status NAME -v"},
-			Do:   []string{"To upgrade, change to another edition first. docs/tasks/upgrade-sql-server.md shows how."},
+			Do: []string{"To upgrade, first change to an edition that the new version offers. " +
+				"docs/tasks/upgrade-sql-server.md shows how."},
 			Meaning: Meaning{
 				Impact:  SpecRefused,
 				EndedBy: v1alpha1.WaitsForUser,
@@ -81,12 +82,12 @@ func versionEntries() []Entry {
 			Code:  "MSSQL1073",
 			Name:  "MajorUpgrade",
 			Title: "Upgrade to a newer major version",
-			Summary: "The operator upgrades the secondaries to a newer major version, and then the primary. " +
-				"After that last step, the old version cannot open the databases.",
+			Summary: "The operator upgrades the secondaries to a newer major version, and then the primary. Once the " +
+				"primary is upgraded, you cannot go back, because the old version cannot open the databases.",
 			Look: []string{"kubectl mssql status NAME -v"},
 			Do: []string{
-				"To confirm the last step yourself, set spec.rollout.majorVersion to Manual before the " +
-					"secondaries are upgraded.",
+				"To have the operator wait for your confirmation before it upgrades the primary, set " +
+					"spec.rollout.majorVersion to Manual before the secondaries are upgraded.",
 			},
 			Meaning: Meaning{
 				Standing: NoFinding,

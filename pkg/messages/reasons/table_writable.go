@@ -49,8 +49,8 @@ func writableEntries() []Entry {
 			Code:  "MSSQL3051",
 			Name:  DatabaseReadOnly,
 			Title: "Database read-only",
-			Summary: "Every user database of the server is READ_ONLY, so each write fails with Msg 3906. " +
-				"A read-only database beside a writable one is not reported.",
+			Summary: "Every user database of the server is READ_ONLY, so each write fails with Msg 3906. This is not " +
+				"reported while at least one user database is writable.",
 			Steps: []Step{
 				do("Allow writes", alterDatabase("SET READ_WRITE WITH ROLLBACK IMMEDIATE")).
 					interrupting("the sessions in the database are closed"),
@@ -79,9 +79,9 @@ func writableEntries() []Entry {
 			Code:  "MSSQL3053",
 			Name:  DatabaseRestricted,
 			Title: "Database access restricted",
-			Summary: "SINGLE_USER admits one session, and the others get Msg 924. RESTRICTED_USER admits only " +
-				"members of db_owner, dbcreator and sysadmin, and the others get Msg 923. " +
-				"The operator cannot tell whether your applications are admitted.",
+			Summary: "A database is set to SINGLE_USER or RESTRICTED_USER. SINGLE_USER admits one session, and the " +
+				"others get Msg 924. RESTRICTED_USER admits only members of db_owner, dbcreator and sysadmin, and " +
+				"the others get Msg 923. The operator cannot tell whether your applications are admitted.",
 			Steps: []Step{do("Admit all users", alterDatabase("SET MULTI_USER"))},
 			Do:    []string{"If another session occupies a database with SINGLE_USER, end it with KILL first."},
 			Meaning: Meaning{
@@ -92,11 +92,12 @@ func writableEntries() []Entry {
 			},
 		},
 		{
-			Code:    "MSSQL3054",
-			Name:    NoOpenDatabase,
-			Title:   "No database open to all users",
-			Summary: "Each user database that accepts writes is SINGLE_USER or RESTRICTED_USER.",
-			Steps:   []Step{do("Admit all users", alterDatabase("SET MULTI_USER"))},
+			Code:  "MSSQL3054",
+			Name:  NoOpenDatabase,
+			Title: "No database open to all users",
+			Summary: "Each user database that accepts writes is SINGLE_USER, which admits one session, or " +
+				"RESTRICTED_USER, which admits only privileged users. Applications may be locked out.",
+			Steps: []Step{do("Admit all users", alterDatabase("SET MULTI_USER"))},
 			Meaning: Meaning{
 				Impact:      WritesMayFail,
 				EndedBy:     v1alpha1.WaitsForUser,
@@ -125,8 +126,8 @@ func writableEntries() []Entry {
 			Code:  "MSSQL3056",
 			Name:  SecondarySlow,
 			Title: "Slow secondary",
-			Summary: "Commits succeed, but wait for more than a second until a synchronous secondary has written " +
-				"their log to its disk. The condition Available is Unknown meanwhile.",
+			Summary: "Commits succeed, but take more than a second. Each must wait until a synchronous secondary has " +
+				"written it to disk, and that secondary is slow. The condition Available is Unknown meanwhile.",
 			Steps: []Step{
 				do("Check the replica's disk, and its network to the primary. Until they are repaired, stop the "+
 					"replica, so that commits do not wait for it", plugin("fence", "on", atServer, atReplica)),
